@@ -83,8 +83,8 @@ typedef struct DolcDiagnostic {
     DolcPlace place;
 } DolcDiagnostic;
 
-/* Return the number of diagnostics from the last check, and the diagnostic at `index`. Diagnostics
-   are sorted by file and position. */
+/* These two functions return the number of diagnostics from the last check, and the diagnostic at
+   `index`. Diagnostics are sorted by file and position. */
 DOLC_API size_t dolc_diagnostic_count(const Dolc *d);
 DOLC_API DolcDiagnostic dolc_diagnostic(const Dolc *d, size_t index);
 /* Returns all diagnostics with labels, notes and fixes. The format is "text", "json", "sarif" or
@@ -99,18 +99,20 @@ DOLC_API char *dolc_diagnostics_text(Dolc *d, const char *format);
    threads at the same time. */
 typedef struct DolcValidator DolcValidator;
 
-/* Creates a validator for a type: "shop.Order", "Order" if only one module declares that gene, or a
-   compound type such as "List<shop.Order>". dolc_check must have returned DOLC_OK. Returns NULL,
-   with an error diagnostic, if the type does not exist, memory runs out, or the sources have an
-   error that dolc_check does not detect. If LLVM is installed, the type's constraints are compiled
-   to native code, which takes tens of milliseconds. */
+/* Creates a validator for `type`, which is a qualified name ("shop.Order"), an unambiguous plain
+   name ("Order"), or a compound type ("List<shop.Order>"). dolc_check must have returned DOLC_OK.
+   If LLVM is installed, the type's constraints are compiled to native code, which takes tens of
+   milliseconds.
+
+   Returns NULL and adds an error diagnostic if the type does not exist or memory runs out. The same
+   happens if this call finds an error in the sources that dolc_check does not detect. */
 DOLC_API DolcValidator *dolc_validator(Dolc *d, const char *type);
 /* Returns DOLC_OK if `json` is a value of the type and satisfies all its constraints, otherwise
    DOLC_ERRORS or DOLC_NO_MEMORY. `json` need not be NUL-terminated and is not used after the
    call. */
 DOLC_API DolcStatus dolc_validate(DolcValidator *v, const char *json, size_t length);
-/* Return the diagnostics of the last validated document, whose path is reported as "<data>". They
-   are valid until the next call of dolc_validate. */
+/* These two functions return the diagnostics of the last validated document. The document's path is
+   reported as "<data>". The diagnostics are valid until the next call of dolc_validate. */
 DOLC_API size_t dolc_validator_diagnostic_count(const DolcValidator *v);
 DOLC_API DolcDiagnostic dolc_validator_diagnostic(DolcValidator *v, size_t index);
 /* Like dolc_diagnostics_text, for the last validated document. Also returns NULL if that document

@@ -19,8 +19,8 @@ bool is_compared_separately(const Comparison *c, const Def *old)
         return old->is_pub;
     if (m->is_std)
         return true; /* both versions use the same standard library */
-    /* The new version of a dependency permits its own breaking changes, but not those that it
-       causes in the modules that use it. */
+    /* A dependency's version bump excuses breaks in the dependency itself. It does not excuse the
+       breaks that result in the modules that use the dependency. */
     const Module *now = map_get(&c->after->by_name, map_key(m->name));
     return old->is_pub && m->requested && !(now && announces_breaks(now->version, m->version));
 }

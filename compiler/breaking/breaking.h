@@ -11,10 +11,11 @@
 
 #include "sema/sema.h"
 
-/* Reports every unannounced break as a diagnostic (E0951, E0952) in the session, which both
-   programs must belong to. The programs must be free of errors. Only requested modules are
-   compared. Modules are paired by name, except that if each program has exactly one requested
-   module, those two are paired. */
+/* Compares two programs and reports every unannounced break as a diagnostic (E0951, E0952). Both
+   programs must belong to session `s` and be free of errors.
+
+   Only the requested modules are compared, and they are paired by name. If each program has exactly
+   one requested module, those two are paired regardless of their names. */
 void breaking_compare(Session *s, Program *before, Program *after);
 
 #endif

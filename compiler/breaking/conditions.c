@@ -47,9 +47,9 @@ static const Term *mean_said(Reader *r, const Said *s)
     return s->parts.len == 1 ? parts[0] : term_and(r->terms, parts, s->parts.len);
 }
 
-/* Builds the term for a condition that is too large to have its calls inlined. The term has one
- * part for the condition, with calls represented by name, and one part for the definition of each
- * constant and function that the condition depends on. */
+/* Builds the term for a condition that is too large to inline its calls. The first operand of the
+   term is the condition, in which calls appear by name. The other operands are the definitions of
+   the constants and functions that the condition depends on. */
 static const Term *mean_by_names(Reader *r, const Said *s)
 {
     TermVec parts = {0};
@@ -111,9 +111,9 @@ static void add_way(const Reader *before, const Reader *after, uint32_t i, Cause
     vec_push(before->arena, &cause->new, same_name(after, n->def));
 }
 
-/* Finds the edited declaration that makes two versions of a condition differ. The conditions are
- * first compared without inlining. If they are equal that way, their dependencies are searched
- * breadth-first for one whose meaning changed. */
+/* Finds the edited declaration that makes two versions of a condition differ. First compares the
+   conditions without inlining calls. If they are equal, the edit must be in a dependency, so
+   searches the dependencies breadth-first for one whose meaning changed. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new)
 {
     Cause cause = {0};

@@ -38,8 +38,9 @@ static const Type *extra_bound(const Comparison *c, const TypeParamInfo *of,
     return NULL;
 }
 
-/* Returns a note on the first requirement of the new type parameter that the old one did not have,
-   or NULL. A requirement is a trait bound, or an operation that a generic body uses. */
+/* Checks whether the type parameter `new` has a requirement that `old` did not have. Returns a
+   diagnostic note about the first such requirement, or NULL. A requirement is a trait bound, or an
+   operation that the generic code applies to the type. */
 static const char *new_requirement(const Comparison *c, const Def *old, const Def *new)
 {
     Arena *a = c->session->arena;

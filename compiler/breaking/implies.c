@@ -20,8 +20,9 @@ static const Formula *fact(Reading *r, const char *kind, const Term *t)
                       0);
 }
 
-/* Encodes a term as a solver integer. An integer literal is itself, a string literal is a unique
-   number beyond the 64-bit range, and any other term is an unconstrained variable. */
+/* Encodes a term as an integer for the solver. An integer literal maps to its value, a string
+   literal to a unique number beyond the 64-bit range, and any other term to an unconstrained
+   variable. */
 static const Formula *number(Reading *r, const Term *t)
 {
     Formulas *f = r->syms.f;

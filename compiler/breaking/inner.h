@@ -25,7 +25,7 @@ typedef struct Comparison {
     Session *session;
     Program *before, *after;
     Module *old_module, *new_module; /* the modules that are being compared */
-    /* the new version of the gene whose members are being compared, or NULL */
+    /* while a gene's members are being compared: the new version of that gene; otherwise NULL */
     const Def *gene;
     /* Mask of the kinds of breakage (SOURCE, WIRE, ABI) to report. It is narrowed while private
        declarations are compared. */
@@ -37,11 +37,11 @@ typedef struct Comparison {
 
 typedef VEC(const Def *) Defs;
 
-/* breaking.c: returns the declaration of the new program that has the module and name of the
-   top-level declaration `old`, or NULL. */
+/* breaking.c: finds the top-level declaration `old` in the new program, by module and name. Returns
+   NULL if it no longer exists. */
 const Def *counterpart(const Comparison *c, const Def *old);
-/* Whether a breaking change of the top-level declaration `old` is reported for that declaration
-   itself, so that the declarations of the current module that use it need not report it. */
+/* Whether the top-level declaration `old` gets its own comparison. If so, its breaking changes are
+   reported there and need not be reported again for each declaration that uses it. */
 bool is_compared_separately(const Comparison *c, const Def *old);
 
 /* report.c: reports a change to the declaration or member `name`, unless a version bump or an
@@ -51,31 +51,35 @@ void change(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new, 
 /* Like change, but adds notes from `cause` that explain which edit led to the change. */
 void change_through(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new,
                     const Cause *cause);
-/* Whether the version change from `old` to `new` permits breaking changes, by rules 4 and 8 of
-   https://semver.org/spec/v2.0.0.html. Below 1.0.0 that takes a new minor version, as is common
-   practice, and below 0.1.0 any new version. */
+/* Whether going from version `old` to version `new` permits breaking changes
+   (https://semver.org/spec/v2.0.0.html, rules 4 and 8). A break normally requires a new major
+   version. Below 1.0.0 a new minor version is enough, as is common practice. Below 0.1.0 any new
+   version is enough. */
 bool announces_breaks(Version new, Version old);
 
-/* same.c: whether a type of the old and one of the new program are equal by name and structure. */
+/* same.c: whether type `a` of the old program and type `b` of the new program have the same name
+   and structure. */
 bool same_type(const Comparison *c, const Type *a, const Type *b);
-/* Whether a declaration of the old and one of the new program have the same qualified name. */
+/* Whether declaration `a` of the old program and declaration `b` of the new program have the same
+   qualified name. */
 bool same_def(const Comparison *c, const Def *a, const Def *b);
 
-/* conditions.c: a condition or value in one version of the program, as input to a comparison. It is
- * either the conjunction of the expressions `parts`, or the declaration `def`. */
+/* conditions.c: one side of a comparison: a condition or a value, taken from either the old or the
+   new program. It is the conjunction of the expressions in `parts` or, if `def` is set, that
+   declaration. */
 typedef struct Said {
     SLICE(Expr *) parts;
     /* the function parameters that `parts` may refer to; old and new ones are matched by
        position */
     SLICE(Def *) params;
-    TypeArgs types; /* the types for the type parameters in `parts`, where they are known */
+    TypeArgs types; /* type arguments to substitute in `parts`, if known */
     /* the constant, function or field to compare (for a field: its default value), or NULL */
     Def *def;
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;
 /* Compares two conditions. LOOSER means that the new condition accepts everything that the old one
-   accepted. OTHER includes the case that the relation is unknown. */
+   accepted. OTHER means that neither condition is known to imply the other. */
 Difference compare_said(const Comparison *c, const Said *old, const Said *new);
 /* Finds the edited constant or function that makes the two conditions differ. The result is empty
    if the condition itself was edited. */
@@ -85,8 +89,9 @@ Cause find_cause(const Comparison *c, const Said *old, const Said *new);
    values. Unlike compare_said, the prover reasons about arithmetic and can find a
    counterexample. */
 Acceptance compare_acceptance(Comparison *c, const ConstraintInfo *k);
-/* Searches for a call that the old function accepted but that violates the new function's
-   precondition at `requires`. Returns the call as text, or NULL if none was found. */
+/* Searches for arguments that the function `old` accepted but the function `new` rejects.
+   `requires` is the span of the new precondition to test. Returns the call as text, or NULL if none
+   was found. */
 const char *refused_call(Comparison *c, const Def *old, const Def *new, Span requires);
 
 /* rules.c */
@@ -98,10 +103,11 @@ void compare_loose_laws(Comparison *c);
 void compare_clauses(Comparison *c, const Def *old, const Def *new);
 void compare_defaults(Comparison *c, const FieldInfo *old, const FieldInfo *new);
 
-/* generics.c: compares a type parameter of `owner`, a declaration of the new program. */
+/* generics.c: compares the old and the new version of a type parameter. `owner` is the declaration
+   in the new program that the parameter belongs to. */
 void compare_type_param(Comparison *c, const Def *owner, const Def *old, const Def *new);
-/* Compares the type parameters of a gene, system or trait. Returns false if their number differs.
- */
+/* Compares the type parameters of a gene, system or trait. Returns false if the number of
+   parameters has changed. */
 bool compare_type_params(Comparison *c, const Def *old, const Def *new);
 
 /* exposed.c: compares the types that are reachable from `roots`, the declarations that the old

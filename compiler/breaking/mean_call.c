@@ -75,7 +75,8 @@ static Type *known_type(const Reader *r, Type *t)
     return type_subst(r->program->types, t, r->types.params, r->types.args, r->types.n);
 }
 
-/* If d is a method of a trait, returns the method with which `self` implements it, else d. */
+/* If `d` is a trait method, returns its implementation for the type `self`. Otherwise returns
+   `d`. */
 static Def *own_method(Def *d, const Type *self)
 {
     bool of_trait = d->parent && d->parent->kind == DEF_TRAIT;
@@ -91,7 +92,8 @@ static const Term *call_target(Reader *r, const CallTarget *t, const Type *recei
         types[i] = known_type(r, t->targs.data[i]);
     Def *d = own_method(t->def, t->targs.len ? types[0] : receiver);
     TypeArgs all = {d->fun->tparams.data, types, t->targs.len};
-    /* A trait method was resolved to a type's implementation, so use that type's type arguments. */
+    /* The call resolved to an implementation of a trait method. Use the type arguments of the
+       implementing type instead of those of the call. */
     if (d != t->def) {
         all.args = t->targs.len ? types[0]->args.data : NULL;
         all.n = t->targs.len ? types[0]->args.len : 0;

@@ -196,9 +196,11 @@ static const Term *mean_binary(Reader *r, Expr *e)
     return make(r, binary_op_text(op), parts, 2);
 }
 
-/* Returns whether the subexpression that was just translated compares only totally ordered values
- * (no floats). The caller clears r->partial before translating it and passes the flag's old value
- * as `partial`, which this function merges back into r->partial. */
+/* Returns true if the subexpression that was just translated compares only totally ordered values
+   (no floats).
+
+   Before translating the subexpression, the caller must save r->partial and clear it. `partial` is
+   the saved value; this function ORs it back into r->partial. */
 static bool is_total(Reader *r, bool partial)
 {
     bool total = !r->partial;
@@ -351,8 +353,8 @@ static const Term *mean_match(Reader *r, Expr *e)
     return all;
 }
 
-/* Translates the quantifier `e`, from binder number `from` on, into one nested TERM_ALL or TERM_ANY
-   per binder. */
+/* Translates the quantifier `e` into nested TERM_ALL or TERM_ANY terms, one per bound variable,
+   starting with the variable at index `from`. */
 static const Term *mean_binders(Reader *r, Expr *e, uint32_t from)
 {
     if (from == e->quant.binders.len)

@@ -22,8 +22,8 @@ typedef struct TypeArgs {
 /* A constant or function that a condition depends on, directly or indirectly. */
 typedef struct Named {
     Def *def;
-    /* Which declaration first referred to `def`, as its index in Reader.named plus 1. It is 0 if
-     * the condition itself refers to `def`. */
+    /* The declaration that first referred to `def`, stored as a 1-based index into Reader.named. 0
+       means that the condition refers to `def` directly. */
     uint32_t by;
 } Named;
 
@@ -51,8 +51,8 @@ typedef struct Reader {
     uint32_t left;
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
     VEC(Named) named; /* READ_NAMES only: the constants and functions used, in order of first use */
-    /* Identifies what is being translated: 0 for the condition itself, otherwise 1 plus the index
-       in `named` of a declaration that the condition uses. */
+    /* The declaration that is currently being translated, as a 1-based index into `named`. 0 means
+       the condition itself. */
     uint32_t by;
 } Reader;
 

@@ -75,9 +75,10 @@ static const FieldInfo *field_named(const TypeInfo *info, Sym name)
     return d->field;
 }
 
-/* Numbers the fields that `of` and `other` have in common, in the order of `of`. order[i] receives
- * the number of field `i`, or UINT32_MAX if `other` lacks that field. Comparing these numbers
- * instead of indexes means that inserting a field does not count as moving the later fields. */
+/* Ranks the fields that `of` shares with `other`, in the order in which `of` declares them.
+   order[i] receives the rank of field `i`, or UINT32_MAX if `other` lacks that field. Callers
+   compare ranks instead of indexes, so that inserting a field is not reported as moving all later
+   fields. */
 static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *order)
 {
     uint32_t n = 0;
@@ -95,7 +96,7 @@ static bool became_private(Comparison *c, const Def *old, const Def *new)
     return now;
 }
 
-/* `old` is a field of the gene `owner`, and `new` is a field of c->gene. */
+/* Compares two versions of a field. `old` belongs to the gene `owner`, and `new` to c->gene. */
 static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo *old,
                           const FieldInfo *new, bool moved)
 {
@@ -141,8 +142,8 @@ static void compare_fields(Comparison *c, const TypeInfo *old, const TypeInfo *n
 
 /* ---- methods ----------------- */
 
-/* Returns the operator of `info` with the symbol and the operand type of the old operator `m`, or
-   NULL. */
+/* Finds the operator in `info` that corresponds to the old operator `m`: it has the same symbol and
+   operand type. Returns NULL if there is none. */
 static const Def *operator_like(const Comparison *c, const TypeInfo *info, const Def *m)
 {
     for (uint32_t i = 0; i < info->methods.len; i++) {
@@ -207,8 +208,8 @@ static bool has_body(const Def *method)
     return method->fun->decl && method->fun->decl->body;
 }
 
-/* Compares the methods that the type `old` has from the default bodies of `trait`. Other modules
-   can call them even if the trait is private. */
+/* Compares the default methods that the type `old` inherits from `trait`. Other modules can call
+   these methods even if the trait is private. */
 static void compare_default_methods(Comparison *c, const Def *trait, const Def *old, const Def *new)
 {
     for (uint32_t i = 0; i < trait->trait->methods.len; i++) {
@@ -220,7 +221,7 @@ static void compare_default_methods(Comparison *c, const Def *trait, const Def *
             change(c, CHANGE_REMOVED, m->name, m->span, nowhere, NULL);
         else if (n->parent->kind == DEF_TRAIT)
             compare_functions(c, m, n);
-        else /* an override, whose signature the checker has compared with the trait's */
+        else /* an override; the type checker has already verified its signature */
             compare_clauses(c, m, n);
     }
 }
@@ -239,7 +240,8 @@ static void compare_implemented(Comparison *c, const Def *old, const Def *new)
     }
 }
 
-/* `G { ...x }` accepts a value of any ancestor of G, so G must keep its public ancestors. */
+/* Reports a gene that no longer extends one of its public ancestors. This breaks users because the
+   spread `G { ...x }` accepts an `x` of any ancestor type of G. */
 static void compare_ancestors(Comparison *c, const Def *old, const Def *new)
 {
     for (Type *t = old->info->extends; t; t = sema_extended(c->before->types, t)) {
@@ -322,12 +324,13 @@ void compare_functions(Comparison *c, const Def *old, const Def *new)
             break;
         }
     for (uint32_t i = 0; i < g->tparams.len; i++)
-        if (g->tparams.data[i]->parent == new) /* not a type parameter of the enclosing type */
+        if (g->tparams.data[i]->parent == new) /* skip those of the enclosing type */
             compare_type_param(c, new, f->tparams.data[i], g->tparams.data[i]);
     if (f->result->kind == TY_RESULT && has_flag(f, FUN_ATOMIC) != has_flag(g, FUN_ATOMIC))
         change(c, has_flag(f, FUN_ATOMIC) ? CHANGE_ATOMIC_REMOVED : CHANGE_ATOMIC_ADDED, new->name,
                old->span, new->span, NULL);
-    /* A trait method without a body has only the effects of its implementations. */
+    /* A trait method without a body has no effects of its own; they come from its
+       implementations. */
     bool has_own_effects = has_body(new) || is_host(new);
     if (has_own_effects && !(f->effects & EFF_IMPURE) && g->effects & EFF_IMPURE)
         change(c, CHANGE_IMPURE, new->name, old->span, new->span, NULL);

@@ -7,8 +7,8 @@
 
 static const Span nowhere = {0, 0};
 
-/* Returns a note such as "`x` was valid, and is not any more", where `what` is the counterexample
- * and `was` is the adjective ("valid"). Returns NULL if `what` is NULL. */
+/* Formats the note "`<what>` was <was>, and is not any more". `what` is a counterexample, and `was`
+   is an adjective such as "valid". Returns NULL if `what` is NULL. */
 static const char *no_longer(const Comparison *c, const char *what, const char *was)
 {
     return what ? arena_printf(c->session->arena, "`%s` was %s, and is not any more", what, was)
@@ -20,8 +20,8 @@ static Said said(Expr **parts, uint32_t n)
     return (Said){.parts = {parts, n}};
 }
 
-/* Reports a condition that rejects something that it used to accept. `lost` describes a
-   counterexample, or is NULL. */
+/* Reports that a condition now rejects values that it used to accept. `lost` describes one such
+   value, or is NULL. */
 static void report_condition(Comparison *c, ChangeKind kind, Sym name, const Said *old, Span was,
                              const Said *new, Span is, const char *lost)
 {
@@ -68,8 +68,8 @@ static bool same_text(const Session *s, Span a, Span b)
     return n == m && memcmp(x, y, n) == 0;
 }
 
-/* Each new constraint is compared with the conjunction of all old constraints. If they imply it, it
-   breaks nothing, regardless of its name. */
+/* Compares each new constraint with the conjunction of all old constraints. A new constraint that
+   follows from the old ones is not a breaking change, even if its name is new. */
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new)
 {
     const Constraints olds = all_constraints(c->session->arena, old);
@@ -126,7 +126,8 @@ static bool binds(const LawInfo *l)
     return l->body && l->name && !l->temporal;
 }
 
-/* A law, and for the law of a trait optionally the type whose methods the law calls. */
+/* A law to compare. If the law belongs to a trait, `types` may specify the implementing type, so
+   that calls in the law resolve to that type's methods. */
 typedef struct AppliedLaw {
     LawInfo *law;
     TypeArgs types; /* binds the trait's Self; empty for all other laws */
@@ -204,8 +205,8 @@ static Laws all_laws(Arena *a, const TypeInfo *info)
     return all;
 }
 
-/* Whether the new law `l` belongs to a trait that `old` already implemented, and is reported as a
-   change of that trait. */
+/* Whether the new law `l` is already reported as a change to its trait, so that it need not be
+   reported again for the implementing type `old`. */
 static bool is_reported_for_trait(Comparison *c, const TypeInfo *old, LawInfo *l)
 {
     for (uint32_t i = 0; binds(l) && i < old->traits.len; i++) {

@@ -19,7 +19,7 @@ static uint32_t position(const Def *param)
         while (i < t->args.len && t->args.data[i]->def != param)
             i++;
         if (i == t->args.len)
-            i = UINT32_MAX; /* Self: use an index that does not depend on the parameter count */
+            i = UINT32_MAX; /* Self: a fixed index, whatever the number of parameters */
     }
     return i;
 }

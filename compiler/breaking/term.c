@@ -30,8 +30,8 @@ static Sym key_of(Terms *t, const Term *model, size_t text_len)
     out_bytes(&o, (const char *)&model->integer, sizeof model->integer);
     for (uint32_t i = 0; i < model->parts.len; i++)
         out_bytes(&o, (const char *)&model->parts.data[i]->id, sizeof model->parts.data[i]->id);
-    /* Append a separator and the number of parts, so that the text cannot be mistaken for more
-       parts. */
+    /* Append a separator and the number of operands. Otherwise the bytes of the text could be
+       mistaken for further operand ids, and two different terms could get the same key. */
     out_char(&o, '\0');
     out_u64(&o, model->parts.len);
     out_char(&o, ' ');
@@ -129,9 +129,9 @@ static void insert_part(Arena *a, TermVec *parts, const Term *x)
     parts->data[at] = x;
 }
 
-/* Builds a TERM_AND or TERM_OR with flattened, sorted and deduplicated operands. The constant
- * `idle` is dropped from the operands (true for AND), and the constant `final` decides the result
- * (false for AND). */
+/* Builds a TERM_AND or TERM_OR with flattened, sorted and deduplicated operands. `idle` is the
+   identity element (true for AND), which is dropped. `final` is the absorbing element (false for
+   AND), which becomes the result. */
 static const Term *junction(Terms *t, TermKind kind, const Term *const *parts, uint32_t n)
 {
     TermKind idle = kind == TERM_AND ? TERM_TRUE : TERM_FALSE;

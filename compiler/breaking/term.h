@@ -21,11 +21,11 @@ typedef enum TermKind {
     TERM_LT,
     TERM_LE,
     TERM_EQ,
-    TERM_NE, /* LT, LE, EQ and NE have two operands */
+    TERM_NE, /* TERM_LT, TERM_LE, TERM_EQ and TERM_NE each have two operands */
     TERM_IN, /* operands: a value and a collection */
     TERM_LIST,
     TERM_ALL,
-    TERM_ANY /* operands of ALL and ANY: a list and a predicate */
+    TERM_ANY /* TERM_ALL and TERM_ANY have two operands: a list and a predicate */
 } TermKind;
 
 typedef struct Term Term;
@@ -67,8 +67,8 @@ const Term *term_compare(Terms *t, BinaryOp op, const Term *a, const Term *b, co
    term_not. */
 const Term *term_choose(Terms *t, const Term *cond, bool total, const Term *yes, const Term *no);
 
-/* implies.c: returns true if `p` provably implies `q`, and false if it does not or the solver
-   cannot decide. */
+/* implies.c: returns true if the solver proves that `p` implies `q`. Returns false if the
+   implication is false or cannot be decided. */
 bool term_implies(const Term *p, const Term *q);
 
 #endif

@@ -13,7 +13,7 @@ struct Values {
     Program *program;
     Terms *terms;
     HProgram *hir; /* the expressions lowered so far; created on first use */
-    Map known;     /* maps an Expr to its Known */
+    Map known;     /* cache: maps an Expr to the result of evaluating it (a Known) */
 };
 
 Values *values_new(Program *p, Terms *terms)
@@ -100,7 +100,7 @@ static bool is_closed(Expr *e)
 typedef struct Reading {
     Terms *terms;
     Layouts layouts;
-    uint32_t left; /* number of parts that may still be added to the term */
+    uint32_t left; /* remaining size budget for the term, in nodes */
 } Reading;
 
 static const Term *term_of(Reading *r, const HType *t, const Word *v);

@@ -1,5 +1,5 @@
-/* Checks data files against the types of a program. Values that do not fit a type or violate a
-   constraint are reported as diagnostics at their place in the data. */
+/* Checks data files against the types of a program. A value that does not match its type or
+   violates a constraint is reported as a diagnostic that points into the data file. */
 #ifndef DOLC_DATA_DATA_H
 #define DOLC_DATA_DATA_H
 
@@ -15,11 +15,12 @@ typedef enum DataFormat {
 
 /* returns DATA_FORMATS if no format has this name */
 DataFormat data_format_named(const char *name);
-DataFormat data_format_of_file(const char *path); /* from the suffix; DATA_FORMATS if unknown */
+/* guesses the format from the file extension; returns DATA_FORMATS if it is unknown */
+DataFormat data_format_of_file(const char *path);
 
-/* Returns the type with this name in DOL syntax: a gene ("module.Gene", or "Gene" if it is unique),
-   or a type made of genes ("List<module.Gene>"). Returns NULL if there is none or the name is
-   ambiguous; *near is then a suggestion or NULL. */
+/* Looks up a type by its name in DOL syntax. The name is a gene ("module.Gene", or just "Gene" if
+   unambiguous) or a compound type ("List<module.Gene>"). Returns NULL if the name is unknown or
+   ambiguous, and then sets *near to a suggested name or NULL. */
 HType *data_type_named(HProgram *p, const char *name, const char **near);
 
 typedef struct DataCheck {
@@ -49,8 +50,8 @@ typedef struct DataBatch {
 } DataBatch;
 void data_batch_begin(DataBatch *b, const DataCheck *c);
 void data_batch_end(DataBatch *b);
-/* Accounts for `bytes` more input, first starting a new batch if the current one would become too
-   large. */
+/* Adds `bytes` to the size of the batch. If that would make the batch too large, starts a new batch
+   first. */
 void data_batch_take(DataBatch *b, size_t bytes);
 
 /* The source text of one value: a whole file, or one line of JSON Lines. A line is added to the
@@ -58,16 +59,16 @@ void data_batch_take(DataBatch *b, size_t bytes);
 typedef struct DataText {
     const char *path, *text;
     size_t len;
-    uint32_t lines_before; /* number of lines before it in the file */
+    uint32_t lines_before; /* number of lines in the file before `text` */
     uint64_t bytes_before;
-    SourceFile *source; /* NULL until there is an error */
-    /* Points to the number of bytes of the file that have been copied into the source map so far.
-     * NULL if the caller has already set `source`. */
+    SourceFile *source; /* the text's entry in the source map; NULL until an error is reported */
+    /* Points to a running total of the bytes copied from this file into the source map, which is
+       used to enforce a memory limit. NULL if the caller has already set `source`. */
     size_t *kept;
 } DataText;
 
 void data_report_syntax(const DataCheck *c, DataText *t, const char *language, const JsonError *e);
-/* Converts the value to the type, checks it, and reports errors. */
+/* Converts `json` to the type being checked against, checks its constraints, and reports errors. */
 void data_check_value(DataBatch *b, DataText *t, const JsonValue *json);
 
 void data_check_json(const DataCheck *c, const char *path);

@@ -19,7 +19,7 @@ typedef struct Lines {
     const char *path;
     Out text;       /* text that was read but not checked yet */
     uint32_t line;  /* number of lines checked so far */
-    uint64_t bytes; /* number of bytes in these lines */
+    uint64_t bytes; /* number of bytes checked so far */
     size_t kept;
 } Lines;
 

@@ -45,8 +45,8 @@ static uint32_t quoted_end(const DataText *t, uint32_t at)
     return at < t->len ? at + 1 : at;
 }
 
-/* The span of the value at `offset`: all of a scalar, but only the first character of an object or
-   array. */
+/* Returns the span to underline for the JSON value at `offset`. It covers a scalar entirely, but
+   only the opening bracket of an object or array. */
 static Span extent(const DataCheck *c, DataText *t, uint32_t offset)
 {
     uint32_t base = base_of(c, t), at = offset;
@@ -174,8 +174,8 @@ void data_check_value(DataBatch *b, DataText *t, const JsonValue *json)
         if (errors.data[i].lost)
             vec_push(b->arena, &lost.places, errors.data[i].lost);
     }
-    /* Skip the constraints if reading stopped at the error limit. `lost`, the list of parts that
-     * could not be read, may then be incomplete, and a constraint could read a missing part. */
+    /* Skip the constraints if reading stopped at the error limit. In that case `lost` may not list
+       every unreadable part of the value, so a constraint could access a part that is missing. */
     if (value.words && errors.len < EVAL_JSON_MAX_ERRORS)
         check_constraints(b, t, json, value, &lost);
 }

@@ -73,7 +73,7 @@ static const char *def_look(const Def *d)
 /* State for stripping the common indentation from all lines after the first. */
 typedef struct Margin {
     uint32_t indent;
-    bool at_start; /* at the start of a line, where the common indentation is skipped */
+    bool at_start; /* true at the start of a line, where indentation must be skipped */
     uint32_t column;
 } Margin;
 
@@ -127,7 +127,8 @@ static const Ref *ref_at(const Site *s, uint32_t lo, uint32_t hi)
     return NULL;
 }
 
-/* Writes a name as a link to its declaration. The name in the declaration itself gets no link. */
+/* Writes a name as a link to its declaration. At the declaration itself, the name is written
+   without a link. */
 static void name(Site *s, const Page *from, Margin *m, const Ref *r, const char *look,
                  const char *text, uint32_t len, Inlines *to)
 {

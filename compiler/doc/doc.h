@@ -43,9 +43,9 @@ typedef struct DocFiles {
 void doc_make(Session *s, Program *p, const char *const *search, const DocOptions *options,
               DocFiles *files);
 
-/* Called for each name in documentation that refers to `d`, whether in a link, in backticks or in
-   an example. `at` is the span of the name. `is_short` is true for the shorthand `T { x }`, where
-   the name is both a field and a variable. */
+/* Callback for a mention of the declaration `d` in documentation: in a link, in backticks or in an
+   example. `at` is the span of the name. `is_short` is true for the shorthand `T { x }`, where `x`
+   names both a field and a variable. */
 typedef void DocMentionFn(void *user, Span at, Def *d, bool is_short);
 /* Calls f for every mention of a declaration in the documentation of the requested modules. The
    program may have errors. `search` has the same meaning as for doc_make. */
@@ -55,18 +55,19 @@ void doc_mentions(Session *s, Program *p, const char *const *search, DocMentionF
 typedef struct DocExample {
     const char *module; /* the module whose documentation contains the example */
     Span place;         /* the location of the opening fence */
-    Def *run;         /* the example, compiled to a parameterless function of DocExamples.program */
-    const void *text; /* opaque; used by doc_example_place */
+    Def *run;           /* the example as a parameterless function in DocExamples.program */
+    const void *text;   /* opaque; used by doc_example_place */
 } DocExample;
 typedef struct DocExamples {
-    Session *session; /* the session of the examples; the caller frees it */
-    /* the program made from the examples, which has no errors; NULL if there are no examples */
+    Session *session; /* the session in which the examples were checked; the caller must free it */
+    /* an error-free program built from the examples, or NULL if there are no examples */
     Program *program;
     VEC(DocExample) all;
     uint32_t broken; /* number of examples that were skipped because of errors */
 } DocExamples;
-/* Builds a program from the examples in the documentation of `p`, which must have no errors. Only
-   examples that consist of statements, not declarations, are listed as runnable. */
+/* Builds a program from the examples in the documentation of `p`. `p` must be free of errors. An
+   example is listed as runnable if it consists of statements; examples that consist of declarations
+   are not listed. */
 DocExamples doc_examples(Session *s, Program *p, const char *const *search);
 /* Maps a span in the compiled example back to its location in the documentation. */
 Span doc_example_place(const DocExample *x, Span at);

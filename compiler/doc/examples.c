@@ -15,7 +15,7 @@ typedef struct Example {
     Span fence;
     bool fails, seen_error;
     const Module *module; /* the module being documented */
-    SourceFile *file;     /* belongs to the session of the examples */
+    SourceFile *file;     /* owned by the session in which the examples are checked */
     VEC(LineMap) lines;
 } Example;
 typedef VEC(Example *) Examples;
@@ -30,8 +30,9 @@ typedef struct Collector {
 
 /* ---- the text after the fence -------------------------------------------------------------- */
 
-/* Parses the info string of a fenced block, such as "dol,fail" or "dol,ignore why". Returns whether
-   the block is DOL code that must be checked. Sets *fails if it is expected to have errors. */
+/* Parses the text after the opening fence of a code block, such as "dol,fail" or "dol,ignore
+   <reason>". Returns whether the block is DOL code that must be checked. Sets *fails if the code is
+   expected to have errors. */
 static bool is_checked(Site *s, const Doc *doc, const Fence *f, bool *fails)
 {
     Line info = f->info;
@@ -105,7 +106,8 @@ static bool is_one_of(const char *word, const char *const *words)
     return false;
 }
 
-/* Whether the word begins a declaration. Otherwise the example is the body of a function. */
+/* Whether `word`, the first word of an example, begins a declaration. If not, the example is
+   treated as a function body. */
 static bool is_declaration(const char *word)
 {
     static const char *const words[] = {
@@ -115,9 +117,9 @@ static bool is_declaration(const char *word)
     return is_one_of(word, words) || *word == '@' || *word == '#';
 }
 
-/* Writes the `use` lines for an example. They import everything that the documented module exports.
- * Unless `own_imports` says that the example has `use` lines of its own, they also repeat the
- * module's imports. */
+/* Writes the `use` lines for an example. The example always imports everything that the documented
+   module exports. If the example has no `use` lines of its own (`own_imports` is false), it also
+   gets a copy of that module's imports. */
 static void put_imports(Collector *c, Out *o, bool own_imports)
 {
     const Module *m = c->page->module;

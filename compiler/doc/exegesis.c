@@ -9,7 +9,7 @@
 enum { DEEPEST = 12, MAX_COLUMNS = 64 };
 
 typedef struct Reader {
-    const Exegesis *x; /* NULL if only fenced blocks are wanted */
+    const Exegesis *x; /* NULL when only scanning for fenced code blocks */
     Arena *arena;
     FenceFn *on_fence;
     void *user;
@@ -66,7 +66,8 @@ static uint32_t heading_level(Line l)
     return n >= 1 && n <= 6 && n < l.len && l.text[n] == ' ' ? n : 0;
 }
 
-/* Returns the length of the fence, or 0 if the line is not a fence. */
+/* If the line is a code fence such as ```, returns the number of fence characters. Otherwise
+   returns 0. */
 static uint32_t fence_of(Line l)
 {
     l = trim(l);
@@ -482,9 +483,9 @@ const char *exegesis_summary(Site *s, const Doc *doc)
 
 /* ---- source locations ---------------------------------------------------------------------- */
 
-/* Doc.text is a copy of the documentation without indentation and comment markers, so its offsets
- * differ from those in the source. To find the span, search the source for each line of Doc.text in
- * turn. */
+/* Maps a range of Doc.text back to a source span. Doc.text has had its indentation and comment
+   markers removed, so its offsets differ from those in the source. This function therefore searches
+   the source for each line of Doc.text in turn. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len)
 {
     uint32_t size;

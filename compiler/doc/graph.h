@@ -28,8 +28,8 @@ struct Graph {
     const char *svg;  /* the drawing; NULL before graphs_draw or if it failed */
 };
 
-/* Creates an empty graph on page `p` and appends a block for it to `to`. The graph's id is derived
-   from "graph-" and `what`. */
+/* Creates an empty graph on page `p` and appends a block that displays it to `to`. The graph's id
+   is "graph-<what>", made unique on the page. */
 Graph *graph_new(Site *s, Page *p /* NULL: the index */, const char *what, const char *title,
                  Blocks *to);
 uint32_t graph_node(Site *s, Graph *g, const char *label, const char *href, const char *cls);
@@ -37,8 +37,8 @@ void graph_edge(Site *s, Graph *g, uint32_t from, uint32_t to, const char *label
 /* Draws all graphs of the site. Returns false if the drawing program failed. */
 bool graphs_draw(Site *s);
 
-/* imports.c: the import graph. imports_blocks shows the imports and importers of one module, and
-   imports_overview those of all modules. */
+/* imports.c: draws import graphs. imports_blocks shows what one module imports and which modules
+   import it. imports_overview shows the imports between all modules. */
 void imports_blocks(Site *s, Page *p, Blocks *to);
 void imports_overview(Site *s, Blocks *to);
 

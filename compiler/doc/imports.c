@@ -54,10 +54,10 @@ void imports_blocks(Site *s, Page *p, Blocks *to)
 
 typedef struct Edges {
     uint32_t nodes;
-    bool *has; /* adjacency matrix: has[from * nodes + to] */
+    bool *has; /* adjacency matrix, indexed by from * nodes + to */
 } Edges;
 
-/* Whether `to` is reachable from `from` without the direct edge, which makes that edge
+/* Whether some path other than the direct edge leads from `from` to `to`. If so, the direct edge is
    redundant. */
 static bool has_detour(const Edges *e, uint32_t from, uint32_t to, bool *seen, uint32_t *todo)
 {

@@ -108,7 +108,8 @@ static const char *code_of(const Scan *s, uint32_t lo, uint32_t hi)
     return text;
 }
 
-/* Parses a code span. The span becomes a link if it is an unambiguous name. */
+/* Parses a code span. If its text names exactly one declaration, the span becomes a link to that
+   declaration. */
 static uint32_t scan_code(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 {
     uint32_t n = run_of(s, at, hi), end = code_end(s, at, hi);
@@ -289,7 +290,7 @@ static uint32_t scan_bracket(Scan *s, uint32_t at, uint32_t hi, uint32_t depth, 
     return end;
 }
 
-/* Parses an autolink: <https://…> or a bare https://…. */
+/* Parses an autolink, which is a URL either in angle brackets or bare in the text. */
 static uint32_t scan_address(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 {
     bool angle = s->text[at] == '<';
@@ -310,8 +311,8 @@ static uint32_t scan_address(Scan *s, uint32_t at, uint32_t hi, Inlines *to)
 
 /* ---- emphasis ------------------------------------------------------------------------------ */
 
-/* Returns the position of the closing delimiter for the emphasis that opens at `at` with `width`
-   '*' or '_' characters. Returns 0 if there is none. */
+/* Finds the end of the emphasis that opens at `at`. The delimiter is a run of `width` asterisks or
+   underscores. Returns the position of the closing delimiter, or 0 if there is none. */
 static uint32_t emphasis_end(const Scan *s, uint32_t at, uint32_t hi, uint32_t width)
 {
     char c = s->text[at];

@@ -7,7 +7,8 @@
 typedef struct Printer {
     Out *o;
     uint32_t indent; /* indentation of the lines in a list item */
-    bool in_cell;    /* in a table cell, which must be one line with no unescaped '|' */
+    /* true inside a table cell, where newlines and unescaped '|' are not allowed */
+    bool in_cell;
 } Printer;
 
 static void put_blocks(Printer *p, const Blocks *list);

@@ -19,8 +19,8 @@ Inlines *fact(Site *s, Block **list, Blocks *to, const char *what)
     return para;
 }
 
-/* Writes links to the declarations that use `e`, grouped by module, starting with the module of
-   page `p`. */
+/* Writes links to the declarations that use `e`, grouped by module. The module that page `p`
+   documents comes first. */
 static void put_users(Site *s, Page *p, const Entry *e, Inlines *to)
 {
     bool any = false;

@@ -5,14 +5,15 @@
 
 /* ---- links and code in back quotes --------------------------------------------------------- */
 
-/* Whether [from, to) is the name of d, which may contain dots. */
+/* Whether text[from, to) equals the name of `d`. The name may contain dots. */
 static bool spells(const char *text, uint32_t from, uint32_t to, const Def *d)
 {
     return d->name && d->name->len == to - from &&
            memcmp(text + from, d->name->text, to - from) == 0;
 }
 
-/* Returns the start of the segment that ends at `at`. */
+/* Returns the start of the segment of a qualified name (such as `b` in `a.b`) that ends at offset
+   `at`. */
 static uint32_t segment_before(const char *text, uint32_t at)
 {
     while (at && text[at - 1] != '.' && text[at - 1] != ':')
@@ -20,8 +21,8 @@ static uint32_t segment_before(const char *text, uint32_t at)
     return at;
 }
 
-/* Reports each segment of a qualified name separately. In `a.b.Gene::Variant`, `Variant` refers to
-   `d`, `Gene` to its parent, and so on from right to left. */
+/* Reports a mention for each segment of a qualified name, from right to left. In
+   `a.b.Gene::Variant`, `Variant` refers to `d`, `Gene` refers to the parent of `d`, and so on. */
 void site_mention(Site *s, const char *text, uint32_t len, Span at, const Def *d)
 {
     uint32_t end = len > 2 && memcmp(text + len - 2, "()", 2) == 0 ? len - 2 : len;

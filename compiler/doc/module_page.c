@@ -86,8 +86,8 @@ static void signature(Site *s, Page *p, const Def *d, Blocks *to)
     }
 }
 
-/* Whether the part of the declaration before its '{' contains more than the keyword and the
- * name. */
+/* Whether the declaration's header says more than just `gene Name`, for example because it has type
+   parameters or `extends`. */
 static bool says_more(const Def *d)
 {
     if (d->kind == DEF_CONST)

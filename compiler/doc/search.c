@@ -45,7 +45,8 @@ void search_index(Site *s, Out *o)
     for (uint32_t i = 0; i < s->entries.len; i++) {
         const Entry *e = s->entries.entries[i].value;
         if (map_key(e->def) != s->entries.entries[i].key)
-            /* skip the second key of a shared entry (a field and its inline enumeration) */
+            /* a field and its inline enumeration share one entry under two keys; list it only
+               once */
             continue;
         const char *summary = exegesis_summary(s, def_doc(e->def));
         bool plain = !*summary && e->def->kind != DEF_CONSTRAINT && e->def->kind != DEF_LAW;

@@ -33,8 +33,8 @@ const char *page_id(Site *s, Page *p, const char *wanted)
     return unique(s, &p->ids, wanted);
 }
 
-/* Returns the name with '-' in place of characters that are unsafe in an id. "operator -" becomes
-   "operator-sub". */
+/* Returns an HTML id for `d`: its name, with unsafe characters replaced by '-'. Operators are
+   spelled out, so "operator -" becomes "operator-sub". */
 static const char *id_of_name(Site *s, const Def *d)
 {
     if (d->kind == DEF_FUN && d->fun->decl && d->fun->decl->flags & FUN_OPERATOR) {
@@ -125,8 +125,8 @@ static bool is_shown(const Site *s, const Def *d)
     return kind && d->name && (d->is_pub || s->options->private_too);
 }
 
-/* Creates the entries of a page. Top-level declarations are added before any members, so that they
-   win if ids collide. */
+/* Creates the entries of a page. Top-level declarations are added before members, so that if two
+   ids collide, the top-level declaration keeps the id without a numeric suffix. */
 static void fill_page(Site *s, Page *p)
 {
     const Module *m = p->module;

@@ -20,7 +20,8 @@ struct Entry {
     Page *page;
     const char *anchor; /* id on its page: "SeptalGate.state" */
     uint32_t index;     /* index in the list of all entries */
-    VEC(Entry *) users; /* declarations that mention it, in source order without duplicates */
+    /* declarations that refer to this one, in source order, without duplicates */
+    VEC(Entry *) users;
 };
 
 /* The tokens of a file, for syntax highlighting. The file is lexed again in a separate session. */
@@ -37,10 +38,10 @@ struct Page {
     const char *file;     /* "enr.core.html" */
     VEC(Entry *) entries; /* documented top-level declarations, in source order */
     ModuleList uses;      /* imported modules, sorted by name, without duplicates */
-    ModuleList used_by;   /* documented modules that import it, by name */
+    ModuleList used_by;   /* documented modules that import this module, sorted by name */
     Map ids;              /* set of the lower-cased ids in use on the page; see page_id */
     Blocks blocks;
-    const char *summary; /* first sentence of its exegesis, or "" */
+    const char *summary; /* first sentence of the module's exegesis, or "" */
 };
 
 typedef struct Site {
@@ -55,7 +56,7 @@ typedef struct Site {
        Entry. */
     Map entries;
     Map page_of;         /* maps a Module to its Page */
-    VEC(Graph *) graphs; /* in the order of the pages */
+    VEC(Graph *) graphs; /* all graphs, in page order */
     Map paints;          /* maps a SourceFile to its Paint */
     /* Callback for each name that the documentation mentions. Set only by doc_mentions, which
        generates no pages. */
@@ -70,13 +71,14 @@ typedef struct Site {
 void site_collect(Site *s);
 void site_free(Site *s);                        /* frees what is not allocated in the arena */
 Entry *site_entry(const Site *s, const Def *d); /* returns NULL if d is not documented */
-/* Returns the URL of `d` relative to the page `from` (NULL for the index), or NULL if `d` is not
-   documented. */
+/* Returns the URL of `d`, relative to the page `from`. Pass NULL as `from` for the index page.
+   Returns NULL if `d` is not documented. */
 const char *site_href(const Site *s, const Page *from, const Def *d);
 const char *entry_href(const Site *s, const Page *from, const Entry *e);
 /* Returns the source location of the declaration, such as "core.dol:17". */
 const char *site_place(const Site *s, const Def *d);
-/* Returns `wanted`, with a number appended if necessary to make it unique on the page. */
+/* Returns an id that is unique on page `p`: `wanted`, with a number appended if it is already
+   taken. */
 const char *page_id(Site *s, Page *p, const char *wanted);
 
 /* --- mentions.c: both functions call Site.mentioned. The first reports that the name `text` at
@@ -91,7 +93,8 @@ void site_uses(Site *s);
 typedef struct Exegesis {
     Site *site;
     const Page *page; /* links are relative to this page */
-    const Def *def;   /* the documented declaration, where name lookup starts; or NULL */
+    /* the declaration being documented, or NULL; name lookup starts in its scope */
+    const Def *def;
     const Doc *doc;
     uint32_t level; /* level of its topmost headings */
 } Exegesis;
@@ -106,8 +109,8 @@ void code_link(Site *s, const Page *from, const Def *d, const char *text, Inline
 /* Writes the name of a type, linked if the type is documented. Used for inferred types, which have
    no source text to copy. */
 void code_type(Site *s, const Page *from, Type *t, Inlines *to);
-/* Writes code that is in no file of the session, such as an example in documentation. Names are
-   resolved in the scope of the documented declaration and become links. */
+/* Writes highlighted code that does not come from a source file, such as an example in
+   documentation. Names are resolved in the scope of the documented declaration and become links. */
 void code_text(const Exegesis *x, const char *text, uint32_t len, Inlines *to);
 
 /* --- exegesis.c, inlines.c: documentation as blocks */
@@ -126,11 +129,12 @@ typedef VEC(Line) TextLines;
 void exegesis_inlines(const Exegesis *x, const Line *lines, uint32_t n, Inlines *to);
 /* Returns the source span of the `len` bytes at `text`, which must point into doc->text. */
 Span doc_place(const Session *s, const Doc *doc, const char *text, uint32_t len);
-/* Whether the documentation is an `exegesis { … }`, in which unpaired braces need a backslash. */
+/* Whether the documentation is written as an `exegesis { … }` block. In such a block, unpaired
+   braces must be escaped with a backslash. */
 bool doc_has_braces(const Session *s, const Doc *doc);
 
-/* A fenced code block. `info` is the text after the opening fence, such as "dol,ignore the
- * reason". */
+/* A fenced code block. `info` is the text after the opening fence, such as "dol,ignore
+   <reason>". */
 typedef struct Fence {
     Line info;
     const Line *lines; /* the lines between the fences */
@@ -152,17 +156,18 @@ void site_examples(Site *s);
 
 /* --- module_page.c, members.c, index_page.c */
 void module_page(Site *s, Page *p);
-/* Documents the members of a declaration, with headings of `level` + 1. */
+/* Documents the members of a declaration. Their headings have level `level` + 1. */
 void members_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);
-/* Writes the documentation of a declaration. Its headings are shifted so that the highest ones have
- * level `level`. */
+/* Writes the documentation of a declaration. Heading levels are shifted so that the outermost
+   headings are at `level`. */
 void doc_blocks(Site *s, Page *p, const Def *d, uint32_t level, Blocks *to);
 /* Writes heading, signature, documentation, contract, effects and uses of a function. */
 void fun_blocks(Site *s, Page *p, const Entry *e, uint32_t level, Blocks *to);
 /* Writes the heading of a group of members, such as "Constraints", with the CSS class "group". */
 void group_heading(Site *s, Blocks *to, uint32_t level, const char *title);
-/* Appends an item labelled `what`, such as "Used by", to a declaration's list of facts, and returns
-   the item's text for the caller to continue. If *list is NULL, first creates the list in `to`. */
+/* Appends an item with the label `what`, such as "Used by", to the bulleted list *list under a
+   declaration. Returns the item's contents, so that the caller can add text after the label. If
+   *list is NULL, the list is first created in `to`. */
 Inlines *fact(Site *s, Block **list, Blocks *to, const char *what);
 void users_fact(Site *s, Page *p, const Entry *e, Block **list, Blocks *to);
 Block *entry_heading(Site *s, const Entry *e, uint32_t level, const char *badge, Blocks *to);

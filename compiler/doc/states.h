@@ -9,13 +9,13 @@ enum { MAX_STATES = 64 };
 typedef uint64_t States; /* a set of variants: bit i is variant i */
 
 typedef struct Step {
-    uint32_t from, to;      /* indices of variants; from is UINT32_MAX for an initial state */
+    uint32_t from, to;      /* variant indexes; `from` is UINT32_MAX if `to` is an initial state */
     VEC(const Def *) where; /* functions that contain the transition, without duplicates */
 } Step;
 
 typedef struct Machine {
     const EnumInfo *states;
-    VEC(Step) steps; /* sorted by from and to; initial states come first */
+    VEC(Step) steps; /* sorted by (from, to), with initial states first */
 } Machine;
 
 /* Fills *m with the state transitions of the enumeration `e` that appear in the code. A transition

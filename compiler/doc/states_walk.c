@@ -1,17 +1,17 @@
-/* Finds the transitions between states in the code. It walks each function once and keeps track of
-   the states that each place may be in, which it learns from matches, conditions, early returns and
-   contracts. A change of state is
+/* Finds state transitions in the code. Each function is walked once, tracking the possible states
+   of each Place (a variable, or a field such as `gate.state`). Matches, conditions, early returns
+   and contracts narrow those states. The following are treated as transitions:
 
-     - an assignment to a field of the enumeration,
-     - a literal of a gene with such a field, made from another value of that gene,
+     - an assignment to a field whose type is the enumeration,
+     - a gene literal that sets such a field and is derived from another value of the same gene,
      - a literal with two such fields, where the first is the old state and the second the new one,
      - the result of a function that takes one state and returns another,
-     - a pair of states for which a function of two states returns true.
+     - a pair of states for which a predicate on two states returns true.
 
-   If a state depends on a parameter, the callers determine it. For example, a function that calls
-   f(gate, Closed) while the gate is known to be open makes the transition from Open to Closed. If a
-   function of two states restricts the transitions, a change whose old state is unknown is assumed
-   to respect it. */
+   A state that depends on a parameter is resolved at each call site. For example, calling
+   f(gate, Closed) while the gate is known to be open makes the transition from Open to Closed. If
+   the old state of a change is unknown and the program has a predicate on two states, only the
+   transitions that the predicate allows are assumed. */
 #include "doc/states.h"
 
 #include "syntax/walk.h"
@@ -22,20 +22,21 @@
 typedef struct Place {
     bool known;
     const Def *root;  /* a DEF_LOCAL, or NULL for `this` */
-    const char *path; /* the fields after the root: ".state" */
+    const char *path; /* the field accesses that follow `root`, such as ".state" */
 } Place;
 
 typedef struct Known {
     Place place;
     States states;
-    /* the fact comes from an assignment, so it overrides earlier facts about the place */
+    /* true if this comes from an assignment, which overrides what was previously known about
+       `place` */
     bool replaces;
 } Known;
 
 /* A change of state, as callers of the function see it. */
 typedef struct Change {
-    /* The place that changes, rooted at a parameter or `this`. If subject.known is false, the
-       change is not propagated to callers. */
+    /* The variable or field whose state changes; its root is a parameter or `this`. If
+       subject.known is false, the change is not propagated to callers. */
     Place subject;
     States from;
     States to;
@@ -71,8 +72,8 @@ typedef struct Walk {
     Reader *r;
     Summary *sum;
     VEC(Known) known;
-    Map alias; /* maps a local's Def to the Place that the local was copied from */
-    Map inits; /* maps the Def of other locals to their initial values */
+    Map alias; /* maps a local's Def to the Place it was copied from, as in `let s = gate.state` */
+    Map inits; /* maps the Def of each local that is not in `alias` to its initializer */
     uint32_t depth;
     uint32_t loops; /* number of loops around the current expression */
 } Walk;
@@ -150,7 +151,8 @@ static States bit(const Reader *r, const Def *d)
     return own ? (States)1 << d->variant->index : 0;
 }
 
-/* If `e` names a state, returns the set that contains just that state. Otherwise returns 0. */
+/* If `e` is the name of a state (an enum variant), returns a set with just that state. Otherwise
+   returns 0. */
 static States named(const Reader *r, const Expr *e)
 {
     if (e->kind == EX_NAME)
@@ -164,8 +166,9 @@ static States named(const Reader *r, const Expr *e)
 
 static void suppose(Walk *w, const Expr *e, bool sense);
 
-/* If `e` is `x == V` or `x != V` for a place x and a state V, in either order, stores in *out the
-   states that x can have when `e` evaluates to `sense`. Otherwise returns false. */
+/* Recognises `x == V` and `x != V` (or the mirrored forms), where x is a variable or field and V is
+   a state. Stores in *out the states that x can be in if `e` evaluates to `sense`. Returns false if
+   `e` has another form. */
 static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
 {
     bool equal = e->kind == EX_BINARY && e->binary.op == OP_EQ;
@@ -181,9 +184,9 @@ static bool compared(Walk *w, const Expr *e, bool sense, Known *out)
     return s && out->place.known;
 }
 
-/* Narrows the known states for a condition `a or b` that is true, or `a and b` that is false.
- * Either operand may be the one with the value `sense`. So if both operands test the same place,
- * that place is in a state that one of the tests allows; otherwise nothing is learnt. */
+/* Narrows the possible states, given that `a or b` is true or that `a and b` is false. We do not
+   know which operand decided the result. If both operands test the same variable or field, its
+   possible states are the union of what the two tests allow. Otherwise nothing can be concluded. */
 static void suppose_either(Walk *w, const Expr *e, bool sense)
 {
     uint32_t mark = w->known.len;
@@ -256,8 +259,8 @@ typedef struct Target {
     bool begins;
 } Target;
 
-/* Records the change of state caused by storing `value` in a place. `user` points to the Target
- * that describes the place. */
+/* Records the state change caused by storing `value`. `user` points to a Target, which describes
+   the variable or field being written. */
 static void value_leaf(Walk *w, const Expr *value, void *user)
 {
     const Target *t = user;
@@ -327,15 +330,17 @@ static const Pat *part_of_pat(const Expr *subject, const Pat *p, uint32_t i)
     return tuple ? p->ctor.args.data[i] : NULL;
 }
 
-/* The outcomes of `count` alternative branches. `ends` lists each place that a branch assigned,
-   with the states that it may have at the end of that branch. */
+/* The combined outcomes of `count` alternative branches. `ends` has one entry per branch for each
+   variable or field that the branch assigns, and gives its possible states at the end of the
+   branch. */
 typedef struct Parts {
     VEC(Known) ends;
     uint32_t count;
 } Parts;
 
-/* Ends a branch that began when w->known had `mark` entries. Drops everything that was learnt in
-   the branch, and records in `to` the final states of the places that it assigned. */
+/* Finishes the analysis of a branch. `mark` is the length that w->known had when the branch began.
+   Records in `to` the final states of the variables and fields that the branch assigned, then
+   discards the facts learnt inside the branch. */
 static void leave(Walk *w, uint32_t mark, Parts *to)
 {
     uint32_t first = to->ends.len;
@@ -353,8 +358,9 @@ static void leave(Walk *w, uint32_t mark, Parts *to)
     to->count++;
 }
 
-/* Merges the outcomes of the branches: each assigned place gets the union of its final states. If
-   some branch did not assign the place, its previous states remain possible too. */
+/* Merges the outcomes of alternative branches. Each assigned variable or field gets the union of
+   its final states in all branches. A branch that did not assign it contributes the states from
+   before the branch. */
 static void join(Walk *w, const Parts *parts)
 {
     for (uint32_t i = 0; i < parts->ends.len; i++) {
@@ -376,8 +382,8 @@ static void join(Walk *w, const Parts *parts)
 
 typedef void InsideFn(Walk *w, const Expr *e, void *user);
 
-/* Calls `f` on the body of each arm of a match, assuming that the arm's pattern and guard matched
-   and that the earlier arms did not. Then merges the outcomes. */
+/* Calls `f` on the body of each arm of a match, then merges the outcomes. Each body is analysed
+   under the assumption that its pattern and guard matched and that no earlier arm did. */
 static void arms(Walk *w, const Expr *e, InsideFn *f, void *user)
 {
     const Expr *subject = e->match.subject;
@@ -506,9 +512,9 @@ static void visit_assign(Walk *w, const Expr *e)
     learn(w, t.subject, s ? s : w->r->all, true);
 }
 
-/* Guesses which value a literal of type `gene` is an updated copy of. Returns the function's
- * parameter of that type (`this` included) if there is exactly one, and otherwise an unknown
- * place. */
+/* A literal of type `gene` is often a modified copy of an existing value; this function guesses
+   which one. If exactly one parameter of the current function (counting `this`) has that type,
+   returns that parameter. Otherwise returns a Place whose `known` is false. */
 static Place made_from(const Walk *w, const Def *gene)
 {
     Place found = nowhere();
@@ -729,8 +735,8 @@ static void add_step(Reader *r, Machine *m, uint32_t from, uint32_t to, const De
     vec_push(r->arena, &s->where, where);
 }
 
-/* Adds the transitions that the change `c` can make to the state machine. If `c` creates a value
- * inside a constructor (`provides`), its new state is added as an initial state. */
+/* Adds to `m` every transition that the change `c` can make. If `c` creates a value inside a
+   constructor (`provides`), the state of that value is added as an initial state. */
 static void add_steps(Reader *r, Machine *m, const Change *c)
 {
     for (uint32_t to = 0; to < m->states->variants.len; to++) {
@@ -770,8 +776,8 @@ static void add_fun(Arena *a, Map *to, uint64_t key, FunInfo *f)
         vec_push(a, list, f);
 }
 
-/* Collects the functions that name a variant of an enumeration, and the callers of each
-   function. */
+/* Builds two indexes: s->namers maps each enumeration to the functions that mention its variants,
+   and s->callers maps each function to its callers. */
 static void read_functions(Site *s)
 {
     const Program *p = s->program;

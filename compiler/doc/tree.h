@@ -96,7 +96,8 @@ Block *block_section(Arena *a, Blocks *to, const char *id, const char *cls);
 /* Appends a table. `columns` contains the titles, separated by '|'. */
 Block *block_table(Arena *a, Blocks *to, const char *cls, const char *columns);
 Row *table_row(Arena *a, Block *table, const char *id);
-/* Removes empty columns, except for the first one. All rows must have the same number of cells. */
+/* Removes the empty columns of a table. The first column is always kept. All rows must have the
+   same number of cells. */
 void table_settle(Block *table);
 Blocks *row_cell(Arena *a, Row *row);
 /* Appends a paragraph and returns its contents, to which text can be added. */

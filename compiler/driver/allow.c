@@ -80,8 +80,8 @@ static void allow_decl(Session *s, const Decl *d)
 
 /* --- // dolc:allow(name) reason */
 
-/* Returns the line of code that a comment applies to: the comment's own line, or the next line of
-   code if the comment is on a line by itself. */
+/* Returns the line of code that a comment applies to. A trailing comment applies to its own line,
+   and a comment on a line by itself applies to the next line of code. */
 static Span line_of(const Tokens *t, const Comment *c)
 {
     SourceFile *f = t->file;

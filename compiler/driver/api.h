@@ -12,7 +12,8 @@ struct Dolc {
     Arena *arena; /* memory for the settings */
     Strings sources, search, warnings;
     const char *stdlib;
-    VEC(Overlay) texts; /* contents set by dolc_set_text; a NULL text means read from disk */
+    /* file contents set by dolc_set_text; an entry whose text is NULL is read from disk */
+    VEC(Overlay) texts;
     volatile int cancel;
 
     Session *session; /* session of the latest check, or NULL */

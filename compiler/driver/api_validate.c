@@ -10,9 +10,10 @@
 struct DolcValidator {
     Dolc *owner;
     HType *type;
-    JitChecker *quick; /* compiled fast path that accepts most valid input, or NULL */
+    JitChecker *quick; /* JIT-compiled fast path that recognises most valid input; may be NULL */
     Arena *arena;      /* holds the diagnostics of the last rejected input, or NULL */
-    Session session;   /* a copy of the owner's session, with its own sources and diagnostics */
+    /* a copy of the session of the owning Dolc, with separate sources and diagnostics */
+    Session session;
     Diag **diags;
     uint32_t diag_count;
 };
@@ -93,8 +94,9 @@ static void validate(void *user)
     }
     *s = *v->owner->session;
     s->arena = s->sources.arena = v->arena = arena_new(0, api_out_of_memory, v->owner);
-    /* The array of files is shared with the owner's session. Mark it as full, so that adding a file
-     * copies the array instead of writing to it. */
+    /* The `files` array is shared with the session that `s` was copied from. Set its capacity to
+       its length, so that adding a file reallocates the array instead of writing to the shared
+       one. */
     s->sources.files.cap = s->sources.files.len;
     s->diags = diags_new(v->arena);
     diags_set_sources(s->diags, &s->sources);

@@ -19,8 +19,8 @@ static DataFormat format_of(Driver *d, const char *path)
     return f;
 }
 
-/* Expands a glob pattern that the shell has not expanded, unless a file with exactly that name
-   exists. */
+/* Adds the files that match the glob `pattern` to `files`. If a file is literally named `pattern`,
+   it is added without expansion. */
 static void add_matches(Driver *d, Strings *files, const char *pattern)
 {
     glob_t found;

@@ -6,7 +6,8 @@
 
 /* Replaces the glob patterns of --data in d->options with the files that they match. */
 void check_data_collect(Driver *d);
-/* Whether --data, --as and --data-format are consistent. Returns false after a usage error. */
+/* Checks that --data, --as and --data-format are consistent. If not, reports a usage error and
+   returns false. */
 bool check_data_asked(Driver *d);
 /* Checks the files of --data. Errors are reported as diagnostics in the session. */
 void check_data(Driver *d, HProgram *hir);

@@ -161,8 +161,9 @@ static const char *split_c(Driver *d, EmitOptions *o)
     return folder_of(d, output);
 }
 
-/* If -o has the form DIR/x.wasm and there are several output files (because of --emit or -g), names
-   the module x and returns DIR. Otherwise returns the value of -o. */
+/* Handles `-o DIR/x.wasm` when --emit or -g produces additional files: sets the module name to "x"
+   and returns DIR as the output directory. In all other cases, returns the value of -o
+   unchanged. */
 static const char *split_wasm(Driver *d, EmitOptions *o)
 {
     const char *output = opt_value(&d->options, OPT_OUTPUT, "."), *end = output_suffix(output);

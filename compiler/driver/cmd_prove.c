@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The exit code for each verdict. Codes 1 and 2 are skipped, because in every command they mean
-   errors in the input and a usage error. */
+/* The exit code for each verdict. Codes 1 and 2 are not used here, because all commands reserve
+   them: 1 for errors in the input, and 2 for usage errors. */
 static const int exit_of[VERDICT_COUNT] = {[VERDICT_PROVED] = EXIT_FINE,
                                            [VERDICT_REFUTED] = 3,
                                            [VERDICT_NOT_INDUCTIVE] = 4,
@@ -88,8 +88,8 @@ static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Pro
     return true;
 }
 
-/* Saves each distinct counterexample as a test. The same counterexample can refute several
-   properties. */
+/* Saves each counterexample as a test. A counterexample that refutes several properties is saved
+   only once. */
 static int save_refuted(Driver *d, const Proof *p)
 {
     Arena *a = d->session->arena;

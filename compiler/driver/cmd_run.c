@@ -9,7 +9,8 @@ typedef struct Arguments {
     EvalValue *values;
     const char *text;
     size_t len;
-    uint32_t first; /* first parameter that --args supplies: 1 if parameter 0 is the receiver */
+    /* index of the first parameter that --args supplies: 1 if there is a receiver, otherwise 0 */
+    uint32_t first;
 } Arguments;
 
 static bool is_callable(const HFunc *f)
@@ -130,8 +131,8 @@ static bool arguments_text(Driver *d, Arguments *a)
 
 /* ---- the value that a method is called on ---- */
 
-/* Returns a parameterless constructor, such as `provides new()`, of the system that `method`
-   belongs to. Returns NULL if there is none. */
+/* Finds the system that `method` belongs to and returns its parameterless constructor, such as
+   `provides new()`. Returns NULL if there is none. */
 static HFunc *constructor(const HFunc *method)
 {
     const HSystem *s = method->system;

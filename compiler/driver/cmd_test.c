@@ -29,9 +29,9 @@ static void run_all(Tests *t, Eval *ev)
         progress_clear();
 }
 
-/* Lowers the program and its tests a second time, with all passes, for the JIT. The evaluator's HIR
- * cannot be reused: it is unoptimized, because the passes remove source locations that test reports
- * need. */
+/* Lowers the program and its tests a second time for the JIT, which needs all HIR passes to have
+   run. The evaluator's HIR cannot be reused: it is left unoptimized, because the passes remove
+   source locations that test reports need. */
 static HProgram *finished(void *user)
 {
     const Build *b = user;
@@ -69,7 +69,8 @@ static int run_tests(Driver *d)
     timing_start(d);
     if (!driver_prepare(d) || !build_hir(&b, "lower"))
         return driver_report(d);
-    /* Make the laws incremental, except for mutants, which must be mutations of the source. */
+    /* Run the passes that let laws be checked incrementally. Skip them for --mutate, because
+       mutations must be applied to HIR that still mirrors the source. */
     if (!opt_given(&d->options, OPT_MUTATE) && !(pass_effects(b.hir) && pass_parts(b.hir)))
         return driver_report(d);
     if (!evaluation_start(&e, d, b.hir))

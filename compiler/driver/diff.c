@@ -16,7 +16,8 @@ enum {
 
 typedef VEC(Text) Lines; /* each line includes its newline */
 
-/* A change: `an` lines at index `a` of the old text became `bn` lines at index `b` of the new. */
+/* One change: lines [a, a + an) of the old text were replaced by lines [b, b + bn) of the new
+   text. */
 typedef struct Hunk {
     uint32_t a, an, b, bn;
 } Hunk;
@@ -41,11 +42,13 @@ static bool same(const Text *x, const Text *y)
 typedef struct Search {
     const Text *a, *b;
     int32_t n, m;
-    int32_t **rows; /* rows[d][d + k] is the furthest x on diagonal k after d edits */
+    /* rows[d][d + k] is the largest x (old line index) reached on diagonal k with d edits */
+    int32_t **rows;
 } Search;
 
-/* Returns the x at which the best path with `d` edits enters diagonal `k`, before any matching
-   lines are skipped. `row` contains the furthest x values for d - 1 edits. */
+/* One step of Myers' algorithm, where x is a line index in the old text and diagonal k is x - y.
+   Returns the x at which the best path with `d` edits reaches diagonal `k`, before skipping any
+   matching lines. `row` holds the largest x of each diagonal for d - 1 edits. */
 static int32_t furthest(const int32_t *row, int32_t d, int32_t k)
 {
     if (d == 0)
@@ -118,8 +121,8 @@ static void put_range(Out *out, char sign, uint32_t from, uint32_t n)
         out_printf(out, ",%u", (unsigned)n);
 }
 
-/* Writes h[first] to h[last], which are close enough to share context lines, under one "@@"
-   header. */
+/* Writes the hunks h[first] to h[last] under a single "@@" header. They are close enough together
+   to share context lines. */
 static void put_group(Out *out, const Lines *a, const Lines *b, const Hunk *h, uint32_t first,
                       uint32_t last)
 {

@@ -105,7 +105,7 @@ static bool use_color(const Options *o)
     return isatty(STDERR_FILENO) && !(no_color && *no_color) && !(term && !strcmp(term, "dumb"));
 }
 
-/* The exit code is 2 if inputs could not be read (E00xx), and 1 if they have errors. */
+/* Returns 2 if an input could not be read (diagnostics E00xx), and 1 if the inputs have errors. */
 int driver_exit_code(const Driver *d)
 {
     Diag **list;

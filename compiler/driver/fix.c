@@ -39,9 +39,9 @@ static bool same_edit(const Edit *a, const FixEdit *b)
     return a->span.lo == b->span.lo && a->span.hi == b->span.hi && !strcmp(a->text, b->text);
 }
 
-/* Appends all edits of `fix` to `taken` and returns true, or appends none if any of them overlaps
-   an earlier edit or is outside the input files. An edit identical to an earlier one is no conflict
-   and is applied once, as when two fixes add the same `use`. */
+/* Appends all edits of `fix` to `taken` and returns true. If any edit overlaps one already in
+   `taken` or lies outside the input files, appends nothing and returns false. Identical edits do
+   not conflict and are applied only once; this happens when two fixes add the same `use`. */
 static bool take(Session *s, const Inputs *in, const Fix *fix, Edits *taken)
 {
     Edits fresh = {0};

@@ -6,7 +6,8 @@
 
 typedef struct FixedFile {
     const char *path;
-    const char *before, *text; /* the original text, and the text with all fixes so far applied */
+    /* `before` is the original text; `text` includes the fixes applied so far */
+    const char *before, *text;
     size_t before_len, len;
     uint32_t fixes; /* number of fixes applied so far */
 } FixedFile;

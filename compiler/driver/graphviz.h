@@ -4,8 +4,8 @@
 
 #include "util/out.h"
 
-/* Runs `dot -Tsvg`, found through PATH, on the text. Returns false with an empty *svg if it is
-   missing or fails. */
+/* Pipes `text` through `dot -Tsvg`, looking up `dot` in PATH. If `dot` is missing or fails, returns
+   false and leaves *svg empty. */
 bool graphviz_svg(const Out *text, Out *svg);
 
 #endif

@@ -30,7 +30,7 @@ static void add_file(Session *s, Inputs *in, const char *path)
     vec_push(s->arena, &in->files, path);
 }
 
-/* Adds the .dol files under `dir`. Symbolic links among them must stay inside `root`. */
+/* Adds the .dol files under `dir` to the inputs. Symbolic links must not point outside `root`. */
 static bool add_directory(Session *s, Inputs *in, const char *root, const char *dir)
 {
     char **paths;

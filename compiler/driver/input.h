@@ -1,4 +1,4 @@
-/* Finds the input files for the arguments of the command line. */
+/* Turns the command-line arguments into a list of input files. */
 #ifndef DOLC_DRIVER_INPUT_H
 #define DOLC_DRIVER_INPUT_H
 

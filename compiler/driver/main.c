@@ -17,9 +17,10 @@ static int (*const handlers[CMD_COUNT])(Driver *) = {
 #undef COMMAND
 };
 
-/* If a standard descriptor is closed, the next opened file would get its number and be overwritten
-   by accident. To prevent that, /dev/null is opened in its place, in the wrong mode, so that any
-   use still fails with an error. */
+/* If stdin, stdout or stderr is closed, the next file opened would reuse its descriptor and could
+   be overwritten by accident. To prevent that, this function opens /dev/null on each closed
+   descriptor. It deliberately uses the wrong access mode, so that using the descriptor still
+   fails. */
 static void occupy_standard_descriptors(void)
 {
     for (int fd = 0; fd <= 2; fd++)

@@ -5,8 +5,8 @@
 #include "driver/driver.h"
 #include "testing/mutate.h"
 
-/* Runs `dolc test --mutate` and reports a warning for each mutant that the tests do not kill.
-   Returns false if fewer mutants are killed than --at-least requires, or after a usage error. */
+/* Implements `dolc test --mutate`. Warns about each mutant that survives the tests. Returns false
+   after a usage error, or if the tests kill fewer mutants than --at-least requires. */
 bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options);
 
 #endif

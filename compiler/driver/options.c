@@ -79,7 +79,8 @@ static bool unknown_option(Reader *r, const char *name)
     return false;
 }
 
-/* Whether `value` is one of the words in "a|b|c". An `arg` without '|' accepts every value. */
+/* Whether `value` is one of the alternatives listed in `arg`, which has the form "a|b|c". If `arg`
+   contains no '|', every value is accepted. */
 static bool is_alternative(const char *arg, const char *value)
 {
     if (!strchr(arg, '|'))
@@ -148,7 +149,8 @@ static CommandId find_command(const char *name)
     return CMD_COUNT;
 }
 
-/* The first argument is the command. `dolc FILE --target c` is a short form of compile. */
+/* Reads the command from the first argument. `dolc FILE --target c` is shorthand for `dolc compile
+   FILE --target c`. */
 static bool choose_command(Reader *r)
 {
     Options *o = r->options;

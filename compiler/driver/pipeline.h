@@ -39,8 +39,8 @@ bool build_hir(Build *b, const char *after);
    The program is not lowered if the verdicts are cached from an earlier run. */
 bool build_proof(Build *b, const ProveOptions *options, Proof *out);
 
-/* allow.c: collects the warning suppressions in the source: `#[allow(name, "reason")]` or `//
-   dolc:allow(name) reason`. */
+/* allow.c: collects the warning suppressions in the source. A suppression is an attribute
+   `#[allow(name, "reason")]` or a comment of the form `dolc:allow(name) reason`. */
 void allow_collect(Session *s, SourceUnit *const *units, uint32_t n);
 
 /* timing.c: implements --time-passes. */

@@ -86,8 +86,8 @@ bool build_proof(Build *b, const ProveOptions *options, Proof *out)
     ProveOptions with_source = *options;
     with_source.source = b->program;
     prove_program(b->hir, &with_source, out);
-    /* Cache the proof only if it produced no diagnostics. They are not cached, so a later run that
-     * used the cache would not report them. */
+    /* Cache the proof only if it produced no diagnostics. The cache does not store diagnostics, so
+       a later run would silently omit them. */
     if (diagnostics(s) == told)
         prove_cache_store(s, b->program, options, out);
     return true;

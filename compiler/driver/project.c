@@ -69,9 +69,12 @@ static void take_string(const Reader *r, const JsonValue *key, const JsonValue *
         expected(r, key, v, "a string");
 }
 
-/* Returns the path that the string `v` names, or NULL after reporting that it is outside the
-   project. The result has no `..` below the project directory: the language server removes `..`
-   lexically, which after a symbolic link would select a file that has not been checked. */
+/* Returns the path named by the string `v`. If the path is outside the project, reports an error
+   and returns NULL.
+
+   Any `..` in `v` is resolved here. Otherwise the language server would remove it textually, and if
+   the `..` follows a symbolic link, the result would be a different file from the one checked
+   here. */
 static const char *confined_path(const Reader *r, const JsonValue *v)
 {
     Arena *a = r->session->arena;
@@ -86,8 +89,8 @@ static const char *confined_path(const Reader *r, const JsonValue *v)
     return NULL;
 }
 
-/* Whether `path`, the entry `v` of `sources`, is a directory or a DOL file. Reports an error
-   otherwise. */
+/* Checks that `path` is a directory or a DOL file, and reports an error if it is not. `v` is the
+   entry of `sources` in dol.toml that the path came from. */
 static bool check_source(const Reader *r, const JsonValue *v, const char *path)
 {
     const char *dot = strrchr(path, '.');
@@ -140,8 +143,9 @@ static void set_project(const Reader *r, const JsonValue *key, const JsonValue *
         unknown_key(r, key, known, sizeof known / sizeof *known);
 }
 
-/* Converts `deny = true`, or the setting of a group ("off", "warn", "error"), to a flag for
-   diags_set_warning. Returns NULL after a diagnostic. */
+/* Converts an entry of [warnings] in dol.toml to a flag for diags_set_warning. The entry is either
+   `deny` with a Boolean, or a warning group with "off", "warn" or "error". Returns NULL after
+   reporting an invalid entry. */
 static const char *warning_flag(const Reader *r, const JsonValue *key, const JsonValue *v)
 {
     Arena *a = r->session->arena;

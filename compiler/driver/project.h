@@ -20,8 +20,8 @@ typedef struct Project {
 /* Reads the tables [project] and [warnings] of `dir`/dol.toml into *p. Returns false after
    reporting an error. */
 bool project_load(Session *s, const char *dir, Project *p);
-/* Returns `dir`/`name`, or just `name` if it is absolute or dir is ".". The result may be in the
-   arena. */
+/* Returns the path `dir`/`name`. Returns just `name` if `name` is absolute or `dir` is ".". The
+   result is either one of the arguments or a string allocated in `a`. */
 const char *path_join(Arena *a, const char *dir, const char *name);
 
 #endif

@@ -11,7 +11,7 @@ typedef struct Inserted { /* a range of bytes in the new text */
     size_t lo, hi;
 } Inserted;
 
-/* The lines that some edits change, and their new text. */
+/* A range of source lines that a fix changes, and the text that replaces them. */
 typedef struct Hunk {
     SourceFile *file;
     uint32_t first, last; /* line numbers */
@@ -37,9 +37,9 @@ static uint32_t offset_of_line(SourceFile *f, uint32_t line)
     return f->base + (uint32_t)(source_line(f, line, &len) - f->text);
 }
 
-/* Returns the range of the replacement `text` to mark as inserted. Surrounding whitespace is left
- * out of the range, and so is any prefix or suffix that `text` shares with the `old` text, unless
- * nothing would remain. */
+/* Returns the byte range of the replacement `text` that should be marked as inserted. Trims any
+   prefix or suffix that `text` shares with `old`, provided that something remains. Then trims
+   surrounding whitespace. */
 static Inserted new_bytes(const char *text, const char *old, size_t old_len)
 {
     size_t hi = strlen(text), lo = 0, end = old_len;
@@ -71,8 +71,9 @@ static void note_inserted(Hunk *h, const char *text, const char *old, size_t old
         h->inserted[h->count++] = (Inserted){at + n.lo, at + n.hi};
 }
 
-/* Initialises `h` with the lines that e[0] changes, and applies e[0] and those following edits that
-   begin on the hunk's lines. Returns the number of edits consumed, at least 1. */
+/* Builds the hunk `h`, starting with the edit e[0]. Subsequent edits are merged into the hunk as
+   long as they begin on one of its lines. Returns the number of edits consumed, which is at least
+   1. */
 static uint32_t fill(Hunk *h, Session *s, const FixEdit *e, uint32_t n)
 {
     Place p = render_place(s, e->span);
@@ -97,8 +98,8 @@ static uint32_t fill(Hunk *h, Session *s, const FixEdit *e, uint32_t n)
     return i ? i : 1;
 }
 
-/* Sets m->from and m->to to the inserted text within the line at bytes [lo, hi) of h->text. Returns
-   false if nothing was inserted on that line. */
+/* Finds the inserted text on one line of the hunk, and stores its range in m->from and m->to. The
+   line is bytes [lo, hi) of h->text. Returns false if nothing was inserted on that line. */
 static bool new_part(const Hunk *h, size_t lo, size_t hi, MarkedLine *m)
 {
     bool found = false;

@@ -101,8 +101,8 @@ void render_json(Out *out, Session *s, const RenderOptions *o)
                (unsigned)diags_dropped(s->diags));
 }
 
-/* Escapes text for GitHub's workflow commands: https://docs.github.com/actions, "Workflow
-   commands". */
+/* Escapes text for use in a GitHub Actions workflow command (see "Workflow commands" at
+   https://docs.github.com/actions). */
 static void escaped(Out *out, const char *s, bool property)
 {
     for (; *s; s++) {

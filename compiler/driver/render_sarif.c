@@ -163,7 +163,8 @@ static void result(Out *out, Session *s, const Diag *d, uint32_t rule)
     out_char(out, '}');
 }
 
-/* Writes the message format with "..." in place of its printf conversions. */
+/* Writes the printf format string of a message, with each conversion such as %s replaced by
+   "...". */
 static void pattern(Out *out, const char *format)
 {
     Out text = {0};

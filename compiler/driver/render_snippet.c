@@ -6,8 +6,8 @@
 
 enum {
     TAB = 4,
-    WINDOW_BEFORE = 60,  /* number of bytes shown before the marked part of a long line */
-    WINDOW_LENGTH = 160, /* number of bytes shown of a long line */
+    WINDOW_BEFORE = 60,  /* for a long line: how many bytes to show before the marked part */
+    WINDOW_LENGTH = 160, /* for a long line: how many bytes to show in total */
     LONG_LINE = 240
 };
 

@@ -57,8 +57,8 @@ static uint32_t last_line(Session *s, const Diag *d)
     return most;
 }
 
-/* Writes a secondary location. If it is in the same file as the primary location, it joins that
-   snippet; otherwise it gets its own heading. */
+/* Writes the snippet for a secondary location of a diagnostic. The snippet gets its own `-->
+   file:line:column` heading only if it is in a different file from the primary location. */
 static void peer(Out *out, Session *s, const Place *main, const DiagPeer *peer, unsigned gutter,
                  const Colors *c)
 {

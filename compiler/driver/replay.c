@@ -16,8 +16,8 @@ static void put_text(Out *o, const char *text)
         out_str(o, "NULL");
 }
 
-/* Writes the replay program: a C array of the unconfirmed counterexample calls, followed by the
-   template that runs them. Returns the number of calls. */
+/* Writes the C program that replays the unconfirmed counterexamples: an array with one call for
+   each, followed by the template code that runs the calls. Returns the number of calls. */
 static uint32_t write_calls(const Proof *proof, Out *o)
 {
     uint32_t n = 0;

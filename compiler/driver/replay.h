@@ -6,11 +6,12 @@
 
 typedef struct Replay {
     Build *build;
-    bool missing; /* there is no C compiler, or no libdol */
+    bool missing; /* set if no C compiler or no libdol was found */
 } Replay;
 
-/* A ProveConfirm callback whose `user` is a Replay. Runs the unconfirmed counterexamples of `proof`
-   as compiled C, and changes the verdict to unknown if one has a different outcome there. */
+/* A ProveConfirm callback; `user` is a Replay. Runs each unconfirmed counterexample of `proof` as
+   compiled C. If the outcome differs from the evaluator's, changes the property's verdict to
+   unknown. */
 void replay_confirm(void *user, Proof *proof);
 
 #endif

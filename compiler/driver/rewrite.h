@@ -4,9 +4,9 @@
 
 #include "driver/driver.h"
 
-/* Writes `text` to `path` as the new content of `f`, unless it is unchanged. If `path` is "-",
-   always writes it to stdout. With --check or --diff, only reports whether or how the file would
-   change. Returns the exit code. */
+/* Saves `text`, the new contents of `f`, to `path`. The file is left alone if nothing changed, but
+   the path "-" always prints `text` to stdout. With --check, only reports whether the file would
+   change; with --diff, only prints the difference. Returns the exit code. */
 int rewrite_settle(Driver *d, SourceFile *f, const char *path, const Out *text);
 
 #endif

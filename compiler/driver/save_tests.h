@@ -5,7 +5,7 @@
 #include "driver/driver.h"
 
 typedef struct SavedTest {
-    Span of; /* a location in the source file to which the test is appended */
+    Span of; /* any span in the file that the test should be appended to */
     const char *name, *body;
 } SavedTest;
 

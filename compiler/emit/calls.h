@@ -1,5 +1,5 @@
-/* Maps primitives to the libdol functions that implement them, with their calling conventions. It
- * covers the primitives that all back ends translate to the same call. */
+/* Maps primitives to the libdol functions that implement them, and records their calling
+   conventions. The table covers only primitives for which every back end emits the same call. */
 #ifndef DOLC_EMIT_CALLS_H
 #define DOLC_EMIT_CALLS_H
 
@@ -7,7 +7,7 @@
 
 typedef enum RuntimeStyle {
     CALL_OTHER,  /* the back end translates the primitive itself */
-    CALL_VALUES, /* name([context], arguments by value…, [source place]) */
+    CALL_VALUES, /* called as name([context], arguments by value…, [source location]) */
     CALL_TYPED   /* name([context], descriptor of the container, addresses of the arguments…) */
 } RuntimeStyle;
 

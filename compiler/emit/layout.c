@@ -1,5 +1,5 @@
-/* Computes the sizes and offsets of values in memory. They match what C compilers choose for the C
-   target's output, so that all back ends can use libdol. */
+/* Computes the sizes and offsets of values in memory. They match the layout of the structs that the
+   C target generates, so that all back ends can share libdol. */
 #include "emit/layout.h"
 
 static uint32_t round_up(uint32_t n, uint32_t align)

@@ -5,7 +5,7 @@
 
 #include "hir/hir.h"
 
-/* The layout of a type. It equals the layout that C compilers choose for the C target's output. */
+/* The memory layout of a type. It matches the layout of the C type that the C target generates. */
 typedef struct Layout {
     uint32_t size, align;
     uint32_t *offsets;   /* RECORD: the offset of each field */
@@ -16,7 +16,8 @@ typedef struct Layout {
      * any other kind means a value in memory. A record whose only field is a number is represented
      * as that number. */
     HTypeKind kind;
-    bool points; /* whether it contains a string, list, map, set or function */
+    /* whether the type holds pointers, i.e. contains a string, list, map, set or function */
+    bool points;
 } Layout;
 
 typedef struct Layouts {
@@ -45,11 +46,12 @@ uint32_t *layout_locals(const Layouts *all, HLocal *const *locals, uint32_t n, u
 HField *layout_captures(const Layouts *all, const HFunc *closure, bool *points);
 /* Returns the offset of the member that a getter (HFunc.is_getter) returns. */
 uint32_t layout_getter(const Layouts *all, const HFunc *getter);
-uint32_t layout_tag_size(const HType *t);                  /* size of a variant's tag in bytes */
-uint32_t layout_tag_value(const HType *t, uint32_t case_); /* the tag that is stored for a case */
+uint32_t layout_tag_size(const HType *t); /* size of a variant's tag in bytes */
+/* returns the tag value stored in memory for a case */
+uint32_t layout_tag_value(const HType *t, uint32_t case_);
 
-/* Copies of the flags and kinds of dol_Type (runtime/dol/dol.h). The kinds below DESC_STRING have
-   the same values as in HTypeKind. */
+/* Mirrors the flags and kinds of dol_Type (runtime/dol/dol.h). Kinds with values less than
+   DESC_STRING are not listed, because they have the same values as in HTypeKind. */
 enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4, DESC_HAS_LAWS = 8 };
 enum {
     DESC_STRING = 13,

@@ -1,5 +1,5 @@
-/* The targets of the compiler. A target turns a program into files in memory, and the driver writes
-   them. Back ends do not include each other. */
+/* The code generation targets of the compiler. A target turns a program into in-memory files, which
+   the driver then writes to disk. */
 #ifndef DOLC_EMIT_TARGETS_H
 #define DOLC_EMIT_TARGETS_H
 
@@ -24,7 +24,8 @@ typedef struct EmitEntry {
 /* The table through which JIT-compiled code is called. It uses libdol's types. */
 struct dol_Context;
 typedef struct EmitCode {
-    /* The number of loop iterations and calls that remain before the code traps with step_limit. */
+    /* Points to the remaining budget of loop iterations and calls. When it runs out, the code traps
+       with step_limit. */
     int64_t *left;
     const struct dol_Type *type; /* the descriptor of EmitEntry.checked, or NULL */
     bool (*valid)(struct dol_Context *ctx, const void *value); /* validates such a value */
@@ -40,12 +41,13 @@ typedef struct EmitOptions {
     /* C source for the main program that `with_main` adds, or NULL to call dol_main. It can use the
        array `modules`, whose length is `MODULES`. */
     const char *program;
-    int optimize;       /* 0, 1, 2, or 's', 'z' for size; targets without an optimiser ignore it */
-    unsigned beside;    /* BESIDE_* flags that select companion files to emit */
-    const char *name;   /* the base name for single-file output, or NULL for the default */
-    const char *file;   /* For native code, the output file name; its suffix (.o, .s, .bc or .ll)
-                           selects the format. For C, the name of the single source and header
-                           without a suffix, or NULL. */
+    /* 0, 1 or 2; or 's' or 'z' to optimise for size. Targets without an optimiser ignore it. */
+    int optimize;
+    unsigned beside;  /* BESIDE_* flags that select companion files to emit */
+    const char *name; /* the base name for single-file output, or NULL for the default */
+    /* Native target: the output file name, whose suffix (.o, .s, .bc or .ll) selects the format. C
+       target: the base name of the single .c and .h file, or NULL. */
+    const char *file;
     const char *triple; /* native: a target triple, or NULL for the host */
     /* for the native target: if not NULL, an object file for the JIT is emitted (jit/loader.h) */
     const EmitEntry *entry;
@@ -70,8 +72,8 @@ typedef struct EmitTarget {
 } EmitTarget;
 
 extern const EmitTarget emit_targets[]; /* ends with a NULL name */
-/* If target `name` was left out of this build, returns an error message that says what to install.
-   Returns NULL if the target is available or unknown. */
+/* If target `name` exists but was left out of this build, returns an error message that says what
+   to install. Otherwise returns NULL. */
 const char *emit_missing(const char *name);
 const EmitTarget *emit_find(const char *name); /* NULL if there is no such target */
 
@@ -85,7 +87,8 @@ bool emit_hides_header(const char *name);
    must be sorted. */
 bool emit_is_constant(const HExpr *e);
 
-/* Returns a source location as traps report it, "core.dol:12:5", or "" if there is none. */
+/* Formats a source location the way traps report it, such as "core.dol:12:5". Returns "" if the
+   span has no location. */
 const char *emit_place(const HProgram *p, Span at);
 
 bool emit_c(HProgram *p, const EmitOptions *options, EmitFiles *files);

@@ -18,7 +18,7 @@ EvalAnswers *eval_answers_new(Arena *a);
    JSON is malformed. */
 bool eval_answers_add(EvalAnswers *h, const char *name, const char *json, size_t len,
                       JsonError *error);
-/* Adds the answers of a JSON object, whose keys are names of functions. */
+/* Adds canned results from a JSON object that maps host function names to their results. */
 bool eval_answers_text(EvalAnswers *h, const char *json, size_t len, JsonError *error);
 /* Stores the next answer for `host` in *result; use it to implement EvalHost.call. Returns false
    and sets *error if no answer is left or the answer has the wrong type. */

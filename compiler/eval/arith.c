@@ -28,7 +28,8 @@ uint32_t ev_bits(HTypeKind k)
     }
 }
 
-/* Whether a 64-bit result fits the type. If is_unsigned is set, v has the bits of a uint64_t. */
+/* Whether the 64-bit result `v` fits in the integer type `k`. If `is_unsigned` is set, `v` is
+   interpreted as a uint64_t. */
 bool ev_fits(HTypeKind k, int64_t v, bool is_unsigned)
 {
     uint32_t bits = ev_bits(k);
@@ -193,9 +194,9 @@ static bool may_change(const HExpr *e)
            (e->kind == HX_PRIM && hir_prim(e->prim.op)->mutates);
 }
 
-/* Saves both operands of a comparison, to show them if the enclosing condition fails.
- * Compiler-generated comparisons are skipped; they are recognised by operands whose source spans
- * overlap. */
+/* Saves both operands of a comparison, so that they can be shown if the enclosing condition fails.
+   Comparisons that the compiler generated are skipped. A generated comparison is recognised by the
+   overlapping source spans of its operands. */
 static void keep_compared(Eval *ev, const HExpr *e, const Word *a, const Word *b)
 {
     const HType *t = e->binary.left->type;
@@ -273,8 +274,8 @@ static bool float_to_int(HTypeKind k, double v, Word *out)
     bool is_signed = ev_is_signed(k);
     double top = ldexp(1.0, (int)(is_signed ? bits - 1 : bits));
     double low = is_signed ? -top : 0.0;
-    /* A value above low - 1 truncates to at least `low`. For signed 64-bit integers, low - 1 is not
-     * representable as a double, so compare with `low` itself. */
+    /* Truncation rounds towards zero, so any value greater than low - 1 is in range. For signed
+       64-bit integers, a double cannot represent low - 1, so compare with `low` instead. */
     bool below = is_signed && bits == 64 ? v < low : v <= low - 1.0;
     if (isnan(v) || v >= top || below)
         return false;

@@ -37,8 +37,8 @@ static void ask(Eval *ev, void *arg)
 
 typedef enum Answer { BROKEN, KEPT, TRAPPED } Answer;
 
-/* Evaluates the constraint function `f` on `v`. A trap aborts the whole check unless
-   EvalViolations.each is set, in which case this returns TRAPPED. */
+/* Evaluates the constraint function `f` on `v`. If `f` traps and EvalViolations.each is set,
+   returns TRAPPED. If that flag is not set, the trap aborts the whole check. */
 static Answer answer(Check *c, HFunc *f, const Word *v)
 {
     Question q = {c, f, v, false};
@@ -152,8 +152,9 @@ static void blame(Check *c, const HType *t, const HConstraint *k, const Word *v)
         add(c, t, k, NULL, v);
 }
 
-/* Checks one constraint of a value. If the constraint traps and a part of the value is already
- * known to be invalid, no violation is recorded, because the constraint may assume valid parts. */
+/* Checks the constraint `k` on the value `v`. `good_parts` is false if a field or element of `v`
+   has already failed its own checks. A trap in `k` is then not reported, because a constraint is
+   allowed to assume that the parts of its value are valid. */
 static bool own_constraint(Check *c, const HType *t, const HConstraint *k, const Word *v,
                            bool good_parts)
 {
@@ -277,9 +278,9 @@ static bool check(Check *c, const HType *t, const Word *v)
 
 /* ---- some parts only (CHECK with `parts`) ---- */
 
-/* A slice of `n` rows of a CHECK's `parts` operand, all with the same first `depth` numbers. Each
- * row is a list of numbers: the path to a part of the checked value, followed by a constraint index
- * or HIR_ALL. */
+/* A range of `n` rows in the `parts` operand of a CHECK statement. Each row is a list of numbers
+   that selects something to check: first the path to a part of the value, then a constraint index
+   or HIR_ALL. All rows in the range begin with the same `depth` numbers. */
 typedef struct Rows {
     const Word *row;
     uint64_t n, depth;
@@ -352,7 +353,8 @@ static bool check_rows(Check *c, const HType *t, const Word *v, Rows r)
 
 static bool check_some(Check *c, const HType *t, const Word *v, const Seq *parts)
 {
-    assert(!parts || !parts->height); /* the list is new, so it is not a tree */
+    /* `parts` was just built, so it is still a flat array rather than a tree. */
+    assert(!parts || !parts->height);
     return parts ? check_rows(c, t, v, (Rows){parts->items, parts->len, 0}) : check(c, t, v);
 }
 

@@ -9,7 +9,7 @@ typedef struct Folding {
     Eval *ev;
     Span at;
     bool writes; /* stores the values in HConst.value */
-    bool silent; /* stops at the first error and reports nothing */
+    bool silent; /* if set, stop at the first error and report no diagnostics */
     bool good;
 } Folding;
 

@@ -1,7 +1,9 @@
-/* Collects the values that a parameter of a law ranges over, as runtime/dol/domain.c does: the
- * values of its type that occur in the state, and all cases of Bool and of enumerations without
- * payload. If the laws held for an earlier state, the parts that the new state shares with it are
- * skipped, because only changed values can violate a law. */
+/* Collects the values that a law's parameter ranges over (its domain), like runtime/dol/domain.c.
+   The domain consists of the values of the parameter's type that occur in the state. For Bool and
+   for enumerations without payload, it consists of all values.
+
+   If the laws held in an earlier state, only changed values can violate them now, so the parts that
+   both states share are skipped. */
 #include "eval/interp.h"
 #include "hir/json_type.h"
 
@@ -123,7 +125,7 @@ static void differ_in_seqs(Gathering *g, const HType *t, const Seq *was, const S
 static void differ_in_children(Gathering *g, const HType *t, const SeqChild *a, uint32_t m,
                                const SeqChild *b, uint32_t n)
 {
-    uint64_t met = 0; /* bit k: a[k] has been paired (a branch has at most 64 children) */
+    uint64_t met = 0; /* bit k is set once a[k] has been paired; a branch has at most 64 children */
     for (uint32_t i = 0; i < n; i++) {
         uint32_t k = 0;
         while (k < m && ((met >> k & 1) || !comes_from(b[i].node, a[k].node)))

@@ -1,4 +1,5 @@
-/* The public functions of the evaluator, mainly for outermost calls. */
+/* Implements the public API of the evaluator (eval.h), chiefly the calls from the host into DOL
+   code. */
 #include "eval/fast.h"
 #include "eval/json.h"
 
@@ -255,8 +256,8 @@ static void run_outermost(Eval *ev, void *arg)
         args[i] = o->args[i].words;
         if (o->fn->locals.data[i]->kind == HL_REF)
             continue;
-        /* Pass a snapshot of the argument, because the callee may keep a part of it while the
-         * caller goes on to mutate the original. */
+        /* Pass a snapshot of the argument. The callee may keep a reference to part of the argument,
+           and the caller may mutate the original later. */
         uint32_t n = ev_words(ev, o->args[i].type);
         args[i] = ev_alloc(ev, n * sizeof(Word));
         ev_copy_words(args[i], o->args[i].words, n);
@@ -289,10 +290,10 @@ static bool run_within(Eval *ev, Outermost *o, uint64_t steps)
     return good;
 }
 
-/* Runs a call, first in the evaluator. If it takes many steps, it is restarted in the faster
- * executor. If it traps there, it is run in the evaluator again, which reports traps in more
- * detail. A call that has already called the host is never restarted, because the host might return
- * different results. */
+/* Runs a call, starting in the evaluator. A call that takes many steps is restarted in the faster
+   executor (EvalFast). If the call traps there, the evaluator runs it once more, because the
+   evaluator reports traps in more detail. A call is never restarted once it has called a host
+   function, because the host might return different results. */
 static bool run_call(Eval *ev, Outermost *o)
 {
     uint64_t first = ev->fast.steps, limit = ev->options.steps;

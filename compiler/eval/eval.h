@@ -1,24 +1,25 @@
-/* The evaluator: runs HIR as it is written. It is the reference for every back end.
+/* The evaluator interprets HIR directly. It is the reference implementation for every back end.
 
-   An outermost call (eval_call) either succeeds, or traps and leaves everything as it was: places
-   given for `mut` parameters get their old values back, and no effect reaches the host. If it
-   succeeds, its effects are handed to the host in order. A function declared `atomic` that returns
-   Err undoes its own changes and effects in the same way, at any depth of calls.
+   An outermost call (eval_call) is all or nothing. If it traps, the `mut` arguments get their old
+   values back and no effect reaches the host. If it succeeds, its effects are delivered to the host
+   in order. Likewise, at any call depth, an `atomic` function that returns Err rolls back its own
+   changes and effects.
 
-   Laws of a system are checked whenever a method that may change its state, or a `provides`,
-   returns to code outside that system: laws about one state on the new state, two-state laws (old)
-   on the state before and after. The parameters of a law range over the values of their type that
-   occur in these states. For Bool and enumerations without payload, they range over all values.
+   The laws of a system are checked whenever a mutating method or a `provides` function returns to
+   code outside that system. Single-state laws are checked on the new state. Two-state laws (those
+   that use `old`) are checked on the states before and after the call. A law's parameter ranges
+   over the values of its type that occur in these states. For Bool and enumerations without
+   payload, it ranges over all values.
 
-   Validation (CHECK, VALIDATE, eval_validate) checks parts before the whole, in order of
-   declaration. Each conjunct that does not hold is a violation. Its path has the form
-   "pool.recycled_credits.amount" or "items[3].x"; map keys are written as JSON:
-   "gates[\"n1\"].threshold"; Option and Result add nothing. Its values have the form
-   "label = JSON". If a value was read with errors, some of its parts are missing. They are listed
-   in `lost`, and a constraint that reads one of them is not checked.
+   Validation (CHECK, VALIDATE, eval_validate) checks the parts of a value in declaration order, and
+   then the value itself. Each conjunct that does not hold is one violation. The path of a violation
+   has the form "pool.recycled_credits.amount" or "items[3].x". Map keys in a path are written as
+   JSON, as in "gates[\"n1\"].threshold"; Option and Result add no path component. The values in a
+   violation have the form "label = JSON". If deserialization failed for some parts of a value,
+   those parts are listed in `lost`, and constraints that read them are skipped.
 
-   Calls run on a large stack (util/stack.h). A host that makes very many calls should run on one
-   itself. */
+   Calls run on a large stack (util/stack.h). A host that makes very many calls should itself run on
+   such a stack. */
 #ifndef DOLC_EVAL_EVAL_H
 #define DOLC_EVAL_EVAL_H
 
@@ -44,11 +45,12 @@ typedef struct EvalHost {
     void (*effect)(void *user, Eval *ev, const HHost *host, const EvalValue *args, uint32_t nargs);
 } EvalHost;
 
-/* The interface to a faster executor for long-running calls (jit/caller.h). */
+/* The outcome of a call in the faster executor (jit/caller.h), which takes over long-running calls
+   from the evaluator. */
 typedef enum EvalOutcome {
     EVAL_RETURNED,
-    EVAL_TRAPPED, /* the call traps; the evaluator can safely repeat it to get the details */
-    EVAL_CANNOT   /* unsupported: fall back to the evaluator */
+    EVAL_TRAPPED, /* the call trapped; the evaluator can safely repeat it to get the details */
+    EVAL_CANNOT   /* the executor cannot run this call; fall back to the evaluator */
 } EvalOutcome;
 typedef struct EvalFast {
     void *user;
@@ -66,10 +68,11 @@ typedef struct EvalOptions {
     uint64_t steps;
     uint32_t depth;       /* maximum call depth; 0: the session's limit */
     size_t memory;        /* maximum bytes allocated for values; 0 means 1 GiB */
-    const EvalHost *host; /* NULL: a call of a host function traps */
+    const EvalHost *host; /* if NULL, calling a host function traps */
     bool no_laws;
-    /* Disables copy on write: lists, maps and sets are mutated in place unless the HIR has an
-       explicit COPY, as in the back ends. Tests use this to reveal missing COPYs. */
+    /* Disables copy on write. Lists, maps and sets are then mutated in place, as they are in the
+       back ends, and are copied only by an explicit COPY in the HIR. Tests use this to reveal
+       missing COPYs. */
     bool by_handle;
     /* for tests: store lists of more than two elements as trees, and reclaim memory after every
        iteration */
@@ -90,7 +93,8 @@ enum { EVAL_TRACE = 16 };
 
 typedef struct EvalCall {
     const HFunc *fn;
-    /* the current location in `fn`: the trap for the innermost call, otherwise a call site */
+    /* In the innermost call, the location of the trap. In every other call, the location where `fn`
+       called the next function. */
     Span at;
 } EvalCall;
 
@@ -99,14 +103,14 @@ typedef struct EvalTrap {
     Span span;
     const char *at;      /* "file:line:column", or "" if there is no location */
     const char *message; /* message given by the program (expect, trap, assert), or NULL */
-    /* length of `message` in bytes (not 0); the message may contain NUL bytes */
+    /* length of `message` in bytes, since the message may contain NUL bytes */
     size_t message_len;
     VEC(const char *) values;     /* operands as JSON */
     VEC(const char *) violations; /* violations as JSON objects, if the kind is VIOLATION */
-    EvalCall trace[EVAL_TRACE];   /* the calls that led to it, the innermost first */
+    EvalCall trace[EVAL_TRACE];   /* the call stack at the trap, innermost call first */
     uint32_t calls;               /* call depth at the trap; may exceed EVAL_TRACE */
-    /* If an assertion, contract or law failed: both operands of the last comparison that it
-       evaluated, as JSON. Otherwise NULL. */
+    /* If an assertion, contract or law failed, the two operands of the last comparison in its
+       condition, as JSON. Otherwise both are NULL. */
     const char *compared[2];
 } EvalTrap;
 
@@ -121,8 +125,8 @@ void eval_attach_jit(Eval *ev, EvalFast fast);
 /* Sets EvalOptions.ran. */
 void eval_watch(Eval *ev, void (*ran)(void *user, const HFunc *f, Span at), void *user);
 
-/* Returns a value of type t whose words are all zero. Like every value that the evaluator makes, it
-   is in the evaluator's memory and valid until eval_free or eval_settle. */
+/* Returns a value of type `t` whose words are all zero. Like all values that the evaluator creates,
+   it is owned by the evaluator and is valid until eval_free or eval_settle is called. */
 EvalValue eval_alloc(Eval *ev, HType *t);
 Word eval_string(Eval *ev, const char *s, size_t n);
 HFunc *eval_find(const HProgram *p, const char *name); /* NULL when unknown */
@@ -132,7 +136,8 @@ HFunc *eval_find(const HProgram *p, const char *name); /* NULL when unknown */
 bool eval_call(Eval *ev, HFunc *f, const EvalValue *args, uint32_t nargs, EvalValue *result);
 /* Returns why the latest outermost call failed. */
 const EvalTrap *eval_trap(const Eval *ev);
-uint64_t eval_steps(const Eval *ev); /* steps of the latest outermost call */
+/* Returns the number of steps that the latest outermost call took. */
+uint64_t eval_steps(const Eval *ev);
 
 typedef struct EvalViolation {
     const char *gene, *constraint, *path, *conjunct;
@@ -140,7 +145,7 @@ typedef struct EvalViolation {
     const HConstraint *of;
     Span span; /* the conjunct in the source */
     VEC(const char *) values;
-    const char *trap; /* why the constraint could not be evaluated; or NULL */
+    const char *trap; /* the trap that prevented the constraint from being evaluated, or NULL */
 } EvalViolation;
 typedef struct EvalViolations {
     /* Input to eval_validate. If set, a constraint that traps is recorded as a violation and
@@ -164,12 +169,12 @@ uint64_t eval_hash(Eval *ev, EvalValue v);
 /* Garbage-collects: moves `roots` to a new heap and frees everything else, invalidating all other
    values of `ev`. Call it between outermost calls. */
 void eval_settle(Eval *ev, EvalValue *roots, uint32_t n);
-/* Calls eval_settle if the last call ran out of memory, and otherwise does nothing. Without it, the
-   heap would stay full and every later call would fail too. */
+/* Collects garbage (eval_settle) if the last call ran out of memory, and otherwise does nothing.
+   Without this, the heap would stay full and every later call would fail too. */
 void eval_recover(Eval *ev, EvalValue *roots, uint32_t n);
 
 /* Evaluates all constants of `p` and checks the laws declared outside any system, without modifying
-   `p`. Returns true on success. Errors are reported as diagnostics; if `silent` is set, it instead
+   `p`. Returns true on success. Errors are reported as diagnostics. If `silent` is set, the check
    stops at the first error and reports nothing. */
 bool eval_const_check(HProgram *p, const EvalOptions *o, bool silent);
 

@@ -123,9 +123,9 @@ const FuncInfo *ev_func(Eval *ev, HFunc *f)
     return info;
 }
 
-/* Stores an argument in its slot of the callee's frame. The argument's lists, maps and sets are
- * marked as shared only if the callee has a REF parameter (`has_ref`). Without one, the callee
- * cannot mutate the caller's variables. */
+/* Stores an argument in its slot of the callee's frame. If the callee has a REF parameter
+   (`has_ref`), the argument's lists, maps and sets are marked as shared. Otherwise this is
+   unnecessary, because the callee cannot mutate the caller's variables. */
 static void argument(Eval *ev, Frame *fr, const HLocal *param, const HExpr *arg, bool has_ref,
                      Word *slot)
 {
@@ -211,8 +211,8 @@ static void host(Eval *ev, Frame *fr, const HExpr *e, Word *dst)
     const char *error = NULL;
     EvalValue result = eval_alloc(ev, h->result);
     ev->asked_host = true;
-    /* Lift the reduced step limit that triggers a restart in the faster executor. A call that has
-     * reached the host cannot be restarted. */
+    /* Restore the full step limit. The lower limit exists to restart a long call in the faster
+       executor, but a call cannot be restarted once it has called a host function. */
     ev->step_limit = ev->options.steps;
     if (!table || !table->call)
         error = arena_printf(ev->tables, "no host is given for '%s'", h->name);
@@ -618,7 +618,8 @@ static void check_laws(Eval *ev, HSystem *s, HFunc *f, const Word *before, Word 
     ev->frame = fr.caller;
 }
 
-/* Saves the values at the REF parameters on the stack, so that they can be restored. */
+/* Pushes snapshots of the values that the REF parameters point to onto the stack, so that the
+   values can be restored later. */
 static Word *save_places(Eval *ev, const HFunc *f, const FuncInfo *info, const Word *words)
 {
     uint32_t total = 0;
@@ -692,7 +693,8 @@ static void invoke_method(Eval *ev, HFunc *f, const FuncInfo *info, Word *words,
     ev->law_frames = frame.outer;
 }
 
-/* Calls a function after which laws are checked (hir_lawful). */
+/* Calls a function that modifies or creates the state of a system (see hir_lawful), and then checks
+   the laws of that system. */
 static void invoke_lawful(Eval *ev, HFunc *f, const FuncInfo *info, Word *words, Word *result,
                           Span at)
 {

@@ -25,8 +25,9 @@ typedef struct Frame {
     Span from; /* location of the call */
 } Frame;
 
-enum { COMPARED_WORDS = 6 }; /* comparisons of operands larger than this are not recorded */
-typedef struct Compared {    /* the latest comparison, recorded for trap messages */
+/* A comparison is recorded only if its operands have at most this many words. */
+enum { COMPARED_WORDS = 6 };
+typedef struct Compared { /* the latest comparison, recorded for trap messages */
     Span span;
     const HType *type;
     Word left[COMPARED_WORDS], right[COMPARED_WORDS];
@@ -60,22 +61,25 @@ typedef struct StackMark {
     Word *at;
 } StackMark;
 
-/* A running method that may modify a system, or a running check of a system's laws. */
+/* An entry in the stack of active operations on systems. The operation is either a call of a
+   mutating method or a check of the system's laws. */
 typedef struct LawFrame {
     const HSystem *system;
-    const Word *state; /* the receiver of the method; NULL for a check */
+    const Word *state; /* the method's receiver, or NULL for a law check */
     const struct LawFrame *outer;
 } LawFrame;
 
 struct Eval {
     HProgram *program;
     Session *session;
-    Arena *heap;              /* the current heap, where new values are allocated */
-    VEC(Arena *) heaps;       /* older heaps, oldest first (see reuse.c) */
-    size_t below;             /* total size of `heaps` in bytes */
-    size_t reuse_after_bytes; /* bytes that a loop allocates before it reuses memory */
-    /* The number of allocations so far that the garbage collector must not move (queued effects,
-     * computed constants). A loop skips collection if any were made since it created its heap. */
+    Arena *heap;        /* the current heap, where new values are allocated */
+    VEC(Arena *) heaps; /* older heaps, oldest first (see reuse.c) */
+    size_t below;       /* total size of `heaps` in bytes */
+    /* how many bytes a loop may allocate before it starts collecting garbage */
+    size_t reuse_after_bytes;
+    /* Counts the allocations that the garbage collector must not move, such as queued effects and
+       computed constants. A loop skips garbage collection if this count has changed since the loop
+       created its heap. */
     uint32_t pins;
     Arena *to, *notes; /* to-space and scratch arena of the garbage collector (reuse.c) */
     Arena *tables;     /* layouts, function tables, the trap */
@@ -102,7 +106,9 @@ struct Eval {
     bool in_laws;       /* laws are being checked */
     bool asked_host;    /* the outermost call has called a host function */
     Map law_reads;      /* HLaw → HLawReads, computed on first use */
-    Map lawful; /* hash of the addresses of a state's lists → Lawful; allocated in the heaps */
+    /* Caches states that are known to satisfy their laws. Maps a hash of the addresses of a state's
+       lists to a Lawful. Allocated in the evaluator's heaps. */
+    Map lawful;
     VEC(Out *) texts; /* string buffers; the first `texts_open` are in use */
     uint32_t texts_open;
     EvalTrap trap;
@@ -112,7 +118,8 @@ struct Eval {
 /* ---- traps (trap.c) ---- */
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at);
 _Noreturn void ev_trap_message(Eval *ev, HTrap kind, Span at, const char *text, size_t len);
-/* Like ev_trap, but ev_trap1 also records one operand and ev_trap2 two, each with its type. */
+/* Like ev_trap, but these also record operands and their types: one for ev_trap1, two for
+   ev_trap2. */
 _Noreturn void ev_trap1(Eval *ev, HTrap kind, Span at, const HType *t, const Word *a);
 _Noreturn void ev_trap2(Eval *ev, HTrap kind, Span at, const HType *t, Word a, const HType *u,
                         Word b);
@@ -155,8 +162,8 @@ Str *ev_str_room(Eval *ev, uint64_t n); /* allocates a string of n bytes for the
 /* ---- garbage collection in loops (reuse.c) ---- */
 typedef struct LoopMemory {
     size_t limit; /* ev_again reclaims memory once the heaps exceed this size */
-    /* `first` is the index in ev->heaps of the heap that the loop has started, or 0 if it has not
-     * started one. `pins` is the value of ev->pins at that time. */
+    /* `first` is the index in ev->heaps of the heap that this loop created, or 0 if the loop has
+       not created one yet. `pins` is the value of ev->pins when that heap was created. */
     uint32_t first, pins;
 } LoopMemory;
 static inline LoopMemory ev_loop(const Eval *ev)
@@ -186,13 +193,13 @@ Seq *ev_seq_copy(Eval *ev, const HType *t, Seq *s, Span at);
 /* Copy on write: clones the sequence at `place` if it is shared, and returns the unshared
    sequence. */
 Seq *ev_own(Eval *ev, const HType *t, Word *place);
-/* Replaces the long sequences in `v` with trees, on which laws are checked incrementally. Sequences
-   inside items are left alone; they become trees when they are first cloned. */
+/* Converts the long sequences in `v` to trees, so that laws can be checked on them incrementally.
+   Sequences nested inside elements are not converted until they are first cloned. */
 void ev_make_trees(Eval *ev, const HType *t, Word *v);
 size_t ev_branch_size(const Eval *ev); /* size in bytes of a tree node's array of children */
 /* Returns a writable pointer to an item. The sequence itself must not be shared. */
 Word *ev_own_item(Eval *ev, const HType *t, Seq *s, uint64_t index);
-/* Returns the items as one array for reading. If the sequence is a tree, this is a copy. */
+/* Returns the items as one read-only array. If the sequence is a tree, the array is a copy. */
 const Word *ev_flat(Eval *ev, const HType *t, const Seq *s);
 
 /* Marks the lists, maps and sets in `v` as shared. Call it after copying `v` from another place. */
@@ -222,14 +229,14 @@ static inline void ev_leave(Eval *ev)
 {
     ev->nesting--;
 }
-/* Evaluates e; dst has room for its type. */
+/* Evaluates `e` into `dst`, which must be large enough for a value of its type. */
 void ev_expr(Eval *ev, Frame *fr, const HExpr *e, Word *dst);
 Word ev_word(Eval *ev, Frame *fr, const HExpr *e); /* for types of one word */
-/* Returns the address of a place. If `write` is set, shared sequences on the path to the place, or
-   at it, are cloned first (copy on write). */
+/* Returns the address of the lvalue `e`. If `write` is set, first clones every shared sequence that
+   contains `e`, and `e` itself if it is a shared sequence (copy on write). */
 Word *ev_place(Eval *ev, Frame *fr, const HExpr *e, bool write);
-/* Evaluates `e` for reading. The result points to the place itself or to a temporary, so use it
-   immediately. */
+/* Evaluates `e` for reading, without copying it. The result points to the value's own storage or to
+   a temporary, so use it immediately. */
 const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e);
 const FuncInfo *ev_func(Eval *ev, HFunc *f);
 /* Calls `f`. `words` is the callee's frame; the caller must already have stored the arguments in
@@ -257,7 +264,7 @@ typedef struct PrimCall {
     Eval *ev;
     Frame *fr;
     const HExpr *e;
-    /* the operands; if the primitive mutates, args[0] is the place to mutate */
+    /* the operands; for a mutating primitive, args[0] points to the value to mutate */
     const Word *args[3];
     Word *dst;
 } PrimCall;
@@ -265,14 +272,14 @@ void ev_prim_number(PrimCall *c);
 void ev_prim_text(PrimCall *c);
 void ev_prim_list(PrimCall *c);
 void ev_prim_keyed(PrimCall *c); /* maps and sets */
-/* Sorts n values, which begin `stride` words apart, and returns their indexes in that order. The
-   sort is stable. */
+/* Performs a stable sort of `n` values stored `stride` words apart, and returns their indexes in
+   sorted order. */
 const uint64_t *ev_sorted(Eval *ev, const HType *t, const Word *values, uint64_t n, uint32_t stride,
                           Span at);
 void ev_none(PrimCall *c);
 void ev_some(PrimCall *c, const Word *value);
-/* Finds the position of a key in a sorted sequence. If it is missing, returns false and the
-   position at which to insert it. */
+/* Searches a sorted sequence for `key` and stores its position in *at. If the key is missing,
+   returns false and stores the position at which it should be inserted. */
 bool ev_find_key(Eval *ev, const HType *t, const Seq *s, const Word *key, uint64_t *at);
 
 /* ---- check.c, laws.c ---- */
@@ -282,9 +289,10 @@ void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at
 void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
                    EvalViolations *out);
 Word ev_violation_list(Eval *ev, const EvalViolations *all);
-/* lost.c. ev_is_lost returns whether the part at JSON path `place` failed to deserialize.
-   ev_reads_lost returns whether the constraint function `holds`, applied to the value of type `t`
-   at `place`, reads such a part. */
+/* These two functions are in lost.c. A part of a value is "lost" if it failed to deserialize.
+   ev_is_lost returns whether the part at the JSON path `place` is lost. ev_reads_lost returns
+   whether the constraint function `holds` would read a lost part of the value at `place`, whose
+   type is `t`. */
 bool ev_is_lost(const EvalLost *lost, const Out *place);
 bool ev_reads_lost(const EvalLost *lost, const Out *place, const HType *t, HFunc *holds);
 /* The set of values for which a law's parameter is checked (domain.c). */
@@ -296,21 +304,23 @@ typedef struct Domain {
    may be NULL. */
 Domain ev_domain(Eval *ev, const HType *t, const HSystem *s, const Word *before, const Word *after,
                  Span at);
-/* Like ev_domain, but returns only the values that may newly violate a law. `lawful` is a state
-   that satisfies the laws. The result has the values in the parts of `before` and `after` that
-   differ from it, including the keys of changed map entries. */
+/* Like ev_domain, but skips values that cannot have started to violate a law. `lawful` is a state
+   known to satisfy the laws. Only the parts of `before` and `after` that differ from `lawful` are
+   searched for values. The key of a changed map entry is included. */
 Domain ev_difference(Eval *ev, const HType *t, const HSystem *s, const Word *lawful,
                      const Word *before, const Word *after, Span at);
 /* Evaluates the aggregate function `f` (a sum, minimum, quantifier …) over a list, reusing cached
  * results for unchanged segments of the list (parts.c). `given` points to the argument of `f`. */
 void ev_in_parts(Eval *ev, HFunc *f, const Word *given, Span at, Word *result);
-/* Whether a check of `state` is unnecessary, because a method is running on the same state or the
-   laws of `s` are being checked. `state` is NULL for a new value. */
+/* Whether a law check of `state` can be skipped, because a method is already running on that state
+   or the laws of `s` are already being checked. Pass NULL as `state` for a newly constructed
+   system. */
 bool ev_laws_active(const Eval *ev, const HSystem *s, const Word *state);
 /* Implements HP_CHECK_LAWS. */
 void ev_check_laws(Eval *ev, const HType *t, const Word *v, Span at);
 void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span at);
-/* Adds a shallow copy of `state` to ev->lawful. */
+/* Records that `state` satisfies the laws of `s`, by adding a shallow copy of it to the cache
+   ev->lawful. */
 void ev_remember_lawful(Eval *ev, const HSystem *s, const Word *state);
 void ev_law(Eval *ev, const HLaw *l); /* checks a law declared outside any system */
 

@@ -3,8 +3,9 @@
 
 #include <string.h>
 
-/* Returns the member of object `j` for the map key key[0, n), or NULL. A path quotes only string
-   keys, whereas JSON also quotes integer keys, so both spellings match. */
+/* Returns the member of the JSON object `j` that a map key in a path, key[0, n), refers to, or
+   NULL. The key may be quoted or not, because a path leaves integer keys unquoted whereas JSON
+   quotes all keys. */
 static const JsonValue *entry(const JsonValue *j, const char *key, size_t n)
 {
     const JsonValue *found = NULL;

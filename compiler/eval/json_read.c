@@ -57,8 +57,8 @@ static EvalJsonError *error(JsonReader *r, EvalJsonKind kind, const JsonValue *j
     return e;
 }
 
-/* Records that the error `e` did not leave a part of the value missing, as is the case for an
- * unknown field. `e` may be NULL. */
+/* Marks the error `e` as one that leaves the value complete, such as an unknown field in the input.
+   `e` may be NULL. */
 static void loses_nothing(EvalJsonError *e)
 {
     if (e)
@@ -140,7 +140,7 @@ static void integer_text(JsonReader *r, const HType *t, const JsonValue *j, Word
         error(r, EVAL_JSON_RANGE, j, "%s does not fit %s", j->text, type_name(r, t));
 }
 
-/* Reads an integer. The number -0 is 0, also for unsigned types. */
+/* Reads an integer. "-0" is accepted as 0, even for unsigned types. */
 static void integer(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
     bool text = j->kind == JSON_STRING && ev_bits(t->kind) == 64;

@@ -1,11 +1,12 @@
-/* Checks the laws of systems. A law's parameter ranges over the values of its type (domain.c). If
- * the state satisfied the laws before the call, it is usually enough to check the values that the
- * call modified. All values are checked if the call also modified other state that the law reads
- * (hir/law_reads.c). */
+/* Checks the laws of systems. A law's parameter ranges over the values of its type (see domain.c).
+   If the state satisfied the laws before a call, it is usually enough to check the law for the
+   values that the call modified. If the call also modified other state that the law reads (see
+   hir/law_reads.c), the law is checked for all values. */
 #include "eval/interp.h"
 #include "hir/order.h"
 
-enum { MAX_COMBINATIONS = 100000 }; /* argument combinations tried for a law outside any system */
+/* maximum number of argument combinations to try for a law declared outside any system */
+enum { MAX_COMBINATIONS = 100000 };
 
 static _Noreturn void broken(Eval *ev, const HSystem *s, const HLaw *l, Word *const *args,
                              uint32_t n)
@@ -70,8 +71,9 @@ static uint64_t key_of(Eval *ev, const HSystem *s, const Word *state)
     return hash_lists(ev, s->state, state, map_key(s));
 }
 
-/* Returns a state that satisfies the laws of `s`, or NULL. It normally has the same lists, sets and
-   maps as `state`, so the two differ little. */
+/* Looks up a cached state that is known to satisfy the laws of `s`, and returns NULL if there is
+   none. The cached state normally shares its lists, sets and maps with `state`, so the two differ
+   little. */
 static const Word *similar_lawful(Eval *ev, const HSystem *s, const Word *state)
 {
     const Lawful *l = map_get(&ev->lawful, key_of(ev, s, state));
@@ -84,7 +86,8 @@ void ev_remember_lawful(Eval *ev, const HSystem *s, const Word *state)
     Lawful *l = ev_alloc(ev, sizeof *l + n * sizeof *l->words);
     l->system = s;
     ev_copy_words(l->words, state, n);
-    Map all = ev->lawful; /* a copy, so that running out of memory leaves ev->lawful intact */
+    /* Update a copy of the map, so that running out of memory leaves ev->lawful intact. */
+    Map all = ev->lawful;
     map_put(ev->heap, &all, key_of(ev, s, state), l);
     ev->lawful = all;
 }
@@ -120,7 +123,8 @@ static bool has_changed(Eval *ev, const HSystem *s, const HLawReads *reads, cons
     return false;
 }
 
-/* `lawful` is a state that is known to satisfy the law, or NULL. */
+/* Checks the law `l` on the states `before` and `after`. `lawful` is a state known to satisfy the
+   law, or NULL. If it is given, values that have not changed since that state may be skipped. */
 static void check_law(Eval *ev, const HSystem *s, const HLaw *l, const Word *before,
                       const Word *after, const Word *lawful, Span at)
 {
@@ -167,7 +171,9 @@ void ev_laws(Eval *ev, HSystem *s, const Word *before, const Word *after, Span a
     ev->in_laws = in_laws;
     ev->in_constraint = in_constraint;
     ev->law_frames = frame.outer;
-    ev_share(ev, s->state, after); /* so that copies of the state keep the cached results */
+    /* Mark the state's collections as shared, so that copies of the state can reuse the aggregate
+       results cached in them. */
+    ev_share(ev, s->state, after);
     if (cached)
         ev_remember_lawful(ev, s, after);
 }

@@ -1,4 +1,4 @@
-/* Finds out which constraints can still be checked if a value was read with errors. */
+/* Determines which constraints can still be checked when parts of a value failed to deserialize. */
 #include "eval/interp.h"
 
 #include "hir/walk.h"

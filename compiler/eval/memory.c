@@ -50,8 +50,8 @@ StackMark ev_mark(const Eval *ev)
 
 void ev_release(Eval *ev, StackMark m)
 {
-    /* A mark without a chunk was taken before the first chunk existed. Releasing it empties the
-     * stack but keeps that chunk. */
+    /* If m.chunk is NULL, the mark was taken before any chunk was allocated. In that case, empty
+       the stack but keep its chunks. */
     if (m.chunk) {
         ev->stack.chunk = m.chunk;
         ev->stack.at = m.at;

@@ -17,7 +17,8 @@ typedef struct Kept {
 
 typedef struct Whole {
     HFunc *f;
-    Word given[MAX_GIVEN]; /* the argument of f: the list, then the scalars that f also reads */
+    /* the argument record of `f`: the list, followed by the scalars that `f` reads */
+    Word given[MAX_GIVEN];
     Span at;
     Word result[MAX_WORDS];
     bool failed; /* combining partial results overflowed, so f must run on the whole list */
@@ -65,12 +66,14 @@ static void join(Eval *ev, Whole *w, Word *a, const Word *b)
         if (!a[0] || (w->f->kind == HF_MAX ? order > 0 : order < 0))
             memcpy(a, b, MAX_WORDS * sizeof *a);
         return;
-    default: /* HF_ALL and HF_ANY: earlier parts did not decide the result, so use this part's */
-        a[0] = b[0];
+    /* HF_ALL and HF_ANY: the earlier segments did not decide the result, so it is that of segment
+       `b`. */
+    default: a[0] = b[0];
     }
 }
 
-/* Whether the result is known. The remaining parts must then be skipped, since they might trap. */
+/* Whether the segments seen so far decide the result. If so, the remaining segments must be
+   skipped, because evaluating them might trap. */
 static bool is_decided(const Whole *w, const Word *result)
 {
     return w->failed || (w->f->kind == HF_ALL && !result[0]) || (w->f->kind == HF_ANY && result[0]);

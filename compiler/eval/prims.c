@@ -1,5 +1,5 @@
-/* Primitives. This file evaluates the operands, without copying them, and calls the file for their
-   kind: prims_number.c, prims_text.c and so on. */
+/* Dispatches primitive operations. It evaluates the operands without copying them, then calls the
+   implementation in prims_number.c, prims_text.c and so on. */
 #include "eval/interp.h"
 
 void ev_none(PrimCall *c)
@@ -51,7 +51,8 @@ static void check_laws(PrimCall *c)
     *c->dst = 0;
 }
 
-/* HFLAG_GUARD stays 0, because the evaluator catches overflows itself (invoke_condition). */
+/* Sets a run-time flag and yields its previous value. HFLAG_GUARD is never set, because the
+   evaluator catches overflows itself (see invoke_condition). */
 static void swap_flag(PrimCall *c)
 {
     uint8_t *flag = &c->ev->flags[*c->args[0] % HFLAG_COUNT];

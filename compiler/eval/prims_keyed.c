@@ -1,4 +1,4 @@
-/* Primitives of maps and sets: sequences in the order of their keys. */
+/* Primitives for maps and sets, which are stored as sequences sorted by key. */
 #include "eval/interp.h"
 
 typedef struct Keyed {

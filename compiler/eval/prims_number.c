@@ -1,5 +1,5 @@
-/* Primitives of numbers. For floats, sqrt is the only function of the C library that is used,
-   because the results of others may differ between libraries. */
+/* Primitives for numbers. The only floating-point function of the C library used here is sqrt,
+   because the others may return different results in different libraries. */
 #include "eval/interp.h"
 
 #include <math.h>

@@ -6,8 +6,8 @@
 #include "hir/passes.h"
 
 typedef struct Todo {
-    /* The type of the value at `at`. If `items` is set, `at` points to a sequence's items, and this
-     * is the type of that sequence. */
+    /* If `items` is false, the type of the value at `at`. If `items` is true, `at` points to the
+       item array of a sequence, and this is the type of the sequence. */
     const HType *type;
     Word *at;
     uint64_t count;
@@ -187,8 +187,8 @@ static bool forward(Moving *m, const HType *t, Word *v)
 
 typedef VEC(Lawful *) Lawfuls;
 
-/* Empties ev->lawful, and returns copies of its states whose values have survived the collection.
-   The cache does not keep any value alive. */
+/* Empties the cache ev->lawful, and returns copies of the cached states whose data survived the
+   collection. The cache holds weak references: it keeps no value alive. */
 static Lawfuls surviving_states(Moving *m)
 {
     const Map *all = &m->ev->lawful;
@@ -242,7 +242,7 @@ static size_t move_values(Eval *ev, const Frame *fr, const HStmt *loop, uint32_t
     ev_free_heaps(ev, first);
     ev->heap = ev->to;
     ev->to = NULL;
-    ev->compared = (Compared){0}; /* it may point into the freed heaps */
+    ev->compared = (Compared){0}; /* The recorded comparison may point into the freed heaps. */
     for (uint32_t i = 0; i < lawful.len; i++)
         ev_remember_lawful(ev, lawful.data[i]->system, lawful.data[i]->words);
     return arena_used(ev->heap);

@@ -1,9 +1,10 @@
-/* The storage of lists, sets and maps. A short sequence is a flat array. One that is larger than a
-   leaf becomes a B-tree when it is cloned, or when an insertion or removal would move many items.
-   Leaves contain the items in order; branches contain cumulative item counts. Copies share nodes: a
-   node with more than one reference is marked `shared` and is cloned before it is mutated, and
-   cloning a branch marks its children. Mutating a copy of a large value therefore clones only the
-   path to the item. */
+/* The storage of lists, sets and maps. A short sequence is a flat array. A sequence too large for
+   one leaf is converted to a B-tree when it is cloned, or when an insertion or removal would move
+   many items. Leaves contain the items in order, and branches contain cumulative item counts.
+
+   Copies of a tree share nodes. A node with more than one reference is marked `shared` and is
+   cloned before it is mutated. Cloning a branch marks its children as shared. Mutating a copy of a
+   large value therefore clones only the nodes on the path to the item. */
 #include "eval/interp.h"
 
 #include <assert.h>
@@ -137,7 +138,7 @@ static void add_child(Seq *branch, Seq *node)
    `shared` if another sequence also uses that array. */
 static void make_tree(Eval *ev, Seq *s, uint32_t stride, bool shared)
 {
-    /* Nodes keep an eighth of their capacity free, so that the first insertions split none. */
+    /* Leave an eighth of each node empty, so that the first insertions do not cause splits. */
     uint64_t room = leaf_room(ev, stride) - leaf_room(ev, stride) / 8,
              n = (s->len + room - 1) / room;
     Seq **row = ev_alloc(ev, (size_t)n * sizeof *row);
@@ -273,7 +274,9 @@ typedef struct Change {
     Eval *ev;
     const HType *type;
     uint32_t stride;
-    bool last; /* the item is appended, so a split leaves the left node (nearly) full */
+    /* Whether the item is being appended at the end. If so, a split leaves the left node full or
+       nearly full. */
+    bool last;
     Word *item;
 } Change;
 
@@ -340,8 +343,8 @@ static Seq *put_behind(Change *c, Seq *branch, uint32_t k, Seq *node)
     return right;
 }
 
-/* Opens a gap for one item below s, which must not be shared. Returns the node that was split off,
-   or NULL. */
+/* Makes room for one item at index `at` in the subtree `s`, which must not be shared. If `s` had to
+   be split, returns the new right sibling; otherwise returns NULL. */
 static Seq *open_below(Change *c, Seq *s, uint64_t at)
 {
     if (!s->height)
@@ -378,7 +381,7 @@ Word *ev_seq_insert(Eval *ev, const HType *t, Seq *s, uint64_t at)
     }
     Change c = {ev, t, stride, at == s->len, NULL};
     Seq *right = open_below(&c, s, at);
-    if (right) { /* the root split; add a level in place, because `s` must remain the root */
+    if (right) { /* The root was split. Add a level in place, because `s` must remain the root. */
         Seq *left = ev_alloc(ev, sizeof *left);
         *left = *s;
         left->shared = false;

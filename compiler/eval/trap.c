@@ -44,7 +44,9 @@ static void keep_trace(Eval *ev)
     EvalTrap *t = &ev->trap;
     Span at = t->span;
     for (const Frame *f = ev->frame; f; f = f->caller) {
-        if (hir_works_in_parts(f->fn)) /* in the source, this is a loop of the calling function */
+        /* Omit compiler-generated aggregate functions. In the source, each is just a loop in its
+           caller. */
+        if (hir_works_in_parts(f->fn))
             continue;
         if (t->calls < EVAL_TRACE)
             t->trace[t->calls] = (EvalCall){f->fn, at};

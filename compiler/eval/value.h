@@ -27,9 +27,10 @@ typedef struct Str {
     char text[]; /* NUL-terminated UTF-8 */
 } Str;
 
-/* The items of a list are its elements, those of a set its elements in order, and those of a map
-   its entries (key words, then value words) in order. They are contiguous, or in the leaves of a
-   tree (seq.c). */
+/* The storage of a list, set or map. The items of a list are its elements. The items of a set are
+   its elements, sorted. The items of a map are its entries, sorted by key; an entry is the words of
+   the key followed by the words of the value. Items are stored either in one array or in the leaves
+   of a tree (seq.c). */
 typedef struct Seq {
     uint64_t len, cap;
     bool shared;
@@ -78,13 +79,13 @@ typedef struct Clo {
 } Clo;
 
 typedef struct Layout {
-    uint32_t words;  /* words of a value, at least 1 */
+    uint32_t words;  /* size of a value in words; at least 1 */
     uint32_t key;    /* MAP: words of a key */
-    uint32_t stride; /* LIST, SET, MAP: words of an element or entry */
+    uint32_t stride; /* LIST, SET, MAP: size of an element or entry in words */
     /* Word offsets of the fields of a RECORD, or of the payload fields of all cases of a VARIANT,
        concatenated in case order. */
     uint32_t *offsets;
-    /* for a VARIANT, by case: the index in `offsets` of the case's first payload field */
+    /* For each case of a VARIANT, the index in `offsets` of its first payload field. */
     uint32_t *first;
 } Layout;
 

@@ -6,9 +6,11 @@
 #include <assert.h>
 
 enum {
-    MAX_CALLS = 1 << 16,     /* maximum calls of one action in one state */
-    MAX_SAMPLED_CALLS = 128, /* calls that are sampled if not all arguments can be tried */
-    MAX_FROM_STATE = 4       /* values from the state that are added to a sampled domain */
+    MAX_CALLS = 1 << 16, /* maximum calls of one action in one state */
+    /* number of calls to sample if there are too many argument combinations */
+    MAX_SAMPLED_CALLS = 128,
+    /* maximum number of values taken from the state to extend a sampled domain */
+    MAX_FROM_STATE = 4
 };
 
 /* Returns the encodings of the integers from `lo` to `hi`. */
@@ -24,8 +26,8 @@ static PackedList integers(Arguments *args, const HType *t, int64_t lo, int64_t 
     return lo > hi ? (PackedList){0} : (PackedList){all->data + lo, (uint32_t)(hi - lo + 1), 0};
 }
 
-/* Stores the values that satisfy the domain's bound in this state. Returns false if the domain has
-   no bound, or if there are too many values. */
+/* Stores in *out the values that satisfy the state-dependent bound of `d` in `state`. Returns false
+   if `d` has no such bound, or if too many values satisfy it. */
 static bool bounded_values(Arguments *args, HType *type, Packed state, const Domain *d,
                            PackedList *buffer, PackedList *out)
 {
@@ -51,8 +53,8 @@ static bool bounded_values(Arguments *args, HType *type, Packed state, const Dom
     return true;
 }
 
-/* Stores the values of one parameter, using `buffer` if they depend on the state. Returns whether
-   they are complete. */
+/* Stores in *out the values to try for one parameter, using `buffer` as storage if they depend on
+   the state. Returns true if they include every value that the preconditions can accept. */
 static bool values_in(Arguments *args, const Model *m, const Action *a, Packed state,
                       const Domain *d, PackedList *buffer, PackedList *out)
 {

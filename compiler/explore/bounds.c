@@ -3,8 +3,8 @@
 #include "hir/preconditions.h"
 #include "hir/walk.h"
 
-/* The maximum number of comparisons with other arguments, and of predicate calls, to follow when
-   deriving a bound. */
+/* Limits how many indirections are followed when deriving a bound. An indirection is a comparison
+   with another argument, or a call of a predicate. */
 enum { MAX_HOPS = 3 };
 
 static const Interval everything = {INT64_MIN, INT64_MAX};
@@ -38,8 +38,8 @@ static bool fits(int64_t n, const HType *t)
     return n >= all.lo && n <= all.hi;
 }
 
-/* Computes an integer expression that has no variables and does not trap. Returns false for any
-   other expression, and for some with large operands. */
+/* Evaluates a constant integer expression into *out. Returns false if `e` has variables or would
+   trap. It may also return false if an operand is very large. */
 static bool constant(const HExpr *e, int64_t *out)
 {
     int64_t a, b;
@@ -81,8 +81,9 @@ static bool subject_of(const HExpr *e, Subject *out)
     return true;
 }
 
-/* If `e` is `s` or a record that contains it, stores the path from `e` to `s`. Parameters are
-   compared by position, because each constraint of a gene is a function with its own `this`. */
+/* Returns whether `e` denotes the variable or field `s`, or a record that contains `s`. If so,
+   stores the field path from `e` to `s` in *rest. Parameters are compared by position, because each
+   constraint of a gene is a separate function with its own `this`. */
 static bool leads_to(const HExpr *e, const Subject *s, FieldPath *rest)
 {
     Subject outer;
@@ -108,7 +109,8 @@ typedef struct Comparison {
     const HExpr *left, *right;
 } Comparison;
 
-/* Rewrites a condition as a comparison of integers that must be true. */
+/* If `c` is an integer comparison, stores it in a form that must be true and returns true. For
+   example, "`a < b` must be false" becomes `a >= b`. */
 static bool comparison_of(Condition c, Comparison *out)
 {
     static const HBinary negated[] = {[HB_EQ] = HB_NE, [HB_NE] = HB_EQ, [HB_LT] = HB_GE,
@@ -156,8 +158,9 @@ static bool lookup_of(Condition c, Occurrence *out)
     return true;
 }
 
-/* Whether `e` is `s`, so that `e` equals a value only if `s` has that value's encoding. This is
-   not true after a conversion, or of floats, because 0.0 equals -0.0. */
+/* Whether `e` is exactly the subject `s`, so that a value equal to `e` also has the same encoding
+   as `s`. This rules out conversions. It also rules out floats, because 0.0 equals -0.0 but is
+   encoded differently. */
 static bool is_exactly(const HExpr *e, const Subject *s)
 {
     return denotes(e, s) && plain(e)->type == e->type && !e->type->has_float;
@@ -224,7 +227,8 @@ static Interval implied_by_comparison(Comparison k, const Conditions *all, uint3
     }
 }
 
-/* The bound on `s` if the predicate `f`, whose body is one expression, returns `value`. */
+/* Returns the range that `s` must lie in for the predicate `f` to return `value`. The range is
+   unbounded unless the body of `f` is a single expression. */
 static Interval implied_by_predicate(const HFunc *f, bool value, const Subject *s, uint32_t hops)
 {
     if (!hir_is_one_return(f))
@@ -289,8 +293,9 @@ Interval bounds_narrow_field(Arena *a, Interval range, const HType *record, cons
     for (uint32_t i = 0; i < record->constraints.len; i++) {
         const HConstraint *c = &record->constraints.data[i];
         add_predicate(a, c->holds, &all, &s);
-        /* Use the conjuncts one by one: a constraint with a quantifier is not a single expression,
-           but its other conjuncts may be. */
+        /* Also add each conjunct separately. Bounds are derived only from single expressions. A
+           constraint with a quantifier is not a single expression, but some of its conjuncts may
+           be. */
         for (uint32_t k = 0; k < c->conjuncts.len; k++)
             add_predicate(a, c->conjuncts.data[k].holds, &all, &s);
     }
@@ -318,12 +323,14 @@ static bool is_state_field(const HExpr *e, const HLocal *state, FieldPath *out)
     return true;
 }
 
-/* The bound on `s` if `o.item` is equal to `o.container` or to one of its elements. */
+/* Returns the state-dependent bound on `s` that holds when `o.item` equals `o.container` or one of
+   its elements. */
 static StateBound bound_by_occurrence(Occurrence o, const Subject *s, const HLocal *state)
 {
     StateBound bound = {BOUND_PART, {0}};
     if (o.container->type == o.item->type && plain(o.container)->type != o.item->type)
-        return (StateBound){0}; /* converted, so the state has the value in a different type */
+        /* The container is a type conversion, so the state stores the value in a different type. */
+        return (StateBound){0};
     for (const HExpr *e = o.container; e && embeds(o.item, s); e = hir_base(plain(e)))
         if (is_state_field(e, state, &bound.field))
             return bound;
@@ -413,8 +420,9 @@ static void note_trap(Scan *s)
         s->is_closed[i] |= s->is_read[i];
 }
 
-/* Marks the parameters that can affect whether `e` traps as closed, so that later conditions do not
-   bound them. A comparison or lookup always evaluates both operands, so `m` does not affect whether
+/* Finds the parameters that can affect whether `e` traps, and marks them as closed: later
+   conditions are not used to bound them. The two operands of a comparison or lookup are scanned
+   separately, since both are always evaluated. For example, `m` does not affect whether
    `this.inbox[i].contains(m)` traps. */
 static void scan_traps(void *user, HExpr **e)
 {
@@ -456,9 +464,10 @@ static bool begins_with(const HExpr *e, const HLocal *flag)
     return e->kind == HX_LOCAL && e->local == flag;
 }
 
-/* Whether stmts[0] declares a flag such that the call is rejected at once if its initial value is
-   false. If `b` needs statements, as a quantifier does, `requires a and b` is lowered to
-   `let flag = a; if flag { ...; flag = b }; if not flag { trap }`. */
+/* Recognizes a precondition that was lowered to several statements. `requires a and b` becomes `let
+   flag = a; if flag { ...; flag = b }; if not flag { trap }` when `b` needs statements, as a
+   quantifier does. Returns true if stmts[0] declares such a flag, which means that its initial
+   value `a` must be true. */
 static bool declares_required_flag(HStmt *const *stmts, uint32_t n)
 {
     if (stmts[0]->kind != HS_LET || !stmts[0]->let.init || n < 3)

@@ -1,5 +1,6 @@
-/* Derives from preconditions and constraints which arguments are worth trying. A bound excludes
-   only values for which the call is certain to be rejected without any other trap. */
+/* Derives bounds on arguments from preconditions and constraints, so that the search tries only
+   useful values. A bound excludes a value only if the preconditions or constraints are certain to
+   reject it, and no other trap can occur first. */
 #ifndef DOLC_EXPLORE_BOUNDS_H
 #define DOLC_EXPLORE_BOUNDS_H
 
@@ -29,21 +30,24 @@ typedef VEC(Condition) Conditions;
 bool bounds_of_parameters(Arena *a, HFunc *f, Conditions *conditions);
 
 Interval bounds_of_type(const HType *integer);
-/* Narrows `range` to the values of the integer `s` that can satisfy the conditions. */
+/* Narrows `range` to the values of the integer variable or field `s` that can satisfy the
+   conditions. */
 Interval bounds_narrow(Interval range, const Subject *s, const Conditions *c);
 /* Narrows `range` to the values that the integer at `path` can have in a valid `record`. */
 Interval bounds_narrow_field(Arena *a, Interval range, const HType *record, const FieldPath *path);
-/* Returns a list, set or map literal that must contain `s`, or NULL. */
+/* If the conditions require `s` to be a member of a list, set or map literal, returns that literal.
+   Otherwise returns NULL. */
 const HExpr *bounds_literal(const Subject *s, const Conditions *c);
 
 /* A bound that depends on a field of the system's state. */
 typedef struct StateBound {
-    enum { /* later kinds usually leave fewer values */
+    enum { /* The kinds are ordered from the weakest bound to the one that is usually tightest. */
            BOUND_NONE,
-           BOUND_AT_MOST, /* the argument is at most the field or, for a collection, its length */
+           BOUND_AT_MOST, /* argument <= field, or <= its length if the field is a collection */
            BOUND_BELOW,   /* like BOUND_AT_MOST, but the argument is strictly less */
-           BOUND_PART,    /* the argument is the field, or occurs in the field at any depth */
-           BOUND_MEMBER   /* the argument is an element or key of the field, a set or map */
+           BOUND_PART,    /* the argument equals the field, or a value nested anywhere in it */
+           /* the field is a set or map, and the argument is one of its elements or keys */
+           BOUND_MEMBER
     } kind;
     FieldPath field;
 } StateBound;

@@ -6,15 +6,20 @@
 #include "testing/generator.h"
 
 enum {
-    MAX_VALUES = 1 << 12, /* a composite type with more values is sampled */
+    /* a composite type with more values than this is sampled, not enumerated */
+    MAX_VALUES = 1 << 12,
     MAX_SAMPLES = 12,     /* maximum number of values for a sampled type */
     MAX_CONSTANTS = 4,    /* maximum number of program constants among the samples */
-    MAX_CANDIDATES = 256, /* sampled records whose constraints are evaluated */
+    MAX_CANDIDATES = 256, /* maximum number of sampled records to test against their constraints */
     /* a set is enumerated if its element type has at most this many values */
     MAX_SET_UNIVERSE = 10,
-    MAX_UNFILTERED = 4, /* trying this many values is faster than computing a bound in each state */
+    /* If a parameter has at most this many values, trying them all is faster than computing a bound
+       in each state. */
+    MAX_UNFILTERED = 4,
     MAX_NESTING = 6,
-    MAX_TYPES = 256 /* types visited for one parameter, which bounds the time for huge types */
+    /* Maximum number of types visited for one parameter. This limits the time spent on huge
+       types. */
+    MAX_TYPES = 256
 };
 
 typedef struct Values {
@@ -22,10 +27,11 @@ typedef struct Values {
     bool is_complete;
 } Values;
 
-/* The position of a value within a parameter. Preconditions and the constraints of enclosing
-   records apply to the value only if the path to it consists of fields. */
+/* The position of a nested value within a parameter. Preconditions and the constraints of enclosing
+   records can bound the value only if it is reached through record fields alone, as in `p.a.b`. */
 typedef struct Position {
-    const Conditions *conditions; /* NULL within a collection or a payload */
+    /* the preconditions; NULL inside a collection or a variant's payload */
+    const Conditions *conditions;
     Subject subject;
     const HType *records[MAX_PATH_FIELDS]; /* records[i] has the field subject.path.fields[i] */
     uint32_t nesting;
@@ -121,14 +127,15 @@ static void harvest_constant(void *user, HExpr **e)
     hir_operands(*e, harvest_constant, user);
 }
 
-/* Visits only the operands of comparisons, which excludes strings that are error messages. */
+/* Collects constants from the operands of comparisons only. This leaves out strings that are just
+   error messages. */
 static void harvest_compared(void *user, HExpr **e)
 {
     bool compares = (*e)->kind == HX_BINARY && (*e)->binary.op >= HB_EQ;
     hir_operands(*e, compares ? harvest_constant : harvest_compared, user);
 }
 
-/* Adds constants of type `t` with which the system's methods and laws compare something. */
+/* Adds the constants of type `t` that appear in comparisons in the system's methods and laws. */
 static void add_constants(const Builder *b, Values *v, const HType *t)
 {
     const HSystem *s = b->model->system;
@@ -162,7 +169,7 @@ static Values integers(const Builder *b, const HType *t, const Position *at)
     Values v = {.is_complete = r.lo > r.hi || (r.hi < INT64_MAX &&
                                                (uint64_t)r.hi - (uint64_t)r.lo < MAX_ENUMERATED)};
     if (v.is_complete) {
-        /* Negative numbers come last, so that a trace has simple arguments. */
+        /* Try negative numbers last, so that counterexamples have simple arguments. */
         for (int64_t n = r.lo > 0 ? r.lo : 0; n <= r.hi; n++)
             add_scalar(b, &v, t, (Word)n);
         for (int64_t n = r.hi < 0 ? r.hi + 1 : 0; n > r.lo; n--)
@@ -211,8 +218,8 @@ static Values scalars(const Builder *b, const HType *t)
 
 /* ---- composite values ---- */
 
-/* Adds `prefix` followed by one value of each part, in all combinations, or in random combinations
-   if there are too many. */
+/* Adds composite values, each made of `prefix` followed by one value from each of `parts`. Adds
+   every combination, or a random sample if there are too many. */
 static void add_product(const Builder *b, Values *v, const Out *prefix, const Values *parts,
                         uint32_t n)
 {
@@ -335,7 +342,9 @@ static void remove_invalid(const Builder *b, HType *t, Values *v)
         EvalViolations found = {0};
         EvalValue value = sample_value(b->ev, decode_value(b->arena, t, v->all.data[i]));
         if (!eval_validate(b->ev, value, NULL, &found))
-            v->is_complete = false; /* the constraint may only have exceeded the step limit */
+            /* The constraint trapped, perhaps only on the step limit, so the dropped value may be
+               valid. */
+            v->is_complete = false;
         else if (!found.items.len)
             v->all.data[kept++] = v->all.data[i];
     }
@@ -351,7 +360,8 @@ static Values values_of(Builder *b, HType *t, const Position *at)
     Values v = candidates(b, t, at);
     if (t->constraints.len)
         remove_invalid(b, t, &v);
-    /* Evenly spaced samples reach all cases of a variant, and all fields of a record. */
+    /* If there are too many samples, keep an evenly spaced subset, so that it still covers every
+       case of a variant and varies every field of a record. */
     uint32_t max = MAX_SAMPLES + t->cases.len, n = v.all.len;
     if (!v.is_complete && n > max) {
         for (uint32_t i = 0; i < max; i++)
@@ -372,7 +382,8 @@ static Domain domain_of(Builder *b, const HFunc *f, uint32_t index, const Condit
     if (!is_constructor(f) && !(v.is_complete && v.all.len <= MAX_UNFILTERED))
         d.bound = bounds_in_state(&at.subject, f->locals.data[0], conditions);
     if (d.bound.kind <= BOUND_BELOW && d.range.lo < 0)
-        d.bound.kind = BOUND_NONE; /* an upper bound alone leaves too many values */
+        /* The parameter can be negative, so an upper bound alone leaves too many values. */
+        d.bound.kind = BOUND_NONE;
     return d;
 }
 
@@ -386,8 +397,8 @@ void domains_build(const Model *m, Action *a, Eval *ev)
     for (uint32_t i = !is_constructor(f); i < f->nparams; i++) {
         Builder b = {m, m->arena, ev, &layouts, MAX_TYPES};
         Domain d = domain_of(&b, f, i, &conditions[i]);
-        /* No value satisfies the bounds, but ignore them if an earlier precondition may trap before
-           the value is rejected. */
+        /* If no value satisfies the bounds but the preconditions may trap, ignore the bounds. The
+           search must still find a trap that occurs before the value is rejected. */
         if (a->guard_may_trap && !d.values.len) {
             b.types_left = MAX_TYPES;
             d.values = values_of(&b, d.parameter->type, &(Position){0}).all;

@@ -100,14 +100,15 @@ static Word read_float(const char **at, const HType *t)
     return word_of_double((double)narrow);
 }
 
-/* What precedes the parts of a value. */
+/* The header of an encoded value: the data that comes before its fields or elements. */
 typedef struct Header {
     Word bits; /* a scalar, the case of a variant, or the length of a string or collection */
     uint32_t parts;
     const HField *fields; /* the types of the parts, unless the value is a collection */
 } Header;
 
-/* Reads up to the first part of a value. The bytes of a string count as part of its header. */
+/* Reads the header of an encoded value, leaving *at at its first field or element. The bytes of a
+   string count as part of its header. */
 static Header read_header(const char **at, const HType *t)
 {
     if (t->kind == HT_F32 || t->kind == HT_F64)

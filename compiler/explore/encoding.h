@@ -37,14 +37,15 @@ void encode_scalar(Out *o, const HType *t, Word bits);
 bool encode_value(Out *o, Layouts *l, const HType *t, const Word *v, size_t max_bytes);
 
 Sample *decode_value(Arena *a, HType *t, Packed value);
-/* Returns the value of an integer, saturated at INT64_MAX, or the length of a collection. */
+/* Decodes an integer and returns its value, clamped to INT64_MAX. For a collection, returns its
+   length. */
 int64_t decode_size(const HType *t, Packed value);
 /* Returns the part of `record` at `path`, and replaces *type by the type of the part. */
 Packed packed_field(HType **type, Packed record, const FieldPath *path);
 /* Appends the elements of a set, or the keys of a map. They point into `collection`. */
 void packed_members(Arena *a, const HType *t, Packed collection, PackedList *out);
-/* Appends the parts of `value` that have the type `wanted` and are not yet in `out`, until `out`
-   has `max` items. They point into `value`. */
+/* Appends to `out` the values of type `wanted` that are nested in `value`, skipping duplicates,
+   until `out` has `max` items. The appended items point into `value`. */
 void packed_parts(Arena *a, const HType *t, Packed value, const HType *wanted, uint32_t max,
                   PackedList *out);
 

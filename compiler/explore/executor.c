@@ -5,7 +5,8 @@
 
 enum {
     MAX_CALL_STEPS = 1000000,
-    MAX_STATE_BYTES = 1 << 16, /* also bounds the recursion over a state */
+    /* maximum size of an encoded state; this also limits the recursion depth */
+    MAX_STATE_BYTES = 1 << 16,
     SETTLE_AFTER_WORK = 1 << 16,
     /* The fixed costs of a call, in units of work. */
     EVALUATED_CALL_WORK = 24,
@@ -37,7 +38,8 @@ static HProgram *lower_methods(const Model *m, Program *source, JitMethod *metho
 {
     Session *session = m->program->session;
     DiagBag *shown = session->diags;
-    session->diags = diags_new(session->arena); /* the first lowering has reported everything */
+    /* Discard diagnostics, because the first lowering has already reported them. */
+    session->diags = diags_new(session->arena);
     HProgram *p = lower_program(source);
     for (uint32_t i = 0; i < p->modules.len; i++)
         p->modules.data[i]->requested = true; /* so that the pass `dce` keeps the methods */

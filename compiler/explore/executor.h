@@ -6,10 +6,11 @@
 #include "explore/model.h"
 
 typedef enum Outcome {
-    OUTCOME_STATE,    /* the call resulted in a state, possibly the same one */
-    OUTCOME_REJECTED, /* it violated its preconditions, ran `trap`, or returned no system */
-    OUTCOME_FAILED,   /* it trapped because of a bug; see eval_trap */
-    OUTCOME_UNKNOWN   /* it called the host or exceeded a limit; see Executor.unknown */
+    OUTCOME_STATE, /* the call resulted in a state, possibly the same one */
+    /* the call violated its preconditions, ran `trap`, or constructed no system */
+    OUTCOME_REJECTED,
+    OUTCOME_FAILED, /* the call trapped because of a bug; see eval_trap */
+    OUTCOME_UNKNOWN /* the call used the host or exceeded a limit; see Executor.unknown */
 } Outcome;
 
 typedef struct Executor {
@@ -20,8 +21,9 @@ typedef struct Executor {
     uint64_t work;
     const char *unknown; /* why the last outcome was unknown, such as "calls the host" */
 
-    Packed state;       /* the state from which calls start */
-    EvalValue decoded;  /* that state in the evaluator; `words` is NULL until a call needs it */
+    Packed state; /* the state from which calls start */
+    /* `state` decoded for the evaluator; `words` is NULL until a call needs it */
+    EvalValue decoded;
     Arena *scratch;     /* for decoded values */
     uint64_t evaluated; /* work in the evaluator since its memory was last freed */
     Layouts layouts;
@@ -35,8 +37,9 @@ void executor_compile(Executor *x, Program *source);
 
 /* Sets the state from which the following calls of methods start. The bytes are borrowed. */
 void executor_load(Executor *x, Packed state);
-/* Skips the argument lists, from number `first` on, that the action's preconditions are known to
-   reject. Returns the number of the next list to try, or args->count if none is left. */
+/* Returns the index of the next argument list worth trying, starting at index `first`. Lists that
+   the action's preconditions are known to reject are skipped. Returns args->count if no list is
+   left. */
 uint32_t executor_skip(Executor *x, uint32_t action, Arguments *args, uint32_t first);
 /* Calls an action. For OUTCOME_STATE, *next is the resulting state, valid until the next call. */
 Outcome executor_call(Executor *x, uint32_t action, const Packed *args, Packed *next);

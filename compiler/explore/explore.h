@@ -39,26 +39,28 @@ typedef struct ExploreStep {
     Sample *state; /* the state after the call; NULL in the last step, which traps */
 } ExploreStep;
 
-/* A sequence of calls whose last call traps. It is a shortest such sequence among those that the
-   search tries. */
+/* A sequence of calls whose last call traps. The search found no shorter sequence that leads to
+   this trap. */
 typedef struct ExploreFailure {
     VEC(ExploreStep) steps;
-    EvalTrap trap; /* from a replay of the whole sequence in the evaluator */
+    EvalTrap trap; /* the trap, obtained by replaying the whole sequence in the evaluator */
 } ExploreFailure;
 
 typedef struct Exploration {
-    /* NULL if the search was exhaustive: it visited every state that the program can reach.
-       Otherwise the reason why it was not, such as "`deposit` calls the host". */
+    /* The reason why the search was not exhaustive, such as "`deposit` calls the host". NULL if the
+       search visited every reachable state. */
     const char *incomplete;
     uint32_t states;
     uint32_t depth;       /* the maximum number of method calls needed to reach a visited state */
     uint64_t transitions; /* method calls that returned */
     /* The public constructors and methods that were called with all arguments in all reachable
-       states, and never failed. Empty unless the search was exhaustive. A read-only method that
-       calls the host or has too many arguments to try is missing even then. */
+       states, and never failed. The list is empty unless the search was exhaustive. Even an
+       exhaustive search omits a read-only method if the method calls the host or has too many
+       possible arguments. */
     VEC(HFunc *) verified;
-    /* One failure for each place that traps and each public function that leads there, shortest
-       first. A call that violates its own precondition or runs `trap` is not a failure. */
+    /* The failures found, shortest first. There is one for each pair of a trapping source location
+       and a public function that reaches it. A call that violates its own precondition or runs
+       `trap` is not a failure. */
     VEC(ExploreFailure) failures;
 } Exploration;
 

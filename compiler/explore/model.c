@@ -63,8 +63,8 @@ static bool is_action(const Model *m, const HFunc *f)
     return false;
 }
 
-/* Whether `f` is a private function or a law of the system. Such code runs only within an action,
-   unless check_outsider finds a call of it. */
+/* Whether `f` is a private function or a law of the system. Such code normally runs only as part of
+   an action; check_outsider detects any calls from elsewhere. */
 static bool is_internal(const Model *m, const HFunc *f)
 {
     if (f->kind == HF_LAW)

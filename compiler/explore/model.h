@@ -9,10 +9,11 @@
 /* The values that the search tries for one parameter. */
 typedef struct Domain {
     const HLocal *parameter;
-    PackedList values; /* they satisfy the constraints of their type */
-    bool is_complete;  /* the preconditions reject all other values */
-    StateBound bound;  /* if there is one, it takes precedence over `values` */
-    Interval range;    /* the bounds of an integer parameter that do not depend on the state */
+    PackedList values; /* the values to try; all satisfy the constraints of their type */
+    bool is_complete;  /* whether `values` includes every value that the preconditions accept */
+    /* a bound that depends on the state; if set, it is used instead of `values` */
+    StateBound bound;
+    Interval range; /* for an integer parameter, the range that applies in every state */
 } Domain;
 
 /* A public constructor or method. */
@@ -21,7 +22,7 @@ typedef struct Action {
     SLICE(Domain) domains; /* one for each parameter but `this` */
     bool has_guard;        /* it has preconditions */
     bool guard_may_trap;   /* evaluating the preconditions may trap */
-    /* Why the search has not seen the outcome of every possible call, or NULL if it has. */
+    /* The reason why some possible calls of this action were not explored, or NULL if all were. */
     const char *incomplete;
 } Action;
 
@@ -30,8 +31,8 @@ typedef struct Model {
     HProgram *program;
     HSystem *system;
     VEC(Action) actions;
-    /* Why no search of this system counts as exhaustive, or NULL. For example, states may exist
-       that no sequence of actions reaches. */
+    /* The reason why no search of this system can be exhaustive, or NULL. For example, the program
+       may be able to create states that no sequence of actions reaches. */
     const char *incomplete;
 } Model;
 
@@ -67,11 +68,12 @@ typedef struct Arguments {
     VEC(Packed) selected;
     PackedList integers[2]; /* the encodings of 0, 1, 2, … as unsigned and as signed integers */
     uint32_t count;         /* number of argument lists */
-    bool is_subset;         /* `count` is less than the product of the numbers of values */
-} Arguments;                /* initialize `arena`, and zero the rest */
+    bool is_subset;         /* whether only some combinations of the parameters' values are tried */
+} Arguments;                /* Before first use, set `arena` and zero the other members. */
 
-/* Prepares the argument lists of an action in a state, which is ignored for a constructor. The
-   result depends on nothing else. Sets a->incomplete if some possible call is not among them. */
+/* Prepares the argument lists to try for action `a` in `state`. For a constructor, `state` is
+   ignored. The same action and state always produce the same lists. Sets a->incomplete if the lists
+   do not cover every possible call. */
 void arguments_prepare(Arguments *args, const Model *m, Action *a, Packed state);
 /* Returns argument list number `choice`, valid until the next call. */
 const Packed *arguments_select(Arguments *args, uint32_t choice);

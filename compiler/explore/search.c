@@ -11,12 +11,13 @@
 /* Amounts of work, in the units of Executor.work. */
 enum {
     DEFAULT_WORK = 150000000,
-    /* The budgets of a search that cannot be exhaustive, and so can only find bugs. The search gets
-       INCOMPLETE_WORK if it reaches PROMISING_DEPTH within SHALLOW_WORK. Otherwise each state has
-       so many successors that random testing is more effective. */
+    /* The work budgets for a search that cannot be exhaustive, and so can only find bugs. Such a
+       search starts with SHALLOW_WORK. If it reaches PROMISING_DEPTH within that budget, the budget
+       rises to INCOMPLETE_WORK. If it does not, each state has so many successors that random
+       testing is more effective. */
     SHALLOW_WORK = 1500000,
     INCOMPLETE_WORK = 8000000,
-    /* After the first failure, the search continues for this long to find different ones. */
+    /* After the first failure, the search does this much more work to look for other failures. */
     AFTER_FAILURE_WORK = 500000,
     /* The cost of compiling is about COMPILE_WORK plus COMPILE_FUNCTION_WORK per function. */
     COMPILE_WORK = 2000000,
@@ -34,9 +35,10 @@ typedef struct Search {
     Executor executor;
     Arguments arguments;
     StateSet states;
-    uint32_t expanded; /* the states with lower numbers have been expanded */
-    uint32_t depth;    /* of the state that is being expanded */
-    /* The amounts of work at which the search stops, compiles and reports its progress. */
+    uint32_t expanded; /* number of states expanded so far; states are expanded in index order */
+    uint32_t depth;    /* depth of the state that is being expanded */
+    /* Thresholds for the work done so far: when to stop the search, when to compile the methods,
+       and when to report progress next. */
     uint64_t stop_at, compile_at, report_at;
     const char *stopped; /* why the search ends early, or NULL */
 } Search;
@@ -80,8 +82,8 @@ static bool is_known_failure(const Search *s, const HFunc *f, const EvalTrap *t)
     return false;
 }
 
-/* Repeats a call in the evaluator, and describes it in *step. Returns whether it results in the
-   state `to` or, if that is NO_STATE, fails. */
+/* Replays the call `e` in the evaluator and records it in *step. Returns true if the call has the
+   expected outcome: it leads to state `to`, or it fails if `to` is NO_STATE. */
 static bool replay(Search *s, Arguments *arguments, Edge e, uint32_t to, ExploreStep *step)
 {
     Arena *arena = s->model.program->session->arena;
@@ -100,7 +102,8 @@ static bool replay(Search *s, Arguments *arguments, Edge e, uint32_t to, Explore
     return packed_equal(next, states_get(&s->states, to));
 }
 
-/* Replays the calls that lead to `last`, and records them. The executor is left at last.from. */
+/* Records a failure whose final call is `last`, replaying the calls that lead up to it. Afterwards,
+   the executor has the state last.from loaded. */
 static void add_failure(Search *s, Edge last)
 {
     Arena *arena = s->model.program->session->arena;
@@ -128,7 +131,7 @@ static void add_failure(Search *s, Edge last)
 
 /* ---- budgets ---- */
 
-/* Returns why the search cannot be exhaustive however long it runs, or NULL. */
+/* Returns the reason why the search can never be exhaustive, regardless of its budget, or NULL. */
 static const char *find_incomplete(const Model *m)
 {
     for (uint32_t i = 0; i < m->actions.len && !m->incomplete; i++)
@@ -153,8 +156,8 @@ static void report_progress(const Search *s, bool is_last)
         s->options->progress(s->options->progress_user, &p);
 }
 
-/* Stops, compiles or reports progress if the work so far has reached the respective threshold.
-   Returns whether the search continues. */
+/* Compares the work done so far with the three thresholds, and stops the search, compiles the
+   methods or reports progress as needed. Returns whether the search continues. */
 static bool may_continue(Search *s)
 {
     uint64_t work = s->executor.work;
@@ -240,7 +243,7 @@ static void run(void *search)
     Search *s = search;
     model_build(&s->model, s->options->source, s->executor.ev);
     expand(s, NO_STATE);
-    uint32_t next_level = s->states.len; /* the first state that is deeper than s->depth */
+    uint32_t next_level = s->states.len; /* index of the first state that is deeper than s->depth */
     for (; s->expanded < s->states.len && !s->stopped; s->expanded++) {
         if (s->expanded == next_level) {
             next_level = s->states.len;

@@ -3,7 +3,8 @@
 #include <stdlib.h>
 
 enum { FIRST_CAPACITY = 1 << 8, MAX_CAPACITY = 1 << 30 };
-/* The search ends at this size, instead of being killed by the operating system. */
+/* The search stops when the state set reaches this size, so that the operating system does not kill
+   the process for lack of memory. */
 #define MAX_SET_BYTES (UINT64_C(4) << 30)
 
 static uint64_t mix(uint64_t hash, uint64_t word)

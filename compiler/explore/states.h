@@ -24,8 +24,8 @@ typedef struct StateSet {
     Arena *arena; /* for the bytes of the states */
     State *all;
     uint32_t len, cap;
-    /* A hash table with linear probing and 2 * `cap` slots. A slot is 0, or has 32 bits of the hash
-       in its upper half and 1 + the number of a state in its lower half. */
+    /* A hash table with linear probing and 2 * `cap` slots. An empty slot is 0. Otherwise the upper
+       32 bits come from the state's hash, and the lower 32 bits are the state's index plus 1. */
     uint64_t *slots;
 } StateSet; /* a zeroed StateSet is empty */
 

@@ -51,8 +51,8 @@ static bool on_one_line(const Printer *p, uint32_t from, uint32_t to)
     return true;
 }
 
-/* Whether the body at `open` may stay on one line: it has at most one item or is an enumeration,
-   and it contains no ';' or exegesis. */
+/* Whether the body at `open` is short enough for one line. It must be an enumeration or have at
+   most one item, and it must contain neither a ';' nor an exegesis. */
 static bool is_short(const Printer *p, uint32_t open)
 {
     const Token *data = p->t->data;
@@ -67,8 +67,9 @@ static bool is_short(const Printer *p, uint32_t open)
     return data[open].pkind == T_LB_ENUM || items <= 1;
 }
 
-/* Whether the body at `open` is printed on one line. It must be on one line in the source, without
-   comments, and it and all nested bodies must satisfy is_short. */
+/* Whether the body at `open` is printed on one line. This requires that the body is on one line in
+   the source and has no comments. In addition, is_short must hold for the body and for every body
+   nested in it. */
 static bool stays_inline(const Printer *p, uint32_t open)
 {
     const Token *data = p->t->data;
@@ -146,8 +147,8 @@ bool fmt_ends_head(const Printer *p, uint32_t brace)
             next->kind == T_EOF || is_closer(next));
 }
 
-/* Whether the '{' at `brace` opens the body after a clause that begins a line. Such a '{' goes on
-   its own line too. */
+/* Whether the '{' at `brace` follows a clause, such as `requires`, that starts its own line. In
+   that case the '{' also goes on its own line. */
 static bool head_has_clauses(const Printer *p, uint32_t brace)
 {
     const Token *data = p->t->data;

@@ -24,7 +24,8 @@ typedef struct Migration {
     Out *out;
     uint32_t copied; /* offset in the file up to which the text was copied to `out` */
     uint32_t kept;
-    /* number of open braces; `depth` stops at MAX_DEPTH, and `deeper` counts the excess */
+    /* The number of open braces is depth + deeper. `depth` is capped at MAX_DEPTH, and `deeper`
+       counts the braces beyond that. */
     unsigned depth, deeper;
     /* for each nesting depth, whether it is the top level or a `mod` body */
     bool declarations[MAX_DEPTH];
@@ -113,9 +114,9 @@ static bool is_followed(const Migration *m, const Token *t)
     return false;
 }
 
-/* Translates between `docs` and `exegesis`. A block between two declarations is left unchanged,
- * because the keywords differ there: `docs` documents the next declaration, and `exegesis` the
- * previous one. */
+/* Translates between `docs` and `exegesis`. A documentation block between two declarations is left
+   unchanged, because translating it would change its meaning: `docs` documents the next
+   declaration, whereas `exegesis` documents the previous one. */
 static void doc(Migration *m, const Token *t)
 {
     const char *text = token_at(m->t, t);
@@ -146,8 +147,8 @@ static bool is_declared(const Migration *m, const char *name)
         case T_AS:
         case T_LB_USE: return true;
         case T_COMMA:
-            /* This may be a name in the braces of a `use`. Assume that it is, which at worst leaves
-             * a word untranslated. */
+            /* The name follows a comma, so it may be imported in the braces of a `use`. Assume that
+               it is; at worst, a word is left untranslated. */
             if (t[1].kind == T_COMMA || t[1].kind == T_RBRACE)
                 return true;
             break;

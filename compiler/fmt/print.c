@@ -152,8 +152,9 @@ static void open_level(Printer *p, uint32_t i)
     bool body = fmt_is_body(&p->t->data[i]) && p->t->data[i].pkind != T_LB_ENUM;
     uint32_t line = body && outer->has_head ? outer->head : p->indent;
     if (p->t->data[i].pkind == T_LB_BLOCK && p->nl[i])
-        /* The '{' is on its own line, after clauses such as `requires`. Do not use `head`, which
-           may belong to a quantifier in one of those clauses. */
+        /* The '{' is on its own line, after clauses such as `requires`, so use the indent of this
+           line. outer->head could be wrong here, because a quantifier in one of those clauses may
+           have set it. */
         line = p->indent;
     Level l = {.token = i, .line = line, .content = line + FMT_INDENT, .chain = p->indent};
     vec_push(p->s->arena, &p->levels, l);
@@ -253,8 +254,8 @@ static uint32_t line_width(const Printer *p, uint32_t from, uint32_t to, uint32_
     return width;
 }
 
-/* In the name list of a `use`, joins the following lines to the line at token `i` for as long as
-   they fit. */
+/* Fills the line that begins at token `i` in the name list of a `use`, by joining the following
+   lines to it while they fit. */
 static void fill_line(Printer *p, uint32_t i)
 {
     uint32_t indent = top(p)->content, close = p->t->data[top(p)->token].match;

@@ -11,11 +11,12 @@ enum { FMT_WIDTH = 100, FMT_INDENT = 4 };
 
 typedef struct Level { /* an open bracket, or the whole file */
     uint32_t token;    /* the opening bracket */
-    /* indentation of the line with the opening bracket; the closing bracket gets the same */
+    /* indent of the line with the opening bracket; also used for the closing bracket */
     uint32_t line;
     uint32_t content; /* indent of the contents */
-    /* Indent of the line of the latest item, `if`, `for` and so on at this level. The '}' of its
-       body gets the same indent. Valid if has_head is set. */
+    /* Indent of the line on which the most recent construct (an item, `if`, `for` and so on) at
+       this level began. The '}' that closes the construct's body gets the same indent. Valid only
+       if has_head is set. */
     uint32_t head;
     /* Indent of the latest line at this level that does not begin with '.'. The following lines of
        a method chain are indented relative to it. */
@@ -34,7 +35,7 @@ typedef struct Printer {
     Tokens *t;
     Out *out;
     uint8_t *nl;   /* for each token, the number of newlines before it, 0 to 2 */
-    uint32_t *end; /* for each token, the offset in the output after it */
+    uint32_t *end; /* for each token, the output offset just past its end */
     VEC(Level) levels;
     VEC(Aligned) run;
     uint32_t run_indent;
@@ -55,8 +56,8 @@ void fmt_breaks(Printer *p);
 /* Whether `open` is the '{' of a declaration body, block, match or enumeration. */
 bool fmt_is_body(const Token *open);
 bool fmt_is_clause(const Token *t); /* `requires`, `ensures` or `invariant` as a keyword */
-/* Whether the opening bracket at `brace` opens a block that ends its item. Such a block is the body
-   of a function or loop, as opposed to a block inside one of its clauses. */
+/* Whether the opening bracket at `brace` starts the body of a function or loop, as opposed to a
+   block inside a clause such as `requires`. */
 bool fmt_ends_head(const Printer *p, uint32_t brace);
 void fmt_expand_body(Printer *p, uint32_t open);
 /* Adds blank lines around the item at token `i` if it needs them. Call it after wrapping the item,

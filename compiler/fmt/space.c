@@ -23,7 +23,7 @@ uint32_t fmt_width(const Printer *p, uint32_t i)
     return len;
 }
 
-/* Whether no space follows the token. */
+/* Whether the next token is written directly after this one, without a space. */
 static bool hugs_next(const Token *t)
 {
     switch (t->pkind) {
@@ -50,7 +50,7 @@ static bool hugs_next(const Token *t)
     }
 }
 
-/* Whether no space precedes the token. */
+/* Whether this token is written directly after the previous one, without a space. */
 static bool hugs_previous(const Token *t)
 {
     switch (t->pkind) {

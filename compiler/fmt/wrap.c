@@ -34,9 +34,9 @@ typedef struct Line {
     uint32_t from, to, indent;
 } Line;
 
-/* Returns the first token at or after `i` whose bracket depth is `depth`, or UINT32_MAX. Brackets
-   themselves count as being outside the pair. *at is the running depth, carried from call to
-   call. */
+/* Returns the first token at or after `i` whose bracket depth is `depth`, or UINT32_MAX. A bracket
+   has the depth of the tokens outside it. *at tracks the current depth and must be preserved
+   between calls. */
 static uint32_t next_at_depth(const Line *l, uint32_t i, int depth, int *at)
 {
     for (; i < l->to; i++) {
@@ -62,8 +62,8 @@ static bool is_flat_group(const Line *l, uint32_t i)
     return is_opener(t) && t->match > i + 1 && t->match < l->to && !l->p->nl[i + 1];
 }
 
-/* Expands the first single-line body at `depth`, and its `else` branches, to one item per line.
-   Returns false if there is no such body. */
+/* Finds the first single-line body at `depth` and reformats it with one item per line. Any `else`
+   branches that follow it are reformatted too. Returns false if there is no such body. */
 static bool expand_inline_body(Line *l, int depth)
 {
     FOR_DEPTH (l, i, depth) {
@@ -98,7 +98,8 @@ static bool break_operators(Line *l, int depth)
     return true;
 }
 
-/* Puts the clauses of a function or loop on their own lines, and the '{' after them, too. */
+/* Puts each clause (such as `requires`) of a function or loop on its own line. The '{' after the
+   clauses also gets its own line. */
 static bool break_clauses(Line *l, int depth)
 {
     uint32_t last = 0;
@@ -169,9 +170,9 @@ static bool has_comma(const Line *l, uint32_t open)
     return false;
 }
 
-/* Returns the bracket whose contents should be broken into lines: `open` itself or, if the last
- * argument inside it is bracketed, that inner bracket. In `push(Event { … })`, for example, the
- * braces are broken instead of the parentheses. */
+/* Returns the bracket whose contents should be broken into lines. This is normally `open`, but if
+   the last argument ends in its own pair of brackets, it is that inner bracket. In `push(Event { …
+   })`, for example, the braces are broken instead of the parentheses. */
 static uint32_t innermost_last(const Line *l, uint32_t open)
 {
     for (;;) {

@@ -103,7 +103,7 @@ void hir_append(HProgram *p, HBlock *b, HStmt *s)
 bool hir_is_requested(const HProgram *p, const char *module)
 {
     if (!module || !module[0])
-        return true; /* a free-standing expression (dolc eval -e) has no module */
+        return true; /* A standalone expression (dolc eval -e) has no module. */
     for (uint32_t i = 0; i < p->modules.len; i++)
         if (strcmp(p->modules.data[i]->name, module) == 0)
             return p->modules.data[i]->requested;

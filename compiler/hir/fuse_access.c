@@ -8,7 +8,8 @@ typedef struct Gather {
     FuseAccess *a;
     HExpr *const *alias_of;
     const uint8_t *endless;
-    bool keeps; /* the statement stores what it reads, which may create sharing */
+    /* whether the statement stores a value that it reads, so that the two may share storage */
+    bool keeps;
 } Gather;
 
 static void add(Gather *g, const HLocal *l, uint8_t flag)
@@ -39,9 +40,9 @@ static bool declared_here(const Gather *g, const HLocal *l)
     return l && g->a->of[l->index] & FUSE_DECLARES;
 }
 
-/* Whether `e` is an unchecked access (to a payload, a map slot or an element) that an earlier
- * statement may guard with a test. That is assumed whenever the accessed value or the index is
- * declared outside the current statement. */
+/* Whether `e` is an unchecked access (to a payload, a map slot or an element) whose safety may
+   depend on a test in an earlier statement. This is assumed whenever the accessed value or the
+   index is declared outside the current statement. */
 static bool relies(const Gather *g, const HExpr *e)
 {
     switch (e->kind) {
@@ -93,7 +94,8 @@ static void gather_expr(void *user, HExpr **slot)
     if (hir_effects_of_node(e) & HE_TRAP)
         g->a->does |= FUSE_ENDS;
     hir_changed_operands(e, changed_place, g);
-    /* Storing a.b[i] shares only that element, so `a`, `a.b` and `i` count as plain reads. */
+    /* When `a.b[i]` is stored, only that element can become shared. `a`, `a.b` and `i` are merely
+       read. */
     if (hir_is_place(e) && e->kind != HX_LOCAL) {
         Gather inner = *g;
         inner.keeps = false;

@@ -77,7 +77,8 @@ static HExpr *prim(Fn *fn, HPrim op, const HExpr *a, const HExpr *b)
     return hx_prim2(fn, op, a->type, hx_clone(fn, a), hx_clone(fn, b), a->span);
 }
 
-/* `op` is HP_CHK_ADD, HP_CHK_SUB or HP_CHK_MUL. */
+/* Emits `a op b` with an early return on overflow, and returns its value. `op` is HP_CHK_ADD,
+   HP_CHK_SUB or HP_CHK_MUL. */
 static HExpr *checked(Fn *fn, HPrim op, const HExpr *a, const HExpr *b)
 {
     HExpr *option = prim(fn, op, a, b);
@@ -142,8 +143,9 @@ static HExpr *guard_binary(Fn *fn, HExpr *e)
     return e;
 }
 
-/* Guards a * b / c. The result is at most a unless b > c. In that case, the quotient is
-   a * (b / c) + a * (b % c) / c, whose second term cannot overflow. */
+/* Emits the overflow test for a * b / c. If b <= c, the result is at most `a` and cannot overflow.
+   Otherwise the test computes it as a * (b / c) + a * (b % c) / c, where the second term cannot
+   overflow. */
 static void guard_mul_div(Fn *fn, HExpr *e)
 {
     Span at = e->span;
@@ -156,7 +158,8 @@ static void guard_mul_div(Fn *fn, HExpr *e)
     if (e->prim.op != HP_MUL_DIV) {
         HExpr *remainder = fn_temp(fn, prim(fn, HP_WRAP_SUB, prim(fn, HP_WRAP_MUL, a, b),
                                             prim(fn, HP_WRAP_MUL, quotient, c)));
-        /* UINT64_MAX is odd, so rounding half to even rounds it up. */
+        /* Rounding overflows only if the quotient is UINT64_MAX. That number is odd, so
+           round-half-to-even rounds a tie up. */
         HExpr *rounds_up = e->prim.op == HP_MUL_DIV_CEIL
                                ? compare(fn, remainder, HB_NE, 0)
                                : binary(fn, HB_GE, remainder, prim(fn, HP_WRAP_SUB, c, remainder));
@@ -181,22 +184,23 @@ static HExpr *guard_prim(Fn *fn, HExpr *e)
 
 /* ---- conversions ----------------------------------------------------------------------------- */
 
-/* Returns the condition that the float `v`, rounded towards zero, is NaN or outside the range of
+/* Returns an expression that is true if the float `v` is NaN or, after truncation, out of range for
    the integer type `to`. */
 static HExpr *float_outside(Fn *fn, HExpr *v, const HType *to)
 {
     HType *f64 = hir_type(fn->hp, HT_F64);
     double end = 2.0 * (double)(maximum(to) / 2 + 1), start = is_signed(to) ? -end : 0.0;
     v = hx_convert(fn, f64, v, v->span);
-    /* For Int64, start - 1 is not a double, and no double lies between it and start. */
+    /* Normally the test is v > start - 1. For Int64, a double cannot represent start - 1, so use v
+       >= start, which is equivalent for doubles. */
     HExpr *above = to->kind == HT_I64 ? binary(fn, HB_GE, v, hx_f64(fn, f64, start, v->span))
                                       : binary(fn, HB_GT, v, hx_f64(fn, f64, start - 1, v->span));
     HExpr *below = binary(fn, HB_LT, v, hx_f64(fn, f64, end, v->span));
     return hx_unary(fn, HU_NOT, hx_and(fn, above, below), v->span);
 }
 
-/* Returns the condition that the integer `v` is not a value of `to`, which is an integer type or
-   Char. Returns NULL if that is impossible. */
+/* Returns an expression that is true if the integer `v` is out of range for `to`, which is an
+   integer type or Char. Returns NULL if `v` is always in range. */
 static HExpr *integer_outside(Fn *fn, const HExpr *v, const HType *to)
 {
     enum { FIRST_SURROGATE = 0xD800, LAST_SURROGATE = 0xDFFF, MAX_CHAR = 0x10FFFF };

@@ -52,8 +52,8 @@ typedef struct HField {
 
 typedef struct HCase {
     const char *name;
-    /* the variant's number in the source, or its index if it has none; the run-time tag is always
-     * the index */
+    /* The number assigned to this case in the source, or its index if none was assigned. The
+       run-time tag is always the index. */
     int64_t number;
     SLICE(HField) fields;
     bool is_tuple;
@@ -76,8 +76,8 @@ typedef struct HConjunct {
 typedef struct HConstraint {
     const char *name;
     const char *doc; /* first sentence of the constraint's documentation (exegesis), or NULL */
-    /* (value) -> Bool: tests all conjuncts in one call; the individual conjuncts are needed only to
-       report a violation */
+    /* A function (value) -> Bool that tests all conjuncts in one call. The functions of the
+       individual conjuncts are needed only to report a violation. */
     HFunc *holds;
     SLICE(HConjunct) conjuncts;
     Span span;
@@ -151,8 +151,8 @@ typedef enum HPrim {
 } HPrim;
 /* The flags of HP_SWAP_FLAG. Each is 0 when an outermost call begins. */
 typedef enum HFlag {
-    HFLAG_GUARD,      /* passes overflows through calls of function values (pass_guard.c) */
-    HFLAG_CONSTRAINT, /* a constraint that must not be re-entered is running (lower_reentry.c) */
+    HFLAG_GUARD,      /* reports overflow across a call of a function value (see pass_guard.c) */
+    HFLAG_CONSTRAINT, /* set while a non-reentrant constraint is running (see lower_reentry.c) */
     HFLAG_COUNT
 } HFlag;
 typedef struct HPrimInfo {
@@ -278,12 +278,14 @@ typedef enum HStmtKind {
     HS_COUNT
 } HStmtKind;
 
-/* CHECK checks all constraints of a value and of its parts. If `parts` (a list<list<u64>>) is
-   given, it checks only the constraints that the rows of that list select. A row is a path from the
-   value to a part: each number is a field index, an element index, or HIR_PAYLOAD for a payload.
-   The last number is the index of a constraint of that part, or HIR_ALL for all constraints of the
-   part and of everything nested in it. Rows are sorted in ascending order. A row is ignored if its
-   part no longer exists. */
+/* CHECK checks all constraints of a value and of its parts. The optional operand `parts`, a
+   list<list<u64>>, restricts it to selected constraints. Each row of that list selects constraints
+   of one part.
+
+   A row starts with the path from the value to the part: each number is a field index, an element
+   index, or HIR_PAYLOAD for a payload. The row ends with the index of one of the part's
+   constraints, or with HIR_ALL to select all constraints of the part and of everything nested in
+   it. Rows are sorted in ascending order. A row is ignored if its part no longer exists. */
 #define HIR_PAYLOAD(case_, index) ((uint64_t)(case_) << 32 | (index))
 #define HIR_ALL UINT64_MAX
 
@@ -360,20 +362,20 @@ typedef enum HFuncKind {
     /* method of a system; parameter 0 is the state (HL_PARAM if read-only, else HL_REF) */
     HF_SYSTEM,
     HF_CLOSURE, /* called only through a function value; its leading parameters are the captures */
-    /* The functions of an HConstraint and its HConjuncts. One that returns Bool returns false if an
-       operation in it or in a function that it calls traps with HTRAP_OVERFLOW or HTRAP_CAST,
-       except inside a law or a function after which laws are checked (hir_lawful). The pass `guard`
-       makes that explicit for the back ends. */
+    /* A function of an HConstraint or of one of its HConjuncts. If such a function returns Bool, an
+       HTRAP_OVERFLOW or HTRAP_CAST trap in it or in its callees makes it return false instead. The
+       exception is a trap inside a law, or inside a function after which laws are checked
+       (hir_lawful). The pass `guard` makes this behaviour explicit for the back ends. */
     HF_CONSTRAINT,
-    /* (params…, [old state,] state) -> Bool. The functions that supply the parameters for a law of
-       a gene have this kind too. */
+    /* The predicate of a law: (params…, [old state,] state) -> Bool. This kind is also used for the
+       helper functions that supply the parameter values for a gene's law. */
     HF_LAW,
     /* The kinds from HF_SUM to HF_ANY aggregate over a collection and can be computed incrementally
        (pass_parts.c). Their parameter is a list, set or map, or a tuple whose first element is such
        a collection. */
     HF_SUM, /* returns a u64: a sum over the items */
-    /* returns (i64, i64, i64): the sum, and the minimum and maximum prefix sums; a CALL expression
-       yields only the sum */
+    /* Returns (i64, i64, i64): the sum, the minimum prefix sum and the maximum prefix sum. A CALL
+       expression yields only the sum. */
     HF_SIGNED_SUM,
     HF_MIN, /* HF_MIN and HF_MAX return an Option of an integer */
     HF_MAX,
@@ -400,9 +402,9 @@ struct HFunc {
     /* for methods: bit i (i < 63) is set if the method never changes field i of `this` */
     uint64_t unchanged;
     bool is_pub, is_atomic;
-    /* A cached hint that the body is a single `return`, as in most constraints, so that most passes
-     * can skip the function. True is reliable, but false is not; hir_is_one_return returns the
-     * exact answer. */
+    /* If true, the body is a single `return`, as in most constraints, and most passes can skip the
+       function. This is only a cached hint: it may be false even for such a body. Use
+       hir_is_one_return for the exact answer. */
     bool one_return;
     bool is_getter; /* an HF_CONSTRAINT that returns a field of its parameter; passes skip it */
     bool is_leaf;   /* calls no other function; set by the pass `effects` */
@@ -472,13 +474,13 @@ typedef struct HTrait {
 typedef struct HMigration {
     HType *from, *to;
     const char *type_name, *from_version, *to_version;
-    HFunc *migrate; /* converts an old value, or NULL */
+    HFunc *migrate; /* converts a value of type `from` to type `to`; may be NULL */
 } HMigration;
 
 typedef struct HModule {
     const char *name, *version, *doc;
-    /* whether the user named this module, as opposed to it being only imported; if so, dead code
-       elimination keeps its public functions */
+    /* True if the user asked to compile this module, and false if it is only imported. Dead code
+       elimination keeps the public functions of requested modules. */
     bool requested;
     SLICE(const char *) sentences; /* the module's ontology sentences, each as canonical text */
 } HModule;
@@ -499,14 +501,15 @@ struct HProgram {
     VEC(HLaw) laws;
     /* the record type that describes a constraint violation (prelude.Violation), or NULL */
     HType *violation;
-    bool sequenced;   /* the pass `sequence` has run, so hir_verify also checks its invariant */
+    /* whether the pass `sequence` has run; if so, hir_verify checks that pass's invariant too */
+    bool sequenced;
     Map type_index;   /* private to hir/types.c */
     HFunc *func_room; /* private to hir/build.c: preallocated block for new functions */
     uint32_t func_left;
 };
 
-/* Whether `f` is an incrementally computable aggregate: its result for a collection can be combined
-   from its results for segments of the collection. */
+/* Whether `f` is an aggregate that can be computed incrementally: its result for a whole collection
+   can be obtained by combining its results for segments of that collection. */
 static inline bool hir_works_in_parts(const HFunc *f)
 {
     return f->kind >= HF_SUM && f->kind <= HF_ANY;
@@ -549,14 +552,14 @@ HType *hir_find_named(const HProgram *p, const char *name); /* NULL if not found
 const char *hir_type_keyword(HTypeKind kind);               /* "u64", "record" */
 /* Returns the type's name in DOL syntax, for messages: "shop.Box<UInt8>" for "shop.Box<u8>". */
 const char *hir_type_spelled(Arena *a, const HType *t);
-/* Orders the types so that definitions precede their by-value uses, renumbers them, and computes
-   `validated` and the `has_` fields. Call it once the named types are filled in, and again
-   after adding more. (hir/layout.c) */
+/* Sorts the types so that each comes before any type that contains it by value. Then renumbers
+   them, and computes `validated` and the `has_` fields. Call this once the named types are filled
+   in, and again after adding more types. Defined in hir/layout.c. */
 void hir_finish_types(HProgram *p);
 /* Like hir_finish_types for the types from index `first` onwards, but does not reorder them. */
 void hir_finish_new_types(HProgram *p, uint32_t first);
-/* Whether the user named `module` for compilation, as opposed to it being only imported. Also true
-   for "", the module of a free-standing expression. */
+/* Returns true if the user asked to compile `module`, and false if it is only imported. Also
+   returns true for "", the module name of a standalone expression. */
 bool hir_is_requested(const HProgram *p, const char *module);
 HFunc *hir_func(HProgram *p, HFuncKind kind, const char *name, const char *module);
 HLocal *hir_local(HProgram *p, HFunc *f, HLocalKind kind, const char *name, HType *type, Span at);
@@ -592,7 +595,8 @@ typedef struct HPass {
     const char *name;
     bool (*run)(HProgram *p); /* returns false after reporting an error */
 } HPass;
-extern const HPass hir_passes[]; /* in order; ends with a NULL name */
+/* all passes in execution order, terminated by an entry with a NULL name */
+extern const HPass hir_passes[];
 /* Runs all passes, or those up to the pass `after` if it is not NULL. With Session.verify, it calls
    hir_verify after each pass. */
 bool hir_run_passes(HProgram *p, const char *after);

@@ -1,4 +1,4 @@
-/* What the JSON mapping needs to know about types. */
+/* Type queries used when converting values to and from JSON. */
 #ifndef DOLC_HIR_JSON_TYPE_H
 #define DOLC_HIR_JSON_TYPE_H
 

@@ -1,6 +1,7 @@
 /* Estimates the cost of checking a law after a call that modifies a small part of a large state.
-   Loops outlined by pass_parts.c, and laws that are checked only for modified keys (law_reads.c),
-   take logarithmic time; any other loop over a list, set or map takes linear time. */
+   Two cases take logarithmic time: loops that pass_parts.c has made incremental, and laws that are
+   checked only for modified keys (see law_reads.c). Any other loop over a list, set or map takes
+   linear time. */
 #include "hir/lower.h"
 #include "hir/order.h"
 #include "hir/walk.h"

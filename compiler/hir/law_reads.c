@@ -1,7 +1,7 @@
-/* Computes which parts of the state a law with one parameter reads. Each read is either of the map
- * or set entry whose key is the parameter, or of a fixed place in the state. If a call changes none
- * of the fixed places, the law needs rechecking only for parameter values that occur in the data
- * that the call modified. */
+/* Computes which parts of the state are read by a law that has one parameter. There are two kinds
+   of read: a lookup in a map or set with the parameter as the key, and a read of a fixed field
+   path. If a call changes none of those fixed fields, the law has to be rechecked only for the
+   parameter values that occur in the modified data. */
 #include "hir/order.h"
 #include "hir/reads.h"
 #include "hir/walk.h"
@@ -13,7 +13,8 @@ typedef struct Route {
     uint32_t n, fields[MAX_STEPS];
 } Route;
 
-/* What a function's parameter is bound to in the call being analysed. */
+/* Describes the argument passed for one parameter in the call being analysed: it may be the law's
+   parameter (`key`), or the state or a part of it (`state`). */
 typedef struct Stands {
     bool key, state;
     Route route; /* path from the state to the argument; valid if `state` is set */
@@ -23,8 +24,8 @@ typedef struct Look {
     HProgram *p;
     HFunc *f;
     const Stands *params;
-    /* Both indexed by local. name_of: the place that the local refers to (see hir_names). found_by:
-       the primitive, such as MAP_FIND, that initialises the local. */
+    /* Both arrays are indexed by local. name_of[i] is the lvalue that local i refers to (see
+       hir_names). found_by[i] is the primitive, such as MAP_FIND, that initialises local i. */
     HExpr **name_of, **found_by;
     HLawReads *out;
     uint32_t *calls;
@@ -57,8 +58,9 @@ static bool is_key(const Look *k, const HExpr *e)
     return s && s->key && !way.n;
 }
 
-/* Computes the field path from the state to a place. Sets *rest to the first step that is not a
-   field, or to NULL. Returns false if the place is not part of the state. */
+/* Stores in *r the field path from the state to the lvalue `place`. Sets *rest to the first access
+   that is not a field access, or to NULL if there is none. Returns false if `place` is not part of
+   the state. */
 static bool follow(const Look *k, const HExpr *place, Route *r, const HExpr **rest)
 {
     HPath way;
@@ -208,7 +210,7 @@ static void look_at_function(const Look *from, HFunc *f, const Stands *params)
 
 typedef struct Before {
     const HLocal *state;
-    bool items; /* whether items of its lists, maps or sets may be read */
+    bool items; /* whether the items of any list, map or set in `state` may be read */
 } Before;
 
 static bool is_length(const HExpr *e)

@@ -173,8 +173,8 @@ HConst *lower_const(Lower *lw, Def *d)
     add_init(lw, c);
     if (lw->later) {
         lower_job(lw, c->init, info->fun, (Subst){0}, lower_init, NULL);
-        /* lower the initialiser now, so that the constants it uses are added before this one */
     } else {
+        /* Lower the initialiser now, so that the constants it uses are added before this one. */
         Job job = {.fn = c->init, .info = info->fun};
         lower_init(lw, &job);
     }
@@ -183,8 +183,8 @@ HConst *lower_const(Lower *lw, Def *d)
     return c;
 }
 
-/* Whether a default value cannot trap: a literal, or a constant, whose errors are reported at its
-   own declaration. */
+/* Whether evaluating the default value `e` needs no check for traps. That is true of a literal, and
+   of a named constant, whose errors are reported at its own declaration. */
 static bool is_safe(const Expr *e)
 {
     if (e->kind == EX_UNARY && e->unary.op == OP_NEG && !e->unary.target)

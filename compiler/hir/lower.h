@@ -11,9 +11,11 @@
 HProgram *lower_program(Program *p);
 typedef struct Lower Lower;
 /* Lowers only the constants of the requested modules, the laws that belong to no system, and the
-   functions that they call. Returns NULL if there are no such constants or laws. If `later` is not
-   NULL, lowering is lazy, since most functions are never called: constraints are not split into
-   conjuncts, and each function body is lowered on demand by lower_body(*later, f). */
+   functions that they call. Returns NULL if there are no such constants or laws.
+
+   If `later` is not NULL, lowering is lazy, which saves time because most functions are never
+   called. Each function body is then lowered on demand by lower_body(*later, f), and constraints
+   are not split into conjuncts. */
 HProgram *lower_constants(Program *p, Lower **later);
 /* Lowers the body of `f` if it does not have one yet. New types are appended to the program's
    types. */

@@ -1,4 +1,5 @@
-/* Lowering: builders for HIR expressions and statements, and the block under construction. */
+/* Helpers for lowering that build HIR expressions and statements and append them to the current
+   block. */
 #include "hir/lower_impl.h"
 
 #include <string.h>

@@ -150,8 +150,8 @@ static HExpr *prim_of(Fn *fn, HPrim op, HType *t, HExpr **out, uint32_t n, Span 
 }
 
 /* Lowers a built-in that maps to one primitive. Operands are evaluated in source order. If the
- * built-in mutates its receiver, the receiver's place is determined first, and the mutation happens
- * after the arguments have been evaluated. */
+   built-in mutates its receiver, the receiver is resolved first, but it is mutated only after the
+   arguments have been evaluated. */
 static HExpr *one_prim(Fn *fn, Expr *e, const Row *row)
 {
     Expr **es;
@@ -297,8 +297,8 @@ HExpr *lw_text(Fn *fn, HExpr *v, Span at)
     return hx_prim1(fn, HP_TO_STRING, hir_type(fn->hp, HT_STRING), v, at);
 }
 
-/* Returns the condition that all constraints of a named type hold, starting with those of its
-   underlying type. */
+/* Returns an expression that is true if `value` satisfies all constraints of its named type. The
+   constraints of the underlying type are tested first. */
 static HExpr *holds_all(Fn *fn, HExpr *value, Span at)
 {
     const HType *t = value->type;

@@ -112,8 +112,8 @@ static void check_systems(Fn *fn, HExpr **values, uint32_t n, Span at)
     }
 }
 
-/* Calls a host function and checks its result. An effect is performed only after the outermost call
-   returns, so it receives copies of its arguments' current values. */
+/* Emits a call of a host function and a check of its result. An effect is deferred until the
+   outermost call returns, so its arguments are copied at the time of the call. */
 static HExpr *host_result(Fn *fn, HHost *h, HExpr **args, uint32_t n, Span at)
 {
     HExpr *call = hir_expr(fn->hp, HX_CALL_HOST, h->result, at);
@@ -233,8 +233,8 @@ static void closure_params(Fn *inner, Expr *e, HType *t)
         else
             fn_param(inner, p->def, p->name.sym->text, t->params.data[i], by_ref, p->name.span);
     }
-    /* This is a separate loop because the locals that it declares must follow all the
-       parameters. */
+    /* Bind patterns and copy parameters in a second loop. Both can declare locals, and all
+       parameters must be declared before any other local. */
     for (uint32_t i = 0; i < t->params.len; i++) {
         const Param *p = &e->closure.params.data[i];
         HLocal *l = inner->f->locals.data[inner->f->ncaptures + i];

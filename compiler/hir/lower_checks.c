@@ -1,8 +1,10 @@
-/* Inserts constraint checks for values that a function mutates field by field (language.md,
-   Constraints). All values are valid on entry to a function, and stored values are checked first
-   (lower_stored.c). A mutation can therefore violate only constraints that read the mutated place
-   and belong to a gene that contains it. Those constraints are checked before the place goes out of
-   scope. Runs on fully lowered bodies. */
+/* Inserts constraint checks for values that a function mutates field by field (see "Constraints" in
+   language.md). This pass runs on fully lowered bodies.
+
+   All values are valid on entry to a function, and a value is checked before it is stored
+   (lower_stored.c). A mutation of `a.b` can therefore violate only the constraints that read `a.b`
+   and belong to a gene that contains it. Those constraints are checked before the mutated value
+   goes out of scope. */
 #include "hir/lower_checks.h"
 
 #include "hir/reads.h"
@@ -13,20 +15,20 @@
 /* A value whose constraints must be checked, and the region of the body in which it is in scope. */
 typedef struct Watch {
     HExpr *place; /* the outermost value to check; paths in violation reports are relative to it */
-    /* number of access steps from the root to `place`; deeper values are checked first */
+    /* number of field or element accesses in `place`; deeper values are checked first */
     uint32_t depth;
-    /* the block that declares the alias at the root of `place`; without an alias, the function
-       body */
+    /* If `place` is reached through an alias, the block that declares the alias. Otherwise the
+       function body. */
     HBlock *scope;
-    HStmt *from; /* the statement that declares that alias, or NULL if there is no alias */
-    /* Normally NULL. If a later statement may remove the value that the alias refers to, this is
-     * the statement with the alias's last use, and the check runs right after it. */
+    HStmt *from; /* the statement that declares the alias, or NULL if `place` has no alias */
+    /* The statement after which the check must run early, or NULL for the end of the scope. It is
+       set to the last use of the alias if a later statement may remove the aliased value. */
     HStmt *until;
     VEC(HStmt *) by; /* the statements that mutate the value */
     VEC(Risk) fixed; /* constraints to check on values whose path is known statically */
     VEC(Risk) found; /* constraints to check on values whose path is known only at run time */
-    /* the variable in which the paths for `found` are collected at run time; it becomes the `parts`
-       operand of CHECK (hir.h) */
+    /* A variable that collects the paths of the values in `found` at run time. It becomes the
+       `parts` operand of CHECK (see hir.h). */
     HLocal *parts;
 } Watch;
 
@@ -117,8 +119,8 @@ static bool moves(const Checks *c, const Change *change, const HExpr *container)
            hir_moves_elements(c->fn->hp, change->by, container->type);
 }
 
-/* Whether the path to the gene is stable: it still denotes the same value at the end of the
-   scope. */
+/* Whether the expression `gene` is certain to denote the same value at the end of the scope. For
+   example, `a[i]` may not if `i` changes or the elements of `a` move. */
 static bool is_fixed(const Checks *c, HExpr *gene)
 {
     for (const HExpr *e = gene; e; e = hir_base(e)) {
@@ -136,9 +138,10 @@ static bool is_fixed(const Checks *c, HExpr *gene)
 
 /* ---- where constraints are checked ----------------------------------------------------------- */
 
-/* Returns the place to check on behalf of `gene` at the end of the scope. That is `gene` itself or
- * an enclosing gene or container that is certain to still exist then. `gene` may not exist any more
- * if it is an element, which can move, or a payload, which disappears when the case changes. */
+/* Returns the lvalue to check at the end of the scope in order to cover `gene`. The result is
+   `gene` itself, or an enclosing gene or container that is certain to still exist at that point.
+   `gene` itself may be gone by then: an element can move, and a payload disappears when its variant
+   changes case. */
 static HExpr *outermost(HExpr *gene)
 {
     HExpr *found = gene;
@@ -151,7 +154,7 @@ static HExpr *outermost(HExpr *gene)
     return found;
 }
 
-/* Whether `place` is a proper part of the place `outer`. */
+/* Whether the lvalue `place` is nested inside `outer`, and is not `outer` itself. */
 static bool is_inside(const Checks *c, const HExpr *place, const HExpr *outer)
 {
     HPath way, shorter;
@@ -185,9 +188,9 @@ static bool holds_stmt(HStmt *s, HStmt *const *wanted, uint32_t n)
     return f.found;
 }
 
-/* Sets the scope of a watch whose place is reached through `alias`. The scope normally runs from
-   the alias's declaration to the end of its block. It ends at the alias's last use instead if a
-   later statement may remove the aliased element or replace the aliased payload. */
+/* Sets the scope of a watch whose value is accessed through `alias`. The scope normally runs from
+   the alias's declaration to the end of its block. If a later statement may remove the aliased
+   element or replace the aliased payload, the scope ends at the alias's last use instead. */
 static void watch_alias(Watches *w, Watch *watch, const HLocal *alias)
 {
     const LocalUse *use = &w->use.local[alias->index];
@@ -280,14 +283,14 @@ static HExpr *row_of(Fn *fn, const HExpr *outer, const HExpr *inner, uint64_t la
 
 /* ---- recording mutated elements -------------------------------------------------------------- */
 
-/* A pending insertion of code: `row` is to be appended to the list in `parts` just before the
-   mutating statement `before`. */
+/* Describes code to insert just before the mutating statement `before`. The code appends `row` to
+   the list in the variable `parts`. */
 typedef struct Note {
     HStmt *before;
     HLocal *parts;
     HExpr *row;
-    /* The statement may move elements, so the indexes in earlier rows become unreliable. In that
-     * case `row` is appended only if `parts` already has rows. */
+    /* Whether the statement may move elements, which invalidates the indexes in the rows recorded
+       so far. If set, `row` is appended only when `parts` is not empty. */
     bool moved;
 } Note;
 
@@ -356,7 +359,7 @@ static void declare_parts(Checks *c, Watch *w)
     *w->scope = out;
 }
 
-/* Whether the watched place is in scope at the statement. */
+/* Whether the watched value is in scope at the statement `s`. */
 static bool is_in_sight(const Watch *w, HStmt *s)
 {
     bool seen = !w->from;
@@ -402,8 +405,8 @@ static bool is_direct(const HExpr *place)
     return true;
 }
 
-/* Builds the condition that tests one constraint. It is also true if the constrained gene no longer
- * exists, because the list that contained it has become shorter. */
+/* Builds an expression that is true if the constraint `r` holds. The expression is also true if the
+   gene to check no longer exists because the list that contained it has shrunk. */
 static HExpr *test_of(Fn *fn, const Risk *r, Span at)
 {
     HExpr *value = hx_clone(fn, r->gene), *gone = NULL;
@@ -460,9 +463,9 @@ static HExpr *rows_of(Fn *fn, const Watch *w, Span at)
     return w->parts ? hx_prim1(fn, HP_LIST_DEDUP, rows, all, at) : all;
 }
 
-/* Builds the statement that checks a watched value. If all paths are known statically, it calls the
- * constraint functions directly, which is faster than a CHECK. The CHECK then runs only after a
- * failure, to report the violations. */
+/* Builds the statement that checks a watched value. If all paths are known statically, the
+   statement calls the constraint functions directly, which is faster than a CHECK. It then runs the
+   CHECK only if a constraint fails, to report the violations. */
 static HStmt *check_watch(Checks *c, const Watch *w, Span at)
 {
     Fn *fn = c->fn;
@@ -491,7 +494,7 @@ typedef struct Exits {
     Checks *c;
     Watch *w;
     bool active;         /* a mutation may have happened */
-    bool over;           /* the place is out of scope */
+    bool over;           /* whether the walk has left the scope of the watched value */
     VEC(uint32_t) inner; /* labels inside the scope */
 } Exits;
 

@@ -14,7 +14,7 @@ typedef struct Change {
 
 /* A constraint that a mutation may have violated. */
 typedef struct Risk {
-    HExpr *gene; /* the place that contains the value whose constraint may be violated */
+    HExpr *gene; /* the gene value whose constraint may be violated */
     uint32_t constraint;
     HStmt *stmt; /* the statement that contains the mutation */
 } Risk;
@@ -24,8 +24,8 @@ typedef struct Checks {
     HExpr **alias_of;
     VEC(Change) changes;
     VEC(Risk) risks;
-    /* indexed by HLocal.index: whether a mutation may have left the variable's value violating a
-       constraint */
+    /* For each local, indexed by HLocal.index: whether a mutation may have made its value
+       invalid. */
     bool *broken;
 } Checks;
 

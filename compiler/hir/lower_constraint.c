@@ -12,7 +12,8 @@ typedef struct Part {
     /* the type that declares the constraint: `type` itself, or a type that `type` extends */
     HType *base;
     FunInfo *info;
-    /* for a `where` clause, its field, which the clause can refer to by name; otherwise NULL */
+    /* For a `where` clause, the field that the clause is attached to and may refer to by name.
+       Otherwise NULL. */
     FieldInfo *field;
     Expr *body;   /* the subexpression to lower, or NULL for all of info->body */
     LawInfo *law; /* the law that the constraint was derived from, or NULL */
@@ -94,8 +95,8 @@ static bool is_own_path(const Expr *e)
            (root->kind == EX_THIS || (root->name.def && root->name.def->kind == DEF_FIELD));
 }
 
-/* Whether `e` quantifies over a list of fields, as in `forall x in [width, height]: x > 0`, which
-   is one condition per field. */
+/* Whether `e` quantifies over a literal list of fields, as in `forall x in [width, height]: x > 0`.
+   Such a quantifier amounts to one condition per field. */
 static bool is_over_fields(const Expr *e)
 {
     const Expr *seq = e->kind == EX_QUANT && !e->quant.exists && e->quant.binders.len == 1
@@ -211,8 +212,9 @@ typedef struct Conjuncts {
     LawInfo *law;     /* as in Part */
 } Conjuncts;
 
-/* Adds the operands that a violation report shows for the conjunct `e`, at most 8. `shown` has the
- * candidates: all field accesses in `e`, even those whose values are too large to show. */
+/* Adds to `out` the values, at most 8, that a violation report shows for the conjunct `e`. The
+   candidates are in `shown`: all field accesses in `e`, including those whose values are too large
+   to print. */
 static void add_values(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index, Shown shown)
 {
     Lower *lw = c->lw;
@@ -247,9 +249,10 @@ static bool is_denied(Lower *lw, const Expr *e)
            (e->kind == EX_BINARY && e->binary.op == OP_NE && !first_path(lw, e->binary.right));
 }
 
-/* Finds the field to blame in an implication, `if` or `match`. The premise is never blamed: in
-   `country == "DE" implies postcode.len() == 5`, or equivalently `country != "DE" or …`, the result
-   is `postcode`. For `if` and `match`, the branches are searched. */
+/* Finds the field to which a violation of an implication, `if` or `match` is attributed. Fields in
+   the premise are never chosen. For example, the result is `postcode` both for `country == "DE"
+   implies postcode.len() == 5` and for the equivalent `country != "DE" or …`. For `if` and `match`,
+   the field is taken from the branches. */
 static const char *path_in_parts(Lower *lw, Expr *e)
 {
     const char *path = NULL;
@@ -282,8 +285,8 @@ static const char *blamed(const Conjuncts *c, Expr *e)
     return path ? path : "";
 }
 
-/* Lowers one conjunct of a constraint. If it is the only conjunct, `whole` is the function for the
- * whole constraint, which is reused; otherwise `whole` is NULL. */
+/* Lowers one conjunct of a constraint. If the constraint has only this conjunct, pass the
+   constraint's own function as `whole`, and it is reused. Otherwise pass NULL. */
 static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t index,
                            HFunc *whole)
 {
@@ -297,7 +300,9 @@ static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t
     Part p = {c->type, c->base, c->info->fun, c->info->field, e, c->law};
     out->holds =
         whole ? whole : part_fun(lw, name, p, hir_type(lw->hp, HT_BOOL), c->subst, e->span);
-    if (!c->law || !c->law->params.len) /* otherwise the operands may depend on a parameter */
+    /* Report no operand values for a law with parameters, because they may depend on a
+       parameter. */
+    if (!c->law || !c->law->params.len)
         add_values(c, out, e, index, all);
 }
 
@@ -345,7 +350,8 @@ static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
 
 typedef VEC(HConstraint) Constraints;
 
-/* Adds a constraint for each law of the gene `closed` that describes a single value. */
+/* Adds a constraint for each law of the gene type `closed`, except for temporal laws and laws that
+   use `old`. */
 static void add_laws(Lower *lw, Constraints *all, HType *t, Type *closed)
 {
     AppliedLaws laws = laws_of(lw, closed);
@@ -365,8 +371,8 @@ static void add_laws(Lower *lw, Constraints *all, HType *t, Type *closed)
     }
 }
 
-/* Adds the constraints of `closed` to its descendant `t`, starting with those of the type that
-   `closed` extends. */
+/* Adds the constraints of the type `closed` to `t`, which is that type or extends it. The
+   constraints that `closed` inherits come first. */
 static void add_constraints(Lower *lw, Constraints *all, HType *t, Type *closed)
 {
     TypeInfo *info = closed->def->info;

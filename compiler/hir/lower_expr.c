@@ -1,5 +1,6 @@
-/* Lowering of expressions. A value is built where it is used. An expression that needs statements
-   either emits them into the current block first, or writes its value to a destination (Dest). */
+/* Lowering of expressions. A simple expression becomes an HIR expression at its point of use. An
+   expression that needs statements either emits them into the current block first, or writes its
+   value to a destination (Dest). */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -20,9 +21,9 @@ static bool is_place_operand(OperandFn *how)
     return how == lw_place || how == lw_stable || how == lw_changed;
 }
 
-/* Saves the first `n` operands in temporaries, to preserve the evaluation order. This is needed
- * when lowering operand `n` has emitted statements, starting at index `mark` of the current block,
- * because the earlier operands must be evaluated before those statements. */
+/* Saves the first `n` operands in temporaries, to preserve the evaluation order. Call it when
+   lowering operand `n` has emitted statements, which start at index `mark` of the current block.
+   The earlier operands must be evaluated before those statements run. */
 static void keep_before(Fn *fn, HExpr **out, OperandFn *const *how, uint32_t n, uint32_t mark)
 {
     for (uint32_t i = 0; i < n; i++) {
@@ -46,8 +47,8 @@ static bool is_disturbed(Expr *const *es, uint32_t n, uint32_t i)
     return false;
 }
 
-/* Lowers an operand list in which some operands mutate places. Each value is saved in a temporary
- * as soon as it is lowered, so the caller may use the results in any order. */
+/* Lowers a list of operands, some of which mutate variables. Each value is saved in a temporary as
+   soon as it is lowered, so the caller may use the results in any order. */
 static void changing_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out,
                               OperandFn *const *how)
 {
@@ -177,7 +178,7 @@ void lw_into(Fn *fn, Expr *e, Dest d)
     deliver(fn, lw_value(fn, e), d, e->span);
 }
 
-/* Lowers control flow that is used as a value: a variable receives the result. */
+/* Lowers a control-flow expression whose value is used, by storing that value in a new variable. */
 static HExpr *through_variable(Fn *fn, Expr *e)
 {
     HType *t = fn_type(fn, e->type);
@@ -200,7 +201,8 @@ static Expr *only_value(Expr *e)
     return e;
 }
 
-/* Whether e is short enough for a branch of `c ? a : b`. */
+/* Whether `e` is simple enough to be emitted as a branch of the conditional expression `c ? a :
+   b`. */
 static bool reads_as_one(Expr *e, int depth)
 {
     e = only_value(e);
@@ -282,9 +284,9 @@ static HExpr *check_constraints(Fn *fn, HExpr *made, Span at)
     return t;
 }
 
-/* Whether `t` is a system whose laws must be checked as soon as `fn` constructs it. A `provides`
-   function may still complete or discard the value, so its results are checked instead
-   (lower_law_checks.c). */
+/* Whether `t` is a system whose laws must be checked as soon as `fn` constructs it. This is false
+   in the system's own functions: a `provides` function may still finish or discard the value, so
+   its result is checked instead (see lower_law_checks.c). */
 static bool checks_laws_at_once(const Fn *fn, const HType *t)
 {
     return t->kind == HT_RECORD && t->origin == HR_SYSTEM && fn->f->owner != t;
@@ -353,7 +355,8 @@ static HExpr **field_values(Fn *fn, Expr *e, const FieldInfo *fields, uint32_t n
     return out;
 }
 
-/* Lowers `try G { … }` to Ok of the value, or Err of its violations. */
+/* Lowers `try G { … }`, which yields Ok(value) if the constraints hold, and Err(violations)
+   otherwise. */
 static HExpr *lw_try_record(Fn *fn, Expr *e, HExpr *made)
 {
     Span at = e->span;
@@ -492,7 +495,7 @@ static HExpr *lw_tuple_index(Fn *fn, Expr *e)
     return value_expr(fn, value_part(fn, base, e->tuple_index.index, e->span), e->span);
 }
 
-/* Lowers xs[i] if xs is not a place. */
+/* Lowers `xs[i]` where `xs` is not an lvalue. */
 static HExpr *lw_index(Fn *fn, Expr *e)
 {
     HExpr *place = lw_place(fn, e);
@@ -514,8 +517,8 @@ static HExpr *lw_index(Fn *fn, Expr *e)
     return hx_slot(fn, hx_clone(fn, out[0]), hx_clone(fn, slot), e->span);
 }
 
-/* Lowers old(e). In a law, that is e in the previous state; in `ensures` and in a loop invariant,
-   it is the value saved at the start of the function. */
+/* Lowers `old(e)`. In a law, this evaluates `e` in the previous state. In `ensures` and in a loop
+   invariant, it is the value that `e` had on entry to the function. */
 static HExpr *lw_old(Fn *fn, Expr *e)
 {
     if (fn->old_this) {
@@ -634,8 +637,8 @@ HExpr *lw_value(Fn *fn, Expr *e)
     HExpr *early = fn->early.len ? map_get(&fn->early, map_key(e)) : NULL;
     if (!early)
         return value_by_kind(fn, e);
-    /* Remove the saved value, so that `e` is evaluated afresh if it is lowered again, as a match
-     * guard may be. */
+    /* Use the saved value only once. If `e` is lowered again, which can happen to a match guard, it
+       must be evaluated again. */
     map_put(fn->a, &fn->early, map_key(e), NULL);
     return early;
 }

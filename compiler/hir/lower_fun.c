@@ -47,7 +47,8 @@ void fn_close(Fn *fn)
 
 /* ---- signatures ------------------------------------------------------------------------------ */
 
-/* Returns the closed type that the function belongs to, or NULL for a free function. */
+/* Returns the type that the function belongs to, with its type arguments substituted, or NULL for a
+   free function. */
 static Type *self_type(Lower *lw, FunInfo *info, const Subst *s)
 {
     Def *owner = info->owner;
@@ -160,7 +161,9 @@ static bool grows(Lower *lw, Job *j, const Subst *s)
     return j->growth > MAX_GROWTH || lw->grown > MAX_GROWN || weight >= MAX_WEIGHT;
 }
 
-/* The attribute of a module spares its systems, which are the module's interface to the host. */
+/* Whether the function `d` has the `internal` attribute, either directly or through its module. A
+   module's attribute does not apply to the functions of its systems, because systems are the
+   module's interface to the host. */
 static bool is_internal(const Def *d)
 {
     const SourceUnit *unit = d->module->unit;
@@ -220,7 +223,7 @@ void lw_condition(Fn *fn, Expr *e, HTrap kind)
     fn_trap_unless(fn, c, kind, hx_str(fn, text, (uint32_t)strlen(text), e->span), e->span);
 }
 
-/* Saves the values of old(e) on entry to the function. */
+/* Emits code that saves, on entry to the function, the value of each `old(…)` expression in `e`. */
 static void keep_old(void *user, Expr *e)
 {
     Fn *fn = user;
@@ -239,8 +242,9 @@ static bool returns_unit(const Fn *fn)
     return fn->f->result->kind == HT_UNIT;
 }
 
-/* Wraps the body in a block that every `return` breaks out of, followed by the checks of
-   `ensures`. If `before` (see lw_save_for_laws) is not NULL, the laws that use `old` follow. */
+/* Lowers the function body into a labelled block that every `return` breaks out of, and then emits
+   the `ensures` checks. If `before` (see lw_save_for_laws) is not NULL, it also emits checks of the
+   laws that use `old`. */
 static void body_with_ensures(Fn *fn, Expr *body, const FunDecl *d, const HExpr *before)
 {
     for (uint32_t i = 0; i < d->ensures.len; i++)

@@ -1,6 +1,6 @@
-/* Lowering of those laws of a gene that have parameters or use `old`. As in a system, a parameter
-   ranges over all values of Bool or of an enumeration without payloads, and otherwise over the
-   values of its type that occur in the gene. */
+/* Lowers a gene's laws that have parameters or use `old`. Parameters work as in the laws of a
+   system. A Bool or an enumeration without payloads ranges over all its values. A parameter of any
+   other type ranges over the values of that type that occur in the gene. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -27,7 +27,8 @@ static HExpr *enter_loop(Fn *fn, const HExpr *items, Scope *outer)
 typedef struct Collector {
     HType *wanted;
     const char *name; /* the prefix for the names of the generated functions */
-    Map functions;    /* HType -> the function that collects from a value of that type */
+    /* maps an HType to the generated function that searches a value of that type */
+    Map functions;
 } Collector;
 
 static void collect(Fn *fn, Collector *c, HLocal *list, HExpr *value);
@@ -66,8 +67,9 @@ static void collect_parts(Fn *fn, Collector *c, HLocal *list, const HExpr *value
     }
 }
 
-/* Returns the function (mut list, value) that appends the wanted values in a `t` to the list. The
-   traversal needs functions because types may be recursive. */
+/* Returns a generated function (mut list, value) that searches a value of type `t` and appends
+   every nested value of type c->wanted to the list. The search cannot be emitted inline, because
+   types may be recursive. */
 static HFunc *collector_of(Fn *caller, Collector *c, HType *t)
 {
     HFunc *f = map_get(&c->functions, map_key(t));
@@ -90,7 +92,7 @@ static HFunc *collector_of(Fn *caller, Collector *c, HType *t)
     return f;
 }
 
-/* Emits code that appends the wanted values in `value` to `list`. */
+/* Emits code that appends to `list` every value of type c->wanted that is nested in `value`. */
 static void collect(Fn *fn, Collector *c, HLocal *list, HExpr *value)
 {
     if (!has_part(fn->lw, value->type, c->wanted))
@@ -99,7 +101,9 @@ static void collect(Fn *fn, Collector *c, HLocal *list, HExpr *value)
     fn_do(fn, hx_call(fn, collector_of(fn, c, value->type), args, 2, value->span), value->span);
 }
 
-/* Returns a variable that lists the values for `param`. `before` may be NULL. */
+/* Emits code that builds the list of values that the law parameter `param` ranges over, and returns
+   the list variable. `self` is the gene's current value. `before` is its previous value, or
+   NULL. */
 static HExpr *values_of(Fn *fn, const HLocal *param, const HExpr *before, const HExpr *self)
 {
     Span at = param->span;
@@ -149,7 +153,8 @@ static bool is_two_state(const LawInfo *law)
 
 HExpr *lw_save_for_laws(Fn *fn, Type *closed)
 {
-    /* A private method is a step of another method, so it may violate such a law temporarily. */
+    /* A private method runs only as a step of another method, so it may temporarily violate a law
+       that uses `old`. */
     if (!closed || !closed->def || closed->def->kind != DEF_GENE || fn->info->def->is_private)
         return NULL;
     AppliedLaws laws = laws_of(fn->lw, closed);

@@ -23,8 +23,8 @@ struct Job {
     void (*run)(Lower *lw, Job *job); /* lowers the body */
     void *data;                       /* argument for `run` */
     uint32_t weight; /* total size of the function's type arguments, in type nodes */
-    /* how many times `weight` increased along the call chain that led to this job; used to detect
-     * endless generic instantiation */
+    /* Counts how often `weight` increased along the call chain that led to this job. A high count
+       indicates endless generic instantiation. */
     uint32_t growth;
 };
 
@@ -46,20 +46,22 @@ struct Lower {
     uint32_t first_func;    /* index of the first function created by this run */
     Job *job;               /* the running job, or NULL */
     VEC(Type *) new_states; /* the system types that lower_new_systems has not processed yet */
-    VEC(HFunc *) reentrant; /* the predicates that lower_reentry has not processed yet */
+    /* predicates that may recurse into themselves and still await lower_reentry */
+    VEC(HFunc *) reentrant;
     /* number of generic instances whose Job.growth exceeds MUCH_GROWTH (lower_fun.c) */
     uint32_t grown;
     bool endless; /* unbounded instantiation was reported; no more jobs run */
 };
 
-/* The compile-time value of a name or a sequence element. A tuple or Option that is destructured
-   immediately is kept as separate parts and never materialized. */
+/* Describes how lowering represents the value of a name or of a sequence element. A tuple or Option
+   that is destructured immediately is represented by its separate parts, and is never built at run
+   time. */
 typedef enum ValueKind {
     /* a single expression, `e`: a place, a constant or anything else that is safe to re-evaluate */
     V_EXPR,
     V_TUPLE, /* a tuple whose elements are in `parts` */
-    /* an Option or Result in parts: `e` is true for Some or Ok, parts[0] is the payload, and
-     * parts[1] is a Result's error */
+    /* An Option or Result represented by its parts: `e` is true for Some or Ok, parts[0] is the
+       payload, and parts[1] is the error of a Result. */
     V_OPT
 } ValueKind;
 typedef struct Value {
@@ -86,15 +88,15 @@ typedef struct Dest {
 typedef struct Frame {
     struct Frame *outer;
     HType *type; /* type of the result */
-    /* `return` is lowered to a break out of a block, as in an inlined closure or a function with
-       `ensures` */
+    /* Whether `return` is lowered to a break out of a block. This is the case in an inlined
+       closure, and in a function with `ensures`. */
     bool inlined;
     uint32_t label; /* label of the block that `return` breaks out of; 0 until needed */
     /* The variable that receives the result of an inlined closure. It is created on first use, and
        stays NULL if the result has the unit type. */
     HLocal *result;
-    /* the enclosing loops, set aside while the frame is active because a `break` inside it cannot
-     * target them */
+    /* The loops that enclose this frame. They are saved here while the frame is active, because a
+       `break` inside the frame cannot target them. */
     struct LoopTarget *loops;
 } Frame;
 typedef struct LoopTarget {
@@ -118,7 +120,8 @@ typedef struct Fn {
     Frame *frame;
     LoopTarget *loops;
     Map bound; /* Def -> Value */
-    /* maps each Expr that lw_early evaluated ahead of time to its HExpr, until lw_value uses it */
+    /* Maps each Expr that lw_early has evaluated ahead of time to the saved value. lw_value removes
+       the entry when it uses the value. */
     Map early;
     Map names;    /* Sym -> use count, for generating unique names */
     Value *this_; /* NULL outside methods */
@@ -162,10 +165,11 @@ Type *fn_type_of(Fn *fn, Type *t); /* substitutes type parameters */
 HType *fn_type(Fn *fn, Type *t);
 bool is_plain(const HType *t);          /* number, Bool, Char, String, unit */
 bool holds_heap(const HType *t);        /* valid even before hir_finish_types */
-bool has_checks(Lower *lw, HType *t);   /* `t` or a nested type has constraints */
-bool has_system(Lower *lw, HType *t);   /* `t` or a nested type is the state of a system */
-bool has_function(Lower *lw, HType *t); /* `t` or a nested type is a function type */
-bool has_part(Lower *lw, HType *t, const HType *part); /* `t` or a nested type is `part` */
+bool has_checks(Lower *lw, HType *t);   /* whether `t` or a type nested in it has constraints */
+bool has_system(Lower *lw, HType *t);   /* whether `t` is or contains the state of a system */
+bool has_function(Lower *lw, HType *t); /* whether `t` is or contains a function type */
+/* whether `t` is or contains the type `part` */
+bool has_part(Lower *lw, HType *t, const HType *part);
 
 /* ---- lower_build.c: expressions and statements ----------------------------------------------- */
 HExpr *hx_const(Fn *fn, HType *t, uint64_t bits, Span at);
@@ -204,7 +208,8 @@ bool hx_is_cheap(const HExpr *e);
 bool hx_is_const(const HExpr *e);
 /* Whether `e` is small and cannot trap, have side effects or allocate. */
 bool hx_is_simple(const HExpr *e);
-/* Wraps `e` in a COPY, unless its value is fresh or contains no list, map or set. */
+/* Wraps `e` in a COPY so that it shares no storage. Returns `e` unchanged if it yields a newly
+   created value, or if its type contains no list, map or set. */
 HExpr *hx_own(Fn *fn, HExpr *e);
 
 void fn_emit(Fn *fn, HStmt *s);
@@ -243,8 +248,8 @@ typedef struct Side {
 } Side;
 void side_open(Fn *fn, Side *s);
 void side_close(Fn *fn, Side *s, HExpr *value);
-/* Builds `cond ? a : b`, or an `if` that assigns a variable if a branch has statements or is
-   long. */
+/* Builds the expression `cond ? a : b`. If either branch has statements or is long, emits an `if`
+   that assigns the result to a variable instead. */
 HExpr *fn_choose(Fn *fn, HExpr *cond, Side *a, Side *b, Span at);
 void fn_trap_unless(Fn *fn, HExpr *cond, HTrap kind, HExpr *message, Span at);
 
@@ -253,20 +258,21 @@ Value *value_of(Fn *fn, HExpr *e);
 Value *value_tuple(Fn *fn, HType *t, Value *const *parts, uint32_t n);
 Value *value_opt(Fn *fn, HType *t, HExpr *has, Value *some, Value *error);
 HExpr *value_expr(Fn *fn, const Value *v, Span at); /* materializes a tuple or Option if needed */
-Value *value_part(Fn *fn, Value *v, uint32_t index, Span at); /* a part of a tuple or record */
-/* Returns the place that e denotes. If e is not a place, returns NULL and emits nothing. */
+/* Returns field number `index` of the tuple or record `v`. */
+Value *value_part(Fn *fn, Value *v, uint32_t index, Span at);
+/* Lowers `e` as an lvalue. If `e` is not an lvalue, returns NULL and emits nothing. */
 HExpr *lw_place(Fn *fn, Expr *e);
 bool is_place_expr(Fn *fn, Expr *e);
 /* Returns `this`. Inside a law's `old(…)`, returns the state before the call instead. */
 HExpr *lw_this(Fn *fn, Span at);
 /* Lowers `e` to an expression that is safe to evaluate more than once. */
 HExpr *lw_stable(Fn *fn, Expr *e);
-/* Evaluates and saves the indexes, keys and other arguments inside the place expression, without
- * lowering the place itself. The place can then be lowered later, even after code that changes
- * those arguments or the containers on its path. */
+/* Evaluates and saves the indexes, keys and other arguments within the lvalue `place`, without
+   lowering the lvalue itself. For `a[i].x`, for example, it saves `i`. The lvalue can then be
+   lowered later, even after code that changes `i` or `a`. */
 void lw_keys(Fn *fn, Expr *place);
-/* Lowers the receiver of a mutating method. Returns its place, or a mutable temporary if it is not
-   a place. */
+/* Lowers the receiver of a mutating method as an lvalue. A receiver that is not an lvalue is stored
+   in a mutable temporary. */
 HExpr *lw_changed(Fn *fn, Expr *e);
 void bind(Fn *fn, const Def *d, Value *v);
 Value *bound(Fn *fn, const Def *d);
@@ -281,9 +287,9 @@ HExpr *lw_owned(Fn *fn, Expr *e);
 /* Like lw_value, but returns a tuple or Option as separate parts instead of constructing it. Use it
    for values that are destructured immediately. */
 Value *lw_virtual(Fn *fn, Expr *e);
-/* Lowers operands from left to right. If a later operand may mutate an earlier one, the earlier
-   operand is saved in a temporary or, if it is used as a place, resolved after the later
-   operand. */
+/* Lowers operands from left to right. If evaluating a later operand may mutate an earlier one, the
+   earlier value is first saved in a temporary. An earlier operand that is used as an lvalue is
+   instead resolved after the later operand. */
 void lw_operands(Fn *fn, Expr *const *es, uint32_t n, HExpr **out);
 typedef HExpr *OperandFn(Fn *fn, Expr *e);
 void lw_operands_by(Fn *fn, Expr *const *es, uint32_t n, HExpr **out, OperandFn *const *how);
@@ -293,15 +299,17 @@ void deliver(Fn *fn, HExpr *value, Dest d, Span at);
 /* Emits a return of `value` from the current function or inlined closure. */
 void lw_leave(Fn *fn, HExpr *value, Span at);
 HExpr *lw_literal(Fn *fn, Expr *e);
-/* Like lw_value, for an operand of a comparison. A case of an enumeration without payload is not
-   checked, so that `x != Case` is valid even if a constraint forbids that case. */
+/* Like lw_value, for an operand of a comparison. If the operand names an enumeration case without
+   payload, its constraints are not checked. This keeps `x != Case` valid even if a constraint
+   forbids that case. */
 HExpr *lw_compared(Fn *fn, Expr *e);
 /* Emits checks of the constraints and laws of the newly built record or variant `made`, and returns
    the checked value. */
 HExpr *lw_checked(Fn *fn, HExpr *made, Span at);
 
 /* ---- lower_stmt.c ---------------------------------------------------------------------------- */
-bool lw_statement(Fn *fn, Expr *e); /* returns false if e is not a statement */
+/* Lowers `e` if it is a statement. Returns false if it is not. */
+bool lw_statement(Fn *fn, Expr *e);
 /* Emits a check of the condition `e` that traps with its source text as the message. */
 void lw_condition(Fn *fn, Expr *e, HTrap kind);
 void lw_loop(Fn *fn, Expr *e, Dest d);
@@ -340,9 +348,9 @@ Value *lw_apply_virtual(Fn *fn, const Callable *c, Value *const *args, uint32_t 
 HExpr *lw_callable_value(Fn *fn, const Callable *c, HType *type, Span at);
 /* Returns the name of the i-th parameter, or NULL. */
 const char *callable_param(const Callable *c, uint32_t i);
-/* Returns the function that a CALL_FUN, CALL_METHOD or CALL_TRAIT calls, given the type arguments
-   of the function being lowered. Stores the callee's declaration and type arguments in *info and
-   *subst, unless those are NULL. */
+/* Resolves the callee of a CALL_FUN, CALL_METHOD or CALL_TRAIT, using the type arguments of the
+   function being lowered. Stores the callee's declaration in *info and its type arguments in
+   *subst; either pointer may be NULL. */
 HFunc *lw_resolve(Fn *fn, CallTarget *t, Type *receiver, FunInfo **info, Subst *subst);
 
 /* ---- lower_builtin.c ------------------------------------------------------------------------- */
@@ -366,8 +374,8 @@ typedef struct Seq Seq;
    not a sequence. */
 Seq *seq_of(Fn *fn, Expr *e);
 /* Like seq_of, for the receiver of a method call or the sequence of a `for` loop. The stages (map,
- * filter, …) see the variables as they were before the call or loop, even if the call's arguments
- * or the loop body mutate them. */
+   filter, …) see the values that variables had before the call or loop, even if the call's
+   arguments or the loop body mutate those variables. */
 Seq *seq_of_receiver(Fn *fn, Expr *call);
 Seq *seq_of_loop(Fn *fn, Expr *loop);
 bool seq_is_chain(Expr *e); /* whether `e` is an iterator chain or a range */
@@ -380,29 +388,30 @@ void seq_on_head(Seq *s, SeqBody *head, void *data);
 /* For a half-open range without stages, returns the value of the counter after the last iteration:
    max(lo, hi). Must be called before seq_run, because it stores the bounds in variables. */
 HExpr *seq_range_end(Fn *fn, Seq *s);
-Seq *seq_of_list(Fn *fn, HExpr *list); /* `list` must be safe to re-evaluate */
+/* Returns a sequence over `list`, which must be safe to evaluate more than once. */
+Seq *seq_of_list(Fn *fn, HExpr *list);
 /* Returns a new sequence that iterates over the same source as `s`, without its stages (such as map
    and filter). */
 Seq *seq_again(Fn *fn, const Seq *s);
 HType *seq_elem(const Seq *s); /* the element type of the source */
-/* Lowers m.keys()[i] and similar expressions to the element, without building the list. Returns
-   NULL if `list` is not such a view of a map or set. */
+/* Lowers `m.keys()[i]` and similar expressions to a direct access to the element, without building
+   the list of keys. Returns NULL if `list` is not such a view of a map or set. */
 Value *seq_indexed(Fn *fn, Expr *list, Expr *index, Span at);
-/* seq_keeps returns whether the sequence yields elements of a list unchanged, as filter does and
- * map does not. The other two functions require such a sequence. seq_position returns the list
- * index of the current element, for use inside the loop. seq_at returns the element at a saved
- * index, for use after the loop. */
+/* seq_keeps returns whether the sequence yields unmodified elements of a list. For example, this is
+   true after `filter` but not after `map`. The next two functions require such a sequence. Inside
+   the loop, seq_position returns the list index of the current element. After the loop, seq_at
+   returns the element at a saved index. */
 bool seq_keeps(const Seq *s);
 HExpr *seq_position(Fn *fn, Seq *s);
 HExpr *seq_at(Fn *fn, const Seq *s, HExpr *position);
 /* Increments a loop counter. The addition is unchecked because it cannot overflow. */
 void fn_count_up(Fn *fn, HLocal *counter, Span at);
-/* Returns the zero-based position of the current element. Valid only if seq_length returns a
-   length. */
+/* Returns the zero-based position of the current element. It may be used only if seq_length is not
+   NULL for this sequence. */
 HExpr *seq_ordinal(Fn *fn, const Seq *s);
 uint32_t seq_leave_label(Fn *fn, Seq *s);
 uint32_t seq_next_label(Fn *fn, Seq *s);
-/* Like seq_of, but the elements are places that the loop may mutate. */
+/* Like seq_of, but the elements are lvalues that the loop may mutate. */
 Seq *seq_of_mut(Fn *fn, Expr *e);
 /* Returns the number of elements, or NULL if it is not known before the loop runs. */
 HExpr *seq_length(Fn *fn, Seq *s);
@@ -420,7 +429,7 @@ HExpr *pat_test(Fn *fn, Pat *p, Value *v);
 void pat_bind(Fn *fn, Pat *p, Value *v);
 
 /* ---- lower_constraint.c ---------------------------------------------------------------------- */
-/* Lowers the constraints of `t`, which is the HIR type of `closed`. */
+/* Lowers the constraints of the source type `closed`, whose HIR type is `t`. */
 void lower_constraints(Lower *lw, HType *t, Type *closed);
 
 /* ---- lower_law.c ----------------------------------------------------------------------------- */
@@ -433,15 +442,15 @@ typedef VEC(AppliedLaw) AppliedLaws;
 /* Returns the laws that a gene or system declares, followed by those of its traits. */
 AppliedLaws laws_of(Lower *lw, Type *closed);
 const char *law_name(const LawInfo *law);
-/* Queues the body of `f` as the predicate of a law. Its parameters are the quantified variables,
-   the old value if the law uses `old`, and the value of type `state`. `state` is NULL for a law
-   that belongs to no type. */
+/* Queues the body of `f` for lowering as the predicate of a law. The parameters of `f` are the
+   quantified variables, then the previous state if the law uses `old`, then the current state.
+   `state` is the type of the state, or NULL for a law that belongs to no type. */
 void lower_predicate(Lower *lw, HFunc *f, AppliedLaw law, HType *state);
-bool has_few_values(const HType *t); /* `t` is Bool or an enumeration without payloads */
+bool has_few_values(const HType *t); /* whether `t` is Bool or an enumeration without payloads */
 /* Lowers the laws of the system `closed` and of its traits. */
 void lower_laws(Lower *lw, HSystem *sys, Type *closed);
-/* Adds the laws of top-level constraints whose parameter types occur in the state of `sys`. All
-   types in that state must be complete. */
+/* Adds to `sys` the laws of top-level constraints that apply to it, because the types of their
+   parameters occur in its state. All types in that state must be complete. */
 void lower_loose_laws_of(Lower *lw, HSystem *sys);
 /* Lowers those laws of a top-level constraint that are checked without a system. */
 void lower_loose_laws(Lower *lw, const Def *constraint);
@@ -450,8 +459,8 @@ void lower_loose_laws(Lower *lw, const Def *constraint);
 /* Emits the body of a function that returns whether a gene's law holds for all values of the law's
    parameters. `before` is NULL unless the law uses `old`. */
 void lw_gene_law(Fn *fn, AppliedLaw law, HExpr *before, HExpr *self);
-/* If `fn` is a mutating method of the gene `closed` and a law of the gene uses `old`, saves `this`
-   and returns the copy. Otherwise returns NULL. */
+/* Saves `this` for the laws that use `old`, and returns the copy. Returns NULL unless `fn` is a
+   mutating method of the gene `closed` and the gene has such a law. */
 HExpr *lw_save_for_laws(Fn *fn, Type *closed);
 /* Emits checks of the laws that use `old`, at the end of a method of the gene `closed`. */
 void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before);
@@ -459,12 +468,13 @@ void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before);
 /* ---- lower_law_checks.c ---------------------------------------------------------------------- */
 /* Emits a check of the laws of all systems in `value`, and returns the checked value. */
 HExpr *lw_lawful(Fn *fn, HExpr *value, Span at);
-/* Whether a closure that `f` creates may outlive the call, in the result or a `mut` parameter. */
+/* Whether a closure created by `f` may outlive the call by escaping through the result or a `mut`
+   parameter. */
 bool may_export_closure(Lower *lw, const HFunc *f);
-/* Enters a block that does not run if the function is atomic and its `result` is an Err, because
-   the changes to its `mut` parameters are then rolled back. `result` may be NULL. */
+/* Enters a block that is skipped at run time if the function's changes are rolled back. That
+   happens when the function is atomic and `result` is an Err. `result` may be NULL. */
 Scope enter_unless_rolled_back(Fn *fn, const HExpr *result);
-/* Adds a check of laws wherever a system that `f` builds or modifies may leave `f`. */
+/* Inserts a law check wherever a system that `f` builds or modifies may escape from `f`. */
 void lower_law_checks(Lower *lw, HFunc *f);
 
 /* ---- lower_reentry.c ------------------------------------------------------------------------- */

@@ -10,7 +10,8 @@ typedef struct Stage {
     Builtin b;
     Callable f;
     HExpr *count; /* take, skip: the number of elements */
-    /* number of elements seen so far; for skip_while, a Bool that is true while skipping */
+    /* The number of elements seen so far. For skip_while it is a Bool instead, which is true while
+       elements are being skipped. */
     HLocal *counter;
     Seq *other; /* zip: the second sequence */
     /* for take, skip and zip: the stage is implemented by adjusting the loop's bounds */
@@ -32,7 +33,8 @@ struct Seq {
     Span at;
 };
 
-typedef struct Rest { /* the remaining stages, and the consumer at their end */
+/* What remains to be emitted for an element: the later stages, and then the consumer. */
+typedef struct Rest {
     Seq *s;
     SeqBody *body;
     void *data;
@@ -99,8 +101,8 @@ static Seq *new_seq(Fn *fn, Source source, HExpr *base, HType *elem, Span at)
     return s;
 }
 
-/* Returns a snapshot of the source. A mutable place is copied; the pass `copies` removes the copy
-   if nothing mutates the place before the loop ends. */
+/* Returns a snapshot of the sequence's source. A mutable source is copied. The pass `copies` later
+   removes that copy if nothing mutates the source before the loop ends. */
 static HExpr *source_value(Fn *fn, Expr *e)
 {
     HExpr *v = lw_stable(fn, e);
@@ -316,9 +318,9 @@ static bool is_plain_list(const Seq *s)
     return s->source == SRC_LIST && !s->stages.len && !s->reversed;
 }
 
-/* Folds leading take, skip and zip stages into the loop bounds, if the source is indexable. Returns
- * how many leading stages can use the loop index as the element's position, and so need no counter
- * of their own. */
+/* If the source can be indexed, implements leading take, skip and zip stages by adjusting the loop
+   bounds. Returns the number of leading stages that need no counter of their own, because the loop
+   index gives them the element's position. */
 static uint32_t set_bounds(Fn *fn, Seq *s)
 {
     if (s->source == SRC_RANGE)
@@ -393,7 +395,8 @@ void fn_count_up(Fn *fn, HLocal *counter, Span at)
     fn_set_local(fn, counter, hx_prim2(fn, HP_WRAP_ADD, now->type, now, one, at), at);
 }
 
-/* Returns the ordinal of the current element and advances the counter. */
+/* Returns the position of the current element as seen by the stage `st`, and increments the stage's
+   counter if it has one. */
 static HExpr *ordinal(Fn *fn, Rest *r, Stage *st)
 {
     if (!st->counter)

@@ -91,7 +91,7 @@ void lower_predicate(Lower *lw, HFunc *f, AppliedLaw applied, HType *state)
     lower_job(lw, f, law->fun, applied.subst, run_predicate, law);
 }
 
-/* `sys` is NULL for a law that belongs to no system. */
+/* Lowers one law of the system `sys`. `sys` is NULL for a law that belongs to no system. */
 static HLaw lower_law(Lower *lw, HSystem *sys, AppliedLaw applied)
 {
     const LawInfo *law = applied.law;
@@ -135,8 +135,8 @@ void lower_laws(Lower *lw, HSystem *sys, Type *closed)
 
 /* ---- laws of a top-level constraint ---------------------------------------------------------- */
 
-/* Whether each parameter of the law can be enumerated, or else has a type that occurs in `state`.
-   `state` may be NULL. */
+/* Whether every parameter of the law has values to range over. A parameter does if its type can be
+   enumerated or occurs in `state`. `state` may be NULL. */
 static bool has_values(Lower *lw, const LawInfo *law, HType *state)
 {
     bool all = true;
@@ -147,8 +147,8 @@ static bool has_values(Lower *lw, const LawInfo *law, HType *state)
     return all;
 }
 
-/* Lowers the laws of a top-level constraint that apply to `sys`, or those that need no system if
-   `sys` is NULL. */
+/* Lowers the laws in a top-level constraint that apply to the system `sys`. If `sys` is NULL,
+   lowers the laws that can be checked without a system. */
 static void lower_rule(Lower *lw, const Def *constraint, HSystem *sys)
 {
     const ConstraintDecl *cd = constraint->constraint->decl;

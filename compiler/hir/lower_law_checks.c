@@ -1,8 +1,11 @@
-/* Inserts checks of laws where a system leaves its own code (language.md, Where values come from).
+/* Inserts law checks wherever a system value escapes from the system's own functions (see "Where
+   values come from" in language.md). This pass runs on fully lowered bodies.
+
    Only the methods and `provides` functions of a system can build or modify its state, so only they
-   can produce a value that violates a law. Such a value may be passed down to other functions, but
-   it can outlive the call only through the result or a `mut` parameter. Lowering checks the other
-   two exits, host functions and closures, with lw_lawful. Runs on fully lowered bodies. */
+   can produce a value that violates a law. Such a value may be passed to other functions, but it
+   can outlive the call only through the result or a `mut` parameter. Those two exits are checked
+   here. A value that is passed to a host function or captured by a closure is checked during
+   lowering, by lw_lawful. */
 #include "hir/lower_impl.h"
 
 #include "hir/order.h"
@@ -39,8 +42,8 @@ typedef struct Exits {
     Fn fn;
     HExpr **alias_of;
     HType *state; /* the system that the function builds or modifies, or NULL */
-    /* In a method: how often `this` is used as a whole, in a way that may copy it into its own
-       fields. */
+    /* In a method, the number of uses of `this` as a whole value. Any such use may store a copy of
+       `this` in one of its own fields. */
     uint32_t copies;
     VEC(HExpr *) places; /* the `mut` parameters, or fields of `this`, to check on return */
     bool checks_result;
@@ -68,8 +71,9 @@ static void note_change(void *user, HExpr **place)
         note_state(x, hir_base(way.steps[i])->type);
 }
 
-/* Whether a call of a method on `this` may return a copy of `this` that has not been checked. A
-   mutating method checks its own exits. */
+/* Whether calling `method` on `this` may yield an unchecked copy of `this`, through the result or a
+   `mut` parameter. This is never true of a mutating method, which checks the values that it
+   returns. */
 static bool returns_receiver(const Exits *x, const HFunc *method)
 {
     if (method->locals.data[0]->kind == HL_REF)
@@ -82,8 +86,8 @@ static bool returns_receiver(const Exits *x, const HFunc *method)
     return has_part(x->fn.lw, method->result, x->state);
 }
 
-/* Counts the occurrences of `this`, minus those that are only the base of a field or a harmless
-   receiver. */
+/* Counts in Exits.copies the uses of `this` that may copy it. `this.field` does not count. Nor does
+   `this.method()`, if the method cannot return a copy of its receiver. */
 static void count_copies(void *user, HExpr **slot)
 {
     Exits *x = user;
@@ -104,8 +108,8 @@ static bool is_recursive(const Exits *x)
 }
 
 /* Finds the fields in which the method may have stored a copy of `this`, as in
-   `this.history.push(this)`. The check of `this` on return (hir_lawful) does not cover the laws of
-   such a copy. */
+   `this.history.push(this)`. These fields need their own check, because the law check of `this` on
+   return (hir_lawful) does not cover nested copies. */
 static void find_stored_copies(Exits *x)
 {
     Fn *fn = &x->fn;
@@ -144,7 +148,8 @@ static void check(Fn *fn, const HExpr *place, Span at)
     fn_do(fn, hx_prim1(fn, HP_CHECK_LAWS, unit, hx_clone(fn, place), at), at);
 }
 
-/* `result` is NULL if the function returns unit. */
+/* Emits the law checks for one exit of the function. `result` is the returned value, or NULL if the
+   function returns unit. */
 static void check_exit(Exits *x, const HExpr *result, Span at)
 {
     Fn *fn = &x->fn;

@@ -21,7 +21,7 @@ static uint32_t case_of(const Pat *p)
     return pat_variant(p)->index;
 }
 
-/* Returns payload `i` of v, which is known to have this case. */
+/* Returns payload field `i` of `v`. The variant `v` must be known to have the case `case_`. */
 static Value *payload(Fn *fn, Value *v, uint32_t case_, uint32_t i, Span at)
 {
     if (v->kind == V_OPT) {
@@ -390,7 +390,9 @@ static void add_value(Fn *fn, Values *all, Values *own, uint64_t x)
     vec_push(fn->a, own, x);
 }
 
-/* Adds the case values of a flat pattern. Returns false if the pattern matches everything. */
+/* Collects the switch values that the pattern `p` matches. Each value that no earlier arm handles
+   is added to both `own` (this arm) and `all` (every arm). Returns false if the pattern matches
+   everything. */
 static bool flat_values(Fn *fn, Pat *p, Values *all, Values *own)
 {
     if (p->kind == PAT_OR) {
@@ -453,7 +455,8 @@ typedef struct Chain {
     Expr *match;
     Value *v;
     Dest d;
-    uint32_t label; /* label of the block that an arm with a complex guard breaks out of */
+    /* label of the enclosing block, which an arm breaks out of if its guard needs statements */
+    uint32_t label;
     bool used;
 } Chain;
 

@@ -1,4 +1,5 @@
-/* Lowering of operators: on numbers, on genes that wrap a number, and overloaded by genes. */
+/* Lowering of operators. This covers operators on numbers, operators on genes that wrap a number,
+   and operators that a gene overloads. */
 #include "hir/lower_impl.h"
 
 /* ---- arithmetic ------------------------------------------------------------------------------ */
@@ -97,8 +98,8 @@ HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at)
 
 /* ---- logic ----------------------------------------------------------------------------------- */
 
-/* Lowers `and` and `or`. The right side is evaluated only if needed; if it has statements, a
-   variable receives the result. */
+/* Lowers `and` and `or`. The right operand is evaluated only if needed. If it needs statements, the
+   result is stored in a variable. */
 static HExpr *short_circuit(Fn *fn, HExprKind kind, HExpr *left, Expr *right, Span at)
 {
     HBlock side = {0};
@@ -312,7 +313,8 @@ HExpr *lw_unary(Fn *fn, Expr *e)
     return hx_unit(fn, e->span);
 }
 
-/* Returns the declared number (HCase.number) of the case that `v` has, as an i64. */
+/* Returns an i64 expression for the declared number (HCase.number) of the current case of the
+   variant `v`. */
 static HExpr *case_number(Fn *fn, HExpr *v, Span at)
 {
     HType *i64 = hir_type(fn->hp, HT_I64);

@@ -1,5 +1,6 @@
-/* Lowering of Option and Result. A value that is destructured immediately is never materialized: it
-   is represented by a condition and a place. */
+/* Lowering of Option and Result. A value that is destructured immediately is never built at run
+   time. It is represented by a condition that is true for Some or Ok, and an expression for the
+   payload. */
 #include "hir/lower_impl.h"
 
 #include <string.h>
@@ -122,8 +123,8 @@ static Value *option_operand(Fn *fn, Expr *e)
     return value_as_option(fn, lw_virtual(fn, e), e->span);
 }
 
-/* Lowers the receiver of an Option or Result method, allowing for arguments that mutate the
-   receiver. */
+/* Lowers the receiver of an Option or Result method. If the arguments may mutate the receiver,
+   extra temporaries preserve the evaluation order. */
 static Value *option_receiver(Fn *fn, Expr *call)
 {
     Expr *receiver = call->call.receiver;
@@ -153,8 +154,9 @@ static Value *result_side(Fn *fn, Expr *e, HType *t, bool ok)
     return value_opt(fn, t, has, &r->parts[ok ? 0 : 1], NULL);
 }
 
-/* Lowers Option.filter and Option.map. If the mapped function is one simple expression, the result
- * is kept as a condition and a payload; otherwise an Option is built. */
+/* Lowers Option.filter and Option.map. If the function passed to `map` is one simple expression,
+   the result is represented by a condition and a payload (V_OPT). Otherwise an actual Option is
+   built. */
 static Value *short_step(Fn *fn, Expr *e, HType *t, bool filter)
 {
     Value *o = option_receiver(fn, e);
@@ -303,8 +305,8 @@ static HExpr *unwrap_or(Fn *fn, Expr *e)
     return fn_choose(fn, hx_clone(fn, o->e), &have, &none, e->span);
 }
 
-/* A method that applies a function to one case of an Option or Result, and keeps or replaces the
-   other. */
+/* A call of an Option or Result method, such as `map`, that applies the function `f` to one case.
+   The other case is passed through or replaced. */
 typedef struct Step {
     Builtin b;
     HType *type; /* type of the resulting Option or Result */

@@ -1,5 +1,5 @@
-/* Lowering of places: names, fields, elements and unwrapped entries. Also handles values that are
-   destructured immediately and never materialized. */
+/* Lowering of places (lvalues): names, fields, elements and unwrapped entries. Also handles tuples
+   and Options that are destructured immediately and so are never built at run time. */
 #include "hir/lower_impl.h"
 
 Value *value_of(Fn *fn, HExpr *e)

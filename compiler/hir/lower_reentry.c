@@ -1,8 +1,11 @@
-/* A law of a gene often constructs values of that gene, as in `this.plus(Self::zero()) == this`,
-   and a constraint of an enumeration may call a function that names a case. Checking those values
-   would recurse without end. Such a predicate therefore sets HFLAG_CONSTRAINT while it runs, and
-   returns true at once if the flag is already set. The unchecked values cannot escape, because a
-   predicate returns only a Bool. */
+/* Prevents endless recursion in constraints and laws. A gene's law often constructs values of the
+   same gene, as in `this.plus(Self::zero()) == this`. Similarly, an enumeration's constraint may
+   call a function that names one of its cases. Checking those new values would run the same
+   predicate again, forever.
+
+   Such a predicate therefore sets HFLAG_CONSTRAINT while it runs, and returns true immediately if
+   the flag is already set. The unchecked values cannot escape, because a predicate returns only a
+   Bool. */
 #include "hir/lower_impl.h"
 
 #include "hir/order.h"
@@ -16,7 +19,9 @@ static HFunc *move_body(Lower *lw, HFunc *f)
     *moved = *f;
     moved->id = id;
     moved->name = name;
-    moved->effects |= HEFF_TRAPS; /* so that no pass moves its call past a change of the flag */
+    /* Mark the function as trapping, so that no pass reorders a call of it with a change of
+       HFLAG_CONSTRAINT. */
+    moved->effects |= HEFF_TRAPS;
     *f = (HFunc){.id = f->id,
                  .name = f->name,
                  .module = f->module,

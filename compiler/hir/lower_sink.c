@@ -8,7 +8,7 @@ typedef struct Sink {
     Callable f;
     HLocal *acc; /* the result so far */
     HLocal *key; /* min_by, max_by: the key of the best element */
-    /* for mean and position: an element counter, if the loop index cannot serve as one */
+    /* For mean and position: counts the elements when the loop index cannot be used for that. */
     HLocal *count;
     /* min_by, max_by: index of the best element; used when copying elements is expensive */
     HLocal *where;
@@ -136,7 +136,8 @@ static HExpr *lw_std_dev(Fn *fn, Sink *s, Expr *receiver)
 
 /* ---- count, fold, for_each ------------------------------------------------------------------- */
 
-/* Evaluates an element whose value is not used, if that may trap or have an effect. */
+/* Evaluates an element only for its side effects. Emits nothing if the element cannot trap and has
+   no effect. */
 static void make_unused(Fn *fn, const Value *v, Span at)
 {
     HExpr *e = value_expr(fn, v, at);
@@ -282,8 +283,8 @@ static HExpr *lw_search(Fn *fn, Sink *s, const char *name)
 
 /* ---- min, max -------------------------------------------------------------------------------- */
 
-/* Builds the test whether `key` is better than the best key so far. NaN loses to every other key,
-   and on a tie the first element wins. */
+/* Builds an expression that is true if `key` is better than the best key so far. NaN is worse than
+   every other key. On a tie, the earlier element is kept. */
 static HExpr *is_better(Fn *fn, const Sink *s, HExpr *key)
 {
     HExpr *best = hx_local(fn, s->key, s->at);
@@ -480,7 +481,7 @@ static HExpr *lw_sort_by(Fn *fn, Sink *s, Expr *call)
 
 static HExpr *quant_binder(Fn *fn, Expr *e, uint32_t i);
 
-/* Lowers a quantifier over a literal list to one condition for each item, without building the
+/* Unrolls a quantifier over a list literal into one condition per item, without building the
    list. */
 static HExpr *unrolled(Fn *fn, Expr *e, uint32_t i, Expr *list)
 {

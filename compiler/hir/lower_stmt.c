@@ -26,7 +26,8 @@ static bool branches_are_blocks(Expr *e)
 static HLocal *user_local(Fn *fn, const char *name, HType *t, HExpr *init, Span at)
 {
     HLocal *l = fn_let(fn, name, t, init, at);
-    l->mutable_ = true; /* assume that it is mutable; fn_close computes the real value */
+    /* Assume that the variable is mutable. fn_close determines later whether it really is. */
+    l->mutable_ = true;
     return l;
 }
 
@@ -35,7 +36,8 @@ static void note_variable(void *varies, HExpr **e)
     *(bool *)varies |= (*e)->kind == HX_LOCAL && !hx_is_cheap(*e);
 }
 
-/* Whether an unmaterialized tuple or Option reads a place that may still be mutated. */
+/* Whether `v`, a tuple or Option represented by its parts, reads a variable that may still be
+   mutated. */
 static bool may_vary(Value *v)
 {
     bool varies = false;
@@ -195,7 +197,8 @@ static void push_loop(Fn *fn, LoopTarget *t, Sym name, uint32_t next, uint32_t l
 typedef struct ForLoop {
     Expr *e;
     Seq *seq;
-    uint32_t leave; /* with invariants: the label of the block that `break` leaves; otherwise 0 */
+    /* if the loop has invariants, the label of the block that `break` exits; otherwise 0 */
+    uint32_t leave;
 } ForLoop;
 
 static void check_invariants(Fn *fn, Invariants list)
@@ -242,8 +245,9 @@ static const char *pattern_name(const Pat *p)
     return p->kind == PAT_NAME ? p->name.sym->text : NULL;
 }
 
-/* Emits the invariants as the first statements of each iteration, and again after the last one. A
-   block encloses both, so that `break` skips the final check. The prover relies on this shape. */
+/* Emits a `for` loop with its invariants. They are checked at the start of each iteration, and once
+   more after the loop. One block encloses the loop and the final check, so that `break` skips that
+   check. The prover relies on this structure. */
 static void run_with_invariants(Fn *fn, ForLoop *loop)
 {
     Expr *e = loop->e;

@@ -1,11 +1,11 @@
-/* Inserts constraint checks for values that escape a function. A possibly invalid value is checked
-   before it is stored in a non-local place, passed to the host, returned, or captured by a
-   closure. */
+/* Inserts constraint checks for values that escape a function. A value that may be invalid is
+   checked before it is stored outside the function's own variables, passed to the host, returned,
+   or captured by a closure. */
 #include "hir/lower_checks.h"
 
 /* What is known about the validity of a value. */
 typedef enum Trust {
-    SOUND, /* valid: constructed or checked here, or built from such values */
+    SOUND, /* valid: constructed or checked in this function, or built from such values */
     /* received from a caller, so it may be invalid if the caller is in the middle of mutating it */
     GIVEN,
     CHANGED /* partially mutated in this function, so it may be invalid */
@@ -16,8 +16,8 @@ typedef struct Stored {
     uint8_t *trust; /* Trust, indexed by local */
     uint32_t nlocals;
     bool grown;
-    /* set while examining a `return` value; mutations through `mut` parameters are then ignored,
-       because they are checked on function exit anyway */
+    /* Set while a `return` value is examined. Mutations through `mut` parameters are then ignored,
+       because they are checked on function exit anyway. */
     bool returning;
 } Stored;
 
@@ -95,8 +95,9 @@ static void taint_by_expr(void *user, HExpr **slot)
     HExpr *e = *slot;
     if (e->kind != HX_PRIM || !hir_prim(e->prim.op)->mutates)
         return;
-    /* An argument that is stored in the receiver lowers the receiver's trust to GIVEN at most,
-     * because a CHANGED argument is checked before it is stored. */
+    /* The primitive may store its arguments in the receiver, so the receiver inherits their trust
+       level. That level is never worse than GIVEN, because a CHANGED argument is checked before it
+       is stored. */
     for (uint32_t i = 1; i < e->prim.args.len; i++)
         taint(st, e->prim.args.data[0], trust_of(st, e->prim.args.data[i]) ? GIVEN : SOUND);
 }
@@ -135,8 +136,8 @@ static void add_check(Stored *st, HBlock *out, HExpr *value, Span at)
     hir_append(st->c->fn->hp, out, s);
 }
 
-/* Adds constraint checks for the value at *slot, which is being stored. Only the parts whose trust
- * level is `least` or less trusted (see Trust) are checked. */
+/* Adds constraint checks for the value at *slot, which is about to be stored. A part of the value
+   is checked only if its Trust is at least `least`, where higher values mean less trusted. */
 static void store(Stored *st, HBlock *out, HExpr **slot, Trust least, Span at)
 {
     HExpr *e = *slot;

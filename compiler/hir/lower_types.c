@@ -10,8 +10,8 @@ bool is_plain(const HType *t)
     return t->kind <= HT_STRING;
 }
 
-/* Whether the type contains a list, map or set. The recursion terminates, because by-value cycles
-   are errors and lists, maps and sets are not searched. */
+/* Whether the type contains a list, map or set. The recursion terminates because a type can contain
+   itself only through a list, map or set, and the search stops there. */
 bool holds_heap(const HType *t)
 {
     if (t->has_heap)
@@ -140,7 +140,8 @@ bool lower_has_attribute(const Attrs *attrs, const char *name)
     return false;
 }
 
-/* Maps the type parameters of a declaration to the type arguments of the closed type. */
+/* Returns the substitution that maps the type parameters of the declaration `info` to the type
+   arguments of its instance `closed`. */
 Subst subst_of(Lower *lw, const TypeInfo *info, const Type *closed)
 {
     Subst s = {0};
@@ -164,8 +165,8 @@ static void fill_field(Lower *lw, HField *out, const FieldInfo *f, const Subst *
     out->personal = f->decl && lower_has_attribute(&f->decl->attrs, "personal");
 }
 
-/* Returns the type arguments of the type that declares the field: `closed`, or one that it
-   extends. */
+/* Returns the type arguments of the type that declares the field `f`. That type is either `closed`
+   or, for an inherited field, one of its base types. */
 static Subst subst_of_field(Lower *lw, const FieldInfo *f, Type *closed)
 {
     Type *owner = closed, *next;

@@ -13,32 +13,32 @@ int hir_compare_constants(const HExpr *a, const HExpr *b);
    of entries, and is updated. The result is allocated in `a`. */
 HExpr **hir_sorted_keys(Arena *a, HExpr *const *items, uint32_t step, uint32_t *n);
 /* Returns an array, indexed by function id and allocated in `arena`, that marks the recursive
-   functions, including recursion through function values, constraints and laws. The evaluator and
-   every back end count the call depth of exactly these functions. */
+   functions. Recursion through function values, constraints and laws is included. In the evaluator
+   and in every back end, only calls of these functions count towards the call depth. */
 bool *hir_recursive(HProgram *p, Arena *arena);
 
 /* ---- laws.c ---- */
 bool hir_law_is_checked(const HLaw *l); /* false for temporal laws */
 uint32_t hir_checked_laws(const HSystem *s);
-/* Returns the system whose state has type `t`, provided that it has checked laws; otherwise
-   NULL. */
+/* Returns the system whose state has type `t`. Returns NULL if there is no such system, or if none
+   of its laws is checked at run time. */
 HSystem *hir_lawful_state(const HProgram *p, const HType *t);
 /* Returns the number of quantified parameters of the law, which precede the state parameters. `s`
    is NULL for a law that belongs to no system. */
 uint32_t hir_law_quantified(const HSystem *s, const HLaw *l);
 typedef VEC(uint32_t) HLawReads;
-/* Computes which parts of the state a law with one parameter reads, apart from the map and set
-   entries keyed by that parameter. While those parts are unchanged, the law needs rechecking only
-   for modified keys. Each part is stored in *out as a path length followed by that many field
-   indexes; 0 ends the list. Returns false if the law must be checked for all parameter values after
-   every call. (law_reads.c) */
+/* For a law with one parameter, computes which parts of the state it reads, other than the map and
+   set entries whose key is that parameter. As long as those parts are unchanged, the law has to be
+   rechecked only for modified keys. Each part is stored in *out as a path length followed by that
+   many field indexes; a length of 0 ends the list. Returns false if the law must be checked for all
+   parameter values after every call. Defined in law_reads.c. */
 bool hir_law_reads(HProgram *p, const HSystem *s, const HLaw *l, HLawReads *out);
-/* Whether checking the law needs the contents that lists, maps or sets had before the call. That is
-   the case if the law reads their items through old(), or if a quantified parameter contains a
-   collection. Reading only an old length does not count. */
+/* Whether checking the law requires the old contents of lists, maps or sets, from before the call.
+   That is the case if the law reads their items through old(), or if a quantified parameter
+   contains a collection. Reading only the old length does not require the contents. */
 bool hir_law_needs_old_lists(const HSystem *s, const HLaw *l);
-/* The complexity of checking a law in terms of the size of the state, after a call that modifies
-   only a small part of the state. */
+/* How the time to check a law grows with the size of the state, assuming that the preceding call
+   modified only a small part of the state. */
 typedef enum HCost { HC_CONSTANT, HC_LOGARITHMIC, HC_LINEAR } HCost;
 typedef struct HLawCost {
     HCost kind;

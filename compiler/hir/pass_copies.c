@@ -15,7 +15,9 @@ typedef struct Copies {
     /* For each local, the index (within its block) of the statement that moves its storage to
        another owner, or 0. */
     uint32_t *moved_at;
-    HExpr **lender; /* indexed by local: the expression whose elements it borrows, or NULL */
+    /* For each local, the expression whose elements the local shares instead of copying them, or
+       NULL. */
+    HExpr **lender;
     uint32_t *seen; /* indexed by local: number of uses so far in the current statement */
     HStmt *stmt;    /* the current statement */
     HBlock *block;  /* the current statement is block->stmts.data[at] */
@@ -91,8 +93,8 @@ static bool is_last_use(Copies *c, const HExpr *place)
     /* fast path: a single use needs no scan of the statement */
     bool only = u->count == 1 && !u->aliased;
     if (!only && (family_uses(c, c->stmt, root) != c->seen[root->index] + 1 ||
-                  /* a mutated place cannot be moved from: in f(mut xs, [xs]), xs must still be
-                   * copied */
+                  /* Do not move from a variable that the statement also mutates. For example, in
+                     f(mut xs, [xs]), xs must still be copied. */
                   hir_stmt_changes(c->stmt, place, c->alias_of)))
         return false;
     if (c->stmt->kind == HS_RETURN)
@@ -114,8 +116,8 @@ static void forget_tree(void *user, HExpr **slot)
     hir_expr_tree(slot, forget_use, user);
 }
 
-/* Replaces each COPY of a variable's last use with a move. Expressions are visited in evaluation
-   order, so that only the last of several uses moves the storage. */
+/* Turns a COPY into a move if it is the last use of the copied variable. Expressions are visited in
+   evaluation order, so that only the last of several uses moves the storage. */
 static void move_in_expr(void *user, HExpr **slot)
 {
     Copies *c = user;
@@ -154,9 +156,9 @@ static void moves_in(void *user, HBlock *b)
 typedef struct Loan {
     Copies *c;
     HBlock *b;
-    uint32_t at, last; /* indexes in `b` of its declaration and its last use */
-    /* true while following a chain of borrows, i.e. checking the value from which the lender has
-       itself borrowed */
+    uint32_t at, last; /* indexes in `b` of the variable's declaration and of its last use */
+    /* True while checking the second link in a chain of borrows. If x borrows from y and y borrows
+       from z, this is set while z is checked. */
     bool indirect;
     bool changed;
 } Loan;
@@ -173,8 +175,8 @@ static void check_loan(void *user, HExpr **e)
     for (uint32_t i = l->at + 1; i <= l->last && i < l->b->stmts.len && !l->changed; i++)
         l->changed = hir_stmt_changes(l->b->stmts.data[i], *e, c->alias_of);
     if (c->use.local[root->index].home != l->b)
-        /* The lender is declared outside `b`. It therefore cannot be moved within `b`, and any
-         * value that it borrows stays valid there. */
+        /* The variable that is borrowed from (`root`) is declared outside `b`. It therefore cannot
+           be moved within `b`, and whatever it borrows in turn stays valid throughout `b`. */
         return;
     uint32_t moved = c->moved_at[root->index];
     /* after a move, the new owner may mutate the storage */
@@ -212,10 +214,10 @@ static uint32_t flat_size(const HType *t, uint32_t limit)
     return n;
 }
 
-/* Whether a read-only variable of type `t` should become an alias instead of a shallow copy. It
- * should for a record or variant of at least three scalars, because a pointer is cheaper. It also
- * should for any type that contains a collection, so that later passes know which variable owns the
- * collection. */
+/* Whether a read-only variable of type `t` should become an alias instead of a shallow copy. A
+   record or variant of at least three scalars becomes an alias because a pointer is cheaper. A type
+   that contains a collection becomes an alias so that later passes know which variable owns the
+   collection. */
 static bool wants_alias(const HType *t)
 {
     if (t->kind == HT_LIST || t->kind == HT_MAP || t->kind == HT_SET)

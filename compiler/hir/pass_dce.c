@@ -88,7 +88,9 @@ static void read_fun(Reach *r, HFunc *f)
     if (f->system)
         reach_system(r, f->system);
     if (f->is_getter && f->owner)
-        return; /* a getter uses only its owner's field types, which are marked with the owner */
+        /* A getter uses only the field types of its owner, and reach_type has marked those
+           above. */
+        return;
     for (uint32_t i = 0; i < f->locals.len; i++)
         reach_type(r, f->locals.data[i]->type);
     hir_block_exprs(&f->body, reach_expr, r);

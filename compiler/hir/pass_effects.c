@@ -116,8 +116,9 @@ static void gather_stmts(void *user, HBlock *b)
     }
 }
 
-/* Returns the effects of the body of `f`. If `f` has no aliases, `none` is used as its alias_of
- * array; it must have a NULL entry for each local of `f`. */
+/* Returns the effects of the body of `f`. `none` must be an array with a NULL entry for each local
+   of `f`. It serves as the alias table when the body is a single `return`, which can have no
+   aliases. */
 static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, bool *calls)
 {
     bool simple = hir_is_one_return(f);
@@ -130,7 +131,8 @@ static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, bool *call
     return g.found;
 }
 
-/* Adds the effects of checking laws to the functions after which laws are checked. */
+/* Adds the effects of a system's laws to every function that checks those laws when it returns (see
+   hir_lawful). */
 static void add_laws(HProgram *p)
 {
     for (uint32_t i = 0; i < p->funcs.len; i++)

@@ -1,6 +1,7 @@
-/* Constant folding that preserves results bit for bit, and all traps: integers if the result is in
-   range, floats with the same IEEE operation, and known conditions. Named constants are not
-   inlined. Also removes checks of values that always satisfy their constraints. */
+/* Constant folding. It preserves all traps, and results are identical bit for bit. Integer
+   operations are folded only if the result is in range, and float operations are folded with the
+   same IEEE operation. Constant conditions are folded too, but named constants are not inlined. The
+   pass also removes constraint checks that cannot fail. */
 #include "hir/passes.h"
 #include "hir/walk.h"
 
@@ -292,7 +293,7 @@ static bool always_holds(const HType *t)
     return true;
 }
 
-/* Whether the type has no constraint that could fail. */
+/* Whether every value of the type is certain to satisfy its constraints. */
 static bool cannot_fail(const HType *t, uint32_t depth)
 {
     if (!t || !t->validated)

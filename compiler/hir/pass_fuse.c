@@ -1,15 +1,15 @@
 /* Loop fusion: merges adjacent loops over the same range, such as several sums over one list.
-   Fusion must be unobservable: the loops may share no variable that either mutates, and at most one
-   of them may trap, call the host or fail to terminate. Each loop's iterations keep their order, so
-   floating-point sums are bit-identical. Statements between two loops are hoisted above both where
-   that is safe, and otherwise stay after the fused loop. */
+   Fusion must not change behaviour, so neither loop may use a variable that the other mutates, and
+   at most one loop may trap, call the host or fail to terminate. Each loop's iterations keep their
+   order, so floating-point sums are bit-identical. A statement between the two loops is hoisted
+   above both if that is safe; otherwise it goes after the fused loop. */
 #include "hir/fuse.h"
 #include "hir/passes.h"
 #include "hir/usage.h"
 
 #include <string.h>
 
-/* maximum number of statements after a loop that are searched for a loop to fuse with it */
+/* How many statements to look ahead from a loop when searching for another loop to fuse with it. */
 enum { REACH = 64 };
 
 typedef struct Fuse {
@@ -94,7 +94,8 @@ static bool is_name(const HStmt *s)
     return (s->kind == HS_ALIAS || s->kind == HS_LET) && s->let.init && !s->let.local->mutable_;
 }
 
-/* Returns the local that the loop body already binds to the same value as `s`, or NULL. */
+/* If the statement `s` binds a value that the loop body has already bound to a local, returns that
+   local. Otherwise returns NULL. */
 static HLocal *named_before(Fuse *f, const HBlock *body, HStmt *s)
 {
     if (!is_name(s) || !is_steady(&f->loop, s->let.init))
@@ -150,9 +151,10 @@ static void look_at(Fuse *f, FuseAccess *a, HStmt *s)
     fuse_gather(a, s, f->alias_of, f->endless);
 }
 
-/* Whether the statement being examined (f->next) may be moved up, past the loop and past the
- * statements that stay after the loop (f->behind). A statement with an unchecked access must not
- * pass one that may trap, because the trap may be what guards the access. */
+/* Whether the statement being examined (f->next) may be hoisted above both the loop and the
+   statements that must follow the loop (f->behind). A statement with an unchecked access is never
+   hoisted above a statement that may trap, because that trap may be the bounds check for the
+   access. */
 static bool may_move(const Fuse *f)
 {
     bool loses_test = f->next.does & FUSE_RELIES && f->behind.does & FUSE_ENDS;

@@ -1,11 +1,12 @@
-/* An overflow while a constraint examines a value makes the constraint false (language.md,
-   Constraints). Compiled code cannot catch a trap, so this pass gives each constraint function that
-   may overflow a guarded copy, which tests every operation first and returns false. The functions
-   that it calls get guarded copies too; these return an Option, which is None after an overflow.
+/* Makes a constraint evaluate to false if it overflows, as the language requires (see "Constraints"
+   in language.md). Compiled code cannot catch a trap, so this pass creates a guarded copy of each
+   constraint function that may overflow. The copy tests every operation before performing it, and
+   returns false if it would overflow. The functions that it calls get guarded copies too. These
+   return an Option, which is None after an overflow.
 
-   The target of a function value is not known statically, and its signature must not change. A
-   guarded caller therefore passes a request through the primitive SWAP_FLAG, and each closure that
-   it might call begins by checking for that request. */
+   Calls of function values are handled differently, because the target is not known statically and
+   its signature must not change. The guarded caller sets HFLAG_GUARD (with the primitive SWAP_FLAG)
+   to request guarded execution. Every closure that it might call checks that flag on entry. */
 #include "hir/guard.h"
 #include "hir/order.h"
 #include "hir/passes.h"
@@ -57,8 +58,8 @@ static bool call_overflows(const Guards *g, const HExpr *e)
     return false;
 }
 
-/* Queues `f` for analysis. Skips a function after which laws are checked, because a guarded copy
-   would omit that check. */
+/* Queues `f` for analysis. If laws are checked when `f` returns (hir_lawful), `f` is skipped,
+   because a guarded copy would omit that check. */
 static void reach(Guards *g, HFunc *f)
 {
     if (g->reached[f->id] || hir_lawful(g->p, f))
@@ -144,7 +145,8 @@ typedef struct Copier {
     HExpr **saved; /* for an atomic function: the initial value of each REF parameter, or NULL */
 } Copier;
 
-/* Resets the guard, and returns the condition that its value was `expected`. */
+/* Resets the guard flag. Returns an expression that is true if the flag's previous value was
+   `expected`. */
 static HExpr *take_guard(Fn *fn, uint8_t expected, Span at)
 {
     HExpr *was = hx_swap_flag(fn, HFLAG_GUARD, GUARD_IDLE, at);
@@ -239,8 +241,9 @@ static void copy_expr(void *user, HExpr **slot)
     guard_expr(c, slot);
 }
 
-/* Emits the rollback of an atomic function, whose result is `value`, and returns that result. The
-   guarded copy cannot be marked atomic, because its result type is not a Result. */
+/* Emits code that restores an atomic function's REF parameters if its result, `value`, is an error.
+   Returns that result. The rollback must be explicit: the guarded copy does not return a Result, so
+   it cannot be marked atomic. */
 static HExpr *roll_back_on_error(Copier *c, HExpr *value, Span at)
 {
     Fn *fn = &c->fn;
@@ -320,8 +323,9 @@ static void copy_function(Guards *g, const HFunc *f)
 
 /* ---- using the copies ------------------------------------------------------------------------ */
 
-/* Makes a closure call its guarded copy if the caller has requested that. After an overflow, the
-   closure returns an arbitrary value, which the caller ignores. */
+/* Makes the closure `f` forward to its guarded copy when the caller has set the guard flag to
+   GUARD_REQUESTED. After an overflow, the closure returns an arbitrary value, which the caller
+   ignores. */
 static void redirect_closure(Guards *g, HFunc *f)
 {
     Span at = f->span;
@@ -359,8 +363,9 @@ static void redirect_call(void *user, HExpr **e)
         redirect(user, &(*e)->call.fn);
 }
 
-/* Guards the functions that back ends call for a constraint: its conjuncts, or `holds` if it has
-   none. If there are conjuncts, `holds` stays unguarded for the tools that analyse it. */
+/* Replaces the functions that back ends call to check a constraint with their overflow-guarded
+   copies. Back ends call the conjuncts, or c->holds if there are no conjuncts. When there are
+   conjuncts, c->holds is left unguarded for the tools that analyse it. */
 static void redirect_constraint(Guards *g, HConstraint *c)
 {
     for (uint32_t i = 0; i < c->conjuncts.len; i++)

@@ -27,8 +27,9 @@ typedef struct Parts {
     HLocal *acc; /* the loop's accumulator */
     HFuncKind kind;
     bool good;
-    VEC(HLocal *) inner;         /* variables declared in the loop */
-    HExpr *numbers[MAX_NUMBERS]; /* the loop-invariant places that the loop reads */
+    VEC(HLocal *) inner; /* variables declared in the loop */
+    /* the loop-invariant numeric variables and fields that the loop reads */
+    HExpr *numbers[MAX_NUMBERS];
     uint32_t nnumbers;
     HLocal *given, *result; /* parameter and result of the new function */
     HLocal *least, *most;   /* HF_SIGNED_SUM: the minimum and maximum prefix sums */
@@ -140,7 +141,7 @@ static HExpr **added(const HLocal *acc, HExpr *v)
     return NULL;
 }
 
-/* Whether `s` sets acc to true or false and `next` exits the loop. */
+/* Whether `s` assigns a Boolean constant and the following statement, `next`, exits the loop. */
 static bool decides(const Parts *m, const HStmt *s, const HStmt *next)
 {
     return s->set.place->type->kind == HT_BOOL && s->set.value->kind == HX_CONST && next &&
@@ -249,8 +250,8 @@ static bool fits(Parts *m, HStmt *s, const HStmt *before)
     m->inner.len = m->nnumbers = 0;
     m->good = true;
     check_block(m, &s->range.body);
-    /* reject the loop if the accumulator was earlier recorded as one of the loop-invariant
-     * numbers */
+    /* Reject the loop if its accumulator was recorded as a loop-invariant number before it was
+       recognised as the accumulator. */
     for (uint32_t i = 0; i < m->nnumbers; i++)
         m->good &= hir_place_root(m->numbers[i]) != m->acc;
     return m->good && m->acc;
@@ -265,8 +266,8 @@ static HExpr *local(Parts *m, HLocal *l)
     return e;
 }
 
-/* Returns the expression with which the extracted function reads one of its inputs: the list if
- * `index` is 0, otherwise one of the loop-invariant numbers. */
+/* Returns an expression that reads input number `index` of the extracted function. Input 0 is the
+   list, and the other inputs are the loop-invariant numbers. */
 static HExpr *given(Parts *m, uint32_t index, HType *type)
 {
     if (!m->nnumbers)

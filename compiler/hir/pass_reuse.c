@@ -31,8 +31,8 @@ bool hir_points(const HType *t)
     return any;
 }
 
-/* Returns the variable that a place is part of, following aliases. If the chain ends at an alias of
- * a temporary value, returns that alias. */
+/* Returns the variable that contains `place`, following aliases. If the last alias refers to a
+   temporary value rather than a variable, returns that alias. */
 static HLocal *owner_of(const Search *s, const HExpr *place)
 {
     HLocal *l = hir_place_root(place), *next = l;
@@ -137,8 +137,8 @@ HReuse *hir_loop_changes(HProgram *p, HFunc *f, HStmt *loop)
 
 static void look(void *user, HExpr **slot);
 
-/* Looks for garbage in the expression for a value that is appended to a list. The memory of the
- * value itself is not garbage, because the list keeps it. */
+/* Checks whether computing a value that is appended to a list produces garbage. The value's own
+   memory is not garbage, because the list retains it. */
 static void look_at_kept(void *user, HExpr **slot)
 {
     HExpr *e = *slot;
@@ -269,8 +269,9 @@ bool pass_reuse(HProgram *p)
         most = p->funcs.data[i]->locals.len > most ? p->funcs.data[i]->locals.len : most;
     Search s = search_new(p, most);
     s.leaves = leave;
-    /* A law check converts the long lists of a state to trees, whose nodes become garbage when they
-       are merged or emptied. */
+    /* Treat a function that checks laws as producing garbage if the state has heap data. The check
+       converts the state's long lists to trees, and tree nodes become garbage when they are merged
+       or emptied. */
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         const HSystem *lawful = hir_lawful(p, p->funcs.data[i]);
         leave[i] = lawful && lawful->state->has_heap;

@@ -141,9 +141,9 @@ static void rotate(HBlock *b, uint32_t to, uint32_t from)
     }
 }
 
-/* Preserves the evaluation order after operand `n` has emitted statements, which start at index
- * `mark` and have the given `effects`. Each earlier operand that must be evaluated before those
- * statements is saved in a temporary. */
+/* Preserves the evaluation order after operand `n` has been turned into statements. The statements
+   start at index `mark` and have the given `effects`. Any earlier operand that must be evaluated
+   before them is saved in a temporary. */
 static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operands *places,
                          uint32_t n, uint32_t mark, uint32_t effects)
 {
@@ -166,9 +166,9 @@ static void keep_earlier(Sequence *s, const HExpr *e, Operands *o, const Operand
 }
 
 /* Returns the effects of the statements from index `mark` onwards. The result always includes
- * HE_TRAP, because only an operand that may trap or mutate produces statements. HE_CHANGE is
- * included only if a statement may mutate something, because it forces earlier read-only operands
- * to be saved in temporaries. */
+   HE_TRAP, because statements are emitted only for an operand that may trap or mutate. HE_CHANGE is
+   costly, since it forces earlier operands into temporaries, so it is set only if a statement may
+   mutate something. */
 static uint32_t effects_since(const HBlock *b, uint32_t mark)
 {
     uint32_t all = HE_TRAP;
@@ -179,7 +179,8 @@ static uint32_t effects_since(const HBlock *b, uint32_t mark)
     return all;
 }
 
-/* Spills each operand whose order relative to a later operand is observable. */
+/* Saves an operand in a temporary if evaluating it after a later operand could change the program's
+   behaviour. */
 static void settle(Sequence *s, const HExpr *e, Operands *o, const Operands *places)
 {
     uint32_t n = o->slots.len, last = n, later_read = 0;

@@ -19,11 +19,12 @@
  * chains of variables. */
 enum { MAX_ROUNDS = 16 };
 
-/* How the function uses a variable. Later enumerators allow less sharing. */
+/* How the function uses a variable, ordered from the most to the least sharing of storage
+   allowed. */
 typedef enum Role {
     VIEW,
     GROWING, /* like VIEW, but the list is appended to, so only its items may share storage */
-    OWNER    /* mutated in place, moved from, or contains a value that is not steady */
+    OWNER    /* mutated in place, moved from, or holds a value whose storage may be mutated later */
 } Role;
 
 typedef struct Share {
@@ -62,9 +63,9 @@ static void note_steady(void *user, HExpr **slot)
 {
     Share *s = user;
     HExpr *e = *slot;
-    /* Nothing can mutate the storage of these values. A value without collections has no storage to
-     * share, a call returns a value that the caller owns, and a COPY is omitted only if its operand
-     * is never mutated. */
+    /* These values are safe to share, because nothing else can mutate their storage. A value
+       without collections has no storage to share. A call's result belongs to the caller. A COPY is
+       elided only if its operand is never mutated. */
     if (!e->type->has_heap || e->kind == HX_COPY || e->kind == HX_CALL || e->kind == HX_CALL_VALUE)
         return;
     if (hir_is_place(e))
@@ -142,8 +143,8 @@ static void take_value(void *user, HExpr **e)
     follow(user, *e, true);
 }
 
-/* Tracks `value` as it is stored in `variable`. If the variable's Role is `takes` or a later
- * enumerator, the variable takes ownership of the value, so the value cannot be shared. */
+/* Tracks `value` as it is stored in `variable`. If the variable's role is at least `takes`, the
+   variable takes ownership of the value, so the value cannot be shared. */
 static void put(Share *s, const HLocal *variable, HExpr *value, Role takes)
 {
     if (!is_steady(s, value))

@@ -16,7 +16,8 @@ typedef struct Simplify {
 
 /* ---- jumps ----------------------------------------------------------------------------------- */
 
-/* Removes a jump in tail position whose target is where control would fall through anyway. */
+/* Removes a redundant jump at the end of `b`: one whose target would be reached anyway without the
+   jump. */
 static void trim_tail(Simplify *s, HBlock *b, HStmtKind kind, uint32_t label)
 {
     if (!b->stmts.len)
@@ -315,8 +316,8 @@ static bool in_own_exprs(HStmt *st, const HLocal *t)
     }
 }
 
-/* Rewrites `let t = e; S(t)` to `S(e)`, if t has no other use and nothing that S evaluates before t
-   must come after e. */
+/* Rewrites `let t = e; S(t)` to `S(e)`. This requires that t has no other use, and that e can
+   safely be moved past everything that S evaluates before t. */
 static bool inline_next(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *let = b->stmts.data[i];
@@ -335,8 +336,8 @@ static bool inline_next(Simplify *s, HBlock *b, uint32_t i)
     return in.done;
 }
 
-/* Copy propagation: replaces a compiler-generated variable that only copies another variable with
-   that variable. */
+/* Copy propagation: given `let t = x`, where t is compiler-generated, replaces the uses of t with
+   x. */
 static bool propagate(Simplify *s, HBlock *b, uint32_t i)
 {
     HStmt *let = b->stmts.data[i];

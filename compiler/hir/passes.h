@@ -24,8 +24,8 @@ bool pass_fuse(HProgram *p);
 /* Splits expressions until at most one operand of each may trap or have an effect: see Evaluation
    in hir.h. */
 bool pass_sequence(HProgram *p);
-/* Gives each constraint function that may overflow a copy that returns false instead of trapping,
-   and makes the program call that copy. Must run after `sequence`. */
+/* For each constraint function that may overflow, creates a copy that returns false instead of
+   trapping, and redirects calls to the copy. Must run after `sequence`. */
 bool pass_guard(HProgram *p);
 /* Removes functions, types, constants and host functions that are unreachable from public
    declarations. */

@@ -16,8 +16,8 @@ bool hir_is_element(const HExpr *e);
 /* Whether `a` and `b` must denote the same place. Always false for elements and entries. */
 bool hir_same_place(const HExpr *a, const HExpr *b);
 
-/* Returns an array, indexed by local, of the place that each alias of `f` refers to; NULL for other
-   locals. */
+/* Returns an array that maps the index of each alias in `f` to the place (lvalue) that it refers
+   to. The entries for other locals are NULL. */
 HExpr **hir_aliases(HProgram *p, HFunc *f);
 /* Returns the root local of a place after following aliases. */
 HLocal *hir_true_root(const HExpr *place, HExpr *const *alias_of);

@@ -28,7 +28,8 @@ uint32_t hir_precondition_statements(const HFunc *f)
 
 typedef struct Copier {
     HProgram *program;
-    HFunc *guard; /* has a local for each local of the original, at the same index */
+    /* the function being built; its locals mirror those of the original, index for index */
+    HFunc *guard;
 } Copier;
 
 static void *duplicate(const Copier *c, const void *data, size_t bytes)
@@ -91,7 +92,7 @@ static void copy_block(void *user, HBlock *block)
 
 HFunc *hir_add_guard(HProgram *p, const HFunc *f)
 {
-    /* `requires` is a keyword, so no other function has this name. */
+    /* The generated name cannot clash with a user's function, because `requires` is a keyword. */
     HFunc *guard = hir_func(p, HF_FUN, arena_printf(p->arena, "%s.requires", f->name), f->module);
     Copier c = {p, guard};
     for (uint32_t i = 0; i < f->locals.len; i++) {

@@ -1,5 +1,5 @@
-/* Finds the `requires` clauses in a function's body. No pass but `const` and `effects` may have
-   run, because inlining mixes them with the clauses of other functions. */
+/* Finds the `requires` clauses in a function's body. Use this before any pass other than `const`
+   and `effects` has run, because inlining mixes in the clauses of other functions. */
 #ifndef DOLC_HIR_PRECONDITIONS_H
 #define DOLC_HIR_PRECONDITIONS_H
 
@@ -7,10 +7,10 @@
 
 /* Whether the statement has the form `if violated { trap requires }`. */
 bool hir_is_precondition(const HStmt *s);
-/* Returns how many statements at the start of the body evaluate the preconditions. */
+/* Returns the number of leading statements in the body of `f` that check its preconditions. */
 uint32_t hir_precondition_statements(const HFunc *f);
-/* Adds to the program a public function with the parameters of `f`, all passed by value, that
-   returns whether they satisfy the preconditions of `f`. */
+/* Adds a public function to the program that tests the preconditions of `f` and returns a Bool. The
+   new function takes the same parameters as `f`, but all by value. */
 HFunc *hir_add_guard(HProgram *p, const HFunc *f);
 
 #endif

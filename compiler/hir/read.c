@@ -320,7 +320,8 @@ static void constraint(Reader *r, const Item *it)
     t->constraints.data = all;
 }
 
-/* Makes the constant `c` the default of the field that its attributes `owner` and `field` name. */
+/* Makes the constant `c` the default value of a field. The constant's `owner` and `field`
+   attributes identify the field. */
 static void const_of_field(Reader *r, HConst *c, const ReadAttrs *a, Span at)
 {
     c->owner = a->owner;

@@ -9,8 +9,8 @@ enum { MAX_CALLS = 16 };
 
 typedef struct Question {
     HProgram *p;
-    /* for each local that is an alias or a never-mutated copy, the place that it stands for (see
-       hir_names) */
+    /* Indexed by local. If the local is an alias or a never-mutated copy, its entry is the original
+       place (lvalue). See hir_names. */
     HExpr **alias_of;
     const HLocal *param;
     const HExpr *const *steps; /* path from the parameter to the mutated part, in reverse order */
@@ -25,7 +25,8 @@ static bool asks_length(const HExpr *e)
            (e->prim.op == HP_LIST_LEN || e->prim.op == HP_MAP_LEN || e->prim.op == HP_SET_LEN);
 }
 
-/* Whether `place` overlaps the mutated part. Sets *way to the path of `place`. */
+/* Whether `place` overlaps the part of the parameter that was mutated. Stores the access path of
+   `place` in *way. */
 static bool meets(const Question *q, const HExpr *place, HPath *way)
 {
     hir_path(way, place, q->alias_of);

@@ -1,8 +1,9 @@
 /* Finds recursive functions by computing the strongly connected components of the call graph with
    an iterative version of Tarjan's algorithm.
 
-   A node is either a function or a summary node for a type: all closures of a function type, or all
-   constraints and laws that run when a value of the type is checked. */
+   Besides a node for each function, the graph has two nodes for each type. The first represents all
+   closures of that type. The second represents all constraints and laws that run when a value of
+   that type is checked. */
 #include "hir/order.h"
 #include "hir/walk.h"
 

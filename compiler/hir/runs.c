@@ -5,7 +5,8 @@
 
 #include "hir/walk.h"
 
-/* Whether e is a variable or a field of one, and thus safe to re-evaluate. */
+/* Whether `e` is a variable or a field of a variable. Such an expression is safe to evaluate more
+   than once. */
 static bool is_path(const HExpr *e)
 {
     while (e->kind == HX_FIELD || e->kind == HX_PAYLOAD)

@@ -67,7 +67,7 @@ static bool in_word(char c)
     return starts_word(c) || (c >= '0' && c <= '9');
 }
 
-/* Whether the word is a keyword at the start of an expression or statement. */
+/* Whether the word would be read as a keyword if it began an expression or statement. */
 static bool is_reserved(const char *w, size_t n)
 {
     static const char *const words[] = {

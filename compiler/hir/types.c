@@ -1,4 +1,5 @@
-/* The type table. Structural types are interned by shape, named types by name. */
+/* The type table. Structural types are interned by their structure, and named types by their
+   name. */
 #include "hir/hir.h"
 
 #include <string.h>
@@ -27,8 +28,8 @@ static const char *const spelled[HT_COUNT] = {
     [HT_SET] = "Set",
 };
 
-/* If the word is a type keyword of the text form, returns how DOL spells the type, otherwise
-   NULL. */
+/* If `word` is a type keyword of the HIR text format, returns the name of that type in DOL source.
+   Otherwise returns NULL. */
 static const char *spelled_word(const char *word, size_t n)
 {
     for (int k = 0; k < HT_COUNT; k++)
@@ -144,8 +145,9 @@ static bool has_shape(const HType *t, const Shape *s)
     }
 }
 
-/* Returns the structural type with this shape, or NULL, and always sets *hash. Named types in the
-   chain are skipped, because they may lack the arrays that has_shape reads. */
+/* Looks up the structural type that matches the key `s`, and returns NULL if there is none. Always
+   sets *hash. Named types in the hash chain are skipped, because they may lack the arrays that
+   has_shape reads. */
 static HType *shape_find(const HProgram *p, const Shape *s, uint64_t *hash)
 {
     *hash = shape_hash(s);

@@ -5,7 +5,7 @@ enum { MAX_DEPTH = 256 };
 
 typedef struct Walk {
     Usage *u;
-    uint32_t at[MAX_DEPTH]; /* the index in the current block at each nesting depth */
+    uint32_t at[MAX_DEPTH]; /* for each nesting depth, the index of the statement being visited */
     uint32_t depth;
 } Walk;
 

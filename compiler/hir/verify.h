@@ -9,7 +9,7 @@ typedef enum LocalState { LOCAL_UNSEEN, LOCAL_LIVE, LOCAL_ENDED } LocalState;
 
 typedef struct OpenLabel {
     uint32_t label;
-    bool loops; /* a loop label, which CONTINUE may target */
+    bool loops; /* true if the label belongs to a loop, so that CONTINUE may target it */
 } OpenLabel;
 
 typedef struct Verify {
@@ -20,7 +20,7 @@ typedef struct Verify {
     uint8_t *locals; /* the LocalState of each local, indexed by HLocal.index */
     VEC(OpenLabel) open;
     VEC(HLocal *) live; /* the locals in scope, in order of declaration */
-    uint8_t *labels;    /* by label number: whether the label is already in use */
+    uint8_t *labels;    /* indexed by label number: whether the label is already in use */
 } Verify;
 
 /* Reports "internal error: after PASS, in FUNCTION: TEXT: message", where TEXT is the dump of `e`

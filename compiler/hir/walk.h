@@ -28,9 +28,9 @@ bool hir_is_one_return(const HFunc *f);
 void hir_note_shape(HFunc *f);
 /* Computes HLocal.mutable_ from the assignments and mutations in the body. */
 void hir_mark_mutable(HFunc *f);
-/* Marks an alias of a collection item as mutable if the item is also mutated without going through
- * the alias. Back ends need this because mutating an item may copy it to new storage (copy on
- * write), so the alias must point to the writable copy from the start. */
+/* Marks an alias of a collection item as mutable if the item is mutated directly, rather than
+   through the alias. Mutating an item may move it to new storage (copy on write), so back ends must
+   point the alias at the writable copy from the start. */
 void hir_follow_aliases(HProgram *p, HFunc *f);
 /* Calls f for each place that the operation e mutates in place: the arguments of REF parameters,
    and the first operand of a mutating primitive. */

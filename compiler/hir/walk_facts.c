@@ -131,8 +131,8 @@ typedef struct Change {
     const HExpr *place;
     HExpr *const *alias_of;
     bool found;
-    /* An operand to ignore, or NULL. It is set to a method call's receiver if that method never
-       mutates the field that contains `place`. */
+    /* The operand to skip in the overlap test, or NULL. A method call's receiver is skipped if the
+       method never mutates the field that contains `place`. */
     HExpr **spared;
 } Change;
 
@@ -142,7 +142,8 @@ static void check_change(void *user, HExpr **place)
     c->found |= place != c->spared && hir_overlap(*place, c->place, c->alias_of);
 }
 
-/* Whether the place lies within a field of the receiver that the method never mutates. */
+/* Whether `call` is known to leave `place` unchanged, because `place` is inside a field of the
+   receiver that the method never mutates. */
 static bool spares(const HExpr *call, const HExpr *place, HExpr *const *alias_of)
 {
     HPath receiver, part;
@@ -245,8 +246,8 @@ bool hir_is_fresh(const HExpr *e)
     case HX_PRIM:
         if (!gives_part(e->prim.op))
             return true;
-        /* A new list or set still shares the storage of its elements, so it is fresh only if they
-           contain no collections. */
+        /* A newly built list or set may still share its elements' storage with an operand. The
+           result is therefore unshared only if the elements contain no collections. */
         return (e->type->kind == HT_LIST || e->type->kind == HT_SET) &&
                !type_holds_heap(e->type->elem);
     case HX_CONST:

@@ -12,7 +12,7 @@ enum {
 };
 
 struct JitCaller {
-    JitProgram *finished; /* called at most once, and then set to NULL */
+    JitProgram *finished; /* callback that supplies the program; set to NULL after its first call */
     void *user;
     HProgram *program;     /* the result of `finished` */
     const HFunc *function; /* the most recently called function */

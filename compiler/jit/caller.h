@@ -1,4 +1,4 @@
-/* Runs long-running calls as JIT-compiled code, on behalf of the evaluator. */
+/* Speeds up the evaluator by JIT-compiling calls that take a long time. */
 #ifndef DOLC_JIT_CALLER_H
 #define DOLC_JIT_CALLER_H
 
@@ -10,8 +10,8 @@ typedef struct JitCaller JitCaller;
    as in the evaluator's program. */
 typedef HProgram *JitProgram(void *user);
 
-/* Returns NULL if out of memory. `finished` is called, and code is compiled, only when a call first
-   needs it. */
+/* Creates a JitCaller, or returns NULL if out of memory. Compilation is lazy: the `finished`
+   callback is not invoked until a call first needs compiled code. */
 JitCaller *jit_caller_new(JitProgram *finished, void *user);
 void jit_caller_free(JitCaller *c); /* accepts NULL */
 EvalFast jit_fast(JitCaller *c);    /* returns the argument for eval_attach_jit */

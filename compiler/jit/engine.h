@@ -18,7 +18,8 @@ bool jit_engine_run(JitEngine *e, void (*body)(dol_Context *, void *), void *dat
 /* Like jit_engine_run, but with a limit of `steps`, and memory from earlier calls stays valid. */
 bool jit_engine_continue(JitEngine *e, int64_t steps, void (*body)(dol_Context *, void *),
                          void *data);
-/* Frees the memory of earlier calls if there is much of it. Returns whether it did. */
+/* Frees the memory that earlier calls allocated if it exceeds a threshold. Returns true if the
+   memory was freed. */
 bool jit_engine_release(JitEngine *e);
 dol_TrapKind jit_engine_trap(const JitEngine *e); /* why the last call trapped */
 

@@ -29,7 +29,7 @@ struct JitStepper {
     Method *methods;
     const dol_Type *type; /* of the state */
     Packed packed;        /* the state from which calls start */
-    void *state;          /* its decoded form, valid if `is_decoded` is set */
+    void *state;          /* `packed` after decoding; valid if `is_decoded` is set */
     bool is_decoded;
     void *next_state; /* a shallow copy of `state`, which a call modifies */
     uint64_t epoch;   /* incremented whenever decoded arguments may have been freed */
@@ -82,8 +82,8 @@ void jit_stepper_free(JitStepper *s)
 
 /* ---- the state ---- */
 
-/* Sets the capacity of every collection in the value to 0, so that DOL code copies it before
-   changing it. Every call can then start from a shallow copy of the value. */
+/* Sets the capacity of every collection in the value to 0, which forces DOL code to copy a
+   collection before modifying it. A shallow copy of the value is then enough for each call. */
 static void freeze(dol_Context *ctx, const dol_Type *type, char *value)
 {
     dol_Parts parts;
@@ -120,7 +120,8 @@ void jit_stepper_load(JitStepper *s, Packed state)
 
 /* ---- calls ---- */
 
-/* Runs `body` with the state decoded, and adds its steps to *steps. Returns false if it traps. */
+/* Decodes the state if necessary, runs `body`, and adds the steps that it took to *steps. Returns
+   false if `body` traps. */
 static bool run(JitStepper *s, void (*body)(dol_Context *, void *), void *job, uint64_t *steps)
 {
     if (jit_engine_release(s->engine)) {
@@ -131,7 +132,8 @@ static bool run(JitStepper *s, void (*body)(dol_Context *, void *), void *job, u
         s->is_decoded = jit_engine_continue(s->engine, s->max_steps, decode_state, s);
     bool returned = s->is_decoded && jit_engine_continue(s->engine, s->max_steps, body, job);
     *steps += (uint64_t)(s->max_steps - *jit_engine_code(s->engine)->left);
-    s->epoch += !returned; /* a trap frees the memory that its call allocated */
+    /* A trap frees the memory that the call allocated, so invalidate the cached arguments. */
+    s->epoch += !returned;
     return returned;
 }
 
@@ -149,7 +151,8 @@ static void *decode_argument(dol_Context *ctx, const JitStepper *s, const Method
     return c->value;
 }
 
-/* Fills m->args, and returns whether they satisfy the preconditions. */
+/* Decodes the arguments into m->args, and returns whether they satisfy the method's
+   preconditions. */
 static bool is_enabled(dol_Context *ctx, const JitStepper *s, const Method *m, const Packed *args)
 {
     bool result;

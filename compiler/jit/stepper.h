@@ -13,15 +13,18 @@ typedef struct Packed {
 typedef struct JitStepper JitStepper;
 
 typedef struct JitMethod {
-    HFunc *body; /* NULL for an unused entry. It must not call the host or have effects. */
-    /* Tests the preconditions of `body`; see hir_add_guard. Most calls of a search are rejected,
-       and a guard that returns false is much cheaper than a trap. A trap would also not show
-       whether the violated precondition belongs to the method or to one of its callees. */
+    /* The method's function, or NULL for an unused entry. It must not call the host or have
+       effects. */
+    HFunc *body;
+    /* Tests the preconditions of `body`; see hir_add_guard. Most calls that the model checker tries
+       violate a precondition, and returning false is much cheaper than trapping. Also, a trap would
+       not show whether the violated precondition belongs to the method or to one of its callees. */
     HFunc *guard;
 } JitMethod;
 
-/* Compiles `n` methods of one system. All passes must have run on `p`. A call may run `max_steps`
-   loop iterations and calls. Returns NULL if LLVM is unavailable or the code is too large. */
+/* Compiles `n` methods of one system. All passes must have run on `p`. Each method call is limited
+   to `max_steps` steps, where a step is a loop iteration or a function call. Returns NULL if LLVM
+   is unavailable or the code is too large. */
 JitStepper *jit_stepper_new(HProgram *p, const JitMethod *methods, uint32_t n, int64_t max_steps);
 void jit_stepper_free(JitStepper *s); /* accepts NULL */
 
@@ -29,11 +32,12 @@ void jit_stepper_free(JitStepper *s); /* accepts NULL */
  */
 void jit_stepper_load(JitStepper *s, Packed state);
 
-/* A numbered sequence of argument lists for one method. */
+/* The candidate argument lists for one method, identified by number. */
 typedef struct JitChoices {
-    const Packed *(*select)(void *user, uint32_t number); /* returns one list, as for jit_step */
+    /* returns argument list `number`, in the form that jit_step takes */
+    const Packed *(*select)(void *user, uint32_t number);
     void *user;
-    uint32_t next, end; /* the numbers that remain, excluding `end` */
+    uint32_t next, end; /* the argument lists numbered [next, end) have not been tried yet */
 } JitChoices;
 /* Advances choices->next past argument lists that violate the method's preconditions. This is
    faster than one jit_step for each list. It may stop early, for example at a trap. Adds the

@@ -1,6 +1,6 @@
-/* Completion: finds the candidates at the cursor, from the tokens before it and the syntax tree
-   around it. If a syntax error hides the expression before a '.', the text is checked again with a
-   name inserted at the cursor. */
+/* Finds completion candidates from the tokens before the cursor and the syntax tree around it.
+   Incomplete code such as `a.` may not parse, which hides the type of `a`. In that case the text is
+   checked again with a placeholder name inserted at the cursor. */
 #include "lsp/complete.h"
 
 #include <string.h>
@@ -50,7 +50,7 @@ static bool in_text(const Completion *k)
     return false;
 }
 
-/* Returns the last token before the word, or NULL at the start of the file. */
+/* Returns the last token before the word being completed, or NULL at the start of the file. */
 static const Token *token_before(const Completion *k)
 {
     const Tokens *t = &k->x->tokens;
@@ -62,7 +62,7 @@ static const Token *token_before(const Completion *k)
     return i ? &t->data[i - 1] : NULL;
 }
 
-/* Returns the innermost open bracket around the word, or NULL. */
+/* Returns the innermost unclosed bracket before the word being completed, or NULL. */
 static const Token *open_bracket(const Completion *k)
 {
     const Tokens *t = &k->x->tokens;
@@ -341,8 +341,8 @@ static Type *expected_type(const Completion *k)
     return NULL;
 }
 
-/* Returns the type whose fields are in scope without `this`, as they are in a constraint, a default
-   value or a `where` clause. */
+/* Returns the type whose fields can be named at the cursor without `this.`. That is possible inside
+   a constraint, a default value or a `where` clause. */
 static const Def *bare_owner(const Completion *k)
 {
     for (uint32_t i = k->path.len; i-- > 0;) {
@@ -410,7 +410,7 @@ static bool complete_pattern(Completion *k)
     return false;
 }
 
-/* Offers the fields that a record literal does not have yet. */
+/* Offers the fields that are still missing from a record literal. */
 static bool complete_record(Completion *k)
 {
     for (uint32_t i = k->path.len; i-- > 0;) {
@@ -595,8 +595,10 @@ static bool lost_value(const Completion *k)
 }
 
 /* If the cursor directly follows '.' or '::' and the workspace is stale, checks the workspace with
- * a placeholder name inserted at the cursor, and returns that snapshot. Otherwise returns NULL.
- * Completion needs the placeholder there, so this avoids first checking the text without it. */
+   a placeholder name inserted at the cursor and returns that snapshot. Otherwise returns NULL.
+
+   This is a shortcut: a check of the unmodified text would only have to be repeated with the
+   placeholder. */
 static Snapshot *check_with_name(Completion *k)
 {
     const Token *before = token_before(k);

@@ -32,9 +32,9 @@ enum {
 
 typedef enum SnippetPlace { TOP = 1, MEMBER = 2, TRAIT = 4, BODY = 8 } SnippetPlace;
 
-/* The offer_* functions add a completion item if its name matches the word at the cursor and was
-   not offered before. A lower `rank` (RANK_*) sorts first. `import` is the edit that adds a missing
-   `use`, or NULL. */
+/* The offer_* functions add a completion item, provided that its name matches the word at the
+   cursor and has not been offered yet. Items with a lower `rank` (RANK_*) sort first. `import` is
+   the edit that adds a missing `use`, or NULL. */
 void offer_def(Completion *k, const char *name, const Def *d, unsigned rank, const FixEdit *import);
 void offer_builtin(Completion *k, const char *name, const char *signature, bool method);
 void offer_word(Completion *k, const char *word, const char *detail, unsigned kind, unsigned rank);

@@ -70,8 +70,8 @@ static bool fits(const char *name, const char *prefix)
     return true;
 }
 
-/* Records `name` as offered and returns true, unless it does not match the prefix, was already
-   offered, or would exceed MAX_ITEMS. */
+/* Whether `name` should be offered; if so, records it as offered. A name is rejected if it does not
+   match the prefix, has been offered already, or would exceed MAX_ITEMS. */
 static bool wanted(Completion *k, const char *name)
 {
     Sym sym = intern_z(k->c.snapshot->session->names, name);

@@ -158,8 +158,8 @@ static void set_items(Server *srv, Report *r, const char *items)
         publish(srv, r->path, r->items);
 }
 
-/* Updates the report of each file that has diagnostics. Sorting makes the diagnostics of one file
-   adjacent. */
+/* Updates the report of each file that has diagnostics. The diagnostics are first sorted to group
+   them by file. */
 static void report_files(Server *srv, Workspace *p)
 {
     Snapshot *s = p->snapshot;
@@ -194,8 +194,8 @@ static void log_message(Server *srv, const char *text)
     json_free(&j);
 }
 
-/* Logs diagnostics that have no source location, such as an unreadable directory, when they
-   change. */
+/* Logs the diagnostics that have no source location, such as an unreadable directory, if they
+   differ from those logged last time. */
 static void log_placeless(Server *srv, Workspace *p)
 {
     Diag **list;
@@ -229,8 +229,8 @@ void report_workspace(Server *srv, Workspace *p)
 {
     if (!p->unreported)
         return;
-    /* Evaluate the constants now rather than during the check, so that requests that only need the
-     * check do not wait for them. */
+    /* Constants are evaluated here, not during type checking, so that requests that need only type
+       information are not delayed. */
     if (p->snapshot->good)
         build_constants(&p->snapshot->build);
     if (p->snapshot->good && srv->settings.prove)

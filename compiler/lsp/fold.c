@@ -115,9 +115,9 @@ static void add_token(Arena *a, const Syntax *x, uint32_t at, Spans *spans)
     }
 }
 
-/* Writes the SelectionRange for an offset: the smallest range around it, with each larger range as
-   the `parent` of the previous one. The ranges are those of the enclosing syntax nodes and bracket
-   pairs, merged by size. */
+/* Writes the SelectionRange for an offset. This is a chain of nested ranges, starting with the
+   smallest and linked through `parent`. The ranges come from the enclosing syntax nodes and bracket
+   pairs. */
 static void selection(Request *r, const Document *d, const Syntax *x, uint32_t at)
 {
     NodePath path;

@@ -69,7 +69,8 @@ void lsp_range_formatting(Request *r)
     json_close(r->out, ']');
 }
 
-/* Formats everything from the first range to the last one at once, so that edits cannot overlap. */
+/* Formats the smallest span that covers all the requested ranges. Formatting them separately could
+   produce overlapping edits. */
 void lsp_ranges_formatting(Request *r)
 {
     Document *d;
@@ -89,7 +90,8 @@ void lsp_ranges_formatting(Request *r)
     json_close(r->out, ']');
 }
 
-/* Formats the body that was just closed by a '}', or the previous line after a newline. */
+/* Formats as the user types. After a '}', formats the body that it closes. After a newline, formats
+   the previous line. */
 void lsp_on_type_formatting(Request *r)
 {
     Document *d;

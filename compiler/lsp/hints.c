@@ -7,7 +7,8 @@ enum { HINT_TYPE = 1, HINT_PARAMETER = 2 };
 typedef struct Hints {
     Request *r;
     Cursor *c;
-    uint32_t lo, hi; /* offsets in the session's offset space */
+    /* the range to produce hints for, as session-wide offsets like those in a Span */
+    uint32_t lo, hi;
 } Hints;
 
 static void put_hint(const Hints *h, uint32_t at, const char *label, unsigned kind, bool before)
@@ -81,7 +82,7 @@ static void effect_hint(const Hints *h, const FunDecl *f)
     put_hint(h, f->head.hi, effects_text(h->r->arena, f->def->fun), HINT_TYPE, false);
 }
 
-/* Shows an inlay hint at `at` with the worst verdict of the properties within `place`. */
+/* Adds an inlay hint at `at` that shows the worst proof verdict within the source range `place`. */
 static void proof_hint(const Hints *h, Span place, uint32_t at)
 {
     Verdict v = proof_within(&h->c->snapshot->proof, place);

@@ -66,7 +66,8 @@ static bool together(const SourceFile *f, const UseDecl *a, const UseDecl *b)
     return newlines == 1;
 }
 
-/* Writes n declarations in sorted order. The text between them stays where it is. */
+/* Writes the `n` declarations in sorted order, leaving the text between them in its original
+   position. */
 static void group(Out *out, Arena *a, const SourceFile *f, UseDecl *const *uses, uint32_t n)
 {
     Piece *pieces = ARENA_ARRAY(a, Piece, n);

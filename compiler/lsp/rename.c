@@ -1,5 +1,6 @@
-/* Renames a declaration in all files and in their documentation. The edited texts are checked
-   before the edit is returned: every name must still refer to the same declaration. */
+/* Renames a declaration in all files, including mentions in documentation. Before the edit is
+   returned, the edited files are checked to confirm that every name still refers to the same
+   declaration. */
 #include "lsp/uses.h"
 
 #include <stdlib.h>
@@ -102,7 +103,8 @@ static const char *text_at(Arena *a, const Snapshot *s, Span at)
     return arena_strndup(a, text, len);
 }
 
-/* Finds the declaration at the cursor and its name there. Returns false after an error. */
+/* Finds the declaration that the name at the cursor refers to, and how the name is spelled at the
+   cursor. Returns false after an error. */
 static bool find_name(Renaming *n)
 {
     const Ref *ref = snapshot_ref(n->c->snapshot, n->c->offset);
@@ -139,8 +141,9 @@ void lsp_prepare_rename(Request *r)
 
 /* ---- changes ------------------------------------------------------------------------------- */
 
-/* Adds the edit for a use. In the shorthand `T { x }`, only the field or only the variable gets the
-   new name. */
+/* Adds the edit that renames one use. The shorthand `T { x }` names both a field and a variable, so
+   it is expanded: to `T { y: x }` if the field is renamed to y, or to `T { x: y }` if the variable
+   is. */
 static void add_change(Renaming *n, const Use *u)
 {
     Arena *a = n->r->arena;

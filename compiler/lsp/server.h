@@ -1,7 +1,7 @@
-/* Internals of the language server. The pump delivers messages, and documents hold the content of
-   open files. A workspace is a set of files that are checked together; its snapshot is the result
-   of the latest check. Each feature is a file of handlers that work on a snapshot, a file and an
-   offset. */
+/* Internals of the language server. The pump (pump.h) delivers messages, and a Document holds the
+   content of an open file. A Workspace is a set of files that are checked together, and its
+   Snapshot is the result of the latest check. Each LSP feature has its own source file of request
+   handlers. */
 #ifndef DOLC_LSP_SERVER_H
 #define DOLC_LSP_SERVER_H
 
@@ -16,7 +16,8 @@
 
 /* ---- open documents ------------------------------------------------------------------------ */
 
-/* The tokens and the syntax tree of one text, for features that need no name resolution. */
+/* The tokens and the syntax tree of one text. This is enough for features that do not need name
+   resolution. */
 typedef struct Syntax {
     Session *session;
     SourceFile *file;
@@ -31,11 +32,11 @@ typedef struct Document {
     uint32_t len;
     int64_t version;
     bool placed;          /* the document has been assigned to a workspace */
-    bool is_toml;         /* it is a dol.toml, which no workspace checks */
+    bool is_toml;         /* the document is a dol.toml, so it is not checked as DOL */
     Lines lines;          /* index of the lines of `text` */
     Syntax *syntax;       /* parse of `text`, made on demand by document_syntax */
-    char *tokens_id;      /* result id of the semantic tokens that the client has */
-    uint32_t *token_data; /* the semantic tokens that the client has */
+    char *tokens_id;      /* result id of the semantic tokens last sent to the client */
+    uint32_t *token_data; /* the semantic tokens last sent to the client */
     uint32_t token_count;
 } Document;
 
@@ -54,7 +55,7 @@ typedef struct Snapshot {
 
 typedef enum WorkspaceKind {
     WORKSPACE_TOML,   /* the sources listed in the dol.toml of the directory `root` */
-    WORKSPACE_FOLDER, /* all .dol files below root that belong to no WORKSPACE_TOML */
+    WORKSPACE_FOLDER, /* all .dol files below `root` that are not listed in any dol.toml */
     WORKSPACE_FILE    /* a single file, whose path is `root` */
 } WorkspaceKind;
 
@@ -74,7 +75,7 @@ typedef struct Workspace {
     bool was_checked;   /* a check was started at least once */
     Report *reports;
     uint32_t report_count, report_cap;
-    char *told; /* the last logged text of the diagnostics that have no source location, or NULL */
+    char *told; /* the text last logged for diagnostics without a source location, or NULL */
 } Workspace;
 
 /* ---- client and settings ------------------------------------------------------------------- */
@@ -168,7 +169,8 @@ void syntax_free(Syntax *x);
 /* --- workspaces.c */
 void workspaces_plan(Server *srv); /* rebuilds the list of workspaces */
 void workspaces_free(Server *srv);
-/* If the file has a workspace of its own (WORKSPACE_FILE), clears its diagnostics and frees it. */
+/* If the file is in a single-file workspace (WORKSPACE_FILE), clears that workspace's diagnostics
+   and frees the workspace. */
 void workspaces_close(Server *srv, const char *path);
 /* Marks the workspaces that contain this file as stale, because its text has changed. */
 void workspaces_touch(Server *srv, const char *path);
@@ -179,11 +181,11 @@ Snapshot *workspace_snapshot(Server *srv, Workspace *p, bool give_way);
 /* Returns the workspace that checks a file, and creates it if necessary. Returns NULL if
    cancelled. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way);
-/* Returns the workspace of a directory or a dol.toml that has already read the file, or NULL.
- * Single-file workspaces are not considered. */
+/* Returns the workspace that has already read the file `path`, or NULL. Only directory and dol.toml
+   workspaces are searched, not single-file workspaces. */
 Workspace *workspace_reading(const Server *srv, const char *path);
-/* Checks workspace `p` with the `n` entries of `texts` overriding the contents of those files.
-   Returns a new snapshot, which the caller must free; p->snapshot is not changed. */
+/* Checks workspace `p`, using the `n` entries of `texts` in place of the corresponding files'
+   contents. Returns a new snapshot, which the caller must free; p->snapshot is not changed. */
 Snapshot *workspace_check(Server *srv, Workspace *p, const Overlay *texts, uint32_t n,
                           const volatile int *cancel);
 void snapshot_free(Snapshot *s);
@@ -224,8 +226,8 @@ bool request_cursor(Request *r, Cursor *c);
 bool request_position(Request *r, const JsonValue *v, Position *p);
 /* Converts a range of the protocol to byte offsets in the document's text. */
 bool request_range(Request *r, const Document *d, const JsonValue *v, uint32_t *lo, uint32_t *hi);
-/* Like request_cursor, but takes the file and position from `item`, a call hierarchy or type
-   hierarchy item of an earlier response. */
+/* Like request_cursor, but takes the file and position from `item`. The item is a call hierarchy or
+   type hierarchy item that the server returned earlier. */
 bool request_item(Request *r, const JsonValue *item, Cursor *c);
 
 void put_position(Json *j, const char *key, Position p);
@@ -236,8 +238,8 @@ void put_location(Server *srv, Arena *a, Json *j, Snapshot *s, Span at);
 
 /* --- describe.c: descriptions of declarations that only editors need */
 uint32_t def_symbol_kind(const Def *d); /* returns a SymbolKind of the protocol */
-/* Returns documentation, constraints or contract, and effects, as Markdown or plain text. The
-   result is allocated in the arena. */
+/* Returns a description of `d` as Markdown or plain text: its documentation, its constraints or
+   contract, and its effects. The result is allocated in the arena. */
 const char *def_documentation(Arena *a, const Program *p, const Def *d, bool markdown);
 
 /* --- scope.c: the names in scope at an offset */
@@ -283,7 +285,7 @@ void progress_end(Progress *p);
 
 /* --- settings.c */
 void settings_init(Server *srv);
-void settings_apply(Server *srv, const JsonValue *v); /* v is an object or null */
+void settings_apply(Server *srv, const JsonValue *v); /* `v` is a JSON object or null */
 void settings_ask(Server *srv);
 void settings_answer(Server *srv, const JsonValue *result);
 

@@ -298,8 +298,9 @@ static void put_symbol(Request *r, Snapshot *s, const Def *d)
 
 enum { MAX_SYMBOLS = 1000 };
 
-/* Writes the declarations whose names match `query`, and returns `n` plus their number. They are
-   taken from Program.refs, which lists declarations as well as uses. */
+/* Writes the declarations whose names match `query`. `n` is the number of symbols written so far;
+   returns the new total. The declarations are found in Program.refs, which lists declarations as
+   well as uses. */
 static uint32_t put_symbols(Request *r, Snapshot *s, const char *query, uint32_t n)
 {
     const Program *p = s->program;

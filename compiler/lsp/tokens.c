@@ -39,7 +39,7 @@ typedef struct Painter {
     Arena *a;
     VEC(uint32_t) data; /* five numbers for each token */
     Position last;
-    uint32_t ref, ref_end; /* range of the remaining uses in Program.refs */
+    uint32_t ref, ref_end; /* the entries of Program.refs that have not been consumed yet */
 } Painter;
 
 static void put(Painter *p, uint32_t line, uint32_t lo, uint32_t hi, TokenType type, uint32_t mods)
@@ -130,7 +130,8 @@ static const Ref *ref_at(Painter *p, uint32_t lo, uint32_t hi)
     return NULL;
 }
 
-/* Classifies a name that is not a use of a declaration: it is built in or unknown. */
+/* Classifies a name that does not refer to any declaration. Such a name is either built in or
+   unknown. */
 static bool bare_name(const Painter *p, uint32_t i, TokenType *type, uint32_t *mods)
 {
     const Token *t = &p->x->tokens.data[i], *before = i ? t - 1 : NULL;

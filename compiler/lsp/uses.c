@@ -57,8 +57,8 @@ void uses_find(Arena *a, const Snapshot *s, Uses *out)
 
 /* ---- after an edit ------------------------------------------------------------------------- */
 
-/* Returns the offset within its file that a reference to `d` has after the edit. `at` is its span
-   before the edit. */
+/* Computes where a reference to `d` ends up after the edit, as an offset within its file. `at` is
+   the reference's span before the edit. */
 static uint32_t new_offset(const Edited *e, Span at, const Def *d)
 {
     const SourceFile *f = sources_find(&e->before->session->sources, at.lo);
@@ -130,9 +130,8 @@ static const char *other_meaning(Arena *a, const Snapshot *s, const Use *u)
                         source_linecol(f, u->at.lo).line, name ? name + 1 : f->path);
 }
 
-/* Uses in code must be the same before and after the edit, in the same order. Documentation may
- * gain uses, because a word in backticks may happen to equal the new name, but it must not lose
- * any. */
+/* The edit must leave the uses in code unchanged and in the same order. Documentation must not lose
+   any uses, but it may gain some, because a word in backticks may happen to equal the new name. */
 const char *uses_changed(Arena *a, const Edited *e, const Uses *old, const Uses *new)
 {
     for (uint32_t i = 0, k = 0;;) {

@@ -1,4 +1,5 @@
-/* Uses of names in a whole workspace, for edits that must not change the meaning of any name. */
+/* Finds the uses of names in a whole workspace, in order to verify that an edit does not change
+   what any name refers to. */
 #ifndef DOLC_LSP_USES_H
 #define DOLC_LSP_USES_H
 

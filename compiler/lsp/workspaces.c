@@ -349,9 +349,9 @@ static Workspace *add_above(Server *srv, const char *path)
     return p;
 }
 
-/* Returns the workspace that checks the file `path`. Each candidate is updated before it is asked
- * whether it contains the file, because a change to a dol.toml or a directory may have moved the
- * file to another workspace. */
+/* Returns the workspace that checks the file `path`. Each candidate workspace is brought up to date
+   first, because a change to a dol.toml or a directory may have moved the file to another
+   workspace. */
 Workspace *workspace_of(Server *srv, const char *path, bool give_way)
 {
     Workspace *alone = workspace_at(srv, WORKSPACE_FILE, path);

@@ -23,7 +23,7 @@ void json_raw(Json *j, const char *text, size_t len); /* text must be a complete
 void json_value(Json *j, const JsonValue *v);
 void json_free(Json *j);
 
-/* Write a member of the current object. */
+/* Each json_put_* function writes one member of the current object. */
 void json_put_str(Json *j, const char *key, const char *s);
 void json_put_uint(Json *j, const char *key, uint64_t v);
 void json_put_bool(Json *j, const char *key, bool v);

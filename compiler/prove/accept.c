@@ -17,8 +17,8 @@ typedef struct Versions {
     Acceptance found;
 } Versions;
 
-/* Converts a valid old value to the new version through JSON. If the new version rejects the value,
-   records it as the counterexample and returns true. */
+/* Converts a value that is valid in the old version of a type to the new version, by way of JSON.
+   If the new version rejects the value, records it as the counterexample and returns true. */
 static bool is_lost(void *user, const Sample *old)
 {
     Versions *v = user;
@@ -40,7 +40,8 @@ static bool is_lost(void *user, const Sample *old)
     return lost;
 }
 
-/* Tries the value from the model `m`, if there is one, and then falls back to random values. */
+/* Looks for a counterexample. Tries the value from the solver's model `m` first, if there is a
+   model, and then random values. */
 static void find_counterexample(Versions *v, Prover *p, const Model *m)
 {
     enum { RANDOM_INPUTS = 3000 };
@@ -64,7 +65,8 @@ static void compare(void *user)
         symex_learn(v->first, sym_new(&v->first->syms, v->old, "$value", NULL, 0, 0), KNOWN_VALID);
     Outlines *later = outlines_new(v->after, v->arena);
     v->second = symex_new(later, v->arena, (Strategy){0});
-    v->second->syms = v->first->syms; /* both must share formulas and string constants */
+    /* The old and new versions must share their formulas and string constants. */
+    v->second->syms = v->first->syms;
     v->second->syms.program = v->after;
     v->second->syms.outlines = later;
     v->second->syms.version = "new ";
@@ -74,8 +76,8 @@ static void compare(void *user)
         f_not(v->second->syms.f, symex_holds(v->second, v->constraint->holds, &v->is));
     const Formula *query = symex_instantiate(
         v->second, f_and(v->second->syms.f, v->second->state.path_cond, lost), false);
-    /* Share the symbols, but keep the old program and its outlines, because each version must
-       instantiate its quantifiers in its own program. */
+    /* Copy the symbols back to the old version's executor, but restore its own program and
+       outlines. Each version must instantiate its quantifiers in its own program. */
     v->first->syms = v->second->syms;
     v->first->syms.program = v->before;
     v->first->syms.outlines = earlier;
@@ -88,7 +90,8 @@ static void compare(void *user)
         a = RESULT_UNKNOWN;
     if (a == RESULT_UNSAT)
         v->found.kind = ACCEPTS_ALL;
-    if (a != RESULT_UNSAT || p.by_solver) /* the external solver's unsat is cross-checked */
+    /* An unsat result from the external solver is also cross-checked by testing. */
+    if (a != RESULT_UNSAT || p.by_solver)
         find_counterexample(v, &p, a == RESULT_SAT ? &m : NULL);
 }
 

@@ -1,7 +1,7 @@
-/* The on-disk verdict cache: one file per module, with records keyed by SHA-256 and a hash of the
-   file at the end. A file that is corrupt, or was written by a different build of dolc, is treated
-   as empty. Spans are stored relative to their function or gene, so moving it keeps its record
-   valid. */
+/* The on-disk verdict cache. There is one file per module, which holds records keyed by SHA-256 and
+   ends with a checksum. A file that is corrupt, or was written by a different build of dolc, is
+   treated as empty. Spans are stored relative to the enclosing function or gene, so moving a
+   declaration does not invalidate its record. */
 #include "prove/inner.h"
 
 #include "util/fs.h"
@@ -131,8 +131,8 @@ static HFunc *take_function(Prover *p, const char **at)
     return name ? content_find_function(p->contents, name) : NULL;
 }
 
-/* Parses one cached finding. The function and the site that it names always exist, because the
-   cache key covers the HIR of that function. */
+/* Parses one cached finding. The function and trap site that the finding refers to are guaranteed
+   to exist, because the cache key includes that function's HIR. */
 static Finding take_finding(Prover *p, const char **at, uint32_t anchor)
 {
     Finding f = {.property = take_property(p->arena, at, anchor)};
@@ -222,7 +222,8 @@ void cache_add(Cache *c, const Digest *key, uint32_t anchor, const Findings *fin
     c->changed = true;
 }
 
-/* Writes up to *left of the records whose `used` flag equals `used`, and decrements *left. */
+/* Writes the records whose `used` flag equals `used`. Writes at most *left records, and subtracts
+   their number from *left. */
 static void put_records(const Cache *c, Out *o, bool used, uint32_t *left)
 {
     for (uint32_t i = 0; i < c->records.len && *left; i++) {
@@ -246,6 +247,7 @@ void cache_close(Cache *c, uint32_t max_records)
     put_records(c, &o, false, &max_records);
     const Digest sum = sha256(o.data, o.len);
     out_bytes(&o, (const char *)sum.bytes, SHA256_BYTES);
-    fs_write_output(c->path, o.data, o.len); /* ignore errors: they only slow the next run */
+    /* errors are ignored: a missing cache only slows down the next run */
+    fs_write_output(c->path, o.data, o.len);
     out_free(&o);
 }

@@ -1,4 +1,5 @@
-/* Candidate loop invariants: those that the loop declares, and instances of templates. */
+/* Generates candidate loop invariants, from the loop's declared invariants and from built-in
+   templates. */
 #include "prove/loops.h"
 
 #include "hir/walk.h"
@@ -17,9 +18,8 @@ static bool checks_invariant(const HStmt *s)
     return trap->kind == HS_TRAP && trap->trap.kind == HTRAP_INVARIANT;
 }
 
-/* Returns how many statements at the start of a loop's body check the loop's declared invariants.
-   Checks later in the body belong to a nested loop, and directly follow that loop or its
-   temporaries. */
+/* Returns the number of leading statements in a loop's body that check the loop's declared
+   invariants. Any invariant checks further down belong to a nested loop and are not counted. */
 static uint32_t count_invariant_statements(const HBlock *body)
 {
     uint32_t n = 0;
@@ -34,9 +34,9 @@ static uint32_t count_invariant_statements(const HBlock *body)
     return n;
 }
 
-/* Proposes that the checks at the start of the body pass. Like all candidates, these are assumed
-   only if they are shown to be inductive, so it does no harm if other statements are mistaken for
-   them. */
+/* Proposes the loop's declared invariants, which are checked at the start of its body, as
+   candidates. Mistaking another check for a declared invariant is safe, because a candidate is
+   assumed only after it is proved inductive. */
 static void propose_declared(Loop *l, const Formula *index, FormulaVec *out)
 {
     SymExec *ex = l->symex;
@@ -95,8 +95,9 @@ static bool is_plain(const HExpr *e)
            (e->kind == HX_FIELD && is_plain(e->field.base));
 }
 
-/* Proposes a <= b and b <= a for a loop guard such as `a < b`, since such a loop often ends with a
-   == b. For a non-strict guard, the bounds are relaxed by 1. */
+/* For a loop condition such as `a < b`, proposes the invariants `a <= b` and `b <= a`, because such
+   a loop often ends when a equals b. If the condition is non-strict, the bounds are relaxed by
+   1. */
 static void propose_guard(Loop *l, FormulaVec *out)
 {
     SymExec *ex = l->symex;
@@ -117,8 +118,9 @@ static void propose_guard(Loop *l, FormulaVec *out)
     vec_push(ex->syms.arena, out, f_le(f, b, f_add(f, a, f_number(f, more))));
 }
 
-/* Proposes an order between pairs of integer variables, since one often counts a subset of what
-   another counts. Also proposes that their sum or their difference is constant. */
+/* Proposes invariants for each pair of integer variables: that one never exceeds the other, and
+   that their sum or difference is constant. The first is typical of two counters where one counts a
+   subset of the other's items. */
 static void propose_pairs(Loop *l, FormulaVec *out)
 {
     enum { MAX_NUMBERS = 3 };
@@ -143,10 +145,11 @@ static void propose_pairs(Loop *l, FormulaVec *out)
 
 /* ---- bounds on the elements visited so far --------------------------------------------------- */
 
-/* The claim that a variable bounds an integer in each element of list[lo..end]. */
+/* A candidate invariant: `bound` is an upper or lower bound on the elements of list[lo..end], or on
+   one integer field of those elements. */
 typedef struct ElementBound {
     const SVal *list;
-    uint32_t field; /* of the element, or UINT32_MAX for the element itself */
+    uint32_t field; /* index of the bounded field, or UINT32_MAX if the element itself is bounded */
     const Formula *lo, *end, *bound, *holds;
     bool is_upper;
 } ElementBound;

@@ -2,12 +2,13 @@
    cross-check the solvers' proofs. */
 #include "prove/inner.h"
 
-/* Each batch of calls has its own arena. Effort is limited by the evaluator's steps and by the
-   memory that the arguments use, not by time, so that results are the same on every machine. */
+/* Each batch of test calls has its own arena. Testing is limited by evaluator steps and by argument
+   memory rather than by time, so that the results are the same on every machine. */
 enum { BATCH = 1000, TRIES = 4, BASE_BYTES = 2 << 20, BYTES_PER_CALL = 2048 };
 enum { BASE_STEPS = 2000000, STEPS_PER_CALL = 1000, MAX_ENUMERATION_STEPS = 30000000 };
 
-/* Returns a generator whose `reach` covers the full range of every integer type. */
+/* Returns a random value generator for one batch of calls. Its maximum magnitude (`reach`) is large
+   enough to cover every integer type. */
 static ValueGenerator new_batch(const Prover *p, uint32_t first, const HFunc *f, const HType *t)
 {
     ValueGenerator m = {.arena = arena_new(0, NULL, NULL),
@@ -53,7 +54,9 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
             if (traps)
                 trapped(user, args);
         }
-        used += m.left ? arena_used(m.arena) : max_bytes; /* stop if valid arguments are too rare */
+        /* If the generator ran out of attempts, valid arguments are too rare: use up the budget to
+           stop. */
+        used += m.left ? arena_used(m.arena) : max_bytes;
         arena_free(m.arena);
     }
 }

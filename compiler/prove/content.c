@@ -60,7 +60,8 @@ typedef struct SpanWriter {
     uint32_t anchor;
 } SpanWriter;
 
-/* Writes a span relative to the anchor, so that moving a declaration does not change its hash. */
+/* Writes a span relative to the start of its declaration, so that moving the declaration does not
+   change its hash. */
 static void put_span(const SpanWriter *w, Span at)
 {
     const uint32_t distance[2] = {at.lo - w->anchor, at.hi - w->anchor};
@@ -141,8 +142,8 @@ static void read_constraint(Contents *c, const HType *t, const HConstraint *one)
     }
 }
 
-/* Records the dependencies of a type. The state type of a system depends on the system, because the
-   laws apply to every value of the type, even in functions that are not methods of the system. */
+/* Records the dependencies of a type. A system's state type depends on the system itself, because
+   the system's laws apply to every value of that type, even outside the system's methods. */
 static void read_type(Contents *c, const HType *t)
 {
     const HSystem *lawful = hir_lawful_state(c->program, t);

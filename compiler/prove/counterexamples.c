@@ -1,5 +1,5 @@
-/* Runs the subject on concrete arguments. A goal is refuted only by a call that traps at its site,
-   and random calls cross-check the goals that were proved. */
+/* Runs the function being verified on concrete arguments. A goal counts as refuted only if a real
+   call traps at the goal's site. Random calls also cross-check the goals that were proved. */
 #include "prove/subject.h"
 
 #include "eval/json.h"
@@ -9,7 +9,8 @@
 
 /* ---- valid arguments ------------------------------------------------------------------------- */
 
-/* Whether `v` satisfies the constraints that the subject assumes of an argument. */
+/* Whether `v` satisfies the constraints that the function being verified assumes of its
+   argument. */
 static bool is_valid(const Subject *s, EvalValue v)
 {
     EvalViolations found = {.each = true};
@@ -25,7 +26,8 @@ static bool is_valid(const Subject *s, EvalValue v)
     return true;
 }
 
-/* Whether every state of a system in `v`, including `v` itself, satisfies its laws. */
+/* Whether every system state contained in `v`, including `v` itself, satisfies its system's
+   laws. */
 static bool is_lawful(Prover *p, const Sample *v)
 {
     if (!v->type->has_laws)
@@ -46,7 +48,8 @@ static bool are_valid(const Subject *s, Sample *const *args)
 
 /* ---- recording a counterexample -------------------------------------------------------------- */
 
-/* Whether the trap reveals a bug, as opposed to a refusal or a limit of the evaluator. */
+/* Whether the trap reveals a bug. Deliberately rejecting the input is not a bug, and neither is
+   hitting one of the evaluator's limits. */
 static bool is_failure(const Subject *s, const EvalTrap *t)
 {
     bool is_limit = t->kind == HTRAP_STEPS || t->kind == HTRAP_DEPTH || t->kind == HTRAP_MEMORY ||
@@ -63,7 +66,7 @@ typedef struct Replay {
     Subject *subject;
     const Site *site;
     Sample **args;
-    uint64_t steps; /* used by all calls so far */
+    uint64_t steps; /* evaluator steps used by all calls so far */
 } Replay;
 
 static bool still_traps(void *user)
@@ -79,8 +82,10 @@ static bool still_traps(void *user)
 }
 
 /* Returns the body of a DOL test that fails until the bug is fixed, or NULL if the call cannot be
-   written as a test. For a constraint, the test constructs the value, under `try` where possible:
-   the fixed constraint may reject the value, but must not trap. */
+   written as a test.
+
+   If the bug is in a constraint, the test constructs the offending value, under `try` where
+   possible. Once fixed, the constraint may reject that value but must not trap. */
 static const char *test_of(const Subject *s, Sample *const *args)
 {
     const HFunc *f = s->fn;
@@ -101,7 +106,8 @@ static const char *test_of(const Subject *s, Sample *const *args)
     return o.data;
 }
 
-/* Stores the call in c->call: as JSON, if the arguments can be serialised, and as a test. */
+/* Records the failing call in c->call, both as a DOL test and, if the arguments can be serialised,
+   as JSON. */
 static void record_call(const Subject *s, Sample *const *args, Property *c)
 {
     Eval *ev = s->prover->eval;
@@ -130,9 +136,9 @@ static void record_call(const Subject *s, Sample *const *args, Property *c)
     out_free(&rest);
 }
 
-/* Shrinks arguments that trap at the goal's site, and attaches them to the goal as a
-   counterexample. A private function's counterexamples are not shown, because its goals are decided
-   again in each caller. */
+/* Marks the goal as refuted by `args`, then shrinks the arguments and attaches them as the
+   counterexample. No counterexample is attached for a private function, because its goals are
+   checked again in each caller. */
 static void refute(Subject *s, Goal *g, Sample **args)
 {
     enum { MAX_ATTEMPTS = 2000 };
@@ -171,11 +177,12 @@ bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m)
 
 typedef struct Tests {
     Subject *subject;
-    bool is_inconclusive; /* a call trapped so deep that its goal cannot be identified */
+    bool is_inconclusive; /* a trap was nested too deeply in calls to be matched to a goal */
 } Tests;
 
-/* Returns the goal with the innermost and most specific site that the trap passed through, or NULL.
-   If `only_unproved` is set, proved goals are skipped. */
+/* Returns the goal that is responsible for the trap, or NULL. If several goals match the trap's
+   call stack, chooses the innermost and most specific. If `only_unproved` is set, proved goals are
+   skipped. */
 static Goal *goal_of(Subject *s, const EvalTrap *t, bool only_unproved)
 {
     Goal *best = NULL;
@@ -191,7 +198,8 @@ static Goal *goal_of(Subject *s, const EvalTrap *t, bool only_unproved)
     return best;
 }
 
-/* Whether the proof of a callee reports the trap, or may still do so. */
+/* Whether the trap is already attributed to a callee: it passed through a site that the callee's
+   own proof left open. */
 static bool is_reported_by_callee(const Subject *s, const EvalTrap *t)
 {
     Prover *p = s->prover;

@@ -1,4 +1,5 @@
-/* Explains an unknown verdict by the construct that the formulas only approximate. */
+/* Explains why a verdict is unknown, by naming the language construct that the prover could only
+   approximate. */
 #include "prove/subject.h"
 
 #include <string.h>

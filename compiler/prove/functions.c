@@ -22,8 +22,8 @@ static void add_goal(Subject *s, const Site *site, Map *added)
     vec_push(s->arena, &s->goals, g);
 }
 
-/* Lists the goals: the subject's own sites, and the sites that its private callees have
-   deferred. */
+/* Lists the goals to prove: one for each trap site in the function itself, and one for each site
+   that a private callee left for its callers to prove. */
 static void list_goals(Subject *s)
 {
     Map added = {0};
@@ -62,7 +62,8 @@ static const SVal *new_input(const Subject *s, SymExec *ex, const HLocal *param)
     return symex_learn(ex, sym_new(&ex->syms, param->type, name, NULL, 0, 0), KNOWN_ALL);
 }
 
-/* Whether a function value can leave `f`, other than as an argument of a call. */
+/* Whether a function value can escape from `f` by any route other than being passed as a call
+   argument. */
 static bool outputs_functions(const HFunc *f)
 {
     bool found = f->result->has_fun;
@@ -114,8 +115,8 @@ static bool find_counterexample(Subject *s, Goal *g, const Run *r, const Obligat
            goal_replay(s, g, r, &closed);
 }
 
-/* Records that the run cannot trap at the goal's site. That proves the goal only if the run covers
-   all executions. */
+/* Records that this symbolic execution cannot trap at the goal's site. The goal is proved only if
+   the symbolic execution covered all possible paths. */
 static void accept_unsat(Subject *s, Goal *g, const SymExec *ex)
 {
     if (ex->exhausted || ex->restricted)
@@ -172,7 +173,9 @@ static void attempt_externally(Subject *s, Run *r)
 static void attempt_laws(Subject *s)
 {
     bool is_large = s->prover->is_large;
-    s->prover->is_large = false; /* each lemma is about a small part of the function */
+    /* Restore the normal solver budget, because each lemma covers only a small part of the
+       function. */
+    s->prover->is_large = false;
     for (uint32_t i = 0; s->fn->kind == HF_SYSTEM && i < s->goals.len; i++) {
         Goal *g = &s->goals.data[i];
         if (goal_is_open(g) && g->site->kind == SITE_LAW && g->site->fn == s->fn &&
@@ -194,7 +197,8 @@ static void attempt_horn_clauses(Subject *s)
     }
 }
 
-/* Returns an integer parameter that the preconditions restrict to 0..=max, or NULL. */
+/* Returns an integer parameter whose value the preconditions restrict to the range 0..=max, or NULL
+   if there is none. */
 static const HLocal *find_small_parameter(const Subject *s, const Run *r, uint32_t max)
 {
     SymExec *ex = r->symex;
@@ -209,8 +213,9 @@ static const HLocal *find_small_parameter(const Subject *s, const Run *r, uint32
     return NULL;
 }
 
-/* Executes the subject once for each value of a small parameter. That can make the number of
-   iterations of a loop constant, or a product linear. */
+/* Case splitting: executes the function symbolically once for each value of an integer parameter
+   with a small range. Fixing the value can give a loop a constant iteration count, or make a
+   product linear. */
 static void attempt_cases(Subject *s, const Run *first)
 {
     enum { MAX_VALUE = 32 };
@@ -262,7 +267,9 @@ static void try_harder(Subject *s, Run *first)
     attempt_laws(s);
     if (first->symex->exhausted)
         attempt_externally(s, &modular);
-    if (s->prover->is_large) /* the other strategies would only use up their budgets */
+    /* On a large function, the remaining strategies would exhaust their budgets without a
+       result. */
+    if (s->prover->is_large)
         return;
     if (approximates_loop(first->symex)) {
         Run thorough = attempt(s, (Strategy){.thorough = true});
@@ -277,7 +284,8 @@ static void try_harder(Subject *s, Run *first)
 
 /* ---- findings -------------------------------------------------------------------------------- */
 
-/* Marks a collective goal (see site_is_collective) as trivial if the run found no trap for it. */
+/* Marks goals as trivial, and so not worth reporting, if symbolic execution found no trap for them.
+   This applies only to catch-all goals (see site_is_collective). */
 static void note_trivial_goals(Subject *s, const SymExec *ex)
 {
     for (uint32_t i = 0; i < s->goals.len; i++) {
@@ -292,9 +300,10 @@ static void add_finding(Subject *s, const Goal *g, const Obligation *o, Findings
     Prover *p = s->prover;
     bool is_proved = g->property.verdict == VERDICT_PROVED;
     bool is_deferred = !is_proved && !is_entry_point(s->fn);
-    /* If symbolic execution gave up, the subject's first goal represents all calls that were not
-       reached, so those calls need no findings of their own. `charge` in symex_trap.c relies on
-       this if the first goal is deferred. */
+    /* The function's first goal is a catch-all for any trap. If symbolic execution gave up, that
+       goal stays open and covers the calls that were never reached, so those calls are not reported
+       separately. When the first goal is deferred to the callers, `charge` in symex_trap.c relies
+       on this. */
     bool is_implied = site_is_collective(g->site) && g != s->goals.data && goal_is_open(g) &&
                       goal_is_open(s->goals.data) && (!is_deferred || g->site->fn == s->fn);
     if (g->is_trivial && (is_proved || is_implied))

@@ -1,5 +1,5 @@
-/* Checks the conditions of a gene's constraints: together they must be satisfiable. A condition
-   that is implied by the others gets a remark. */
+/* Checks that the conditions in a gene's constraints can all be satisfied at once. Also reports any
+   condition that the others imply. */
 #include "prove/inner.h"
 
 #include <assert.h>
@@ -57,7 +57,8 @@ static SatResult check_sat(Gene *g, const Formula *f, Model *m)
     return solve_with_both(g->prover, g->symex, g->parts, f, m);
 }
 
-/* Reports a minimal unsatisfiable core: drops each condition that the conflict does not need. */
+/* Reports a minimal unsatisfiable core, found by dropping each condition that is not needed for the
+   contradiction. */
 static void find_unsat_core(Gene *g, Property *c)
 {
     Model m;
@@ -123,9 +124,9 @@ static bool check_satisfiable(Gene *g)
     return a != RESULT_UNSAT;
 }
 
-/* Returns a formula that is true if none of the conditions, ignoring the one at index `except`,
-   evaluates to false. A trap does not count as false, because the ignored condition may be the
-   guard that prevents the trap. */
+/* Returns a formula stating that no condition other than number `except` evaluates to false. A
+   condition that traps is not treated as false, because the omitted condition may be the guard that
+   prevents the trap. */
 static const Formula *no_other_rejects(const Gene *g, uint32_t except)
 {
     Formulas *f = g->symex->syms.f;

@@ -10,11 +10,11 @@
 typedef struct Contents Contents;
 typedef struct Cache Cache;
 
-/* A verdict on one obligation, or a remark, produced by the proof of one function, gene or system.
-   An obligation of a private function can have a finding in the proof of each caller. */
+/* One result of verifying a function, gene or system: either a verdict on a proof obligation, or a
+   remark. An obligation in a private function can produce a separate finding for each caller. */
 typedef struct Finding {
-    const Site *site; /* NULL if the property is not about a site */
-    HFunc *subject;   /* the function in whose proof it was decided; NULL for a gene */
+    const Site *site; /* the trap site that the property concerns, or NULL if there is none */
+    HFunc *subject;   /* the function whose proof produced this finding; NULL for a gene */
     bool is_deferred; /* not proved for all arguments, so the callers must prove it */
     Property property;
 } Finding;
@@ -27,8 +27,10 @@ typedef struct Prover {
     Arena *own;   /* for temporary data; freed when the proof ends */
     Contents *contents;
     Outlines *outlines;
-    Map open_sites; /* set of the sites that a finished proof has neither proved nor deferred */
-    /* Private functions that unexamined code refers to, as a set of their Span.lo offsets. */
+    /* the trap sites that completed proofs have neither proved nor deferred to callers */
+    Map open_sites;
+    /* The set of private functions that can be called from code that the prover does not examine,
+       such as a public generic function. Keyed by Span.lo. */
     Map exposed;
     uint32_t unroll;
     ProveProgress progress;
@@ -45,9 +47,10 @@ Finding *finding_add(Prover *p, Findings *to, Verdict v, Span span, const char *
 void proof_add(Arena *a, Proof *to, const Property *c); /* a property or a remark */
 void prove_show_progress(const Prover *p);
 
-/* decide.c: decide whether the conjunction of `given` and `goal` is satisfiable, with the built-in
-   or the external solver. `goal` is the part that a refutation most likely needs. *m receives the
-   model for RESULT_SAT, and *why an explanation for RESULT_UNKNOWN. */
+/* decide.c: each SolveFn decides whether `given` and `goal` are satisfiable together, using either
+   the built-in or the external solver. `goal` is the part most likely to be needed in a proof of
+   unsatisfiability. On RESULT_SAT, *m receives the model. On RESULT_UNKNOWN, *why receives an
+   explanation. */
 typedef SatResult SolveFn(Prover *p, SymExec *ex, const Formula *given, const Formula *goal,
                           Model *m, const char **why);
 SolveFn solve_builtin, solve_external;
@@ -68,8 +71,8 @@ bool inputs_trap(Eval *ev, HFunc *f, Sample *const *args);
 /* concrete.c: calls `f` up to `count` times with random valid arguments, and invokes `trapped`
    after each trap. The callback may modify the arguments but must not keep them.
 
-   If `f` is a constraint of a gene, `constraint` is its index, and only the fields of the argument
-   are valid. Otherwise `constraint` is UINT32_MAX. */
+   If `f` is a constraint of a gene, `constraint` is its index. The argument then has valid fields,
+   but need not be valid as a whole. Otherwise `constraint` is UINT32_MAX. */
 typedef void ConcreteFn(void *user, Sample **args);
 void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, ConcreteFn *trapped,
                   void *user);
@@ -79,8 +82,8 @@ void concrete_run(Prover *p, HFunc *f, uint32_t constraint, uint32_t count, Conc
    limit. */
 bool concrete_all(Prover *p, HFunc *f, ConcreteFn *trapped, void *user);
 
-/* Generates valid arguments for `f` until `wanted` returns true, at most `count` times. The
-   generator also draws on the constants in the function `other`. */
+/* Generates valid arguments for `f` until `wanted` returns true, at most `count` times. Constants
+   that appear in the function `other` are also used as candidate values. */
 typedef bool ArgumentsFn(void *user, Sample *const *args);
 void concrete_arguments(Prover *p, HFunc *f, HFunc *other, uint32_t count, ArgumentsFn *wanted,
                         void *user);
@@ -93,11 +96,11 @@ bool concrete_value(Prover *p, HType *t, uint32_t count, ValueFn *wanted, void *
 /* content.c: the dependency graph of the program. */
 Contents *contents_new(Outlines *o, Arena *a);
 typedef VEC(HFunc *) Functions;
-/* Returns all functions. Unless they form a cycle, each follows the functions that it depends on.
- */
+/* Returns all functions in dependency order: except within a cycle, each function comes after those
+   that it depends on. */
 Functions content_in_order(Contents *c);
-/* Each of these adds to `key` the HIR of a declaration and of everything that it depends on, and
-   what has been proved about these dependencies so far. */
+/* The content_of_* functions hash a declaration into `key`. The hash covers the declaration's HIR,
+   the HIR of all its dependencies, and what has been proved about those dependencies so far. */
 void content_of_function(Contents *c, const HFunc *f, Sha256 *key);
 void content_of_type(Contents *c, const HType *t, Sha256 *key);
 void content_of_system(Contents *c, const HSystem *s, Sha256 *key);
@@ -124,21 +127,21 @@ void prove_function(Prover *p, HFunc *f, Findings *out);
 void prove_constraints(Prover *p, const HType *t, Findings *out);
 void prove_gene(Prover *p, HType *t, Findings *out);
 
-/* preserve.c: whether the method `f` is proved to preserve the law, by following only that law
-   through the functions that `f` calls. */
+/* preserve.c: tries to prove that the method `f` preserves `law`, and returns whether it succeeded.
+   The proof tracks only this one law through the functions that `f` calls. */
 bool prove_preservation(Prover *p, HFunc *f, const HLaw *law);
 
-/* systems.c: searches the reachable states of a system. `known` are the findings of its
-   constructors and methods. For each finding that the search changes, appends the new version to
-   *out. */
+/* systems.c: searches the reachable states of a system. `known` holds the findings for its
+   constructors and methods. If the search changes one of those findings, the updated finding is
+   appended to *out. */
 void prove_system(Prover *p, HSystem *s, const Findings *known, Findings *out);
 
 /* omissions.c: fills p->exposed. The source must have been checked with `want_refs`. */
 void find_exposed_functions(Prover *p);
 /* Whether unexamined code can call a private method or constructor of the system. */
 bool system_is_exposed(const Prover *p, const HSystem *s);
-/* Appends a remark for each declaration that the proof has not examined, and an unknown finding for
-   each obligation that such a declaration would have to prove. */
+/* Reports what the prover skipped. Appends a remark for each declaration that was not examined, and
+   a finding with an unknown verdict for each obligation that was deferred to such a declaration. */
 void find_omissions(Prover *p, Findings *out);
 
 #endif

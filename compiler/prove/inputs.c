@@ -31,8 +31,9 @@ static void set_string(Sample *s, const char *text, size_t len)
     s->len = (uint32_t)len;
 }
 
-/* Builds a string from its identity and length. Different identities yield different strings, as
-   far as the length allows. */
+/* Builds a concrete string for `v`. The solver's model gives only an integer identity and a length.
+   Different identities yield different strings, provided that there are enough strings of that
+   length. */
 static Sample *concretize_string(Input *m, const SVal *v)
 {
     SVals *s = &m->symex->syms;
@@ -56,8 +57,9 @@ static Sample *concretize_string(Input *m, const SVal *v)
     return to;
 }
 
-/* Returns the i-th key for padding a map or set: an integer, a letter, a case without payload, or a
-   record with such a key in its first field. */
+/* Returns the i-th dummy key, used to pad a map or set to the required size. Depending on `t`, the
+   key is an integer, a letter, an enumeration case without payload, or a record whose first field
+   is a dummy key. */
 static Sample *filler_key(Input *m, HType *t, uint32_t i)
 {
     Sample *s = alloc_sample(m, t, t->kind == HT_RECORD ? t->fields.len : 0);
@@ -90,8 +92,8 @@ static Sample *concretize_list(Input *m, const SVal *v)
     return s;
 }
 
-/* Builds a map or set from the looked-up keys that are present in the model, then pads it with
-   other keys to the model's length. */
+/* Builds a concrete map or set. It contains each key that the code looked up and that the solver's
+   model says is present, plus enough dummy keys to reach the length in the model. */
 static Sample *concretize_map(Input *m, const SVal *v)
 {
     SVals *s = &m->symex->syms;

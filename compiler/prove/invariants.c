@@ -1,6 +1,6 @@
-/* Infers loop invariants by assuming all candidates, and dropping those that do not hold on entry
-   or are not preserved by an iteration, until none is dropped (Flanagan and Leino, "Houdini, an
-   Annotation Assistant for ESC/Java", 2001). */
+/* Infers loop invariants with the Houdini algorithm. It assumes all candidates, drops those that
+   fail on entry or are not preserved by an iteration, and repeats until no more are dropped
+   (Flanagan and Leino, "Houdini, an Annotation Assistant for ESC/Java", 2001). */
 #include "prove/loops.h"
 
 enum {
@@ -27,7 +27,8 @@ static void add_threshold(Loop *l, Wide threshold)
         l->thresholds[l->nthresholds++] = threshold;
 }
 
-/* Adds two thresholds: a variable's maximum growth in one iteration, and its upper bound. */
+/* Adds two constants to try as bounds in candidate invariants: the most that a variable can grow in
+   one iteration, and its largest possible value after the iteration. */
 static void find_growth(Loop *l, const Formula *before, const Formula *after)
 {
     if (after->kind == F_ITE) {
@@ -39,7 +40,8 @@ static void find_growth(Loop *l, const Formula *before, const Formula *after)
     add_threshold(l, after->high);
 }
 
-/* Adds a threshold c for each comparison "x <= c" in the formula. */
+/* For each comparison `x <= c` in the formula, adds the constant c as a bound to try in candidate
+   invariants. */
 static void find_thresholds(Loop *l, const Formula *a, Map *seen, uint32_t *left)
 {
     if (!*left || f_is_number(a) || map_get(seen, a->id + 1))
@@ -169,7 +171,8 @@ void loop_iterate(Loop *l)
     symex_merge_jumps(ex, l->label, true);
 }
 
-/* Executes an iteration under the remaining candidates, and discards its exits. */
+/* Executes one trial iteration, assuming the remaining candidate invariants. Any jumps and returns
+   that the iteration records are discarded. */
 static void try_iteration(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -223,6 +226,7 @@ void loop_infer_invariants(Loop *l)
     uint64_t used = MAX_STATEMENTS - ex->stmts_left;
     ex->silent--;
     ex->inference_depth--;
-    ex->exhausted = false; /* only trial iterations were cut short */
+    /* Running out of budget in a trial iteration does not make the real execution incomplete. */
+    ex->exhausted = false;
     ex->stmts_left = !ex->inference_depth ? steps : steps > used ? steps - used : 0;
 }

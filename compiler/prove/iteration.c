@@ -1,5 +1,5 @@
-/* Executes the body of a range loop on a single element, which may be hypothetical. The closed
-   forms of searches and sums are built from such iterations. */
+/* Executes the body of a range loop on a single, possibly hypothetical, element. These single
+   iterations are used to summarise search loops and summing loops. */
 #include "prove/loops.h"
 
 #include "hir/walk.h"
@@ -41,8 +41,9 @@ Element loop_generic_element(SymExec *ex, const LoopBody *b)
     return e;
 }
 
-/* Binds the loop's index to the element `e`. The key is copied, so that the binding applies to this
-   iteration's key and not to an equal key that the body obtains in another way. */
+/* Binds the loop's index to the element `e`. The key is copied to give it a unique address. The
+   binding then matches only this iteration's key, and not an equal key that the body obtains
+   elsewhere. */
 static const SBinding *bind(SymExec *ex, const LoopBody *b, const Element *e)
 {
     if (!b->collection)

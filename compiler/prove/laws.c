@@ -1,6 +1,7 @@
-/* The laws of systems as formulas. A law with parameters is a universal statement. As a goal, it is
-   evaluated for one arbitrary value of each parameter (Skolemization). As a fact, it is
-   instantiated with every value of a small type, and with the keys in use for other types. */
+/* Translates the laws of systems into formulas. A law with parameters is universally quantified. To
+   prove such a law, it is evaluated for one arbitrary value of each parameter (Skolemization). To
+   assume it, it is instantiated: with every value if the parameter's type is small, and otherwise
+   with the map keys in use. */
 #include "prove/symex.h"
 
 #include "hir/order.h"
@@ -31,9 +32,9 @@ static const SVal **new_arguments(SymExec *ex, const HLaw *l, const SVal *state)
     return args;
 }
 
-/* Returns an arbitrary value for parameter `i` of the law. For a small type, it is the same symbol
-   on every call, so that the law can be assumed and then checked for that one value even if there
-   are too many combinations to instantiate. */
+/* Returns an arbitrary value for parameter `i` of the law. If the parameter's type has few values,
+   every call returns the same symbol. The law can then be assumed and later checked for that same
+   symbol, even if its parameters have too many combinations to enumerate. */
 static const SVal *arbitrary_value(SymExec *ex, const HLaw *l, uint32_t i)
 {
     HType *t = param_type(l, i);
@@ -77,8 +78,9 @@ static const Formula *is_key_in(SymExec *ex, const SVal *v, const SVal *key)
     return found;
 }
 
-/* Returns the instances of the law for all values of the parameters from `param` on. If `needed` is
-   not NULL, omits the instances that do not use that key, because they exist already. */
+/* Returns the conjunction of the law's instances over all values of parameter `param` and the
+   parameters after it. If `needed` is not NULL, only instances that use the key `needed` are
+   included, because the others were generated earlier. */
 static const Formula *instances(SymExec *ex, LawFact *fact, const SVal **args, uint32_t param,
                                 const SVal *needed)
 {

@@ -5,8 +5,8 @@
 #include "prove/symex.h"
 
 /* ---- iteration.c ---- */
-/* Returns the collection whose positions the range loop `s` visits, or NULL if it is another kind
-   of range. */
+/* Returns the collection that the range loop `s` iterates over, or NULL if the loop does not
+   iterate over a collection. */
 HExpr *loop_collection(const HStmt *s);
 
 /* Everything that is needed to execute the body of a range loop again, on any element. */
@@ -20,31 +20,36 @@ typedef struct LoopBody {
 } LoopBody;
 LoopBody *loop_body_new(SymExec *ex, HStmt *s, const SymState *state, const SVal *collection);
 
-/* What one iteration sees. If `item` is NULL, it is read from the collection. */
+/* The index, key and item for one iteration. If `item` is NULL, the item is read from the
+   collection. */
 typedef struct Element {
     const Formula *index;
     const SVal *key, *item;
     bool is_generic; /* made of placeholders */
 } Element;
-/* Returns an element that stands for all elements. Loops over the same type at the same nesting
-   depth share it, so that equal bodies yield equal formulas. */
+/* Returns a placeholder that represents an arbitrary element of the loop's collection. Loops over
+   the same type at the same nesting depth get the same placeholder, so that identical loop bodies
+   yield identical formulas. */
 Element loop_generic_element(SymExec *ex, const LoopBody *b);
 /* Executes the body on an element, from the current state. Afterwards, the state covers only the
    paths that continue to the next iteration. */
 void loop_execute_body(SymExec *ex, const LoopBody *b, Element e);
 
 typedef struct Iteration {
-    SymState next;        /* its path condition holds if the loop goes on to the next iteration */
-    const Formula *facts; /* hold if the element exists and the loop was reached */
-    bool exits;           /* some path breaks out of the loop or returns */
-    bool is_exact;        /* all nested loops have closed forms; if not, the rest is meaningless */
+    /* the state after the body, restricted to the paths that continue the loop */
+    SymState next;
+    /* facts that hold provided that the loop is reached and the element exists */
+    const Formula *facts;
+    bool exits; /* some path breaks out of the loop or returns */
+    /* false if a nested loop could not be summarised; the other fields are then invalid */
+    bool is_exact;
 } Iteration;
 /* Executes the body on an element, from b->state, without any effect on `ex`. */
 Iteration loop_try_iteration(SymExec *ex, const LoopBody *b, Element e);
 
 /* ---- search.c ---- */
-/* Executes a range loop in closed form, if it changes nothing until it exits. Otherwise returns
-   false. `last` is the last index. */
+/* Summarises the range loop `s` as a search, which is a loop that modifies nothing until it exits.
+   Returns false if the loop is not a search. `last` is the last index. */
 bool symex_search(SymExec *ex, HStmt *s, const Formula *lo, const Formula *last);
 
 /* ---- sums.c ---- */
@@ -52,30 +57,33 @@ bool symex_search(SymExec *ex, HStmt *s, const Formula *lo, const Formula *last)
 typedef struct Accumulator {
     const HLocal *local;
     const Reduction *reduction;
-    const Formula *start, *sum; /* its values before the loop, and after all iterations */
+    /* the variable's value before the loop, and after the last iteration */
+    const Formula *start, *sum;
 } Accumulator;
 typedef VEC(Accumulator) Accumulators;
-/* Finds the accumulators of the range loop `s`, which may have other effects as well. `havocked` is
-   the state with the loop's variables havocked, and `mark` is the f_fresh_count before the havoc.
- */
+/* Finds the variables in which the range loop `s` accumulates sums. The loop may have other effects
+   too. `havocked` is the state in which every variable that the loop modifies has an arbitrary
+   value. `mark` is the value of f_fresh_count before those values were created. */
 Accumulators symex_find_sums(SymExec *ex, HStmt *s, const SymState *havocked, uint32_t mark);
-/* States that each accumulator holds a partial sum at the start of iteration `index`. */
+/* Adds the fact that each accumulator holds a partial sum at the start of iteration `index`. */
 void symex_state_partial_sums(SymExec *ex, const Accumulators *all, const Formula *index);
 /* Gives each accumulator its value after all iterations. */
 void symex_set_final_sums(SymExec *ex, const Accumulators *all);
-/* Executes a range loop in closed form, if it only computes sums, and can trap only by overflowing
-   them. Otherwise returns false. The overflow is not reported. */
+/* Summarises a range loop that only computes sums and whose only possible trap is an overflow of
+   those sums. Returns false for any other loop. The possible overflow is not reported. */
 bool symex_sum(SymExec *ex, HStmt *s);
-/* Returns what one element adds to the total. `key` is NULL for a list, and `item` for a set. The
-   facts about the element are stated on the current path. */
+/* Returns the amount that one element adds to the total. `key` is NULL for a list, and `item` is
+   NULL for a set. Also adds the facts known about the element to the current path. */
 const Formula *reduction_term(SymExec *ex, const Reduction *r, const SVal *key, const SVal *item);
-/* Whether no element contributes more to `a` than to `b`, if the facts of both hold. */
+/* Whether every element contributes at most as much to the sum `a` as to the sum `b`, assuming the
+   facts recorded for both sums. */
 bool reduction_is_at_most(SymExec *ex, const Reduction *a, const Reduction *b);
 
 /* ---- invariants.c ---- */
 enum { MAX_THRESHOLDS = 6, MAX_CANDIDATES = 256 };
 
-/* A place that the loop modifies, or that contains such a place, and its value before the loop. */
+/* A variable or field that the loop modifies, in whole or in part, together with its value before
+   the loop. */
 typedef struct Tracked {
     Place at;
     const SVal *start;
@@ -87,20 +95,25 @@ typedef struct Loop {
     HStmt *stmt;
     HBlock *body;
     uint32_t label;
-    SymState before, havocked; /* the state on entry to the loop, before and after the havoc */
-    uint32_t mark;             /* f_fresh_count before the havoc */
+    /* the state on entry to the loop, and the same state with arbitrary values for whatever the
+       loop modifies */
+    SymState before, havocked;
+    uint32_t mark; /* f_fresh_count before the havoc */
     /* Range loops only: the first index, the index of an arbitrary iteration, and the condition
        that this index is in range. */
     const Formula *lo, *index, *within;
     Accumulators accumulators;
-    VEC(Tracked) tracked;    /* the places that candidate invariants are about */
-    VEC(Tracked) containers; /* the places whose validity may be invariant, outermost first */
+    VEC(Tracked) tracked; /* the variables and fields that the candidate invariants refer to */
+    /* values for which "satisfies its constraints and laws" is a candidate invariant, outermost
+       first */
+    VEC(Tracked) containers;
     VEC(const SVal *)
-    lists; /* Strategy.thorough: the unmodified lists that the index selects from */
+    lists; /* only with Strategy.thorough: the lists that the loop indexes but does not modify */
     Wide
         thresholds[MAX_THRESHOLDS]; /* candidate bounds on a value or on its growth per iteration */
     uint32_t nthresholds;
-    uint32_t declared; /* number of candidates that the loop declares; they come first */
+    /* number of candidates that come from the loop's declared invariants; these are listed first */
+    uint32_t declared;
     bool dropped[MAX_CANDIDATES];
 } Loop;
 

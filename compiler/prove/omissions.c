@@ -1,4 +1,5 @@
-/* Names the declarations that the proof has not examined, so that exit code 0 hides nothing. */
+/* Reports the declarations that the prover did not examine, so that a successful exit code does not
+   suggest that they were verified. */
 #include "prove/inner.h"
 
 static void omit(Prover *p, Findings *out, Span at, const char *about, const char *text,
@@ -40,8 +41,9 @@ static void find_temporal_laws(Prover *p, Findings *out)
             omit_if_temporal(p, &hir->laws.data[i], hir->laws.data[i].name, out);
 }
 
-/* Reports generic functions that may trap as not examined, because the HIR contains them only for
-   the type arguments that the program uses. Skips a private function that is used. */
+/* Reports each generic function that may trap as "not examined", because the prover sees only the
+   instantiations that the program uses. A private generic function is reported only if it is never
+   instantiated. */
 static void find_generic_functions(Prover *p, Findings *out)
 {
     const Program *source = p->options->source;
@@ -63,7 +65,8 @@ static void find_generic_functions(Prover *p, Findings *out)
     }
 }
 
-/* Constants are evaluated by the compiler, and a trap in a law violates that law. */
+/* Whether traps in the callees of `f` are detected when `f` is checked. That includes constants,
+   because the compiler evaluates them, and laws, because a trap in a law counts as a violation. */
 static bool examines_callees(const HProgram *p, const HFunc *f)
 {
     return is_subject(p, f) ? is_entry_point(f)

@@ -46,9 +46,9 @@ static Contents contents_of(const HFunc *f, uint32_t from, uint32_t to)
     return c;
 }
 
-/* Splits the body into `entry`, `core` and `exit`. If there are postconditions, the core is
-   recognised as the block that has the function's span. A wrong split would still be sound, because
-   only `core` may be replaced. */
+/* Splits the body into `entry` (precondition checks), `core` and `exit` (postcondition checks). If
+   there are postconditions, `core` is identified as the block whose span is that of the function. A
+   wrong split would still be sound, because only `core` is ever approximated. */
 static void split_body(Outline *of)
 {
     const HFunc *f = of->fn;
@@ -139,7 +139,8 @@ uint32_t outline_weight(Outlines *o, HFunc *f)
     Outline *of = outline_of(o, f);
     if (of->weight)
         return of->weight;
-    /* A provisional weight stops the recursion: a recursive call counts as 1. */
+    /* Set a provisional weight first, so that a recursive call counts as 1 instead of recursing
+       forever. */
     uint64_t weight = of->weight = 1;
     count_statements(&weight, &f->body);
     for (uint32_t i = 0; i < of->callees.len; i++)

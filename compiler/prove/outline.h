@@ -1,5 +1,5 @@
-/* Outlines: what the prover knows about a function without executing it. An outline has facts that
-   are read from the HIR, and the part of the function's proof that its callers rely on. */
+/* Outlines: what the prover knows about a function without executing it. An outline holds facts
+   read from the function's HIR, and the proof results that its callers rely on. */
 #ifndef DOLC_PROVE_OUTLINE_H
 #define DOLC_PROVE_OUTLINE_H
 
@@ -21,21 +21,23 @@ typedef enum ProofProgress { PROOF_NOT_STARTED, PROOF_RUNNING, PROOF_FINISHED } 
 typedef struct Outline {
     HFunc *fn;
     Sites sites;
-    VEC(HFunc *) callees; /* the functions that it calls or turns into function values */
+    VEC(HFunc *) callees; /* the functions that this function calls or uses as function values */
     HExpr **alias_of;     /* see hir_aliases */
-    /* The body in three consecutive parts. `entry` checks the preconditions and saves the values of
-       `old`, and `exit` checks the postconditions; each is empty if there are none. Replacing
-       `core` by its possible effects leaves the function's contract. */
+    /* The body, split into three consecutive parts. `entry` checks the preconditions and saves the
+       values for `old`. `exit` checks the postconditions. Either may be empty. To model a call by
+       the function's contract, the prover executes `entry` and `exit` but replaces `core` with its
+       possible effects. */
     HBlock entry, core, exit;
     bool has_loop, has_precondition;
     bool has_trap_statement, has_host_call;
     uint32_t weight; /* see outline_weight; 0 until it is computed */
 
     ProofProgress progress;
-    /* The sites that a private function leaves to its callers, because they are not safe for all
-       arguments. They can belong to the private functions that it calls. */
+    /* The trap sites in a private function that are not safe for all arguments, and so must be
+       proved at each call. These include sites inherited from private callees. */
     VEC(const Site *) deferred;
-    bool has_open_obligation; /* a site was neither proved nor deferred */
+    /* some trap site was neither proved safe nor deferred to the callers */
+    bool has_open_obligation;
 } Outline;
 
 typedef struct Outlines {
@@ -50,7 +52,7 @@ Outline *outline_of(Outlines *o, HFunc *f);
 
 /* Whether `f` is verified on its own, as opposed to only where it is called. */
 bool is_subject(const HProgram *p, const HFunc *f);
-/* Whether code outside the program can call the subject `f`, with any valid arguments. */
+/* Whether code outside the program can call `f`, and so may pass it any valid arguments. */
 bool is_entry_point(const HFunc *f);
 bool outline_defers(const Outline *of, const Site *site);
 
@@ -63,8 +65,8 @@ bool outline_is_total(Outlines *o, HFunc *f);
 /* Adds `f` and every function that it can reach to the set `reached` (HFunc -> Outline). */
 void outline_reach(Outlines *o, HFunc *f, Arena *a, Map *reached);
 
-/* writes.c: returns what the block `b` of `f` may modify, apart from variables that it declares. No
-   write contains another. `b` must outlive `o`. */
+/* writes.c: returns the variables and fields that block `b` of `f` may modify, excluding variables
+   declared in `b`. No entry in the result is a part of another entry. `b` must outlive `o`. */
 const Writes *outline_writes(Outlines *o, HFunc *f, HBlock *b);
 
 #endif

@@ -1,21 +1,24 @@
-/* Proves that a large method preserves a law, one function at a time. The lemma for a function is:
-   if a `mut` parameter is a given part of the state and the law holds before the call, then the law
-   holds when the call returns. A caller uses the lemma in place of the body, and a loop uses the
-   law as its invariant. Functions such as a debit, for which the lemma is false, are inlined. */
+/* Proves that a large method preserves a law, by proving a lemma for each function that it calls.
+   The lemma assumes that a `mut` parameter refers to a given part of the state. It states that if
+   the law holds before the call, the law also holds after it.
+
+   Callers use the lemma instead of the function's body, and loops use the law as their invariant. A
+   function whose lemma is false, such as the debit half of a transfer, is inlined instead. */
 #include "prove/inner.h"
 
 #include "hir/order.h"
 
 enum { MAX_INLINED = 600 };   /* outline_weight */
-enum { MAX_WORK = 30000000 }; /* limit on f_work for a whole search */
+enum { MAX_WORK = 30000000 }; /* work budget (see f_work) for all lemmas about one law and method */
 enum { MAX_FAILED_WORK = 1500000 };
-enum { WORK_PER_EXIT = 2000000 }; /* limit on f_work for evaluating the law */
+enum { WORK_PER_EXIT = 2000000 }; /* work budget (see f_work) for evaluating the law */
 
 typedef struct Lemma {
     struct Lemma *next; /* of the same function */
     const HLaw *law;
     uint32_t param, n;
-    uint32_t *fields; /* the `n` steps from the state to the parameter */
+    /* the path of `n` field indexes from the state to the part that the parameter refers to */
+    uint32_t *fields;
     bool holds;
 } Lemma;
 
@@ -30,16 +33,17 @@ typedef struct Attempt {
     Search *search;
     const HSystem *system;
     const HLaw *law;
-    /* Whether to inline the smaller callees. The second attempt at a function does so, because a
-       lemma about a callee is useless if the law is temporarily violated when the callee is
-       called. */
+    /* Whether to inline small callees instead of using their lemmas. This is set on the second
+       attempt at a function, because a callee's lemma does not apply if the law is temporarily
+       violated at the call. */
     bool inlines;
     SymExec *symex;
 } Attempt;
 
 static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place);
 
-/* Makes the parameter of the lemma a part of `state`, and all other arguments arbitrary. */
+/* Builds the arguments for proving the lemma `l`. The lemma's parameter refers to its part of
+   `state`, and all other arguments are arbitrary. */
 static Arg *new_arguments(SymExec *ex, HFunc *f, const Lemma *l, const Place *state)
 {
     Arena *arena = ex->syms.arena;
@@ -135,8 +139,9 @@ static bool preserves(void *user, HFunc *f, uint32_t param, const Place *place)
     return l->holds;
 }
 
-/* Two-state laws and laws with parameters are not supported. A law with parameters is evaluated for
-   different values at each use, so a lemma about one use does not apply to the next. */
+/* Two-state laws and laws with parameters are not supported. The parameters get different arbitrary
+   values each time the law is evaluated, so a lemma about one evaluation would not apply to the
+   next. */
 bool prove_preservation(Prover *p, HFunc *f, const HLaw *law)
 {
     if (law->two_state || hir_law_quantified(f->system, law))

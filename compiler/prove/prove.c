@@ -89,7 +89,7 @@ typedef struct Campaign {
     Proof *proof;
     Map caches; /* HModule -> Cache */
     VEC(Unit *) genes, systems;
-    Unit **functions; /* by HFunc.id; NULL unless the function is a subject */
+    Unit **functions; /* indexed by HFunc.id; NULL for a function that is not verified on its own */
 } Campaign;
 
 static Cache *cache_of(Campaign *c, const char *module)
@@ -153,8 +153,8 @@ static void prove_unit(Campaign *c, Unit *u)
         const Findings known = findings_of_methods(c, u->system);
         prove_system(p, u->system, &known, &u->findings);
     }
-    /* Cache a system's findings only if all findings so far are final, because they depend on the
-       findings of the system's methods, which the cache key does not cover. */
+    /* A system's findings depend on those of its methods, which the cache key does not cover. They
+       are therefore cached only if all findings so far are final. */
     bool is_final = !p->is_incomplete && !session_cancelled(p->program->session);
     c->proof->is_final = c->proof->is_final && is_final;
     u->is_changed = u->system ? c->proof->is_final : is_final;
@@ -223,10 +223,11 @@ typedef struct Origin {
 typedef struct Collector {
     Campaign *campaign;
     VEC(Origin) origins; /* one for each property */
-    Map index_of;        /* Site -> index in `origins` + 1 */
+    Map index_of;        /* maps a Site to 1 + its index in `origins` */
 } Collector;
 
-/* Returns `own`, or its replacement if the search of a system's states has replaced it. */
+/* Returns the model checker's updated version of the finding `own`, or `own` itself if there is
+   none. */
 static Origin after_search(const Campaign *c, Origin own)
 {
     for (uint32_t i = 0; own.finding->site && i < c->systems.len; i++) {
@@ -239,8 +240,8 @@ static Origin after_search(const Campaign *c, Origin own)
     return own;
 }
 
-/* Merges the findings of a unit into `all`. Each site yields one property, with the worst verdict
-   among all functions that had to decide the site. */
+/* Merges the findings of a unit into `all`. A trap site may have been checked in the proofs of
+   several functions. It is reported once, with the worst of those verdicts. */
 static void collect(Collector *all, Unit *u)
 {
     Prover *p = &all->campaign->prover;
@@ -323,8 +324,9 @@ static void store_all(Campaign *c)
         cache_close(c->caches.entries[i].value, MAX_RECORDS);
 }
 
-/* Proves all units. Callees come first, because the proof of a caller depends on which of their
-   sites are proved and which are deferred. */
+/* Proves all genes, functions and systems. Callees are proved before their callers, because a
+   caller's proof needs to know which of the callee's trap sites were proved and which were
+   deferred. */
 static void prove_all(void *user)
 {
     Campaign *c = user;

@@ -18,8 +18,8 @@ typedef enum Verdict {
     VERDICT_PROVED,
     VERDICT_BOUNDED, /* holds as long as lists and loops stay within the unroll bound */
     VERDICT_UNKNOWN,
-    /* Violated from a state that satisfies all laws, but no known sequence of calls reaches that
-       state. */
+    /* The property can be violated from a state that satisfies all laws, but no sequence of calls
+       is known to reach that state. */
     VERDICT_NOT_INDUCTIVE,
     VERDICT_REFUTED,
     VERDICT_COUNT
@@ -49,10 +49,10 @@ typedef struct Property {
     Remark remark;
     Span span;
     const char *about; /* the function or gene: "bank.Account.withdraw" */
-    /* The public function from which the prover reached `about`, if `about` is private and the
-       property was not proved; otherwise NULL. */
+    /* If the property is unproved and `about` is a private function, the public function through
+       which the prover reached it. Otherwise NULL. */
     const char *caller;
-    const char *text;   /* the statement: "the result fits its type" */
+    const char *text;   /* the claim, such as "the result fits its type" */
     const char *reason; /* an explanation of the verdict, or NULL */
     /* The counterexample: arguments such as "amount = 3", or the calls of a trace. */
     VEC(const char *) inputs;
@@ -72,20 +72,23 @@ typedef struct Proof {
 typedef void ProveConfirm(void *user, Proof *proof);
 
 typedef struct ProveProgress {
-    const char *name; /* of the current function, gene or system; NULL when the proof has ended */
-    uint32_t done, total;   /* functions, genes and systems */
-    uint32_t states, depth; /* visited by the model checker; 0 while it is not running */
+    /* name of the function, gene or system being proved; NULL when the proof has ended */
+    const char *name;
+    uint32_t done, total; /* functions, genes and systems */
+    /* states visited and depth reached by the model checker; 0 while it is not running */
+    uint32_t states, depth;
 } ProveProgress;
 
 typedef struct ProveOptions {
-    Program *source;       /* the program from which the HIR was lowered */
-    const char *solver;    /* an SMT-LIB 2 solver; "" for none; NULL for z3, if installed */
+    Program *source; /* the program from which the HIR was lowered */
+    /* the external SMT-LIB 2 solver; "" disables it, and NULL selects z3 if installed */
+    const char *solver;
     ProveConfirm *confirm; /* may be NULL */
     void *confirm_user;
     const char *cache; /* directory of the verdict cache; NULL disables the cache */
     uint32_t unroll;   /* unroll bound for loops; 0 selects the default of 3 */
-    /* Number of random calls that cross-check every function. 0 selects 200, and 10,000 for a
-       function with a proof from the external solver. */
+    /* Number of random calls used to cross-check each function. If 0, the default is 200 calls, or
+       10,000 for a function whose proof relies on the external solver. */
     uint32_t trials;
     uint32_t max_states; /* see ExploreOptions.max_states */
     bool skip_search;    /* do not search for the reachable states of systems */
@@ -113,7 +116,8 @@ void prove_report(Session *s, const Proof *p);
 /* Whether a constraint in the new version of a gene accepts every value that was valid before. */
 typedef struct Acceptance {
     enum { ACCEPTS_ALL, ACCEPTS_FEWER, ACCEPTANCE_UNKNOWN } kind;
-    const char *lost; /* ACCEPTS_FEWER: a value that is no longer valid, as DOL source */
+    /* for ACCEPTS_FEWER: an example of a value that is no longer valid, as DOL source */
+    const char *lost;
 } Acceptance;
 
 /* Checks whether every valid value of type `old` in program `before` satisfies `constraint` of type

@@ -1,6 +1,6 @@
 /* Instantiates quantifiers with the keys and list indexes that occur in a query, in the manner of
    E-matching (Detlefs, Nelson and Saxe, "Simplify: A Theorem Prover for Program Checking", 2005).
-   Leaving out an instance can lose a proof, but never makes one wrong. */
+   Omitting an instance may cause a proof to fail, but is never unsound. */
 #include "prove/loops.h"
 
 #include "solver/slice.h"
@@ -13,7 +13,8 @@ enum { INSTANCE_STATEMENTS = 20000, INSTANCE_WORK = 2000000 }; /* budgets for on
 /* A key that is looked up, or an index that is read. */
 typedef struct Use {
     uint64_t id;
-    const Formula *collection; /* its identity; NULL for the witness of a quantifier */
+    /* identifies the collection accessed; NULL if the key is a quantifier's witness */
+    const Formula *collection;
     const SVal *key;
     bool is_index;
 } Use;
@@ -90,7 +91,8 @@ typedef struct ListFinder {
     bool found;
 } ListFinder;
 
-/* Lists match by name, because different terms such as m[a] and m[b] can denote the same list. */
+/* Sets `found` if the term `a` reads an element of the list being searched for. Lists are also
+   compared by name, because different terms such as m[a] and m[b] can denote the same list. */
 static void find_list(void *user, const Formula *a)
 {
     ListFinder *l = user;
@@ -148,7 +150,8 @@ static bool match_round(Matcher *m)
 /* The elements of a collection that the query mentions. Equal keys count only once. */
 typedef struct Mentioned {
     const SVal *keys[MAX_TERMS];
-    const Formula *counts[MAX_TERMS]; /* the key is present, and differs from the keys before it */
+    /* for each key, the condition that it is present and is not a duplicate of an earlier key */
+    const Formula *counts[MAX_TERMS];
     uint32_t n;
 } Mentioned;
 
@@ -202,9 +205,9 @@ static bool is_at_most(SymExec *ex, Quantifier *a, const Quantifier *b)
     return f_is_true(known);
 }
 
-/* Bounds the totals over the collection of the quantifier `first`. The elements that the query does
-   not mention contribute a non-negative remainder to each total. If the terms of one total never
-   exceed those of another, neither does its remainder. */
+/* Adds bounds for the sums over the collection that quantifier `first` ranges over. Each sum
+   includes a non-negative remainder for the elements that the query does not mention. If no element
+   contributes more to sum A than to sum B, then A's remainder is at most B's. */
 static void bound_totals(Matcher *m, uint32_t first, bool closed)
 {
     Formulas *f = m->symex->syms.f;
@@ -246,8 +249,8 @@ static void close_maps(Matcher *m)
 
 /* ---- queries --------------------------------------------------------------------------------- */
 
-/* Instantiation has separate budgets, because exhausting them only omits instances, which is
-   sound. */
+/* Instantiates the quantifiers for `query`. This runs on budgets of its own: exhausting them merely
+   omits some instances, which is sound, so it must not invalidate the whole execution. */
 const Formula *symex_instantiate(SymExec *ex, const Formula *query, bool closed)
 {
     if (!ex->quantifiers.len && !closed)

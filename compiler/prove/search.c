@@ -1,11 +1,11 @@
-/* The closed form of a search: a range loop that changes nothing as long as it goes on, such as
-   `forall`, `any` or `find`. All its iterations start in the same state, so the loop is equivalent
-   to
+/* Summarises search loops such as `forall`, `any` and `find`, without needing an invariant. A
+   search loop is a range loop that modifies nothing until it exits. All its iterations start in the
+   same state, so the loop is equivalent to
 
        if some element ends the loop { execute the body on the first such element }
 
    The condition is a Boolean variable, and the element is a Skolem constant. If the variable is
-   false, a quantifier states that the loop goes on after every element. */
+   false, a quantifier states that no element ends the loop. */
 #include "prove/loops.h"
 
 #include "hir/walk.h"
@@ -33,8 +33,8 @@ static void note_change(void *user, HExpr **place)
         c->found = c->found || c->writes->data[i].root == root;
 }
 
-/* Looks for a modification on a path that does not obviously leave the loop. This is only a quick
-   filter that avoids executing the body; changes_nothing makes the final decision. */
+/* Looks for a modification that may carry over into the next iteration. This is only a quick
+   syntactic filter that avoids executing the body; changes_nothing makes the final decision. */
 static void find_lasting_change(void *user, HBlock *b)
 {
     if (hir_block_ends(b))
@@ -84,10 +84,10 @@ static const Formula *goes_on_after(SymExec *ex, const Quantifier *q, const SVal
                        : f_bool(f, true);
 }
 
-/* Derives the names of the search's result symbols (its condition and its first element) from the
-   formula of a generic iteration, so that equal searches over equal collections have equal results.
-   This is sound only if the formula determines the iteration, so the formula must contain no
-   variable that is newer than `mark`. */
+/* Names the two symbols that hold the search's result: whether some element ends the loop, and the
+   first such element. The names are derived from the formula for an arbitrary iteration, so that
+   identical searches over equal collections get equal results. This is sound only if the formula
+   contains no variable created after `mark`; otherwise unique names are used. */
 static void name_search(SymExec *ex, Search *s, const Iteration *generic, uint32_t mark)
 {
     SVals *v = &ex->syms;

@@ -18,7 +18,8 @@ static bool is_same_site(const Site *a, const Site *b)
            a->detail == b->detail;
 }
 
-/* Returns the key under which the site is stored, or would be stored. Collisions probe linearly. */
+/* Returns the hash table key under which the site is stored, or would be stored. Collisions are
+   resolved by linear probing. */
 static uint64_t key_of(const Sites *s, const Site *site)
 {
     uint64_t key = ((uint64_t)site->span.lo << 32 | site->span.hi) * UINT64_C(0x9e3779b97f4a7c15) +
@@ -113,7 +114,8 @@ static void add_prim(Lister *l, const HExpr *e)
         return;
     case HP_ABS:
     case HP_ABS_DIFF: add_operation(l, HTRAP_OVERFLOW, e->span); return;
-    default: return; /* symbolic execution charges such a primitive to the SITE_FUNCTION */
+    /* Any other primitive has no site of its own; its traps are attributed to SITE_FUNCTION. */
+    default: return;
     }
 }
 
@@ -260,7 +262,7 @@ static bool is_violated(const HConstraint *c, const EvalTrap *t)
     return found;
 }
 
-/* Whether the trap passed through the site in the call t->trace[depth]. */
+/* Whether the site `s` was executing in stack frame t->trace[depth] when the trap occurred. */
 static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
 {
     const HFunc *callee = depth ? t->trace[depth - 1].fn : NULL;
@@ -269,8 +271,8 @@ static bool passes_through(const Site *s, const EvalTrap *t, uint32_t depth)
     bool here = is_same_span(t->trace[depth].at, s->span);
     switch (s->kind) {
     case SITE_FUNCTION: return true;
-    /* A law's trap has the span of the law, not of the check, so spans cannot be compared for
-       it. */
+    /* Law checks are matched by kind instead of by span, because the trap points at the law's
+       declaration rather than at the check. */
     case SITE_OPERATION:
         if (s->trap == HTRAP_LAW && s->owner)
             return callee ? callee->kind == HF_LAW : t->kind == HTRAP_LAW;

@@ -1,6 +1,7 @@
-/* Sites: the places where a function can trap. They are listed from the HIR before symbolic
-   execution begins, and each becomes a proof obligation that starts as unknown. Giving up on a
-   function can therefore leave an obligation undecided, but cannot drop it. */
+/* A site is a point at which a function can trap. Sites are collected from the HIR before symbolic
+   execution begins, and each becomes a proof obligation whose verdict starts as unknown. If the
+   prover gives up on a function, its obligations are therefore reported as unknown rather than
+   lost. */
 #ifndef DOLC_PROVE_SITES_H
 #define DOLC_PROVE_SITES_H
 
@@ -34,22 +35,25 @@ typedef struct Sites {
     Map by_key;
 } Sites;
 
-/* Lists the sites of `f`, in `a`. A `trap` statement is intentional, and is not a site. */
+/* Lists the sites at which `f` can trap, allocating the result in `a`. Explicit `trap` statements
+   are intentional, so they are not listed. */
 Sites sites_of(Arena *a, const HProgram *p, HFunc *f);
 /* Returns the site whose identifying fields equal those of `key`, or NULL. */
 const Site *sites_find(const Sites *s, const Site *key);
 
-/* Whether the site merely collects traps from elsewhere. Most such sites are trivially safe, so one
-   is reported only if symbolic execution finds a trap for it, or gives up. */
+/* Whether the site is a catch-all for traps that originate elsewhere, such as inside a callee. Most
+   catch-all sites are trivially safe, so they are reported only if symbolic execution finds a
+   possible trap or gives up. */
 bool site_is_collective(const Site *s);
 /* Returns the claim that the site does not trap, such as "the index is in range". */
 const char *site_claim(Arena *a, const Site *s);
-/* Returns the position in t->trace of the call in which the trap passed through the site, or
-   EVAL_TRACE if it did not. */
+/* Returns the index in t->trace of the stack frame that was executing the site `s` when the trap
+   occurred, or EVAL_TRACE if there is no such frame. */
 uint32_t site_depth_in(const Site *s, const EvalTrap *t);
 
-/* Orders the sites that a trap passed through: the innermost and most specific has the lowest rank.
-   Returns UINT32_MAX if the trap did not pass through the site. */
+/* Ranks how closely the site `s` matches the trap. Among the sites on the trap's call stack, the
+   innermost and most specific gets the lowest rank. Returns UINT32_MAX if `s` is not on that
+   stack. */
 uint32_t site_rank_in(const Site *s, const EvalTrap *t);
 
 #endif

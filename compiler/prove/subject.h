@@ -1,17 +1,20 @@
-/* Declarations shared by the files that verify one function, the subject. */
+/* Declarations shared by the files that verify a single function. That function is called the
+   subject. */
 #ifndef DOLC_PROVE_SUBJECT_H
 #define DOLC_PROVE_SUBJECT_H
 
 #include "prove/inner.h"
 
-/* One symbolic execution of the subject. Its obligations are in the order of Subject.goals. */
+/* One symbolic execution of the function being verified. symex->obligations is in the same order as
+   Subject.goals. */
 typedef struct Run {
     SymExec *symex;
     const SVal **inputs;
-    bool *is_hard; /* by goal: the built-in solver could not decide it */
+    bool *is_hard; /* indexed by goal: whether the built-in solver failed to decide the goal */
 } Run;
 
-/* An obligation of the subject. It starts as unknown, and only evidence changes that. */
+/* A proof obligation of the function being verified. Its verdict is unknown until a proof or a
+   counterexample is found. */
 typedef struct Goal {
     const Site *site;
     Property property;
@@ -38,9 +41,11 @@ static inline bool goal_is_open(const Goal *g)
 /* Runs the model's inputs in the evaluator. If they trap at the goal's site, refutes the goal and
    returns true. */
 bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m);
-/* Calls the subject with random valid arguments, and refutes the goals at which it traps. */
+/* Calls the function being verified with random valid arguments. Each trap refutes the
+   corresponding goal. */
 void subject_test_randomly(Subject *s, uint32_t calls);
-/* Decides all open goals by calling the subject with every argument, if there are few enough. */
+/* Decides all open goals by testing the function on every possible argument. Does so only if the
+   number of possible arguments is small. */
 void subject_test_exhaustively(Subject *s);
 
 /* ---- explain.c ---- */

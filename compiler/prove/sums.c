@@ -1,8 +1,8 @@
-/* The closed form of a loop that adds one term for each element of a collection.
+/* Summarises loops that add up one term per element of a collection.
 
-   After a store, the total is the previous total minus the old entry's term plus the new entry's
-   term. The total of an unmodified collection is uninterpreted; quantifiers.c bounds it by the
-   terms of the keys in use. */
+   When an entry is overwritten, the new total is the old total, minus the old entry's term, plus
+   the new entry's term. The total of an unmodified collection is an uninterpreted value, which
+   quantifiers.c bounds using the entries that the query mentions. */
 #include "prove/loops.h"
 
 #include "hir/walk.h"
@@ -11,9 +11,11 @@ static const Wide MAX_TOTAL = (Wide)1 << 112; /* exceeds any sum of MAX_LENGTH 6
 
 struct Reduction {
     const LoopBody
-        *body;           /* in its state, the accumulators are 0 and other variables are havocked */
-    uint32_t slot;       /* of the accumulator */
-    bool always_goes_on; /* no valid element makes the body exit or trap */
+        /* the loop body; in its start state, accumulators are 0 and other modified variables are
+           arbitrary */
+        *body;
+    uint32_t slot;               /* of the accumulator */
+    bool always_goes_on;         /* no valid element makes the body exit or trap */
     const Formula *term, *facts; /* for the generic element */
 };
 
@@ -34,7 +36,8 @@ static bool is_unsigned(const HType *t)
     return t->kind >= HT_U8 && t->kind <= HT_U64;
 }
 
-/* Whether the type is an unconstrained record around one unsigned integer, such as an amount. */
+/* Whether the type is a record that wraps a single unsigned integer and has no constraints, such as
+   a monetary amount. */
 static bool is_wrapped(const HType *t)
 {
     return t->kind == HT_RECORD && t->fields.len == 1 && !t->constraints.len &&
@@ -58,7 +61,7 @@ static const HExpr *added_value(const HStmt *set)
     return v->kind == HX_RECORD && is_wrapped(v->type) ? v->make.args.data[0] : v;
 }
 
-/* Whether the statement has the form `l = l + ...`, or counts with a wrapping `l + 1`. */
+/* Whether the statement is `l = l + ...`, or a wrapping increment of `l` by 1. */
 static bool adds(const HStmt *s, const HLocal *l)
 {
     if (s->kind != HS_SET || !reads(s->set.place, l))
@@ -150,7 +153,7 @@ const Formula *reduction_term(SymExec *ex, const Reduction *r, const SVal *key, 
     return term_of(ex, r, &it);
 }
 
-/* Returns the term of an element if `exists` holds, and 0 otherwise. */
+/* Returns the element's contribution to the sum if `exists` holds, and 0 otherwise. */
 static const Formula *term_if(SymExec *ex, const Reduction *r, const Formula *exists,
                               const SVal *key, const SVal *item)
 {
@@ -177,7 +180,8 @@ static const Formula *unmodified_total(SymExec *ex, const Reduction *r, const SV
     const Formula *total = f_symbol(f, name, &v->value, 1, 0, MAX_TOTAL);
     if (r->term->high <= UINT64_MAX)
         f_add_lemma(f, total, f_le(f, total, f_scale(f, sym_length(&ex->syms, v), r->term->high)));
-    /* The facts of `r` describe elements with the flags of the collection that the loop visits. */
+    /* r->facts apply to the elements of `v` only if `v` has all the validity flags (SVal.known) of
+       the collection that the loop iterates over. */
     if (!(r->body->collection->known & ~v->known))
         symex_quantify(ex, &(Quantifier){.trigger = f_bool_var(f, f_name_after(f, name, r->facts),
                                                                &v->value, 1),
@@ -241,8 +245,8 @@ static const SVal *unmodified_collection(SymExec *ex, const HStmt *s, const SymS
     return during->value == before->value ? before : NULL;
 }
 
-/* Whether a wrapping counter may actually wrap. It cannot if it starts low, because the collection
-   must fit in memory. */
+/* Whether a counter that uses wrapping addition may actually wrap. A counter that starts small
+   cannot wrap, because the number of elements is limited by memory. */
 static bool may_wrap(const Accumulator *a)
 {
     return a->start->high > INT64_MAX || a->reduction->term->high > INT64_MAX / MAX_LENGTH;

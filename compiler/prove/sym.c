@@ -93,7 +93,8 @@ static HType *part_type(const HType *t, uint32_t index)
     return t->kind == HT_RECORD ? t->fields.data[index].type : payload_type(t, index);
 }
 
-/* Names a part after its field, not its index, so that two versions of a type share variables. */
+/* Returns the variable name for a field or payload of `parent`. It uses the field's name rather
+   than its index, so that two versions of a type share their variables. */
 static const char *part_name(Arena *a, const char *parent, const HType *t, uint32_t index)
 {
     if (t->kind == HT_RECORD)
@@ -112,7 +113,8 @@ Known sym_known_by_type(const HType *t)
     return (t->validated ? 0 : KNOWN_VALID) | (t->has_laws ? 0 : KNOWN_LAWFUL);
 }
 
-/* Returns the flags that a value of type `t` has whenever all its parts have them. */
+/* Returns the validity flags that a value of type `t` inherits from its parts. A flag is inherited
+   if `t` adds no constraints or laws of the corresponding kind. */
 static Known known_by_parts(const SVals *s, const HType *t)
 {
     return (t->constraints.len ? 0 : KNOWN_VALID) |
@@ -181,7 +183,8 @@ const SVal *sym_string(SVals *s, const char *text, uint32_t len)
         vec_push(s->arena, &s->lengths, len);
     }
     SVal *v = alloc_value(s, hir_type(s->program, HT_STRING));
-    v->value = f_number(s->f, i + 1); /* identity 0 is left for non-constant strings */
+    /* constants are numbered from 1; non-constant strings may use 0 */
+    v->value = f_number(s->f, i + 1);
     v->length = f_number(s->f, len);
     return v;
 }
@@ -199,7 +202,8 @@ const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *part
     SVal *v = alloc_value(s, t);
     if (t->kind == HT_VARIANT) {
         v->value = f_number(s->f, case_);
-        v->name = "nothing"; /* payloads of other cases are never read */
+        /* any name will do, because the payloads of other cases are never read */
+        v->name = "nothing";
     }
     v->known = known_by_parts(s, t);
     uint32_t first = t->kind == HT_VARIANT ? payload_index(t, case_, 0) : 0;
@@ -363,8 +367,9 @@ const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *
     return v;
 }
 
-/* Marks only `of`, not the values from which a collection is derived, because an item that has
-   since been overwritten may have been invalid. Items are marked when they are read. */
+/* Returns `of` with the validity flags `known` added. If `of` was derived from an earlier
+   collection, that collection is not marked, because it may contain an invalid item that has since
+   been overwritten. Items are instead marked when they are read. */
 const SVal *sym_marked(SVals *s, const SVal *of, Known known)
 {
     if (!(known & ~of->known))
@@ -406,7 +411,7 @@ void sym_flatten(SVals *s, const SVal *of, FormulaVec *out)
 
 /* ---- equality and if-then-else --------------------------------------------------------------- */
 
-/* Returns the condition that the payloads for `case_` are equal, or that `a` has another case. */
+/* Returns the condition "if `a` has the case `case_`, then its payloads equal those of `b`". */
 static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uint32_t case_)
 {
     const Formula *all = f_bool(s->f, true);
@@ -416,9 +421,9 @@ static const Formula *equal_payloads(SVals *s, const SVal *a, const SVal *b, uin
     return n ? f_or(s->f, f_not(s->f, sym_is_case(s, a, case_)), all) : all;
 }
 
-/* Returns the condition that `a` and `b` have equal lengths. The solver cannot derive this from
-   equal identities, because the length of a constant is not an application of the function
-   "length". */
+/* Returns the condition that `a` and `b` have equal lengths. The solver cannot infer this from
+   their identities being equal, because a constant's length is a plain number rather than a term
+   `length(x)`. */
 static const Formula *equal_lengths(SVals *s, const SVal *a, const SVal *b)
 {
     return f_equal(s->f, sym_length(s, a), sym_length(s, b));
@@ -452,7 +457,8 @@ const Formula *sym_equal(SVals *s, const SVal *a, const SVal *b)
     case HT_STRING:
     case HT_FUN:
         if (a->type->has_float || a->type->kind == HT_FUN)
-            return f_fresh_bool(s->f, "equal"); /* identity does not decide it: NaN != NaN */
+            /* equal identities do not imply equality, because NaN != NaN */
+            return f_fresh_bool(s->f, "equal");
         if (a->type->kind == HT_STRING && (is_empty_string(a) || is_empty_string(b)))
             return equal_lengths(s, a, b);
         all = f_equal(s->f, a->value, b->value);

@@ -17,7 +17,7 @@
 typedef uint8_t Known;
 enum {
     KNOWN_VALID = 1,  /* the constraints of their types */
-    KNOWN_LAWFUL = 2, /* the single-state laws of the systems among them */
+    KNOWN_LAWFUL = 2, /* every system state in the value satisfies its single-state laws */
     KNOWN_ALL = KNOWN_VALID | KNOWN_LAWFUL
 };
 
@@ -25,7 +25,7 @@ typedef struct SVal SVal;
 struct SVal {
     HType *type;
     const Formula *value;  /* NULL for records */
-    const Formula *length; /* of a string or collection; NULL if only sym_length knows it */
+    const Formula *length; /* length of a string or collection; if NULL, sym_length computes it */
     const SVal **parts;    /* fields, or the payloads of all cases, or explicit elements */
     uint32_t n;
     bool is_explicit; /* a list whose elements are all in `parts` */
@@ -39,7 +39,9 @@ struct SVal {
     const SVal *first, *second;
     const Formula *at;
     const Formula *cond;
-    const SVal *key; /* also set on a position in a map, to the key at that position */
+    /* the key of the last store (see above); if this value is a position in a map, the key at that
+       position */
+    const SVal *key;
     const Formula *present;
     uint32_t depth;   /* nesting depth of the derived collection */
     HFunc *fn;        /* the target of a function value, if known; `parts` has its captures */
@@ -51,12 +53,13 @@ struct SVal {
 /* The assumed maximum length of a string or collection. Nothing longer fits in memory. */
 #define MAX_LENGTH (((Wide)1 << 48) - 1)
 
-/* While the body of a loop over a collection is summarised, binds the loop index to one arbitrary
-   element. Bindings of nested loops are chained through `outer`. */
+/* Binds a loop's index to one arbitrary element of the collection while the loop body is being
+   summarised. Bindings of nested loops are chained through `outer`. */
 typedef struct SBinding {
-    const Formula *list;    /* identity of the collection (SVal.value) */
-    const Formula *index;   /* the loop index */
-    const SVal *key, *item; /* `key` is NULL for a list; `item` is NULL if it is not replaced */
+    const Formula *list;  /* identity of the collection (SVal.value) */
+    const Formula *index; /* the loop index */
+    /* `key` is NULL for a list. `item` overrides the stored element, unless it is NULL. */
+    const SVal *key, *item;
     const struct SBinding *outer;
 } SBinding;
 
@@ -80,12 +83,12 @@ typedef struct SVals {
     VEC(const char *) strings; /* string constants; the identity of each is its index + 1 */
     VEC(uint32_t) lengths;
     VEC(SKeys *) maps;
-    Map lookups; /* Formula.id of the result of sym_has on an unmodified map -> SLookup */
+    Map lookups; /* maps the Formula.id of a sym_has test on an unmodified map to its SLookup */
     const SBinding *binding;
 } SVals;
 
-/* Returns the flags that every value of the type has, because the type has no such constraints or
-   laws. */
+/* Returns the validity flags that hold trivially for every value of type `t`. For example, a type
+   that involves no constraints always has KNOWN_VALID. */
 Known sym_known_by_type(const HType *t);
 /* Returns the loop binding of `list` for `index`, or for `key` if `index` is NULL. Returns NULL if
    there is none. */
@@ -105,7 +108,8 @@ const SVal *sym_constant(SVals *s, HType *t, uint64_t bits);
 /* Constructs a record, a list or a case of an enumeration from its `n` parts. */
 const SVal *sym_make(SVals *s, HType *t, uint32_t case_, const SVal *const *parts, uint32_t n);
 
-/* Returns a field of a record, or the payload of an enumeration at a payload_index. */
+/* Returns a field of a record, or a payload of an enumeration. For a payload, `index` comes from
+   payload_index. */
 const SVal *sym_part(SVals *s, const SVal *of, uint32_t index);
 uint32_t payload_index(const HType *t, uint32_t case_, uint32_t index);
 HType *payload_type(const HType *t, uint32_t index);
@@ -115,10 +119,11 @@ const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, c
 const SVal *sym_pushed(SVals *s, const SVal *list, const SVal *element);
 const Formula *sym_length(SVals *s, const SVal *of);
 const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *part);
-/* Returns the value with the flags `known` added. symex_learn also assumes what they imply. */
+/* Returns the value with the validity flags `known` added. Unlike symex_learn, this does not add
+   the implied facts to the path condition. */
 const SVal *sym_marked(SVals *s, const SVal *of, Known known);
-/* Whether the term is a scalar of a list element. Its operands are then the identity of the list
-   and the index. */
+/* Whether the term reads a scalar from a list element. The operands of such a term are the list's
+   identity and the index. */
 bool sym_is_element_term(const Formula *term);
 const Formula *sym_is_case(SVals *s, const SVal *of, uint32_t case_);
 

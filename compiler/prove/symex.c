@@ -1,4 +1,4 @@
-/* The core of symbolic execution: states and places. */
+/* The core of symbolic execution: program states, and reading and writing lvalues. */
 #include "prove/symex.h"
 
 #include <assert.h>
@@ -33,8 +33,9 @@ void symex_assume(SymExec *ex, const Formula *condition)
     ex->state.path_cond = f_and(ex->syms.f, ex->state.path_cond, condition);
 }
 
-/* Inside a predicate, the path condition means "does not trap", so a fact must not become part of
-   it: the negation of the predicate could then be satisfied by violating the fact. */
+/* While a predicate is being evaluated, facts are collected separately from the path condition. The
+   path condition is part of the predicate's result, so if it included a fact, the solver could
+   falsify the predicate just by violating that fact. */
 void symex_fact(SymExec *ex, const Formula *fact)
 {
     Formulas *f = ex->syms.f;

@@ -15,9 +15,10 @@
 typedef struct Obligation {
     const Site *site;
     const Formula *path_cond; /* holds for the inputs that trap; NULL if no trap was reached */
-    const Formula *goal;      /* the conditions of the traps, without the paths that lead to them */
-    /* If `site` is collective and all its traps have one kind, the site where they originate;
-       otherwise NULL. */
+    /* the conditions that trigger the traps, without the path conditions that lead to them */
+    const Formula *goal;
+    /* If `site` is a catch-all (see site_is_collective) and all the traps attributed to it are of
+       one kind, the site where they actually occur. Otherwise NULL. */
     const Site *origin;
 } Obligation;
 
@@ -58,7 +59,8 @@ typedef struct Activation {
     uint32_t first; /* index of the slot of the function's first local */
     Span called_at;
     bool by_value; /* called through a function value */
-    /* The function has its own proof, and the arguments satisfy the assumptions of that proof. */
+    /* True if the function is verified separately and this call's arguments satisfy the assumptions
+       of that proof. */
     bool is_covered;
     VEC(SymState) returns;
     VEC(const SVal *) results;
@@ -80,7 +82,7 @@ typedef struct Conversion {
 
 /* A construct whose effect the formulas only approximate. It explains an "unknown" verdict. */
 typedef struct Approximation {
-    const char *prefix; /* the names of the symbols that stand for the effect begin with this */
+    const char *prefix; /* name prefix of the symbols that represent the construct's effect */
     enum {
         APPROX_LOOP,
         APPROX_CALL,
@@ -104,7 +106,8 @@ typedef struct LawFocus {
     const HLaw *law;
     const Place *state;
     void *user;
-    /* Whether `f` preserves the law if its parameter `param` is the part `place` of the state. */
+    /* Whether `f` preserves the law when its parameter `param` refers to `place`, which is a part
+       of the system's state. */
     bool (*preserves)(void *user, HFunc *f, uint32_t param, const Place *place);
 } LawFocus;
 
@@ -113,15 +116,16 @@ typedef struct Strategy {
     /* If nonzero, loops and recursion are unrolled this many times, as in bounded model checking.
      */
     uint32_t unroll;
-    bool modular;  /* all callees but the smallest are replaced by their contracts */
+    /* replace all but the smallest callees by their contracts instead of inlining them */
+    bool modular;
     bool thorough; /* infers invariants about list elements, and unrolls longer constant ranges */
     bool horn;     /* describes loops by Horn clauses, for the external solver */
     bool escaping; /* function values may be called anywhere, with any valid arguments */
     const LawFocus *focus;
     const HLocal *fixed; /* if set, this integer parameter has the value `fixed_value` */
     uint32_t fixed_value;
-    /* If set, decides whether `goal` is unsatisfiable on the current path, using every available
-       solver. It is called for declared invariants and for the focused law. */
+    /* An optional callback that decides whether `goal` is unsatisfiable on the current path, using
+       every available solver. It is used for declared invariants and for the law in `focus`. */
     bool (*is_unsat)(struct Prover *p, SymExec *ex, const Formula *goal);
     struct Prover *prover;
 } Strategy;
@@ -136,7 +140,7 @@ struct SymExec {
 
     /* Results. */
     VEC(Obligation) obligations;
-    Map obligation_of; /* Site -> index in `obligations` + 1 */
+    Map obligation_of; /* maps a Site to 1 + its index in `obligations` */
     VEC(Branch) branches;
     const Formula *precondition; /* the path condition after the outermost function's `requires` */
     VEC(Approximation) approximations;
@@ -144,12 +148,15 @@ struct SymExec {
     bool exhausted;  /* a budget ran out, so the obligations are incomplete and prove nothing */
     bool truncated;  /* the unroll bound excluded some paths or inputs */
     bool restricted; /* input maps and sets were forced to be empty, so unsat proves nothing */
-    bool made_function, lost_function; /* if both are set, Strategy.escaping is required */
+    /* Whether a function value was created, and whether one may have reached code that is not
+       modelled. If both are true, the execution must be repeated with Strategy.escaping. */
+    bool made_function, lost_function;
 
-    /* Nesting depths of the modes in which code is executed hypothetically. */
+    /* The next fields are nesting counters. Each enables a mode of hypothetical execution while it
+       is nonzero. */
     uint32_t silent;     /* traps extend no obligation */
-    uint32_t predicates; /* path conditions are relative; see symex_begin_predicate */
-    uint32_t exact;      /* a loop without a closed form sets `inexact` and ends the path */
+    uint32_t predicates; /* a predicate is being evaluated; see symex_begin_predicate */
+    uint32_t exact;      /* a loop that cannot be summarised sets `inexact` and ends the path */
     uint32_t inference_depth, assume_depth;
     bool inexact;
     const Formula *facts; /* collected by symex_fact while `predicates` is nonzero */
@@ -159,10 +166,11 @@ struct SymExec {
     uint64_t max_work; /* for f_work */
     uint32_t queries_left;
 
-    Map not_summarizable;  /* set of the functions and loops that have no closed form */
-    Map quantifiers;       /* Formula.id of Quantifier.trigger -> Quantifier */
-    uint32_t placeholders; /* number of enclosing loops that are executed on a generic element */
-    VEC(double) floats;    /* integral float constants seen so far, used as thresholds in lemmas */
+    Map not_summarizable; /* set of the functions and loops that have no closed form */
+    Map quantifiers;      /* Formula.id of Quantifier.trigger -> Quantifier */
+    /* number of enclosing loops whose body is being executed on a placeholder element */
+    uint32_t placeholders;
+    VEC(double) floats; /* integral float constants seen so far, used as thresholds in lemmas */
     VEC(Conversion) conversions;
 };
 
@@ -185,38 +193,41 @@ typedef struct Suspended {
     uint32_t jumps;
     const Formula *facts;
 } Suspended;
-/* Starts to execute code only to obtain a formula. The path condition restarts at true, so that it
-   describes the executions that do not trap. symex_end_predicate undoes all effects of the code,
-   and returns the facts that it stated. */
+/* Enters predicate mode, in which code is executed only to obtain a formula. The path condition is
+   reset to true, so that afterwards it expresses "the code does not trap". symex_end_predicate
+   undoes all effects of the code, and returns the facts recorded in the meantime. */
 Suspended symex_begin_predicate(SymExec *ex);
 const Formula *symex_end_predicate(SymExec *ex, const Suspended *s);
 
 /* Stores the value in a new slot and returns its place, so that it can be passed by reference. */
 const Place *symex_slot(SymExec *ex, const SVal *value);
 Place symex_place(SymExec *ex, HExpr *e);
-/* Returns the place of the first `fields` fields of a write in the current function. */
+/* Returns the lvalue formed by the variable w->root, a local of the current function, and the first
+   `fields` entries of w->fields. */
 Place symex_written_place(SymExec *ex, const Write *w, uint32_t fields);
-bool place_is_same(const Place *a, const Place *b); /* false if they only may be equal */
+bool place_is_same(const Place *a, const Place *b); /* true only if they are certainly the same */
 const SVal *place_read(SymExec *ex, const Place *p);
 void place_write(SymExec *ex, const Place *p, const SVal *v);
 void symex_set_local(SymExec *ex, const HLocal *l, const SVal *v);
-/* Returns the map's key at `position`, which is the result of a lookup or a loop index, and states
-   that the map contains this key. */
+/* Returns the map's key at `position`, and records the fact that the map contains this key.
+   `position` is either the result of a lookup or a loop index. */
 const SVal *symex_key(SymExec *ex, const SVal *map, const SVal *position);
 /* Registers an approximation, and returns a.prefix. */
 const char *symex_approximate(SymExec *ex, Approximation a);
-/* Gives everything that the block `b` of the current function may modify an unconstrained value.
+/* Assigns an unconstrained value to everything that block `b` of the current function may modify.
    The names of the new symbols begin with `prefix`. */
 void symex_havoc(SymExec *ex, HBlock *b, const char *prefix);
 
 /* ---- symex_trap.c: obligations ---- */
-/* Adds an obligation for the site, unless it has one. Call it before execution begins. */
+/* Adds a proof obligation for the site if there is none yet. Must be called before execution
+   begins. */
 void symex_add_obligation(SymExec *ex, const Site *site);
-/* Reports that the current function traps at `site` if `bad` holds, and continues with the other
-   inputs. `site` needs only its identifying fields. */
+/* Records that the current function traps at `site` if `bad` holds. Execution then continues under
+   the assumption that `bad` is false. Only the identifying fields of `site` need to be set. */
 void symex_trap_at(SymExec *ex, Site site, const Formula *bad);
 void symex_trap(SymExec *ex, HTrap trap, Span at, const Formula *bad); /* for a SITE_OPERATION */
-/* Like symex_trap_at, but continues with all inputs. Returns whether an obligation was extended. */
+/* Like symex_trap_at, but does not assume afterwards that `bad` is false. Returns whether the trap
+   was added to an obligation. */
 bool symex_report(SymExec *ex, Site site, const Formula *bad);
 /* Reports that the current function may trap anywhere, including in its callees, if `bad` holds. */
 void symex_trap_anywhere(SymExec *ex, const Formula *bad);
@@ -231,14 +242,16 @@ typedef struct Arg {
 const SVal *symex_call(SymExec *ex, HFunc *f, const Arg *args, Span at);
 const SVal *symex_call_value(SymExec *ex, HFunc *f, const Arg *args, Span at);
 typedef VEC(SymState) SymStates;
-/* Executes `f` as the outermost function, and returns the states in which it can end, without
-   merging them. They may lack the rollback of a failed atomic function. */
+/* Executes `f` as the outermost function, and returns its possible final states without merging
+   them. If `f` is atomic and fails, the returned state may not have been rolled back. */
 SymStates symex_exits(SymExec *ex, HFunc *f, const Arg *args);
 /* Whether a caller of the current function, at any depth, is of the given kind. */
 bool symex_is_inside(const SymExec *ex, HFuncKind kind);
-/* Returns the condition under which a check of laws in the current function takes place. */
+/* Returns the condition under which the current function's law checks actually run. They always
+   run, except possibly while another law is being evaluated. */
 const Formula *symex_laws_are_checked(SymExec *ex);
-/* Returns from the current function, after the rollback of a failed atomic function. */
+/* Executes a return from the current function. If the function is atomic and has failed, its
+   changes are rolled back first. */
 void symex_return(SymExec *ex, const SVal *result);
 /* Returns the condition under which the pure predicate `f` returns true without trapping. */
 const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args);
@@ -246,23 +259,27 @@ const Formula *symex_holds(SymExec *ex, HFunc *f, const SVal *const *args);
 const Formula *symex_rejects(SymExec *ex, HFunc *f, const SVal *const *args);
 
 /* ---- symex_valid.c: constraints and laws of values ---- */
-/* States the facts that follow from v->known. Facts about the elements of a collection are stated
-   later, when an element is read. */
+/* Records the facts implied by the validity flags v->known. Facts about the elements of a
+   collection are recorded later, when an element is read. */
 void symex_recall(SymExec *ex, const SVal *v);
-/* States that `v` satisfies `known`, and returns the value with these flags. */
+/* Records as a fact that `v` satisfies the validity flags `known`, and returns `v` with those flags
+   set. */
 const SVal *symex_learn(SymExec *ex, const SVal *v, Known known);
-/* Returns the condition under which `v` satisfies `known`. Unknown elements may violate it. */
+/* Returns the condition under which `v` satisfies the validity flags `known`. Collection elements
+   about which nothing is known are treated as possibly invalid. */
 const Formula *symex_satisfies(SymExec *ex, const SVal *v, Known known);
-/* Returns `v` with those flags of `wanted` added that the built-in solver can prove cheaply. */
+/* Tries to prove each validity flag in `wanted` for `v`, using the built-in solver with a small
+   budget. Returns `v` with the proved flags set. */
 const SVal *symex_establish(SymExec *ex, const SVal *v, Known wanted);
-/* Returns an input whose parts are valid, and which satisfies its first `count` constraints. */
+/* Returns a symbolic input of type `t` that has valid fields and satisfies the first `count`
+   constraints of `t`. */
 const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t count);
 /* Restricts an input for bounded checking: its lists have at most `unroll` elements, all valid, and
    its maps and sets are empty. */
 void symex_bound_input(SymExec *ex, const SVal *v);
-/* Reports the traps inside the constraint function `f` at the call `at`, and continues with all
-   inputs. The proof of a gene does not cover these traps, because `v` may violate the other
-   constraints. */
+/* Records any traps that can occur inside the constraint function `f` when it is called on `v` at
+   `at`. The current path is not restricted. The gene's own proof does not rule out these traps,
+   because `v` may violate the gene's other constraints. */
 void symex_probe_constraint(SymExec *ex, HFunc *f, const SVal *v, Span at);
 /* Like symex_probe_constraint, for every constraint that is evaluated when `v` is validated.
    Validation does not stop at the first violation. */
@@ -274,8 +291,8 @@ void symex_try_mark_valid(SymExec *ex, HStmt *check);
 /* ---- laws.c ---- */
 /* Returns a condition that is true if the single-state laws hold in `state`, for use as a fact. */
 const Formula *symex_laws_given(SymExec *ex, const HSystem *s, const SVal *state);
-/* Returns a condition that can be false if the law is violated in `state`, for use as a goal. Only
-   a two-state law uses `old`. */
+/* Returns the goal for proving law `l` in `state`: a condition that the solver can falsify if the
+   law can be violated. `old` is the state before the call, and is used only by two-state laws. */
 const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
                                const SVal *state);
 
@@ -306,8 +323,9 @@ void symex_loop(SymExec *ex, HStmt *s);  /* executes an HS_LOOP */
 void symex_range(SymExec *ex, HStmt *s); /* executes an HS_RANGE */
 
 /* ---- quantifiers.c ---- */
-/* A fact about all keys of a type, or about all integers. The solvers accept no quantifiers, so it
-   is instantiated with the keys and list indexes that occur in each query. */
+/* A universally quantified fact, over all keys of a type or over all integers. The solvers do not
+   accept quantifiers, so the fact is instantiated with the keys and list indexes that occur in each
+   query. */
 struct Quantifier {
     /* A Boolean variable that is true in the executions for which the fact holds. */
     const Formula *trigger;
@@ -315,17 +333,19 @@ struct Quantifier {
     const Formula *(*instance)(SymExec *ex, const Quantifier *q, const SVal *key);
     const void *data;
     HType *key_type; /* NULL for integers */
-    /* For integers: a formula that reads the lists whose indexes are relevant, and an integer to
-       try in other quantifiers. */
+    /* Used only when quantifying over integers. The quantifier is instantiated with the indexes of
+       the lists that `pattern` reads. `witness` is an integer with which to instantiate other
+       quantifiers. */
     const Formula *pattern, *witness;
-    /* Set instead of `instance` for the total of a reduction over an unmodified collection. */
+    /* If the quantifier describes a sum over an unmodified collection, this is set instead of
+       `instance`. */
     const Reduction *reduction;
     const SVal *collection;
     const Formula *total;
-    Map instances; /* identifier of a key -> the formula for it */
+    Map instances; /* maps a key's identifier to the instance for that key */
 };
-/* Registers a copy of `q`, unless its trigger is in use already, and states the trigger as a fact.
- */
+/* Registers a copy of `q`, unless a quantifier with the same trigger already exists. Records as a
+   fact that q->trigger is true. */
 void symex_quantify(SymExec *ex, const Quantifier *q);
 /* Returns `query` together with the instances of the quantifiers that it mentions. If `closed` is
    set, maps are also restricted to the keys in the query. This excludes some models, but the

@@ -8,8 +8,8 @@
 #include <assert.h>
 
 enum { MAX_CALL_DEPTH = 40 };
-/* Limits on the outline_weight of an inlined callee. The limit is higher if the callee's own proof
-   does not cover its traps, because only inlining can then decide them. */
+/* Size limits (see outline_weight) for inlining a callee. A higher limit applies if the callee's
+   own proof does not rule out its traps, because they can then be checked only by inlining. */
 enum { SMALL_CALLEE = 60, MEDIUM_CALLEE = 600, LARGE_CALLEE = 1500 };
 
 /* ---- frames ---------------------------------------------------------------------------------- */
@@ -39,7 +39,7 @@ static const Place *place_of_param(const SymExec *ex, uint32_t param)
     return ex->state.data[ex->frame->first + param].place;
 }
 
-/* Returns the flags that all arguments of the frame had on entry. */
+/* Returns the validity flags that all of the call's arguments had on entry. */
 static Known known_of_arguments(const Activation *fr)
 {
     Known known = KNOWN_ALL;
@@ -48,9 +48,10 @@ static Known known_of_arguments(const Activation *fr)
     return known;
 }
 
-/* Whether a caller may rely on the function's own proof. An unfinished proof of a public function
-   counts, by induction on the call depth. An unfinished proof of a private function counts only for
-   recursive calls within that proof, because the sites that it defers are not known yet. */
+/* Whether a caller may rely on the function's own proof. A finished proof can always be used. A
+   proof that is still in progress can be used if the function is public, by induction on the call
+   depth. If the function is private, only its own recursive calls can use that proof, because it is
+   not yet known which trap sites will be deferred to callers. */
 static bool has_own_proof(const SymExec *ex, const Outline *of)
 {
     bool is_outermost = ex->frame && outermost(ex->frame)->fn == of->fn;
@@ -165,14 +166,15 @@ static void add_reads(void *user, HBlock *b)
     }
 }
 
-/* Whether the callee can trap in a way that its own proof leaves to the caller. */
+/* Whether the callee has traps that its own proof does not rule out, so that the caller must check
+   them. */
 static bool has_uncovered_traps(const Activation *fr)
 {
     return (fr->fn->effects & HEFF_TRAPS) && (!fr->is_covered || fr->outline->deferred.len);
 }
 
-/* Whether the callee's traps must be modelled. Inside a predicate, even traps that are reported
-   elsewhere must be, because they make the predicate false. */
+/* Whether the callee's traps must be modelled. Inside a predicate, a trap makes the predicate
+   false, so it must be modelled even if it is reported elsewhere. */
 static bool must_model_traps(SymExec *ex, const Activation *fr)
 {
     return has_uncovered_traps(fr) || (ex->predicates && (fr->fn->effects & HEFF_TRAPS) &&
@@ -207,7 +209,8 @@ static const SVal *abstract_body(SymExec *ex, HBlock *replaced)
                 : sym_fresh(s, f->result, name);
 }
 
-/* Adds `known` to the result and to the `mut` arguments of the current function. */
+/* Assumes that the current function's result and `mut` arguments satisfy the validity flags
+   `known`. */
 static const SVal *learn_outputs(SymExec *ex, const SVal *result, Known known)
 {
     for (uint32_t i = 0; i < ex->frame->fn->nparams; i++) {
@@ -218,7 +221,8 @@ static const SVal *learn_outputs(SymExec *ex, const SVal *result, Known known)
     return symex_learn(ex, result, known);
 }
 
-/* Replaces the core of the current function, and executes its postconditions. */
+/* Models the current call by its contract: approximates the main body by its possible effects, and
+   then executes the postconditions. */
 static void apply_contract(SymExec *ex)
 {
     Activation *fr = ex->frame;
@@ -238,8 +242,9 @@ static void apply_contract(SymExec *ex)
 
 /* ---- following one law ----------------------------------------------------------------------- */
 
-/* Returns the only `mut` parameter of the current function that is part of the focused state, or
-   UINT32_MAX. The place must consist of fields. */
+/* Returns the index of the `mut` parameter that refers to part of the system state in
+   Strategy.focus. Returns UINT32_MAX if there is not exactly one such parameter, or if it refers to
+   something inside a collection. */
 static uint32_t focused_param(const SymExec *ex)
 {
     uint32_t found = UINT32_MAX;
@@ -257,8 +262,8 @@ static uint32_t focused_param(const SymExec *ex)
     return found;
 }
 
-/* Replaces the current function by the lemma that it preserves the focused law, if that can be
-   proved. Otherwise returns false. */
+/* Tries to prove that the current function preserves the law in Strategy.focus. On success, uses
+   that lemma instead of executing the body. Otherwise returns false. */
 static bool apply_preservation(SymExec *ex)
 {
     const LawFocus *focus = ex->strategy.focus;
@@ -274,8 +279,9 @@ static bool apply_preservation(SymExec *ex)
         learn_outputs(ex, abstract_body(ex, &ex->frame->outline->core), KNOWN_VALID);
     const Formula *after =
         symex_law_holds(ex, focus->system, focus->law, NULL, place_read(ex, focus->state));
-    /* If the law held before the call, state directly that it holds afterwards. The implication
-       would be correct too, but the solver would have to split on it in every later query. */
+    /* If the law is known to have held before the call, assume directly that it holds afterwards.
+       The implication "before implies after" would also be correct, but would force a case split in
+       every later query. */
     symex_fact(ex, held ? after : f_or(f, f_not(f, before), after));
     symex_return(ex, result);
     return true;
@@ -290,8 +296,8 @@ static void inline_core(SymExec *ex)
     symex_block(ex, &of->exit);
 }
 
-/* Inlines the current function if all its loops have closed forms. Otherwise leaves the state
-   unchanged and returns false. */
+/* Inlines the current function if all its loops can be summarised exactly. Otherwise leaves the
+   state unchanged and returns false. */
 static bool inline_exactly(SymExec *ex)
 {
     Activation *fr = ex->frame;
@@ -327,7 +333,7 @@ static bool receives_known_function(const Activation *fr)
     return false;
 }
 
-/* Executes the current function from the end of its preconditions. */
+/* Executes the part of the current function that follows its precondition checks. */
 static void execute_callee(SymExec *ex)
 {
     const Activation *fr = ex->frame;
@@ -382,9 +388,10 @@ static const Place *receiver_of(const SymExec *ex, const Activation *fr)
     return mutates ? ex->state.data[fr->first].place : NULL;
 }
 
-/* Whether a mutating method is running outside `fr`, on the state `on`, or on any state if `on` is
-   NULL. Its laws may be broken, and are not checked until that method returns. Code can reach the
-   state only through `this`, so an equal place has identical steps. */
+/* Whether any caller of `fr`, direct or indirect, is a mutating method of the system state `on` (of
+   any state, if `on` is NULL). While such a method runs, the laws may be violated and are not
+   checked. Comparing access paths is enough, because code can reach the state only through
+   `this`. */
 static bool is_inside_method(const SymExec *ex, const Activation *fr, const Place *on)
 {
     for (fr = fr->outer; fr; fr = fr->outer) {
@@ -432,9 +439,10 @@ static void check_laws(SymExec *ex, const HSystem *s, const SVal *result)
     }
 }
 
-/* Returns what the outputs of the current function satisfy. A function checks the constraints of
-   what it modifies or returns, so valid arguments yield valid outputs. Laws are checked only
-   outside their system; inside, the function's proof must show that they hold. */
+/* Returns the validity flags that the current function's outputs are known to have. Valid arguments
+   yield valid outputs, because a function checks the constraints of everything that it modifies or
+   returns. Laws, however, are checked only on calls from outside their system. For a call from
+   inside, they can be assumed only if the function's proof establishes them. */
 static Known known_of_outputs(SymExec *ex)
 {
     const Activation *fr = ex->frame;

@@ -293,7 +293,8 @@ static const SVal *call_value(SymExec *ex, HExpr *e)
     return v ? v : never(ex, e->type);
 }
 
-/* Calls a new function value with arbitrary valid arguments, only for its obligations. */
+/* Calls a newly created function value with arbitrary valid arguments, solely to record the traps
+   that it can cause. */
 static void call_with_any_arguments(SymExec *ex, const SVal *fn, Span at)
 {
     const SymState before = state_copy(ex, &ex->state);
@@ -327,9 +328,9 @@ static const SVal *closure(SymExec *ex, HExpr *e)
         known &= v->parts[i]->known;
     }
     ex->made_function = true;
-    /* The closure's own proof does not cover captured values that violate constraints or laws. Call
-       the closure here, so that every strategy charges the resulting traps to this place; only some
-       strategies see the real calls. */
+    /* The closure's own proof assumes that its captured values satisfy their constraints and laws.
+       If they may not, call the closure here. Only some strategies see the real calls, but this way
+       all strategies attribute the resulting traps to the same site. */
     if ((ex->strategy.escaping || known != KNOWN_ALL) && !ex->silent && symex_is_reachable(ex))
         call_with_any_arguments(ex, v, e->span);
     return v;

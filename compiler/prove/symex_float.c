@@ -157,9 +157,9 @@ static const Formula *converted(const Floats *x, const HType *to, Wide n)
     return number(x->f, to->kind == HT_F32 ? (double)(float)n : (double)n);
 }
 
-/* Adds lemmas for `r`, the integer `n` converted to a float. The conversion is monotonic, so `r` is
-   ordered like `n` relative to the bounds of `n`, to 0 and 1, and to the first few other converted
-   integers. */
+/* Adds lemmas for `r`, which is the integer `n` converted to a float. Conversion preserves order,
+   so comparisons that hold for `n` carry over to `r`. The lemmas compare `r` with the bounds of
+   `n`, with 0 and 1, and with the first few other converted integers. */
 static void conversion_lemmas(SymExec *ex, const SVal *r, const Formula *n)
 {
     enum { MAX_RELATED = 6 };
@@ -198,8 +198,9 @@ const SVal *symex_to_float(SymExec *ex, const HExpr *e, const SVal *v)
     return r;
 }
 
-/* Truncation accepts values strictly between low - 1 and high + 1. For Int64, low - 1 rounds to low
-   as a double, so the lower comparison includes low instead. */
+/* Models truncating a float to an integer type with range [low, high]. The float must lie strictly
+   between low - 1 and high + 1. For Int64, low - 1 rounds to low as a double, so the lower test is
+   `>= low` instead. */
 const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v)
 {
     Wide low, high;
@@ -219,7 +220,8 @@ const SVal *symex_from_float(SymExec *ex, const HExpr *e, const SVal *v)
 
 /* ---- primitives ------------------------------------------------------------------------------ */
 
-/* `min` and `max` return one of their operands, and bound both unless an operand is NaN. */
+/* Adds lemmas for `min` and `max`: the result equals one of the operands and, unless an operand is
+   NaN, is a bound on both. */
 static void min_max_lemmas(const Floats *x, HPrim op, const SVal *r, const Formula *a,
                            const Formula *b)
 {

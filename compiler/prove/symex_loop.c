@@ -29,7 +29,8 @@ static void track_container(Loop *l, const Place *p)
         vec_push(ex->syms.arena, &l->containers, t);
 }
 
-/* Tracks the value at a modified place, or the fields of a small record such as an amount. */
+/* Adds the modified lvalue `p` to those for which invariants are proposed. For a small record, such
+   as a monetary amount, adds its fields instead. */
 static void track(Loop *l, Place p)
 {
     enum { MAX_FIELDS = 2 };
@@ -67,7 +68,7 @@ static void track_list(void *user, HExpr **slot)
         vec_push(l->symex->syms.arena, &l->lists, list);
 }
 
-/* Chooses the places for which to propose invariants, and computes l->havocked. */
+/* Chooses the variables and fields for which to propose invariants, and computes l->havocked. */
 static void havoc_loop(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -94,7 +95,8 @@ static void havoc_loop(Loop *l)
 
 /* ---- Horn clauses ---------------------------------------------------------------------------- */
 
-/* Returns the unknown invariant of the loop, applied to the current state. */
+/* Returns the Horn clause atom that applies the loop's invariant, a predicate for the solver to
+   find, to the current state. */
 static HornAtom horn_atom(Loop *l, uint32_t predicate, const Formula *index)
 {
     SymExec *ex = l->symex;
@@ -111,8 +113,8 @@ static HornAtom horn_atom(Loop *l, uint32_t predicate, const Formula *index)
     return atom;
 }
 
-/* Declares an unknown invariant that holds on entry to the loop. Returns its number, or UINT32_MAX
-   if no clauses are wanted. */
+/* Declares a predicate for the loop's invariant, and adds the Horn clause that it holds on entry.
+   Returns the predicate's number, or UINT32_MAX if no Horn clauses are being generated. */
 static uint32_t horn_begin(Loop *l)
 {
     SymExec *ex = l->symex;
@@ -149,8 +151,8 @@ static void abstract_loop(Loop *l, const Formula *end)
     l->before.path_cond = l->havocked.path_cond = ex->state.path_cond; /* keeps the new facts */
     loop_infer_invariants(l);
     uint32_t predicate = horn_begin(l);
-    /* The paths that exit during the iteration and the path that completes the loop use the same
-       variables, so a fresh Boolean makes them mutually exclusive. */
+    /* Paths that leave the loop early use the same variables as the path that runs it to
+       completion. A new Boolean variable keeps the two cases mutually exclusive. */
     const Formula *in_loop = l->index ? f_fresh_bool(f, "in a loop") : f_bool(f, true);
     loop_assume_invariants(l, l->index);
     horn_assume(l, predicate, l->index);
@@ -168,7 +170,8 @@ static void abstract_loop(Loop *l, const Formula *end)
     symex_assume(ex, f_not(f, in_loop));
 }
 
-/* Abandons an exact execution, because a loop has no closed form. */
+/* Abandons the attempt to execute code without approximation, because a loop cannot be summarised
+   exactly. */
 static void give_up(SymExec *ex)
 {
     ex->inexact = true;

@@ -8,7 +8,7 @@ typedef struct Prim {
     Formulas *f;
     HExpr *e;
     const SVal *args[3];
-    Place place; /* of the first argument, if the primitive modifies it */
+    Place place; /* the first argument as an lvalue, if the primitive modifies it */
     const Formula *a, *b, *c;
 } Prim;
 
@@ -22,9 +22,9 @@ static const Formula *number(const Prim *p, Wide v)
     return f_number(p->f, v);
 }
 
-/* Returns an uninterpreted result with the flags (see Known) that all operands have. This is sound
-   because a primitive builds its result from parts of its operands, or from a parsed value that was
-   validated. */
+/* Returns an uninterpreted result that has the validity flags (see Known) common to all operands.
+   This is sound because a primitive builds its result either from parts of its operands or from a
+   parsed value that has been validated. */
 static const SVal *unknown(const Prim *p)
 {
     SymExec *ex = p->symex;
@@ -76,7 +76,8 @@ static const Formula *exact(const Prim *p)
     }
 }
 
-/* Wraps a sum or difference into its type. Adding or subtracting the modulus once is enough. */
+/* Applies wraparound to a sum or difference so that it fits its type. Adding or subtracting the
+   modulus once is enough. */
 static const SVal *wrapped(const Prim *p, const Formula *v)
 {
     Wide low, high;
@@ -106,8 +107,9 @@ static const SVal *checked(const Prim *p, const Formula *v)
     return option(p, good, sym_scalar(&p->symex->syms, p->args[0]->type, v));
 }
 
-/* Adds the lemma that v = a * b / c is at most `a` if b <= c. A lemma must hold on all paths,
-   and an unsigned operand can be a negative term on the paths that do not compute it. */
+/* For v = a * b / c, adds the lemma that b <= c implies v <= a. The lemma also requires
+   non-negative operands explicitly, even for unsigned types. That is because lemmas apply on all
+   paths, and an operand's term may be negative on a path that never computes it. */
 static void add_fraction_lemma(const Prim *p, const Formula *v, const Formula *a, const Formula *b)
 {
     const Formula *zero = number(p, 0);
@@ -210,7 +212,8 @@ static const Formula *length(const Prim *p)
     return sym_length(&p->symex->syms, p->args[0]);
 }
 
-/* Havocs the modified collection, and sets its length to `new_length` (NULL if unknown). */
+/* Replaces the modified collection with an unconstrained one of length `new_length`, which is NULL
+   if the length is unknown. */
 static void change(const Prim *p, const Formula *new_length, Known known)
 {
     SVal *v = ARENA_NEW(p->symex->syms.arena, SVal);
@@ -229,8 +232,8 @@ static const SVal *recalled(const Prim *p, const SVal *v)
     return v;
 }
 
-/* Inserts or removes a key. Returns the previous value as an Option for a map, and whether the set
-   changed for a set. */
+/* Inserts or removes a key. For a map, returns the previous value as an Option. For a set, returns
+   whether the set changed. */
 static const SVal *change_key(const Prim *p, bool present)
 {
     SVals *s = &p->symex->syms;
@@ -386,8 +389,8 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
         symex_check_laws(ex, e);
         return sym_constant(&ex->syms, e->type, 0);
     }
-    /* These flags stop constraints from recursing, so their value is known to be 0 unless a
-       constraint is being evaluated. */
+    /* The flags that HP_SWAP_FLAG accesses stop constraints from recursing. Outside a constraint,
+       they are therefore always 0. */
     if (e->prim.op == HP_SWAP_FLAG)
         return symex_is_inside(ex, HF_CONSTRAINT) ? sym_fresh(&ex->syms, e->type, "flag")
                                                   : sym_constant(&ex->syms, e->type, 0);
@@ -395,7 +398,8 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
         p.place = symex_place(ex, e->prim.args.data[0]);
     for (uint32_t i = mutates; i < e->prim.args.len; i++)
         p.args[i] = symex_expr(ex, e->prim.args.data[i]);
-    if (mutates) /* after the other operands, which may modify it */
+    /* Read the mutated operand last, because evaluating the other operands may modify it. */
+    if (mutates)
         p.args[0] = place_read(ex, &p.place);
     p.a = p.args[0]->value;
     p.b = p.args[1] ? p.args[1]->value : NULL;

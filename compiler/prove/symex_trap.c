@@ -1,6 +1,6 @@
-/* Charges each trap to an obligation. A trap is ignored only if the proof of a callee accounts for
-   it; otherwise it moves outwards, from call to call, until it reaches a site with an obligation.
- */
+/* Attributes ("charges") each possible trap to a proof obligation. A trap is ignored only if a
+   callee's own proof accounts for it. Otherwise it is passed up the call stack until it reaches a
+   site that has an obligation. */
 #include "prove/symex.h"
 
 #include "hir/order.h"
@@ -22,7 +22,7 @@ static Obligation *obligation_of(SymExec *ex, const Site *site)
     return number ? &ex->obligations.data[number - 1] : NULL;
 }
 
-/* Returns the site of the function that matches `key`, or else the site for all other traps. */
+/* Returns the function's trap site that matches `key`, or its catch-all site if none matches. */
 static const Site *site_in(const Activation *frame, const Site *key)
 {
     const Site *site = sites_find(&frame->outline->sites, key);
@@ -34,12 +34,12 @@ static const Site *call_site_of(const Activation *frame)
     return site_in(frame->outer, &(Site){.kind = SITE_CALL, .span = frame->called_at});
 }
 
-/* A trap on its way to an obligation. */
+/* A possible trap that is being passed up the call stack in search of a proof obligation. */
 typedef struct Charge {
-    const Site *site;   /* where it is charged at the moment */
-    const Site *origin; /* what traps, or NULL if that is unknown */
+    const Site *site;   /* the site to which the trap is currently attributed */
+    const Site *origin; /* the site where the trap occurs, or NULL if unknown */
     const Formula *bad;
-    bool by_value; /* it came from a call through a function value */
+    bool by_value; /* the trap occurred in a call through a function value */
 } Charge;
 
 static bool is_same_kind(const Site *a, const Site *b)
@@ -69,17 +69,19 @@ static bool takes_functions(const HFunc *f)
     return false;
 }
 
-/* Charges a trap at c.site, which is in the function of `frame` or deferred by it.
+/* Attributes a trap to a proof obligation. c.site is either in the function of `frame`, or is a
+   site that this function defers to its callers.
 
-   Different strategies can prove different obligations, so they must all charge a trap to the same
-   obligation, whether they inline a callee or replace it by its contract. */
+   Every strategy must attribute a given trap to the same obligation, whether it inlines a callee or
+   uses its contract. This matters because different obligations may be proved by different
+   strategies. */
 static bool charge(SymExec *ex, const Activation *frame, Charge c)
 {
     Obligation *g;
     while (!(g = obligation_of(ex, c.site))) {
         assert(frame->outer); /* every site of the outermost function has an obligation */
-        /* The callee's proof does not cover a trap in a function value that the callee received,
-           because that proof assumes that such values do not trap. */
+        /* A callee's proof assumes that the function values passed to it do not trap, so the proof
+           does not cover a trap inside such a value. */
         bool covered = frame->is_covered && !(c.by_value && takes_functions(frame->fn));
         const Site *rest = frame->outline->sites.all.data[0];
         if (covered && !outline_defers(frame->outline, c.site)) {
@@ -106,8 +108,8 @@ static bool charge(SymExec *ex, const Activation *frame, Charge c)
     return true;
 }
 
-/* Whether the trap only makes a constraint false. That is the case for an overflow in a constraint,
-   unless it occurs in a function that checks laws. */
+/* Whether the trap merely makes a constraint evaluate to false. This applies to an overflow or a
+   failed cast inside a constraint, except within a called function that checks laws. */
 static bool rejects_value(const SymExec *ex, const Site *site)
 {
     const Activation *fr = ex->frame;
@@ -132,7 +134,9 @@ bool symex_report(SymExec *ex, Site site, const Formula *bad)
         frame = frame->outer;
     }
     c.site = c.origin = sites_find(&frame->outline->sites, &site);
-    if (!c.site) { /* the constraint of a part, or the precondition of a function value */
+    /* No site matches exactly: this is a constraint of a field or element, or a precondition of a
+       function value. */
+    if (!c.site) {
         Site *origin = ARENA_NEW(ex->syms.arena, Site);
         *origin = site;
         c.origin = origin;

@@ -13,7 +13,8 @@ static Formulas *formulas(SymExec *ex)
     return ex->syms.f;
 }
 
-/* Guards the condition `of` on a payload, so that it applies only if `v` has the payload's case. */
+/* Returns the condition `of`, which concerns a payload of `v`, weakened so that it applies only if
+   `v` has the case that the payload belongs to. */
 static const Formula *in_case(SymExec *ex, const SVal *v, uint32_t part, const Formula *of)
 {
     if (v->type->kind != HT_VARIANT || f_is_true(of))
@@ -31,9 +32,9 @@ static bool is_opaque(const SVal *v)
 
 typedef void ItemFn(void *user, const SVal *item, const Formula *guard);
 
-/* Calls `f` on each known item of a collection that may violate `what`, passing the condition under
-   which the item exists. Returns the condition under which the collection also has unknown items.
- */
+/* Calls `f` on each explicitly represented item of a collection that may violate the validity flags
+   `what`. `f` also receives the condition under which the item exists. Returns the condition under
+   which the collection has further items that are not represented. */
 static const Formula *each_item(SymExec *ex, const SVal *v, Known what, const Formula *guard,
                                 ItemFn *f, void *user)
 {
@@ -57,11 +58,13 @@ static const Formula *each_item(SymExec *ex, const SVal *v, Known what, const Fo
     return f_or(fs, more, each_item(ex, v->second, what, in_second, f, user));
 }
 
-/* What the conditions of a value are needed for. */
+/* Why the validity conditions of a value are being computed. */
 typedef enum Purpose {
-    TO_CHECK, /* skips parts that have the flags; unknown items may violate the conditions */
-    TO_LEARN, /* skips parts that have the flags, and the items of collections */
-    TO_RECALL /* like TO_LEARN, but derives the conditions from the flags that are set */
+    /* To prove them. Skips parts already marked valid; unknown items count as possibly invalid. */
+    TO_CHECK,
+    TO_LEARN, /* To assume them. Skips parts already marked valid, and the items of collections. */
+    /* Like TO_LEARN, but restates the conditions that the value's validity flags already imply. */
+    TO_RECALL
 } Purpose;
 
 static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose);
@@ -108,8 +111,9 @@ static HType *type_of_part(const SVal *v, uint32_t i)
                                   : payload_type(t, i);
 }
 
-/* Returns the conjunction of the constraints and laws, as selected by `what`, of `v` and its parts.
-   A payload is examined on the path where it exists, because its flags hold only there. */
+/* Returns the condition that `v` and all its parts satisfy their constraints, their laws, or both,
+   as selected by `what`. An enumeration payload is examined only on the path where its case is
+   active, because its validity flags hold only there. */
 static const Formula *conditions(SymExec *ex, const SVal *v, Known what, Purpose purpose)
 {
     Formulas *f = formulas(ex);
@@ -151,7 +155,9 @@ const SVal *symex_learn(SymExec *ex, const SVal *v, Known known)
 {
     const SVal *marked = sym_marked(&ex->syms, v, known);
     if (marked != v &&
-        v->name) /* a new symbol: constraints that read its elements need the flags */
+        /* `v` is a new symbol. Use the marked copy, because constraints that read its elements need
+           the validity flags. */
+        v->name)
         state_conditions(ex, marked, known & ~v->known, TO_RECALL);
     else if (marked != v)
         state_conditions(ex, v, known, TO_LEARN);
@@ -176,8 +182,9 @@ const SVal *symex_establish(SymExec *ex, const SVal *v, Known wanted)
     return v;
 }
 
-/* Does not mark the value itself as valid, because the methods that its constraints call are proved
-   only for values that satisfy all constraints. */
+/* The result is not marked as valid, because it satisfies only some of its constraints. The
+   constraints may call methods, and the proofs of those methods apply only to fully valid
+   values. */
 const SVal *symex_partly_valid(SymExec *ex, HType *t, const char *name, uint32_t count)
 {
     SVal *v = ARENA_NEW(ex->syms.arena, SVal);
@@ -291,9 +298,9 @@ static bool is_plain_place(const HExpr *e)
     return e->kind == HX_LOCAL || (e->kind == HX_FIELD && is_plain_place(e->field.base));
 }
 
-/* After a modification, lowered code tests the affected constraints and runs CHECK only if one
-   fails. The value is thus valid on both branches; this marks it so if the solver can confirm
-   it. */
+/* Marks the value that `check` tests as valid, if the solver can confirm it. After a modification,
+   lowered code tests the affected constraints and runs CHECK only if one of them fails. The value
+   is therefore valid afterwards, whether or not CHECK ran. */
 void symex_try_mark_valid(SymExec *ex, HStmt *check)
 {
     if (!symex_is_reachable(ex) || !is_plain_place(check->check.value))

@@ -1,7 +1,7 @@
-/* Decides what the proofs of single methods leave open. Those proofs start from any state that
-   satisfies the laws, so their counterexamples may be unreachable. A property of a method is
-   refuted only by a sequence of calls that begins with a constructor, and is proved if the model
-   checker visits all reachable states without violating it. */
+/* Model checks a system to decide the properties that the proofs of individual methods left open.
+   Those proofs start from any state that satisfies the laws, so their counterexamples may be
+   unreachable. A property is refuted only by a real sequence of calls, starting from a constructor.
+   It is proved if the model checker visits all reachable states without finding a violation. */
 #include "prove/inner.h"
 
 #include "explore/explore.h"
@@ -11,7 +11,7 @@ typedef struct Search {
     Prover *prover;
     HSystem *system;
     Findings findings; /* copies of the unproved findings, updated in place */
-    bool *is_settled;  /* by finding: the search has proved or refuted it */
+    bool *is_settled;  /* indexed by finding: whether the search has proved or refuted it */
 } Search;
 
 /* ---- traces ---------------------------------------------------------------------------------- */
@@ -85,8 +85,9 @@ static bool is_verified(const Exploration *e, const HFunc *f)
     return false;
 }
 
-/* Whether `f` can be called by a method that the search did not try with all arguments. Such a
-   method may call `f` on a modified copy of the state, which need not be a reachable state. */
+/* Whether `f` is reachable from a method that the model checker did not try with all possible
+   arguments. Such a method may call `f` on a modified copy of the state, and that copy need not be
+   a reachable state. */
 static bool is_called_unexplored(Search *s, const Exploration *e, const HFunc *f)
 {
     Prover *p = s->prover;
@@ -192,8 +193,9 @@ static bool has_constructor(const HSystem *s)
     return false;
 }
 
-/* Whether a search of the reachable states can change the finding. It cannot if the property is
-   proved, or if the counterexample is a call of a constructor or shows a bug in the prover. */
+/* Whether searching the reachable states could change the finding's verdict. The search is
+   pointless if the property is already proved, if the counterexample is a constructor call, or if
+   the counterexample reveals a bug in the prover. */
 static bool needs_search(const Finding *f)
 {
     const Property *c = &f->property;

@@ -1,5 +1,6 @@
-/* Computes what a block may modify, down to fields and through calls. When a loop or a call is
-   abstracted, everything else keeps its value, so nobody has to write a `modifies` clause. */
+/* Computes which variables and fields a block may modify, including through calls. When the prover
+   approximates a loop or a call, everything else keeps its value, so users need not write
+   `modifies` clauses. */
 #include "prove/outline.h"
 
 #include "hir/walk.h"
@@ -38,7 +39,8 @@ static void add_write(Finder *f, const Write *w)
     vec_push(f->outlines->arena, &f->found, *w);
 }
 
-/* Adds the parts of the place `w` that a callee modifies through its parameter. */
+/* `w` is passed to a callee as the parameter `p`. Adds the parts of `w` that the callee
+   modifies. */
 static void add_callee_writes(Finder *f, const Write *w, const Parameter *p)
 {
     const Writes *inner = outline_writes(f->outlines, p->fn, &p->fn->body);
@@ -100,8 +102,8 @@ static void note_declarations(void *user, HBlock *b)
     }
 }
 
-/* Returns NULL for a function whose writes are still being computed. Only add_callee_writes can see
-   this, at a recursive call. */
+/* Returns NULL if the writes of `fn` are still being computed. That happens only when
+   add_callee_writes reaches a recursive call. */
 const Writes *outline_writes(Outlines *o, HFunc *fn, HBlock *b)
 {
     Writes *known = map_get(&o->writes, map_key(b));

@@ -1,7 +1,7 @@
-/* Attributes several type errors to one declaration. If a declaration has the wrong type, every use
-   of it is an error. When most uses mismatch, a single error is reported at the declaration, with
-   the uses as secondary locations. Only errors in the declaration's own file count, because
-   mistakes in importing modules are no evidence against a correct module. */
+/* Traces several type errors back to a single declaration. If a declaration has the wrong type,
+   every use of it is an error. So when most uses mismatch, one error is reported at the
+   declaration, with the uses as secondary locations. Only errors in the declaration's own file are
+   considered, so that mistakes in importing modules are not blamed on a correct module. */
 #include "sema/check.h"
 #include "sema/flow.h"
 
@@ -224,9 +224,10 @@ static void count_complaints(Trial *t)
     }
 }
 
-/* Whether the declaration probably caused at least two type errors. That is assumed in three cases:
- * most uses of the declaration are errors; it is a function and several returned values mismatch
- * its result type; or there are errors both in values read from it and in values passed to it. */
+/* Whether the declaration is the likely cause of two or more type errors. It is blamed in three
+   cases. First, most of its uses are errors. Second, it is a function, and several returned values
+   do not match its result type. Third, there are errors both in values read from it and in values
+   passed to it. */
 static bool is_guilty(const Suspect *s)
 {
     if (s->out_bad + s->in_bad < 2)

@@ -132,7 +132,8 @@ static void check_fun(Sema *sm, Def *d)
 typedef struct Suspended {
     ModuleScope scope;
     BodyState work;
-    Def **locals; /* the locals that the names in work.undo were bound to */
+    /* for each entry of work.undo, the local that its name referred to at suspension */
+    Def **locals;
 } Suspended;
 
 /* Suspends checking of the current body in order to check a constant that it depends on. The body's
@@ -268,7 +269,8 @@ static void check_law(Sema *sm, LawInfo *l)
 }
 
 /* Whether the field's default value looks like a protobuf field number, as in `name: String = 1`.
- * An integer on a numeric field, as in `n: UInt64 = 2`, is a valid default and does not count. */
+   Returns false for a numeric field such as `n: UInt64 = 2`, where an integer is a valid
+   default. */
 static bool is_numbered(const FieldInfo *f)
 {
     if (!f->type || f->decl->value->kind != EX_INT)

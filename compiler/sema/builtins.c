@@ -73,7 +73,8 @@ struct BuiltinSig {
     SigType *result;
     bool changes; /* mutates its receiver */
     char need[12];
-    /* `need` applies to the callback's result type U (as in sort_by), not to the elements */
+    /* If true, the type requirement `need` applies to the callback's result type instead of the
+       element type, as in sort_by. */
     bool on_key;
 };
 
@@ -266,9 +267,9 @@ static void add_need(Env *env, Type *t, uint32_t need, const char *what)
         require(env->sm, t, need, env->at, what);
 }
 
-/* Applies the built-in's requirement "strings" or "pairs" by unifying its element type T with
- * String or with a pair. Other requirements can be recorded on a type parameter and checked later,
- * but these two determine the type and must be applied at once. */
+/* If the built-in requires its elements to be strings or pairs, unifies the element type with
+   String or with a pair type. Other requirements can be checked later, but these two affect type
+   inference and must be applied at once. */
 static void apply_shape(Env *env, const BuiltinSig *s, uint16_t b)
 {
     Sema *sm = env->sm;

@@ -7,8 +7,10 @@
 
 /* A name that a module imports from another. */
 typedef struct Import {
-    Sym name;     /* NULL for a wildcard import, `use m.*` */
-    Def *def;     /* a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if unresolved */
+    Sym name; /* NULL for a wildcard import, `use m.*` */
+    /* the imported declaration, which is a DEF_MODULE for `use a.b` and `use a.b as c`; NULL if
+       unresolved */
+    Def *def;
     Module *from; /* NULL if the module was not found */
     UseDecl *use;
     /* the name of the imported declaration; item.sym is NULL if the module itself is imported */
@@ -48,10 +50,12 @@ typedef enum ExpectKind {
 typedef struct Expect {
     ExpectKind kind;
     Type *type;
-    Span because; /* the source of the expectation, shown in the error; lo is 0 if there is none */
+    /* the code that caused this type to be expected, shown in the error; because.lo is 0 if there
+       is none */
+    Span because;
     const char *why; /* the label for `because` */
-    /* the expression is the result of a function body; if it has no value, the flow pass reports
-     * that instead of the type checker */
+    /* True if the expression is the result of a function body. A missing value is then reported by
+       the flow pass, not by the type checker. */
     bool tail;
 } Expect;
 
@@ -86,13 +90,15 @@ typedef struct Body {
     bool in_ensures; /* `result` and `old` are allowed */
     /* the frame of the loop whose invariant is being checked, or NULL */
     const Frame *invariant_frame;
-    VEC(Expr *) field_lookalikes; /* each `x = e` that declares x although `this` has a field x */
+    /* Statements `x = e` that declare a local x while `this` has a field x. The user may have meant
+       `this.x = e`. */
+    VEC(Expr *) field_lookalikes;
     bool temporal, two_state; /* whether the body contains `eventually` and `old`, respectively */
     uint32_t errors;          /* number of errors before this body was checked */
 } Body;
 
-/* A requirement on a type, such as being ordered. The type is a type parameter, or has not been
- * inferred yet. */
+/* A requirement on a type, such as being ordered, whose check is postponed because the type is a
+   type parameter or has not been inferred yet. */
 typedef struct Need {
     Type *type;
     uint32_t need; /* a NEED_* */
@@ -104,14 +110,14 @@ typedef struct Need {
 typedef struct GenericUse {
     Def *def; /* DEF_FUN, DEF_GENE, DEF_TRAIT */
     Def *const *params;
-    Type **args; /* free of type variables once all bodies are checked */
+    Type **args; /* the type arguments; fully inferred once all bodies are checked */
     uint32_t n;
     Span at;
     const FunInfo *in; /* the body that contains the use, or NULL */
 } GenericUse;
 
-/* A function that is called but not declared. All its calls share one error, which suggests the
-   signature that they imply. */
+/* A function that is called but never declared. A single error covers all its calls, and suggests a
+   signature inferred from them. */
 typedef struct Undeclared {
     Sym name;
     Span at;
@@ -127,7 +133,8 @@ typedef struct Undeclared {
 typedef struct Complaint {
     Diag *diag;
     VEC(Def *) about; /* declarations that determine the types in the error */
-    Span because;     /* the declaration that expects a different type; lo is 0 if none */
+    /* the declaration that expects a different type; because.lo is 0 if there is none */
+    Span because;
     bool done;
 } Complaint;
 
@@ -194,8 +201,8 @@ typedef struct Sema {
 /* ---- scope.c: visible names ---------------------------------------------------------------- */
 Slot *slot_of(Sema *sm, Sym name);
 Def *def_new(Sema *sm, DefKind kind, Name name);
-/* Creates a DEF_LOCAL in the current body. After scope_bind, the local is visible until scope_leave
-   is called with an earlier mark. */
+/* Creates a DEF_LOCAL in the current body. The local becomes visible when it is passed to
+   scope_bind, and remains visible until scope_leave closes its scope. */
 Def *local_new(Sema *sm, Name name, Type *type, bool is_param, bool is_mut);
 uint32_t scope_enter(Sema *sm);
 void scope_bind(Sema *sm, Sym name, Def *d);
@@ -249,16 +256,18 @@ bool expand_idiom(Sema *sm, Expr *e);
 
 /* ---- resolve.c: paths in expressions and patterns ------------------------------------------ */
 typedef struct Target {
-    Def *def; /* module, type, variant, function, const; NULL for a built-in type */
+    /* the module, type, variant, function or constant that the path names; NULL for a built-in
+       type */
+    Def *def;
     /* if the path names a type, that type; omitted type arguments are fresh type variables */
     Type *type;
 } Target;
 /* Resolves the first `n` segments to a module or type. On failure, returns false without reporting
    an error. */
 bool resolve_prefix(Sema *sm, const Path *p, uint32_t n, Target *out);
-/* Returns the module with the full name `name`, or NULL. An import may be the only reason that the
-   module was loaded, so one import of the module is marked as used. `item` is the name that follows
-   the module in the path, or NULL. */
+/* Returns the module with the full name `name`, or NULL. Also marks one import of that module as
+   used, because without the import the module might not be loaded at all. `item` is the name that
+   follows the module in the path, or NULL. */
 Module *use_module(Sema *sm, Sym name, Sym item);
 /* Resolves the whole path into *out. If the path names a member of a built-in type or type
  * parameter, only the type is resolved, and the caller must look up the member. Returns false after
@@ -269,11 +278,11 @@ bool resolve_path(Sema *sm, const Path *p, Target *out);
 bool report_two_meanings(Sema *sm, const Path *p);
 /* Like resolve_path, but *out already contains the resolved prefix. */
 bool resolve_last(Sema *sm, const Path *p, Target *out);
-/* For a path that names one declaration with dots in its name: returns a copy of the last segment
-   whose span covers the whole path. */
+/* Given a path that names a single declaration with dots in its name, returns a copy of the path's
+   last segment, with its span widened to cover the whole path. */
 PathSeg whole_name(const Path *p);
-/* Looks up the variant `name` of a gene. If the gene is not itself an enumeration with that
- * variant, searches the enumerations of its fields, and sets *ambiguous if several have it. */
+/* Looks up the variant `name` in a gene. If the gene itself has no such variant, searches the
+   enumerations of its fields. Sets *ambiguous if more than one of them has the variant. */
 VariantInfo *gene_variant(Def *gene, Sym name, bool *ambiguous);
 /* Converts the expression `a.b.c` to a path. Returns false if `a` is a value or unknown. */
 bool chain_path(Sema *sm, const Expr *e, Path *out);
@@ -281,7 +290,8 @@ bool chain_path(Sema *sm, const Expr *e, Path *out);
 Type *instantiate(Sema *sm, Def *type_def, Span at);
 
 /* ---- decls.c, signatures.c, traits.c, cycles.c, generics.c --------------------------------- */
-typedef struct Impl { /* `impl Trait { … }` in a type, `impl Trait for X { … }` */
+/* an `impl Trait { … }` inside a type, or a separate `impl Trait for X { … }` */
+typedef struct Impl {
     ImplDecl *decl;
     Def *target;
     Module *module;
@@ -375,8 +385,8 @@ void check_literal_range(Sema *sm, Expr *e);
 Type *check_builtin_static(Sema *sm, Expr *e, Type *t, Name name, bool *found);
 void builtins_init(Sema *sm);
 const char *builtin_name(Builtin b);
-/* Checks a call of the trait method `m`, which comes from the bound of a type parameter or is a
-   default method that `self` inherits. */
+/* Checks a call of the trait method `m` on the type `self`. Either `self` is a type parameter
+   bounded by the trait, or it inherits `m` as a default method. */
 Type *call_trait(Sema *sm, Expr *e, Def *m, Type *self);
 const char *suggest_builtin_method(Sema *sm, Sym name, const Type *t);
 
@@ -389,12 +399,13 @@ bool is_undeclared_result(Sema *sm, Type *var);
 Type *unknown_name(Sema *sm, Expr *e, Name name);
 void report_open(Sema *sm, Expr *base, Type *var, Name member);
 Def *this_field(Sema *sm, Sym name); /* returns the field `name` of `this`, or NULL */
-/* If `at` is in the value of one of Body.field_lookalikes, adds the fix `this.x = e` to `d` and
-   returns true. */
+/* Handles an error caused by writing `x = e` where `this.x = e` was meant (see
+   Body.field_lookalikes). If `at` lies within such an `e`, adds that fix to `d` and returns
+   true. */
 bool explain_missing_this(Sema *sm, Diag *d, Span at);
 Def *import_anyway(Sema *sm, Name name);
-/* Adds a note with the DOL equivalent of `name` from another language. Returns false if there is
-   none. */
+/* If `name` comes from another programming language, adds a note to `d` that gives the DOL
+   equivalent. Returns false if no equivalent is known. */
 bool explain_elsewhere(Sema *sm, Diag *d, ElsewherePlace where, Sym name, Span at);
 /* Reports that the built-in type or type parameter in `T::name` has no member of this name. */
 void report_no_static(Sema *sm, Type *t, Name name);
@@ -403,8 +414,8 @@ void report_no_static(Sema *sm, Type *t, Name name);
 const Elsewhere *method_elsewhere(Sema *sm, Sym name, Type *t);
 bool reported_before(Sema *sm, Name name);
 void note_reported(Sema *sm, Sym name, Diag *d);
-/* Whether a syntax error may have dropped members of the type, in which case missing members are
-   not reported. */
+/* Whether a syntax error may have caused members of the type to be lost. If so, "no such member"
+   errors are suppressed. */
 bool is_broken(const Def *type);
 bool reported_member(Sema *sm, const Def *owner, Name name);
 void note_member(Sema *sm, const Def *owner, Name name, Diag *d);

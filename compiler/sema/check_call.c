@@ -69,8 +69,8 @@ static void record(Sema *sm, Expr *e, CallTarget *t)
 
 /* ---- functions ----------------------------------------------------------------------------- */
 
-/* Returns the type arguments of a call: those of the owner, then those of the function, explicit or
-   inferred. */
+/* Returns the type arguments of a call: first those of the type that owns the function, then the
+   function's own, whether explicit or inferred. */
 static Type **type_args(Sema *sm, Expr *e, FunInfo *f, Type *owner, const PathSeg *seg)
 {
     uint32_t n = f->tparams.len, from_owner = owner ? owner->args.len : 0;
@@ -357,8 +357,8 @@ static bool declares(const Type *t, Sym name)
            (map_get(&info->statics, map_key(name)) || map_get(&info->members, map_key(name)));
 }
 
-/* Reports a method call with type arguments, such as `text.parse::<i64>()`. It arrives here as a
- * path, because the parser cannot tell it from `a.b::C`. */
+/* Reports an error for a method call with type arguments, such as `text.parse::<i64>()`. The call
+   is parsed as a path, because the parser cannot distinguish it from `a.b::C`. */
 static Type *typed_method(Sema *sm, Expr *e, const Path *p, const PathSeg *last)
 {
     Span arguments = {last->name.span.hi, e->call.callee->span.hi};
@@ -413,8 +413,8 @@ static Type *call_path(Sema *sm, Expr *e, Type *hint)
 
 /* ---- methods ------------------------------------------------------------------------------- */
 
-/* Checks a call of a trait method that comes from the bound of a type parameter, or that the type
-   inherits as a default method. */
+/* Checks a call of a trait method. The receiver is either a type parameter bounded by the trait, or
+   a type that inherits the method's default implementation. */
 Type *call_trait(Sema *sm, Expr *e, Def *m, Type *self)
 {
     CallKind kind = self->kind == TY_PARAM ? CALL_TRAIT : CALL_METHOD;

@@ -200,7 +200,8 @@ static void mark_read(Sema *sm, Def *local)
 static Type *name_is(Sema *sm, Expr *e, Def *d, Type *t)
 {
     e->name.def = d;
-    if (expr_is_bare(e)) /* resolve.c records the references of longer paths */
+    /* For a path with several segments, resolve.c has already recorded the reference. */
+    if (expr_is_bare(e))
         add_ref(sm, e->name.name.span, d);
     set_type(sm, e, t);
     return t;
@@ -288,8 +289,8 @@ static Type *def_value(Sema *sm, Expr *e, Def *d)
     }
 }
 
-/* Checks a variant of the enumeration type `t` that is used without arguments, and returns `t`.
-   Reports an error if the variant has a payload. */
+/* Checks a use of the variant `v` without arguments, and returns its enumeration type `t`. Reports
+   an error if the variant requires a payload. */
 static Type *variant_value(Sema *sm, Expr *e, VariantInfo *v, Type *t)
 {
     if (v->fields.len) {

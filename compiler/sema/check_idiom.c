@@ -1,6 +1,6 @@
-/* Idiom brackets. `[| f a b |]` applies f to the contents of the Options or Results a and b; if one
-   is None or Err, the first such value is the result. The expression is desugared to
-   `a.and_then(|x| b.map(|y| f(x, y)))`, which is then checked. */
+/* Checks idiom brackets. `[| f a b |]` takes two Options or Results, a and b, and applies f to
+   their contents. If either is None or Err, the first such value is the result. The expression is
+   desugared to `a.and_then(|x| b.map(|y| f(x, y)))`, which is then checked. */
 #include "sema/check.h"
 
 enum { MAX_ARGUMENTS = 16 };

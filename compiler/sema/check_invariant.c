@@ -2,7 +2,8 @@
 #include "sema/check.h"
 #include "sema/flow.h"
 
-/* A search for the first use of a local that is declared in the source range `declared`. */
+/* The state of a search for the first use of any local declared within the source range
+   `declared`. */
 typedef struct UseSearch {
     Span declared;
     const Expr *found;
@@ -27,8 +28,9 @@ static const Expr *first_use(Expr *e, Span declared)
     return s.found;
 }
 
-/* Only the variable of a half-open range has a value after the last iteration, where the invariants
-   are checked once more. */
+/* Reports an error if the invariant uses the loop variable, unless the loop is over a half-open
+   range. Invariants are checked once more after the last iteration, and only a half-open range
+   gives the variable a value at that point. */
 static void check_loop_variable(Sema *sm, const Expr *loop, Expr *invariant)
 {
     const Expr *seq = loop->for_.seq;

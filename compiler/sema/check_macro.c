@@ -63,8 +63,8 @@ static void add_value(Sema *sm, Format *f, Expr *value)
     f->sum = concat(sm, f->call->span, f->sum, to_text(sm, value));
 }
 
-/* Locates the placeholder text `s` in the source file. Returns NULL if it is not found verbatim,
-   because it contains escapes. */
+/* Locates the placeholder text `s` in the source file. Returns NULL if the text does not appear
+   verbatim, which happens when it contains escapes. */
 static const char *in_source(const SourceFile *file, Format *f, const char *s, size_t n)
 {
     const char *end = file->text + (f->text->span.hi - file->base);

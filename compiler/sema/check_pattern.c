@@ -345,8 +345,8 @@ static void ctor_pattern(Sema *sm, Pat *p, Type *t)
         variant_args(sm, p, v, own);
 }
 
-/* Checks a plain name pattern: a variant if the matched type has one with that name, otherwise a
-   new local. */
+/* Checks a pattern that is a plain name. If the matched type has a variant with that name, the
+   pattern matches the variant. Otherwise it binds a new local. */
 static void name_pattern(Sema *sm, Pat *p, Type *t)
 {
     Name name = p->name;

@@ -1,5 +1,5 @@
-/* Checks record literals: of genes, of variants with named fields, and of a system inside its own
-   `provides` functions. */
+/* Checks record literals. A record literal can construct a gene, a variant with named fields, or a
+   system (within that system's `provides` functions). */
 #include "sema/check.h"
 
 typedef struct Made {
@@ -44,10 +44,10 @@ static bool may_build_system(const Sema *sm, const Def *system)
     return b->owner == system && b->fun->decl && (b->fun->decl->flags & FUN_PROVIDES);
 }
 
-/* Returns the type of a record literal, given the type that its name resolves to (`written`) and
- * the expected type (`wanted`). If the name has no explicit type arguments, they are taken from
- * `wanted`. This applies inside a generic gene too, where the bare name would otherwise mean the
- * gene with its own type parameters. */
+/* Returns the type of a record literal. `written` is the type that the literal's name resolves to,
+   and `wanted` is the expected type. If the name has no explicit type arguments, they are taken
+   from `wanted`. This also applies inside a generic gene, where the bare name normally implies the
+   gene's own type parameters. */
 static Type *wanted_instance(Sema *sm, const Path *path, Type *written, Type *wanted)
 {
     bool same = unify(sm, wanted, written);
@@ -159,7 +159,7 @@ static Expr *shorthand(Sema *sm, Name name)
 static uint32_t find_field(const Made *m, Sym name, uint32_t guess)
 {
     if (guess < m->n && m->fields[guess].name == name)
-        return guess; /* most literals list the fields in declaration order */
+        return guess; /* Fast path: most literals list their fields in declaration order. */
     for (uint32_t i = 0; i < m->n; i++)
         if (m->fields[i].name == name)
             return i;
@@ -279,8 +279,9 @@ static void check_missing(Sema *sm, Expr *e, const Made *m, const bool *seen, bo
                 diag_note(sm->d, d, "missing: %s", list.data);
         }
     } else if (n && !(unknown && n == 1) && !e->incomplete) {
-        /* Not reached if exactly one field is missing and some field is unknown: that is probably a
-         * typo, and the unknown field has been reported. */
+        /* The condition above skips this report if exactly one field is missing and the literal
+           also names an unknown field. That is probably a single typo, which has already been
+           reported. */
         Diag *d = diag_add(sm->d, DIAG_MISSING_FIELDS, e->record.path.span, m->name,
                            n == 1 ? "" : "s", list.data);
         if (m->def->kind != DEF_VARIANT)

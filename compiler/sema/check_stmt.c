@@ -77,7 +77,8 @@ Type *check_block(Sema *sm, Expr *e, const Expect *x)
     return t;
 }
 
-/* Checks the body of a branch or arm. There, `{}` is an empty block unless a Map is expected. */
+/* Checks the body of an `if` branch or a `match` arm. In that position, `{}` means an empty map if
+   a Map is expected, and an empty block otherwise. */
 static Type *check_branch(Sema *sm, Expr *e, const Expect *x)
 {
     bool map = x->type && x->kind != WANT_NOTHING && type_resolve(x->type)->kind == TY_MAP;
@@ -136,8 +137,8 @@ static Type *check_condition(Sema *sm, Expr *cond)
     return check_want(sm, cond, type_basic(sm->tt, TY_BOOL), (Span){0, 0}, NULL);
 }
 
-/* Reports the Swift-style `if let v = x` on an Option or Result. In DOL, a plain name also matches
-   None and Err. */
+/* Reports the Swift-style `if let v = x` where `x` is an Option or Result. In DOL, the pattern `v`
+   does not unwrap `x`: it matches every value, including None and Err. */
 static void check_if_pattern(Sema *sm, const Pat *pat, const Type *t)
 {
     bool all = pat->kind == PAT_NAME && pat->def && pat->def->kind == DEF_LOCAL;
@@ -396,7 +397,8 @@ static Type *check_return(Sema *sm, Expr *e)
     if (v && r->kind == TY_UNIT) {
         Type *t = type_resolve(check_any(sm, v, r));
         const FunDecl *fun = sm->work.body->fun->decl;
-        /* if the signature has a syntax error, a declared result type may not have been parsed */
+        /* A syntax error in the signature may have made the parser skip the declared result
+           type. */
         bool lost = fun && (fun->flags & FUN_BROKEN);
         if (t->kind != TY_UNIT && t->kind != TY_NEVER && !is_error(t) && !lost) {
             Diag *d = diag_add(sm->d, DIAG_RETURN_VALUE, v->span, type_name(sm->tt, t));

@@ -2,9 +2,10 @@
 #include "sema/check.h"
 
 typedef struct Step {
-    Def *def; /* a gene, system or inline enumeration; or a constant, a function, or a field
-                 with a default */
-    Span at;  /* location of the field or use through which `def` was reached */
+    /* In the search for recursive types: a gene, system or inline enumeration. In the search for
+       cyclic constants: a constant, a function, or a field with a default. */
+    Def *def;
+    Span at; /* location of the field or use through which `def` was reached */
 } Step;
 
 typedef struct Walk {
@@ -163,7 +164,8 @@ void check_cycles(Sema *sm)
         Def *d = (Def *)(uintptr_t)w.serial.entries[i].key;
         if (type_flat_size(sm->tt, d->type) > sm->s->limits.type_size) {
             diag_add(sm->d, DIAG_TYPE_SIZE, d->span, d->name->text, sm->s->limits.type_size);
-            /* report only this type; all types that contain it are too large for the same reason */
+            /* Stop at the first oversized type. The types that contain it would only repeat the
+               same error. */
             return;
         }
     }
@@ -184,8 +186,8 @@ static void visit_body(Walk *w, const FunInfo *f)
     }
 }
 
-/* Returns the body that computes the value of `d`. For a field, that is its default, not its
-   `where` clause. */
+/* Returns the body that computes the value of `d`. If `d` is a field, this is the field's default
+   expression, not its `where` clause. */
 static const FunInfo *value_of(const Def *d)
 {
     switch ((int)d->kind) {

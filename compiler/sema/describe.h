@@ -11,10 +11,11 @@ static inline const char *sym_text(Sym s)
 }
 
 const char *def_kind_word(const Def *d); /* "gene", "field", … */
-/* Returns the modifiers before "fun": "extern effect ", "atomic ", "". */
+/* Returns the modifiers that precede the keyword `fun`, for example "extern effect " or "atomic ".
+   Returns "" if there are none. */
 const char *fun_modifiers(const FunDecl *f);
-/* Returns the declaration on one line: "fun open() -> UInt64", "has price: UInt64", "x: Int64". The
-   string is allocated in `a`. */
+/* Formats the declaration as one line, for example "fun open() -> UInt64" or "has price: UInt64".
+   The string is allocated in `a`. */
 const char *def_signature(Arena *a, const Program *p, const Def *d);
 /* Describes the function's effects like effects_text, and adds whether it mutates `this`. The
    string is allocated in `a`. */

@@ -1,13 +1,14 @@
-/* Checks `evolves G @ new > old`. The source declares only one of the two versions of G; the other
-   is derived from it. `migrate` is checked as a function from the old version, its parameter `old`,
-   to the new one. */
+/* Checks `evolves G @ new > old`. The source code declares only one of the two versions of the gene
+   G, so the checker derives the other version. The `migrate` block is checked as a function that
+   takes the old version, in a parameter named `old`, and returns the new version. */
 #include "sema/check.h"
 
 typedef struct Evolution {
     Def *def;
     EvolvesDecl *decl;
     Def *target;
-    bool declares_new; /* the declaration of the gene is the new version */
+    /* true if the source code declares the new version of the gene, false if the old */
+    bool declares_new;
 } Evolution;
 
 bool version_same(Version a, Version b)
@@ -40,7 +41,8 @@ Name evolve_item_name(const EvolveItem *it)
     }
 }
 
-/* Returns the field or method called `name`, or NULL for any other kind of member. */
+/* Returns the field or method of `d` called `name`, or NULL if there is none. Other kinds of
+   member, such as constraints, are not searched. */
 static Def *named_member(const Def *d, Sym name)
 {
     const Map *members = d->kind == DEF_TRAIT ? &d->trait->members : &d->info->members;
@@ -91,8 +93,9 @@ static Def *find_type(Sema *sm, const Path *p)
     return NULL;
 }
 
-/* Whether the declaration is the new version, judging by its version number or, failing that, by
-   its members. */
+/* Whether the gene as declared in the source code is the evolution's new version. The gene's
+   version number decides. If that number matches neither version, the answer depends on whether the
+   gene has the members that the evolution adds or removes. */
 static bool declares_new(const Evolution *ev)
 {
     Version v = def_version(ev->target);
@@ -111,8 +114,8 @@ static bool declares_new(const Evolution *ev)
     return true;
 }
 
-/* Whether the evolution's old or new version is the version that the source declares. Only then can
- * the evolution be checked against the declaration. */
+/* Whether the evolution starts or ends at the declared version of the gene, or the gene declares no
+   version. Other evolutions cannot be checked against the gene's declaration. */
 static bool is_adjacent(const Evolution *ev)
 {
     Version v = def_version(ev->target);
@@ -176,10 +179,9 @@ static void copy_field(Sema *sm, Def *d, const FieldInfo *from, FieldDecl *decl)
     map_put(sm->a, &info->members, map_key(f->name), f->def);
 }
 
-/* Builds the version of the gene that the source does not declare. If the old version is declared,
- * the evolution's additions and removals are applied to its fields; if the new one is, they are
- * undone. Undoing cannot restore removed fields, because their types are unknown, so they are left
- * out. */
+/* Builds the version of the gene that the source code does not declare. Given the old version, it
+   applies the evolution's additions and removals. Given the new version, it reverses them. In the
+   second case the removed fields are left out, because their types are unknown. */
 static Def *other_version(Sema *sm, const Evolution *ev)
 {
     Version v = ev->declares_new ? ev->decl->from : ev->decl->to;
@@ -261,8 +263,8 @@ static bool is_plain_record(const Def *d)
     return d->kind == DEF_GENE && d->info->kind == GENE_RECORD && !d->type->args.len;
 }
 
-/* For `evolves A > B`, reports each `removes` item that names a member that A (`source`) does not
-   have. */
+/* Checks the `removes` items of `evolves A > B`, and reports any member that does not exist in A.
+   `source` is A. */
 static void compare_source(Sema *sm, const Evolution *ev, Def *source)
 {
     Evolution old = {.def = ev->def, .decl = ev->decl, .target = source};
@@ -281,8 +283,8 @@ static void check_into(Sema *sm, Evolution *ev, EvolvesInfo *info)
         return;
     ev->decl->from = def_version(source);
     ev->declares_new = true;
-    /* Check that the new version is higher only if A declares a version itself, instead of
-     * inheriting its module's. */
+    /* The new version number must be higher than A's. Skip this check if A merely inherits its
+       version number from its module. */
     if (source->decl && source->decl->type->version.span.lo)
         check_order(sm, ev->decl);
     compare_source(sm, ev, source);

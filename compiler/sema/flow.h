@@ -39,13 +39,14 @@ void flow_roots(Program *p, FlowRootFn *f, void *user);
 void flow_module_roots(Program *p, Module *m, uint32_t first_fun, FlowRootFn *f, void *user);
 
 typedef void FlowExprFn(void *user, Expr *child);
-/* Calls `f` for the direct children of `e` in evaluation order. Closure bodies count as children;
-   declarations inside blocks do not, because their functions are separate roots. */
+/* Calls `f` for each direct child of `e`, in evaluation order. The body of a closure is a child. A
+   function declared inside a block is not, because flow_roots visits it separately. */
 void flow_children(Expr *e, FlowExprFn *f, void *user);
 
 typedef void FlowBindFn(void *user, Def *local, Pat *pat);
-/* Calls `f` for every name that a pattern binds, left to right; `pat` is the PAT_NAME, or the
-   struct pattern of a shorthand field. */
+/* Calls `f` for every name that the pattern binds, from left to right. `f` receives the PAT_NAME
+   node that binds the name. A shorthand field, as in `Point { x }`, has no such node, so `f`
+   receives the enclosing struct pattern. */
 void flow_pattern_names(Pat *pat, FlowBindFn *f, void *user);
 
 /* Returns the callee of a resolved call, or NULL for built-ins, constructors and function

@@ -154,7 +154,8 @@ static void walk_jump(Walk *w, Expr *e)
     memset(w->set, 1, w->count);
 }
 
-/* Walks an expression that may not be executed, so its assignments do not count afterwards. */
+/* Walks an expression that may be skipped at run time. Afterwards it restores the previous state,
+   because assignments inside the expression are not guaranteed to happen. */
 static void walk_maybe(Walk *w, Expr *e)
 {
     bool *before = state_copy(w);

@@ -27,8 +27,8 @@ static void set_alias(Program *p, Def *local, const Place *place)
     *local->local->place = *place;
 }
 
-/* Binds `local` to the value of `init`. If `own` is set, the local is an independent value even if
-   `init` copies a place. */
+/* Classifies `local`, which is initialised with `init`, as an independent value or as a copy of
+   existing storage. If `own` is set, the local is always classified as independent. */
 static void bind_value(Def *local, Expr *init, bool own)
 {
     bool copy = init && gives_copy(init);
@@ -58,8 +58,8 @@ void bind_let(Program *p, Expr *e)
             set_alias(p, local, &place);
             return;
         }
-        /* `mut x = e` is error E0517 if `e` is not a mutable place. Count a read of x, so that it
-         * is not also reported as unused. */
+        /* We get here if the `e` in `mut x = e` is not mutable, which is error E0517. Record a read
+           of `x` to avoid an additional "unused variable" warning. */
         local->local->reads += gives_copy(e->let.init);
     }
     bind_value(local, e->let.init, e->let.is_mut);
@@ -87,7 +87,7 @@ typedef struct PatternBind {
     Place subject;
     Pat *whole;
     bool all_mut;
-    bool copy; /* the subject is a copy of a place */
+    bool copy; /* the matched value is a copy of a variable, field or element */
 } PatternBind;
 
 static void bind_name(void *user, Def *local, Pat *pat)
@@ -110,8 +110,8 @@ static void bind_names_of(Program *p, Pat *pat, Place subject, bool all_mut)
     flow_pattern_names(pat, bind_name, &b);
 }
 
-/* Binds the names in `(a, b) = (x, y)` element by element, because one element may be a fresh value
-   and another a copy of a place. */
+/* Binds the names in `(a, b) = (x, y)` one element at a time. The elements may be classified
+   differently: `x` may be a newly computed value while `y` is a copy of a variable. */
 static void bind_tuple(Program *p, const Expr *subject, Pat *pat)
 {
     for (uint32_t i = 0; i < pat->ctor.args.len; i++) {

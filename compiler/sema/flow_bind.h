@@ -1,12 +1,13 @@
-/* Classifies each local as an independent value, a copy of a place, or an alias of a place. */
+/* Classifies each local variable as an independent value, a copy of a place, or an alias of a
+   place. A place is a storage location, such as `x`, `x.f` or `xs[i]`. */
 #ifndef DOLC_SEMA_FLOW_BIND_H
 #define DOLC_SEMA_FLOW_BIND_H
 
 #include "sema/flow_place.h"
 
-/* These functions set LocalInfo.is_alias, is_fresh and place for the names that a `let`, an
-   assignment, a `for`, a pattern or a parameter binds. Each must be called before the scope of
-   those names is visited. */
+/* Each of these functions classifies the names bound by one construct: a `let`, an assignment, a
+   `for`, a pattern or a parameter. It sets `is_alias`, `is_fresh` and `place` in their LocalInfo.
+   Call it before visiting any code that can use those names. */
 void bind_let(Program *p, Expr *e);
 void bind_assign(Program *p, Expr *e);
 void bind_for(Program *p, Expr *e);

@@ -54,7 +54,7 @@ static bool in_system(const Collect *c)
     return c->body->owner && c->body->owner->kind == DEF_SYSTEM;
 }
 
-/* Records that the body mutates the place or a part of it. */
+/* Records that the current body mutates all or part of the storage location `p`. */
 static void write_place(Collect *c, const Place *p, Span at)
 {
     if (p->root == PLACE_GLOBAL) {
@@ -271,8 +271,9 @@ static bool is_comparison(BinaryOp op)
     return op >= OP_EQ && op <= OP_GE;
 }
 
-/* Returns the effects of an arithmetic operation with result type `t`. A gene that wraps a number
-   has the effects of that number, plus those of checking the gene's constraints. */
+/* Returns the effects of an arithmetic operation with result type `t`. If `t` is a gene that wraps
+   a number, the effects are the same as for the wrapped type, except that checking the gene's
+   constraints may also trap. */
 static uint32_t arithmetic_effect(Type *t)
 {
     t = t ? type_resolve(t) : NULL;
@@ -333,7 +334,8 @@ static void walk_name(Collect *c, Expr *e)
     if (!d || d->kind == DEF_LOCAL) {
         return;
     }
-    if (d->kind == DEF_FUN) { /* used as a value, so any indirect call may reach it */
+    /* the function is used as a value, so any indirect call may invoke it */
+    if (d->kind == DEF_FUN) {
         FlowFun *node = c->node;
         c->node = c->values;
         call_function(c, d->fun, NULL, e->span);
@@ -590,7 +592,8 @@ static bool may_repeat_keys(const Expr *map)
     return false;
 }
 
-/* Naming a case constructs a value, which may violate a constraint. `named` may be NULL. */
+/* If `named` is a variant of a type with constraints, records that `e` may trap, because evaluating
+   the variant's name constructs a value and checks the constraints. `named` may be NULL. */
 static void note_variant(Collect *c, const Def *named, const Expr *e)
 {
     if (named && named->kind == DEF_VARIANT && has_constraints(e)) {

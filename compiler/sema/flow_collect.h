@@ -23,10 +23,10 @@ typedef struct Collect {
     /* whether to run the checks of flow_topics.h, which apply only to user-written bodies */
     bool asks;
     bool broken;            /* the body has syntax errors */
-    bool idle;              /* also collect statements that have no effect */
+    bool idle;              /* whether to collect the statements that have no effect in `idlers` */
     bool changes;           /* the body has an assignment or a possibly mutating call */
     bool methods;           /* the body calls a method that may mutate its receiver */
-    VEC(FlowFun *) called;  /* nodes that have callers, in the order of their first calls */
+    VEC(FlowFun *) called;  /* every node that has a caller, ordered by when it was first called */
     VEC(Def *) unset;       /* locals of the body declared without an initialiser */
     VEC(Expr *) invariants; /* the loop invariants of the body */
     VEC(IdleStatement) idlers;
@@ -34,10 +34,12 @@ typedef struct Collect {
     Lint lint;
 } Collect;
 
-/* Walks one body: classifies its locals (flow_bind.h), adds its effects and calls to `node`, and
- * records its mutations of `this` in `fun`. Returns true if the body mutates something, so that
- * places_root must check it. A result of false with c->methods set means that this is not known
- * yet: it depends on whether a called method mutates its receiver. */
+/* Walks one body. Classifies its locals (see flow_bind.h), adds its effects and calls to `node`,
+   and records in `fun` how it mutates `this`.
+
+   Returns true if the body mutates something and must therefore be checked by places_root. If the
+   result is false but c->methods is set, the body calls methods that may later turn out to mutate
+   their receiver. */
 bool collect_body(Collect *c, FunInfo *fun, FlowFun *node, const FlowRoot *root);
 /* Whether a gene or system declares a law, or implements a trait that does. */
 bool flow_has_laws(const TypeInfo *info);

@@ -26,8 +26,8 @@ static void enqueue(Pass *p, FlowFun *f)
     }
 }
 
-/* Returns the effects of a function, including those of the laws that are checked when it
-   returns. */
+/* Returns the effects of a function. Adds EFF_TRAPS if the laws of its system are checked when the
+   function returns, because that check can fail. */
 static uint32_t with_laws(const FlowFun *f)
 {
     const FunInfo *fun = f->fun;
@@ -44,7 +44,8 @@ static uint32_t through(const FlowFun *callee, const Edge *e)
     const FunInfo *fun = callee->fun;
     bool method_of_system = fun && fun->owner && fun->owner->kind == DEF_SYSTEM;
     if (e->kind == EDGE_CALL && method_of_system) {
-        effects &= ~(uint32_t)(EFF_READS | EFF_WRITES); /* the receiver is local to the caller */
+        /* the system is a local variable of the caller, so no outside state is touched */
+        effects &= ~(uint32_t)(EFF_READS | EFF_WRITES);
     }
     if (fun && fun->decl && fun->decl->requires.len) {
         effects |= EFF_TRAPS;

@@ -6,8 +6,8 @@
 #include <string.h>
 
 enum {
-    MATCH_FUEL = 2000000,   /* maximum row visits for one match */
-    RUN_FUEL = 60000000,    /* maximum row visits for a whole run */
+    MATCH_FUEL = 2000000,   /* work limit for one match, in pattern matrix rows visited */
+    RUN_FUEL = 60000000,    /* the same limit for all matches together */
     SCRATCH_KEPT = 1 << 20, /* size in bytes above which the scratch memory is freed */
     NAMED_IN_MESSAGE = 4,
     ARMS_IN_FIX = 16,
@@ -39,8 +39,8 @@ static void check_done(Exhaust *p, const MatchCheck *c)
     p->fuel -= given - c->fuel;
 }
 
-/* Returns a list like "`A`, `B` and `C`", with at most NAMED_IN_MESSAGE patterns, or "every value"
-   if no pattern but `_` describes what is missing. */
+/* Formats the missing patterns for a diagnostic, as in "`A`, `B` and `C`". Lists at most
+   NAMED_IN_MESSAGE patterns. Returns "every value" if the missing pattern is just `_`. */
 static const char *name_missing(Exhaust *p, const MatchCheck *c)
 {
     if (c->witnesses.len == 1 && !strcmp(c->witnesses.data[0], "_")) {

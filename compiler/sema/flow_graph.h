@@ -4,9 +4,9 @@
 
 #include "sema/flow_place.h"
 
-/* EFFECT_BITS is the number of bits in a set of Effect flags. The effects in the lowest CAUSE_BITS
- * bits are forbidden in some contexts, such as constraints. For each of those, the operation that
- * causes it is recorded for use in diagnostics. */
+/* EFFECT_BITS is the number of Effect flags. The lowest CAUSE_BITS flags are effects that are
+   forbidden in some contexts, such as constraints. For these flags the analysis also records which
+   operation caused the effect, so that a diagnostic can point to it. */
 enum { EFFECT_BITS = 6, CAUSE_BITS = 4 };
 
 /* The cause of an effect: an operation at `at`, or a call of `via` at that location. */
@@ -31,7 +31,8 @@ typedef struct Edge {
 } Edge;
 
 typedef struct FlowFun {
-    /* NULL if the node represents a contract clause, or all functions used as values */
+    /* NULL for a contract clause, and for the shared node that represents all functions used as
+       values */
     FunInfo *fun;
     Edge *callers; /* only valid while the fixpoint iteration runs */
     Cause *causes; /* CAUSE_BITS elements, or NULL if no cause is recorded */
@@ -39,7 +40,8 @@ typedef struct FlowFun {
     bool queued;
 } FlowFun;
 
-/* Returns the bit of a state field in FunInfo.writes. */
+/* Returns the mask that represents state field number `field` in FunInfo.writes. Fields 63 and
+   above share the top bit. */
 static inline uint64_t state_bit(uint32_t field)
 {
     return UINT64_C(1) << (field < 63 ? field : 63);

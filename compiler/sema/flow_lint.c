@@ -32,7 +32,7 @@ static void check_local(Lint *p, const Def *d)
     }
     bool is_element = !l->is_param && !l->init; /* bound by a loop or a pattern */
     if (is_element ? l->writes > 0 : l->in_part && !l->is_fresh) {
-        return; /* not reported as unused, because the mutation is reported as a lost update */
+        return; /* the lost-update check already reports this variable */
     }
     if (l->is_param) {
         if (l->is_mut || p->root->fun->trait_method || l->level > 0 || !p->root->fun->decl) {
@@ -82,8 +82,8 @@ static void hide(Lint *p, Def *d)
     p->visible[d->name->id] = d;
 }
 
-/* Adds the local `d` to the scope. `from` is the local that its value is derived from, or NULL.
- * Shadowing `from` is deliberate and causes no warning. */
+/* Adds the local `d` to the scope. `from` is the local from which `d` is initialised, or NULL. If
+   `d` shadows `from`, the shadowing is assumed to be deliberate and causes no warning. */
 static void enter(Lint *p, Def *d, const Def *from)
 {
     if (!d || d->kind != DEF_LOCAL || !d->name || d->name->id >= p->name_count) {

@@ -1,5 +1,6 @@
-/* The backward liveness walk of flow_live.h. On entry to an expression, `now` is the state after
-   the expression; on exit, it is the state before it. */
+/* Implements the liveness analysis of flow_live.h, which walks a body backwards. Before an
+   expression is walked, `now` holds the liveness state just after that expression. The walk updates
+   `now` to the state just before the expression. */
 #include "sema/flow_live.h"
 #include "sema/flow_bind.h"
 #include "sema/flow_graph.h"
@@ -102,8 +103,9 @@ static bool may_report(Live *l, uint32_t slot)
     return true;
 }
 
-/* Handles a mutation of `target`, which is part of a local that holds a copy. Unless the copy is
- * later used as a whole, the mutation has no effect and is recorded as a lost update. */
+/* Handles a mutation such as `p.x = 1`, where the local `p` holds a copy of another value. If `p`
+   is never used as a whole afterwards, the mutation has no effect, so it is recorded as a lost
+   update. */
 static void part_changed(Live *l, const Expr *target, Span at)
 {
     Def *d = place_base_local(target);
@@ -162,9 +164,9 @@ static void call_writes(Live *l, const Place *place, uint64_t fields, const char
     }
 }
 
-/* Whether the place `part` was reached through the alias `whole`, as `item` is through `order` in
- * `mut item = order.items[0]`. Two such aliases may overlap, because the overlap is visible in the
- * source. */
+/* Whether `part` was derived from the alias `whole`. For example, after `mut item =
+   order.items[0]`, `item` is derived from `order`. Two such aliases are allowed to overlap, because
+   the overlap is obvious from the source code. */
 static bool taken_out_of(const Place *part, const Def *whole)
 {
     const Place *of = whole->local->place;
@@ -175,8 +177,8 @@ static bool taken_out_of(const Place *part, const Def *whole)
     return d && part->len > of->len;
 }
 
-/* Handles the declaration of a `mut` alias. No other live alias may overlap it, except the alias
-   that it was derived from. */
+/* Handles the declaration of the `mut` alias `d`. Checks that `d` overlaps no other live alias.
+   Overlap with the alias from which `d` was derived is allowed. */
 static void alias_begins(Live *l, Def *d)
 {
     uint32_t s = slot_of_local(l, d);
@@ -242,8 +244,8 @@ static void live_children(Live *l, Expr *e)
     }
 }
 
-/* Whether the method reads only a part or a property of its receiver, so that the call is not a use
-   of the whole value. */
+/* Whether the method only inspects a part or a property of its receiver, as `len` and `get` do.
+   Such a call is not considered a use of the whole receiver. */
 static bool looks_at_part(const CallTarget *t)
 {
     if (t->kind != CALL_BUILTIN) {
@@ -332,9 +334,9 @@ static void live_call(Live *l, Expr *e)
     }
 }
 
-/* Walks `e` in a context that uses only a part of its value, such as `e.field`. If `e` is an alias,
- * this counts as a use. If `e` is a copy, it does not, because only a use of the whole copy
- * prevents the report of a lost update. */
+/* Walks `e` in a context that reads only part of its value, such as `e.field`. If `e` is an alias,
+   the read is recorded as a use. If `e` is a copy, the read is ignored, so that a mutation of the
+   copy is still reported as a lost update. */
 static void live_part(Live *l, Expr *e)
 {
     switch ((int)e->kind) {
@@ -419,7 +421,8 @@ static void loop_name_held(void *user, Def *local, Pat *pat)
     }
 }
 
-/* Walks the body of a loop once, from the state at its end to the state at its head. */
+/* Walks the body of a loop once, backwards. `after` is the liveness state after the loop, and
+   `head` is the state at the start of the next iteration. */
 static void loop_body(Live *l, Expr *e, const Span *after, const Span *head)
 {
     Expr *body = e->kind == EX_FOR ? e->for_.body : e->while_.body;
@@ -466,8 +469,8 @@ static void live_loop(Live *l, Expr *e)
     }
 }
 
-/* Walks the body of a closure. It may run later, so its uses of outer names count as uses where the
-   closure is created. */
+/* Walks the body of a closure. The closure may run later, so every outer variable that it mentions
+   is treated as used at the point where the closure is created. */
 static void live_closure(Live *l, Expr *e)
 {
     Span *after = state_copy(l);

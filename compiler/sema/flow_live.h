@@ -1,5 +1,6 @@
-/* Liveness analysis. Finds mutations that are never read, and `mut` aliases that are used after
-   their place may have been removed. Walks backwards over the bodies that contain such names. */
+/* Liveness analysis, which walks a body backwards. It finds two kinds of mistake: a mutation whose
+   result is never read, and a `mut` alias that is used after the element it refers to may have been
+   removed. */
 #ifndef DOLC_SEMA_FLOW_LIVE_H
 #define DOLC_SEMA_FLOW_LIVE_H
 
@@ -13,7 +14,7 @@ typedef struct LostUpdate {
 typedef struct LiveCheck {
     Program *program;
     Arena *scratch;
-    /* the `count` locals to analyse: aliases of places, and copies that are partially mutated */
+    /* the `count` locals to analyse: aliases, and copies in which a field or element is mutated */
     Def **tracked;
     uint32_t count;
     /* out: mutations that are never read, in no particular order; allocated in `scratch` */

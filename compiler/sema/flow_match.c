@@ -56,8 +56,8 @@ Type *match_payload(Program *p, Type *t, uint32_t index, uint32_t field)
     return sema_member_type(p->types, t, t->def->info->fields.data[field].type);
 }
 
-/* Whether case `index` of type `t` has any values. It has none if a payload has the never type
-   `!`. */
+/* Whether a value of case `index` of type `t` can exist. It cannot if one of the case's payload
+   fields has the never type `!`. */
 static bool match_inhabited(Program *p, Type *t, uint32_t index)
 {
     uint32_t n = match_arity(p, t, index);
@@ -307,7 +307,7 @@ Cell *match_cell(MatchCheck *c, const Pat *pat, Type *type)
 
 /* ---- the matrix ------------------------------------------------------------------------- */
 
-typedef struct Taken { /* the alternatives of or-patterns that were chosen for a row */
+typedef struct Taken { /* list of the or-pattern alternatives that a row was expanded from */
     Cell *alt;
     struct Taken *next;
 } Taken;
@@ -395,9 +395,9 @@ static void reach(Row *r)
     }
 }
 
-/* Handles the base case, a matrix with no columns left, where every row matches. Marks the rows as
- * reachable, up to and including the first row without a guard. If every row has a guard, or there
- * are no rows, the match is not exhaustive and the current path describes a missing pattern. */
+/* Handles the base case of the recursion: no columns are left, so every row matches. Marks the rows
+   as reachable, up to and including the first row without a guard. If there is no such row, the
+   match is not exhaustive, and the choices made so far describe a missing pattern. */
 static void finish(MatchCheck *c, Matrix *m, Type *subject)
 {
     for (uint32_t i = 0; i < m->row_count; i++) {
@@ -409,8 +409,8 @@ static void finish(MatchCheck *c, Matrix *m, Type *subject)
     match_witness(c, subject);
 }
 
-/* Sets *out to the indexes of the payload fields of case `index` for which at least one row has a
-   pattern other than a wildcard. Returns their number. */
+/* Finds the payload fields of case `index` that matter for matching: those where at least one row
+   has a non-wildcard pattern. Stores their indexes in *out and returns their number. */
 static uint32_t fields_looked_at(MatchCheck *c, Row *const *rows, uint32_t n, uint32_t index,
                                  uint32_t arity, uint32_t **out)
 {
@@ -536,8 +536,9 @@ static void bucket_add(MatchCheck *c, Buckets *b, uint32_t at, Row *r)
     b->rows[at][b->len[at]++] = r;
 }
 
-/* Starts bucket `at`, if it is still empty, by adding the wildcard rows seen so far. Bucket 0 gets
- * only wildcard rows; it stands for all values that no row mentions. */
+/* Initialises bucket `at`, if it is still empty, with the wildcard rows seen so far. They are
+   copied from bucket 0, which holds only wildcard rows and represents all values that no row
+   mentions. */
 static void bucket_open(MatchCheck *c, Buckets *b, uint32_t at)
 {
     if (b->len[at] == 0) {
@@ -762,8 +763,8 @@ static uint32_t value_at(Cell *const *values, uint32_t n, const Cell *cell)
     return lo;
 }
 
-/* Solves a matrix whose first column is a string or float. Each value that a row mentions is one
-   case, and all other values form one more. */
+/* Solves a matrix whose first column is a string or float. Each value that appears in a row is
+   solved as a separate case. One additional case covers all other values. */
 static void solve_values(MatchCheck *c, Matrix *m, Type *subject)
 {
     Cell **values = ARENA_ARRAY(c->arena, Cell *, m->row_count);

@@ -28,14 +28,15 @@ struct Cell {
     const Pat *pat;
 };
 
-/* The choice made for one column while constructing a witness, a value that no row matches. Choices
-   are stored in preorder: a constructor precedes the choices for its fields. */
+/* The case, range or value chosen for one column while constructing a witness. A witness is an
+   example of a value that no row matches. Choices are stored in preorder, so a constructor comes
+   before the choices for its fields. */
 typedef struct Choice {
     enum { CHOICE_WILD, CHOICE_CASE, CHOICE_RANGE, CHOICE_MISSING } kind;
     Type *type;
     uint32_t index;         /* CHOICE_CASE */
     uint64_t lo, hi;        /* CHOICE_RANGE */
-    const uint32_t *fields; /* CHOICE_CASE: the payload fields whose choices follow */
+    const uint32_t *fields; /* CHOICE_CASE: the payload fields that the next Choices describe */
     uint32_t field_count;
     const uint32_t *cases; /* CHOICE_MISSING: the cases that no row covers */
     uint32_t case_count;

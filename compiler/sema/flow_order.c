@@ -122,9 +122,9 @@ bool flow_disturbs_receiver(Expr *call)
     return false;
 }
 
-/* Whether the guard may mutate something that the match's subject reads. If the subject is a place,
- * only a mutation of that place counts. Its indices and keys do not matter, because they are
- * evaluated before any guard. */
+/* Whether `guard` may mutate something that the matched expression `subject` depends on. If the
+   subject is a storage location such as `xs[i]`, only a mutation of that location matters. A change
+   to `i` does not, because indices and keys are evaluated before any guard. */
 static bool disturbs_subject(Expr *guard, Expr *subject)
 {
     Reads reads = {.places = {place_of(subject)}, .count = 1};

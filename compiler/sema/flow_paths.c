@@ -1,7 +1,8 @@
 /* Reports functions that can reach their end without a result. */
 #include "sema/flow_topics.h"
 
-/* Returns the expression where control reaches the end of `e` without a value, or NULL. */
+/* If control can reach the end of `e` without producing a value, returns the subexpression
+   responsible, such as an `if` without `else`. Otherwise returns NULL. */
 static const Expr *without_value(const Expr *e)
 {
     const Expr *at;

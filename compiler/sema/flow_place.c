@@ -43,7 +43,8 @@ bool call_changes_argument(const Expr *call, uint32_t index)
 
 void place_step(Place *p, uint32_t step)
 {
-    /* `get(k)` is already a step to an element, so unwrapping its result adds no step. */
+    /* In `m.get(k)?`, the call to `get` has already added a STEP_ELEMENT. Unwrapping the result
+       refers to the same element, so it does not extend the path. */
     if (step == STEP_PAYLOAD && p->len && p->steps[p->len - 1] == STEP_ELEMENT) {
         return;
     }
@@ -137,13 +138,15 @@ Def *place_base_local(const Expr *e)
 
 Place place_of(const Expr *e)
 {
-    /* ring buffer that keeps the PLACE_STEPS steps nearest to the root, in reverse order */
+    /* The chain is walked from its last access to its root. This ring buffer therefore ends up
+       holding the PLACE_STEPS steps nearest to the root, in reverse order. */
     uint32_t ring[PLACE_STEPS];
     uint32_t n = 0;
     uint32_t step = 0;
     for (const Expr *base = link_of(e, &step); base; base = link_of(e, &step)) {
-        /* These calls add no step. iter_mut() denotes the list itself; the loop over it adds the
-           element step. o.ok_or(e) has the same payload as o. */
+        /* These calls do not extend the path. `iter_mut()` and `values_mut()` refer to the
+           container itself, and the enclosing loop adds the step to the element. `o.ok_or(e)` has
+           the same payload as `o`. */
         bool same = e->kind == EX_CALL && (e->call.target->builtin == BI_LIST_ITER_MUT ||
                                            e->call.target->builtin == BI_MAP_VALUES_MUT ||
                                            e->call.target->builtin == BI_OPT_OK_OR);
@@ -206,8 +209,8 @@ static bool gives_part(uint16_t b)
     }
 }
 
-/* Whether the built-in returns a new list of its receiver's elements. The list itself is a fresh
-   value, but each element is a copy of a place. */
+/* Whether the built-in returns a new list that contains copies of its receiver's elements, as
+   `filter` does. Mutating an element of that list does not change the receiver. */
 static bool keeps_elements(uint16_t b)
 {
     switch ((int)b) {
@@ -254,7 +257,7 @@ static bool branch_copies(const Expr *e)
 
 bool copies_place(const Expr *e)
 {
-    bool part = false; /* whether the loop has passed through an access to a field or element */
+    bool part = false; /* true once a field or element access has been seen */
     bool copied = false;
     for (;;) {
         uint32_t step;
@@ -277,8 +280,8 @@ bool copies_place(const Expr *e)
 
 /* ---- patterns -------------------------------------------------------------------------------- */
 
-/* Step codes for a variant's payload fields are offset by a multiple of this number. That keeps
- * them distinct from the codes of other variants and of record fields. */
+/* The step code of a variant's payload field includes an offset that is a multiple of STEP_VARIANT.
+   The offset distinguishes the field from the fields of other variants and of records. */
 enum { STEP_VARIANT = 1 << 12 };
 
 static uint32_t payload_step(const Pat *pat, uint32_t i)
@@ -308,8 +311,8 @@ static uint32_t pattern_field(const Pat *pat, Sym name)
     return payload_step(pat, i);
 }
 
-/* Appends the steps from the value matched by `pat` to the name `target`. Returns false if the
-   pattern does not bind it. */
+/* Appends to `p` the path from the whole matched value to the part that `pat` binds to `target`.
+   Returns false if `pat` does not bind `target`. */
 static bool pattern_steps(Place *p, const Pat *pat, const Def *target)
 {
     Place start = *p;

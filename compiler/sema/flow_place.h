@@ -17,7 +17,8 @@ typedef enum PlaceRoot {
 enum {
     STEP_ELEMENT = 0, /* an element of a list or a value of a map */
     STEP_PAYLOAD = 1, /* the value inside an Option or a Result */
-    STEP_FIELD = 2    /* field i is STEP_FIELD + i; the payloads of a variant count as fields */
+    /* field i is encoded as STEP_FIELD + i; also used for a variant's payload fields */
+    STEP_FIELD = 2
 };
 enum { PLACE_STEPS = 14 };
 
@@ -26,27 +27,28 @@ typedef struct Place {
     bool cut; /* the path is longer than PLACE_STEPS: only a prefix is kept */
     uint32_t len;
     Def *def;           /* PLACE_LOCAL, PLACE_GLOBAL, PLACE_CONST */
-    const Def *through; /* the `mut` alias that the expression goes through, or NULL */
+    const Def *through; /* the `mut` alias through which the place is accessed, or NULL */
     uint32_t steps[PLACE_STEPS];
 } Place;
 
 /* Returns the place that `e` denotes, with aliases resolved. The root is PLACE_NONE if `e` is a
    temporary value. */
 Place place_of(const Expr *e);
-/* Whether `e` evaluates to a copy of a place or of part of one, so that mutating the result leaves
-   the original unchanged: xs.last()?, xs.filter(f)[0], o ?? d, `if c { a } else { b }`. False if
-   `e` is itself a place. */
+/* Whether `e` evaluates to a copy of all or part of a place, so that mutating the result would not
+   change the original. Examples are `xs.last()?`, `xs.filter(f)[0]`, `o ?? d` and `if c { a } else
+   { b }`. Returns false if `e` is itself a place. */
 bool copies_place(const Expr *e);
-/* Whether binding `e` to a name copies a place or part of one. */
+/* Whether `let x = e` would make `x` a copy of an existing variable, field or element. */
 bool gives_copy(const Expr *e);
-/* Whether `e` wraps a place in a new Option or Result, as m.get(k) and o.ok_or(e) do. The payload
-   is the place, but the Option or Result itself is not. */
+/* Whether `e` wraps a place in a new Option or Result, as `m.get(k)` and `o.ok_or(e)` do. The
+   payload refers to existing storage, but the wrapper is a temporary value. */
 bool wraps_place(const Expr *e);
 /* Returns the root of an access chain such as a.b[0]: an EX_NAME, an EX_THIS or a temporary
    value. */
 const Expr *place_base(const Expr *e);
-/* If `e` is a part of the state of a system other than `this`, returns that system, else NULL.
-   Values of the system `own`, which may be NULL, are ignored. */
+/* If `e` accesses the state of a system other than `this`, returns that system's definition.
+   Otherwise returns NULL. Accesses to any instance of the system `own` are exempt; `own` may be
+   NULL. */
 const Def *place_foreign_system(const Expr *e, const Def *own);
 /* Returns the local at the root of an access chain, or NULL if the root is not a local. */
 Def *place_base_local(const Expr *e);
@@ -62,8 +64,9 @@ bool place_overlaps(const Place *a, const Place *b);
    can cease to exist while `outer` remains. Requires place_is_prefix(outer, inner). */
 bool place_hangs_on(const Place *outer, const Place *inner);
 
-/* Whether assigning to a part of the place mutates the original rather than a copy. True for fresh
-   variables, `mut` aliases, module-level variables and `this`. */
+/* Whether assigning to a field or element of `p` mutates the original value rather than a copy.
+   True for `mut` aliases, module-level variables, `this`, and locals that were initialised with a
+   new value. */
 bool place_changeable(const Place *p);
 
 /* Whether a built-in method mutates its receiver, according to its signature in builtin.def. */

@@ -32,7 +32,7 @@ struct Places {
     VEC(Local) locals; /* indexed by LocalInfo.index */
     VEC(Def *) seen;   /* locals of the body, in order */
     VEC(Def *) tracked;
-    Expr *binder; /* the expression whose pattern is being entered */
+    Expr *binder; /* the expression whose pattern is currently being visited */
 };
 
 static Local *local_of(Places *p, const Def *d)
@@ -98,8 +98,9 @@ static bool is_postfix(const Expr *e)
            e->kind == EX_INDEX || e->kind == EX_CALL || e->kind == EX_TRY || e->kind == EX_THIS;
 }
 
-/* Adds a note that explains how to mutate the elements in a loop. Used when the loop's pattern
- * destructures each element, which binds only copies of its parts. */
+/* Adds a note to `d` that explains how to mutate the elements that a loop iterates over. The note
+   is needed when the loop's pattern destructures each element, because the names in such a pattern
+   are only copies. */
 static void note_loop_part(Places *p, Diag *d, const Expr *loop)
 {
     if (type_resolve(loop->for_.seq->type)->kind == TY_MAP)
@@ -174,9 +175,9 @@ static void report_const(Places *p, Span at, const Def *constant)
     diag_peer(p->diags, d, constant->span, "declared here");
 }
 
-/* Reports a mutation of a system's state from outside the system. Only its methods may mutate the
-   state, because the laws are checked when they return. Its `provides` functions may also do so
-   while they build the state. */
+/* Reports a mutation of a system's state from outside the system. Only the system's own methods may
+   mutate the state, because the laws are checked when a method returns. The exception is a
+   `provides` function of the system, which may mutate the state that it is constructing. */
 static void check_state(Places *p, const Expr *place)
 {
     const Def *own = p->fun && p->fun->self == SELF_NONE ? p->fun->owner : NULL;
@@ -190,7 +191,7 @@ static void check_state(Places *p, const Expr *place)
               "its laws are checked after its methods: write a method for this change");
 }
 
-/* Tracks a copy, so that lost updates to it are detected at the end of the body. */
+/* Registers the local `copy` for the lost-update check that runs at the end of the body. */
 static void track(Places *p, Def *copy)
 {
     Local *l = local_of(p, copy);
@@ -328,8 +329,8 @@ static void check_mut_arg(Places *p, const Expr *arg, const Def *param)
     report_no_place(p, DIAG_MUT_ARG, arg->span, param ? param->name->text : "the parameter", arg);
 }
 
-/* Reports an error if `a` and `b`, two places that one call mutates, overlap. If `a` is `this`,
-   only the state fields in the mask `fields` count. */
+/* Reports an error if the places `a` and `b` overlap. Both are mutated by the same call. If `a` is
+   `this`, only the state fields in the mask `fields` are considered. */
 static void check_overlap(Places *p, const Expr *a, const Expr *b, uint64_t fields)
 {
     Place x = place_of(a);
@@ -374,7 +375,7 @@ static void check_call(Places *p, Expr *e)
 }
 
 /* Reports a `mut` name inside a loop's pattern, as in `for (a, mut b) in pairs`. The name is then
-   marked as fresh, so that mutations of it cause no further errors. */
+   treated as an independent variable, so that mutating it causes no further errors. */
 static void report_loop_part(Places *p, Def *local)
 {
     Diag *d = diag_add(p->diags, DIAG_MUT_NO_PLACE, local->span, local->name->text);
@@ -481,9 +482,9 @@ static void find_alias(void *found, Def *local, Pat *pat)
     }
 }
 
-/* Reports a guard that mutates the subject of a match that has `mut` bindings. The two conflict:
- * such a guard requires matching on a copy of the subject, but a `mut` binding must alias the
- * original. */
+/* Reports a guard that mutates the matched value, if the match also has `mut` bindings. The two
+   cannot be combined: such a guard forces the match to work on a copy, but a `mut` binding must
+   alias the original. */
 static void check_guards(Places *p, Expr *match)
 {
     const Expr *guard = flow_disturbing_guard(match);
@@ -666,8 +667,8 @@ void places_root(Places *p, const FlowRoot *root)
     uint32_t errors = diags_errors(p->diags);
     visit(p, root->body);
     check_uses(p, root->body);
-    /* Report an unneeded `mut` only if there were no errors, which may hide an intended
-       mutation. */
+    /* Report an unneeded `mut` only if the body had no errors. An erroneous expression may have
+       been meant to mutate the variable. */
     if (diags_errors(p->diags) == errors) {
         check_unused_mut(p);
     }

@@ -55,8 +55,8 @@ static const char *fun_name(const FlowFun *f)
 
 enum { CHAIN = 4 };
 
-/* Adds secondary locations to `d` that trace the call chain from `f` to the operation that causes
-   the effect `bit`. */
+/* Adds secondary locations to the diagnostic `d`. They show the chain of calls from `f` to the
+   operation that causes the effect with index `bit`. */
 static void explain(Pass *p, Diag *d, const FlowFun *f, uint32_t bit)
 {
     for (uint32_t i = 0; i < CHAIN && f && f->causes; i++) {
@@ -85,7 +85,8 @@ static Diag *report(Pass *p, Span at, const char *verb)
     return d;
 }
 
-/* Reports the mutation at `at` unless `place` is temporary or belongs to the checked body. */
+/* Reports the mutation of `place` at `at` as impure. Mutating a temporary, or a local declared
+   inside the body being checked, is allowed. */
 static void check_change(Pass *p, const Expr *place, Span at)
 {
     Place changed = place_of(place);
@@ -146,7 +147,8 @@ static void visit(void *user, Expr *e)
     case EX_CLOSURE:
         info = e->closure.info;
         if (info && info->escapes) {
-            return; /* an escaping closure runs later, so its effects count where it is called */
+            /* an escaping closure runs later; its effects belong to the code that calls it */
+            return;
         }
         p->closures++;
         flow_children(e, visit, p);

@@ -11,7 +11,7 @@ typedef struct Exhaust {
     Program *program;
     DiagBag *diags;
     Arena *scratch;
-    uint64_t fuel; /* remaining budget of row visits for the whole run */
+    uint64_t fuel; /* remaining work budget for all matches, in pattern matrix rows visited */
 } Exhaust;
 
 void exhaust_begin(Exhaust *x, Program *p);
@@ -50,12 +50,12 @@ static inline uint32_t lint_mark(const Lint *l)
 void lint_leave(Lint *l, uint32_t mark);
 void lint_local(Lint *l, Def *local);
 void lint_let(Lint *l, Expr *let);
-/* Declares the names that `pat` binds. `subject` is the matched expression, or NULL. A name may
-   shadow the variable that it is destructured from without a warning. */
+/* Declares the names that `pat` binds. `subject` is the matched expression, or NULL. There is no
+   shadowing warning if a name shadows the matched variable, as in `if let Some(x) = x`. */
 void lint_pattern(Lint *l, Pat *pat, const Expr *subject);
 void lint_comparison(Lint *l, const Expr *e);
-/* Whether the statement may have no effect, so that lint_statement must examine it once the effects
-   of its calls are known. */
+/* Whether the statement might have no effect. If so, lint_statement must examine it later, when the
+   effects of the functions that it calls are known. */
 bool lint_may_be_idle(const Expr *statement);
 void lint_statement(Lint *l, const FunInfo *fun, const Expr *statement);
 void lint_private(Lint *l, const Module *m);

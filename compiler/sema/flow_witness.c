@@ -37,8 +37,9 @@ static void print_range(Out *o, const Type *type, uint64_t lo, uint64_t hi)
     }
 }
 
-/* Prints the payload of a case. The next choices in the path describe the `count` fields listed in
-   `fields`; all other fields are wildcards. `named` is NULL for a tuple payload. */
+/* Prints the payload of a case. `fields` lists the `count` payload fields that have their own
+   entries in the witness path. All other fields are treated as wildcards. `named` supplies the
+   field names, and is NULL for a tuple payload. */
 static void print_payload(Printer *p, Type *type, uint32_t index, const uint32_t *fields,
                           uint32_t count, const FieldInfo *named)
 {
@@ -117,7 +118,8 @@ static void print_pattern(Printer *p, Type *type)
     }
 }
 
-/* Advances to the next combination of picks, like an odometer. Returns false after the last. */
+/* Advances `pick` to the next combination, like an odometer in which digit i stays below limit[i].
+   Returns false after the last combination. */
 static bool next_pick(uint32_t *pick, const uint32_t *limit, uint32_t n)
 {
     while (n > 0) {

@@ -1,5 +1,6 @@
-/* Requirements that operations impose on types, such as being ordered. They are inferred for type
-   parameters and checked against the type arguments at each use of a generic declaration. */
+/* Checks the requirements that operations place on types. For example, `<` requires an ordered
+   type. The requirements on a type parameter are inferred from how it is used, and are checked
+   against the type argument wherever the generic declaration is used. */
 #include "sema/check.h"
 #include "sema/tools.h"
 
@@ -24,7 +25,8 @@ static bool record_derives(Sema *sm, const Type *t, uint32_t need)
     return true;
 }
 
-/* Whether T::default() or T::zero() exists (language.md, types). */
+/* Whether `t` has a built-in `default()` or `zero()` function; `need` selects which. See the
+   section on types in language.md. */
 static bool derives(Sema *sm, Type *t, uint32_t need)
 {
     switch (t->kind) {
@@ -51,8 +53,8 @@ static bool derives(Sema *sm, Type *t, uint32_t need)
     }
 }
 
-/* Whether values of `t` can be converted to a string: anything but unit and types that contain a
-   function or system. Compound values are shown as JSON. */
+/* Whether values of `t` can be converted to a string. Every type qualifies except unit and types
+   that contain a function or a system. Compound values are formatted as JSON. */
 static bool shows(Type *t)
 {
     return t->kind != TY_UNIT && type_has_eq(t);
@@ -76,8 +78,9 @@ static bool parses(Sema *sm, Type *t)
            type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
 }
 
-/* Whether `<` is defined: for numbers, strings, genes with one such field, tuples, and enumerations
-   without payload. */
+/* Whether `<` is defined for `t`. It is defined for numbers, characters, strings, tuples of
+   comparable types, enumerations without payloads, and genes that wrap a single comparable
+   field. */
 static bool compares(Sema *sm, Type *t)
 {
     if (type_is_numeric(t) || t->kind == TY_CHAR || t->kind == TY_STRING)

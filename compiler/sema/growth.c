@@ -1,17 +1,17 @@
 /* Reports polymorphic recursion: generic declarations that use themselves with ever larger types,
    such as `fun f<T>(x: T) { f([x]) }`. Monomorphization of such code would not terminate.
 
-   The graph has a node for each type parameter of each declaration. An edge means that
-   instantiating one declaration instantiates another, and that a type parameter of the first occurs
-   in a type argument of the second, either alone or nested in a larger type. A cycle that contains
-   a nesting edge is an error. Methods called through traits are resolved only during lowering, so
-   lower_fun.c detects growth through them. */
+   The check builds a graph with one node for each type parameter. There is an edge from T to U if
+   T's declaration passes a type that contains T as the argument for U. The edge "grows" if T is
+   nested in a larger type, as in `List<T>`. A cycle that contains a growing edge is an error.
+
+   Calls through traits are not resolved until lowering, so lower_fun.c checks those. */
 #include "sema/check.h"
 
 typedef struct Edge {
     uint32_t from, to;
     bool grows;
-    Def *def;  /* the declaration that has the type parameter `to` */
+    Def *def;  /* the declaration to which the type parameter `to` belongs */
     Type *arg; /* the type argument for this parameter */
     Span at;
 } Edge;
@@ -27,8 +27,9 @@ typedef struct Growth {
 
 /* ---- nodes --------------------------------------------------------------------------------- */
 
-/* Returns the type whose arguments are the type parameters of `d`. An inline enumeration has those
-   of its gene. */
+/* Returns the type of `d`, whose type arguments are the type parameters of `d`. For an inline
+   enumeration, returns the type of the enclosing gene, because the two share their type
+   parameters. */
 static const Type *generic_type(const Def *d)
 {
     return d->kind == DEF_ENUM && d->parent && d->parent->type ? d->parent->type : d->type;
@@ -127,8 +128,8 @@ static void add_declared(Growth *g, Def *d)
                       d->info->fields.data[i].inline_enum);
 }
 
-/* Returns the generic declaration whose instantiation compiles the body `f`: the function itself,
-   or the owning gene for a constraint or default. */
+/* Returns the declaration together with which the body `f` is instantiated. For a function, this is
+   the function itself. For a constraint or a default value, it is the gene that contains it. */
 static const Def *compiled_with(const FunInfo *f)
 {
     return f->def && f->def->kind == DEF_FUN ? f->def : f->owner;

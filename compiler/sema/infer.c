@@ -118,7 +118,8 @@ static bool needs_parens(const Expr *e)
                           e->kind == EX_IF || e->kind == EX_MATCH || e->kind == EX_CLOSURE);
 }
 
-/* Adds a fix that rewrites `e` as before + e + after, with parentheses if needed. */
+/* Adds a suggested fix that puts the text `before` in front of `e` and the text `after` behind it.
+   Parenthesises `e` if necessary. */
 static void fix_wrap(Sema *sm, Diag *d, const Expr *e, const char *before, const char *after,
                      const char *label)
 {

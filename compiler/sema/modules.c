@@ -188,7 +188,8 @@ static Name bound_name(const UseItem *it)
     return it->alias.sym ? it->alias : it->name;
 }
 
-/* Loads the module that `mod x` declares inside module a: a.x, or x if a.x does not exist. */
+/* Loads the module declared by `mod x`. If the declaration is in module `a`, it tries `a.x` first
+   and falls back to `x`. */
 static void load_submodule(Sema *sm, Module *m, UseDecl *u)
 {
     Sym name = intern_path(sm, &u->module, u->module.segs.len);
@@ -203,7 +204,8 @@ static void load_submodule(Sema *sm, Module *m, UseDecl *u)
     im->used = true; /* `mod x` is a declaration, so it is never reported as unused */
 }
 
-/* Loads `use a.b`, which is the module a.b or the declaration b of the module a. */
+/* Loads the target of `use a.b`, which is either the module `a.b` or a declaration `b` in the
+   module `a`. */
 static void load_plain_use(Sema *sm, Module *m, UseDecl *u)
 {
     uint32_t n = u->module.segs.len;
@@ -404,8 +406,8 @@ static void report_missing_item(Sema *sm, Import *im)
         return;
     }
     if (from->unit->syntax_errors || reported_member(sm, from->def, im->item))
-        /* no error: the declaration may have failed to parse, or it was already reported as
-         * missing */
+        /* Report nothing. Either a syntax error in that module may have hidden the declaration, or
+           the name has already been reported as missing. */
         return;
     Diag *d =
         diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text, im->item.sym->text);
@@ -467,7 +469,8 @@ void resolve_imports(Sema *sm, Module *m)
             add_ref(sm, im->item.span, im->def);
             add_ref(sm, alias_of(im), im->def);
         }
-        /* The failed import has been reported. Bind an error Def to suppress errors at its uses. */
+        /* The failed import has already been reported. Bind its name to an error Def, so that uses
+           of the name cause no further errors. */
         if (!im->def) {
             Name n = {im->name, im->span};
             im->def = def_new(sm, DEF_ERROR, n);
@@ -495,9 +498,9 @@ static Span import_extent(const Import *im)
     return (Span){prev_end.hi, end.hi};
 }
 
-/* Reports unused imports. Files with syntax errors are skipped, because the unparsed parts may use
-   the import. After other errors the fix is marked as uncertain, because a misspelt name may have
-   been meant to use the import. */
+/* Reports unused imports. Files with syntax errors are skipped, because the parts that failed to
+   parse may use an import. If there were other errors, the suggested removal is marked as
+   uncertain: the import may appear unused only because a name is misspelt. */
 void report_unused_imports(Sema *sm, Module *m)
 {
     Applicability sure = diags_errors(sm->d) ? FIX_MAYBE : FIX_CERTAIN;

@@ -1,5 +1,5 @@
-/* Checks operators: on numbers, on genes that wrap a number, overloaded by genes, and those defined
-   for all types. */
+/* Type-checks operators. This covers operators on numbers and on genes that wrap a number,
+   operators that a gene overloads, and operators that apply to every type. */
 #include "sema/check.h"
 
 #include <string.h>
@@ -21,8 +21,9 @@ static bool is_literal(const Expr *e)
            (e->kind == EX_UNARY && e->unary.op == OP_NEG && is_literal(e->unary.operand));
 }
 
-/* Whether the operand's type depends on its context, as that of a literal, an unqualified variant,
- * `[]`, `None` or `{}` does. If so, the other operand is checked first, to provide a hint. */
+/* Whether the type of the operand `e` must be inferred from its context. This is true of literals,
+   unqualified variants, `[]`, `None` and `{}`. The caller then checks the other operand first and
+   uses its type as a hint. */
 static bool says_nothing(Sema *sm, const Expr *e)
 {
     if (e->kind == EX_LIST)
@@ -161,9 +162,9 @@ static bool is_number(const Type *t)
     return type_is_numeric(t) || (t->kind == TY_VAR && t->var_class != VAR_ANY);
 }
 
-/* Checks the scaling of a gene that wraps a number: Credits * 2, 2 * Credits or Credits / 2. The
-   plain number must have the type of the gene's field. Returns the gene's type, or NULL if `e` has
-   another form. */
+/* Checks multiplication or division of a numeric gene by a plain number, such as `price * 2`, `2 *
+   price` or `price / 2`. The plain number must have the same type as the gene's only field. Returns
+   the gene's type, or NULL if `e` is not such an operation. */
 static Type *scaled(Sema *sm, Expr *e, Sides s)
 {
     BinaryOp op = e->binary.op;
@@ -316,7 +317,8 @@ static Type *logical(Sema *sm, Expr *e)
     return boolean;
 }
 
-/* Checks `x in [a, b]`. The elements take their type from x, so variants can be unqualified. */
+/* Checks `x in [a, b]`. The elements are expected to have the type of `x`, so enumeration variants
+   can be written without their type name. */
 static Type *membership_of_list(Sema *sm, Expr *e)
 {
     Type *elem = check_any(sm, e->binary.left, NULL);
@@ -355,7 +357,8 @@ static Type *membership(Sema *sm, Expr *e)
     return boolean;
 }
 
-/* Checks `o ?? d`: the value in the Option or Result o, or else d. It is right-associative. */
+/* Checks `o ?? d`, which evaluates to the value inside the Option or Result `o`, or to `d` if there
+   is no such value. The operator is right-associative. */
 static Type *coalesce(Sema *sm, Expr *e, Type *hint)
 {
     Type *whole = hint ? make_option(sm, hint) : NULL;
@@ -394,7 +397,8 @@ static Type *call_as(Sema *sm, Expr *e, Expr *fun, Expr *arg)
     return check_call(sm, e, NULL);
 }
 
-/* Checks `f >> g`, the function that applies f and then g. Between integers it is a shift. */
+/* Checks the function composition `f >> g`, which applies `f` and then `g`. If the operands are
+   integers, `>>` is a right shift instead. */
 static Type *compose(Sema *sm, Expr *e)
 {
     Type *f = type_resolve(check_any(sm, e->binary.left, NULL));

@@ -49,7 +49,9 @@ Type *instantiate(Sema *sm, Def *d, Span at)
     return type_make(sm->tt, d->type->kind, d, args, n);
 }
 
-/* Returns the type with the arguments written after its name, or with fresh variables. */
+/* Returns the type that `d` declares, applied to the type arguments in `seg`, as in
+   `Box<Int64>::new`. If the arguments are omitted or their number is wrong, new type variables are
+   used instead. */
 static Type *applied(Sema *sm, Def *d, const PathSeg *seg)
 {
     uint32_t n = seg->args.len;
@@ -119,7 +121,9 @@ static bool resolve_next(Sema *sm, const PathSeg *seg, Target *t)
     return false;
 }
 
-/* Ranks an import of the module `m` by how closely it matches the path `m.item`. */
+/* Scores how well the import `im` accounts for a use of the path `m.item`. An import of the module
+   `m` itself scores highest, followed by an import of `item`. An import unrelated to `m` scores
+   0. */
 static int import_rank(const Import *im, const Module *m, Sym item)
 {
     if (im->def == m->def)
@@ -258,7 +262,8 @@ static const char *near_member(Sema *sm, const Def *def, Sym name)
     }
 }
 
-/* Adds suggestions to the error for a name that a module or type does not have. */
+/* Adds suggestions to `d`, an error which says that a module or type has no member called
+   `name`. */
 static void help_member(Sema *sm, Diag *d, const Target *t, Name name, const char *in)
 {
     const Def *def = t->def;
@@ -296,7 +301,7 @@ static bool report_path(Sema *sm, const Path *p)
         probe.path.segs.data = &seg;
         probe.path.segs.len = 1;
         probe.path.span = first.span;
-        resolve_type(sm, &probe); /* reports it as an unknown type, once per file */
+        resolve_type(sm, &probe); /* reports `first` as an unknown type, once per file */
         return false;
     }
     if (t.def && t.def->kind == DEF_ERROR)
@@ -391,7 +396,7 @@ bool resolve_path(Sema *sm, const Path *p, Target *t)
 bool resolve_last(Sema *sm, const Path *p, Target *t)
 {
     Name last = p->segs.data[p->segs.len - 1].name;
-    if (!t->def) /* a member of a built-in type, which the caller looks up */
+    if (!t->def) /* a built-in type: the caller looks up the member */
         return true;
     switch (t->def->kind) {
     case DEF_ERROR: return false;
@@ -414,13 +419,13 @@ bool resolve_last(Sema *sm, const Path *p, Target *t)
         add_ref(sm, last.span, m);
         return true;
     }
-    default:
-        return true; /* a member of a type parameter, which the caller looks up in its bounds */
+    default: return true; /* the caller looks up the member in the type parameter's bounds */
     }
 }
 
-/* The parser reads `a.b.c` as fields of a value `a`. If `a` is not a value, the whole expression is
-   a path. */
+/* The parser treats `a.b.c` as field accesses on a value `a`, but `a` may be a module or a type
+   instead. In that case, this function converts `e` to a path, stores the path in *out and returns
+   true. */
 bool chain_path(Sema *sm, const Expr *e, Path *out)
 {
     uint32_t n = 0;
@@ -438,7 +443,8 @@ bool chain_path(Sema *sm, const Expr *e, Path *out)
     const Path head = expr_path(first, &one);
     if (head.segs.len == 1 && d && (d->kind == DEF_CONST || d->kind == DEF_FUN))
         return false;
-    /* `E::A.f()` calls a method of the value E::A, unless E::A is a module or type. */
+    /* If `E::A` is neither a module nor a type, then `E::A.f()` is a method call on a value, not a
+       path. */
     if (head.segs.len > 1 && !head.dotted && !resolve_prefix(sm, &head, head.segs.len, &t))
         return false;
     uint32_t total = head.segs.len + n;

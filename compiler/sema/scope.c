@@ -174,9 +174,9 @@ static int by_place(const void *x, const void *y)
 
 enum { DIGIT = 11, BUCKETS = 1 << DIGIT };
 
-/* Performs one pass of a stable radix sort of references by start offset. Editors need the sorted
- * references after each keystroke, and a comparison sort would take a tenth of the time of the
- * whole check. */
+/* Performs one pass of a stable radix sort that orders references by start offset. Speed matters,
+   because editors need the sorted references after each keystroke. A comparison sort would account
+   for about 10% of the total checking time. */
 static void sort_by_start(Ref *refs, Ref *spare, uint32_t n, unsigned shift)
 {
     uint32_t start[BUCKETS] = {0}, at = 0;
@@ -232,7 +232,8 @@ Sym intern_path(Sema *sm, const Path *p, uint32_t n)
 
 typedef VEC(const char *) Names;
 
-/* Limits the time for suggestions in a program with very many names and errors. */
+/* These limits bound the time spent on "did you mean" suggestions in a program with many names and
+   many errors. */
 enum { MAX_SUGGESTIONS = 200, MAX_CANDIDATES = 10000 };
 
 bool may_suggest(const Sema *sm)

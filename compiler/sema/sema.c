@@ -96,8 +96,8 @@ static void each_module(Sema *sm, ModulePhase *phase)
         phase(sm, sm->p->modules.data[i]);
 }
 
-/* Marks type names that several modules declare, so that messages qualify them instead of saying
-   "expected Timestamp, found Timestamp". */
+/* Marks types whose name is declared in more than one module. Diagnostics qualify such names with
+   the module, to avoid messages like "expected Timestamp, found Timestamp". */
 static void mark_shared_names(Sema *sm)
 {
     Map types = {0};
@@ -160,7 +160,8 @@ Program *sema_check(Session *s, SourceUnit *const *units, uint32_t n, const char
 
 /* ---- a free-standing expression ------------------------------------------------------------ */
 
-/* Creates the scope of `dolc eval -e`: a module that imports everything from all others. */
+/* Creates the module in which the expression of `dolc eval -e` is checked. It imports the public
+   names of all other modules. */
 static Module *expression_module(Sema *sm, const Expr *e)
 {
     Module *m = ARENA_NEW(sm->a, Module);

@@ -50,8 +50,9 @@ typedef struct FieldInfo {
     Type *type;
     FieldDecl *decl;
     uint32_t index;
-    Def *def;              /* DEF_FIELD */
-    EnumInfo *inline_enum; /* the enumeration of `has state is enum { … }`, else NULL */
+    Def *def; /* DEF_FIELD */
+    /* the enumeration declared inline, as in `has state is enum { … }`, or NULL */
+    EnumInfo *inline_enum;
 } FieldInfo;
 
 typedef struct VariantInfo {
@@ -110,18 +111,19 @@ typedef struct TypeInfo {
     /* the DEF_FUNs declared with `fun` or `provides`, including those in impl blocks, in order of
        declaration */
     VEC(Def *) methods;
-    VEC(Type *) traits; /* implemented traits, as TY_GENE whose def is a DEF_TRAIT */
-    VEC(Def *) consts;  /* DEF_CONST members: G::NAME */
+    /* the implemented traits; each is a TY_GENE type whose `def` is a DEF_TRAIT */
+    VEC(Type *) traits;
+    VEC(Def *) consts; /* DEF_CONST members: G::NAME */
     Map members; /* maps a name to a field (DEF_FIELD) or a method (DEF_FUN); excludes operators */
-    Map statics; /* maps a name to what `T::name` denotes: a `provides` function or a constant */
+    Map statics; /* maps a name to the `provides` function or constant that `T::name` refers to */
     VEC(Sentence *) sentences;
-    Type *type; /* the type applied to its own type parameters */
-    /* the gene wraps a single numeric field, so + - % and comparisons are "lifted": they operate on
-       that field */
+    Type *type; /* the declared type, with its own type parameters as arguments, as in Box<T> */
+    /* True if the gene wraps a single numeric field. The operators `+`, `-`, `%` and the
+       comparisons then work on the gene by operating on that field. */
     bool lifts;
     Type *extends;
     bool has_arith;  /* the gene declares its own arithmetic operator, so `lifts` does not apply */
-    bool inherited;  /* `extends` has been or is being processed */
+    bool inherited;  /* true once processing of the `extends` clause has started */
     TypeExpr *alias; /* GENE_NAMED: the type as written */
 } TypeInfo;
 
@@ -131,18 +133,20 @@ typedef struct FunInfo {
     FunDecl *decl;
     Def *owner; /* a DEF_GENE, DEF_TRAIT, DEF_SYSTEM or DEF_ENUM, or NULL */
     SelfKind self;
-    SLICE(Def *) tparams; /* DEF_TYPARAM; those of the owner come first */
+    SLICE(Def *) tparams; /* the DEF_TYPARAMs: first the owner's, then the function's own */
     SLICE(Def *) params;  /* DEF_LOCAL */
     Type *result;
-    Type *type;                     /* TY_FUN of params and result */
-    VEC(Def *) locals;              /* every DEF_LOCAL of the body, parameters first */
-    uint32_t effects;               /* set of Effect: declared for externs, else inferred */
-    bool checked;                   /* body was checked without an error */
-    bool invariant_has_old;         /* a loop invariant in the body contains `old` */
-    VEC(struct CallTarget *) calls; /* all resolved calls in the body (for effects and dead code) */
+    Type *type;        /* TY_FUN of params and result */
+    VEC(Def *) locals; /* every DEF_LOCAL of the body, parameters first */
+    /* Effect flags; declared for an extern function, otherwise inferred */
+    uint32_t effects;
+    bool checked;           /* body was checked without an error */
+    bool invariant_has_old; /* a loop invariant in the body contains `old` */
+    /* resolved calls in the body, for effect and dead code analysis */
+    VEC(struct CallTarget *) calls;
     /* the constants that the body refers to, and the fields whose default values it uses */
     VEC(Def *) consts;
-    Def *trait_method; /* the trait method that it implements, or NULL */
+    Def *trait_method; /* the trait method that this function implements, or NULL */
     Def *def;          /* DEF_FUN, DEF_CONST, DEF_CONSTRAINT, DEF_LAW, DEF_FIELD */
     /* the function's body, or the expression of the constraint, law, constant or field default */
     Expr *body;
@@ -163,12 +167,12 @@ typedef struct LocalInfo {
     bool is_param;
     bool is_mut;   /* `mut x`, `var x`, `for mut x` */
     bool is_alias; /* set by the flow passes: a `mut` alias of a place; writes go to the original */
-    /* Set by the flow passes: the variable holds an independent value rather than a copy of a
-       place, so its parts may be mutated. */
+    /* Set by the flow passes. The variable holds a value of its own, not a copy of another
+       variable, field or element. Its fields and elements may therefore be mutated. */
     bool is_fresh;
     bool is_changed; /* set by the flow passes: mutated, wholly or in part, after its declaration */
     bool captured;   /* captured by a closure */
-    bool in_part;    /* a field or element of it is mutated */
+    bool in_part;    /* a field or element of the variable is mutated */
     struct Place *place;    /* set by the flow passes: the aliased place; NULL for parameters */
     uint32_t index;         /* index in FunInfo.locals */
     uint32_t reads, writes; /* use counts, for lints */
@@ -179,7 +183,7 @@ typedef struct LocalInfo {
 } LocalInfo;
 
 typedef struct TypeParamInfo {
-    uint32_t needs; /* the NEED_* requirements that generic bodies impose on the parameter */
+    uint32_t needs; /* NEED_* flags: what the generic code requires of this type */
     SLICE(Type *) bounds;
     TypeExpr *value; /* the default type, such as Int64 in `T = Int64`, or NULL */
 } TypeParamInfo;
@@ -190,14 +194,14 @@ struct Def {
     bool is_private; /* `private`: visible only in its own module */
     bool used;
     bool is_std;
-    bool shares_name; /* another module has a type with the same name (for messages) */
-    bool deprecated;  /* by `evolves … deprecates` or #[deprecated] */
+    bool shares_name; /* another module has a type of this name, so messages qualify it */
+    bool deprecated;  /* marked by `evolves … deprecates` or by #[deprecated] */
     Sym name;
     Module *module;
     Def *parent; /* the enclosing type of a member, or NULL */
     Span span;   /* location of the name */
-    /* the type of a local, constant or field; for a type declaration or type parameter, the type
-       that it declares */
+    /* For a local, constant or field: the type of its value. For a type declaration or a type
+       parameter: the declared type itself. */
     Type *type;
     Doc *doc;
     Attrs *attrs;
@@ -256,9 +260,9 @@ typedef struct EvolvesInfo {
 } EvolvesInfo;
 
 typedef struct ClosureInfo { /* Expr.closure.info */
-    VEC(Def *) captures;     /* DEF_LOCAL of enclosing functions, in the order of first use */
+    VEC(Def *) captures;     /* the captured locals of enclosing functions, in order of first use */
     bool captures_this;
-    bool escapes; /* stored, returned or passed to a non-built-in function */
+    bool escapes; /* the closure is stored, returned or passed to a non-built-in function */
     VEC(Def *) locals;
 } ClosureInfo;
 
@@ -274,7 +278,7 @@ struct Module {
     VEC(Module *) uses;               /* modules it imports from */
     bool has_pub;
     bool is_std;
-    bool requested; /* named on the command line, not only imported */
+    bool requested; /* named on the command line, as opposed to merely imported */
     uint32_t order; /* position in dependency order; ties are broken by name, so it is
                        deterministic */
 };
@@ -294,8 +298,8 @@ struct Program {
     /* every DEF_FUN with a body, by module and in source order; iterated by the flow passes and
        lowering */
     VEC(Def *) all_funs;
-    /* the functions of all_funs and of every constraint, law, constant and field default, in
-       checking order; iterated by the flow passes */
+    /* The FunInfo of every function in `all_funs`, and of every constraint, law, constant and field
+       default, in the order in which they were checked. The flow passes iterate over this list. */
     VEC(FunInfo *) bodies;
     VEC(Ref) refs; /* all name references; recorded only if `want_refs` is set */
     bool want_refs;
@@ -310,14 +314,15 @@ struct Program {
    errors. */
 Program *sema_check(Session *s, SourceUnit *const *units, uint32_t n, const char *const *search,
                     bool want_refs);
-/* Checks a free-standing expression (dolc eval -e). The public names of all modules are in scope,
-   unqualified if unambiguous. Returns a pure function without parameters, or NULL. */
+/* Checks the standalone expression of `dolc eval -e`. The public names of all modules are in scope,
+   and need to be qualified only if they are ambiguous. Returns the expression wrapped in a pure
+   function without parameters, or NULL on error. */
 FunInfo *sema_check_expr(Program *p, Expr *e);
 
 /* Returns the type that `t` extends, with its type arguments, or NULL. */
 Type *sema_extended(TypeTable *tt, Type *t);
-/* Returns the type of a member that `owner` has or inherits: its declared type, with the type
-   arguments of `owner` substituted. */
+/* Returns the type of one of `owner`'s own or inherited members. `declared` is the member's
+   declared type, into which the type arguments of `owner` are substituted. */
 Type *sema_member_type(TypeTable *tt, Type *owner, Type *declared);
 /* Returns the enumeration of a TY_ENUM, TY_OPTION or TY_RESULT, or NULL for other types. */
 EnumInfo *sema_enum(const Program *p, const Type *t);
@@ -325,7 +330,8 @@ EnumInfo *sema_enum(const Program *p, const Type *t);
 Type *sema_payload_type(const Program *p, Type *t, const VariantInfo *v, uint32_t i);
 /* Returns the TypeInfo of a gene (including an enum gene) or a system, or NULL for other types. */
 TypeInfo *sema_info(const Type *t);
-/* Returns the method `name` of type `t`: its own, or a trait's default method. */
+/* Returns the method `name` of the type `t`. This is either the type's own method or a default
+   method of a trait that the type implements. */
 Def *sema_method(const Type *t, Sym name);
 /* Whether `t` implements the trait. */
 bool sema_implements(const Type *t, const Def *trait);
@@ -334,8 +340,8 @@ bool sema_implements(const Type *t, const Def *trait);
 const FieldInfo *find_field_info(const TypeInfo *t, Sym name);
 /* Returns the variant called `name`, or NULL. `e` may be NULL. */
 VariantInfo *find_variant(const EnumInfo *e, Sym name);
-/* Returns the word that generated names use for a binary operator, such as "add", or NULL if a gene
-   cannot declare the operator. */
+/* Returns the word that represents a binary operator in generated names, such as "add" for `+`.
+   Returns NULL if genes cannot overload the operator. */
 const char *operator_word(BinaryOp op);
 /* Returns the name that an item of an `evolves` refers to or declares. */
 Name evolve_item_name(const EvolveItem *it);
@@ -359,7 +365,7 @@ void flow_module(FlowPass *pass, Module *m);
 void flow_finish(FlowPass *pass); /* runs the checks that depend on effects; frees the pass */
 void flow_check_expr(Program *p, FunInfo *fun); /* runs the flow passes on an expression that is
                                                    checked after flow_finish */
-/* Describes a function's effects: "pure", or "reads state, may trap". */
+/* Describes a function's effects in words, for example "pure" or "reads state, may trap". */
 const char *effects_text(Arena *a, const FunInfo *fun);
 
 #endif

@@ -1,5 +1,6 @@
-/* Checks the sentences of an ontology: resolves the declared names in them, and checks that the
-   targets of `uses` and `requires` exist in the requested version (language.md, both spellings). */
+/* Checks ontology sentences, such as `account has owner`. Resolves the words that name
+   declarations, and checks that the targets of `uses` and `requires` exist in the requested
+   version. See "both spellings" in language.md. */
 #include "sema/check.h"
 #include "syntax/token.h"
 
@@ -73,8 +74,8 @@ static Def *member_of(const Def *owner, Sym name)
     return d ? d : map_get(&owner->info->statics, map_key(name));
 }
 
-/* Resolves a word, which may contain dots: a member, a declaration, a module, or a declaration in a
-   module. */
+/* Resolves one word of an ontology sentence. The word may name a member of `owner`, a top-level
+   declaration, a module, or a declaration in a module (`module.name`). */
 static Def *sentence_def(Sema *sm, const Def *owner, Sym name)
 {
     Def *d = member_of(owner, name);
@@ -112,8 +113,8 @@ static uint32_t resolve_words(Sema *sm, const Def *owner, const Name *words, uin
 
 /* ---- sentences without a declared name ----------------------------------------------------- */
 
-/* Whether the word names a built-in type. A sentence such as `amount has UInt64` or `has UInt64` is
-   then probably a mistyped field declaration. */
+/* Whether the word names a built-in type. Used to detect sentences such as `amount has UInt64`,
+   which were probably meant to be field declarations. */
 static bool is_type_word(Sema *sm, Name word)
 {
     return word.sym && slot_of(sm, word.sym)->type_code;

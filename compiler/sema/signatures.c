@@ -186,7 +186,8 @@ static void resolve_fields(Sema *sm, TypeInfo *info)
     }
 }
 
-/* Sets `lifts` for a gene with a single numeric field, such as Credits. */
+/* Sets `info->lifts` if the gene has exactly one field and that field is numeric. Arithmetic
+   operators then apply to the field. */
 static void set_lifting(TypeInfo *info)
 {
     info->lifts = !info->is_system && info->fields.len == 1 && info->fields.data[0].type &&
@@ -265,8 +266,8 @@ static void resolve_constraint_decl(Sema *sm, Def *d)
             resolve_law_params(sm, cd->members.data[i]->law->def->law);
 }
 
-/* Resolves signatures in source order, so that an error that is reported only once appears at the
-   first use. */
+/* Resolves the signatures of module `m`. They are resolved in source order, because some errors are
+   reported only once and should point to the first occurrence. */
 void resolve_signatures(Sema *sm, Module *m)
 {
     enter_module(sm, m);

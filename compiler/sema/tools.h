@@ -7,11 +7,11 @@
 
 /* ---- built-ins ----------------------------------------------------------------------------- */
 
-/* Callback for a built-in. `signature` is specialised to the receiver's type: "(fun(UInt64) -> U)
-   -> List<U>". */
+/* Callback that receives one built-in. `signature` is specialised to the receiver's type. For
+   example, `map` on a List<UInt64> has the signature "(fun(UInt64) -> U) -> List<U>". */
 typedef void BuiltinFn(void *user, Builtin b, const char *name, const char *signature);
-/* Calls f for the built-in methods of a value of type t. Maps and sets also have methods of
-   lists. */
+/* Calls `f` for each built-in method of the type `t`. For a map or a set, this includes the list
+   methods that also apply to it. */
 void sema_builtin_methods(Program *p, Type *t, BuiltinFn *f, void *user);
 /* Calls f for the static built-in functions of type t: T::name(). */
 void sema_builtin_statics(Program *p, Type *t, BuiltinFn *f, void *user);
@@ -22,9 +22,9 @@ const char *sema_builtin_name(Builtin b);
 const char *sema_builtin_signature(Program *p, Builtin b, Type *t);
 /* Returns a description in Markdown. */
 const char *sema_builtin_text(Builtin b);
-/* Writes reference documentation as Markdown: of all built-ins ("builtins"), of one type
-   ("String"), or of the built-ins with a given name ("slice", "String.slice"). Returns false if
-   `what` matches nothing. */
+/* Writes reference documentation for built-ins as Markdown. `what` is "builtins" for all of them, a
+   type name such as "String", or the name of a built-in such as "slice" or "String.slice". Returns
+   false if `what` matches nothing. */
 bool sema_builtin_reference(Out *o, const char *what);
 /* Returns the name of the i-th built-in type, such as "UInt64" or "List", or NULL if `i` is out of
    range. */
@@ -38,7 +38,8 @@ Type *sema_type_named(Program *p, const char *name, uint32_t len);
    @crdt accepts. Both return NULL past the last one. */
 const char *sema_attribute(uint32_t i);
 const char *sema_crdt_strategy(uint32_t i);
-/* Describes one TypeNeed as a predicate on values: "are numbers". */
+/* Returns a phrase for messages that says what `need` requires of values, for example "are
+   numbers". */
 const char *sema_need_text(uint32_t need);
 
 /* ---- names --------------------------------------------------------------------------------- */
@@ -49,7 +50,8 @@ typedef void NameFn(void *user, Sym name, Def *d);
 void sema_visible(Program *p, Module *m, NameFn *f, void *user);
 /* Calls f for the names that other modules can import from m. */
 void sema_exports(Program *p, Module *m, NameFn *f, void *user);
-/* Returns the edit that makes m import `name` from `from`. The edit is in the file of m. */
+/* Returns the source edit that adds an import of `name` from the module `from` to the file of
+   module `m`. */
 FixEdit sema_import_edit(Program *p, const Module *m, const Module *from, Sym name);
 /* Returns the module that a `use` imports from, or NULL if it was not found. */
 Module *sema_used_module(const Program *p, const UseDecl *u);

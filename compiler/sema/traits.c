@@ -42,8 +42,8 @@ void attach_impls(Sema *sm)
     }
 }
 
-/* Resolves the trait of each `impl` block, and any of its method signatures that are still
-   unresolved because the block is in a different module from its type. */
+/* Resolves the trait named by each `impl` block. Also resolves any method signatures in the block
+   that are still unresolved, which happens when the block and its type are in different modules. */
 void resolve_impl_signatures(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->impls.len; i++) {
@@ -150,8 +150,8 @@ static const char *signature_stub(Sema *sm, const Impl *im, const FunInfo *f)
     return text;
 }
 
-/* Whether the impl block has a method that is not in the trait and whose name resembles that of
-   `want`. */
+/* Whether the impl block appears to contain a misspelling of the trait method `want`: a method with
+   a similar name that the trait does not declare. */
 static bool has_misspelt(const Impl *im, const Def *want)
 {
     for (uint32_t k = 0; k < im->decl->members.len; k++) {

@@ -297,7 +297,8 @@ static void print_type(Out *o, Type *t, bool modules)
                                                : "_");
         break;
     case TY_ERROR:
-        out_str(o, t->def ? t->def->name->text : "_"); /* an undeclared type keeps its name */
+        /* print an undeclared type as the user wrote it */
+        out_str(o, t->def ? t->def->name->text : "_");
         break;
     default: out_str(o, basic_names[t->kind]);
     }
@@ -356,16 +357,16 @@ uint32_t type_bits(const Type *t)
     }
 }
 
-/* Bits of Type.memo, which caches the results of predicates on a type. Each predicate X uses two
- * bits: MEMO_X is the result, and the next bit, MEMO_X * MEMO_KNOWN, is set if the result is
- * cached. The result is false while it is being computed, which ends the recursion for recursive
- * types. */
+/* Bits of Type.memo, which caches the results of predicates on a type. Each predicate uses two
+   adjacent bits. For example, MEMO_HEAP holds the result, and MEMO_HEAP * MEMO_KNOWN is set once
+   that result is cached. While a result is being computed it reads as false, which stops the
+   recursion on recursive types. */
 enum { MEMO_HEAP = 1, MEMO_FLOAT = 4, MEMO_FUN = 16, MEMO_KNOWN = 2 };
 
 static bool contains(Type *t, uint8_t what, bool (*is_it)(const Type *));
 
-/* Whether the type of any of the fields contains a type that satisfies `is_it`. The owner's type
-   parameters need no substitution, because the caller examines its type arguments separately. */
+/* Whether a type that satisfies `is_it` occurs in any of the `n` fields `f`. Type parameters in the
+   field types are not substituted, because the caller examines the type arguments separately. */
 static bool fields_contain(const FieldInfo *f, uint32_t n, uint8_t what,
                            bool (*is_it)(const Type *))
 {
@@ -483,7 +484,7 @@ uint64_t type_flat_size(TypeTable *tt, Type *t)
     if (t->size)
         return t->size;
     uint64_t sum = 1;
-    t->size = 1; /* stops the recursion for a type that contains itself, which cycles.c reports */
+    t->size = 1; /* ends the recursion if the type contains itself (cycles.c reports that error) */
     if (t->kind == TY_TUPLE || t->kind == TY_OPTION || t->kind == TY_RESULT) {
         for (uint32_t i = 0; i < t->args.len; i++)
             sum = add_sizes(sum, type_flat_size(tt, t->args.data[i]));

@@ -27,7 +27,7 @@ typedef enum TypeKind {
     TY_STRING,
     TY_OPTION, /* args[0] */
     TY_RESULT, /* args[0], args[1] */
-    TY_LIST,   /* args[0] is the element type; a range also has a list type */
+    TY_LIST,   /* args[0] is the element type; ranges are typed as lists too */
     TY_MAP,    /* args[0] key, args[1] value */
     TY_SET,    /* args[0] */
     TY_TUPLE,  /* args; at least two */
@@ -52,7 +52,7 @@ struct Type {
     bool has_param : 1;     /* contains a TY_PARAM */
     bool has_var : 1;       /* contains a TY_VAR */
     Type *bound;            /* TY_VAR: the type that it was unified with, or NULL */
-    Span var_span;          /* TY_VAR: where it was created (for "cannot infer") */
+    Span var_span;          /* TY_VAR: where it was created, for "cannot infer" errors */
     const char *text;       /* result of type_name, computed on demand */
     const char *written;    /* result of type_written, computed on demand */
     uint64_t size;          /* private to types.c: flattened field count, 0 if not yet computed */
@@ -67,7 +67,7 @@ typedef struct TypeTable TypeTable;
 TypeTable *types_new(Session *s);
 Type *type_basic(TypeTable *t, TypeKind k);
 Type *type_make(TypeTable *t, TypeKind k, Def *def, Type *const *args, uint32_t n);
-enum { MUT_PARAMS = 32 }; /* only this many leading parameters may be `mut` (E0212) */
+enum { MUT_PARAMS = 32 }; /* only the first 32 parameters may be `mut` (error E0212) */
 static inline bool type_takes_mut(const Type *t, uint32_t param)
 {
     return param < MUT_PARAMS && (t->mut_mask >> param & 1);
@@ -83,13 +83,14 @@ bool type_mentions(TypeTable *tt, const Type *v, Type *t);
 /* Substitutes `args` for the type parameters `params` (DEF_TYPARAM). Other type parameters are left
    unchanged. */
 Type *type_subst(TypeTable *tt, Type *t, Def *const *params, Type *const *args, uint32_t n);
-/* Substitutes the type arguments of `instance` for the type parameters of `generic`, the declared
-   type that it instantiates. */
+/* Substitutes type arguments in `t`. For example, if `generic` is `Box<T>` and `instance` is
+   `Box<Int64>`, every T in `t` is replaced by Int64. */
 Type *type_subst_instance(TypeTable *tt, Type *t, const Type *generic, const Type *instance);
-/* Returns the type in source syntax: "Map<NodeId, List<Credits>>", "SeptalGate.state". */
+/* Formats the type as it would be written in source code, for example "Map<NodeId, List<Credits>>"
+   or "SeptalGate.state". */
 const char *type_written(TypeTable *tt, Type *t);
-/* Like type_written, for messages: qualifies a name that several modules declare, as in
-   "market.Price". */
+/* Formats the type for a diagnostic. Like type_written, except that a name declared in several
+   modules is qualified with its module, as in "market.Price". */
 const char *type_name(TypeTable *tt, Type *t);
 
 static inline bool type_is_int(const Type *t)

@@ -7,7 +7,7 @@ typedef struct BuiltinType {
     const char *name;
     TypeKind kind;
     uint8_t args;   /* number of type arguments; Tuple takes any number */
-    bool canonical; /* may be suggested by "did you mean" */
+    bool canonical; /* whether "did you mean" hints may suggest this name */
 } BuiltinType;
 
 static const BuiltinType table[] = {
@@ -160,7 +160,8 @@ static Type *not_a_type(Sema *sm, const Path *p, Def *d)
     return sm->type_error;
 }
 
-/* Resolves the default of a type parameter in the module that declares it. */
+/* Resolves the default type of `param`, such as Int64 in `T = Int64`. Names are looked up in the
+   module that declares the parameter. */
 static Type *default_arg(Sema *sm, const Def *param)
 {
     Module *here = sm->scope.module;
@@ -221,7 +222,8 @@ static Type *def_as_type(Sema *sm, const Path *p, Def *d, const PathSeg *seg)
     }
 }
 
-/* Resolves `SeptalGate.state`, which is the enumeration of the field `state`. */
+/* Resolves a type of the form `Gene.field`, such as `SeptalGate.state`. It denotes the enumeration
+   that is declared inline as the type of that field. */
 static Type *project(Sema *sm, const Path *p, Def *gene, const PathSeg *seg)
 {
     Def *f = map_get(&gene->info->members, map_key(seg->name.sym));
@@ -249,8 +251,8 @@ static Type *self_type(Sema *sm, const Path *p)
     return sm->type_error;
 }
 
-/* Resolves a path with several segments: a declaration with dots in its name, a declaration in a
-   module, or the enumeration of a field. */
+/* Resolves a type path with several segments. `a.b` may be a declaration whose name contains a dot,
+   the declaration `b` in module `a`, or the inline enumeration of the field `b` of gene `a`. */
 static Type *resolve_long(Sema *sm, const Path *p)
 {
     uint32_t n = p->segs.len;
@@ -290,8 +292,8 @@ static Type *resolve_path_type(Sema *sm, const Path *p)
         return self_type(sm, p);
     Def *d = lookup_global(sm, seg->name.sym);
     if (d && d->module != sm->scope.module)
-        /* If this name was already reported as not imported, move that error here if this use is
-         * earlier in the file. */
+        /* The name may be visible only because import_anyway has reported a missing import. Make
+           sure that such an error points to the first use in the file. */
         reported_before(sm, seg->name);
     if (!d)
         d = import_anyway(sm, seg->name);

@@ -60,7 +60,8 @@ Def *import_anyway(Sema *sm, Name name)
     if (!found)
         return NULL;
     Diag *d = NULL;
-    /* after a syntax error, the `use` may exist but have failed to parse */
+    /* Skip the error if the file has syntax errors, because the `use` may be present but
+       unparsable. */
     if (!sm->scope.module->unit->syntax_errors) {
         d = diag_add(sm->d, DIAG_NOT_IMPORTED, name.span, name.sym->text,
                      found->module->name->text);
@@ -96,7 +97,8 @@ void note_reported(Sema *sm, Sym name, Diag *d)
 
 /* ---- members ------------------------------------------------------------------------------- */
 
-/* Whether the type has a member with a syntax error, which may be the missing one. */
+/* Whether a member of the type `d` has a syntax error. If so, a member that seems to be missing may
+   just have failed to parse. */
 bool is_broken(const Def *d)
 {
     while (d && d->kind != DEF_GENE && d->kind != DEF_SYSTEM && d->kind != DEF_TRAIT)
@@ -147,7 +149,7 @@ static const char *indentation(Sema *sm, uint32_t at)
     return arena_strndup(sm->a, f->text + lo, n);
 }
 
-/* Returns the statement of an enclosing block that declared the local. */
+/* Returns the statement that declared `local`, searching the enclosing blocks. */
 static const Expr *declaring_statement(const Sema *sm, const Def *local)
 {
     for (uint32_t b = sm->work.blocks.len; b-- > 0;) {
@@ -161,8 +163,8 @@ static const Expr *declaring_statement(const Sema *sm, const Def *local)
     return NULL;
 }
 
-/* If `name` is a local whose scope has ended, as in `if c { x = 1 } else { x = 2 } f(x)`, explains
-   that in `d` and returns true. */
+/* If `name` is a local whose scope has ended, adds an explanation to `d` and returns true. An
+   example is the last `x` in `if c { x = 1 } else { x = 2 } f(x)`. */
 static bool explain_dead(Sema *sm, Diag *d, Sym name)
 {
     Slot *s = slot_of(sm, name);
@@ -234,8 +236,9 @@ bool explain_missing_this(Sema *sm, Diag *d, Span at)
     return false;
 }
 
-/* Whether `name` at `at` begins the value of the latest of Body.field_lookalikes, and is a variant
-   of that field's type, as in `state = Closed`. */
+/* Detects `state = Closed` written in place of `this.state = Closed`. Returns true if the unknown
+   `name` at `at` starts the right-hand side of such an assignment and is a variant of the field's
+   type. Only the last entry of Body.field_lookalikes is examined. */
 static bool is_variant_of_field(Sema *sm, Sym name, Span at)
 {
     const Body *b = sm->work.body;
@@ -317,7 +320,8 @@ bool is_undeclared_result(Sema *sm, Type *var)
     return false;
 }
 
-/* Reports that a member is used before the type of the value is known. */
+/* Reports a member access on `base` at a point where the type of `base` has not been inferred
+   yet. */
 void report_open(Sema *sm, Expr *base, Type *var, Name member)
 {
     if (is_undeclared_result(sm, var))
@@ -339,7 +343,8 @@ static const char *argument_name(Sema *sm, const Expr *arg, uint32_t i)
     return arena_printf(sm->a, "arg%u", i + 1);
 }
 
-/* Returns the name of the type, using the default type for an unconstrained literal. */
+/* Returns the name of the type. A numeric literal whose type is still open is shown as Int64 or
+   Float64. */
 static const char *settled_name(Sema *sm, Type *t)
 {
     t = type_zonk(sm->tt, t);
@@ -405,8 +410,9 @@ static bool explain_method(Sema *sm, const Undeclared *u)
     return true;
 }
 
-/* Adds suggestions to the errors about the undeclared functions that the current body calls: a
-   similar declared name, and an `extern fun` declaration inferred from the calls. */
+/* Adds suggestions to the errors about undeclared functions called in the current body. It may
+   suggest a declared function with a similar name, or an `extern fun` declaration whose signature
+   is inferred from the calls. */
 void report_undeclared(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->work.undeclared.len; i++) {

@@ -6,11 +6,11 @@
 
 struct Formulas {
     Arena *arena;
-    Map table;   /* hash -> the newest formula with that hash; older ones are in `chain` */
-    Map chain;   /* id + 1 -> the next older formula with the same hash */
-    Map negated; /* id + 1 -> negation of the formula */
-    Map lemmas;  /* id + 1 -> conjunction of the formula's lemmas */
-    Map defined; /* id + 1 -> FormulaVec; see f_definition */
+    Map table;   /* maps a hash to the newest formula with that hash; see also `chain` */
+    Map chain;   /* maps id + 1 to the next older formula with the same hash */
+    Map negated; /* maps id + 1 to the formula's negation */
+    Map lemmas;  /* maps id + 1 to the conjunction of the formula's lemmas */
+    Map defined; /* maps id + 1 to the FormulaVec that f_definition returns */
     uint32_t count, fresh_count;
     uint64_t work;
     const Formula *true_, *false_;
@@ -138,8 +138,8 @@ static Wide high_sum(Wide a, Wide b)
     return a == WIDE_MAX || b == WIDE_MAX || !wide_add(a, b, &sum) ? WIDE_MAX : sum;
 }
 
-/* Computes bounds of a * b by interval arithmetic. If an operand is unbounded or a product
-   overflows, only the sign is kept. */
+/* Computes bounds on a * b by interval arithmetic. If an operand is unbounded or a product
+   overflows, the bounds express only the sign of the result. */
 static void product_bounds(const Formula *a, const Formula *b, Wide *low, Wide *high)
 {
     const Wide x[2] = {a->low, a->high}, y[2] = {b->low, b->high};
@@ -158,7 +158,8 @@ static void product_bounds(const Formula *a, const Formula *b, Wide *low, Wide *
     }
 }
 
-/* Bounds a remainder, or a quotient with a non-negative divisor: both lie between 0 and `a`. */
+/* Computes bounds on `a % b`, or on `a / b` where b >= 0. Either result lies between 0 and the
+   dividend `a`. */
 static void quotient_bounds(const Formula *a, Wide *low, Wide *high)
 {
     *low = a->low > 0 ? 0 : a->low;
@@ -205,9 +206,9 @@ void f_visit(Arena *arena, Map *seen, const Formula *a, FormulaFn *visit, void *
         f_visit(arena, seen, a->operands[i], visit, user);
 }
 
-/* Raises *user above the number of each fresh variable that the name of `a` mentions. A derived
-   name such as "x?12.amount" contains the number of each fresh variable that it was derived from.
- */
+/* Visitor for fresh_count_of. Fresh variables are numbered, and their numbers appear after a `?` in
+   the names derived from them, as in "x?12.amount". Updates the counter *user so that it exceeds
+   every such number in the name of `a`. */
 static void count_fresh(void *user, const Formula *a)
 {
     uint32_t *count = user;
@@ -217,7 +218,8 @@ static void count_fresh(void *user, const Formula *a)
     }
 }
 
-/* Returns the value that f_fresh_count had after the newest fresh variable in `a` was created. */
+/* Returns one more than the highest number of any fresh variable in `a`, or 0 if `a` has none. The
+   result can be compared with f_fresh_count. */
 static uint32_t fresh_count_of(const Formulas *f, const Formula *a)
 {
     Map seen = {0};
@@ -501,8 +503,9 @@ const Formula *f_without_prefix(Formulas *f, const Formula *a, const Formula *b)
     return common ? rest_after(f, a, common) : a;
 }
 
-/* Factors out the conjuncts that `a` and `b` both start with. Path conditions share a prefix up to
-   the branch where they split, so this keeps them from growing when the paths merge again. */
+/* Returns the disjunction of `a` and `b`, with their common leading conjuncts factored out: (p ∧ x)
+   ∨ (p ∧ y) becomes p ∧ (x ∨ y). Path conditions are identical up to the branch where the paths
+   split, so factoring keeps them small when the paths merge again. */
 const Formula *f_or(Formulas *f, const Formula *a, const Formula *b)
 {
     if (f_is_true(a) || f_is_false(b) || a == b)
@@ -549,8 +552,9 @@ const Formula *f_not(Formulas *f, const Formula *a)
     return n;
 }
 
-/* Normalises the left side of "a <= 0", or of "a == 0" if `zero`, by dividing it by the GCD of its
-   coefficients. Sets *unsat if the equation has no integer solution. */
+/* Divides the sum `a` by the GCD of its coefficients, in order to normalise a comparison. The
+   comparison is "a == 0" if `zero` is set, and "a <= 0" otherwise. Sets *unsat if the equation has
+   no integer solution. */
 static const Formula *divide_by_gcd(Formulas *f, const Formula *a, bool zero, bool *unsat)
 {
     Wide common = 0;
@@ -580,9 +584,10 @@ static bool is_decided(const Formula *a, bool at_most)
     return a->low > 0 || (at_most ? a->high <= 0 : a->high < 0 || f_is_constant(a));
 }
 
-/* Simplifies the comparison of `a` with zero if `a` is a linear function of one if-then-else term,
-   and bounds decide the comparison in every branch. Returns an equivalent formula over the branch
-   conditions, or NULL if this does not apply. */
+/* Tries to eliminate an if-then-else term from the comparison of `a` with zero. For example, `(if c
+   then 1 else 0) == 0` becomes `!c`. This works if `a` is linear in a single such term and the
+   bounds of each branch decide the comparison. Returns the equivalent formula, or NULL
+   otherwise. */
 static const Formula *simplify_ite(Formulas *f, const Formula *a, CompareFn *compare)
 {
     const Formula *ite = a->kind == F_SUM && a->n == 1 ? a->operands[0] : a;
@@ -681,7 +686,7 @@ const Wide *model_get(const Model *m, const Formula *of)
 typedef struct ModelEval {
     const Model *model;
     uint32_t visited;
-    Arena *arena; /* backs `memo`; created on first use */
+    Arena *arena; /* holds the memory of `memo`; created on first use */
     Map memo;     /* Formula.id + 1 -> Wide */
 } ModelEval;
 

@@ -65,18 +65,21 @@ const Formula *f_symbol(Formulas *f, const char *name, const Formula *const *ope
                         Wide low, Wide high);
 /* Returns a fresh integer variable, distinct from every existing formula. */
 const Formula *f_fresh_int(Formulas *f, const char *name, Wide low, Wide high);
-/* f_fresh_count returns the number of fresh variables created so far. Given an earlier count,
-   f_predates returns whether `a` mentions no fresh variable that was created since then. */
+/* f_fresh_count returns the number of fresh variables created so far. f_predates takes an earlier
+   result of f_fresh_count, and returns whether all fresh variables in `a` already existed at that
+   time. */
 uint32_t f_fresh_count(const Formulas *f);
 bool f_predates(const Formulas *f, const Formula *a, uint32_t fresh_count);
-/* Returns a name for a symbol that stands for a function of `a`. Equal formulas get equal names,
-   and the symbol predates a fresh variable only if `a` does. */
+/* Returns a name for a new symbol whose value depends on the formula `a`. Equal formulas get equal
+   names. The name includes the number of the newest fresh variable in `a`, so that f_predates gives
+   the same answer for the symbol as for `a`. */
 const char *f_name_after(Formulas *f, const char *prefix, const Formula *a);
 const Formula *f_add(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_sub(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_scale(Formulas *f, const Formula *a, Wide coeff);
 const Formula *f_mul(Formulas *f, const Formula *a, const Formula *b);
-/* Division by zero yields 0. A program traps in that case, so the value is never observed. */
+/* Returns a / b. Division by zero is defined as 0. That choice does not matter, because the program
+   would trap before it could use the result. */
 const Formula *f_div(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_rem(Formulas *f, const Formula *a, const Formula *b);
 const Formula *f_ite(Formulas *f, const Formula *cond, const Formula *a, const Formula *b);
@@ -112,14 +115,15 @@ static inline bool f_is_constant(const Formula *a)
     return a->kind == F_SUM && a->n == 0;
 }
 
-/* Attaches to the formula `of` a lemma that is always true, such as a bound on an uninterpreted
-   function. `solve` and `smt_solve` assume the lemma in every query that contains `of`. */
+/* Attaches `lemma` to the formula `of`. The lemma must always be true; an example is a bound on an
+   uninterpreted function. `solve` and `smt_solve` assume the lemma in every query that contains
+   `of`. */
 void f_add_lemma(Formulas *f, const Formula *of, const Formula *lemma);
 const Formula *f_lemmas(const Formulas *f, const Formula *of); /* their conjunction; true if none */
 
-/* Returns the cached constraints that define a product, quotient, remainder or if-then-else term.
-   `solve` reuses them in every query that contains the term. *is_new is set if the vector was just
-   created, and the caller must fill it. */
+/* Returns the cached list of constraints that define the term `of`, which is a product, quotient,
+   remainder or if-then-else. `solve` reuses the list in every query that contains the term. If the
+   list has just been created, *is_new is set and the caller must fill the list. */
 FormulaVec *f_definition(Formulas *f, const Formula *of, bool *is_new);
 
 /* Calls `visit` for `a` and each of its subformulas that is not yet in the set `seen`, and adds
@@ -131,7 +135,7 @@ void f_visit(Arena *arena, Map *seen, const Formula *a, FormulaFn *visit, void *
    within its bounds, and an unassigned Boolean variable is false. */
 typedef struct Model {
     Arena *arena;
-    Map values; /* Formula.id + 1 -> Wide *; Booleans are 0 or 1 */
+    Map values; /* maps Formula.id + 1 to a Wide *; Booleans are 0 or 1 */
 } Model;
 
 void model_set(Model *m, const Formula *of, Wide value);

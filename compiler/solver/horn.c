@@ -12,7 +12,9 @@ typedef struct Writer {
     Formulas *f;
     Arena *arena;
     const HornSystem *system;
-    FormulaVec *constants; /* by predicate: terms from before the loop, passed as extra arguments */
+    /* For each predicate, the terms that do not change during its loop. They are passed to the
+       predicate as extra arguments. */
+    FormulaVec *constants;
     Out text;
     uint32_t formulas; /* written so far */
 } Writer;
@@ -20,7 +22,7 @@ typedef struct Writer {
 /* The subformulas of one clause. */
 typedef struct Clause {
     Map seen;
-    FormulaVec variables, definitions; /* a definition comes after those of its operands */
+    FormulaVec variables, definitions; /* operands precede the definitions that use them */
     FormulaVec lemmas;
     VEC(const HornAtom *) uses;
 } Clause;
@@ -49,7 +51,7 @@ static void collect(Writer *w, Clause *c, const Formula *a)
     for (uint32_t i = 0; i < a->n && !is_variable(a); i++)
         collect(w, c, a->operands[i]);
     if (map_put(w->arena, &c->seen, a->id, c))
-        return; /* already collected by way of an operand's lemma */
+        return; /* `a` occurs in a lemma of one of its operands and was collected there */
     vec_push(w->arena, is_variable(a) ? &c->variables : &c->definitions, a);
     const Formula *lemma = f_lemmas(w->f, a);
     collect(w, c, lemma);
@@ -140,7 +142,7 @@ static void put_premises(Writer *w, const Clause *c, const Formula *cond)
     out_char(o, ')');
 }
 
-/* Writes the clause that `cond` implies `head`, or that `cond` is false if `head` is NULL. */
+/* Writes the clause "`cond` implies `head`". If `head` is NULL, writes "`cond` implies false". */
 static void put_clause(Writer *w, const Formula *cond, const HornAtom *head)
 {
     Out *o = &w->text;

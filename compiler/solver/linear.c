@@ -12,12 +12,12 @@ typedef struct Rational {
    one slack variable per row. */
 typedef struct Simplex {
     uint32_t nvars, nrows, noriginal; /* `noriginal` counts the variables that are not slack */
-    Rational *cells; /* nrows × nvars; a row expresses a basic variable in nonbasic ones */
+    Rational *cells; /* nrows × nvars; each row defines a basic variable by the nonbasic ones */
     Rational *value;
     Wide *low, *high; /* bounds of each variable */
     uint32_t *basic;  /* the basic variable of each row */
     bool *is_basic;
-    uint32_t *column; /* the problem column of each original variable */
+    uint32_t *column; /* for each non-slack variable, its column in the problem */
     bool overflow;    /* a numerator or denominator overflowed */
 } Simplex;
 
@@ -303,8 +303,8 @@ static SatResult either(SatResult first, SatResult second)
     return first == RESULT_UNKNOWN || second == RESULT_UNKNOWN ? RESULT_UNKNOWN : RESULT_UNSAT;
 }
 
-/* Solves the problem with an extra row that forces the sum of the disequality `r` to be negative
-   (side 1) or positive (side -1). */
+/* Solves one branch of the disequality `r`, which requires sum != 0. Adds the row sum < 0 if `side`
+   is 1, or sum > 0 if `side` is -1. */
 static SatResult branch_on_sign(const Linear *l, const Row *r, int side, Wide *values,
                                 uint32_t depth)
 {

@@ -7,10 +7,11 @@ typedef struct Slicer {
     Arena *arena;
     FormulaVec conjuncts;
     bool *taken;
-    Map relevant; /* set of Formula.id + 1 for all subformulas of the goal and the taken conjuncts
-                   */
-    Map touches;  /* Formula.id + 1 -> the formula if it mentions a relevant variable, or the Slicer
-                   */
+    /* the subformulas of the goal and of the selected conjuncts, keyed by Formula.id + 1 */
+    Map relevant;
+    /* Cache for touches(), keyed by Formula.id + 1. True is stored as a pointer to the formula, and
+       false as a pointer to this Slicer. */
+    Map touches;
 } Slicer;
 
 static void ignore(void *user, const Formula *a)
@@ -19,8 +20,9 @@ static void ignore(void *user, const Formula *a)
     (void)a;
 }
 
-/* Whether `a` mentions a relevant variable. The operands of an uninterpreted function are ignored,
-   because many unrelated terms share a collection or a key. */
+/* Whether `a` mentions a relevant variable. The operands of uninterpreted functions are not
+   searched. They are often a collection or a key shared by many unrelated terms, which would all
+   become relevant. */
 static bool touches(Slicer *s, const Formula *a)
 {
     const void *known = map_get(&s->touches, a->id + 1);
@@ -33,7 +35,8 @@ static bool touches(Slicer *s, const Formula *a)
     return found;
 }
 
-/* Takes the conjuncts that mention a relevant variable. Returns how many are new. */
+/* Extends the slice with every conjunct that mentions a relevant variable. Returns the number of
+   conjuncts added. */
 static uint32_t widen(Slicer *s)
 {
     uint32_t added = 0;

@@ -7,9 +7,10 @@
 
 #include "solver/solve.h"
 
-/* Like `solve`, but first tries to refute only the conjuncts of `query` that share variables with
-   `goal`, then also their neighbours, and so on. Each attempt may take up to `steps`. `goal` only
-   guides the selection; it should be implied by `query`. */
+/* Like `solve`, but first tries to refute small subsets of the conjuncts of `query`. The first
+   subset holds the conjuncts that share a variable with `goal`. Each later attempt adds the
+   conjuncts that share a variable with the previous subset. Every attempt may take up to `steps`
+   steps. `goal` only guides the selection, and should be implied by `query`. */
 SatResult solve_by_slices(Formulas *f, const Formula *query, const Formula *goal, uint64_t steps,
                           Model *m);
 

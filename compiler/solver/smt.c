@@ -34,8 +34,9 @@ static const Formula *function_of(Script *s, const Formula *a)
     return a;
 }
 
-/* Declares a constant for `a` and opens an assertion that equates it with the body that the caller
-   writes next. `define-fun` would be many times slower, because z3 expands it at every use. */
+/* Declares a constant for `a` and writes the start of an assertion `(= constant body)`. The caller
+   writes the body. Using `define-fun` instead would be many times slower, because z3 expands such a
+   definition at every use. */
 static void begin_definition(Out *o, const Formula *a, const char *sort)
 {
     out_printf(o, "(declare-const n%u %s)\n(assert (= n%u ", (unsigned)a->id, sort,
@@ -89,7 +90,7 @@ static void put(Script *s, const Formula *a)
     for (uint32_t i = 0; i < a->n; i++)
         put(s, a->operands[i]);
     if (map_get(&s->written, a->id + 1))
-        return; /* already declared by way of an operand's lemma */
+        return; /* `a` occurs in a lemma of one of its operands and was declared there */
     map_put(s->arena, &s->written, a->id + 1, s);
     if (a->kind == F_SYMBOL || a->kind == F_BOOL_VAR) {
         put_symbol(s, a);

@@ -19,7 +19,7 @@ typedef struct SmtOptions {
 SatResult smt_solve(Formulas *f, const Formula *query, const SmtOptions *o, Model *m,
                     const char **why);
 
-/* An application of an unknown loop invariant. */
+/* An unknown loop invariant, identified by `predicate`, applied to arguments. */
 typedef struct HornAtom {
     uint32_t predicate;
     const Formula *cond;
@@ -29,11 +29,12 @@ typedef struct HornAtom {
 /* Constrained Horn clauses (Bjørner et al., "Horn Clause Solvers for Program Verification", 2015).
  */
 typedef struct HornSystem {
-    /* For each predicate, the f_fresh_count before its loop. A term that predates it is constant
-       during the loop, so the invariant may depend on it. */
+    /* For each predicate, the value of f_fresh_count just before its loop. Terms created before
+       that point do not change during the loop, so the invariant may refer to them. */
     VEC(uint32_t) marks;
-    VEC(HornAtom) heads; /* the clauses: `cond` implies the atom */
-    /* In each use, `cond` is a Boolean variable that stands for the atom in other formulas. */
+    VEC(HornAtom) heads; /* one clause per atom: the atom's `cond` implies the atom */
+    /* Atoms that are used as assumptions. Formulas cannot contain an atom directly, so they contain
+       its `cond` instead, which is a Boolean variable. */
     VEC(HornAtom) uses;
 } HornSystem;
 

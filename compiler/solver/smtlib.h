@@ -7,9 +7,10 @@
 #include "util/out.h"
 
 void smtlib_number(Out *o, Wide v);
-/* Writes the value of a constant, or else the name "n<id>", which the script must have bound. */
+/* Writes a reference to `a`. A constant is written as its value. Any other formula is written as
+   the name "n<id>", which the script must already have defined. */
 void smtlib_name(Out *o, const Formula *a);
-/* Writes the application of `name` to the names of the operands of `a`. */
+/* Writes `(name x y …)`, where x, y, … are the names of the operands of `a`. */
 void smtlib_operation(Out *o, const char *name, const Formula *a);
 /* Writes the operation that defines `a` in terms of the names of its operands. Writes nothing for a
    variable or an uninterpreted function. */

@@ -15,8 +15,8 @@ typedef struct Problem {
     Formulas *f;
     Arena *arena;
     VEC(Column) columns;
-    Map column_of; /* Formula.id + 1 -> column + 1 */
-    Map rows;      /* Formula.id + 1 of a comparison -> its Row */
+    Map column_of; /* maps Formula.id + 1 to the column index + 1 */
+    Map rows;      /* maps a comparison's Formula.id + 1 to its Row */
     Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
     uint64_t steps;
     uint32_t visits; /* subformula visits that are not yet charged to `steps` */
@@ -28,7 +28,7 @@ typedef struct Problem {
 /* A node of the search tree: everything that is assumed on one branch. */
 typedef struct Node {
     Wide *low, *high; /* current bounds of each column */
-    bool *active;     /* per column: its lemmas and definition have been assumed */
+    bool *active;     /* per column: whether its lemmas and definition are assumed */
     VEC(const Row *) rows;
     FormulaVec open; /* disjunctions that are still undecided */
     bool conflict;
@@ -50,8 +50,9 @@ static bool is_small(Wide a)
     return a > -max && a < max;
 }
 
-/* Adds the McCormick envelope of z = x * y: if a is a bound of x and b is a bound of y, the sign of
-   (x - a)(y - b) is known, which gives a linear bound on z. */
+/* Adds the McCormick envelope, a linear approximation of the product z = x * y. For any bound `a`
+   on x and any bound `b` on y, the sign of (x - a)(y - b) is known. Expanding that product gives a
+   linear bound on z. */
 static void define_product(Formulas *f, FormulaVec *to, const Formula *z)
 {
     const Formula *x = z->operands[0], *y = z->operands[1];
@@ -297,8 +298,9 @@ static void assume(Problem *p, Node *n, const Formula *a)
 
 /* ---- bound propagation ----------------------------------------------------------------------- */
 
-/* Tightens the bounds of the row's i-th column, given that side * sum <= 0. `min_sum` is the
-   minimum of side * sum. Returns whether a bound changed. */
+/* Tightens the bounds of the i-th column of row `r`, using the inequality side * sum <= 0, where
+   `sum` is the row's sum and `side` is 1 or -1. `min_sum` is the smallest possible value of side *
+   sum. Returns whether a bound changed. */
 static bool tighten(Node *n, const Row *r, uint32_t i, int side, Wide min_sum)
 {
     uint32_t c = r->columns[i];
@@ -416,8 +418,9 @@ static bool propagate_bounds(Problem *p, Node *n)
     return changed;
 }
 
-/* Unit propagation: drops each disjunction that is already true, and where one side is false,
-   assumes the other. Returns whether anything was assumed. */
+/* Performs unit propagation on the node's undecided disjunctions. A disjunction that is already
+   true is dropped. If one side of a disjunction is false, the other side is assumed. Returns
+   whether anything was assumed. */
 static bool propagate_open(Problem *p, Node *n)
 {
     bool changed = false;
@@ -493,9 +496,9 @@ static bool is_model(const Problem *p, const Model *m)
     return model_value(m, p->query, &holds) && holds;
 }
 
-/* Solves the rows of a node, and checks the solution against the query. The check can fail because
-   of an open disjunction, or because nonlinear terms are only approximated; the result is then
-   unknown. */
+/* Solves the linear constraints of the node `n`, then checks that the solution satisfies the whole
+   query. The solution may fail that check, because a disjunction is still undecided or because
+   nonlinear terms are only approximated. The result is then RESULT_UNKNOWN. */
 static SatResult finish(Problem *p, const Node *n)
 {
     Linear l = linear_of(p, n);
@@ -516,9 +519,9 @@ static SatResult finish(Problem *p, const Node *n)
     return RESULT_SAT;
 }
 
-/* Returns the index of the newest disjunction that p->guess does not satisfy, or UINT32_MAX.
-   Splitting any other disjunction would probably not change the solution, and so not lead to a
-   conflict. */
+/* Chooses the disjunction to split on: the newest one that the tentative solution p->guess does not
+   satisfy. Returns its index, or UINT32_MAX if there is none. Splitting a satisfied disjunction
+   would probably yield the same solution again and make no progress. */
 static uint32_t find_violated(Problem *p, const Node *n)
 {
     enum { MAX_EVALUATED = 1000 };
@@ -564,7 +567,7 @@ static SatResult search(Problem *p, Node *n)
     if (first == RESULT_SAT)
         return first;
     const Formula *not_first = f_not(p->f, split->operands[0]);
-    if (not_first->kind > F_OR) /* a literal, so assuming it causes no further split */
+    if (not_first->kind > F_OR) /* assume only a literal; anything larger could force more splits */
         assume(p, n, not_first);
     assume(p, n, split->operands[1]);
     SatResult second = n->conflict ? RESULT_UNSAT : search(p, n);
@@ -578,8 +581,9 @@ static bool is_same_function(const Formula *a, const Formula *b)
     return a->kind == b->kind && a->n == b->n && a->n && strcmp(a->name, b->name) == 0;
 }
 
-/* `a` and `b` are applications of one function. If the model gives them equal arguments but
-   different results, returns the congruence lemma that rules this out; otherwise returns NULL. */
+/* `a` and `b` are applications of the same uninterpreted function. If the model assigns them equal
+   arguments but different results, returns the congruence lemma "equal arguments imply equal
+   results" for this pair. Otherwise returns NULL. */
 static const Formula *congruence_lemma(Formulas *f, const Model *m, const Formula *a,
                                        const Formula *b)
 {

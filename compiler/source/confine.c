@@ -40,7 +40,8 @@ bool confine_file(Session *s, const char *dir, const char *path, Span from)
         confine_report(s, path, from);
         return false;
     }
-    /* A checkout also contains secrets, such as .env and the access token in .git/config. */
+    /* A symbolic link must point to a file with the same extension. Otherwise a link could expose
+       secrets inside the project directory, such as .env or the access token in .git/config. */
     if (strcmp(extension(real), extension(path)) != 0) {
         diag_add(s->diags, DIAG_IO_READ, from, path,
                  arena_printf(s->arena, "it is a symbolic link to '%s', which is not a %s file",

@@ -30,7 +30,7 @@ struct DiagBag {
     Map seen;         /* stored diagnostics, keyed by (location, code) */
     uint32_t limit, errors, warnings, dropped, serial;
     bool deny;
-    uint8_t off[DIAG_COUNT]; /* 1: disabled, by default or with -Wno-… */
+    uint8_t off[DIAG_COUNT]; /* 1 if the warning is disabled, by default or by -Wno-… */
     /* per code: 1 after -Werror=name, 2 after -Wno-error=name, else 0 */
     uint8_t forced[DIAG_COUNT];
     Diag scratch;
@@ -79,7 +79,8 @@ DiagBag *diags_new(Arena *a)
     DiagBag *b = ARENA_NEW(a, DiagBag);
     b->arena = a;
     b->limit = DEFAULT_LIMIT;
-    b->off[DIAG_LAW_COST] = 1; /* this warning is opt-in: it only matters for large states */
+    /* off by default: the cost of checking a law matters only for large states */
+    b->off[DIAG_LAW_COST] = 1;
     return b;
 }
 
@@ -195,8 +196,9 @@ static bool is_echo(DiagBag *b, DiagCode c, Span at)
            diag_near_syntax_error(b, (Span){at.lo, at.lo});
 }
 
-/* Whether the same diagnostic was already reported. For diagnostics without a location, in data
-   files or from the prover, the message must match too. */
+/* Whether a diagnostic with the same code and location has already been reported. In three cases
+   the message must match as well: the diagnostic has no location, concerns a data file, or comes
+   from the prover. */
 static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
 {
     const Diag *before = map_get(&b->seen, place_key(c, at));
@@ -547,12 +549,12 @@ const char *did_you_mean(const char *name, const char *const *names, uint32_t n)
         if (same_but_case(name, names[i]))
             return names[i];
         uint32_t d = distance(name, (uint32_t)len, names[i], (uint32_t)m, most);
-        /* Skip a candidate if its edit distance exceeds the limit, or is so large that it could
-         * share no character with the name. */
+        /* Skip the candidate if its edit distance exceeds the limit. Also skip it if the distance
+           is at least the length of `name`, because the two may then have nothing in common. */
         if (d > most || d >= len)
             continue;
         best = names[i];
-        most = d - 1; /* on a tie, the first candidate wins */
+        most = d - 1; /* later candidates must be strictly closer */
         if (most == 0)
             break;
     }

@@ -43,7 +43,7 @@ typedef struct DiagPeer {
 
 typedef struct Diag {
     DiagCode code;
-    Severity severity; /* after -W… and --deny warnings were applied */
+    Severity severity; /* the effective severity, after -W… and --deny warnings */
     Span span;
     const char *message;
     VEC(DiagPeer) peers; /* related locations, each with a label */
@@ -61,10 +61,12 @@ DiagBag *diags_new(Arena *a);
 void diags_set_sources(DiagBag *b, const SourceMap *m);
 /* Sets the maximum number of stored diagnostics. Further diagnostics are only counted. */
 void diags_set_limit(DiagBag *b, uint32_t limit);
-/* Adds a diagnostic and returns it so that the caller can attach notes and fixes. Never returns
-   NULL: beyond the limit (10000 by default), the diagnostic is only counted and a dummy is
-   returned. A duplicate with the same code and location is dropped; in data files, only if its
-   message is also the same. */
+/* Adds a diagnostic and returns it, so that the caller can attach notes and fixes. Never returns
+   NULL: once the limit (10000 by default) is reached, the diagnostic is only counted and a dummy is
+   returned.
+
+   A diagnostic that repeats the code and location of an earlier one is dropped. In data files, the
+   message must match as well. */
 #define diag_add(b, code, ...) diag_add_text(b, code, code##_TEXT, __VA_ARGS__)
 /* Like diag_add, for a code that is not a compile-time constant. The C compiler cannot check the
    format arguments. */
@@ -77,8 +79,9 @@ Diag *diag_add_text(DiagBag *b, DiagCode c, const char *text, Span at, ...)
     static const char DIAG_##name##_TEXT[] __attribute__((unused)) = text;
 #include "source/diag.def"
 #undef D
-/* Copies a diagnostic and its notes from another bag, relocating it to `at`. Peers and fixes are
-   omitted because they refer to other sources. */
+/* Copies the diagnostic `from` and its notes from another bag into `b`, with the new location `at`.
+   Related locations and fixes are not copied, because they refer to the other bag's source
+   files. */
 Diag *diag_copy(DiagBag *b, const Diag *from, Span at);
 void diag_peer(DiagBag *b, Diag *d, Span at, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
@@ -92,15 +95,15 @@ void diag_fix_also(DiagBag *b, Diag *d, Span at, const char *replacement);
 /* Whether there is a lexical or syntax error inside `at` or on its first or last line. Name, type
    and flow errors on such a line are suppressed. */
 bool diag_near_syntax_error(const DiagBag *b, Span at);
-/* Whether `name` occurs on a line that has a syntax error, in the file that contains `at`. If so,
- * an "undefined name" error may be spurious: that line may be the name's declaration. */
+/* Whether `name` occurs on a line with a syntax error in the file that contains `at`. That line may
+   have been meant to declare the name, so an "undefined name" error could be spurious. */
 bool diag_lost_name(const DiagBag *b, Span at, const char *name);
 /* Removes a diagnostic that a later, more precise diagnostic supersedes. */
 void diag_withdraw(DiagBag *b, Diag *d);
 uint32_t diags_errors(const DiagBag *b);
 uint32_t diags_warnings(const DiagBag *b);
-/* diags_full returns whether the limit has been reached. diags_close acts as if it had been:
-   further diagnostics are only counted. */
+/* diags_full returns whether the limit on stored diagnostics has been reached. diags_close makes
+   the bag behave as if it were full, so that further diagnostics are counted but not stored. */
 bool diags_full(const DiagBag *b);
 void diags_close(DiagBag *b);
 /* Returns how many diagnostics were counted but not stored because of the limit. */
@@ -115,14 +118,14 @@ bool diags_wants(const DiagBag *b, DiagCode c);
 /* Returns the name of the n-th warning group in bytewise order, or NULL if `n` is out of range. */
 const char *diag_group(uint32_t n);
 
-/* Records a source-level suppression of the warnings of `group` inside `range`. `at` is the
-   location of the suppression itself, which is reported if it is unused. */
+/* Records an annotation in the source code that suppresses the warnings of `group` inside `range`.
+   `at` is the location of the annotation, which is reported if it suppresses nothing. */
 void diags_allow(DiagBag *b, Span range, const char *group, Span at);
 /* Removes suppressed warnings and reports unused suppressions. Call once, after all stages. */
 void diags_apply_allows(DiagBag *b);
 
-/* Returns the candidate in `names` that is closest to `name`, or NULL if every edit distance
-   exceeds a third of the length of `name`. */
+/* Returns the entry of `names` with the smallest edit distance to `name`. Returns NULL if even that
+   distance exceeds a third of the length of `name`. */
 const char *did_you_mean(const char *name, const char *const *names, uint32_t n);
 
 #endif

@@ -1,11 +1,12 @@
-/* Access to elsewhere.def, the table of constructs from other languages that users write in DOL by
-   mistake. */
+/* Interface to elsewhere.def, a table of constructs that come from other languages and that users
+   mistakenly write in DOL. */
 #ifndef DOLC_SOURCE_ELSEWHERE_H
 #define DOLC_SOURCE_ELSEWHERE_H
 
-/* The context in which a row of the table applies. Values up to ELSEWHERE_ANY are for syntax
- * errors: they are a bit mask of the kinds of bracket that may enclose the error. The larger values
- * are for unknown words, and say how the word was used. */
+/* The context in which a row of the table applies. The flags that make up ELSEWHERE_ANY are used
+   for syntax errors, and identify the construct that encloses the error, such as a block or a
+   parameter list. The higher flags are used for unknown words, and identify how the word was used,
+   such as a type or a method. */
 typedef enum ElsewherePlace {
     ELSEWHERE_FILE = 1,
     ELSEWHERE_BODY = 2,

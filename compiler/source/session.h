@@ -15,8 +15,8 @@ typedef struct Limits {
     uint32_t eval_depth; /* nested calls during evaluation, default 1000 */
     uint32_t file_size;  /* bytes in one source file, default 512 MiB */
     uint32_t params;     /* parameters of a function, default 255; WebAssembly allows 1000 */
-    /* Maximum number of fields in a type, counting those of records nested by value; default 1 <<
-       20. */
+    /* Maximum number of fields in a type, including the fields of nested records. The default is 1
+       << 20. */
     uint32_t type_size;
 } Limits;
 
@@ -38,11 +38,12 @@ typedef struct Session {
     /* The project directories and -I directories. An imported file may be a symbolic link into any
        of them (see confine.h). */
     VEC(const char *) roots;
-    Map loaded;                 /* maps the Sym of a path to its SourceFile */
-    const volatile int *cancel; /* if non-zero, work stops at the next declaration; may be NULL */
+    Map loaded; /* maps the Sym of a path to its SourceFile */
+    /* may be NULL; once *cancel is non-zero, work stops at the next declaration */
+    const volatile int *cancel;
     void (*on_stage)(void *user, const char *stage); /* see session_stage; may be NULL */
     void *stage_user;
-    bool allow_unfinished; /* `...` compiles to a trap instead of an error */
+    bool allow_unfinished; /* compile the placeholder `...` to a trap instead of rejecting it */
     bool verify;           /* run hir_verify after each pass */
 } Session;
 
@@ -58,8 +59,8 @@ bool session_file_exists(const Session *s, const char *path); /* also true for o
    loaded through this function, each only once. On failure, reports an error at `from` (the import
    statement, or an empty span) and returns NULL. */
 SourceFile *session_load(Session *s, const char *path, Span from);
-/* Marks the start of a compiler stage. --time-passes attributes the time until the next call to
-   this stage. */
+/* Marks the start of a compiler stage. With --time-passes, the time from this call to the next one
+   is charged to `stage`. */
 static inline void session_stage(Session *s, const char *stage)
 {
     if (s->on_stage)

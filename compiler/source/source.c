@@ -11,8 +11,8 @@ void sources_init(SourceMap *m, Arena *a)
 
 SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t len)
 {
-    /* The offset just past the end also belongs to the file, so that errors at end of file have a
-       location. */
+    /* Each file needs len + 1 offsets. The extra offset, just past the last byte, is the location
+       of errors at end of file. */
     if (len >= UINT32_MAX - m->next_base)
         return NULL;
     SourceFile *f = ARENA_NEW(m->arena, SourceFile);

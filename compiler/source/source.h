@@ -19,8 +19,8 @@ typedef struct SourceFile {
     bool is_std;     /* in the standard library: lints do not apply */
     uint32_t *lines; /* offset of each line, computed on demand */
     uint32_t line_count;
-    uint32_t lines_before; /* lines that precede `text` if it is a fragment of a file */
-    uint64_t bytes_before; /* bytes that precede `text` if it is a fragment of a file */
+    uint32_t lines_before; /* if `text` is a fragment of a file: the number of lines before it */
+    uint64_t bytes_before; /* if `text` is a fragment of a file: the number of bytes before it */
     Arena *arena;          /* memory for lines[] */
     /* The byte offset and column of the latest source_linecol query. The next query resumes from
        there, which avoids rescanning long lines. */

@@ -29,7 +29,7 @@ typedef struct Name {
 /* One segment of a path such as `a.b::C::<T>`. */
 typedef struct PathSeg {
     Name name;
-    SLICE(TypeExpr *) args; /* written `<…>` in types, `::<…>` in expressions */
+    SLICE(TypeExpr *) args; /* type arguments: `<…>` in a type, `::<…>` in an expression */
 } PathSeg;
 typedef struct Path {
     SLICE(PathSeg) segs;
@@ -118,7 +118,7 @@ struct TypeExpr {
 typedef enum PatKind {
     PAT_ERROR,
     PAT_WILD,    /* _ */
-    PAT_NAME,    /* x, `mut x` or Variant; sema resolves which */
+    PAT_NAME,    /* `x`, `mut x` or `Variant`; sema decides whether it binds or names a variant */
     PAT_LITERAL, /* 1, -1, 1.5, "a", 'c', true, false; value is a literal Expr */
     PAT_RANGE,   /* 1..5, 1..=5 */
     PAT_PATH,    /* A::B, A.b::C without payload */
@@ -130,8 +130,8 @@ typedef enum PatKind {
 
 typedef struct PatField {
     Name name;
-    Pat *pat;   /* NULL for the shorthand, which binds the field's name */
-    Def *local; /* sema: the local that a shorthand binds */
+    Pat *pat;   /* NULL in the shorthand `G { x }`, which binds a variable named like the field */
+    Def *local; /* sema: the variable that the shorthand form binds */
 } PatField;
 
 struct Pat {
@@ -232,7 +232,7 @@ typedef struct Binder { /* forall x in e, forall (k, v) in e, forall x: T */
 
 typedef enum CallKind {
     CALL_UNRESOLVED,
-    CALL_FUN,     /* calls target->def, a function without a receiver: free, `provides` or extern */
+    CALL_FUN,     /* calls target->def, a free, `provides` or extern function (no receiver) */
     CALL_METHOD,  /* calls the method target->def, with the receiver as `this` */
     CALL_VARIANT, /* constructs the variant target->def, which may also be Some, Ok or Err */
     CALL_NEWTYPE, /* NodeId("a"): target->def is the DEF_GENE */
@@ -246,13 +246,14 @@ typedef struct CallTarget { /* sema: the callee of a call or an overloaded opera
     CallKind kind;
     uint16_t builtin; /* a Builtin (sema/sema.h) */
     Def *def;
-    /* type arguments of `def`, those of its owner first; may contain TY_PARAM in generic code */
+    /* The type arguments of `def`, starting with those of its owning type. In generic code they may
+       contain TY_PARAM. */
     SLICE(Type *) targs;
 } CallTarget;
 
-/* A literal rounded to each floating-point type. Both are rounded directly from the source text,
-   because rounding the double to a float may not give the nearest float. A number too large for the
-   type is infinite. */
+/* The value of a numeric literal as both a double and a float. Each is rounded directly from the
+   source text, because rounding to a double and then to a float may not give the nearest float. A
+   literal that is too large for the type becomes infinity. */
 typedef struct Real {
     double f64;
     float f32;
@@ -263,7 +264,7 @@ typedef SLICE(Expr *) Invariants; /* the `invariant` clauses of a loop */
 struct Expr {
     ExprKind kind : 8;
     bool parens : 1;     /* written in parentheses */
-    bool is_place : 1;   /* sema: denotes a mutable place (language.md, places) */
+    bool is_place : 1;   /* sema: refers to mutable storage (see "places" in language.md) */
     bool has_semi : 1;   /* followed by ';': as a block's last statement, its value is discarded */
     bool incomplete : 1; /* created by error recovery */
     bool changes_known : 1, changes : 1; /* sema: the cached result of flow_changes */
@@ -277,15 +278,15 @@ struct Expr {
             Real real;
         } integer;
         Real real;
-        bool boolean; /* for EX_THIS: whether it is written `self` */
+        bool boolean; /* the value of a Boolean literal; for EX_THIS, true if spelled `self` */
         struct {
             const char *text;
             uint32_t len;
         } string; /* unescaped UTF-8 */
         uint32_t character;
-        /* EX_NAME. `path` is NULL for a bare name `a`; in `a::B` and `a::<T>`, `name` is the first
-           segment. sema: `targs` has one type for each type parameter of the function `def`, or is
-           NULL. */
+        /* EX_NAME. For a simple name such as `a`, `path` is NULL. For `a::B` or `a::<T>`, `path` is
+           the whole path and `name` is its first segment. If `def` is a generic function, sema
+           stores its type arguments in `targs`; otherwise `targs` may be NULL. */
         struct {
             Name name;
             const Path *path;
@@ -399,11 +400,12 @@ struct Expr {
             TypeExpr *type;
             Expr *init;
             Def *def;
-        } let; /* let/val/var/mut/const x[: T] = e, and (a, b) = … with pat;
-                  a plain `x = e` is EX_ASSIGN */
-        /* EX_ASSIGN: `x = e`, `a.b += e`. sema: `declares` is the local that the assignment
-           implicitly declares, or NULL; `target` is the overloaded operator that a compound
-           assignment calls, if any. */
+            /* EX_LET: a declaration with let, val, var, mut or const. `pat` is set for `(a, b) =
+               …`. A plain `x = e` is an EX_ASSIGN. */
+        } let;
+        /* EX_ASSIGN: `x = e` or `a.b += e`. If the assignment implicitly declares a local, sema
+           stores that local in `declares`. If a compound assignment calls an overloaded operator,
+           sema stores the operator in `target`. */
         struct {
             Expr *place;
             BinaryOp op;
@@ -443,8 +445,8 @@ static inline const Real *literal_real(const Expr *e)
     return e->kind == EX_INT ? &e->integer.real : &e->real;
 }
 
-/* Whether `e` is an unqualified name: `a`, `a::<T>`. Its symbol is NULL if error recovery created
-   the node. */
+/* Whether `e` is an unqualified name, such as `a` or `a::<T>`. Note that the name's symbol is NULL
+   if the node was created by error recovery. */
 static inline bool expr_is_bare(const Expr *e)
 {
     return e->kind == EX_NAME && (!e->name.path || e->name.path->segs.len == 1);
@@ -518,7 +520,7 @@ struct FieldDecl {
     Doc doc;
     Attrs attrs;
     Span span;
-    struct FunInfo *fun; /* sema: the default as a function, or NULL */
+    struct FunInfo *fun; /* sema: the default value wrapped in a function, or NULL */
 };
 
 typedef struct Law {
@@ -531,8 +533,8 @@ typedef struct Law {
     const char *cost; /* cost of checking the law, for display; NULL before hir_note_law_costs */
 } Law;
 
-/* A prose-like statement in a declaration, classified by its verb: `container has identity`,
-   `all events is logged`, `requires x.y >= 0.0.1`, `emits e`. */
+/* A sentence in a declaration, such as `container has identity`, `all events is logged`, `requires
+   x.y >= 0.0.1` or `emits e`. Its kind is determined by its verb. */
 typedef enum SentenceKind {
     SENT_HAS,
     SENT_IS,
@@ -560,7 +562,7 @@ typedef struct ConstraintDecl {
     /* top-level constraints only: their laws, sentences and `each G { … }` blocks */
     SLICE(struct Member *) members;
     Name each;  /* the G of `each G { … }`; sym is NULL for other constraints */
-    Expr *body; /* in a gene: the condition, which may be a `match` or a block with a value */
+    Expr *body; /* the condition of a gene's constraint; may be a `match` or a block */
     Doc doc;
     Attrs attrs;
     bool is_pub;
@@ -609,12 +611,13 @@ typedef struct Member {
 } Member;
 
 typedef struct TypeDecl { /* gene, trait, system */
-    Name name;            /* dotted names (`user.Account`) are one symbol with dots */
+    Name name;            /* a dotted name such as `user.Account` is stored as a single symbol */
     TypeParams tparams;
     Version version;
     TypeExpr *extends;
     SLICE(Member *) members;
-    const struct EvolvesDecl *evolved; /* sema: the `evolves A > B` that declares B, or NULL */
+    /* sema: the `evolves A > B` that generated this declaration of B, or NULL */
+    const struct EvolvesDecl *evolved;
 } TypeDecl;
 
 typedef struct ConstDecl {
@@ -639,7 +642,7 @@ typedef struct EvolveItem {
 } EvolveItem;
 typedef struct EvolvesDecl {
     Path target;
-    /* The A of `evolves A > B @ 2.0.0`. It has no segments if the target evolves from an older
+    /* The path `A` in `evolves A > B @ 2.0.0`. The path is empty if the gene evolves from an older
        version of itself. */
     Path source;
     /* the new and the old version; sema fills in `from` if `source` is given */
@@ -648,7 +651,7 @@ typedef struct EvolvesDecl {
     const char *because; /* the stated reason, or NULL */
     uint32_t because_len;
     Expr *migrate; /* EX_BLOCK or NULL */
-    Path migrates; /* the A of `migrate from A`; no segments if there is no `from` */
+    Path migrates; /* the `A` in `migrate from A`; empty if there is no `from` */
     Def *def;
 } EvolvesDecl;
 
@@ -704,7 +707,7 @@ struct Decl {
 
 struct SourceUnit { /* the syntax tree of one source file */
     SourceFile *file;
-    Path module; /* no segments if the module is named after its file */
+    Path module; /* the declared module name; empty if the file name is used instead */
     Version version;
     Doc doc;
     Attrs attrs;

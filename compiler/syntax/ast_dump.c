@@ -58,8 +58,8 @@ static void version(Dump *d, Version v)
         out_printf(d->o, " @%u.%u.%u", v.major, v.minor, v.patch);
 }
 
-/* Runs `call` to print a child node one level deeper, under a line with `label` unless that is
-   "". */
+/* Executes `call`, which prints a child node, with increased indentation. If `label` is not empty,
+   it is printed first as a heading for the child. */
 #define CHILD(d, label, call)   \
     do {                        \
         (d)->depth++;           \
@@ -830,7 +830,8 @@ void ast_dump(Out *o, const SourceUnit *u)
     for (uint32_t i = 0; i < u->uses.len; i++)
         dump_use(&d, u->uses.data[i]);
     for (uint32_t i = 0; i < u->decls.len; i++)
-        if (!u->decls.data[i]->is_added) /* added declarations are printed with their evolution */
+        /* a declaration inside `adds` is printed as part of its `evolves` */
+        if (!u->decls.data[i]->is_added)
             dump_decl(&d, u->decls.data[i]);
     out_char(o, '\n');
 }

@@ -30,9 +30,9 @@ static bool opens_submodule(const Tokens *t, uint32_t open)
     return false;
 }
 
-/* Whether `k` starts an unindented type declaration inside brackets that do not belong to a
- * submodule. That suggests that an earlier bracket was not closed, even if an extra closing bracket
- * later makes the counts balance. */
+/* Whether the token `k` starts an unindented type declaration while a bracket is still open. The
+   braces of submodules are exempt. Such a declaration suggests a missing closing bracket, even if a
+   stray closing bracket further on balances the count. */
 static bool is_misplaced(const Tokens *t, const Stack *st, const Token *k)
 {
     const char *text = token_at(t, k);

@@ -105,7 +105,7 @@ void fun_signature(Parser *p, FunDecl *f, TypeParams *tparams, uint32_t params, 
 typedef struct Clause {
     Expr *e; /* NULL for a `where` clause */
     uint64_t ensures;
-    TypeParam where; /* a type parameter and its bounds */
+    TypeParam where; /* for a `where` clause: the type parameter and its bounds */
 } Clause;
 
 void push_clause(Parser *p, bool ensures, Expr *e)
@@ -194,8 +194,8 @@ static Decl *mk_decl(Parser *p, DeclKind k, Name name, Span at)
     return d;
 }
 
-/* Sets the documentation of `d` unless it already has some. Functions, constants and constraints
-   keep a copy in their own node, which is set too. */
+/* Sets the documentation of `d`, unless `d` is already documented. For a function, constant or
+   constraint, it also sets the copy in the FunDecl, ConstDecl or ConstraintDecl. */
 static void set_doc(Decl *d, Doc doc)
 {
     if (d->doc.text)
@@ -261,7 +261,8 @@ Decl *decl_of_member(Parser *p, Member *m)
         d->kind = DECL_IMPL;
         d->impl = m->impl;
         d->name.span = m->impl->head;
-        if (!d->impl->target) { /* top-level `impl X { }`: X is the target */
+        /* in a top-level `impl X { }`, X is the target type rather than a trait */
+        if (!d->impl->target) {
             d->impl->target = d->impl->trait;
             d->impl->trait = NULL;
         }
@@ -526,8 +527,9 @@ void push_decl_doc(Parser *p, const Token *t)
     SCRATCH_PUSH(p, it);
 }
 
-/* Attaches a documentation block between declarations to the module, the previous declaration or
-   the next one. See "Files and modules" in docs/dol/reference/language.md. */
+/* Attaches the free-standing documentation block items[i] to the module, to the previous
+   declaration or to the next declaration. The rules are in "Files and modules" in
+   docs/dol/reference/language.md. */
 static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i, Doc *module)
 {
     Doc doc = mk_doc(p, items[i].doc);
@@ -539,7 +541,7 @@ static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i
     Decl *prev = before > 0 ? items[before - 1].decl : NULL;
     Decl *next = after < len ? items[after].decl : NULL;
     bool is_docs = *token_at(&p->tokens, items[i].doc) == 'd';
-    if (!prev) { /* first in the file, or right after the module and use lines */
+    if (!prev) { /* no declaration directly precedes the block */
         if (module && !module->text)
             *module = doc;
         else if (next)
@@ -551,8 +553,8 @@ static void place_doc(Parser *p, const DeclItem *items, uint32_t len, uint32_t i
     }
 }
 
-/* Appends a declaration to the list, along with nested declarations that belong to the same scope:
-   those in `adds gene G { … }` and in an anonymous `mod { … }`. */
+/* Appends the declaration `d` to the list. Declarations nested in `adds gene G { … }` or in an
+   anonymous `mod { … }` belong to the enclosing scope, so they are appended as well. */
 static void take_decl(Parser *p, const Decl *d)
 {
     if (d->kind == DECL_SUBMOD && !d->name.sym) {
@@ -563,8 +565,8 @@ static void take_decl(Parser *p, const Decl *d)
     for (uint32_t i = 0; d->kind == DECL_EVOLVES && i < d->evolves->items.len; i++)
         if (d->evolves->items.data[i].decl)
             SCRATCH_PUSH(p, d->evolves->items.data[i].decl);
-    /* Push `d` after its nested declarations, because the last entry determines where the module's
-     * source ends. */
+    /* Push `d` after the declarations nested in it. The end of the last entry in the list is taken
+       as the end of the module's source text. */
     SCRATCH_PUSH(p, d);
 }
 

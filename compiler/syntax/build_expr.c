@@ -10,9 +10,9 @@ Name mk_name(const Token *t)
     return (Name){t->sym, token_span(t)};
 }
 
-/* Returns the allocation size of a node of kind `k`, in bytes. A node normally gets space only for
- * its own member of the union. Later stages convert some kinds of node to another kind in place, so
- * those nodes get enough space for both. */
+/* Returns the number of bytes to allocate for a node of kind `k`. To save memory, a node normally
+   has room only for its own member of the union. If a later stage may convert the node to another
+   kind in place, the node gets enough room for that kind too. */
 static size_t expr_size(ExprKind k)
 {
     enum { OTHER = offsetof(Expr, call) + sizeof(((Expr *)NULL)->call) };
@@ -184,7 +184,7 @@ Expr *mk_path_append(Parser *p, Expr *base, const Token *name, uint32_t targs, S
     PathSeg *segs = ARENA_ARRAY(p->arena, PathSeg, name ? len + 1 : len);
     memcpy(segs, old.segs.data, len * sizeof *segs);
     old.segs.data = segs;
-    if (!name) { /* these type arguments belong to the last segment */
+    if (!name) { /* `::<…>` adds type arguments to the last segment */
         PathSeg *last = &segs[len - 1];
         TAKE(p, targs, last->args);
         Expr *e = path_expr(p, &old, at);
@@ -232,8 +232,8 @@ Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at)
     return mk_done(p, e, max_u32(base->depth, e->index.index->depth));
 }
 
-/* Whether mend.c repaired the line of the bracket just closed, or the line of its opening
-   bracket. */
+/* Whether mend.c repaired brackets on the line of the closing bracket that was just read, or on the
+   line of the matching opening bracket. */
 static bool bracket_was_mended(const Parser *p)
 {
     const Token *close = &p->tokens.data[p->current];
@@ -281,7 +281,7 @@ Expr *mk_unary(Parser *p, UnaryOp op, Expr *operand, Span at)
     return mk_done(p, e, operand->depth);
 }
 
-/* Reports `-x ^ n`, which is ambiguous. */
+/* Reports `-x ^ n` as ambiguous: it could mean `(-x) ^ n` or `-(x ^ n)`. */
 static void negated_power(Parser *p, const Expr *left, Span at)
 {
     if (left->kind != EX_UNARY || left->unary.op != OP_NEG || left->parens ||
@@ -369,8 +369,8 @@ void push_field(Parser *p, const Token *name, Expr *value)
     SCRATCH_PUSH(p, f);
 }
 
-/* Pushes `...`, represented as a field with no name and no value. `...e` and malformed fields have
-   a value but no name. */
+/* Pushes a bare `...` in a record literal. It is stored as a field with neither a name nor a value.
+   This distinguishes it from `...e` and from a malformed field, which both have a value. */
 void push_dots(Parser *p, Span at)
 {
     FieldInit f = {.name = {NULL, at}};
@@ -389,10 +389,10 @@ void push_broken(Parser *p, Span at)
     SCRATCH_PUSH(p, f);
 }
 
-/* Sets the base of a record literal, the value that supplies the omitted fields. Two forms are
- * accepted: `G { ...old, x: 1 }` with the base first, and `G { x: 1, ..old }` with the base last.
- * Other positions are rejected because they would suggest that order matters, but explicit fields
- * always override the base. */
+/* Sets the base of a record literal, which is the value that supplies the omitted fields. The base
+   must come first, as in `G { ...old, x: 1 }`, or last, as in `G { x: 1, ..old }`. A base in the
+   middle is rejected: it would suggest that order matters, although explicit fields always override
+   the base. */
 static void record_base(Parser *p, Expr *e, const FieldInit *f, bool first, bool last)
 {
     bool three = f->name.span.hi - f->name.span.lo == 3;

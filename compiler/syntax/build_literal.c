@@ -25,9 +25,9 @@ static unsigned digit_of(char c)
     return c <= '9' ? (unsigned)(c - '0') : (unsigned)((c | 32) - 'a' + 10);
 }
 
-/* Converts a binary or hexadecimal literal (`width` bits per digit) to floating point. The top 61
-   bits or more are kept exactly and the rest are folded into a sticky bit, so rounding is
-   correct. */
+/* Converts a binary or hexadecimal literal, with `width` bits per digit, to floating point. At
+   least the 61 most significant bits are kept. Any further bits are ORed into one "sticky" bit,
+   which is enough to round correctly. */
 static Real binary(const char *s, uint32_t len, unsigned width)
 {
     enum { BEYOND_ANY_FLOAT = 2000 };

@@ -41,8 +41,8 @@ static uint32_t shared_indent(const char *s, const char *end, bool first_counts)
     return shared;
 }
 
-/* Returns the text without its common indentation and without leading and trailing blank lines.
-   `whole_lines` says that the text begins at the start of a line. */
+/* Returns the text [s, end) without its common indentation and without leading and trailing blank
+   lines. Set `whole_lines` if `s` is at the start of a line. */
 static Doc unindented(Parser *p, const char *s, const char *end, bool whole_lines, Span at)
 {
     while (whole_lines && line_stop(s, end) < end && is_blank(s, line_stop(s, end)))
@@ -133,7 +133,8 @@ static Member *mk_member(Parser *p, MemberKind k, Span at)
     return m;
 }
 
-/* Returns the type of the literal in `has kind = 3`, or NULL for other values. */
+/* Returns the type of `value` if it is a literal, or NULL otherwise. Used to infer the type of a
+   field such as `has kind = 3`. */
 static TypeExpr *type_of_literal(Parser *p, const Expr *value)
 {
     while (value->kind == EX_UNARY && value->unary.op == OP_NEG)
@@ -209,8 +210,9 @@ Member *mk_type_member(Parser *p, TypeExpr *type, Span at)
     return m;
 }
 
-/* Turns the statements of a constraint or law body into its condition: the only expression, a block
-   of several statements, or NULL if there are none. */
+/* Combines the statements in the body of a constraint or law into one expression. A single
+   expression is returned as it is, several statements are wrapped in a block, and an empty body
+   yields NULL. */
 static Expr *condition(Parser *p, Expr *const *items, uint32_t len, Span at)
 {
     if (len == 0)
@@ -264,7 +266,8 @@ Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, ui
 
 Member *mk_each(Parser *p, Sym gene, Span gene_at, uint32_t items, Span at)
 {
-    /* The name is NULL for now; mk_constraint of the enclosing rule fills it in. */
+    /* An `each` block takes the name of the enclosing rule. That name is filled in later, when
+       mk_constraint builds the rule. */
     Member *m = mk_constraint(p, NULL, gene_at, NULL, items, at);
     m->constraint->each = (Name){gene, gene_at};
     return m;

@@ -53,8 +53,8 @@ void push_seg(Parser *p, const Token *name, uint32_t targs, bool has_args)
     SCRATCH_PUSH(p, seg);
 }
 
-/* Returns whether the last token that starts before `offset` is a dot. The preceding byte is not
-   enough, because white space or a comment may follow the dot. */
+/* Whether the last token before `offset` is a dot. Looking at the preceding byte would not work,
+   because white space or a comment may follow the dot. */
 static bool follows_dot(const Tokens *tokens, uint32_t offset)
 {
     uint32_t lo = 0, hi = tokens->len;
@@ -166,8 +166,9 @@ void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields,
     v->number = number;
     v->span = at;
     v->doc = doc_before(p, at.lo);
-    /* A variant has named `fields` or a `tuple` payload, never both. Each argument is a start
-     * offset on the scratch stack, so a list that starts at the top of the stack is empty. */
+    /* A variant has either named fields or a tuple payload. `fields` and `tuple` are the offsets at
+       which these two lists start on the scratch stack. If `fields` is the top of the stack, there
+       are no named fields. */
     if (fields != p->scratch.len) {
         TAKE(p, fields, v->fields);
     } else {

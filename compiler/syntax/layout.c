@@ -51,7 +51,8 @@ void layout_mark(Layout *l, uint32_t i, TokenKind k)
 
 void layout_cover(Layout *l, uint32_t i, TokenKind k, uint32_t last)
 {
-    /* The token stops being a word, so `last` may overwrite `sym`, with which it shares a union. */
+    /* `last` shares a union with `sym`. Overwriting `sym` is safe, because the token is no longer a
+       word. */
     l->tok[i].kind = l->tok[i].pkind = (uint8_t)k;
     l->tok[i].last = last;
 }
@@ -160,8 +161,8 @@ static bool ends_at_newline(Layout *l, uint32_t i, const Frame *f)
     return !starts_continuation(l, i, f);
 }
 
-/* Whether the token can start a new statement on the same line as the '}' of a block expression
-   such as `if … { … }`. */
+/* Whether `t` can start a new statement when it directly follows, on the same line, the closing '}'
+   of an expression such as `if … { … }`. */
 static bool starts_statement(const Token *t)
 {
     switch (t->kind) {
@@ -174,8 +175,8 @@ static bool starts_statement(const Token *t)
     }
 }
 
-/* Whether `t` begins a new variant or match arm although no comma precedes it, as in
-   `A B(T) C { x: T }` or `1 => a _ => b`. */
+/* Whether `t` begins a new variant or match arm without a preceding comma. Examples are the `B` in
+   `enum { A B(T) }` and the `_` in `match x { 1 => a _ => b }`. */
 static bool goes_without_comma(const Layout *l, const Token *t, const Frame *f)
 {
     if (!l->operand || !starts_statement(t) || f->angles)
@@ -192,7 +193,8 @@ static bool in_where(const Layout *l, uint32_t i, const Frame *f)
            (t->kind == T_LBRACE || (is_word(t) && t[1].kind == T_COLON));
 }
 
-/* Whether a ',' in this frame ends an item. Commas between type arguments or binders do not. */
+/* Whether a ',' in the frame `f` ends the current item. It does not if it separates type arguments
+   or the variables of a quantifier. */
 static bool comma_ends_item(Layout *l, const Frame *f)
 {
     switch (f->kind) {
@@ -236,8 +238,8 @@ static const uint8_t brace_kind[] = {
     [FRAME_MAP] = T_LB_MAP,         [FRAME_PAREN] = T_LPAREN,
 };
 
-/* Whether the braces contain a map `{ k: v …`. The key can be any expression, so this looks for a
-   ':' before the first item could end. */
+/* Whether the '{' at `open` starts a map literal such as `{ k: v }`. The key can be any expression,
+   so the test is whether a ':' occurs before the end of the first item. */
 static bool opens_map(const Layout *l, uint32_t open)
 {
     const Token *t = l->tok;
@@ -388,8 +390,8 @@ static bool within_eventually(const Layout *l)
            l->tok[prev->match - 1].pkind == T_K_EVENTUALLY;
 }
 
-/* If the `try` at `i` begins `try G { … }`, marks it as a keyword and its '{' as a record literal,
-   even where a '{' would otherwise open a block. */
+/* Handles the `try` at `i` if it begins `try G { … }`. Marks `try` as a keyword and the '{' as the
+   start of a record literal, even in a context where '{' would normally open a block. */
 static void try_literal(Layout *l, uint32_t i)
 {
     Token *t = l->tok;
@@ -512,8 +514,8 @@ static void soft_word(Layout *l, uint32_t i)
 
 /* ---- operators -------------------------------------------------------------------------- */
 
-/* Whether the ':' ends the binders of a quantifier, as opposed to separating a binder from its
-   type. */
+/* Whether the ':' at `i` introduces the body of a quantifier. In `forall x: T: x > 0`, the second
+   colon does; the first one only introduces the type of `x`. */
 static bool is_quantifier_colon(Layout *l, uint32_t i)
 {
     if (!has_pending(l) || !l->pending[l->pending_len - 1].quantifier)
@@ -664,7 +666,7 @@ static void operator_token(Layout *l, uint32_t i)
         if (f->kind == FRAME_RECORD && t[1].kind != T_COMMA && t[1].kind != T_RBRACE)
             t->pkind = T_SPREAD;
         break;
-    case T_DOTDOT: /* a spread in a record literal, but not in a pattern */
+    case T_DOTDOT: /* `..` spreads a base in a record literal; not so in a pattern */
         if (f->kind == FRAME_RECORD && !f->pattern &&
             (l->tok[l->prev].kind == T_COMMA || l->tok[l->prev].kind == T_LBRACE))
             t->pkind = T_SPREAD;
@@ -755,8 +757,8 @@ void layout(Session *s, Tokens *tokens, bool expression)
             close_bracket(&l, i);
         else
             one_token(&l, i);
-        /* A bracket may have invalidated the pointer `f`. A separator does not, so `f` is used only
-         * for separators. */
+        /* Handling a bracket may push or pop a frame, which invalidates the pointer `f`. It is safe
+           to use `f` below, because it is dereferenced only if the token is a separator. */
         bool separates = t->kind == T_SEMI || t->pkind == T_COMMA;
         if (separates && has_items(f) && (t->kind == T_SEMI || comma_ends_item(&l, f)))
             start_item(&l, f);

@@ -12,7 +12,7 @@ typedef enum FrameKind {
     FRAME_BLOCK,
     FRAME_ARMS,
     FRAME_ENUM,
-    /* in the kinds after this one, a newline does not end an item */
+    /* in all later frame kinds, a newline does not end an item */
     FRAME_LAST_WITH_ITEMS = FRAME_ENUM,
     FRAME_USE,
     FRAME_RECORD, /* struct literal or pattern */
@@ -23,7 +23,7 @@ typedef enum FrameKind {
 /* How the closing '}' of a body affects the enclosing item. */
 typedef enum AfterBody {
     AFTER_NOTHING,
-    /* the body was an expression's block; if a word follows, it starts a new statement */
+    /* the body is part of an expression; a word after it starts a new statement */
     AFTER_SOFT,
     AFTER_ITEM /* the item ends */
 } AfterBody;
@@ -45,8 +45,8 @@ typedef struct Frame {
     bool at_start; /* the next token begins an item */
     bool begun;    /* the item's leading attributes or `pub` have been read */
     bool ended;    /* the body of the item is closed, so the next token begins a new item */
-    /* The item is a function with a `requires`, `ensures` or `where` clause, or a loop with an
-       `invariant` clause, so the '{' of its body may be on its own line. */
+    /* True if the '{' of the item's body may be on a line of its own. This is allowed after a
+       function's `requires`, `ensures` or `where` clause, and after a loop's `invariant` clause. */
     bool clauses;
     bool value;       /* inside a member's value, where `<` is a comparison */
     uint16_t angles;  /* number of open `<` around type arguments in a member */
@@ -58,11 +58,11 @@ typedef struct Frame {
 /* A body that is expected but whose '{' has not been reached yet, such as the block of an `if`. */
 typedef struct Pending {
     uint8_t frame, after;
-    /* set until the '{' is reached; meanwhile `,` and `:` belong to a quantifier's binders or a
-     * closure's result type, and do not end the item */
+    /* True if the body belongs to a quantifier or follows a closure's result type. Until its '{' is
+       reached, `,` and `:` are part of that construct and do not end the current item. */
     bool quantifier;
-    /* the body belongs to a loop, so `invariant` is a keyword if it follows an operand before the
-       '{' */
+    /* True if the body belongs to a loop. Until its '{' is reached, the word `invariant` after an
+       operand is a keyword. */
     bool loop;
 } Pending;
 
@@ -75,7 +75,7 @@ typedef struct Layout {
     uint32_t depth, frame_cap;
     uint32_t pending_len, pending_cap;
     uint32_t assumed_at; /* index of a misspelt keyword */
-    uint16_t assumed;    /* the keyword that the word at `assumed_at` is assumed to mean */
+    uint16_t assumed;    /* the keyword that the misspelt word is taken to mean */
     uint32_t prev;       /* index of the previous token */
     bool operand;        /* the previous token can end an operand */
     bool soft_end;
@@ -86,7 +86,7 @@ static inline bool is_word(const Token *t)
     return t->kind == T_NAME || (token_class[t->kind] & TC_WORD);
 }
 
-uint32_t layout_keyword(const Layout *l, uint32_t i); /* keyword of the word at i, or 0 */
+uint32_t layout_keyword(const Layout *l, uint32_t i); /* the keyword that token i spells, or 0 */
 /* Returns the index after the dotted name that starts at i. */
 uint32_t layout_dotted_end(const Layout *l, uint32_t i);
 uint32_t layout_skip_angles(const Layout *l, uint32_t i);

@@ -1,9 +1,10 @@
-/* Distinguishes a precondition on its own line from an ontology sentence. After a trait method
-   without a body, `requires identity.authentication` can be either. */
+/* Decides whether a line that starts with `requires` is a function's precondition or an ontology
+   sentence. For example, after a trait method without a body, the line `requires
+   identity.authentication` could be either. */
 #include "syntax/brackets.h"
 #include "syntax/layout.h"
 
-enum { MAX_LOOK_TOKENS = 1024 }; /* bounds each search, so that the layout pass stays linear */
+enum { MAX_LOOK_TOKENS = 1024 }; /* limits lookahead, so that the layout pass takes linear time */
 
 /* Whether the line at `i` has a token that cannot occur in a sentence. A sentence consists of
    words, dots and commas. */

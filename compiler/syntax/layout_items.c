@@ -35,7 +35,7 @@ static uint32_t begin_with_body(Layout *l, Frame *f, uint32_t i, TokenKind keywo
     return begin(l, f, i, keyword, item);
 }
 
-/* Reclassifies a keyword in name position as a name. */
+/* Marks token `i` as an ordinary name, even if it is spelled like a keyword. */
 static void mark_name(Layout *l, uint32_t i)
 {
     uint32_t end = layout_dotted_end(l, i);
@@ -65,10 +65,10 @@ static bool is_quantifier(uint32_t keyword)
     return keyword == T_K_EACH || keyword == T_K_ALL || keyword == T_K_NO;
 }
 
-/* Tests whether the line at token `i` could be a sentence, that is, has only words, dotted names,
- * literals, versions and a few operators. If so, returns the index of its last token; otherwise
- * returns LAYOUT_NONE. Stores the number of words in *words, and the number of verbs such as `has`
- * and `is` in *predicates. */
+/* Checks whether the line that starts at token `i` could be an ontology sentence. A sentence may
+   contain only words, dotted names, literals, versions and a few operators. Returns the index of
+   the line's last token, or LAYOUT_NONE if the line is not a sentence. Stores the number of words
+   in *words, and the number of verbs such as `has` and `is` in *predicates. */
 static uint32_t sentence_end(const Layout *l, uint32_t i, unsigned *words, unsigned *predicates)
 {
     *words = *predicates = 0;
@@ -158,7 +158,7 @@ static uint32_t sentence(Layout *l, Frame *f, uint32_t i)
         for (uint32_t j = i; j <= last; j++)
             if (is_builtin_type(at(l, j)) ||
                 (j > second && !is_word(at(l, j)) && at(l, j)->kind != T_DOT))
-                return LAYOUT_NONE; /* a C-style field declaration: `String name` */
+                return LAYOUT_NONE; /* not a sentence, but a C-style field such as `String name` */
     }
     return take_sentence(l, f, i, last);
 }
@@ -260,7 +260,8 @@ static uint32_t modifiers(Layout *l, uint32_t i)
     }
 }
 
-/* Marks the `self` of a method that names its receiver: `fun f(self, …)`, `fun f(&mut self)`. */
+/* Marks `self` as a keyword if it is the first parameter of the method that starts at `i`, as in
+   `fun f(self, …)` or `fun f(&mut self)`. */
 static void mark_self(Layout *l, uint32_t i)
 {
     uint32_t j = layout_skip_angles(l, i + 2);
@@ -471,8 +472,8 @@ static uint32_t member(Layout *l, Frame *f, uint32_t i)
 
 static uint32_t declaration(Layout *l, Frame *f, uint32_t i);
 
-/* Whether `adds` is followed by the declaration of a type, as in `adds gene G { … }`. `type: T` and
-   similar forms are fields. */
+/* Whether `adds` is followed by a type declaration, as in `adds gene G { … }`. In `adds type: T`,
+   by contrast, `type` is just the name of a field. */
 static bool type_follows(const Layout *l, uint32_t i)
 {
     switch (layout_keyword(l, i)) {
@@ -499,7 +500,7 @@ static uint32_t evolving(Layout *l, Frame *f, uint32_t i)
 static uint32_t evolution(Layout *l, Frame *f, uint32_t i)
 {
     uint32_t k = layout_keyword(l, i), last;
-    if (f->begun) /* the member after an attribute, as in `adds @personal has x: T` */
+    if (f->begun) /* continue after the attribute in `adds @personal has x: T` */
         return evolving(l, f, i);
     switch (k) {
     case T_K_ADDS:
@@ -520,7 +521,7 @@ static uint32_t evolution(Layout *l, Frame *f, uint32_t i)
 
 /* ---- statements ------------------------------------------------------------------------- */
 
-/* Whether the word at i is `given`, `when` or `then` before a statement of a test. */
+/* Whether token `i` is a `given`, `when` or `then` label in front of a statement in a test. */
 static bool labels_statement(const Layout *l, uint32_t i, const Frame *f)
 {
     uint32_t k = layout_keyword(l, i);

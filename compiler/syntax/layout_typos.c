@@ -1,5 +1,6 @@
-/* Recognises misspelt keywords, but only where the word cannot be a name: before another word, or
-   where the following tokens match the keyword's construct. */
+/* Recognises misspelt keywords. A word is treated as a typo only where it cannot be an ordinary
+   name: either another word follows it directly, or the following tokens have the syntax that the
+   keyword requires. */
 #include "source/elsewhere.h"
 #include "syntax/layout.h"
 
@@ -15,8 +16,8 @@ static bool same_line_word(const Layout *l, uint32_t i)
     return is_word(at(l, i)) && !(at(l, i)->flags & TF_NEWLINE);
 }
 
-/* Whether an operand can begin at i, on the same line as the word before it. Two operands in a row
-   would be an error. */
+/* Whether token `i` can begin an operand and is on the same line as the preceding word. If so, that
+   word cannot be a variable, because two operands in a row are a syntax error. */
 static bool same_line_operand(const Layout *l, uint32_t i)
 {
     const Token *t = at(l, i);
@@ -73,9 +74,9 @@ static bool take_elsewhere(Layout *l, uint32_t i, const Elsewhere *row)
     return true;
 }
 
-/* Returns the elsewhere.def row for another language's member keyword at `i`, or NULL. A row that
-   also matches the member's name (`fn new`) takes precedence over one for the keyword alone
-   (`fn`). */
+/* If token `i` is a keyword that introduces a member in another language, returns its row of
+   elsewhere.def. Otherwise returns NULL. A row that matches two words, such as `fn new`, takes
+   precedence over a row for the keyword alone, such as `fn`. */
 static const Elsewhere *member_elsewhere(const Layout *l, uint32_t i)
 {
     const char *word = at(l, i)->sym->text;
@@ -105,8 +106,8 @@ bool layout_typo_of_declaration(Layout *l, uint32_t i)
     return near && take(l, i, near, "a declaration");
 }
 
-/* Whether the tokens after the word match a member with this keyword: `name:`, `name {` or
-   `name(`. */
+/* Whether the tokens after the word at `i` have the form that a member introduced by `keyword`
+   requires: `name:`, `name {` or `name(`. */
 static bool fits_member(const Layout *l, uint32_t i, const char *keyword)
 {
     uint8_t next = at(l, layout_dotted_end(l, i + 1))->kind;
@@ -122,7 +123,8 @@ bool layout_typo_of_member(Layout *l, uint32_t i)
 {
     static const char *const words[] = {"has", "state", "constraint", "provides",
                                         "fun", "law",   "impl",       "const"};
-    /* `invariant` is a keyword only in loops; other languages use it for a constraint. */
+    /* A real keyword is not a typo, except for `invariant`. DOL uses that word only in loops, so at
+       the start of a member it is probably meant as `constraint`. */
     uint32_t keyword = at(l, i)->sym->keyword;
     if ((keyword && keyword != T_K_INVARIANT) || !same_line_word(l, i + 1))
         return false;

@@ -11,9 +11,9 @@ enum { MAX_LOOK = 100 }; /* maximum number of open brackets searched for a match
 
 typedef struct Open {
     uint32_t token;
-    uint32_t line;   /* index of the first token on its line */
+    uint32_t line;   /* index of the first token on the bracket's line */
     uint32_t indent; /* column of that token */
-    uint32_t inner; /* column of the first line inside the bracket that is indented further, or 0 */
+    uint32_t inner;  /* indentation of the bracket's contents; 0 until an indented line is seen */
     bool last_on_line;
 } Open;
 
@@ -155,15 +155,15 @@ static bool ended_above(const Mend *m, const Open *o, uint32_t i)
         return true;
     bool clause = token_keyword(k) == T_K_REQUIRES || token_keyword(k) == T_K_ENSURES;
     if (clause && m->t->data[o->token].kind == T_LPAREN && m->t->data[o->line].kind == T_FUN)
-        return true; /* the parameter list ends before `requires` or `ensures` */
+        return true; /* a clause cannot be inside the parameter list, so ')' is missing */
     if (m->column > o->indent)
         return false;
     bool continues = (token_class[k->kind] & TC_BEFORE) && k->kind != T_ELSE;
     return o->inner || !continues;
 }
 
-/* Called for the first token `i` of each line: closes and reports every open bracket that the
-   line's indentation shows should have been closed already. */
+/* Handles the first token `i` of a line. If the line's indentation shows that some open brackets
+   should already have been closed, reports them and closes them. */
 static void dedent(Mend *m, uint32_t i)
 {
     if (is_closer(&m->t->data[i]))
@@ -189,8 +189,8 @@ static void declaration_line(Mend *m, uint32_t i)
     }
 }
 
-/* Called for the '{' at `i`. If it ends a header line, closes any '(' or '[' left open on that
-   line, as in `fun f(a: T -> R {`. */
+/* Handles the '{' at `i`. If that brace ends the header line of a construct, any '(' or '[' still
+   open on the line is closed first. An example is the missing ')' in `fun f(a: T -> R {`. */
 static void parens_before_body(Mend *m, uint32_t i)
 {
     const Token *data = m->t->data;
@@ -215,9 +215,9 @@ static void parens_before_body(Mend *m, uint32_t i)
         close_before(m, i, true);
 }
 
-/* Handles a closing bracket at the start of a line that has no opening bracket. The missing bracket
- * is inserted at the end of the previous line that has the same indentation. Returns false if there
- * is no such line. */
+/* Handles an unmatched closing bracket at the start of a line. Inserts the missing opening bracket
+   at the end of the nearest earlier line with the same indentation. Returns false if there is no
+   such line. */
 static bool lost_opener(Mend *m, uint32_t i)
 {
     Token *data = m->t->data;
@@ -253,9 +253,12 @@ static bool lost_opener(Mend *m, uint32_t i)
     return false;
 }
 
-/* Whether the closing bracket at `i` matches an open bracket, possibly by also closing brackets
- * opened since. A ')' may skip an unclosed '{' only if that '{' is on the line of the '(', and the
- * ')' is either on that line too or aligned with it. */
+/* Whether the closing bracket at `i` can be paired with some open bracket, not necessarily the
+   innermost one.
+
+   Pairing a ')' or ']' across an unclosed '{' is allowed only under two conditions. The '{' must be
+   on the same line as the opening bracket. The closing bracket must either be on that line too, or
+   start a line with the same indentation. */
 static bool some_open(const Mend *m, uint32_t i)
 {
     const Token *data = m->t->data;
@@ -285,8 +288,9 @@ static bool brace_open_at(const Mend *m, uint32_t indent)
     return false;
 }
 
-/* Whether to treat a '}' in the middle of a line as stray. That is the case if the innermost open
-   body spans several lines, because such a body normally ends at the start of a line. */
+/* Whether a '}' in the middle of a line should be treated as stray. It is stray if the innermost
+   open '{' begins a multi-line body, because the '}' of such a body is normally the first token on
+   its line. */
 static bool is_stray_brace(const Mend *m)
 {
     uint32_t outermost = m->len > MAX_LOOK ? m->len - MAX_LOOK : 0;
@@ -343,8 +347,8 @@ static void open_token(Mend *m, uint32_t i)
         if (!m->open)
             abort();
     }
-    /* After a multi-line condition, the body's indentation is relative to the statement's first
-       line. */
+    /* If the '{' ends a condition that spans several lines, measure the body's indentation from the
+       first line of the statement rather than from the current line. */
     bool body = m->t->data[i].kind == T_LBRACE && last_on_line(m->t, i);
     m->open[m->len++] = (Open){i, m->line, body ? m->start : m->column, 0, last_on_line(m->t, i)};
 }

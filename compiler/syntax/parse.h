@@ -23,8 +23,8 @@ typedef struct Parser {
 
     uint32_t next;    /* index of the next token to pass to Bison */
     uint32_t current; /* index of the last token passed to Bison */
-    /* the pseudo-token that selects the start rule (START_FILE or START_EXPR); 0 once Bison has
-       it */
+    /* The pseudo-token that selects the start rule: START_FILE or START_EXPR. It is reset to 0
+       after it has been passed to Bison. */
     uint8_t start;
     bool term_done; /* the T_NL that precedes token `next` has been passed to Bison */
     uint8_t *open;  /* pkind of each open bracket */
@@ -72,16 +72,19 @@ typedef struct Modifiers {
 /* --- parse_tokens.c: feeds tokens to Bison and reports syntax errors */
 int parse_next(Parser *p, Span *at, const Token **value);
 void parse_report(Parser *p, TokenKind found, Span at, const int *expected, int count);
-/* Whether mend.c inserted or dropped a bracket on the line of the token with index `token`. Further
-   errors on that line are probably cascading errors. */
+/* Whether mend.c inserted or dropped a bracket on the line that contains token number `token`. Any
+   further error on that line is probably a consequence of the same mistake. */
 bool parse_line_was_repaired(const Parser *p, uint32_t token);
-/* patterns.c: reports a syntax error that matches the syntax of another language. Returns true if
-   it did, or if the error cascades from such an error on the same line. */
+/* Checks whether the current syntax error looks like the syntax of another language, and if so
+   reports it. Returns true if it reported the error, or if it already reported such an error on the
+   same line. Defined in patterns.c. */
 bool parse_report_elsewhere(Parser *p, TokenKind found);
 void parse_exhausted(Parser *p, Span at);
-void parse_block_doc(Parser *p, const Token *doc);   /* records a block's leading exegesis */
-void parse_angles(Parser *p, Span open, Span close); /* for fmt: marks `<` and `>` around types */
-void parse_type_name(Parser *p, Span name);          /* for fmt: marks a name that denotes a type */
+void parse_block_doc(Parser *p, const Token *doc); /* records a block's leading exegesis */
+/* tells the formatter that this `<` and `>` enclose types */
+void parse_angles(Parser *p, Span open, Span close);
+/* tells the formatter that this name denotes a type */
+void parse_type_name(Parser *p, Span name);
 
 /* --- the scratch stack for lists */
 void scratch_push(Parser *p, const void *item, uint32_t size);
@@ -114,7 +117,7 @@ Expr *mk_tuple_index(Parser *p, Expr *base, const Token *index, Span at);
 Expr *mk_index(Parser *p, Expr *base, uint32_t item, Span at);
 Expr *mk_call(Parser *p, Expr *callee, uint32_t args, Span at);
 Expr *mk_macro(Parser *p, const Token *name, uint32_t args, Span at);
-Expr *mk_condition(Parser *p, Expr *e); /* builds a test's `then e` as `assert(e)` */
+Expr *mk_condition(Parser *p, Expr *e); /* turns `then e` in a test into `assert(e)` */
 Expr *mk_unary(Parser *p, UnaryOp op, Expr *e, Span at);
 Expr *mk_binary(Parser *p, BinaryOp op, Expr *l, Expr *r, Span op_at, Span at);
 Expr *mk_cast(Parser *p, Expr *e, TypeExpr *to, Span at);
@@ -170,10 +173,11 @@ Pat *mk_pat_struct(Parser *p, uint32_t segs, Span path, uint32_t fields, Span at
 Pat *mk_pat_tuple(Parser *p, uint32_t args, Span at);
 Pat *mk_pat_or(Parser *p, uint32_t alts, Span at);
 void push_pat_field(Parser *p, const Token *name, Pat *pat);
-Pat *pat_from_expr(Parser *p, const Expr *e); /* converts the left side of `(a, b) = …`; returns
-                                                 NULL if it is not a pattern */
-/* Reports an error if the payload list at mark `types` is empty, as in `A()`. It then adds one
-   error type to the list, so that uses of A cause no cascading errors. */
+/* converts the left side of `(a, b) = …` to a pattern, or returns NULL */
+Pat *pat_from_expr(Parser *p, const Expr *e);
+/* Reports an error if a variant has an empty payload list, as in `A()`. `types` is the start of
+   that list on the scratch stack. After an error, an error type is added to the list, so that uses
+   of the variant cause no further errors. */
 void need_payload(Parser *p, uint32_t types, Span closer);
 void push_variant(Parser *p, const Token *name, uint32_t tuple, uint32_t fields, Expr *number,
                   Span at);
@@ -218,21 +222,21 @@ Decl *mk_submodule(Parser *p, const Token *name, uint32_t decls, Span at);
    with another declaration. */
 Decl *mk_test(Parser *p, const Token *name, Expr *body, Span at);
 Decl *mk_other(Parser *p, const Token *t, Span at);
-/* Whether a `mod x` line declares a submodule in a separate file, rather than naming the current
-   module. */
+/* Whether a `mod x` line declares a submodule that is stored in another file. Otherwise the line
+   names the current module. */
 bool names_submodule(const Parser *p, const Token *word, Modifiers mods);
 void set_module(Parser *p, uint32_t path, Span path_at, const Token *version, uint32_t attrs,
                 Span at);
 UseDecl *add_use(Parser *p, Modifiers mods, uint32_t path, Span path_at, const Token *alias,
                  Span at);
-/* For `use a.b.{ X } as c`, adds a second import of the module `a.b` itself under the alias. Does
-   nothing if `alias` is NULL. */
+/* Handles the alias in `use a.b.{ X } as c` by adding a second import, equivalent to `use a.b as
+   c`. Does nothing if `alias` is NULL. */
 void use_module_too(Parser *p, const UseDecl *u, const Token *alias);
 void use_items(Parser *p, Modifiers mods, uint32_t path, Span path_at, uint32_t items,
                const Token *alias, Span at);
 UseDecl *add_foreign_use(Parser *p, Modifiers mods, const Token *t, const Token *alias, Span at);
-/* Sets the names that the foreign import `u` brings in: the scratch list at mark `items`, plus
-   `name` (with `alias`) if it is not NULL. */
+/* Sets the names that the external import `u` brings into scope. These are the items that start at
+   offset `items` on the scratch stack, and also `name` with its `alias` if `name` is not NULL. */
 void foreign_items(Parser *p, UseDecl *u, uint32_t items, const Token *name, const Token *alias);
 void push_use_item(Parser *p, const Token *name, const Token *alias);
 void push_decl(Parser *p, Decl *d); /* d is NULL for a module or use line */
@@ -258,8 +262,9 @@ Member *mk_impl(Parser *p, TypeParams *tparams, TypeExpr *first, TypeExpr *secon
 Member *mk_sentence(Parser *p, const Token *t, Span at);
 Member *mk_doc_member(Parser *p, const Token *t, Span at);
 Member *member_with(Parser *p, Member *m, uint32_t attrs, Modifiers mods, Span at);
-/* Pops a member list from the scratch stack. A leading or trailing exegesis documents the owner;
-   any other exegesis documents the member that follows it. */
+/* Pops a list of members from the scratch stack. An exegesis at the start or end of the list
+   documents the enclosing declaration and is stored in *owner. Any other exegesis documents the
+   member that follows it. */
 void take_members(Parser *p, uint32_t mark, Member ***data, uint32_t *len, Doc *owner);
 
 #endif

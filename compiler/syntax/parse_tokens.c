@@ -52,7 +52,8 @@ static void push_open(Parser *p, uint8_t pkind)
     p->open[p->open_len++] = pkind;
 }
 
-/* Whether the ',' at `i` separates items rather than the type arguments of a member. */
+/* Whether the ',' at `i` separates two items of a list. The comma in `has m: Map<K, V>`, for
+   example, does not. */
 static bool comma_separates(const Parser *p, uint32_t i)
 {
     const Token *next = &p->tokens.data[i + 1];
@@ -67,8 +68,8 @@ static bool comma_separates(const Parser *p, uint32_t i)
     }
 }
 
-/* Whether the parser can resume at this token after an error: a list can continue there, or a body
-   can begin. */
+/* Whether parsing can resume at token `i` after a syntax error. It can if the token continues a
+   list or begins a body. */
 static bool can_go_on(const Parser *p, uint32_t i)
 {
     const Token *t = &p->tokens.data[i];
@@ -91,8 +92,9 @@ static bool still_lost(Parser *p)
     return false;
 }
 
-/* Skips to the end of the item, argument or bracket that contains the error, or to the body that
-   follows a malformed header. Nested brackets are skipped. */
+/* Skips tokens after a syntax error. Stops at the end of the item, argument or bracket pair that
+   contains the error. If the error is in a header, stops at the body that follows. Nested bracket
+   pairs are skipped as a whole. */
 static void skip_to_end_of_item(Parser *p)
 {
     const Token *data = p->tokens.data;
@@ -102,8 +104,8 @@ static void skip_to_end_of_item(Parser *p)
         p->next++;
     }
     uint32_t i = p->next;
-    bool in_bars = data[p->current].flags & TF_CLOSURE_BAR; /* commas between the bars of a closure
-                                                               do not separate items */
+    /* true inside `|a, b|`, where a comma does not end the item */
+    bool in_bars = data[p->current].flags & TF_CLOSURE_BAR;
     for (;; i++) {
         const Token *t = &data[i];
         if (t->flags & TF_CLOSURE_BAR)
@@ -175,8 +177,9 @@ static bool expects(Expected e, TokenKind k)
     return false;
 }
 
-/* If the error is in the header of `if`, `match`, `for` and the like (before the '{') or of a `let`
-   (before the '='), returns that keyword. Otherwise returns T_EOF. */
+/* Returns the keyword of the construct whose header contains the error, or T_EOF if the error is
+   not in a header. The header of `if`, `match`, `for` and similar constructs ends at the '{'. The
+   header of a `let` ends at the '='. */
 static TokenKind head_word(const Parser *p)
 {
     const Token *data = p->tokens.data;
@@ -276,8 +279,8 @@ static const char *expected_thing(const Parser *p, Expected e)
     return NULL;
 }
 
-/* Maps token kinds that look the same in a message to one kind: all kinds of '{', and all item
-   terminators. */
+/* Returns one representative for token kinds that look the same in a message. All kinds of '{' map
+   to one kind, and so do all item terminators. */
 static TokenKind shown_kind(TokenKind k)
 {
     switch (k) {
@@ -413,8 +416,9 @@ static void suggest_keyword(Parser *p, Diag *d, uint32_t error)
     }
 }
 
-/* If a bitwise `&` or `|` lies between the rejected comparison operator and the previous one, as in
-   `a > 0 & b > 0`, returns that token; otherwise NULL. */
+/* Detects a bitwise `&` or `|` used as a logical operator, as in `a > 0 & b > 0`, where the parser
+   rejects the second comparison. Returns the `&` or `|` between the two comparisons, or NULL if
+   there is none. */
 static const Token *bits_between(const Parser *p)
 {
     const Token *data = p->tokens.data;

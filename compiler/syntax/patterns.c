@@ -21,7 +21,8 @@ typedef struct Piece { /* one element of a pattern */
 typedef struct Pattern {
     Piece pieces[MAX_PIECES];
     uint32_t len, here;
-    bool anchored; /* has a '^' piece; otherwise matching starts at the item's start */
+    /* if false, no piece has a '^' and matching starts at the beginning of the item */
+    bool anchored;
 } Pattern;
 
 static Pattern split(const char *text)
@@ -145,8 +146,9 @@ static uint32_t start_of_item(const Parser *p, TokenKind found)
     return i;
 }
 
-/* Whether the pattern matches the tokens around the error. If the unexpected token is a newline,
-   p->current is already the first token of the next line. */
+/* Whether the pattern matches the tokens around the syntax error. `found` is the kind of the
+   unexpected token. Note that if it is a newline, p->current already refers to the first token of
+   the next line. */
 static bool fits(const Parser *p, Pattern *pattern, TokenKind found)
 {
     uint32_t i = pattern->anchored ? p->current : start_of_item(p, found);

@@ -33,7 +33,7 @@ const char *token_name(TokenKind k); /* the identifier: "LPAREN" */
 enum TokenFlag {
     TF_NEWLINE = 1,     /* first on its line */
     TF_BLANK = 2,       /* preceded by whitespace, a comment or a newline */
-    TF_COMMENT = 4,     /* preceded by a comment whose `next` is this token's index */
+    TF_COMMENT = 4,     /* preceded by a comment; see Comment.next */
     TF_DOC_COMMENT = 8, /* one of the preceding comments is a `///` */
     TF_TERM = 16,       /* layout: a statement or member ends before this token */
     TF_VIRTUAL = 32,    /* inserted by bracket repair in place of a missing bracket; has no text */
@@ -100,7 +100,8 @@ void syntax_keywords(Session *s);
    brackets: an exegesis then ends, with an error, before the first line that is not indented deeper
    than its opening line. */
 void lex(Session *s, SourceFile *f, bool dedent_ends_text, Tokens *out);
-/* Returns the string literal for `contents`, the `len` bytes of source between single quotes. */
+/* Returns a double-quoted string literal with the same contents as a single-quoted one. `contents`
+   holds the `len` bytes of source text between the single quotes. */
 const char *double_quoted(Arena *a, const char *contents, size_t len);
 
 /* --- brackets.c: matches the brackets (Token.match). If they are unbalanced, infers from

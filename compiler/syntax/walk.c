@@ -174,8 +174,8 @@ static void decl_node(const Visit *v, Decl *d)
         give(v, NODE_DECL, d->span, d);
 }
 
-/* Visits a top-level declaration, unless an evolution adds it: such types are visited as children
-   of the evolution. */
+/* Visits a top-level declaration. Declarations that an `evolves` block adds are skipped here,
+   because they are visited as children of that block. */
 static void top_decl(const Visit *v, Decl *d)
 {
     if (d && !d->is_added)

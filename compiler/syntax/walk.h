@@ -9,7 +9,7 @@ typedef enum NodeKind {
     NODE_USE,
     NODE_DECL,
     NODE_MEMBER,
-    NODE_FUN,   /* the function of a declaration, a member or a statement */
+    NODE_FUN,   /* a function, whether top-level, a member or local */
     NODE_PARAM, /* a parameter of a function, law or closure */
     NODE_VARIANT,
     NODE_EVOLVE, /* an item of `evolves` */
@@ -51,8 +51,8 @@ typedef void NodeFn(void *user, Node child);
 void node_children(Node n, NodeFn *f, void *user);
 
 typedef VEC(Node) NodePath;
-/* Returns the path from the unit to the smallest node that contains the offset or ends there. If
-   two nodes touch at the offset, the later node wins. */
+/* Sets *path to the chain of nodes from the root down to the smallest node that contains `offset`
+   or ends at it. If one node ends exactly where the next begins, the second node is chosen. */
 void node_path(Arena *a, const SourceUnit *u, uint32_t offset, NodePath *path);
 
 #endif

@@ -6,7 +6,7 @@
 #include <string.h>
 
 enum {
-    MAX_PROBED_ITEMS = 4, /* a search for a known value gives up on a collection after this many */
+    MAX_PROBED_ITEMS = 4, /* items of one collection to inspect when looking for a reusable value */
     MAX_VARIED_PARTS = 16,
     MAX_INTEGERS = 32
 };
@@ -65,8 +65,9 @@ static bool is_timestamp(const HType *t)
     return t->kind == HT_RECORD && strcmp(t->name, "prelude.Timestamp") == 0;
 }
 
-/* Whether no number in the value exceeds ValueGenerator.reach. Without this limit, passing a total
-   back as an argument would double it, until any sum overflows. */
+/* Whether every number in `s` is within the magnitude limit ValueGenerator.reach. Without this
+   limit, a running total could be passed back as an argument again and again. It would double each
+   time and soon cause uninteresting overflows. */
 static bool is_in_reach(const KnownValues *k, const Sample *s)
 {
     if (is_integer(s->type))
@@ -82,8 +83,9 @@ static bool is_in_reach(const KnownValues *k, const Sample *s)
 
 /* ---- reusing known values ---- */
 
-/* Returns a random part of `in` that has type `t`, or any integer type if `t` is one; NULL if none
-   was found. If `keys_only` is set, the part must be within a map's key or a set's element. */
+/* Returns a random part of `in` that has type `t`, or NULL if none was found. If `t` is an integer
+   type, a part of any integer type is accepted. If `keys_only` is set, only map keys and set
+   elements are searched. */
 static Sample *find(KnownValues *k, Sample *in, const HType *t, bool keys_only)
 {
     if (!keys_only && (in->type == t || (is_integer(t) && is_integer(in->type))))
@@ -112,15 +114,16 @@ static Sample *near_clock(KnownValues *k, const Sample *timestamp)
     return s;
 }
 
-/* Returns a known value to use instead of `s`, or NULL. */
+/* Returns a replacement for the generated value `s`, taken from the system's state, from recent
+   calls or from the clock. Returns NULL if nothing suitable is found. */
 static Sample *known_value(KnownValues *k, const Sample *s)
 {
     HType *t = s->type;
     uint32_t nrecent = k->nrecent < RECENT_VALUES ? k->nrecent : RECENT_VALUES;
     if (k->now_ms && is_timestamp(t) && (!k->state || chance(k, 70)))
         return near_clock(k, s);
-    /* Reuse a key from the state even if it exceeds ValueGenerator.reach, because it is an
-       identifier rather than a quantity. */
+    /* A key from the state may be reused even if it exceeds the magnitude limit
+       ValueGenerator.reach, because a key is an identifier rather than a quantity. */
     Sample *found = k->state && chance(k, 40) ? find(k, k->state, t, true) : NULL;
     if (found && found->type == t) {
         k->used_large_id |= !is_in_reach(k, found);
@@ -170,7 +173,8 @@ typedef struct Integers {
     uint32_t n;
 } Integers;
 
-/* Collects the integers in `s`: those that are an operand of `c`, or all if `c` is NULL. */
+/* Collects the integers in `s` that equal one of the operands of the comparison `c`. If `c` is
+   NULL, collects all integers in `s`. */
 static void collect(Integers *all, const Sample *s, const Comparison *c)
 {
     if (is_integer(s->type) && (!c || s->bits == c->left || s->bits == c->right))
@@ -197,9 +201,10 @@ static bool is_constant(const HExpr *e)
     return e->kind == HX_CONST || e->kind == HX_GLOBAL;
 }
 
-/* Whether an argument that equals one operand of `c` may be set to the other operand even if that
-   exceeds ValueGenerator.reach. This is allowed if the other operand is a constant or a time, or if
-   `c` is `==` or `!=`. */
+/* Whether arguments_solve may exceed the magnitude limit ValueGenerator.reach in order to make the
+   two operands of `c` equal. `is_left` says which operand came from an argument. Exceeding the
+   limit is allowed if the other operand is a constant or looks like a timestamp, or if `c` is `==`
+   or `!=`. */
 static bool is_demanded(const KnownValues *k, const Comparison *c, bool is_left)
 {
     const HExpr *e = c->expr;
@@ -218,7 +223,8 @@ bool arguments_solve(KnownValues *k, const Comparison *c, Sample **args, uint32_
         collect(&all, args[i], NULL);
     if (!all.n)
         return false;
-    /* If no integer is an operand itself, guess that one is a term of a sum on either side. */
+    /* Pick the integer to change. If no argument equals an operand, assume that the chosen integer
+       is added into one of the operands, and pick that side at random. */
     const Sample *old = all.items[below(k, all.n)];
     bool is_left = is_operand ? old->bits == c->left : chance(k, 50);
     Word exact = old->bits + (is_left ? c->right - c->left : c->left - c->right);

@@ -49,7 +49,8 @@ static void add_written(Tests *t, const Def *d, HFunc *run)
     add(t, &one);
 }
 
-/* Adds, as skipped, the tests in the prose style of other DOL tools ("when container starts"). */
+/* Adds the tests that are written in prose, such as "when container starts", as other DOL tools
+   allow. dolc cannot run them, so they are marked as skipped. */
 static void add_prose(Tests *t, const Module *m)
 {
     for (uint32_t i = 0; m->unit && i < m->unit->decls.len; i++) {

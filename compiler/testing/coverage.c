@@ -56,7 +56,8 @@ static void count(Counter *c, CoveredKind kind, Span at, bool ran)
         vec_push(c->tests->session->arena, &c->out->never, never);
 }
 
-/* Counts a branch, unless it is empty and so has nothing to execute. */
+/* Counts a branch for the coverage report. An empty branch is ignored, because it has nothing to
+   execute. */
 static void branch(Counter *c, const Expr *e)
 {
     bool empty =

@@ -2,15 +2,17 @@
 
 #include "testing/generator.h"
 
-/* Larger integers all count as one magnitude. Otherwise the search would favour ever larger values,
-   until any sum overflows. */
+/* All integers with more bits than this fall into the same magnitude class. Otherwise the search
+   would be rewarded for ever larger values, and would end up finding only overflows. */
 enum { MAX_MAGNITUDE_BITS = 20 };
 
 typedef struct Site {
     Target target; /* statements only */
-    uint32_t hits; /* statements: executions in the current call */
-    uint64_t seen; /* a bit set of the hit counts' magnitudes, or of the comparison's outcomes */
-    /* comparisons: the minimum distance with left < right, and with left > right; 0 if none yet */
+    uint32_t hits; /* for a statement: executions in the current call */
+    /* bit set of results seen so far: hit count classes (statement) or outcomes (comparison) */
+    uint64_t seen;
+    /* For a comparison: the smallest difference between the operands so far, or 0 if none was seen.
+       Index 0 is for left < right, and index 1 for left > right. */
     uint64_t closest[2];
 } Site;
 
@@ -76,7 +78,8 @@ void feedback_compared(Feedback *f, const HExpr *e, const Word *left, const Word
         return;
     Site *s = site_of(f, &f->comparisons, map_key(e));
     mark(f, s, holds);
-    while (t->kind == HT_RECORD && t->fields.len == 1) /* such as Timestamp: compare its field */
+    /* unwrap single-field records such as Timestamp */
+    while (t->kind == HT_RECORD && t->fields.len == 1)
         t = t->fields.data[0].type;
     if (!is_integer(t))
         return;
@@ -116,8 +119,9 @@ static uint64_t combine(uint64_t hash, uint64_t v)
     return random_next(&state);
 }
 
-/* Values up to 8 are classes of their own. Values below 256, which are often counts or percentages,
-   have four classes per power of two, and larger values have one. */
+/* Maps `v` to a magnitude class. Each value up to 8 has its own class. Values below 256, which are
+   often counts or percentages, get four classes per power of two. Larger values get one class per
+   power of two. */
 static uint64_t magnitude(uint64_t v)
 {
     uint32_t bits = bit_length(v);
@@ -126,7 +130,7 @@ static uint64_t magnitude(uint64_t v)
     return 256 + (bits < MAX_MAGNITUDE_BITS ? bits : MAX_MAGNITUDE_BITS);
 }
 
-/* Maps a value, without its parts, to one of a few classes. */
+/* Maps a value to one of a small number of classes. Its fields and elements are not examined. */
 static uint64_t class_of(const Sample *s)
 {
     if (is_signed_integer(s->type) && (int64_t)s->bits < 0)
@@ -153,7 +157,7 @@ static void add_feature(Feedback *f, uint64_t feature)
    all items of a collection share one path. */
 static void add_features(Feedback *f, const Sample *s, uint64_t path)
 {
-    uint64_t cases = path; /* the combination of the Booleans and cases among the fields */
+    uint64_t cases = path; /* hash of the values of all Boolean and enumeration fields */
     if (s->type->kind != HT_STRING && s->type->kind != HT_RECORD)
         add_feature(f, combine(~path, class_of(s)));
     for (uint32_t i = 0; i < s->n; i++) {

@@ -39,8 +39,8 @@ typedef struct Feedback {
     uint32_t calls;
     VEC(struct Site *) executed; /* the statements that the current call has executed */
     bool in_call, is_new;
-    /* The first comparisons of the latest call. If the method made more, the last entry is the
-       method's last comparison. */
+    /* The comparisons of the latest call, in order. Once the log is full, each further comparison
+       in the method overwrites the last entry. */
     Comparison log[MAX_COMPARISONS];
     uint32_t logged;
     uint32_t logged_by_method; /* the number of entries logged before the laws were checked */
@@ -48,12 +48,12 @@ typedef struct Feedback {
 } Feedback;
 
 void feedback_begin_call(Feedback *f);
-/* These two receive the events of EvalOptions.ran and EvalOptions.compared. They ignore events
-   outside a call. */
+/* feedback_ran and feedback_compared handle the callbacks EvalOptions.ran and EvalOptions.compared.
+   They do nothing unless a call is in progress. */
 void feedback_ran(Feedback *f, const HFunc *fn, Span at);
 void feedback_compared(Feedback *f, const HExpr *e, const Word *left, const Word *right,
                        bool holds);
-/* Returns whether the call did something new. */
+/* Returns whether the call produced new coverage. */
 bool feedback_end_call(Feedback *f);
 /* Returns whether the state has a new feature. */
 bool feedback_state(Feedback *f, const Sample *state);

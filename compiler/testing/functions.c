@@ -10,7 +10,8 @@
 #include <string.h>
 
 enum { MAX_SLOW = 10 };
-/* Long collections are expensive, so cases with extreme values get a budget of evaluator steps. */
+/* The average number of evaluator steps per test case that may be spent on extreme values. The
+   budget is needed because such values include long collections, which are expensive. */
 #define EXTREME_STEPS_PER_CASE UINT64_C(500)
 
 typedef struct TestCase {
@@ -22,7 +23,7 @@ typedef struct TestCase {
     bool is_shrinking;
     bool was_slow; /* the last call exceeded GENERATED_STEPS */
     bool rejected; /* the last arguments violated a precondition */
-    HTrap kind;    /* with `at`, the trap that shrinking must preserve */
+    HTrap kind;    /* `kind` and `at` identify the trap that shrinking must preserve */
     Span at;
 } TestCase;
 
@@ -43,7 +44,7 @@ bool generated_applies(const HFunc *f)
 bool generated_is_failure(const EvalTrap *t)
 {
     switch (t->kind) {
-    case HTRAP_REQUIRES: /* in the outermost call, the generator is to blame */ return t->calls > 1;
+    case HTRAP_REQUIRES: /* not a bug if the generated call violates it */ return t->calls > 1;
     case HTRAP_USER:
     case HTRAP_EXPECT: /* a deliberate rejection */
     case HTRAP_UNFINISHED:
@@ -55,8 +56,9 @@ bool generated_is_failure(const EvalTrap *t)
     }
 }
 
-/* Whether the trap is an overflow or a division by zero directly inside a user-defined operator.
-   Built-in operators trap in the same way, so only the operator's callers are blamed. */
+/* Whether the trap is an overflow or a division by zero directly inside the user-defined operator
+   `f`. That is not considered a bug in the operator, because built-in operators trap in the same
+   way. It is up to the callers to avoid it. */
 static bool is_arithmetic(const HFunc *f, const EvalTrap *t)
 {
     return t->calls == 1 && text_operator(f) &&
@@ -101,7 +103,7 @@ static void shrink(TestCase *t)
     t->is_shrinking = true;
     shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
     shrink_values(t->generator->arena, t->script.results, t->script.n, fails_again, t, &tries);
-    if (t->script.n) /* simpler host results can allow simpler arguments */
+    if (t->script.n) /* after the host results are simplified, the arguments may shrink further */
         shrink_values(t->generator->arena, t->args, t->fn->nparams, fails_again, t, &tries);
     call_fails(t); /* rerun the shrunk input, so that eval_trap describes its trap */
 }
@@ -127,8 +129,8 @@ static void report(Tests *t, Test *one, TestCase *test_case)
     test_notes(t->session, d, trap);
 }
 
-/* Generates and runs one test case. Returns NULL if the function accepted the arguments, and
-   otherwise the reason why the case does not count. */
+/* Generates and runs one test case. Returns NULL if the function accepted the arguments. Otherwise
+   the case is discarded, and the result is a text that says why. */
 static const char *try_once(Tests *t, Test *one, TestCase *test_case)
 {
     ValueGenerator *m = test_case->generator;
@@ -171,7 +173,8 @@ void generated_function(Tests *t, Test *one)
                          one->status == TEST_PENDING;
          i++) {
         m.size = 1 + i % 5;
-        /* Extreme values come late, because an ordinary counterexample is easier to understand. */
+        /* Use extreme values only in the second half of the run, because a counterexample with
+           ordinary values is easier to understand. */
         m.extremes = i >= t->cases / 2 && i % 2 && extreme_cost < t->cases * EXTREME_STEPS_PER_CASE;
         size_t used = arena_used(m.arena);
         const char *why = try_once(t, one, &test_case);

@@ -17,8 +17,9 @@ enum {
 
 /* Combines the run's seed with the test's name, so that tests do not influence each other. */
 uint64_t generated_seed(const Tests *t, const Test *one);
-/* Whether `f` can be tested: it is public, uses no system, and has inputs (arguments or results of
-   host functions) that can be generated. */
+/* Whether `f` is eligible for property-based testing. It must be public, must not access the state
+   of a system, and must have inputs that can be generated. Inputs are arguments and the results of
+   host functions. */
 bool generated_applies(const HFunc *f);
 /* Whether a trap in a call with valid arguments is a bug, as opposed to a deliberate rejection or a
    resource limit. */

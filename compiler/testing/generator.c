@@ -10,7 +10,8 @@
 enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000, MAX_POOLED_FUNCTIONS = 16 };
 /* Upper bounds on the lengths that constraints can require. */
 enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 };
-/* Large items are slow to generate, so a long collection of them has at most MAX_LARGE_ITEMS. */
+/* An item with more than MAX_SMALL_ITEM_LEAVES scalar parts is considered large. Large items are
+   slow to generate, so a collection of them is limited to MAX_LARGE_ITEMS. */
 enum { MAX_SMALL_ITEM_LEAVES = 4, MAX_LARGE_ITEMS = 12 };
 
 /* splitmix64, by Sebastiano Vigna: https://prng.di.unimi.it/splitmix64.c */
@@ -81,7 +82,8 @@ static Range in_reach(const ValueGenerator *m, Range r)
     return r;
 }
 
-/* Picks a number in the range, with a bias to the endpoints, zero, small numbers and the pool. */
+/* Picks a random number in the range `r`. The choice is biased towards the endpoints, zero, small
+   numbers and previously seen values. */
 static double pick(ValueGenerator *m, const HType *t, Range r)
 {
     uint64_t *random = &m->random;
@@ -98,7 +100,7 @@ static double pick(ValueGenerator *m, const HType *t, Range r)
         if (seen)
             v = number_of_word(t, m->seen.words[random_below(random, seen)]);
         break;
-    default: { /* log-uniform; for a narrow integer range, uniform half of the time */
+    default: { /* log-uniform, but narrow integer ranges are sampled uniformly half the time */
         double unit = (double)(random_next(random) >> 11) * 0x1p-53, width = r.hi - r.lo;
         if (width <= NARROW && !is_float(t) && random_below(random, 2)) {
             v = r.lo + floor(unit * (width + 1));
@@ -125,7 +127,8 @@ static double or_special_float(ValueGenerator *m, double ordinary)
 
 /* ---- lengths ---- */
 
-/* Returns the upper bound, a constant of the program, or a length on either side of 256. */
+/* Picks a length for an unusually long string or collection. It is either a number seen in the
+   program or in earlier values, MAX_ITEMS, a length just above 256, or a moderate length. */
 static double long_length(ValueGenerator *m, Range r)
 {
     uint32_t seen = m->seen.nwords < POOL_SIZE ? m->seen.nwords : POOL_SIZE;
@@ -141,8 +144,8 @@ static double long_length(ValueGenerator *m, Range r)
     }
 }
 
-/* Picks a length in the range for the string or collection type `t`, normally at most `extra` above
-   the minimum. */
+/* Picks a length in the range `r` for the string or collection type `t`. The length normally
+   exceeds the lower bound of `r` by at most `extra`. */
 static uint32_t pick_length(ValueGenerator *m, const HType *t, Range r, uint32_t extra)
 {
     if (m->extremes && !m->has_long && extra && r.hi > r.lo + extra &&
@@ -188,16 +191,17 @@ typedef struct Solver {
     ValueGenerator *m;
     const Constraints *constraints;
     uint32_t n;      /* number of leaves */
-    Range *ranges;   /* 2n ranges: of each leaf's value, then of each leaf's length */
+    Range *ranges;   /* n ranges for the leaves' values, then n for their lengths */
     uint64_t *cases; /* per leaf, a bit set of allowed cases; only the first 64 cases are used */
     const Constraint **strings;
     VEC(const Constraint *) inequalities;
-    /* Per range, the indexes of the inequalities that mention it. */
+    /* For each entry of `ranges`, the indexes of the inequalities that constrain it. */
     VEC(uint32_t) *inequalities_of;
     uint32_t depth;
 } Solver;
 
-/* Whether the constraint is opaque or has an opaque conjunct, so that a solution may violate it. */
+/* Whether the constraint, or one of its conjuncts, is opaque, meaning that the solver cannot
+   analyse it. A value that the solver finds may violate such a constraint. */
 static bool has_opaque(const Constraint *r)
 {
     if (r->kind == CONSTRAINT_OPAQUE)
@@ -243,8 +247,9 @@ static double min_term(const Range *r, double coeff)
     return coeff > 0 ? coeff * r->lo : coeff * r->hi;
 }
 
-/* Returns the minimum of an inequality's sum without the term at index `term`. Subtracting the term
-   from the full sum would lose small values to rounding when a range is as wide as UInt64. */
+/* Returns the minimum of an inequality's sum, leaving out the term at index `term`. The sum is
+   recomputed for each term. Subtracting one term from the full sum would lose precision, because
+   the bounds are doubles and may be as large as UINT64_MAX. */
 static double min_sum_without(const Solver *s, const Constraint *r, uint32_t term)
 {
     double sum = r->offset;
@@ -471,8 +476,8 @@ static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth)
     return NULL;
 }
 
-/* The types that has_system is visiting, innermost first. It stops the search on recursive
-   types. */
+/* A linked stack of the types that has_system is currently visiting, innermost first. It is used to
+   detect recursive types. */
 typedef struct TypeStack {
     const HType *type;
     const struct TypeStack *outer;
@@ -627,7 +632,8 @@ void generator_add_reachable(ValueGenerator *m, HFunc *f)
     map_put(r.arena, &r.functions, map_key(f), f);
     for (uint32_t i = 0; i < r.functions.len; i++)
         hir_block_exprs(&((HFunc *)r.functions.entries[i].value)->body, add_callee, &r);
-    /* The pool keeps its newest entries, so the nearest functions are added last. */
+    /* A full pool overwrites its oldest entries. Add the functions closest to `f` in the call graph
+       last, so that their constants survive. */
     for (uint32_t i = r.functions.len; i-- > 0;)
         generator_add_function(m, r.functions.entries[i].value);
 }

@@ -26,11 +26,11 @@ typedef struct ValueGenerator {
     double reach;    /* maximum magnitude of a number, unless a constraint requires more */
     uint32_t size;   /* maximum length of a string or collection beyond its required minimum */
     uint32_t left;   /* remaining attempts, shared by all values */
-    /* Also generate NaN, infinities and -0.0, and one string or collection per value or argument
-       list that may be much longer than `size`. */
+    /* If set, floats may also be NaN, infinite or -0.0. In addition, each value or argument list
+       may contain one string or collection that is much longer than `size`. */
     bool extremes;
-    bool has_long;   /* private: the current attempt has used its long string or collection */
-    Map constraints; /* cache: HType or HFunc -> Constraints */
+    bool has_long;   /* private: this attempt already contains an extra-long string or collection */
+    Map constraints; /* cache that maps an HType or HFunc to its Constraints */
     Pool seen;       /* constants from the program, and values seen earlier */
 } ValueGenerator;
 
@@ -40,24 +40,28 @@ uint32_t random_below(uint64_t *state, uint32_t n); /* uniform in [0, n); n must
 bool sample_is_valid(Eval *ev, const Sample *s); /* evaluates its constraints */
 /* Returns a random valid value of type `t`, or NULL if none was found. */
 Sample *generate_value(ValueGenerator *m, HType *t);
-/* Computes the range and the bit set of allowed cases for each leaf (see LinearTerm). Returns false
-   if the constraints leave no value. */
+/* Computes the numeric range and the bit set of allowed enumeration cases for each leaf, that is,
+   each field after nested records are flattened (see LinearTerm). Returns false if the constraints
+   are unsatisfiable. */
 bool generator_bounds(ValueGenerator *m, const Constraints *constraints, Range *ranges,
                       uint64_t *cases);
-/* Returns a value whose fields are valid, but which may violate its own constraints. Returns NULL
-   if no valid value was found for a field. */
+/* Generates a value of the record type `t` in which each field is valid by itself. The constraints
+   of `t` itself are not checked. Returns NULL if no valid value was found for some field. */
 Sample *generate_fields(ValueGenerator *m, HType *t);
-/* Generates valid arguments for the parameters of `f` from index `first` on, guided by the linear
-   part of its preconditions. Returns NULL on success, or the type for which no value was found. */
+/* Generates valid arguments for the parameters of `f`, starting at index `first`. The linear
+   preconditions of `f` guide the generation. Returns NULL on success, and otherwise the type for
+   which no valid value was found. */
 const HType *generate_arguments(ValueGenerator *m, const HFunc *f, uint32_t first, Sample **args);
 /* Adds the integers and strings in `s` to the pool, so that later values can reuse them. */
 void generator_add_sample(ValueGenerator *m, const Sample *s);
-/* Adds the constants in `f` to the pool, because its branches often compare against them. */
+/* Adds the constants that occur in `f` to the pool of reusable values. They make good inputs,
+   because branches often compare against them. */
 void generator_add_function(ValueGenerator *m, HFunc *f);
-/* Like generator_add_function, but includes the named constants and the functions that `f` uses. */
+/* Like generator_add_function, but also scans the named constants that `f` uses and the functions
+   that it calls. */
 void generator_add_reachable(ValueGenerator *m, HFunc *f);
-/* Whether values of the type can be generated. Functions cannot, and neither can systems, whose
-   states must be reached through their methods. */
+/* Whether random values of type `t` can be generated. This is impossible for functions. It is also
+   impossible for systems, because a system's state may only be built by calling its methods. */
 bool can_generate(const HType *t);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-/* Binds a parameter to a field of the record, or to the argument expression of an inlined call. */
+/* The meaning of a parameter while a constraint is being translated. The parameter refers either to
+   a field of the constrained record, or to the argument expression of an inlined call. */
 typedef struct Binding {
     const HLocal *local;
     uint32_t leaf; /* the field's first leaf; used if `value` is NULL */
@@ -62,8 +63,8 @@ static uint32_t leaf_of(const Scope *s, const HExpr *e)
     return leaf;
 }
 
-/* Binds the parameters of a call in *inner, to inline it. Returns false if calls nest too
-   deeply. */
+/* Prepares to inline the call `e` by binding the callee's parameters in the scope *inner. Returns
+   false if calls are nested too deeply. */
 static bool enter(Reader *r, const Scope *s, const HExpr *e, Scope *inner)
 {
     const HFunc *f = e->call.fn;
@@ -308,7 +309,8 @@ static const Constraint *comparison(Reader *r, const Scope *s, const HExpr *e, b
 
 static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, bool negated);
 
-/* Translates a switch into a disjunction: some case matches, and its block returns `!negated`. */
+/* Translates a switch into a disjunction with one alternative per case. Each alternative says that
+   the case matches and that its block returns true (false if `negated`). */
 static const Constraint *read_switch(Reader *r, const Scope *s, const HStmt *st, bool negated)
 {
     Constraint *any = new_constraint(r, CONSTRAINT_ANY);
@@ -335,7 +337,7 @@ static const Constraint *read_switch(Reader *r, const Scope *s, const HStmt *st,
     return known ? any : new_constraint(r, CONSTRAINT_OPAQUE);
 }
 
-/* Returns a constraint that is implied by the block returning `!negated`. */
+/* Returns a constraint that holds whenever the block `b` returns true (false if `negated`). */
 static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, bool negated)
 {
     const HStmt *st = b->stmts.len ? b->stmts.data[0] : NULL;
@@ -354,7 +356,7 @@ static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, 
                      read_block(r, s, otherwise, negated)));
 }
 
-/* Returns a constraint that is implied by `e` evaluating to `!negated`. */
+/* Returns a constraint that holds whenever `e` evaluates to true (false if `negated`). */
 static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool negated)
 {
     Scope *inner = ARENA_NEW(r->arena, Scope);
@@ -416,7 +418,8 @@ Constraints *constraints_of(Arena *a, Eval *ev, HType *t)
     return r.constraints;
 }
 
-/* Adds the system's single-state laws as constraints. The state's leaves must start at index 0. */
+/* Adds the laws of the system `s` to the conjunction `all`. Laws that use `old` are skipped. The
+   fields of the state must be numbered starting at leaf 0. */
 static void add_laws(Reader *r, const HSystem *s, Constraint *all)
 {
     for (uint32_t i = 0; i < s->laws.len; i++) {

@@ -1,5 +1,5 @@
-/* Extracts from DOL constraints and preconditions the part that the generator can satisfy by
-   construction: linear inequalities, allowed cases and string equalities. */
+/* Extracts the parts of DOL constraints and preconditions that the value generator can solve
+   directly: linear inequalities, allowed enumeration cases and string equalities. */
 #ifndef DOLC_TESTING_LINEAR_CONSTRAINTS_H
 #define DOLC_TESTING_LINEAR_CONSTRAINTS_H
 
@@ -17,7 +17,7 @@ typedef enum ConstraintKind {
     CONSTRAINT_ALL, /* conjunction of `parts`; CONSTRAINT_ANY is their disjunction */
     CONSTRAINT_ANY,
     CONSTRAINT_LE_ZERO, /* Σ terms + offset <= 0, or < 0 if `strict` */
-    CONSTRAINT_CASE,    /* leaf `of` has the case `case_`, or any other case if `negated` */
+    CONSTRAINT_CASE,    /* leaf `of` is the variant `case_` (if `negated`: is not) */
     CONSTRAINT_STRING,  /* leaf `of` equals the string `text` */
     CONSTRAINT_OPAQUE   /* anything else; left to rejection sampling */
 } ConstraintKind;

@@ -66,8 +66,9 @@ static bool call(void *user, Eval *ev, const HHost *host, const EvalValue *args,
     return true;
 }
 
-/* Generates the results of host functions in advance, because the generator calls the evaluator,
-   which a host function must not do. */
+/* Generates the possible results of host functions in advance. They cannot be generated on demand,
+   because the generator calls the evaluator, and a host function must not re-enter the
+   evaluator. */
 void mock_host_init(MockHost *h, const HProgram *p, const ValueGenerator *m, bool is_needed)
 {
     ValueGenerator own = {
@@ -127,7 +128,8 @@ bool host_calls_are_valid(Eval *ev, const HostCalls *calls)
 
 /* ---- printing ---- */
 
-/* Returns result `i` as the program received it. */
+/* Returns the result of host call `i` as the program saw it. For `now()`, this converts the stored
+   relative time to an absolute one. */
 static const Sample *returned(Arena *a, const HostCalls *calls, uint32_t i)
 {
     const Sample *s = calls->results[i];

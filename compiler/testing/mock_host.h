@@ -11,8 +11,8 @@
 
 enum { MOCK_RESULTS = 32 };
 
-/* The host calls of one outermost call, in order. The result of `now()` is stored as a Timestamp
-   that is relative to MOCK_EPOCH_MS, so that it shrinks towards that time. */
+/* The host function calls made during one top-level call, in order. The result of `now()` is stored
+   relative to MOCK_EPOCH_MS, so that shrinking it towards 0 moves the time towards that epoch. */
 typedef struct HostCalls {
     const HHost **hosts;
     Sample **results;
@@ -26,8 +26,8 @@ typedef struct MockHost {
     Sample *(*choices)[MOCK_RESULTS]; /* the possible results, by HHost.id; entries may be NULL */
     uint64_t elapsed_ms;              /* the clock, relative to MOCK_EPOCH_MS; callers may set it */
     bool clock_was_read;              /* `now()` has been called at least once */
-    /* If not 0, the next `now()` without a script advances the clock to this value instead of a
-       random one. */
+    /* If not 0, the next call of `now()` advances the clock to this value instead of by a random
+       amount. Ignored while a script is being replayed. */
     uint64_t target_ms;
     const HostCalls *script;
     uint32_t next; /* the first unused entry of `script` */
@@ -35,26 +35,28 @@ typedef struct MockHost {
     VEC(Sample *) results;
 } MockHost;
 
-/* Initializes *h, which must not move afterwards, in the generator's arena. If `is_needed` is
-   false, no results are generated, and every host function but `now()` fails. */
+/* Initializes *h, allocating from the generator's arena. *h must not be moved afterwards. If
+   `is_needed` is false, no results are generated, so every host function except `now()` fails. */
 void mock_host_init(MockHost *h, const HProgram *p, const ValueGenerator *m, bool is_needed);
-/* Starts recording an outermost call. If `script` is not NULL, host functions return its results
-   instead of random ones, and fail if it has none left for them. */
+/* Starts recording the host calls of a new top-level call. If `script` is not NULL, host functions
+   replay the results in `script` instead of returning random ones. A host function fails if the
+   script has no result left for it. */
 void mock_host_begin(MockHost *h, const HostCalls *script);
 /* Returns a copy of the host calls since mock_host_begin. */
 HostCalls mock_host_calls(const MockHost *h, Arena *a);
 /* Returns a random duration, from zero to about two months; short durations are the most likely. */
 uint64_t random_duration_ms(uint64_t *random);
 
-/* Makes the next `now()` return the first time that it returned in `calls`, plus `delay_ms`.
-   Returns false if `calls` has no call of `now()`. */
+/* Makes the next call of `now()` return T + `delay_ms`, where T is the result of the first `now()`
+   in `calls`. Returns false if `calls` contains no call of `now()`. */
 bool mock_host_delay(MockHost *h, const HostCalls *calls, uint64_t delay_ms);
 
 bool host_calls_are_valid(Eval *ev, const HostCalls *calls); /* checks the results' constraints */
 /* Prints ", where f() returns 1, g() returns 2", or nothing if there are no calls. */
 void host_calls_text(Out *o, const HostCalls *calls);
-/* Prints a comment for a saved test, with the --host options that supply the results of the `n`
-   outermost calls. Prints nothing if they called no host function. */
+/* Prints a comment to be included in a saved test. The comment lists the --host options that
+   reproduce the host results recorded in calls[0, n). Prints nothing if no host function was
+   called. */
 void host_calls_comment(Out *o, Eval *ev, const HostCalls *calls, uint32_t n);
 
 #endif

@@ -4,8 +4,9 @@
 
 #include <string.h>
 
-/* Returns the options with a low step limit, because every mutant with an infinite loop runs until
-   the limit. Tests that need more steps are not used for mutation testing. */
+/* Returns a copy of `options` with a low step limit. The limit must be low because every mutant
+   that loops forever runs until it reaches the limit. Tests that need more steps are excluded from
+   mutation testing. */
 static EvalOptions limit(const EvalOptions *options)
 {
     EvalOptions limited = *options;
@@ -20,7 +21,8 @@ static void note_function(void *user, const HFunc *f, Span at)
     map_put(t->session->arena, t->ran_by, map_key(f), t);
 }
 
-/* Keeps only the mutations in files whose path starts with one of `paths`; all, if n is 0. */
+/* Keeps only the mutations in files whose path starts with one of the `n` `paths`. If `n` is 0,
+   keeps all mutations. */
 static void restrict_to(const Tests *t, Mutations *s, const char *const *paths, uint32_t n)
 {
     uint32_t kept = 0;
@@ -74,7 +76,8 @@ void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths
     shuffle(&out->mutations, t->seed);
 }
 
-/* Runs the generated or the written tests that execute `changed`. Returns whether one fails. */
+/* Runs the tests that execute the function `changed`, and returns whether any of them fails.
+   `generated` selects between property-based tests and handwritten tests. */
 static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed, bool generated)
 {
     for (uint32_t i = 0; i < t->all.len; i++) {

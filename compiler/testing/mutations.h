@@ -17,7 +17,7 @@ typedef struct Mutation {
     HFunc *fn;
     MutationKind kind;
     HExpr **expr;  /* the mutated condition; NULL for MUTATION_DELETE */
-    HBlock *block; /* MUTATION_DELETE: the block that has the statement at index `at` */
+    HBlock *block; /* MUTATION_DELETE: the statement to delete is block->stmts[at] */
     uint32_t at;
     Span span;
 } Mutation;

@@ -6,8 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-/* Maximum magnitude of a generated integer. The emitted code computes in Int64, and the bounds are
-   computed here as doubles, so both must be exact. */
+/* Maximum magnitude of a generated integer. Every value must be exactly representable both as an
+   Int64, which the emitted code uses, and as a double, which this file uses for bounds. */
 static const double MAX_MAGNITUDE = 0x1p52;
 
 typedef struct Generator {
@@ -84,9 +84,9 @@ static bool is_simple(const HType *t)
     return is_enum || (t->kind == HT_RECORD && t->origin != HR_SYSTEM && !strchr(t->name, '<'));
 }
 
-/* Collects the inequalities, and returns whether all constraints are supported. Case constraints
-   are always supported. An inequality is supported if its coefficients are ±1 and its leaves are
-   all integers or all floats. */
+/* Collects the inequalities in `r`, and returns whether generator code can be emitted for all of
+   `r`. Constraints on enumeration cases are always supported. An inequality is supported if its
+   coefficients are ±1 and its variables are either all integers or all floats. */
 static bool collect(Generator *g, const Constraint *r)
 {
     const uint32_t n = g->constraints->leaves.len;
@@ -116,7 +116,8 @@ static void number(Out *o, bool real, double v)
         out_i64(o, (int64_t)v);
 }
 
-/* Writes the bound that an inequality puts on leaf `of`, in terms of the leaves before it. */
+/* Writes an expression for the bound that the inequality `r` imposes on leaf number `of`. The
+   expression refers to the values already chosen for earlier leaves. */
 static void put_bound(Generator *g, const Constraint *r, uint32_t of, double coeff, bool real)
 {
     Out *o = g->out;
@@ -261,8 +262,8 @@ static void put_function(Generator *g, const HType *t, bool is_unique)
         choose(g, i);
     out_str(o, t->validated ? "match try " : "");
     put_value(g, t);
-    /* The bounds are exact for most constraints. For the rest, the generator retries until the
-       value is valid. */
+    /* For most constraints, a value within the computed bounds is always valid. To cover the other
+       cases, the emitted code validates the value and retries on failure. */
     out_str(o, t->validated ? " {\nOk(value) => return value,\nErr(_) => ()\n}\n}\n}\n" : "\n}\n");
 }
 

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { LONG_CONDITION = 80 }; /* a longer condition is not quoted, since the snippet shows it */
+enum { LONG_CONDITION = 80 }; /* longest condition to quote in a message */
 
 /* Returns the location of the trap in the outermost function, or `otherwise` if the call stack was
    too deep for the trace to record it. */

@@ -11,7 +11,8 @@ typedef struct Shrinking {
     bool changed;
 } Shrinking;
 
-/* Stores `by` in *place if the input still fails with it, and returns whether it did. */
+/* Tries replacing *place with `by`. Keeps the replacement and returns true if the test still
+   fails. */
 static bool replace(Shrinking *s, Sample **place, Sample *by)
 {
     Sample *old = *place;
@@ -45,7 +46,8 @@ static bool with_bits(Shrinking *s, Sample **place, Word bits)
     return replace(s, place, to);
 }
 
-/* Bisects towards zero for the smallest failing magnitude, assuming that failure is monotonic. */
+/* Uses binary search to find the smallest magnitude at which the test still fails. This assumes
+   that the test also fails for every magnitude between that one and the current one. */
 static void integer(Shrinking *s, Sample **place, bool is_signed)
 {
     if (with_bits(s, place, 0))
@@ -108,7 +110,7 @@ static void items(Shrinking *s, Sample **place)
     }
 }
 
-/* Tries each earlier case that has no payload. */
+/* Tries replacing the value with each earlier variant that has no payload. */
 static void variant(Shrinking *s, Sample **place)
 {
     const HType *t = (*place)->type;
@@ -143,7 +145,7 @@ static void value(Shrinking *s, Sample **place)
     }
     if (!(*place)->n)
         return;
-    *place = copy(s, *place, (*place)->n); /* other inputs may share the original */
+    *place = copy(s, *place, (*place)->n); /* copy first: the sample may be shared */
     for (uint32_t i = 0; i < (*place)->n; i++)
         value(s, &(*place)->parts[i]);
 }
@@ -198,8 +200,8 @@ static bool lower_both(Shrinking *s, Sample **x, Sample **y, uint64_t by)
     return false;
 }
 
-/* Reduces pairs of integers by the same amount. If the failure depends on their difference, neither
-   can be reduced alone. */
+/* Tries reducing two integers by the same amount, for each pair of integers. This helps when the
+   failure depends on their difference, so that neither can be reduced alone. */
 static bool shrink_pairs(Shrinking *s, const Numbers *numbers)
 {
     for (uint32_t i = 0; i < numbers->n; i++)

@@ -1,7 +1,10 @@
-/* The stateful search. Every state that it reaches becomes a node of a tree, whose edges are calls.
-   A run starts from a new instance or from a node, and makes random calls with a random subset of
-   the methods (Groce et al., "Swarm Testing", ISSTA 2012). Runs prefer to start from nodes that
-   reached new coverage, and from nodes that were rarely visited. */
+/* Searches for sequences of calls that make a system fail. The states reached so far form a tree,
+   in which each edge is a call.
+
+   The search consists of many runs. Each run starts from a new instance or from a node of the tree,
+   and makes random calls using a random subset of the methods (Groce et al., "Swarm Testing", ISSTA
+   2012). Nodes that produced new coverage or were rarely visited are preferred as starting
+   points. */
 #include "testing/stateful.h"
 
 #include "testing/arguments.h"
@@ -13,15 +16,15 @@
 #include <string.h>
 
 enum {
-    STEPS_PER_CALL = 200, /* converts the budget of calls into a budget of evaluator steps */
+    STEPS_PER_CALL = 200, /* the step budget is this many steps per allowed call */
     /* One call takes at most this many steps from the shared budget. Further steps are charged only
        to the called method, so that a slow method cannot use up the budget of the others. */
     MAX_CHARGED_STEPS = 5000,
     MAX_TRACE_LENGTH = 1000,
-    MAX_RETRIES = 3, /* further arguments to try when a call does not succeed */
+    MAX_RETRIES = 3, /* retries with other arguments after an unsuccessful call */
     GENERATOR_ATTEMPTS = 20,
-    /* A method is no longer chosen after this many failures to generate its arguments, unless an
-       attempt has succeeded. */
+    /* The search gives up on a method if generating its arguments has failed this many times and
+       has never succeeded. */
     MAX_GENERATOR_FAILURES = 50,
     /* The search discards the tree and starts again at either of these limits, to bound memory. */
     MAX_TREE_BYTES = 128 << 20,
@@ -36,15 +39,15 @@ typedef struct Node {
     Sample *result; /* what `step` returned; NULL for a constructor or a function value */
     Sample *state;  /* NULL if the state contains functions */
     uint64_t elapsed_ms;
-    uint32_t length;       /* of the trace that ends here */
-    uint32_t visits, runs; /* how often a call arrived here, and how often a run started here */
+    uint32_t length;       /* number of calls from the root to this node */
+    uint32_t visits, runs; /* how many calls led to this state, and how many runs started from it */
     bool is_favoured;
 } Node;
 
 typedef VEC(Node *) Nodes;
 
 typedef struct Method {
-    HFunc *fn; /* NULL stands for the creation of a random state */
+    HFunc *fn; /* NULL for the pseudo-constructor that creates a random state */
     MethodCounts *counts;
     Pool constants;
     uint64_t excess_steps; /* see MAX_CHARGED_STEPS */
@@ -60,10 +63,10 @@ typedef struct Tree {
     ValueGenerator generator;
     Feedback feedback;
     KnownValues known;
-    Map by_hash; /* hash of a state -> Node */
+    Map by_hash; /* maps the hash of a state to its Node */
     Nodes nodes, favoured;
     size_t charged_bytes; /* of the instance's arena */
-    Node *current;        /* the state of `instance`, or NULL */
+    Node *current;        /* the node for the current state of `instance`, or NULL */
 } Tree;
 
 typedef struct Search {
@@ -98,7 +101,8 @@ static bool is_finished(const Search *s)
 
 /* ---- the tree ---- */
 
-/* Returns the trace that leads to `node`, which may be NULL, with room for one more step. */
+/* Returns the sequence of steps that leads to `node`, allocated with room for one more step. The
+   sequence is empty if `node` is NULL. */
 static Trace trace_to(Arena *a, const Node *node)
 {
     Trace t = {.n = node ? node->length : 0};
@@ -116,11 +120,12 @@ static void favour(Tree *t, Node *node)
     }
 }
 
-/* Sets the current node to that of the instance's state, which `step` has just produced. */
+/* Finds or creates the node for the state that `step` has just produced, and makes it the current
+   node. */
 static void arrive(Tree *t, const Step *step, Sample *result)
 {
     Instance *in = &t->instance;
-    bool has_fun = in->state.type->has_fun; /* the hash ignores what closures capture */
+    bool has_fun = in->state.type->has_fun; /* if so, hashing cannot tell states apart */
     uint64_t hash = has_fun ? t->nodes.len : eval_hash(in->ev, in->state);
     Node *node = map_get(&t->by_hash, hash);
     if (!node) {
@@ -170,8 +175,8 @@ static void restore(Search *s, Node *node)
     in->host.elapsed_ms = node->elapsed_ms;
 }
 
-/* Returns the least used of a few random nodes. Half of them are among the newest, which are at the
-   frontier of the search. */
+/* Draws a few nodes at random and returns the least used one. Half of the draws are restricted to
+   the newest nodes, because those form the frontier of the search. */
 static Node *choose_node(Search *s, const Nodes *nodes, bool count_visits)
 {
     Node *best = NULL;
@@ -188,7 +193,7 @@ static Node *choose_node(Search *s, const Nodes *nodes, bool count_visits)
     return best;
 }
 
-/* Returns a node for a rarely reached statement or state feature, or NULL. */
+/* Returns a node in which a rarely reached statement or state feature was observed, or NULL. */
 static Node *choose_rare(Search *s)
 {
     const Feedback *f = &s->tree.feedback;
@@ -199,13 +204,13 @@ static Node *choose_rare(Search *s)
             best = t;
     }
     if (best)
-        best->reached++; /* so that a dead end is not chosen forever */
+        best->reached++; /* make it less rare, so that a dead end is not picked forever */
     return best ? best->node : NULL;
 }
 
-/* Updates the node of each target that the latest call reached. The current node replaces the
-   target's node if its trace is shorter, and otherwise at random, so that the target is not stuck
-   with a dead end. */
+/* Updates the coverage targets that the latest call reached. Each target remembers one node from
+   which the search can resume. The current node replaces that node if it is closer to the root. It
+   also replaces it occasionally at random, in case the remembered node is a dead end. */
 static void update_targets(Search *s)
 {
     Tree *t = &s->tree;
@@ -229,9 +234,10 @@ static bool is_known_failure(const Search *s, const HFunc *fn, const EvalTrap *t
     return false;
 }
 
-/* Whether the latest trap is an overflow of a large operand, in a trace that passed a large value
-   as a possible identifier. The method probably uses that value as a quantity instead, and
-   quantities beyond StatefulOptions.reach are not to be tested. */
+/* Whether the latest trap is an overflow that should be ignored because the test input was too
+   large. The generator may exceed the magnitude limit StatefulOptions.reach for a value that it
+   takes to be an identifier. If such a value was passed and a large operand then overflows, the
+   value was probably a quantity after all. */
 static bool is_beyond_reach(const Search *s, const Step *last)
 {
     const EvalTrap *trap = eval_trap(s->tree.instance.ev);
@@ -252,8 +258,8 @@ static void add_failure(Search *s, const Step *last)
         return;
     Trace trace = trace_to(t->instance.arena, t->current);
     trace.steps[trace.n++] = *last;
-    /* The replay may not fail, because the trace leads to a different state than the run did if two
-       states have the same hash. */
+    /* Report the failure only if replaying the trace reproduces it. After a hash collision between
+       two states, the recorded trace may lead to a different state than the original run. */
     if (trace_shrink(&t->instance, &trace)) {
         StatefulFailure failure = trace_failure(&t->instance, &trace, s->result_arena);
         vec_push(s->result_arena, &s->result->failures, failure);
@@ -264,7 +270,8 @@ static void add_failure(Search *s, const Step *last)
         restore(s, t->current);
 }
 
-/* Charges a call, and the samples that were allocated since the previous call. */
+/* Charges one call to the search budget. Its cost is its evaluator `steps`, plus a charge for the
+   samples allocated since the previous call. */
 static void charge(Search *s, Method *m, uint64_t steps)
 {
     size_t used = arena_used(s->tree.instance.arena);
@@ -325,7 +332,8 @@ static bool generate_step(Search *s, Method *m, Step *step)
     step->args = ARENA_ARRAY(g->arena, Sample *, step->nargs + 1);
     g->left = GENERATOR_ATTEMPTS;
     g->seen = m->constants;
-    /* Extreme values come late, because an ordinary counterexample is easier to understand. */
+    /* Use extreme values only after an eighth of the budget is spent, because a counterexample with
+       ordinary values is easier to understand. */
     g->extremes = s->steps > step_budget(s) / 8 || s->calls > s->options->calls / 8;
     g->extremes = g->extremes && below(s, 24) == 0;
     if (m->fn ? generate_arguments(g, m->fn, first, step->args) != NULL
@@ -343,8 +351,8 @@ static bool generate_step(Search *s, Method *m, Step *step)
     return true;
 }
 
-/* Guesses that one operand of `c` grows with the clock, and delays the next call until that operand
-   reaches the other. */
+/* Tries to flip the comparison `c` by letting time pass. Assumes that one operand is the current
+   time, and delays the next call by the difference between the operands. */
 static bool solve_clock(Search *s, const Step *step, const Comparison *c)
 {
     uint64_t distance = c->left > c->right ? c->left - c->right : c->right - c->left;
@@ -352,8 +360,9 @@ static bool solve_clock(Search *s, const Step *step, const Comparison *c)
            mock_host_delay(&s->tree.instance.host, &step->host_calls, distance + below(s, 2));
 }
 
-/* Changes the arguments or the time of the step that has just run, to move one of its comparisons
-   to the boundary. The last comparison is the likely reason why a call did not succeed. */
+/* Adjusts the arguments or the time of the step that has just run, so that the operands of one of
+   its comparisons become equal or nearly equal. If the call was unsuccessful, its last comparison
+   is preferred, because that is the likely cause. */
 static bool solve_step(Search *s, Step *step, CallOutcome outcome)
 {
     Tree *t = &s->tree;
@@ -410,8 +419,8 @@ static void try_method(Search *s, Method *m)
 
 /* ---- runs ---- */
 
-/* Enables all methods, about half of them, or at most two. Read-only methods get less weight,
-   because they cannot lead to another state. */
+/* Chooses the methods for the next run: all of them, about half of them, or at most two. Read-only
+   methods get less weight, because they cannot lead to a new state. */
 static void choose_methods(Search *s)
 {
     uint32_t n = s->methods.len, mode = below(s, 8), first = below(s, n), second = below(s, n);
@@ -449,7 +458,8 @@ static void start_run(Search *s)
     s->has_state |= t->current != NULL;
 }
 
-/* A run ends when it has gone a while without progress, that is, without a new favoured node. */
+/* Performs one run of random calls. The run ends after it has gone a while without finding a state
+   with new coverage. */
 static void run(Search *s)
 {
     Tree *t = &s->tree;
@@ -544,7 +554,7 @@ static void add_method(Search *s, HFunc *f, MethodCounts *counts)
 static void find_methods(Search *s)
 {
     StatefulResult *r = s->result;
-    r->methods.cap = s->system->methods.len; /* Method.counts points into it, so it must not move */
+    r->methods.cap = s->system->methods.len; /* preallocate: Method.counts points into this array */
     r->methods.data = ARENA_ARRAY(s->result_arena, MethodCounts, r->methods.cap);
     for (uint32_t i = 0; i < s->system->methods.len; i++) {
         HFunc *f = s->system->methods.data[i];

@@ -10,8 +10,9 @@ enum { STATEFUL_DEFAULT_CALLS = 30000 }; /* the budget of `dolc test` */
 
 typedef struct StatefulOptions {
     uint64_t seed;
-    /* The budget: the maximum number of calls, excluding those for shrinking. A system whose calls
-       are expensive gets fewer, because the evaluator's steps are limited in proportion. */
+    /* The maximum number of calls, not counting those made while shrinking. The total number of
+       evaluator steps is limited in proportion, so the search makes fewer calls if they are
+       expensive. */
     uint64_t calls;
     double reach;          /* see ValueGenerator.reach */
     uint32_t max_failures; /* the search stops at this many distinct failures; 0 means no limit */
@@ -34,8 +35,8 @@ typedef struct StatefulFailure {
 
 typedef enum CallOutcome {
     CALL_SUCCEEDED,
-    CALL_RETURNED_ERR, /* includes a constructor that returned None */
-    CALL_REJECTED,     /* by the function's own precondition, by `trap` or by `expect` */
+    CALL_RETURNED_ERR, /* also used when a constructor returns None */
+    CALL_REJECTED,     /* stopped by the function's own precondition, `trap` or `expect` */
     CALL_ABANDONED,    /* reached a resource limit or unfinished code, or a host function failed */
     CALL_FAILED        /* revealed a bug */
 } CallOutcome;
@@ -43,7 +44,7 @@ enum { CALL_OUTCOMES = CALL_FAILED + 1 };
 
 typedef struct MethodCounts {
     const HFunc *fn;
-    uint64_t calls[CALL_OUTCOMES]; /* all 0 if no arguments could be generated */
+    uint64_t calls[CALL_OUTCOMES]; /* calls per outcome; all 0 if no arguments were found */
 } MethodCounts;
 
 typedef struct StatefulResult {
@@ -52,10 +53,11 @@ typedef struct StatefulResult {
     VEC(MethodCounts) methods; /* the public constructors and methods, in the order of HSystem */
 } StatefulResult;
 
-/* Searches `system` in an evaluator of its own. The result is allocated in `a`. */
+/* Runs the stateful search on `system`, using a separate evaluator. The result is allocated in
+   `a`. */
 StatefulResult *stateful_search(Arena *a, HProgram *p, const HSystem *system,
                                 const StatefulOptions *options);
-/* Returns the words that follow a number of calls, such as "returned Err". */
+/* Returns a phrase that describes `outcome` in call statistics, such as "returned Err". */
 const char *call_outcome_text(CallOutcome outcome);
 
 #endif

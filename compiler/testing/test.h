@@ -26,8 +26,8 @@ typedef struct Test {
     HFunc *run;                /* the test's body, or for TEST_FUNCTION the function under test */
     const HLaw *law;           /* TEST_LAW only */
     const HSystem *system;     /* TEST_SYSTEM only */
-    /* If not NULL, the test must trap with a message that contains this string, which is "" for a
-       plain `#[fails]`. */
+    /* NULL unless the test is expected to trap. Otherwise the trap message must contain this
+       string, which is "" for a plain `#[fails]`. */
     const char *fails;
     TestStatus status;
     const char *why;   /* TEST_SKIPPED: the reason */
@@ -49,10 +49,10 @@ typedef struct Tests {
     VEC(Test) all;  /* in source order */
 } Tests;
 
-/* Adds the tests of the requested modules that match the filter. `written` lists the `n` test
-   blocks, and `runs` their lowered functions in the same order. */
+/* Adds a test to `t` for each test block that is in a requested module and matches the filter.
+   `written` holds the `n` test blocks; runs[i] is the lowered function of written[i]. */
 void tests_collect(Tests *t, Def *const *written, HFunc *const *runs, uint32_t n);
-/* Whether the string "module: name" of the test contains `t->filter`. */
+/* Whether the test's full name, in the form "module: name", contains `t->filter`. */
 bool test_is_wanted(const Tests *t, const Test *one);
 /* Returns a description of the trap, such as "the result does not fit its type". */
 const char *test_trap_text(const Tests *t, const EvalTrap *trap);

@@ -46,7 +46,8 @@ static CallOutcome outcome_of_trap(const EvalTrap *t)
     return t->kind >= HTRAP_UNFINISHED ? CALL_ABANDONED : CALL_REJECTED;
 }
 
-/* Makes the value that a constructor returned the state. */
+/* Takes the value that a constructor has just returned, unwraps it if it is an Option or a Result,
+   and stores it as the instance's state. */
 static CallOutcome take_state(Instance *in)
 {
     EvalValue v = in->result;

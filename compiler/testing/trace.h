@@ -27,18 +27,18 @@ typedef struct Instance {
     Eval *ev;
     MockHost host;
     EvalValue state;
-    EvalValue result; /* of the latest call that did not trap */
+    EvalValue result; /* result of the latest call that did not trap */
 } Instance;
 
 /* Whether `f` returns a state of the system, directly or in an Option or a Result. */
 bool is_constructor(const HFunc *f, const HSystem *s);
-/* Runs a step; a trap leaves the state unchanged. Host functions return the step's recorded results
-   if `replay` is set, and otherwise random ones. */
+/* Runs one step. If the step traps, the state is unchanged. With `replay`, host functions return
+   the results recorded in the step; without it, they return random results. */
 CallOutcome step_run(Instance *in, const Step *s, bool replay);
-/* Shrinks a trace whose last step has just failed; eval_trap must still describe that failure.
-   Afterwards eval_trap describes the failure of the shrunk trace, in which no other step traps. The
-   steps are modified in place; their arguments are not. Returns false if a replay of the trace does
-   not reproduce the failure. */
+/* Shrinks a failing trace. On entry, the last step must have just failed, so that eval_trap still
+   describes the failure. On return, eval_trap describes the failure of the shrunk trace, in which
+   only the last step traps. The steps are modified in place, but the argument values that they
+   point to are not. Returns false if replaying the trace does not reproduce the failure. */
 bool trace_shrink(Instance *in, Trace *t);
 /* Describes the failure of a shrunk trace. The result is allocated in `a`. */
 StatefulFailure trace_failure(Instance *in, const Trace *t, Arena *a);

@@ -1,5 +1,5 @@
-/* Shrinks a failing trace: removes steps, then simplifies arguments and host results, until neither
-   makes progress. */
+/* Shrinks a failing trace. It alternates between removing steps and simplifying arguments and host
+   results, until neither makes progress. */
 #include "testing/trace.h"
 
 #include "testing/arguments.h"
@@ -10,9 +10,10 @@
 #include <string.h>
 
 enum {
-    MAX_SHRINK_STEPS = 20000000, /* evaluator steps for all replays of one trace */
+    MAX_SHRINK_STEPS = 20000000, /* total budget of evaluator steps for shrinking one trace */
     CALL_OVERHEAD_STEPS = 20,
-    SHORT_TRACE = 40, /* passes that need a quadratic number of replays run up to this length */
+    /* Shrinking passes that need a quadratic number of replays are skipped for longer traces. */
+    SHORT_TRACE = 40,
     MAX_LEAVES = 64
 };
 
@@ -20,7 +21,7 @@ typedef struct Shrinker {
     Instance *in;
     Trace *trace;
     Trace candidate; /* has room for the steps of the original trace */
-    HTrap kind;      /* with `at`, the trap that shrinking must preserve */
+    HTrap kind;      /* Shrinking must preserve the trap's kind and its location, `at`. */
     Span at;
     uint64_t steps, replays;
 } Shrinker;
@@ -35,7 +36,8 @@ static bool is_valid(Eval *ev, const Step *s)
     return host_calls_are_valid(ev, &s->host_calls);
 }
 
-/* Returns whether the trace runs without a trap until its last step, which fails as required. */
+/* Replays `t`. Returns true if only its last step traps, and with the same trap as the original
+   trace. */
 static bool fails(Shrinker *s, const Trace *t)
 {
     Eval *ev = s->in->ev;
@@ -62,7 +64,7 @@ static bool still_fails(void *user)
     return fails(s, s->trace);
 }
 
-/* Makes the candidate the current trace if it fails, and returns whether it does. */
+/* If the candidate trace still fails, makes it the current trace and returns true. */
 static bool accept(Shrinker *s)
 {
     if (!fails(s, &s->candidate))
@@ -72,7 +74,7 @@ static bool accept(Shrinker *s)
     return true;
 }
 
-/* Sets the candidate to the current trace without the `n` steps from index `first` on. */
+/* Builds a candidate trace: the current trace with `n` steps removed, starting at index `first`. */
 static void propose_without(Shrinker *s, uint32_t first, uint32_t n)
 {
     const Trace *t = s->trace;
@@ -83,8 +85,8 @@ static void propose_without(Shrinker *s, uint32_t first, uint32_t n)
 
 /* ---- changing all occurrences of a value ---- */
 
-/* The integers and strings in a trace. Each is replaced in all steps at once, because an identifier
-   that occurs in several steps must stay the same in all of them. */
+/* The integer and string values that occur in a trace. The shrinker replaces all occurrences of a
+   value at once, because the value may be an identifier that several steps share. */
 typedef struct Leaves {
     const Sample *items[MAX_LEAVES]; /* distinct integers and strings */
     uint32_t n;
@@ -130,7 +132,7 @@ static Sample *replace_leaf(Arena *a, Sample *in, const Sample *old, Sample *by)
     return result;
 }
 
-/* Replaces `old` in the candidate's steps from index `first` on. */
+/* Replaces the value `old` with `by` in the candidate trace, starting at step `first`. */
 static void propose_leaf(Shrinker *s, uint32_t first, const Sample *old, Sample *by)
 {
     for (Step *step = s->candidate.steps + first; step < s->candidate.steps + s->candidate.n;
@@ -177,8 +179,9 @@ static bool simplify_leaves(Shrinker *s)
 
 /* ---- removing steps ---- */
 
-/* Removes runs of consecutive steps, other than the first and the last step. A short trace is tried
-   with runs of every length, because a cycle of states can only be removed as a whole. */
+/* Tries to remove ranges of consecutive steps, always retaining the first and last step. For a
+   short trace it tries every range length, because steps that form a cycle of states can only be
+   removed together. */
 static bool remove_runs(Shrinker *s)
 {
     uint32_t before = s->trace->n;
@@ -206,8 +209,9 @@ static bool remove_pair(Shrinker *s, uint32_t i)
     return false;
 }
 
-/* Removes step `i` and decrements an integer in the later steps. If the system assigns consecutive
-   identifiers, removing a step that creates something lowers the later identifiers. */
+/* Tries to remove step `i` while decrementing one integer value in the later steps. This helps with
+   systems that assign consecutive identifiers: without the step that created object 1, object 2
+   becomes object 1. */
 static bool remove_and_renumber(Shrinker *s, uint32_t i)
 {
     Leaves later = leaves_from(s->trace, i + 1);
@@ -236,7 +240,8 @@ static bool remove_dependent_steps(Shrinker *s)
 
 /* ---- shrinking single values ---- */
 
-/* Moves `n` values to *next and advances it. Returns their new address. */
+/* Copies `n` pointers from `values` to *next and advances *next past them. Returns the address of
+   the copies. */
 static Sample **gather(Sample ***next, Sample **values, uint32_t n)
 {
     Sample **start = *next;
@@ -260,7 +265,7 @@ static void shrink_all_values(Shrinker *s)
     shrink_values(s->in->arena, values, n, still_fails, s, &tries);
 }
 
-/* Replays the trace, and replaces each step's host calls by those that it now makes. */
+/* Replays the trace and records the host calls of each step again, replacing the old records. */
 static void record_host_calls(Instance *in, Trace *t)
 {
     in->host.elapsed_ms = 0;

@@ -211,8 +211,9 @@ dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const 
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
 
-/* A group of `n` constraint paths (see dol_check_parts) whose first `depth` indexes are equal, so
- * that they all lead into the same nested value. See CHECK in compiler/hir/hir.h. */
+/* A group of `n` paths that lead into the same nested value, because their first `depth` indexes
+   are equal. Each path is a list of field or item indexes that selects one constraint to check; see
+   dol_check_parts, and CHECK in compiler/hir/hir.h. */
 typedef struct Rows {
     const dol_List *row;
     uint32_t n, depth;
@@ -242,9 +243,9 @@ static bool check_item_rows(Walk *w, const dol_Type *t, const void *value, Rows 
     return check_rows(w, t->elem, item + (map ? t->offset : 0), r);
 }
 
-/* Checks the constraint paths `r`, all of which lead into the same part of `value`: its field or
- * item `number`. For an enumeration, the high 32 bits of `number` select the case. If `value` does
- * not have that part, there is nothing to check and the result is true. */
+/* Checks the constraints that the paths in `r` select within one field or item of `value`. `number`
+   is the index of that field or item; for an enumeration, its high 32 bits select the case. Returns
+   true if `value` has no such field or item. */
 static bool check_part_rows(Walk *w, const dol_Type *t, const void *value, Rows r, uint64_t number)
 {
     if (dol_has_items(t))

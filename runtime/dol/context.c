@@ -1,5 +1,6 @@
 /* Contexts: memory, outermost calls, and undoing the changes of calls that trap. */
 #include "dol_law.h"
+#include "dol_verify.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -207,8 +208,9 @@ void dol_undo(dol_Context *ctx, size_t to)
     }
 }
 
-/* Starts a new epoch. An item that was logged before a savepoint must be logged again if it is
-   edited after the savepoint. */
+/* Increments the running call's epoch, which invalidates all "already in the undo log" marks. This
+   is needed at a savepoint: an item that was logged before the savepoint must be logged again when
+   it is next edited. */
 static void begin_epoch(const dol_Context *ctx)
 {
     if (dol_running(ctx))
@@ -225,8 +227,9 @@ dol_Mark dol_mark(dol_Context *ctx)
     return m;
 }
 
-/* Lowers ctx->floor to the serial of the enclosing savepoint, but not below the serial of the last
-   dol_watch_blocks. Writes to blocks older than that must still take the slow path. */
+/* Resets ctx->floor to the serial of the enclosing savepoint. The floor never drops below the
+   serial at the last call of dol_watch_blocks, because writes to blocks older than that call must
+   still take the slow path. */
 static void lower_floor(dol_Context *ctx, dol_Mark mark)
 {
     uint64_t least = ctx->inner->looked_at;
@@ -234,9 +237,8 @@ static void lower_floor(dol_Context *ctx, dol_Mark mark)
     ctx->floor = mark.floor > least ? mark.floor : least;
 }
 
-/* Restores the logging mode that was in effect at the savepoint. If that ends logging, the
- * outermost atomic function has returned and no savepoint is left. The undo records that only
- * savepoints needed are then dropped. */
+/* Restores ctx->logging to its value at the savepoint. If this turns logging off, no savepoint is
+   left, so the undo records that were needed only for savepoints are dropped. */
 static void stop_logging(dol_Context *ctx, dol_Mark mark)
 {
     ctx->logging = mark.logging;
@@ -328,8 +330,8 @@ static void close_call(dol_Context *ctx, const Call *call)
     dol_region_enter(ctx, call->outer);
 }
 
-/* Ends a call's use of the working struct: the struct that the call modified becomes system->state
- * again, in place of the backup. */
+/* Points system->state back at the struct that the call has modified. While the call ran,
+   system->state pointed to a backup copy. */
 static void stop_working(dol_System *system)
 {
     system->state = system->working;
@@ -354,8 +356,8 @@ static void run(dol_Context *ctx, Call *call, void (*body)(dol_Context *, void *
         dol_store(ctx, system, call->state, call->first);
         stop_working(system);
         dol_verify_stored(call);
-        /* Advance the call counter. A node counts as edited only while its `edited` field equals
-         * the counter, so this unmarks all nodes at once. */
+        /* Clear the "edited" mark of all tree nodes at once: a node is marked only while its
+           `edited` field equals this counter. */
         system->calls++;
         if (call->unchecked)
             dol_forget_known(system, NULL);
@@ -458,7 +460,7 @@ void dol_unwind(dol_Context *ctx)
             call->system->calls++;
         }
         drop_memory(ctx, call);
-        /* close the call before the longjmp, which on WebAssembly exits to the host */
+        /* Close the call first, because on WebAssembly the longjmp returns straight to the host. */
         close_call(ctx, call);
     }
 #ifdef __wasm__

@@ -203,9 +203,9 @@ static void parse_number(Parsed *p, const char *s, size_t n)
         big_set(&p->digits, p->head);
 }
 
-/* Returns the quotient q, of at least `bits` bits, for which num / den = (q + fraction) / 2^s with
-   0 <= fraction < 1. Stores s in *shift, and in *rest whether the fraction is nonzero. Overwrites
-   `num` and `den`. */
+/* Divides `num` by `den`, scaled by a power of two so that the quotient q has at least `bits` bits:
+   num / den = (q + fraction) / 2^s, with 0 <= fraction < 1. Returns q, stores s in *shift, and sets
+   *rest if the fraction is nonzero. Overwrites `num` and `den`. */
 static uint64_t divide(Big *num, Big *den, int bits, int *shift, bool *rest)
 {
     int s = bits - ((int)big_bits(num) - (int)big_bits(den));
@@ -372,7 +372,9 @@ int dol_decimal_write(double v, bool single, char digits[DOL_DECIMAL_DIGITS], in
             digits[count++] = (char)('0' + d);
             continue;
         }
-        if (low && high) { /* both digits round-trip: take the nearer, ties to even */
+        /* Rounding the last digit down or up would both round-trip. Choose the nearer, with ties to
+           even. */
+        if (low && high) {
             big_mul_add(&p.r, 2, 0);
             int nearer = big_compare(&p.r, &p.s);
             high = nearer > 0 || (nearer == 0 && d % 2 == 1);

@@ -125,9 +125,10 @@ static int leading_zeros(uint64_t v)
 #endif
 }
 
-/* Returns the top 128 bits of digits * 5^exponent, using the table `fives`. Usually the high half
- * of the power is enough. The low half is used only if the first product has all bits of the mask
- * `undecided` set, because only then can a carry change the rounding. */
+/* Returns the top 128 bits of digits * 5^exponent, taking the 128-bit power of five from the table
+   `fives`. Multiplying by the power's high half is usually enough. If that product has all bits of
+   the mask `undecided` set, a carry could change the rounding, so the low half is multiplied in
+   too. */
 static Product scaled(uint64_t digits, int exponent, uint64_t undecided)
 {
     Product p = multiply(digits, fives[exponent - LEAST].high);

@@ -43,8 +43,8 @@ extern "C" {
 #define DOL_STATIC_ASSERT(e, text) _Static_assert(e, text)
 #endif
 
-/* Marks functions of generated headers that allocate no memory unless they trap, so they also work
-   when there is no memory left. */
+/* In generated headers, marks a function that works even when memory is exhausted. Such a function
+   allocates only when it traps. */
 #define DOL_NO_ALLOC
 
 #if defined __GNUC__
@@ -57,26 +57,26 @@ extern "C" {
 #define DOL_LIKELY(e) (e)
 #endif
 
-/* Marks the definition of a public function as a candidate for inlining; its declaration stays
- * non-inline (C11 6.7.4). It is empty for clang, which does not need the hint and warns if such a
- * function uses static functions. */
+/* Marks the definition of a public function as a candidate for inlining; the declaration remains
+   non-inline (C11 6.7.4). The macro is empty for clang, which does not need the hint and would warn
+   when an inline function uses static functions. */
 #if defined __GNUC__ && !defined __TINYC__ && !defined __clang__
 #define DOL_INLINE inline
 #else
 #define DOL_INLINE
 #endif
 
-/* When a function returns a structure of less than 16 bytes, tcc 0.9.27 still stores two whole
-   registers, and overwrites what follows. Therefore such structures are padded for tcc. */
+/* Pads small structs to work around a bug in tcc 0.9.27. When a function returns a struct of less
+   than 16 bytes, tcc stores two whole registers and so overwrites the memory after the struct. */
 #ifdef __TINYC__
 #define DOL_TAIL(bytes) char dol_tail_[bytes];
 #else
 #define DOL_TAIL(bytes)
 #endif
 
-/* The constant negative infinity. tcc rejects infinite operands in constant expressions, so for tcc
- * the constant is a very large product instead. tcc folds that product in long double, where it is
- * finite, and it becomes infinite when converted to double. */
+/* Negative infinity as a constant expression. tcc rejects infinite operands in constant
+   expressions, so for tcc we use a product that overflows a double. tcc evaluates the product as a
+   finite long double, which becomes infinite when converted to double. */
 #ifdef __TINYC__
 #define DOL_MINUS_INFINITY (-1e308 * 10)
 #else
@@ -324,7 +324,8 @@ typedef struct dol_Param {
     bool is_mut; /* the argument is changed in place */
 } dol_Param;
 
-/* A function that can be called by name. `invoke` gets one pointer to a value per parameter. */
+/* A function that can be called by name. `invoke` receives an array with a pointer to each
+   argument. */
 struct dol_Function {
     const char *name; /* "enr.market.Ledger.transfer" */
     /* for a method, the type of the system's state, which is passed as argument 0; otherwise
@@ -344,8 +345,8 @@ typedef struct dol_Module {
 
 /* ---- contexts ------------------------------------------------------------------------------ */
 
-/* If alloc returns NULL, the running call traps (out_of_memory). release receives the size that was
-   allocated. */
+/* A host-supplied allocator. If `alloc` returns NULL, the running call traps with out_of_memory.
+   `release` is passed the size of the original allocation. */
 typedef struct dol_Allocator {
     void *(*alloc)(void *user, size_t size);
     void (*release)(void *user, void *block, size_t size);
@@ -354,15 +355,18 @@ typedef struct dol_Allocator {
 
 /* `allocator` is copied; NULL stands for malloc and free. Returns NULL when there is no memory. */
 DOL_API dol_Context *dol_context_new(const dol_Allocator *allocator);
-DOL_API void dol_context_free(dol_Context *ctx); /* accepts NULL; free its systems first */
-/* Frees everything that ordinary calls have allocated. Call it when their results are no longer
-   needed, for example after each request; otherwise memory use grows with every call. The context
-   retains up to 16 KiB for reuse. */
+/* `ctx` may be NULL. Free the context's systems before the context. */
+DOL_API void dol_context_free(dol_Context *ctx);
+/* Frees all memory allocated by calls that did not run on a system. Call it when their results are
+   no longer needed, for example after each request; otherwise memory use grows with every call. The
+   context retains up to 16 KiB for reuse. */
 DOL_API void dol_context_reset(dol_Context *ctx);
-/* Makes all systems of the context share the memory for call results, which saves memory if there
- * are many systems. A result normally stays valid until the second later call on the same system
- * starts. With sharing, calls on any system of the context count. Must be called before the first
- * call on a system. */
+/* Makes all systems of the context share one area for call results, which saves memory if there are
+   many systems. Must be called before the first call on any system.
+
+   The result of a call stays valid during the next call and is freed when the call after that
+   starts. Normally this applies to each system separately; with sharing, calls on any system of the
+   context can free the result. */
 DOL_API void dol_context_share_results(dol_Context *ctx);
 /* The maximum call depth of recursive functions. A deeper call traps. */
 enum { DOL_CALLS_DEEP = 1000 }; /* the default */
@@ -439,10 +443,11 @@ DOL_API void dol_system_free(dol_System *system); /* accepts NULL */
    the next call on the system. */
 DOL_API const void *dol_system_state(const dol_System *system);
 /* Returns the dol_hash of the state. Equal states have equal hashes on all targets.
- *
- * A host function may call dol_system_hash, dol_system_snapshot or dol_system_json while a call on
- * the system is running, and then sees the state from before that call. The last two must then be
- * given a different context from the one that runs the call. */
+
+   A host function may call dol_system_hash, dol_system_snapshot or dol_system_json while a call on
+   the system is running, and then sees the state from before that call. In that case,
+   dol_system_snapshot and dol_system_json must be given a context other than the one running the
+   call. */
 DOL_API uint64_t dol_system_hash(const dol_System *system);
 /* Returns the whole state in the dol_pack encoding. dol_context_reset frees the bytes. The result
    is empty if allocation fails or the state contains a function; see dol_error. */
@@ -462,7 +467,8 @@ DOL_API bool dol_equal(const dol_Type *type, const void *a, const void *b);
    the stored state of the running system; those are copied on write. `from` and `to` may be
    equal. */
 DOL_API void dol_copy(dol_Context *ctx, const dol_Type *type, const void *from, void *to);
-/* Returns the value of a key for reading, or NULL if the map does not contain the key. */
+/* Returns a read-only pointer to the value stored under `key`, or NULL if the map has no such
+   key. */
 DOL_API const void *dol_map_get(const dol_Type *map, const void *m, const void *key);
 /* Finds a member of a gene or of a system's state by its name. Returns its address and type, or
    NULL if there is none. */
@@ -486,8 +492,8 @@ DOL_API dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *
 /* Decodes the output of dol_pack. The input may be untrusted: the function traps with
    DOL_TRAP_INPUT unless the bytes encode a valid value. */
 DOL_API void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out);
-/* Reads a number, Bool, Char or String, or a record whose only field is one. Returns false if
-   `text` is not a value of this type. */
+/* Parses `text` as a number, Bool, Char or String, or as a record whose only field has such a type.
+   Returns false if `text` is not a value of `type`. */
 DOL_API bool dol_parse(const dol_Type *type, dol_String text, void *out);
 
 /* ---- for generated code ---------------------------------------------------------------------- */
@@ -608,28 +614,31 @@ DOL_API dol_Mark dol_mark(dol_Context *ctx);
 DOL_API void dol_keep(dol_Context *ctx, dol_Mark mark);     /* the function returned Ok */
 DOL_API void dol_rollback(dol_Context *ctx, dol_Mark mark); /* it returned Err */
 
-/* Stores `value` in one of the flags that generated constraint functions use, and returns the
-   previous value. `flag` is 0 or 1 (HFlag in compiler/hir/hir.h). A call begins with both at 0. */
+/* Sets a context flag to `value` and returns the flag's previous value. There are two flags,
+   numbered 0 and 1, which generated constraint functions use (see HFlag in compiler/hir/hir.h).
+   Both are cleared when a call begins. */
 DOL_API uint8_t dol_swap_flag(dol_Context *ctx, uint8_t flag, uint8_t value);
 
-/* A law of a system. The `args` of `holds` are pointers to the law's parameters, then to the state
-   before the call (only if `two_state` is set), and then to the current state. */
+/* A law of a system. `holds` evaluates the law. Its `args` array has pointers to, in this order:
+   the law's parameters, the state before the call (only if `two_state` is set), and the current
+   state. */
 typedef struct dol_Law {
     const char *name; /* "ledger.machine.CreditLedger.conservation" */
     const char *at;
     bool (*holds)(dol_Context *ctx, const void *const *args);
     const dol_Type *const *params;
-    /* Lets libdol skip most parameter values when it checks a law with one parameter. It lists the
-     * state fields that the law reads, apart from looking up the parameter in maps and sets. If a
-     * call has changed none of these fields, the law is checked only for the parameter values that
-     * occur in the changed data. Each field is encoded as a path: its length, then that many field
-     * indexes. A length of 0 ends the array. If `reads` is NULL, the law is always checked for all
-     * values. */
+    /* For a law with one parameter: the state fields that the law reads, not counting maps and sets
+       in which it only looks up the parameter. If a call changes none of these fields, libdol
+       checks the law only for the parameter values that occur in the changed data. If `reads` is
+       NULL, the law is always checked for all values.
+
+       Each field is encoded as a path: a length, then that many field indexes. A length of 0 ends
+       the array. */
     const uint32_t *reads;
     uint32_t count;
     bool two_state;
-    /* True if checking the laws needs only the lengths, not the items, of the lists, maps and sets
-       in the state before the call. */
+    /* True if the law check never reads the items of the old state's lists, maps and sets, only
+       their lengths. The old state is the state before the call. */
     bool no_old_lists;
 } dol_Law;
 typedef struct dol_Laws {
@@ -655,10 +664,12 @@ DOL_API void dol_laws_made(dol_Context *ctx, const dol_Laws *laws, void *state);
    laws that use `old` are skipped. The value must satisfy its constraints. */
 DOL_API void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value);
 
-/* Callbacks for the incremental aggregates below (dol_sum to dol_any), which combine the result for
-   a collection from cached results for its slices. A callback computes the aggregate of one slice.
-   `given` points to a list, set or map, or to a tuple of such a collection and numeric arguments;
-   `type` is the type of `given`. */
+/* Callback types for the incremental aggregates below (dol_sum to dol_any). These functions split a
+   collection into slices, cache a result for each slice, and combine the results. The callback
+   computes the result for one slice.
+
+   `given` points to a list, set or map, or to a tuple of such a collection and numeric arguments.
+   `type` is the type of *given. */
 typedef void dol_PartValue(dol_Context *ctx, const void *given, void *result);
 typedef bool dol_PartTest(dol_Context *ctx, const void *given);
 /* Returns the sum of an unsigned quantity over a collection. `part` computes the sum for one
@@ -717,9 +728,9 @@ static inline dol_Run dol_run(dol_List list, uint64_t index, size_t size)
     all.end = list.len;
     return all;
 }
-/* Returns the address of item `from`, for reading a range of items as an array. *end is the
- * exclusive end of the wanted range; it is reduced if the items are not contiguous that far. If
- * `from` is out of range, *end is unchanged and the result must not be dereferenced. */
+/* Returns the address of item `from`, so that the items up to index *end (exclusive) can be read as
+   an array. If those items are not all contiguous, lowers *end to the end of the contiguous part.
+   If `from` is out of range, *end is unchanged and the result must not be dereferenced. */
 static inline const void *dol_run_from(dol_List list, uint64_t from, uint64_t *end, size_t size)
 {
     dol_Run run;
@@ -841,7 +852,8 @@ DOL_API dol_String dol_string_repeat(dol_Context *ctx, dol_String s, uint64_t ti
 DOL_API void dol_string_chars(dol_Context *ctx, dol_String s, void *list);
 DOL_API void dol_string_bytes(dol_Context *ctx, dol_String s, void *list);
 DOL_API dol_String dol_string_join(dol_Context *ctx, dol_List_String parts, dol_String separator);
-DOL_API bool dol_char_class(dol_Char c, uint32_t what); /* 0 digit, 1 letter, 2 white space */
+/* Tests whether `c` is a digit (`what` is 0), a letter (1) or white space (2). */
+DOL_API bool dol_char_class(dol_Char c, uint32_t what);
 
 #include "dol_num.h"
 

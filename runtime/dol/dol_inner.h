@@ -23,8 +23,9 @@
 #ifndef DOL_REUSE_AFTER
 #define DOL_REUSE_AFTER (1 << 18)
 #endif
-/* A block's serial number records its age (see Head). Blocks that a call allocates have at least
- * this serial. 0 marks blocks of the committed state, and 1 to 3 blocks older than any call. */
+/* The lowest serial number of a block allocated by a call. A block's serial records its age (see
+   Head). Serial 0 is reserved for blocks of the committed state, and serials 1 to 3 for blocks that
+   are older than any call. */
 enum { DOL_FIRST_SERIAL = 4 };
 
 typedef struct dol_Chunk {
@@ -61,9 +62,11 @@ typedef struct dol_Heap {
     dol_Free *waiting[DOL_SIZE_CLASSES]; /* free lists, by size class */
     /* bitmap of the non-empty small free lists */
     uint64_t some[DOL_EVEN_BLOCKS / DOL_LEAST_BLOCK / 64];
-    char *next, *end;    /* free part of the latest slab */
-    size_t used;         /* bytes taken from the allocator */
-    size_t loose, given; /* bytes in free lists; bytes freed since the last coalescing */
+    char *next, *end; /* free part of the latest slab */
+    size_t used;      /* bytes taken from the allocator */
+    /* `loose` is the number of bytes in the free lists. `given` is the number of bytes freed since
+       free blocks were last coalesced. */
+    size_t loose, given;
 } dol_Heap;
 void *dol_heap_take(dol_Heap *heap, size_t size); /* 16-byte aligned, or NULL */
 void dol_heap_give(dol_Heap *heap, void *block, size_t size);
@@ -87,18 +90,21 @@ static inline unsigned dol_size_class(size_t size, size_t *room)
     return first + (top - 11) * 4 + part;
 }
 
-/* The header of every block in a system's memory and of every tree node; the items follow it. Other
-   blocks have only the serial. A block is "fresh" if the running call allocated it, "stored" if it
-   is part of the committed state (its serial is then 0, and only edit.c changes it), and "dead" if
-   it is unreferenced but not yet freed. */
+/* The header that precedes the items of a block. Every tree node and every block in a system's
+   memory has a full header; other blocks have only the `serial` field.
+
+   A block is "fresh" if the running call allocated it. It is "stored" if it is part of the
+   committed state; its serial is then 0, and only edit.c changes it. It is "dead" if it is
+   unreferenced but not yet freed. */
 typedef struct Head {
     union {
-        struct Head *next;             /* next block in the system's list of fresh or dead blocks */
-        dol_System *system;            /* for a stored block, the system whose state contains it */
-        const struct dol_Inner *cache; /* in a region: the context that allocated `kept` */
+        struct Head *next;  /* next block in the system's list of fresh or dead blocks */
+        dol_System *system; /* for a stored block, the system whose state contains it */
+        /* for a node in a region, the context whose cache holds `kept` */
+        const struct dol_Inner *cache;
     };
-    /* In a fresh block, the stored block that it was copied from, or NULL. In a node in a region,
-       its saved version (old_state.c). */
+    /* For a fresh block: the stored block that it was copied from, or NULL. For a tree node in a
+       region: the saved copy of the node's old contents (see old_state.c). */
     struct Head *origin;
     /* the type of the list; NULL if the block is dead and has no references left to release */
     const dol_Type *type;
@@ -107,23 +113,24 @@ typedef struct Head {
     uint32_t heir;     /* during dol_store: 1 + index of its Pair in dol_Inner.pairs, or 0 */
     uint32_t bytes;    /* size of the whole block, if it is in the memory of a system */
     uint32_t height;   /* levels of the tree below this node */
-    /* Tracks changes relative to `origin`. In a branch, bit i is set if child i may differ from
-     * that of `origin`; if the branch was edited in place, it is set if a node under child i was
-     * edited. In a leaf, the value is nonzero if an item was inserted or removed since the block
-     * was copied. */
+    /* Tracks changes relative to `origin`. In a copied branch, bit i is set if child i may differ
+       from child i of `origin`. In a branch that was edited in place, bit i is set if a node under
+       child i was edited. In a leaf, the value is nonzero if an item was inserted or removed since
+       the leaf was copied. */
     uint64_t changed;
-    /* The first `before` and the last `behind` items are known to be the same as in `origin`.
-     * `before` is UNTOLD if the changes to the block were not tracked, so that any item may differ.
-     * That applies to blocks that generated code writes directly, to leaves that a rollback has
-     * made of such blocks, and to copies of leaves. */
+    /* The first `before` and the last `behind` items are known to be the same as in `origin`. If
+       changes to the block were not tracked, `before` is UNTOLD and any item may differ. Changes
+       are not tracked for blocks that generated code writes directly, for such blocks after a
+       rollback has turned them into leaves, and for copies of leaves. */
     uint16_t before, behind;
-    /* The capacity and length, in items. `count` and all later members are saved when tree.c logs a
-     * node for rollback. */
+    /* `room` is the capacity and `count` the length, in items. When tree.c logs a node for
+       rollback, it saves `count` and all members after it. */
     uint32_t room, count;
     uint32_t leaf_from; /* in a root, the list index of the first item of `leaf` */
     union {
-        uint64_t edited;     /* for a stored block, the number of the last call that edited it */
-        uint64_t generation; /* in a region: dol_Inner.generation when `kept` was set */
+        uint64_t edited; /* for a stored block, the number of the last call that edited it */
+        /* for a node in a region, the value of dol_Inner.generation when `kept` was set */
+        uint64_t generation;
     };
     /* For a leaf that was edited in place: the log offset of its latest ItemsChange, or SIZE_MAX.
      * For an edited root: the number of edits to the tree. */
@@ -160,8 +167,9 @@ static inline bool dol_list_is_in_heap(dol_List l)
     return l.cap && (dol_serial(l.data) == 0 || dol_serial(l.data) & DOL_IN_HEAP);
 }
 
-/* The undo record of one change to memory that is older than the call. The saved bytes follow it.
-   Changes are undone in reverse order. */
+/* The kinds of undo record. Each record (a Change) describes one write to memory that existed
+   before the call, and is followed in the log by the saved bytes. Changes are undone in reverse
+   order. */
 typedef enum ChangeKind {
     CHANGE_ITEMS,    /* the record is an ItemsChange */
     CHANGE_BYTES,    /* bytes at `at` were overwritten; the record saves the old ones */
@@ -177,9 +185,8 @@ typedef struct Change {
     uint64_t kind; /* a ChangeKind; 64 bits wide to keep the log word-aligned */
 } Change;
 
-/* The undo record for an in-place edit of a leaf. It saves the old items starting at address
- * `change.at`. In this record, `change.tail` is the kind of edit: ITEMS_STAY, ITEM_INSERTED or
- * ITEM_REMOVED. */
+/* The kinds of in-place edit of a leaf, and the undo record for such an edit. An ItemsChange stores
+   the kind in `change.tail`, and saves the old items starting at address `change.at`. */
 enum { ITEMS_STAY, ITEM_INSERTED, ITEM_REMOVED };
 typedef struct ItemsChange {
     Change change;
@@ -216,15 +223,16 @@ typedef struct Call {
     dol_System *system;
     void *state;    /* the system's state, which the call changes */
     uint64_t first; /* the lowest serial of the blocks allocated by the call */
-    /* only while the call creates another system: the new system, and the one that the call runs
-     * on */
+    /* Set only while the call is creating a new system. `made` is the new system, and
+       `outer_system` is the system that the call runs on. */
     dol_System *made, *outer_system;
     bool stored;    /* the call succeeded and has been committed */
     bool unchecked; /* the call modified a system without checking its laws */
     bool again;     /* WebAssembly: resuming delivery after a failed effect */
     size_t sent;    /* bytes of inner->effects that have been sent */
     dol_Region *region, *outer;
-    dol_Chunk *chunk; /* with `next` and `end`, the region's allocation position before the call */
+    /* `chunk`, `next` and `end` record the region's allocation position before the call. */
+    dol_Chunk *chunk;
     char *next, *end;
     uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
@@ -242,7 +250,8 @@ typedef struct Sought {
         SOUGHT_UNKNOWN
     } kind;
     uint32_t at; /* offset of the leading number or string in each key */
-    /* if the key is a variant, its tag and the tag's offset; otherwise 0 and UINT32_MAX */
+    /* If the key is a variant, `tag` is its tag and `tag_at` is the tag's offset. Otherwise they
+       are 0 and UINT32_MAX. */
     uint32_t tag, tag_at;
     bool more;       /* whether keys with the same leading number or string can still differ */
     uint64_t number; /* the number, or the first eight bytes of the string */
@@ -264,12 +273,13 @@ typedef struct Find {
 } Find;
 typedef struct FindList {
     const void *data; /* data pointer of the collection whose lookups are cached; NULL if stale */
-    Find *end;        /* the end of the used entries of `at` */
+    Find *end;        /* points just past the last used entry of the array `at` */
     Find *next;       /* the next entry to evict */
     Find at[FINDS];
 } FindList;
 typedef struct Finds {
-    /* `end` is the end of the used entries of the array `of`; `next` is the next entry to evict */
+    /* Both point into the array `of`: `end` just past the last used entry, and `next` at the entry
+       to evict next. */
     FindList *end, *next;
     FindList of[FIND_LISTS];
     /* The last result of dol_tree_difference, cached during law checks because several laws often
@@ -285,7 +295,7 @@ typedef struct HostTable {
     const void *key, *table;
 } HostTable;
 
-/* The memory of the latest call, and of the one before it. */
+/* The memory regions that hold the results of the two most recent calls. */
 typedef struct Results {
     dol_Region latest, before;
 } Results;
@@ -294,38 +304,47 @@ typedef struct dol_Inner {
     dol_Allocator memory;
     Results results; /* replaces dol_System.results if `share_results` is set */
     bool share_results;
-    dol_Region temporary, failure; /* memory of ordinary calls; memory of the latest error */
-    dol_Region *region;            /* the current region: ctx->next to ctx->end is its free part */
-    Call *call;                    /* NULL outside of calls */
-    dol_System *system;            /* the system being called or created, or NULL */
-    dol_LawFrame *law_frames;      /* systems whose methods are running, the latest first */
-    dol_Region law_memory;         /* the current region while laws are checked */
-    uint8_t flags[2];              /* see dol_swap_flag */
-    bool no_laws, in_laws;         /* whether law checks are disabled; whether one is running */
-    uint64_t looked_at;            /* only blocks with a lower serial may have cached law results */
-    /* the plain loop to run if an incrementally computed aggregate traps; see Instead */
+    /* `temporary` is the memory for calls that do not run on a system. `failure` is the memory for
+       the latest error. */
+    dol_Region temporary, failure;
+    dol_Region *region;       /* the current region: ctx->next to ctx->end is its free part */
+    Call *call;               /* NULL outside of calls */
+    dol_System *system;       /* the system being called or created, or NULL */
+    dol_LawFrame *law_frames; /* systems whose methods are running, the latest first */
+    dol_Region law_memory;    /* the current region while laws are checked */
+    uint8_t flags[2];         /* see dol_swap_flag */
+    /* `no_laws` is set if law checks are disabled. `in_laws` is set while a law check runs. */
+    bool no_laws, in_laws;
+    /* Law results can be cached only in blocks whose serial is below this value (see
+       dol_watch_blocks). */
+    uint64_t looked_at;
+    /* If an incrementally computed aggregate traps, this reruns it as a plain loop. See Instead. */
     const struct Instead *instead;
-    uint64_t undo_floor;         /* a rollback must restore the blocks below this serial */
-    struct OldState *old_states; /* saved for running methods, the latest first */
-    dol_Heap cache;              /* the cached results of laws for nodes in regions (parts.c) */
-    uint64_t generation;         /* incremented whenever `cache` is emptied */
-    uint64_t versions;           /* the latest version number of a tree (lawful.c) */
-    bool no_caching; /* the running law check must not cache results in nodes that may change */
+    uint64_t undo_floor; /* a rollback must restore the blocks below this serial */
+    /* the old states saved for the running methods, innermost method first */
+    struct OldState *old_states;
+    /* holds the cached law results of tree nodes that live in regions (parts.c) */
+    dol_Heap cache;
+    uint64_t generation; /* incremented whenever `cache` is emptied */
+    uint64_t versions;   /* the latest version number of a tree (lawful.c) */
+    /* if set, the running law check must not cache results in nodes that may change */
+    bool no_caching;
     Finds finds;
     size_t copied; /* bytes of stored state that the running call copied */
     Buffer log;
     size_t last_change; /* offset of the latest record in log, or SIZE_MAX */
     size_t last_edit;   /* offset of the latest ItemsChange in log, or SIZE_MAX */
-    bool may_shorten;   /* dol_shorten_log may find something to remove */
+    bool may_shorten;   /* set if the log may have records that dol_shorten_log can remove */
     Buffer differences; /* store.c: the changed items of each edited leaf */
     Buffer places, pairs, counted, shared;  /* scratch buffers of dol_store */
     Buffer effects;                         /* contains Effects */
     const char *effects_next, *effects_end; /* allocation position after the last queued effect */
     Buffer parts, marks, slots, todo;       /* scratch buffers of dol_reuse */
-    size_t unsent; /* WebAssembly: after an effect has failed, the offset of the
-                      effects that are still to be sent; otherwise SIZE_MAX */
-    Buffer hosts;  /* contains HostTables */
-    bool failing;  /* an error is being recorded */
+    /* On WebAssembly, after an effect has failed: the offset in `effects` of the first unsent
+       effect. Otherwise SIZE_MAX. */
+    size_t unsent;
+    Buffer hosts; /* contains HostTables */
+    bool failing; /* an error is being recorded */
     /* `error` is the latest error. On WebAssembly, `first` is the error of the first effect that
        failed. */
     dol_Error error, first;
@@ -340,8 +359,9 @@ typedef struct Blob {
     uint64_t bytes; /* size of the whole block */
 } Blob;
 
-/* Records that a law is known to hold for every value of its parameter. It refers to the system at
- * byte `offset` of the stored state: 0 for the whole state, otherwise a nested system. */
+/* Records that a law holds for every value of its parameter. `offset` says for which system: 0
+   means the whole stored state, and any other value is the byte offset of a nested system in that
+   state. */
 typedef struct Known {
     struct Known *next;
     const dol_Law *law;
@@ -353,22 +373,22 @@ typedef struct Known {
 typedef struct Place {
     const dol_Type *type;
     uint32_t offset;
-    /* The kind of field: 0 for a reference, 1 for an enumeration. An Option is an enumeration whose
-     * payload is described by the following Places; its `inner` is 1 plus the number of those
-     * Places. */
+    /* 0 if the field is a reference, and 1 if it is an enumeration. An Option is flattened: the
+       next n Places in the array describe its payload, and its `inner` is 1 + n. */
     uint32_t inner;
 } Place;
-/* Stores the Places of a value of this type at `offset`, and returns their number. If `places` is
-   NULL, only counts them. */
+/* Writes to `places` the Places of a value of type `type` that is located at `offset`. Returns the
+   number of Places. If `places` is NULL, only counts them. */
 uint32_t dol_find_places(const dol_Type *type, size_t offset, Place *places);
 
-/* A system: a state and the memory that stores it. The result of one call may be passed to the next
- * call. Therefore temporary values of a call, and values that it removed from the state, are freed
- * only when the call after the next one starts. */
+/* A system: a state and the memory that stores it. The host may pass the result of one call to the
+   next call. A call's temporary values, and the values that it removed from the state, therefore
+   stay valid during the next call. They are freed when the call after that starts. */
 struct dol_System {
     dol_Heap heap; /* the memory of the stored state */
     const dol_Type *type;
-    /* The committed top-level state struct. During a call, this points to a backup of it. */
+    /* The top-level struct of the committed state. During a call, the call modifies that struct
+       (see `working`) and this field points to a backup copy. */
     void *state;
     /* The fields of the top-level state struct that may contain references, terminated by the
        sentinel {NULL, 0, 1}. */
@@ -376,14 +396,19 @@ struct dol_System {
     void *working;          /* During a call, the original state struct, which the call modifies. */
     const dol_Inner *inner; /* the context that is currently running a call on this system */
     Results results;
-    Head *fresh;              /* blocks allocated by the running call */
-    Head *dead, *dead_before; /* unreferenced blocks of the latest call, and of earlier ones */
+    Head *fresh; /* blocks allocated by the running call */
+    /* Lists of unreferenced blocks. `dead` has those left by the latest call, and `dead_before`
+       those left by earlier calls. */
+    Head *dead, *dead_before;
     Blob *fresh_blobs, *dead_blobs, *dead_blobs_before;
-    Known *known, *known_before; /* laws that hold for the stored state: now, and before the call */
-    bool doubtful;               /* nested systems may have changed without a check of their laws */
+    /* `known` lists the laws that hold for the stored state. `known_before` is that list as it was
+       before the running call. */
+    Known *known, *known_before;
+    bool doubtful;  /* nested systems may have changed without a check of their laws */
     size_t deaths;  /* blocks that have become unreferenced since the latest call began */
     uint64_t calls; /* call counter, incremented at the start and end of each call */
-    /* the value of `calls` when stored blocks were last shared with a value; see dol_has_lent */
+    /* The value of `calls` at the last time that a value outside the state was given a reference to
+       stored blocks. See dol_has_lent. */
     uint64_t lent;
     uint64_t epoch;    /* incremented at each savepoint, after which edits must be logged again */
     uint64_t versions; /* the latest version number of a tree (lawful.c) */
@@ -403,62 +428,48 @@ static inline bool dol_has_lent(const dol_System *system)
     return system->lent + 4 > system->calls;
 }
 void dol_undo_edit(dol_Inner *inner, const ItemsChange *record);
-/* Must be called when the outermost atomic function returns. `from` is the length of the log when
-   that function started. Removes the records that were needed only to roll back to that point. */
+/* Removes the undo records that were needed only to roll back the outermost atomic function. Must
+   be called when that function returns. `from` is the length that the log had when the function
+   started. */
 void dol_shorten_log(dol_Inner *inner, size_t from);
-/* Whether dol_reuse may relocate the values that the call has allocated. It may not if the undo log
-   contains untyped bytes, because pointers in those bytes could not be updated. */
+/* Whether dol_reuse may relocate the values that the call has allocated. Returns false if the undo
+   log contains raw bytes without type information, because any pointers in those bytes could not be
+   updated. */
 bool dol_may_move(const dol_Inner *inner);
 /* Switches the trees of system->state between their old and new contents. With `before` true, it
  * temporarily undoes the running call's edits; with `before` false, it reapplies them. The state
  * must not be modified in between. */
 void dol_show_before(const dol_System *system, bool before);
 
-/* ---- for tests (verify.c) ---- */
-
-#ifdef DOL_VERIFY
-void dol_verify(bool good, const char *what); /* aborts unless `good` is true */
-/* dol_verify_state validates and hashes the state after the body of a call. dol_verify_stored
-   checks that the committed state has the same hash. */
-void dol_verify_state(dol_Context *ctx, Call *call);
-void dol_verify_stored(const Call *call);
-/* Hashes the stored state at the start of a call, and checks that it is unchanged after a trap. */
-void dol_verify_begin(Call *call);
-void dol_verify_trap(const Call *call);
-#else
-#define dol_verify(good, what) ((void)sizeof(good)) /* not evaluated */
-#define dol_verify_state(ctx, call) ((void)0)
-#define dol_verify_stored(call) ((void)0)
-#define dol_verify_begin(call) ((void)0)
-#define dol_verify_trap(call) ((void)0)
-#endif
-
 /* ---- laws (law.c); dol_law.h has the rest ---- */
 
 /* Removes the entries of system->known that were added after `until`. */
 void dol_forget_known(dol_System *system, const Known *until);
 
-/* Makes a trap in an incremental aggregate report the same values as a plain loop. The aggregate
- * may visit the slices of a list in a different order from the program, and so hit a different trap
- * first. When a slice traps, `run` therefore repeats the whole loop in program order. */
+/* A fallback for when an incrementally computed aggregate, such as a sum, traps. The incremental
+   computation may visit the slices of a list out of order, and so hit a different trap than the
+   program's loop would. `run` therefore repeats the whole loop in program order, so that the
+   expected trap is reported. */
 typedef struct Instead {
     const struct Instead *outer;
     void (*run)(dol_Context *ctx, const void *data);
     const void *data;
 } Instead;
-void dol_instead(dol_Context *ctx); /* must be called at the beginning of every trap */
+/* Runs the pending Instead fallback, if any. Every trap must call this first. */
+void dol_instead(dol_Context *ctx);
 
 /* ---- storing the state after a call (store.c) ---- */
 
-/* Commits `state`: stores everything that it references, and releases everything that only
-   system->state references. The caller must then replace system->state with `state`. Traps if
-   allocation fails. `first` is the lowest serial of the blocks that the call allocated in this
-   system's memory. */
+/* Commits `state`. Makes all memory that `state` references part of the stored state, and releases
+   the memory that only the previous state, system->state, references. The caller must then replace
+   system->state with `state`. Traps if allocation fails. `first` is the lowest serial of the blocks
+   that the call allocated in this system's memory. */
 void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first);
 /* After a trap, frees the blocks that the call has allocated in the memory of the system. */
 void dol_forget(dol_Context *ctx, dol_System *system);
 /* Frees some of the blocks that became unreferenced before the last call. To keep pauses short, it
- * frees at most 64 blocks plus twice the number that the last call left unreferenced. */
+   frees at most 64 + 2n blocks, where n is the number of blocks that the last call left
+   unreferenced. */
 void dol_reclaim(dol_Context *ctx, dol_System *system);
 
 void *dol_take(const dol_Allocator *m, size_t size); /* NULL if there is no memory */
@@ -487,7 +498,7 @@ static inline void dol_region_show(dol_Context *ctx)
     ctx->next = c ? c->next : NULL;
     ctx->end = c ? (char *)(uintptr_t)c + c->size : NULL;
 }
-/* Saves the allocation pointer in the current region. */
+/* Writes ctx->next back to the current region, so that allocation can resume there later. */
 static inline void dol_region_hide(dol_Context *ctx)
 {
     dol_Region *r = ctx->inner->region;
@@ -518,9 +529,9 @@ static inline void *dol_buffer_add(dol_Context *ctx, Buffer *b, const void *byte
 /* Records a change for dol_undo, if changes are being recorded. */
 void dol_log(dol_Context *ctx, ChangeKind kind, void *at, size_t size, size_t tail);
 void dol_undo(dol_Context *ctx, size_t to);
-/* Marks functions that take a callback, so that they are inlined on WebAssembly. The callback is
- * then called directly and needs no entry in the function table. That matters because the linker
- * cannot remove an unused function that is in the table. */
+/* Forces inlining on WebAssembly, for functions that take a callback. Once the function is inlined,
+   the callback is called directly and needs no entry in the function table. This reduces code size,
+   because the linker cannot remove unused functions that are in the table. */
 #if defined __wasm__
 #define DOL_FLAT __attribute__((always_inline))
 #else
@@ -536,7 +547,8 @@ DOL_NORETURN void dol_unwind(dol_Context *ctx);
 DOL_NORETURN void dol_trap_uint3(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_t a,
                                  uint64_t b, uint64_t c);
 DOL_NORETURN void dol_trap_law(dol_Context *ctx, const dol_Law *law, const void *const *args);
-/* Traps unless a value from the host satisfies its constraints and the laws of its systems. */
+/* Validates a value from the host. Traps if the value violates a constraint, or if a system inside
+   it violates a law. */
 void dol_check_input(dol_Context *ctx, const dol_Type *type, const void *value);
 /* Calls dol_check_input for each argument, except the state of the running system. */
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args);
@@ -556,7 +568,7 @@ typedef enum dol_Called {
     CALLED_WELL,          /* the call succeeded; *out is the result as JSON */
     CALLED_IN_VAIN,       /* the call trapped; *out is the error as JSON */
     CALLED_NOTHING,       /* there is no such function */
-    CALLED_WITHOUT_SYSTEM /* it is a method, but its system has not been made yet */
+    CALLED_WITHOUT_SYSTEM /* the function is a method, but no system has been created yet */
 } dol_Called;
 dol_Called dol_program_call(dol_Program *p, const char *name, dol_String args, dol_String *out);
 
@@ -624,7 +636,8 @@ static inline const char *dol_bytes_at(const char *data, size_t index)
 {
     return index ? data + index : data;
 }
-/* Allocates a block for `cap` elements, preceded by the current serial, in the current region. */
+/* Allocates a block for `cap` elements in the current region. The current ctx->serial is stored in
+   front of the elements. */
 void *dol_block(dol_Context *ctx, uint64_t cap, size_t size);
 /* Returns the items of a list as one array. For a tree, this is a copy in the memory of the
    call. */
@@ -661,7 +674,8 @@ static inline void dol_forget_all_finds(dol_Inner *inner)
 /* Keeps the cached key lookups of a tree valid after its root has moved from the data pointer
  * `from` to `to`. The items must still have the same indexes. */
 void dol_move_finds(dol_Context *ctx, const void *from, const void *to);
-/* Turns a shallow copy of an item into a deep copy (see dol_copy). `type` is the collection's. */
+/* Turns a shallow copy of an item into a deep copy (see dol_copy). `type` is the type of the
+   collection, not of the item. */
 void dol_own_item(dol_Context *ctx, const dol_Type *type, void *item);
 /* The distance in bytes from one item to the next. */
 static inline size_t dol_step(const dol_Type *type)
@@ -674,14 +688,14 @@ static inline bool dol_items_point(const dol_Type *t)
 {
     return (t->elem->flags | (t->kind == DOL_KIND_MAP ? t->key->flags : 0)) & DOL_POINTS;
 }
-/* Whether items are looked up by key (maps and sets) or by index (lists). This determines the shape
-   of a tree. */
+/* How a collection's items are looked up: by key (maps and sets) or by index (lists). Trees are
+   laid out differently for the two cases. */
 typedef enum Access { BY_KEY, BY_INDEX } Access;
 /* Makes room for a new item at `index` and returns its address. */
 void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index, size_t size);
-/* Sorts a list whose elements have `step` bytes and start with a key. Among elements with equal
-   keys, only the first is kept. Returns the lowest original index of a removed duplicate, or
-   UINT32_MAX if there were no duplicates. */
+/* Sorts a list by key and removes duplicates. Each element has `step` bytes and starts with its
+   key. Of several elements with equal keys, the first is retained. Returns the original index of
+   the earliest removed element, or UINT32_MAX if there were no duplicates. */
 uint32_t dol_list_order(dol_Context *ctx, const dol_Type *key, size_t step, void *list);
 /* Removes the element at `index` and copies its bytes to `item`. */
 void dol_list_close(dol_Context *ctx, void *list, uint64_t index, void *item, size_t size);
@@ -729,8 +743,8 @@ bool dol_is_number(const char *s, size_t n);
 bool dol_has_extra_zero(const char *s, size_t n);
 /* Reads a number. Returns false if the text is not a number or the type cannot represent it. */
 bool dol_read_scalar(const dol_Type *type, dol_String text, void *out);
-/* Reads the number that begins at s and returns its end. It handles only common forms and returns
-   NULL for all others, which dol_read_scalar reads. */
+/* The fast path for parsing the number that begins at `s`. Returns a pointer past the number.
+   Returns NULL if the number is not in a common form; the caller must then use dol_read_scalar. */
 const char *dol_read_quick(const dol_Type *type, const char *s, const char *end, void *out);
 /* The maximum nesting depth of JSON values, for both reading and writing. */
 enum { DOL_JSON_NESTING = 2000 };
@@ -743,7 +757,7 @@ static inline bool dol_is_record(const dol_Type *t)
 {
     return t->kind == DOL_KIND_RECORD || t->kind == DOL_KIND_TUPLE || t->kind == DOL_KIND_NAMED;
 }
-/* Follows named types to the type that they stand for. Returns any other type as it is. */
+/* Resolves a named type to its underlying type. Returns any other type unchanged. */
 static inline const dol_Type *dol_named(const dol_Type *t)
 {
     while (t->kind == DOL_KIND_NAMED)
@@ -812,8 +826,9 @@ static inline const dol_Type *dol_payload_of(const dol_Type *type, uint32_t tag)
     return tag ? type->key : type->elem;
 }
 
-/* A value's components, presented uniformly as fields. Traversals loop over these fields, and
-   recurse only into fields that have several components themselves. */
+/* The components ("parts") of a value, described as a table of fields whatever the value's type.
+   Code that traverses values loops over this table, and needs to recurse only for fields that are
+   themselves composite. */
 typedef struct dol_Parts {
     uint32_t count;
     /* storage for the parts of types that have no field table; only `type` and `offset` are set */
@@ -869,7 +884,8 @@ static inline bool dol_holds(dol_Context *ctx, const dol_Constraint *c, const vo
             return false;
     return c->count || c->holds(ctx, value);
 }
-/* Whether a value satisfies the constraints of its own type. Its parts must be valid. */
+/* Whether a value satisfies the constraints declared on its own type. Does not check the value's
+   components, which must already be valid. */
 static inline bool dol_meets(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     for (uint32_t i = 0; i < type->constraint_count; i++)

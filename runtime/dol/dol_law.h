@@ -4,8 +4,9 @@
 
 #include "dol_tree.h"
 
-/* Makes the next write to every existing block take the slow path, which saves the old version of a
-   tree node and discards its cached results. Returns a serial greater than that of those blocks. */
+/* Write-protects all existing blocks: the next write to each one takes the slow path, which saves
+   the old version of a tree node and discards its cached results. Returns a serial that is greater
+   than the serial of every existing block. */
 static inline uint64_t dol_watch_blocks(dol_Context *ctx)
 {
     return ctx->inner->looked_at = ctx->floor = ctx->serial += 2;
@@ -13,9 +14,10 @@ static inline uint64_t dol_watch_blocks(dol_Context *ctx)
 
 /* ---- domains of the parameters of laws (domain.c, law.c) ---- */
 
-/* The values for which a law's parameter is checked. When the functions below are given the stored
- * state of the running system, they see its lists as they were at the start of the call, even if
- * the call has since edited them in place. */
+/* A domain is the set of parameter values for which a law is checked.
+
+   If a function below is passed the stored state of the running system, it sees the lists as they
+   were at the start of the call. This holds even if the call has since edited them in place. */
 
 typedef struct Domain {
     dol_Context *ctx;
@@ -29,13 +31,14 @@ void dol_sort_domain(Domain *d);
 typedef bool dol_Visit(void *user, const void *value);
 bool dol_each(dol_Context *ctx, const dol_Type *wanted, const dol_Type *t, const char *value,
               dol_Visit *visit, void *user);
-/* Returns the sorted values of type `type` that occur in the state `after` or, unless it is NULL,
-   in the state `before`. `state` is the type of both states. */
+/* Collects the values of type `type` that occur in the state `before` or the state `after`, and
+   returns them sorted. `before` may be NULL. `state` is the type of both states. */
 Domain dol_domain(dol_Context *ctx, const dol_Type *type, const dol_Type *state, const void *before,
                   const void *after);
-/* Like dol_domain, but returns only the values that may newly violate the law, unsorted. `lawful`
- * is a state known to satisfy the law. The result has the values that occur where `before` or
- * `after` differs from `lawful`, and the keys of the changed map entries. */
+/* Like dol_domain, but returns only the values for which the law must be rechecked, and does not
+   sort them. `lawful` is a state known to satisfy the law. The result contains the values in those
+   parts of `before` and `after` that differ from `lawful`, and the keys of the changed map
+   entries. */
 Domain dol_difference(dol_Context *ctx, const dol_Type *type, const dol_Type *state,
                       const void *lawful, const void *before, const void *after);
 
@@ -47,7 +50,7 @@ void dol_forget_kept(dol_System *system, Head *h);
 void dol_forget_most(dol_System *system, Head *root);
 /* At commit, discards the law results that were cached in `root` before its last edit. */
 void dol_settle_kept(dol_System *system, Head *root);
-/* Discards the cached results of a node that is not stored. */
+/* Discards the cached law results of a node that is not part of the committed state. */
 void dol_drop_kept(dol_Context *ctx, Head *h);
 /* Discards the cached results of all nodes in regions. */
 void dol_empty_cache(dol_Inner *inner);
@@ -61,8 +64,9 @@ dol_String dol_recall(dol_Context *ctx, const Head *root, const void *key);
 
 /* Whether a value of this type can contain a list, set or map outside of a function value. */
 bool dol_has_lists(const dol_Type *type);
-/* Converts the lists of a state that do not fit in one leaf to trees. With `nested`, also converts
-   the lists inside items, except under tree nodes whose serial is less than `since`. */
+/* Converts to a tree each list in `state` that is too long for a single leaf. If `nested` is set,
+   lists inside list items are converted too, but subtrees whose serial is less than `since` are
+   skipped. */
 void dol_make_trees(dol_Context *ctx, const dol_Type *type, void *state, bool nested,
                     uint64_t since);
 
@@ -74,24 +78,27 @@ typedef struct Position {
     char *next;
 } Position;
 
-/* Describes dol_LawFrame.before, the state at the start of a method, if that state is a copy. */
+/* Bookkeeping for the copy of the state that is made when a method starts (dol_LawFrame.before). It
+   is not used if no copy was needed. */
 typedef struct OldState {
     struct OldState *outer;
     const dol_LawFrame *frame;
     uint64_t serial;          /* nodes with a lower serial are saved before they are modified */
     struct Version *versions; /* the saved nodes, the latest first */
     Position start;           /* where this method's part of dol_Inner.law_memory begins */
-    bool pinned;              /* that part also contains nodes saved for an enclosing method */
-    bool lawful;              /* the state is known to satisfy its laws */
-    uint64_t hash;            /* for tests: the hash of the state */
+    /* set if the memory after `start` also holds nodes saved for an enclosing method */
+    bool pinned;
+    bool lawful;   /* the state is known to satisfy its laws */
+    uint64_t hash; /* for tests: the hash of the state */
 } OldState;
-/* Turns `copy`, a shallow copy of a state, into the old state that `old` describes. It must not be
-   read until dol_finish_old has been called. The current region must be the law memory. */
+/* Sets up `copy`, a shallow copy of a state, as the old state that `old` tracks. `copy` must not be
+   read until dol_finish_old has been called. The current region must be dol_Inner.law_memory. */
 void dol_share_old(dol_Context *ctx, OldState *old, const dol_Type *type, void *copy);
-/* Saves a node for the old states that share it. Must be called before the first modification of
-   `h` after dol_watch_blocks. */
+/* Saves the current contents of node `h` for the old states that still share the node. Must be
+   called before `h` is modified for the first time since dol_watch_blocks. */
 void dol_save_node(dol_Context *ctx, Head *h);
-/* Makes `copy` readable. Must be called once, after the last modification of the state. */
+/* Completes the old state `copy` that dol_share_old set up, so that it can be read. Must be called
+   once, after the last modification of the current state. */
 void dol_finish_old(const OldState *old, const dol_Type *type, void *copy);
 /* Removes the first entry of inner->old_states. */
 void dol_drop_old(dol_Inner *inner);

@@ -1,5 +1,5 @@
-/* The kinds of trap. Generated code uses their numbers, which follow from this order.
-   DOL_TRAP_KIND(ID, "kind in JSON", "message") */
+/* The list of trap kinds. Each kind is numbered by its position in this list, and generated code
+   depends on those numbers. Entries have the form DOL_TRAP_KIND(ID, "kind in JSON", "message"). */
 DOL_TRAP_KIND(OVERFLOW, "overflow", "the result does not fit its type")
 DOL_TRAP_KIND(DIV_ZERO, "division_by_zero", "division by zero")
 DOL_TRAP_KIND(SHIFT, "shift_out_of_range", "shift count out of range")

@@ -15,9 +15,9 @@
 
 /* ---- nodes ---- */
 
-/* Node sizes. Leaves normally have LEAF_BYTES, which keeps key searches short. A list of at least
- * LONG_LIST bytes does not fit in the CPU cache, so it gets larger leaves of WIDE_BYTES. That
- * reduces the number of branch nodes, so that at least those stay in the cache. */
+/* Node sizes. A leaf normally has LEAF_BYTES bytes, which keeps key searches short. A list of at
+   least LONG_LIST bytes does not fit in the CPU cache, so it gets larger leaves of WIDE_BYTES
+   bytes. It then needs fewer branch nodes, so the branch nodes can stay in the cache. */
 #ifdef DOL_SMALL_NODES /* so that tests with few items have trees of several levels */
 enum { LEAF_BYTES = 0, MIN_ITEMS = 2, FAN_BITS = 2, LONG_LIST = 48, WIDE_BYTES = 40 };
 #else
@@ -27,8 +27,8 @@ enum { LONG_LIST = 1 << 20, WIDE_BYTES = 8192 - sizeof(Head) };
 enum { FAN = 1 << FAN_BITS }; /* the maximum number of children */
 DOL_STATIC_ASSERT(FAN <= 32, "Head.changed and dol_count_below have room for each child");
 
-/* The first 128 bits of a key, as a number. If two prefixes differ, the keys are ordered like
-   them. */
+/* The first 128 bits of a key, as a number. If two keys have different prefixes, comparing the
+   prefixes gives the order of the keys. */
 typedef struct Prefix {
     uint64_t high, low;
 } Prefix;
@@ -42,9 +42,9 @@ typedef struct Branch {
        total. */
     uint32_t end[FAN];
     Head *node[FAN];
-    /* The prefix of the first key under each child, computed lazily by searches. It is NO_PREFIX if
-     * it has not been computed yet, and in the entries after the last child. Lists do not use
-     * it. */
+    /* For each child, the prefix of the first key in its subtree. Searches compute these lazily. An
+       entry is NO_PREFIX if it has not been computed yet or lies beyond the last child. Only maps
+       and sets use this array. */
     Prefix prefix[FAN];
     bool unread; /* whether the `prefix` of some child may not have been computed yet */
 } Branch;
@@ -114,9 +114,9 @@ static inline void dol_note_leaf(Head *root, const Head *leaf, uint64_t from, ui
    items, and caches it in the root. */
 void dol_find_leaf(Head *root, uint64_t index, size_t size);
 
-/* A search prefetches nodes only if the tree has at least this many items, because smaller trees
- * are probably in the CPU cache. The threshold is low because a thousand systems may share that
- * cache. */
+/* A search prefetches nodes only in trees with at least this many items, because smaller trees are
+   probably in the CPU cache. The threshold is low because one process may run a thousand systems,
+   which all compete for that cache. */
 enum { LARGE_TREE = 1 << 9 };
 /* Prefetches `size` bytes, so that several cache misses overlap. `size` must be at least 1. */
 static inline void dol_load_early(const void *from, size_t size)
@@ -142,8 +142,8 @@ static inline uint32_t dol_next_change(const Head *h, uint32_t i)
 
 /* ---- changes of trees (tree.c) ---- */
 
-/* Returns the capacity, in items, of a leaf of `bytes` bytes. A stored list that fits in a leaf of
-   LEAF_BYTES is not a tree. */
+/* Returns how many items fit in a leaf of `bytes` bytes. Note that a stored list small enough for
+   one leaf of LEAF_BYTES is a flat array rather than a tree. */
 static inline uint32_t dol_leaf_room(uint32_t bytes, size_t step)
 {
     uint32_t n = bytes / (step ? (uint32_t)step : 1); /* sizes have 32 bits */
@@ -167,8 +167,9 @@ Head *dol_copy_subtree(dol_Context *ctx, Head *h, const dol_Type *type);
 /* ---- keys (search.c) ---- */
 
 void dol_seek(const dol_Type *key, const void *wanted, Sought *sought);
-/* Finds a key in a map or set, which need not be a tree. Returns its index and stores the address
-   of its item. If it is missing, returns -1 - i, where i is the index at which to insert it. */
+/* Searches a map or set, flat or tree, for a key. If the key is found, returns its index and stores
+   the item's address in *item. Otherwise returns -1 - i, where i is the index at which the key
+   would be inserted. */
 int64_t dol_search(const Sought *wanted, dol_List list, size_t step, const void **item);
 /* Like dol_search, for a key of type `key` that has not been preprocessed. */
 int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, size_t step,
@@ -176,15 +177,16 @@ int64_t dol_search_for(const dol_Type *key, const void *wanted, dol_List list, s
 
 /* ---- changes of stored trees in place (edit.c) ---- */
 
-/* Whether the running call has edited the node in place. It is safe to pass a dead block that a
- * recent call result still refers to: the block's stale `system` pointer is only compared, never
- * dereferenced. */
+/* Whether the running call has edited the node in place. `h` may be a dead block that a recent
+   call's result still refers to. Such a block has a stale `system` pointer, but this function never
+   dereferences that pointer. */
 static inline bool dol_is_edited(const dol_Context *ctx, const Head *h)
 {
     const dol_System *s = dol_running(ctx);
     return s && dol_is_stored(h) && h->system == s && h->edited == s->calls;
 }
-/* Returns the address of an item for changing it, in place if that is possible. */
+/* Returns a writable pointer to item `index`. The item is edited in place if possible; otherwise
+   its nodes are copied first. */
 void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size);
 /* In-place versions of dol_tree_open and dol_tree_close, which insert and remove an item. If an
    in-place edit is not possible, they return NULL or false and change nothing. On success they
@@ -194,9 +196,9 @@ bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
 /* Saves `size` bytes of items at `at` in the undo log before they are edited in place in `leaf`,
    unless the log already has them. Returns `at`. */
 void *dol_save_items(dol_Context *ctx, Head *root, Head *leaf, void *at, size_t size);
-/* Must be called after a leaf has been replaced by a copy. If the running call had edited the
- * original leaf in place, this restores its items to their values at the start of the call. The
- * original then no longer points to memory that the call allocated. */
+/* Must be called after `leaf` has been replaced by a copy. Undoes any in-place edits that the
+   running call made to the original leaf, so that the original no longer points to memory allocated
+   by the call. */
 void dol_leave_leaf(dol_Context *ctx, Head *leaf);
 
 /* Whether two subtrees are identical. */
@@ -220,9 +222,9 @@ static inline const ItemsChange *dol_edited_leaf(const dol_Context *ctx, const H
 }
 /* Whether the call has changed items of the tree in place. */
 bool dol_has_edits(const dol_Context *ctx, const Head *root);
-/* Returns the items that the running DOL call has removed from or added to a leaf. The result's
-   `was` may point into the undo log. It is then invalidated when the log grows, which can happen
-   whenever generated code runs. */
+/* Returns the items that the running DOL call has removed from or added to a leaf. The `was` field
+   of the result may point into the undo log, so use it before any generated code runs: that code
+   can cause the log to be reallocated. */
 Difference dol_leaf_difference(dol_Context *ctx, const Head *leaf, size_t step);
 /* Returns copies of the items that the running DOL call has removed from or added to the tree, in
    unspecified order. The Difference is valid until this function is called again; the copied items

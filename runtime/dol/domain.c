@@ -14,8 +14,8 @@ static bool same_type(const dol_Type *a, const dol_Type *b)
     return a == b || (a->kind == b->kind && strcmp(a->name, b->name) == 0);
 }
 
-/* Whether `t` is a scalar or string type other than `wanted`, so that its values cannot contain a
-   wanted value. */
+/* Whether a search for values of type `wanted` can skip type `t`, because `t` is a different scalar
+   or string type. */
 static inline bool is_other(const dol_Type *t, const dol_Type *wanted)
 {
     return t->kind <= DOL_KIND_STRING && t->kind != wanted->kind;
@@ -141,7 +141,8 @@ static void differ_in_item(Domain *d, const dol_Type *t, const char *was, const 
     if (t->kind != DOL_KIND_MAP) {
         differ(d, t->elem, was, is);
     } else if (dol_same_bytes(was, is, t->key->size)) {
-        gather(d, t->key, is); /* the law must be rechecked for the key of a changed value */
+        /* A map value has changed, so the law must be rechecked for its key. */
+        gather(d, t->key, is);
         differ(d, t->elem, was + t->offset, is + t->offset);
     } else {
         gather_item(d, t, was);
@@ -173,7 +174,8 @@ static void differ_in_items(Domain *d, const dol_Type *t, Part was, Part is)
 
 static void differ_in_parts(Domain *d, const dol_Type *t, Part was, Part is);
 
-/* Whether `is` is the node `was`, or both are versions of one node. */
+/* Whether the new node `is` corresponds to the old node `was`: it is the same node, a copy of
+   `was`, or a copy of the same original. */
 static bool is_related(const Head *was, const Head *is)
 {
     return was == is || (is->origin && (is->origin == was || is->origin == was->origin));

@@ -1,5 +1,6 @@
-/* Edits the trees of the stored state in place. A call may edit a stored node if only one list in
-   the state refers to it, and if no value created by this call or the previous one shares it.
+/* Edits the trees of the stored state in place. A call may edit a stored node only under two
+   conditions: just one list in the state refers to the node, and no value created by this call or
+   the previous one shares it.
 
    The undo log records the old contents of the edited items. A rollback restores them from the log,
    and store.c, parts.c and domain.c read the log to find out what the call has changed.
@@ -9,8 +10,10 @@
 #include "dol_law.h"
 
 enum {
-    MAX_LOG = 1 << 16, /* bytes; beyond this, a call copies nodes to keep the log small */
-    MANY = 8           /* after this many records for one leaf, save all of its items at once */
+    /* Once the undo log has this many bytes, a call copies nodes instead of editing them in
+       place. */
+    MAX_LOG = 1 << 16,
+    MANY = 8 /* after this many records for one leaf, save all of its items at once */
 };
 
 static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
@@ -18,9 +21,9 @@ static const ItemsChange *record_at(const dol_Inner *inner, size_t offset)
     return (const ItemsChange *)(const void *)(inner->log.data + offset);
 }
 
-/* Whether the running call may edit this list's unshared nodes in place. That requires the list to
- * be a direct member of the state struct. A list nested in another list's item does not qualify,
- * because all copies of that item's leaf share it. */
+/* Whether the running call may edit this list's unshared nodes in place. The list must be a direct
+   member of the state struct. A list nested in an item of another list does not qualify: the outer
+   list's leaf may have been copied, and every copy refers to the same inner list. */
 static inline bool may_edit(const dol_Context *ctx, const void *list, const Head *root)
 {
     const dol_Inner *inner = ctx->inner;
@@ -39,8 +42,9 @@ static inline Head *own_leaf(Head *root)
     return h->refs == 1 ? h : NULL;
 }
 
-/* Returns the leaf that contains an item if that leaf can be edited in place, and caches it in the
-   root. Otherwise returns NULL. If `gap` is set, `index` may also be one past the last item. */
+/* Finds the leaf that contains item `index` and caches it in the root. Returns the leaf, or NULL if
+   it cannot be edited in place. Set `gap` for an insertion; `index` may then be one past the last
+   item. */
 static inline Head *leaf_to_edit(const dol_Context *ctx, const void *list, uint64_t index,
                                  size_t size, bool gap)
 {
@@ -135,7 +139,8 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
 {
     if (leaf->height || !dol_is_edited(ctx, leaf) || leaf->edits == SIZE_MAX)
         return;
-    /* Save the current items, so that a rollback can undo the loop below. */
+    /* The loop below overwrites the leaf's items. Log them first, so that a rollback can restore
+       them. */
     dol_save_items(ctx, record_at(ctx->inner, leaf->edits)->root, leaf, dol_items(leaf),
                    leaf->count * dol_step(leaf->type));
     for (size_t o = leaf->edits; o != SIZE_MAX;) {
@@ -146,8 +151,8 @@ void dol_leave_leaf(dol_Context *ctx, Head *leaf)
     }
 }
 
-/* The slow path of dol_tree_touch, for an item whose leaf has not been edited by this call yet or
-   is not the root's cached leaf. */
+/* The slow path of dol_tree_touch. It is taken if this call has not yet edited the item's leaf, or
+   if that leaf is not the one cached in the root. */
 static DOL_APART void *edit_first(dol_Context *ctx, void *list, uint64_t index, size_t size)
 {
     Head *root = dol_head(dol_list_load(list).data);
@@ -176,8 +181,8 @@ void *dol_tree_touch(dol_Context *ctx, void *list, uint64_t index, size_t size)
     return dol_save_items(ctx, root, leaf, item, size);
 }
 
-/* Updates the item counts in the branches above an item that the record inserts or removes. With
-   `back`, reverts the update. */
+/* If `r` records an insertion or removal, adjusts the item counts in all branches above its leaf.
+   With `back`, reverts that adjustment. */
 static void count_items(const ItemsChange *r, bool back)
 {
     if (r->change.tail == ITEMS_STAY)
@@ -224,7 +229,8 @@ void *dol_edit_open(dol_Context *ctx, void *list, uint64_t index, size_t size)
     return moving->at;
 }
 
-/* Whether tree.c would remove or merge the root's cached leaf if it lost an item. */
+/* Whether the root's cached leaf has so few items that removing one would require tree.c to merge
+   or remove the leaf. */
 static bool is_too_small(const Head *root)
 {
     uint32_t left = root->leaf->count - 1, most = root->leaf->room / 2;

@@ -125,8 +125,9 @@ static unsigned larger_class(const dol_Heap *heap, unsigned class)
     return 0;
 }
 
-/* Returns a free block, or NULL if none is large enough. The blocks of lists have many slightly
-   different sizes, so larger blocks are split. Otherwise much free memory would never be reused. */
+/* Takes a block for size class `class` from the free lists, or returns NULL if none is large
+   enough. Splits a larger block if necessary. Lists use many slightly different block sizes, so
+   without splitting much free memory would never be reused. */
 static void *reuse(dol_Heap *heap, unsigned class)
 {
     if (heap->waiting[class])

@@ -21,8 +21,8 @@ typedef struct Invocation {
 } Invocation;
 
 /* Fills `args` with pointers to the state, if any, and to the arguments. A method's arguments are
- * deep-copied if they contain pointers. Such an argument may be the result of an earlier call,
- * whose memory is freed while this call's result may still refer to it. */
+   deep-copied if they contain pointers, because they may point into the result of an earlier call.
+   That memory could be freed while the result of this call still refers to it. */
 static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **args)
 {
     uint32_t state = v->system != NULL;

@@ -1,20 +1,24 @@
-/* Checks the laws of a system when a method that may change it returns to code outside of the
-   system, when a function that constructs a system returns, and when a system arrives from the
-   host. A parameter ranges over the values
-   of its type that occur in the state before and after the call (domain.c). If the previous state
-   is known to satisfy the law, only the values that the call changed are checked. The memory for a
-   check (the state before, the values, what a law computes) is in a separate region, which is freed
-   after the check. */
+/* Checks the laws of a system. A check runs when a mutating method returns to code outside the
+   system, when a constructor returns, and when the host passes in a system.
+
+   A law's parameter ranges over the values of its type that occur in the state before or after the
+   call (domain.c). If the previous state is known to satisfy the law, only the values that the call
+   changed are checked.
+
+   A check allocates the old state, the parameter values and the law's temporaries in a separate
+   region, which is freed afterwards. */
 #include "dol_law.h"
+#include "dol_verify.h"
 
 void dol_context_set_laws(dol_Context *ctx, bool checked)
 {
     ctx->inner->no_laws = !checked;
 }
 
-/* Returns the frame that makes a check of `state` unnecessary, or NULL. That is the frame of a
-   method that is running on the same state, or of a running check of the same laws. A law may
-   build and modify values of its own system, and checking those would recurse without end. */
+/* Returns a frame that makes checking `state` unnecessary, or NULL if there is none. There are two
+   cases. An enclosing method is running on the same state and will check it on return. Or the same
+   laws are being checked right now: a law may create and modify instances of its own system, and
+   checking those would recurse forever. */
 static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws, const void *state)
 {
     const dol_LawFrame *f = inner->law_frames;
@@ -23,11 +27,11 @@ static const dol_LawFrame *active(const dol_Inner *inner, const dol_Laws *laws, 
     return f;
 }
 
-/* How much of the state before the call the laws need. */
+/* How much of the old state (the state before the call) is needed to check the laws. */
 typedef enum Need {
     NOTHING,   /* no law has parameters or uses `old` */
-    SHALLOW,   /* of its lists, maps and sets, only the lengths */
-    DOMAINS,   /* also their items, but only as values for parameters (domain.c) */
+    SHALLOW,   /* the state struct, with the lengths of its collections but not their items */
+    DOMAINS,   /* the items too, but only as values for law parameters (domain.c) */
     EVERYTHING /* also their items, for `old` */
 } Need;
 
@@ -67,8 +71,9 @@ static Position position(const dol_Inner *inner)
     return (Position){c, c ? c->next : NULL};
 }
 
-/* Frees the law memory from position `start` on. Does nothing if a law is running: a law may itself
-   create or modify a system, whose state is then in the law memory too. */
+/* Frees everything allocated in dol_Inner.law_memory since position `start`. Does nothing while a
+   law is being evaluated, because the law may have created or modified a system whose state is in
+   that memory too. */
 static inline void free_checks(dol_Inner *inner, Position start)
 {
     if (inner->region == &inner->law_memory)
@@ -123,10 +128,10 @@ static bool has_edits(const dol_Context *ctx, const dol_Type *t, const char *val
     return false;
 }
 
-/* Returns the part of the stored state that corresponds to `state`, or NULL if the call has already
- * changed `state`. Law checks can use the result as the state before the method, which saves a
- * copy. That remains correct if its lists are later edited in place, because domain.c recovers
- * their old items from the undo log. */
+/* Looks for an existing copy of `state` that law checks can use as the old state, so that none has
+   to be made. If the call has not changed `state` yet, returns the corresponding part of the stored
+   state; otherwise returns NULL. The result remains usable even if its lists are later edited in
+   place, because domain.c recovers their old items from the undo log. */
 static void *stored_before(const dol_Context *ctx, const dol_Laws *laws, const void *state)
 {
     size_t offset = 0;
@@ -197,10 +202,11 @@ static bool is_known(const dol_System *system, const dol_Law *law, size_t offset
     return k != NULL;
 }
 
-/* Records that the law holds, for all parameter values, for the system at byte `offset` of the
- * running system's state. The record is dropped if the call traps. If a call has ever modified the
- * system with law checks off, nested systems (offset other than 0) are not recorded, because one
- * may have been overwritten with an unchecked copy. */
+/* Records that `law` holds for all parameter values. `offset` is the byte offset, within the
+   running system's state, of the system that was checked. The record is dropped if the call traps.
+
+   Nothing is recorded for a nested system (nonzero `offset`) once any call has run with law checks
+   disabled, because such a call may have overwritten the nested system with an unchecked copy. */
 static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
 {
     dol_System *system = dol_running(ctx);
@@ -322,9 +328,9 @@ static Domain *all_values(dol_Context *ctx, const dol_Type *state, const dol_Law
     return domains;
 }
 
-/* The state of checking a law that has parameters. If there is only one parameter, its values are
- * tried in any order. They are sorted only if one fails, so that the report shows the smallest
- * failing value. */
+/* The context for checking a law that has parameters. With a single parameter, the values are first
+   tried unsorted. If one fails, they are sorted and tried again, so that the error reports the
+   smallest failing value. */
 typedef struct Trial {
     dol_Context *ctx;
     const dol_Type *state;
@@ -385,7 +391,8 @@ static const void **try_law(Trial *t)
     return good ? NULL : in_order(t);
 }
 
-/* `from_lawful` is set if `before` is known to satisfy the law. */
+/* Checks one law that has parameters against the state `after`. Set `from_lawful` if the state
+   `before` is known to satisfy the law. */
 static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const dol_Law *law,
                                 const void *before, const void *after, bool from_lawful)
 {
@@ -411,8 +418,9 @@ static DOL_APART void check_law(dol_Context *ctx, const dol_Type *state, const d
         learn(ctx, law, offset);
 }
 
-/* Empties the cache for nodes in regions once it is much larger than the call's region. Nothing
-   else frees the entries of nodes that have become garbage. */
+/* Empties the cache of law results for region-allocated nodes when it has grown much larger than
+   the call's region. This is the only way that the entries of unreachable nodes get freed during a
+   call. */
 static inline void limit_cache(dol_Inner *inner)
 {
     enum { MAX_RATIO = 4 };
@@ -458,7 +466,8 @@ void dol_laws_end(dol_Context *ctx, dol_LawFrame *frame, void *state)
     OldState *old =
         inner->old_states && inner->old_states->frame == frame ? inner->old_states : NULL;
     uint64_t since = old ? old->serial : 0;
-    if (!is_running(inner, laws, state)) /* dol_store converts the lists of that state */
+    /* Skip the running system's own state, because dol_store converts its lists to trees. */
+    if (!is_running(inner, laws, state))
         dol_make_trees(ctx, laws->state, state, since != 0, since);
     Position start = old && !old->pinned ? old->start : position(inner);
     if (old)
@@ -483,8 +492,8 @@ static void check_new(dol_Context *ctx, const dol_Laws *laws, const void *state)
     Position start = position(inner);
     dol_LawFrame frame = {.laws = laws, .outer = inner->law_frames};
     bool no_caching = inner->no_caching;
-    /* A running method may write through a pointer into this state, which would leave cached
-     * results stale. */
+    /* Disable caching if a method is running on this state. The method may still write through a
+       pointer into the state, which would leave cached results stale. */
     for (const dol_LawFrame *f = frame.outer; f; f = f->outer)
         inner->no_caching |= f->state == state;
     inner->law_frames = &frame;

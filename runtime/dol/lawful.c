@@ -8,11 +8,12 @@
    state's first tree. A state without trees is small, and is always checked in full. */
 #include "dol_law.h"
 
-static const char version_key; /* its address is the cache key of version numbers */
+/* The address of this variable is the key under which a tree's version number is cached. */
+static const char version_key;
 
 typedef struct Fingerprint {
     Text bytes;
-    bool assign; /* a tree without a version number gets a new one */
+    bool assign; /* whether to assign a version number to trees that have none */
 } Fingerprint;
 
 /* Returns the root of the first tree in a value, or NULL if it has none. */

@@ -32,9 +32,9 @@ static bool is_stored(const dol_List *l)
     return l->cap && dol_serial(l->data) == 0;
 }
 
-/* Moves the list to a new block with room for `cap` elements. If the list began as part of the
-   running system's state, the block is allocated in the system's memory, so that it can be stored
-   without another copy. */
+/* Moves the list to a new block with room for `cap` elements. If the list came from the running
+   system's state, the new block is allocated in the system's memory, so that committing the call
+   need not copy it again. */
 static void move_to_new_block(dol_Context *ctx, dol_List *l, uint64_t cap, size_t size)
 {
     void *data;
@@ -97,8 +97,8 @@ static void grow(dol_Context *ctx, dol_List *l, uint64_t more, size_t size)
     move_to_new_block(ctx, l, cap, size);
 }
 
-/* Whether the list must become a tree, because the change would move many elements or because a
-   list in a state no longer fits in one block. */
+/* Whether the list should be converted to a tree. That is the case if the change would shift many
+   elements, or if the list is part of a system's state and has outgrown a single block. */
 static bool wants_tree(const dol_List *l, uint64_t len, size_t tail, size_t size)
 {
     if (!l->len)
@@ -128,8 +128,8 @@ void *dol_list_open(dol_Context *ctx, Access access, void *list, uint64_t index,
     dol_forget_finds(ctx, l.data);
     char *slot = dol_at(l.data, index, size);
     if (!dol_block_is_fresh(ctx, l.data)) {
-        /* Log the slot after the last element too, because a rollback may restore a longer list
-         * that still uses it. */
+        /* The insertion overwrites the slot after the last element. Log that slot too: the list may
+           have been longer earlier, and a rollback would then need the slot's contents. */
         dol_log(ctx, CHANGE_BYTES, slot + tail, size, 0);
         if (tail)
             dol_log(ctx, CHANGE_INSERTED, slot, size, tail);

@@ -13,7 +13,7 @@ endif
 libdol_core_la_SOURCES = \
     runtime/dol/check.c runtime/dol/context.c runtime/dol/decimal.c runtime/dol/decimal.h \
     runtime/dol/decimal_quick.c runtime/dol/dol_inner.h runtime/dol/dol_law.h \
-    runtime/dol/dol_tree.h \
+    runtime/dol/dol_tree.h runtime/dol/dol_verify.h \
     runtime/dol/domain.c runtime/dol/edit.c runtime/dol/heap.c runtime/dol/invoke.c \
     runtime/dol/law.c runtime/dol/lawful.c runtime/dol/list.c runtime/dol/map.c runtime/dol/num.c \
     runtime/dol/old_state.c runtime/dol/pack.c \

@@ -1,5 +1,7 @@
-/* Maps and sets. They are lists or trees in the order of their keys (search.c). */
+/* Maps and sets. Both are stored as flat lists or trees whose items are sorted by key (see
+   search.c). */
 #include "dol_tree.h"
+#include "dol_verify.h"
 
 /* ---- cache of recent key lookups ----
 
@@ -92,9 +94,10 @@ static inline int64_t use(const Find *known, dol_List l)
     return known->index;
 }
 
-/* Removes a cache entry's pointer to the caller's key, which may not outlive the lookup. A number,
- * or a string of up to 16 bytes, is copied into the entry. For any other key, the entry points to
- * the item that was found instead. If no item was found, the entry is marked unusable. */
+/* Makes a cache entry independent of the caller's key, which may be freed after the lookup. A
+   number, or a string of up to 16 bytes, is copied into the entry. For any other key, the entry
+   points to the matching item, `found`. If there is no matching item, the entry is marked
+   unusable. */
 static void keep_key(Find *f, const char *found)
 {
     Sought *s = &f->key;
@@ -154,16 +157,17 @@ static DOL_APART int64_t look_closely(dol_Context *ctx, const dol_Type *type, co
                    "a key that was found before is now elsewhere");
         return use(at, l);
     }
-    /* skip the cache: the caller is about to insert or remove an item, which would clear it */
+    /* Do not cache this lookup. The caller is about to insert or remove an item, which clears the
+       cache. */
     if (least == INT64_MIN)
         return dol_search_for(key, wanted, l, dol_step(type), &item);
     i = search_anew(known ? known : add_list(&ctx->inner->finds, l.data), type, l, wanted);
     return i < least ? least : i;
 }
 
-/* Returns the index of a key in a map or set. If the key is missing, the result depends on `least`.
- * With -1, the result is -1. With INT64_MIN, it is -1 - i, where i is the index at which to insert
- * the key. */
+/* Returns the index of a key in a map or set. `least` selects the result for a missing key. If
+   `least` is -1, that result is -1. If `least` is INT64_MIN, it is -1 - i, where i is the index at
+   which the key would be inserted. */
 static inline int64_t look_up(dol_Context *ctx, const dol_Type *type, const void *list,
                               const void *wanted, int64_t least)
 {

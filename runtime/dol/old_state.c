@@ -1,28 +1,29 @@
 /* Saves the state of a system at the start of a method, for the laws that are checked at its end.
 
-   Short lists are copied. A tree in the memory of a system is shared and copied on write, like any
-   copy of it (dol_copy). A tree in a region is modified in place, so the old state at first refers
-   to the same root. Before the method first modifies a node, tree.c has a copy of the node saved
-   here. When the method returns, these copies are linked into a tree that shares every unmodified
-   node with the new state. The cost is proportional to the number of modified nodes.
+   Short lists are simply copied. A tree in a system's memory is shared copy-on-write, as dol_copy
+   does. A tree in a region is modified in place, so it needs more work. The old state starts out
+   with the same root. Before the method first modifies a node, tree.c calls this file to save a
+   copy of the node. When the method returns, the copies are linked into a tree that shares every
+   unmodified node with the new state. The cost is proportional to the number of modified nodes.
 
-   All copies are allocated in dol_Inner.law_memory. They refer only to values that are older than
-   the method, which the loops in the method never move (reuse.c). */
+   All copies are allocated in dol_Inner.law_memory. They point only to values that existed before
+   the method started. The compaction in the method's loops (reuse.c) never moves such values. */
 #include "dol_law.h"
 
 #include <assert.h>
 
-/* The contents of `node` at the start of a method. The items or the Branch follow `copy`. While the
-   method runs, node->origin points to `copy`, and copy.origin has the previous node->origin, which
-   may be the version for an enclosing method. */
+/* A saved copy of `node` as it was at the start of a method. The saved items, or the saved Branch,
+   follow `copy` in memory. While the method runs, node->origin points to `copy`. The previous value
+   of node->origin is kept in copy.origin; it may point to the copy saved for an enclosing
+   method. */
 typedef struct Version {
     struct Version *next;
     Head *node;
     Head copy;
 } Version;
 
-/* The serial of a Version's copy. It exceeds every other serial, so parts.c caches nothing in the
-   copy, which is freed after one check. */
+/* The serial given to Version.copy. The copy is freed after one law check, so it should not cache
+   results. parts.c caches nothing in it because this serial exceeds all others. */
 #define TEMPORARY (UINT64_MAX - DOL_IN_HEAP)
 
 /* ---- saving ---- */
@@ -43,9 +44,9 @@ static void share_list(dol_Context *ctx, const dol_Type *t, char *list, bool in_
     dol_List l = dol_list_load(list);
     if (!l.len)
         return;
-    /* Also copy a tree of lists that is inside an item. If the tree is removed from the state,
-       generated code may move its lists out and modify them without modifying any node, so no old
-       version would be saved. */
+    /* A tree that is nested in an item, and whose own items contain lists, must be copied in full.
+       After removing such a tree from the state, generated code may move the inner lists out and
+       modify them. That modifies no tree node, so their old contents would not be saved. */
     bool movable = l.cap == DOL_TREE && in_item && dol_has_lists(t->elem);
     if (movable || dol_list_is_in_heap(l)) {
         dol_copy(ctx, t, list, list);
@@ -57,8 +58,9 @@ static void share_list(dol_Context *ctx, const dol_Type *t, char *list, bool in_
     }
 }
 
-/* Turns a shallow copy of a value into a part of an old state. `in_item` is set if the value is
-   inside an item of a list or map. Strings and functions are immutable, so they stay shared. */
+/* Makes `value`, a shallow copy, safe to use as part of an old state: later changes to the original
+   will not show in it. `in_item` is set if the value is inside an item of a list or map. Strings
+   and functions are immutable, so they stay shared. */
 static void share(dol_Context *ctx, const dol_Type *t, char *value, bool in_item)
 {
     if (dol_has_items(t)) {
@@ -74,7 +76,9 @@ static void share(dol_Context *ctx, const dol_Type *t, char *value, bool in_item
 
 void dol_share_old(dol_Context *ctx, OldState *old, const dol_Type *type, void *copy)
 {
-    if (ctx->inner->in_laws) { /* a loop in the method could free versions in the law memory */
+    /* If the method was called by a law, make a full copy. The method then allocates in the law
+       memory too, so one of its loops could free the saved nodes. */
+    if (ctx->inner->in_laws) {
         dol_copy(ctx, type, copy, copy);
         return;
     }
@@ -93,8 +97,9 @@ static void share_children(dol_Context *ctx, Head *branch)
     }
 }
 
-/* Saves `h` for `old` and the methods that enclose it, outermost first, unless it has been modified
-   or created since they began. */
+/* Saves a copy of node `h` for the old state `old` and for those of all enclosing methods,
+   outermost first. A method is skipped if `h` was created or already modified after that method
+   began. */
 static void save_for(dol_Context *ctx, OldState *old, Head *h)
 {
     if (old->outer)

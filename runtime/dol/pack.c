@@ -6,8 +6,9 @@
 #include "dol_inner.h"
 
 enum {
-    USUAL = 256,        /* initial buffer size; enough for most values */
-    RESERVED = 1 << 12, /* bytes reserved for a list before its items are read */
+    USUAL = 256, /* initial buffer size; enough for most values */
+    /* maximum number of bytes allocated for a list before its items have been read */
+    RESERVED = 1 << 12,
     LARGEST_NUMBER = 10 /* maximum encoded size of an integer */
 };
 #define NAN_32 UINT32_C(0x7fc00000)
@@ -24,9 +25,9 @@ static inline size_t count_low_bytes(const char *bytes, size_t n)
     return i;
 }
 
-/* Returns the list of parts to pack or unpack for a top-level value. A record with several fields
- * and no constraints is split into its fields at once, which saves one level of recursion. Any
- * other value is its own single part. */
+/* Returns the field table from which packing or unpacking of a top-level value starts. For a record
+   with several fields and no constraints, this is the record's own table, which saves one level of
+   recursion. For any other value, the table has one entry that covers the whole value. */
 static inline const dol_Field *first_parts(const dol_Type *type, const void *value, dol_Parts *p)
 {
     bool fields = dol_is_record(type) && type->count > 1 && !type->constraint_count;
@@ -431,7 +432,7 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
     Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
     dol_Parts p;
     const dol_Field *f = first_parts(type, out, &p);
-    /* For a record, `f` lists its fields, so unpacking starts one nesting level down. */
+    /* If first_parts returned a record's fields, that record counts as one level of nesting. */
     b.depth = f != p.made;
     const char *end = unpack(&b, b.start, f, p.count, memset(out, 0, type->size));
     if (end != b.end)

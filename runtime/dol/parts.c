@@ -2,14 +2,15 @@
    be combined from the results for its slices (compiler/hir/pass_parts.c), so each tree node caches
    the result for the items under it.
 
-   The cached results of a stored node remain valid until the node is edited in place (edit.c). Of
-   the edited nodes, only the root keeps cached results, and only those that can be updated from the
-   changed items. Any other node may still change, so its results are cached only during law checks,
-   and the next modification discards them (tree.c).
+   The cached results of a stored node remain valid until the node is edited in place (edit.c). An
+   edit discards them, except in the root, which retains the results that can be updated from the
+   changed items. A node that is not stored may change at any time. Its results are therefore cached
+   only during law checks, and its next modification discards them (tree.c).
 
    The results for a node in the memory of a system are allocated in that memory. The results for a
    node in a region are allocated in dol_Inner.cache, which is emptied at the end of the call. */
 #include "dol_law.h"
+#include "dol_verify.h"
 
 #include <assert.h>
 
@@ -22,10 +23,10 @@ typedef struct Total {
 
 typedef enum How { SUM, SIGNED_SUM, LEAST, MOST, TEST } How;
 
-/* The result of an aggregate over some items. SUM uses `total`. SIGNED_SUM uses `span`, which has
- * the sum and the minimum and maximum prefix sums; those reveal an overflow in the middle of the
- * list. LEAST and MOST store an Option in `option`. TEST (all or any) counts the failing slices in
- * `total`. */
+/* The result of an aggregate over some items. The member in use depends on the kind of aggregate.
+   SUM uses `total`. SIGNED_SUM uses `span`, which holds the sum and the minimum and maximum prefix
+   sums; the prefix sums reveal an overflow in the middle of the list. LEAST and MOST store an
+   Option in `option`. TEST (all or any) counts the failing slices in `total`. */
 typedef union Result {
     Total total;
     struct {
@@ -38,10 +39,11 @@ struct Kept {
     struct Kept *next;
     const void *part; /* the cache key: the aggregate's callback, or the key of dol_remember */
     bool known;       /* `result` is valid for the node as it was before the call */
-    bool updated;     /* the aggregate is invertible; see can_subtract */
+    bool updated;     /* the result can be updated from the changed items alone; see can_subtract */
     Result result;
-    /* For a root that was edited in place: the result after edit number `edits` of call number
-     * `call`. */
+    /* For a root that was edited in place, `newer` is the result that includes those edits. It is
+       valid only while `call` and `edits` match the system's call counter and the root's edit
+       count. */
     Total newer;
     uint64_t call;
     size_t edits;
@@ -57,7 +59,8 @@ typedef struct Parts {
     dol_PartTest *test;
     const dol_Type *option; /* for LEAST and MOST, the Option type of the result */
     How how;
-    /* the result of `test` with which the search continues: true for `all`, false for `any` */
+    /* Evaluation continues as long as `test` returns this value: true for `all`, false for
+       `any`. */
     bool expected;
     bool failed; /* a prefix sum overflowed, so the whole list must be summed in order */
     /* The following fields are set by find_tree. */
@@ -67,8 +70,8 @@ typedef struct Parts {
     uint64_t n, numbers[MAX_NUMBERS];
 } Parts;
 
-/* Initialises `p`. The fields are set one by one, because zeroing the whole struct would take
-   longer than many sums do. */
+/* Initialises `p`. The fields are set one by one, because for a short list zeroing the whole struct
+   would cost more than computing the sum. */
 static inline void begin(Parts *p, dol_Context *ctx, const void *given, const dol_Type *type,
                          How how, dol_PartValue *value)
 {
@@ -106,7 +109,8 @@ static inline bool find_tree(Parts *p)
 
 /* ---- the cache ---- */
 
-/* Whether h->kept is valid. For a node in a region, it dangles once the cache has been emptied. */
+/* Whether the pointer h->kept is valid. In a region-allocated node, the pointer dangles once
+   dol_Inner.cache has been emptied. */
 static inline bool is_current(const dol_Inner *inner, const Head *h)
 {
     return dol_is_in_heap(h) || (h->cache == inner && h->generation == inner->generation);
@@ -125,7 +129,8 @@ static struct Kept *find(const Parts *p, const Head *h)
     return find_key(p->ctx->inner, h, p->key);
 }
 
-/* Returns the memory for the cached results of `h`, or NULL if the running call cannot add any. */
+/* Returns the heap in which to allocate cached results for `h`, or NULL if the running call cannot
+   cache results for `h`. */
 static dol_Heap *heap_of(const dol_Context *ctx, const Head *h)
 {
     dol_System *system = dol_running(ctx);
@@ -134,7 +139,8 @@ static dol_Heap *heap_of(const dol_Context *ctx, const Head *h)
     return system && (!dol_is_stored(h) || h->system == system) ? &system->heap : NULL;
 }
 
-/* Whether the next modification of `h` will discard results that are cached now. */
+/* Whether it is safe to cache results in `h` now, that is, whether the next modification of `h` is
+   sure to discard them. */
 static bool is_watched(const dol_Inner *inner, const Head *h)
 {
     return dol_is_stored(h) ||
@@ -175,9 +181,9 @@ static inline bool is_known(const Parts *p, const struct Kept *k)
     return k && k->known && has_numbers(p, k);
 }
 
-/* Returns the cache entry of node `h` for this aggregate, or NULL if there is no memory. `k` is the
- * existing entry, as returned by `find`; if it is NULL, a new entry is allocated. An existing entry
- * for different numeric arguments is reused, and its result is marked as unknown. */
+/* Finds or creates the cache entry of node `h` for this aggregate. Returns NULL if there is no
+   memory. `k` is the existing entry as returned by `find`, or NULL. If `k` was computed for
+   different numeric arguments, it is reused and its result is marked as invalid. */
 static struct Kept *entry_of(const Parts *p, Head *h, struct Kept *k)
 {
     if (!k) {
@@ -252,7 +258,8 @@ void dol_empty_cache(dol_Inner *inner)
     inner->generation++;
 }
 
-/* The first number of the entry is the length of the bytes, which fill the other numbers. */
+/* The data is stored in the cache entry's `numbers` array: numbers[0] is the length, and the bytes
+   start at numbers[1]. */
 bool dol_remember(dol_Context *ctx, Head *root, const void *key, dol_String bytes)
 {
     dol_Heap *heap = heap_of(ctx, root);
@@ -319,8 +326,8 @@ static void add(Result *a, Result b)
     a->total = plus(a->total, b.total);
 }
 
-/* Combines the signed sum `a` with the signed sum `b` of the items that follow, and sets p->failed
-   on overflow. In both operands, least <= 0 <= most and least <= sum <= most. */
+/* Extends the signed sum `a` by `b`, the signed sum of the items that come next. Sets p->failed on
+   overflow. Both operands must satisfy least <= 0 <= most and least <= sum <= most. */
 static inline void go_on(Parts *p, Result *a, Result b)
 {
     int64_t sum = a->span.sum;
@@ -354,8 +361,9 @@ static inline void join(Parts *p, Result *a, Result b)
     }
 }
 
-/* Whether the remaining slices can be skipped. Like a loop, a test stops at the first slice that
-   fails, because later slices might trap. */
+/* Whether the result is already final, so that the remaining slices must be skipped. Like a plain
+   loop, `all` and `any` stop at the first slice that decides the result, because later slices might
+   trap. */
 static bool is_decided(const Parts *p, const Result *r)
 {
     return p->failed || (p->how == TEST && r->total.low);
@@ -404,7 +412,8 @@ static void add_children(Parts *p, Result *r, const Head *h, uint32_t from, uint
 {
     for (uint32_t i = from; i < to && !is_decided(p, r); i++) {
         Head *child = dol_children(h)[i];
-        /* Nearly every child has a cached result, so look for it without calling of_node. */
+        /* Fast path: nearly every child has a cached result, so look in the cache before calling
+           of_node. */
         const struct Kept *k = dol_is_edited(p->ctx, child) ? NULL : find(p, child);
         if (is_known(p, k))
             join(p, r, k->result);
@@ -506,8 +515,8 @@ static inline Total update_sum(const Parts *p, Total before)
     return plus(rest, sum_of(p, is, come));
 }
 
-/* Returns the result for branch `h`, computed from `before`, the result for the old branch `was`,
-   and from the children that differ between the two. */
+/* Computes the result for branch `h` incrementally. `was` is the old version of the branch and
+   `before` is its result. Only the children that differ between `was` and `h` are evaluated. */
 static Result of_changes(Parts *p, Result before, const Head *was, const Head *h)
 {
     Result gone = {{0, 0}};
@@ -536,8 +545,9 @@ static Result of_node(Parts *p, Head *h)
         before = find(p, h->origin);
     Result r =
         is_known(p, before) ? of_changes(p, before->result, h->origin, h) : of_contents(p, h);
-    /* Do not cache the incomplete result of a branch whose evaluation stopped early. A leaf in the
-       memory of a system need not cache an invertible aggregate, because its changes are known. */
+    /* Cache the result, with two exceptions. A branch whose evaluation stopped early has an
+       incomplete result. A leaf in a system's memory needs no cached sum or count, because those
+       are updated from the leaf's changed items. */
     if (h->height ? !is_decided(p, &r) : !can_subtract(p) || !dol_is_in_heap(h))
         keep(p, h, r);
     return r;

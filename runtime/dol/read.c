@@ -231,9 +231,9 @@ static bool at_number(const Reader *r)
     return r->p < r->end && (*r->p == '-' || (*r->p >= '0' && *r->p <= '9'));
 }
 
-/* Whether the quoted string `text` is accepted in place of a JSON number of this type. Floats
-   accept only non-numeric strings, such as "NaN". 64-bit integers accept digits in quotes, because
-   many JSON implementations would round them otherwise. */
+/* Whether a number of this type may be written in JSON as the quoted string `text`. For floats,
+   only special values such as "NaN" may be quoted. 64-bit integers may be quoted because many JSON
+   implementations would otherwise round them. */
 static bool may_be_text(const dol_Type *type, dol_String text)
 {
     bool is_float = type->kind == DOL_KIND_F32 || type->kind == DOL_KIND_F64;
@@ -305,9 +305,9 @@ static bool is_seen(const Seen *s, uint32_t i)
     return s->bits[i / 64] >> (i % 64) & 1;
 }
 
-/* Sets each field that the JSON object omitted to its default value, or to None if it is an Option
-   without a default. Fails for any other field. A shallow copy of the default is enough, because it
-   is never changed in place. */
+/* Fills in the fields that the JSON object omitted. A field gets its default value if it has one,
+   or else None if it is an Option. Any other omitted field is an error. A shallow copy of the
+   default is enough, because defaults are never changed in place. */
 static void fill_missing(Reader *r, const dol_Field *f, uint32_t count, const Seen *seen, char *out,
                          const char *place)
 {
@@ -429,7 +429,8 @@ static void read_key(Reader *r, const dol_Type *key, void *out)
 /* How the entries of a map or the elements of a set are written in JSON. */
 typedef struct {
     const dol_Type *key, *value; /* `value` is NULL for a set */
-    size_t step, offset;         /* size of an entry; offset of the value in it */
+    /* `step` is the size of an entry, and `offset` is the offset of the value within it. */
+    size_t step, offset;
     bool object;
 } Entries;
 

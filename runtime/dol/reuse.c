@@ -1,20 +1,22 @@
-/* Reclaims memory during a loop, as a compacting collector. The roots are the variables declared
-   outside the loop that the loop modifies; only they can refer to memory allocated since the loop
-   started. When that memory has grown large, the reachable values are moved to a new chunk and the
-   rest is freed.
+/* A compacting garbage collector for the memory that a loop allocates. The roots are the variables
+   that are declared outside the loop and modified inside it; nothing else can refer to that memory.
+   When the loop has allocated enough, the reachable values are moved to a new chunk and the rest is
+   freed.
 
    The mark phase records the live memory in a bitmap with one bit per GRAIN bytes, and collects the
    address of every pointer to it. The new address of a byte is then computed from the number of
    marked grains before it. This preserves overlap between strings and sharing between values.
 
-   Older memory never moves, but it is scanned for pointers to newer memory, because the loop may
-   have modified it. Blocks of the stored state contain no such pointers (store.c), unless they were
-   edited in place (edit.c). */
+   Memory from before the loop never moves, but it is scanned for pointers to newer memory, because
+   the loop may have modified it. Blocks of the stored state contain no such pointers (store.c),
+   unless they were edited in place (edit.c). */
 #include "dol_tree.h"
 
 #include <assert.h>
 
-enum { GRAIN = 8, WORD = 64 };   /* bytes per mark bit; bits per word */
+/* GRAIN is the number of bytes that one mark bit covers. WORD is the number of bits in a bitmap
+   word. */
+enum { GRAIN = 8, WORD = 64 };
 enum { LARGE_BUFFER = 1 << 20 }; /* scratch buffers larger than this are freed after use */
 
 enum { LEAST = DOL_REUSE_AFTER, ALWAYS = LEAST == 0 };
@@ -62,7 +64,8 @@ static unsigned count_bits(uint64_t bits)
 #endif
 }
 
-/* Returns the part that contains the address, or NULL if it is older than the loop. */
+/* Returns the Part that contains the address, or NULL if that memory was allocated before the
+   loop. */
 static const Part *part_of(Reuse *r, const void *address)
 {
     uintptr_t at = (uintptr_t)address;
@@ -229,8 +232,8 @@ static size_t number_marks(Reuse *r)
     return n * GRAIN;
 }
 
-/* Updates the pointer at `slot` to its target's new address. Calling this twice for the same slot
- * is harmless, and happens if the slot is reachable by two paths. */
+/* Updates the pointer at `slot` to its target's new address. The function is idempotent, which
+   matters because a slot that is reachable by two paths is passed in twice. */
 static void redirect(Reuse *r, void *slot)
 {
     const char *was;
@@ -325,10 +328,10 @@ static bool move(Reuse *r, size_t live, dol_Chunk *stop, const char *next)
     return true;
 }
 
-/* Finds the position after which the loop may free memory, stores it in *next, and returns its
- * chunk. Normally that is the allocation position at the start of the loop. If an effect has been
- * queued since then, it is the position after that effect, whose arguments must stay in place until
- * the call ends. */
+/* Finds the start of the memory that the loop may free. Stores that position in *next and returns
+   its chunk. Normally it is the allocation position at the start of the loop. If the loop has
+   queued an effect, it is the position after the last such effect, because an effect's arguments
+   must not move until the call ends. */
 static dol_Chunk *find_start(const dol_Inner *inner, const dol_Loop *loop, const char **next)
 {
     dol_Chunk *c = inner->region->chunks;

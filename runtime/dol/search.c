@@ -3,6 +3,7 @@
    a prefix of the first key under each child, so a search rarely reads a key before it reaches the
    leaf. */
 #include "dol_tree.h"
+#include "dol_verify.h"
 
 #define SIGN (UINT64_C(1) << 63)
 #define NARROW_SIGN (UINT64_C(1) << 31)
@@ -112,7 +113,8 @@ static inline int order_of_tag(const char *key, const Sought *wanted)
     return order_of_numbers(dol_half_word_at(key + wanted->tag_at), wanted->tag);
 }
 
-/* Compares the leading values of two keys that have the same variant tag. */
+/* Compares `key` with the wanted key by their first number or string only. If the keys are
+   variants, they must have the same tag. */
 static inline int order_of_start(const char *key, const Sought *wanted)
 {
     key += wanted->at;
@@ -194,9 +196,9 @@ static DOL_APART void read_prefixes(const Head *h, const dol_Type *key)
     b->unread = false;
 }
 
-/* Returns the child in which the wanted key belongs, by a binary search that compares complete
- * keys. Used when the cached prefixes are not enough, because child `last` has the same prefix as
- * the key. */
+/* Returns the index of the child in which the wanted key belongs. Called when the cached prefixes
+   cannot decide that, because child `last` has the same prefix as the key. Does a binary search,
+   comparing complete keys, among the children with that prefix. */
 static DOL_APART uint32_t break_tie(const Branch *b, uint32_t last, const Sought *wanted)
 {
     uint32_t lo = last, hi = last;
@@ -235,7 +237,9 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
     if (b->unread)
         read_prefixes(h, wanted->key);
     const Prefix *at = b->prefix;
-    if (h->count > 4) { /* skip the large steps if there are few children, as in most roots */
+    /* With at most four children, as in most roots, the last two steps of the binary search are
+       enough. */
+    if (h->count > 4) {
         DOL_UNROLL(8)
         for (uint32_t half = FAN / 2; half > 2; half /= 2)
             at = step_over(at, half, p);
@@ -255,7 +259,9 @@ static inline uint32_t child_for(const Head *h, const Sought *wanted, Prefix p)
 static inline int64_t search_numbers(uint64_t number, uint64_t flip, const char *key,
                                      uint32_t count, size_t step)
 {
-    size_t at = 0; /* the index of `key`, tracked separately to keep it off the critical path */
+    /* The index of `key`. It is updated separately, so that the next load does not have to wait for
+       it. */
+    size_t at = 0;
     number ^= flip;
     for (size_t left = count; left > 1; left -= left / 2) {
         size_t half = left / 2;
@@ -319,7 +325,8 @@ static inline int64_t search_items(const Sought *wanted, const char *items, uint
 /* ---- trees ---- */
 
 /* Prefetches the characters of a leaf's string keys, which are stored outside the leaf. If the keys
- * are variants, some may have no string, and a garbage address is prefetched; that is harmless. */
+   are variants, some of them may not contain a string. A garbage address is then prefetched, which
+   is safe. */
 static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step)
 {
     const char *key = (const char *)dol_items(leaf) + wanted->at, *text;
@@ -330,8 +337,8 @@ static void load_texts_early(const Sought *wanted, const Head *leaf, size_t step
     }
 }
 
-/* Whether a key belongs in the most recently accessed leaf. That is often the case, because
- * programs tend to assign ascending ids and work with the newest items. */
+/* Whether the wanted key belongs in the most recently accessed leaf. It often does, because
+   programs tend to assign ascending ids and work with the newest items. */
 static bool is_near(const Sought *wanted, const Head *root, uint64_t total, size_t step)
 {
     const Head *leaf = root->leaf;

@@ -7,19 +7,19 @@
    values into the system's memory and releases the blocks that are no longer needed, so the cost is
    proportional to the change.
 
-   A modified copy of a stored block has most of its references in common with the original. Nearly
-   always the original is released, and those references pass to the copy with no change to any
-   reference count. If the original survives, because another part of the state refers to it, the
-   counts must be incremented. Which case applies is known only after everything has been stored, so
-   the two blocks are recorded as a Pair until then. */
+   A modified copy of a stored block has most of its references in common with the original. Usually
+   the original is released, so the copy simply takes over those references and no count changes.
+   But if another part of the state still refers to the original, the counts must be incremented. We
+   only know which case applies after everything has been stored. Until then, the two blocks are
+   recorded as a Pair. */
 #include "dol_law.h"
 
 #include <assert.h>
 
-/* A stored block `was` and the modified copy `is` that replaces it. Their first `before` and last
-   `behind` items contain the same references. */
+/* A stored block, `was`, and the modified copy that replaces it, `is`. The first `before` items and
+   the last `behind` items contain the same references in both blocks. */
 typedef struct Pair {
-    Head *was, *is; /* `was` is NULL after it was released */
+    Head *was, *is; /* `was` is set to NULL when that block is released */
     const dol_Type *type;
     uint32_t before, behind;
 } Pair;
@@ -74,9 +74,9 @@ static bool is_reference(const dol_Type *t)
     return (t->kind >= DOL_KIND_STRING && t->kind <= DOL_KIND_MAP) || t->kind == DOL_KIND_FUN;
 }
 
-/* Whether two references point to the same target. Two trees with the same root are the same even
- * if their lengths differ: the difference comes from in-place edits, which are handled
- * separately. */
+/* Whether two references point to the same target. Two trees with the same root are treated as
+   equal even if their lengths differ. Only in-place edits can cause such a difference, and they are
+   handled separately. */
 static inline bool is_same(const dol_Type *t, const char *one, const char *other)
 {
     if (!dol_has_items(t))
@@ -142,8 +142,8 @@ static void each_in_items(Store *s, const dol_Type *t, char *items, const char *
     }
 }
 
-/* Whether the blocks of a pair certainly contain the same references: they belong to a map whose
-   values contain no references, and no entry was inserted or removed. */
+/* Whether both blocks of a pair are known to contain the same references, without comparing them.
+   This holds for a map whose values contain no references, if no entry was inserted or removed. */
 static bool has_same_items(const Pair *p)
 {
     return p->type->kind == DOL_KIND_MAP && !(p->type->elem->flags & DOL_POINTS) &&
@@ -182,8 +182,8 @@ static void compare(Pair *p)
         return;
     }
     if (!dol_items_point(p->type) || was->count == is->count)
-        /* no need to compare: the items have no references, or the counts are equal and
-         * each_in_items will skip equal items */
+        /* No comparison is needed if the items contain no references. Nor is it needed if both
+           blocks have the same length, because each_in_items then skips equal items itself. */
         return;
     size_t step = dol_step(p->type);
     const char *a = dol_items(was), *b = dol_items(is);
@@ -196,8 +196,8 @@ static void compare(Pair *p)
         p->behind++;
 }
 
-/* Returns the index of the next child of branch `of` that may differ from the pair's other branch,
- * starting at index i. Returns of->count if there is none. `of` is p->was or p->is. */
+/* `of` is one branch of the pair, p->was or p->is. Returns the index of its first child, at or
+   after `i`, that may not be shared with the other branch. Returns of->count if there is none. */
 static uint32_t next_child(const Pair *p, const Head *of, uint32_t i)
 {
     if (p->was->count == p->is->count)
@@ -206,9 +206,9 @@ static uint32_t next_child(const Pair *p, const Head *of, uint32_t i)
     return i < of->count - p->behind ? i : of->count;
 }
 
-/* Records and returns the Pair of a new block and the stored block from which it was copied.
-   Returns NULL if the block has no origin, or if its origin is already paired or has a different
-   height. */
+/* Pairs the new block `h` with its origin, the stored block from which it was copied, and returns
+   the Pair. Returns NULL if `h` has no origin, or if the origin is already paired or has a
+   different height. */
 static const Pair *pair_up(Store *s, const dol_Type *t, Head *h)
 {
     Buffer *pairs = &s->ctx->inner->pairs;
@@ -230,8 +230,9 @@ static void keep_children(Store *s, const Pair *p, const dol_Type *t, Head *h)
         keep_node(s, t, dol_children(h)[i]);
 }
 
-/* Adds block `h`, which is in the system's memory, and everything that it refers to, to the stored
-   state. If the block is already stored, only its reference count will be incremented. */
+/* Adds block `h` to the stored state, along with everything that it refers to. `h` must be in the
+   system's memory. If it is already stored, the only effect is that its reference count will be
+   incremented. */
 static void keep_node(Store *s, const dol_Type *t, Head *h)
 {
     if (dol_is_stored(h)) {
@@ -240,7 +241,8 @@ static void keep_node(Store *s, const dol_Type *t, Head *h)
         return;
     }
     const Pair *found = pair_up(s, t, h);
-    Pair p = found ? *found : (Pair){0}; /* a copy, because the buffer may move */
+    /* Copy the Pair, because the buffer that holds it may be reallocated. */
+    Pair p = found ? *found : (Pair){0};
     h->serial = 0;
     h->type = t;
     if (h->height)
@@ -288,7 +290,8 @@ static void keep_list(Store *s, const dol_Type *t, char *is)
     keep_node(s, t, h);
 }
 
-/* Stores the target of a reference that only the new state has. */
+/* Handles a reference that is in the new state but not in the old one, by adding its target to the
+   stored state. */
 static void keep(Store *s, const dol_Type *t, char *is)
 {
     if (t->kind == DOL_KIND_STRING) {
@@ -328,7 +331,8 @@ static void let_go_of_node(Store *s, const dol_Type *t, Head *h)
     s->system->deaths++;
     h->type = t;
     if (!h->heir)
-        return; /* dol_reclaim releases its references later, as there may be many */
+        /* The block may hold many references, so leave it to dol_reclaim to release them later. */
+        return;
     Pair *p = (Pair *)(void *)s->ctx->inner->pairs.data + (h->heir - 1);
     for (uint32_t i = 0; h->height && (i = next_child(p, h, i)) < h->count; i++)
         let_go_of_node(s, t, dol_children(h)[i]);
@@ -339,7 +343,7 @@ static void let_go_of_node(Store *s, const dol_Type *t, Head *h)
     p->was = NULL;
 }
 
-/* Releases the target of a reference that only the old state has. */
+/* Handles a reference that is in the old state but not in the new one, by releasing its target. */
 static void let_go(Store *s, const dol_Type *t, char *was)
 {
     if (t->kind == DOL_KIND_STRING) {
@@ -433,8 +437,9 @@ static bool begins_leaf(const Store *s, const ItemsChange *r)
     return r->older == SIZE_MAX && r->leaf->system == s->system;
 }
 
-/* Whether the edits to a leaf may have changed any reference in it. If a map's values contain no
- * references, only its keys can, and keys change only by an insertion or removal. */
+/* Whether the edits to a leaf may have changed any reference in it. In a map whose values contain
+   no references, the only references are in the keys, and keys change only when an entry is
+   inserted or removed. */
 static inline bool has_new_references(const Store *s, const Head *leaf)
 {
     const dol_Type *t = leaf->type;
@@ -446,10 +451,12 @@ static inline bool has_new_references(const Store *s, const Head *leaf)
     return false;
 }
 
-/* Fills dol_Inner.differences with the changed items of each edited leaf whose references may have
- * changed. `keep` later rewrites the references in those items, so they must all be in the undo
- * log. For a leaf with several edits, the changed range includes unedited items between the edits,
- * so the whole leaf is saved in the log first. */
+/* For each edited leaf whose references may have changed, appends the range of changed items to
+   dol_Inner.differences.
+
+   keep() later rewrites the references in that range, so the whole range must be in the undo log.
+   If a leaf was edited several times, the range also covers the unedited items between the edits,
+   so this function first logs the whole leaf. */
 static void note_edits(Store *s)
 {
     dol_Inner *inner = s->ctx->inner;
@@ -465,7 +472,8 @@ static void note_edits(Store *s)
             dol_save_items(s->ctx, r->root, r->leaf, dol_items(r->leaf),
                            r->leaf->count * dol_step(r->leaf->type));
     }
-    /* a second loop, because the differences point into the log, which the first loop may grow */
+    /* Compute the differences in a separate pass. They point into the log, which the loop above may
+       reallocate. */
     for (size_t i = 0; i < b->len; i += sizeof(Edited)) {
         Edited *e = (Edited *)(void *)(b->data + i);
         e->type = e->leaf->type;
@@ -580,8 +588,8 @@ static void compare_states(Store *s, const char *was, const char *is)
     }
 }
 
-/* For the fields that compare_states has found, visits the references that are in the state `ours`
-   but not in the state `theirs`. */
+/* Visits the references that are in the state `ours` but not in the state `theirs`. Looks only at
+   the fields that compare_states has reported as changed. */
 static inline void each_changed(Store *s, char *ours, const char *theirs, Visit *visit)
 {
     const Buffer *b = &s->ctx->inner->places;

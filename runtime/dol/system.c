@@ -6,9 +6,9 @@ static void take_state(dol_Context *ctx, void *given)
     memcpy(dol_state(ctx), given, ctx->inner->call->system->type->size);
 }
 
-/* Checks a new system's constraints and laws. This runs as a separate call, after the state has
- * been stored, because only stored nodes keep their cached law results. The first method call can
- * then reuse those results. */
+/* Checks a new system's constraints and laws. The check runs as a separate call after the state has
+   been stored, so that the law results are cached in stored nodes. Those caches outlive the call,
+   and the first method call can reuse them. */
 static void check_state(dol_Context *ctx, void *type)
 {
     dol_check_input(ctx, type, dol_state(ctx));
@@ -24,8 +24,8 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     memcpy(copy, state, made->type->size);
     call->outer_system = outer;
     call->made = call->system = ctx->inner->system = made;
-    /* advance the serial, so that dol_store treats all existing blocks as foreign and copies
-     * them */
+    /* Advance the serial, so that dol_store copies all existing blocks instead of taking them for
+       blocks of the new system. */
     ctx->serial += 2;
     dol_store(ctx, made, copy, ctx->serial);
     memcpy(made->state, copy, made->type->size);
@@ -33,8 +33,8 @@ static void make_inside(dol_Context *ctx, dol_System *made, const void *state)
     call->made = NULL;
 }
 
-/* Creates a system whose state is all zeros. The caller then stores the real initial state as if a
- * call had changed the zeros to it. */
+/* Creates a system whose state is all zeros. The caller then commits the real initial state in the
+   same way as the result of an ordinary call. */
 static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
 {
     dol_System *s = dol_take(m, sizeof *s);
@@ -59,7 +59,9 @@ static dol_System *empty(const dol_Allocator *m, const dol_Type *type)
 
 dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *state)
 {
-    if (ctx->inner->call) /* before the allocation, because a trap would not return here */
+    /* Inside a call, validate before allocating: a trap would jump past this function and leak the
+       new system. */
+    if (ctx->inner->call)
         dol_check_input(ctx, type, state);
     dol_System *s = empty(&ctx->inner->memory, type);
     if (!s)
@@ -122,8 +124,9 @@ static DOL_FLAT dol_String write_state(dol_Context *ctx, const dol_System *syste
                                        void (*write)(dol_Context *, void *))
 {
     Snapshot s = {system->type, system->state, {"", 0}, NULL};
-    /* Show the state from before the running call. If `ctx` itself is running a call, skip that,
-     * because the dol_call below traps immediately. */
+    /* Temporarily undo the edits of any call that is running on the system, so that the committed
+       state is written. This is unnecessary if `ctx` itself is running a call, because the dol_call
+       below then traps immediately. */
     dol_show_before(system, !ctx->inner->call);
     dol_call(ctx, NULL, write, &s);
     dol_show_before(system, false);

@@ -1,6 +1,6 @@
-/* Converts the long lists, maps and sets of a state that is not stored to trees, as store.c does
-   for a stored state. Laws are checked incrementally only on trees: their nodes cache results
-   (parts.c), and are shared with the state before a method (old_state.c). */
+/* Converts long lists, maps and sets to trees in a state that is not stored, such as a system in a
+   local variable. store.c does the same for stored states. Incremental law checks need trees,
+   because tree nodes cache results (parts.c) and can be shared with the old state (old_state.c). */
 #include "dol_law.h"
 
 typedef struct Conversion {
@@ -78,8 +78,8 @@ static bool convert_list(const Conversion *c, const dol_Type *t, char *list, boo
     return false;
 }
 
-/* If `write` is set, converts the long lists in the value and returns false. Otherwise modifies
-   nothing and returns whether the value contains a list to convert. */
+/* Converts the long lists in a value to trees and returns false. If `write` is false, this is a dry
+   run that returns whether the value contains any list to convert. */
 static bool convert(const Conversion *c, const dol_Type *t, char *value, bool write)
 {
     if (dol_has_items(t))

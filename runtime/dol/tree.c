@@ -6,11 +6,13 @@
    change a stored node in place, this file copies the node and its ancestors and changes the copy.
    The old and the new tree share all other nodes. */
 #include "dol_law.h"
+#include "dol_verify.h"
 
 #include <assert.h>
 
-/* Returns the capacity of new leaves in a tree of `len` items. A tree can mix leaves of both
-   sizes. Leaves in a region stay small, because a law rereads all items of a modified leaf. */
+/* Returns the capacity, in items, of a new leaf in a tree of `len` items. Long lists in a system's
+   memory get larger leaves, so one tree can have leaves of two sizes. Leaves in a region are always
+   small, because a law check rereads all items of a modified leaf there. */
 static uint32_t leaf_room(bool in_heap, Access access, uint64_t len, size_t step)
 {
     bool is_long = in_heap && access == BY_INDEX && len * step >= LONG_LIST;
@@ -88,7 +90,8 @@ const void *dol_tree_get(dol_List list, uint64_t index, size_t size)
 
 /* ---- nodes that may be changed ---- */
 
-/* Records that all items of a node may change except the first `before` and the last `behind`. */
+/* Records that a node's items may change, apart from the first `before` items and the last `behind`
+   items. */
 static void note_change(Head *h, uint32_t before, uint32_t behind)
 {
     if (h->before == UNTOLD) /* earlier changes were not tracked, so assume that all items differ */
@@ -233,9 +236,9 @@ static void set_root(void *list, Head *root, uint32_t len)
     dol_list_store(list, l);
 }
 
-/* Returns the address of the item if it is in the most recently accessed leaf and that leaf is
- * writable. No more copying is needed then, because the ancestors of a writable leaf have already
- * been copied. */
+/* The fast path for writing to item `index`. Returns the item's address if it is in the most
+   recently accessed leaf and that leaf is already writable; otherwise returns NULL. The ancestors
+   of a writable leaf are writable too, so nothing needs copying. */
 static void *touch_again(const dol_Context *ctx, const Head *root, uint64_t index, size_t size)
 {
     Head *leaf = (Head *)(uintptr_t)root->leaf;
@@ -288,7 +291,8 @@ void *dol_touch_copy(dol_Context *ctx, void *list, uint64_t index, size_t size)
 typedef struct Gap {
     dol_Context *ctx;
     size_t step;
-    bool last; /* the item is appended, so nodes are not split in half */
+    /* set if the item is appended; a full node is then split at its end, not in the middle */
+    bool last;
     Access access;
     uint32_t len; /* the length of the list */
     void *item;
@@ -409,7 +413,9 @@ static void merge_next(dol_Context *ctx, Head *h, uint32_t k, size_t step)
         return;
     Head *to = c[k] = changeable(ctx, c[k], step), *from = c[k + 1];
     uint32_t at = to->count, before = total_of(to);
-    if (!dol_is_in_heap(from)) /* save `from`, because its contents will be modified through `to` */
+    /* Save the old version of `from` too, because its contents move to `to` and may be modified
+       there. */
+    if (!dol_is_in_heap(from))
         changeable(ctx, from, step);
     move_rest(to, at, from, 0, step);
     note_change(to, at, 0);
@@ -458,10 +464,12 @@ void dol_tree_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
     while (root->height && root->count == 1)
         root = dol_children(root)[0];
     if (!root->height && dol_is_stored(root) && root->system == dol_running(ctx))
-        /* A rollback would make this leaf part of a tree again, so mark the stored blocks as shared
-         * to prevent in-place edits. */
+        /* The tree has shrunk to one stored leaf, which becomes a flat list. A rollback would put
+           the leaf back into a tree, so prevent in-place edits by marking the stored blocks as
+           shared. */
         root->system->lent = root->system->calls;
-    /* The leaf becomes a flat list, and later writes to a flat list would not save it. */
+    /* The leaf is about to become a flat list. Save its old version now, because writes to a flat
+       list do not save one. */
     if (!root->height && !dol_is_in_heap(root))
         changeable(ctx, root, size);
     set_root(list, root, l.len - 1);

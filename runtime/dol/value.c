@@ -29,8 +29,8 @@ int dol_string_compare(dol_String a, dol_String b)
     return order ? (order > 0) - (order < 0) : compare_u64(a.len, b.len);
 }
 
-/* Compares the `count` fields `f` of two values lexicographically. If `equal` is set, the result
-   only indicates equality (0) or inequality, and NaN is unequal to everything. */
+/* Compares two values lexicographically by the `count` fields in `f`. If `equal` is set, it only
+   tests for equality: the result is 0 or nonzero, and NaN is unequal to everything. */
 static int order_of(const dol_Field *f, uint32_t count, const char *a, const char *b, bool equal);
 
 static bool has_integers(const dol_Type *list)
@@ -152,10 +152,12 @@ static bool may_be_shared(const dol_Context *ctx, const dol_List *l)
 }
 
 /* Whether a later in-place edit could modify the stored list `l`. If so, a copy that shares `l`
- * must be recorded in system->lent. Only trees are edited in place, but a flat list can be affected
- * in two ways: its items may contain a tree, or its block may also be a leaf of a tree. The second
- * case is detected by the block having several references. (When a tree shrinks to a single leaf,
- * dol_tree_close sets `lent` itself.) */
+   must be recorded in system->lent.
+
+   Only trees are edited in place, but such an edit can also affect a flat list in two ways. The
+   list's items may contain a tree. Or the list's block may double as a leaf of a tree, in which
+   case its reference count is above 1. (When a tree shrinks to a single leaf, dol_tree_close sets
+   `lent` itself.) */
 static bool may_be_edited(const dol_System *system, const dol_Type *t, const dol_List *l)
 {
     const dol_Type *item = dol_unwrap(t->elem);

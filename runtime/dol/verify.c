@@ -1,6 +1,7 @@
 /* Self-checks for tests. With DOL_VERIFY, libdol repeats every incremental computation in full and
    compares the results. */
 #include "dol_inner.h"
+#include "dol_verify.h"
 
 #ifdef DOL_VERIFY
 #include <stdio.h>

@@ -35,7 +35,7 @@ typedef struct Chunk {
     struct Chunk *prev;
     size_t size;   /* size of the whole chunk, for unpoisoning */
     size_t mapped; /* size of the chunk's mapping, or 0 if it came from calloc */
-    /* the blocks start at the next multiple of 16 */
+    /* The allocated blocks follow this header, starting at the next multiple of 16 bytes. */
 } Chunk;
 
 enum { CHUNK_HEAD = (sizeof(Chunk) + 15) & ~(size_t)15 };
@@ -115,8 +115,8 @@ void arena_free(Arena *a)
     free(a);
 }
 
-/* Allocates a separate chunk for a block that is too large for a shared one. The current chunk
-   stays in use. */
+/* Allocates a dedicated chunk for a large block. Later small allocations continue to use the
+   current chunk. */
 static void *alloc_large(Arena *a, size_t size)
 {
     Chunk *c = chunk_new(a, size);
@@ -147,7 +147,7 @@ static void *alloc_slow(Arena *a, size_t size)
     return arena_alloc(a, size);
 }
 
-/* No type of the compiler needs a larger alignment. */
+/* The alignment of every block. It is sufficient for all types that the compiler allocates. */
 enum { ALIGNMENT = 8 };
 
 void *arena_alloc(Arena *a, size_t size)

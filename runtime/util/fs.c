@@ -32,7 +32,7 @@ static ssize_t read_full(int fd, char *to, size_t n)
     return (ssize_t)got;
 }
 
-/* Reads pipes, devices and growing files, whose size is known only at the end. */
+/* Reads a file whose size is not known in advance, such as a pipe, a device or a growing file. */
 static int read_stream(Arena *a, int fd, size_t limit, char **text, size_t *len)
 {
     size_t cap = 64 * 1024, used = 0;
@@ -277,7 +277,8 @@ static bool ends_in(const char *name, const char *suffix)
     return n > m && strcmp(name + n - m, suffix) == 0;
 }
 
-/* Symbolic links to directories are not followed, because they can form cycles. */
+/* Handles one directory entry: adds a directory to `todo`, and a file with the right suffix to
+   `found`. Symbolic links to directories are not followed, because they can form cycles. */
 static int visit(Arena *a, const char *path, const char *name, const char *suffix, Paths *found,
                  Paths *todo)
 {

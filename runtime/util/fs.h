@@ -4,9 +4,9 @@
 
 #include "util/arena.h"
 
-/* Reads the whole file `path` ("-" is stdin) into the arena and adds a NUL. Returns -EISDIR for a
-   directory, and -EFBIG for more than `limit` bytes (0 means 4 GiB - 16, because a Span has 32
-   bits). */
+/* Reads the whole file `path` ("-" is stdin) into the arena and appends a NUL. Returns -EISDIR for
+   a directory, and -EFBIG if the file is larger than `limit` bytes. A limit of 0 selects the
+   maximum of 4 GiB - 16 bytes, because source offsets (Span) have 32 bits. */
 int fs_read(Arena *a, const char *path, size_t limit, char **text, size_t *len);
 /* Replaces the file atomically: writes a temporary file, syncs and renames it. A file that already
    has this content is left untouched (*changed = false). */

@@ -23,8 +23,8 @@ static uint64_t mix(uint64_t h, uint64_t v)
     return h ^ h >> 32;
 }
 
-/* Returns the hash of a string. It only selects slots in the table, so the compiler's output does
- * not depend on it. */
+/* Returns the hash of a string. The hash is used only to select a slot in the table, so it cannot
+   affect the compiler's output. */
 static uint32_t hash_text(const char *s, size_t len)
 {
     uint64_t h = len;

@@ -81,7 +81,7 @@ static bool hex4(Parser *j, uint32_t *out)
     return true;
 }
 
-/* Decodes the digits after "\u". A surrogate pair is one character. */
+/* Decodes the hex digits of a "\u" escape. A surrogate pair is combined into one character. */
 static size_t unicode(Parser *j, char *out)
 {
     const char *at = j->p - 2;
@@ -118,7 +118,8 @@ static size_t escape(Parser *j, char *out)
     return 0;
 }
 
-/* Returns an upper bound for the decoded length: the length of the text between the quotes. */
+/* Returns the length of the source text between a string's quotes, which is an upper bound on its
+   decoded length. */
 static size_t string_room(const Parser *j)
 {
     const char *p = j->p;

@@ -7,8 +7,8 @@ void (*load_function(void *handle, const char *symbol))(void)
 {
     void *found = dlsym(handle, symbol);
     void (*function)(void);
-    /* ISO C has no conversion from object to function pointers; POSIX guarantees that the bits are
-       the same. */
+    /* Use memcpy because ISO C forbids casting an object pointer to a function pointer. POSIX
+       guarantees that both have the same representation. */
     memcpy(&function, &found, sizeof function);
     return function;
 }

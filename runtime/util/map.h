@@ -1,5 +1,6 @@
-/* Hash map from a 64-bit key (the address of an interned name, a pair of indices) to a pointer.
-   Iteration is in insertion order, so that no output depends on addresses. */
+/* A hash map from 64-bit keys to pointers. A key is typically the address of an interned name or a
+   pair of indices. Iteration follows insertion order, so that the compiler's output never depends
+   on addresses. */
 #ifndef UTIL_MAP_H
 #define UTIL_MAP_H
 

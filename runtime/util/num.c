@@ -37,7 +37,8 @@ static bool is_float(const char *s, size_t n, size_t *point)
     return end == n;
 }
 
-/* Returns a C string with the locale's decimal point, in `small` if it fits. */
+/* Copies a number to a C string for the C library to parse, replacing '.' with the locale's decimal
+   point. Uses the buffer `small` if the result fits, and malloc otherwise. */
 static char *for_libc(const char *s, size_t n, size_t point, char *small, size_t room)
 {
     const char *dot = localeconv()->decimal_point;

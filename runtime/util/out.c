@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Buffers of at least this size get their own mapping, with spare capacity. Untouched pages use no
-   physical memory. */
+/* A buffer of at least LARGE bytes gets its own memory mapping, with spare capacity. The spare
+   capacity is cheap because untouched pages use no physical memory. */
 enum { LARGE = 256 * 1024, LARGE_ROOM = 16 * 1024 * 1024 };
 
 static void release(char *data, size_t cap)
@@ -84,7 +84,8 @@ static void print_rest(Out *o, const char *fmt, va_list ap)
     va_end(again);
 }
 
-/* The compiler prints megabytes with %s and %u, so those conversions bypass the C library. */
+/* Formats %s and %u directly, bypassing the C library. The compiler prints megabytes of output with
+   these conversions, so their speed matters. */
 void out_printf(Out *o, const char *fmt, ...)
 {
     va_list ap;
@@ -120,14 +121,15 @@ void out_i64(Out *o, int64_t v)
     out_u64(o, v < 0 ? 0 - (uint64_t)v : (uint64_t)v);
 }
 
-/* A positive finite double as decimal digits d[0..n) and the exponent of d[0]. */
+/* A positive finite double in scientific notation: `n` decimal digits, and the power of ten of the
+   first digit. */
 typedef struct Decimal {
     char digits[20];
     int n, exponent;
 } Decimal;
 
-/* Whether `d` round-trips to `v`. Parses in the same locale as snprintf, so that the decimal point
-   matches. */
+/* Whether parsing the decimal `d` yields exactly `v`. Formatting and parsing use the same locale,
+   so they agree on the decimal point. */
 static bool reads_back(const Decimal *d, double v, bool single)
 {
     char buf[40];
@@ -146,8 +148,9 @@ static void to_digits(Decimal *d, double v, int n)
     d->exponent = atoi(p + 1);
 }
 
-/* Increments the last digit of `d`. This is tried because near a power of two, the nearest n-digit
- * decimal may not parse back to the original float while the next larger one does. */
+/* Increments `d` by one unit in its last digit. Returns false if all digits were 9. Near a power of
+   two, the nearest n-digit decimal may fail to round-trip while the next larger decimal succeeds,
+   so the caller tries both. */
 static bool step_up(Decimal *d)
 {
     for (int i = d->n - 1; i >= 0; i--) {
@@ -186,8 +189,9 @@ static void shortest(Decimal *d, double v, bool single)
         whole_digits(d, (uint64_t)v);
         return;
     }
-    /* Start at 15 digits (6 for a float). If a shorter decimal round-trips, rounding to that many
-     * digits yields it, padded with zeros. */
+    /* For normal numbers, there is no need to try fewer than 15 digits (6 for a float). If a
+       shorter decimal round-trips, rounding to 15 digits gives that decimal followed by zeros,
+       which are removed below. */
     int sure = single ? 6 : 15, most = single ? 9 : 17;
     int first = v < (single ? 1.17549435e-38 : 2.2250738585072014e-308) ? 1 : sure;
     for (int n = first; n <= most; n++) {

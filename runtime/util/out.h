@@ -43,8 +43,8 @@ void out_printf(Out *o, const char *fmt, ...) __attribute__((format(printf, 2, 3
 void out_repeat(Out *o, char c, size_t n);
 void out_u64(Out *o, uint64_t v);
 void out_i64(Out *o, int64_t v);
-/* Writes the shortest decimal that round-trips to the same double, always with a '.' or an 'e', or
-   "NaN", "Infinity", "-Infinity". Independent of the locale. */
+/* Writes the shortest decimal that parses back to the same double. The output always contains a '.'
+   or an 'e', except for "NaN", "Infinity" and "-Infinity". It does not depend on the locale. */
 void out_f64(Out *o, double v);
 /* Like out_f64, for a float: writes 0.1 rather than 0.10000000149011612. */
 void out_f32(Out *o, float v);

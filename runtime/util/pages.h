@@ -1,5 +1,5 @@
-/* Allocates large blocks of memory, on huge pages where available: with 4 KiB pages, page faults
-   account for much of the time of a short compilation. */
+/* Allocates large blocks of memory, using huge pages where available. With ordinary 4 KiB pages, a
+   short compilation spends much of its time on page faults. */
 #ifndef DOLC_BASE_PAGES_H
 #define DOLC_BASE_PAGES_H
 

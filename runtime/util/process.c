@@ -84,8 +84,8 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idl
         close(in[1]);
         return PROCESS_MISSING;
     }
-    /* The child may exit before it has read all input. write must then fail instead of raising
-       SIGPIPE. */
+    /* Ignore SIGPIPE, so that write returns an error if the child exits before reading all its
+       input. */
     struct sigaction ignore = {.sa_handler = SIG_IGN}, before;
     sigaction(SIGPIPE, &ignore, &before);
     ProcessEnd end = start(argv, in, out, &child) ? PROCESS_MISSING : PROCESS_FINE;

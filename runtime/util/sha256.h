@@ -1,4 +1,5 @@
-/* SHA-256 (FIPS 180-4, section 6.2). dolc links no libraries, so it cannot use libsodium's. */
+/* SHA-256 (FIPS 180-4, section 6.2). It is implemented here because dolc does not link against
+   libsodium or any other third-party library. */
 #ifndef UTIL_SHA256_H
 #define UTIL_SHA256_H
 

@@ -3,8 +3,8 @@
 #include <pthread.h>
 #include <stddef.h>
 
-/* 5000 levels of recursion take about 20 MiB, and several times that with AddressSanitizer.
-   Untouched pages only use address space. */
+/* The size of the large stack. A recursion depth of 5000 needs about 20 MiB, and several times as
+   much with AddressSanitizer. Untouched pages use only address space. */
 #ifdef __SANITIZE_ADDRESS__
 #define DOLC_LARGE_FRAMES 1
 #elif defined __has_feature

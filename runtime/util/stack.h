@@ -1,5 +1,5 @@
-/* Runs code on a large stack, so that recursion is limited by the compiler's own limits and not by
-   the caller's stack. */
+/* Runs code on a large stack, so that deep recursion hits the compiler's configured limits before
+   it can overflow the stack. */
 #ifndef DOLC_BASE_STACK_H
 #define DOLC_BASE_STACK_H
 

@@ -10,10 +10,12 @@
 
 /* How a table was created, which determines how it may be extended. */
 typedef enum Origin {
-    /* created implicitly by the header of a nested table; its own header may still follow */
+    /* Created implicitly, as `a` is by the header [a.b]. An explicit [a] header may still
+       follow. */
     ORIGIN_PASSED,
     ORIGIN_HEADER,
-    /* created by a dotted key; other dotted keys under the same header may extend it */
+    /* Created by a dotted key, as `a` is by `a.b = 1`. Other dotted keys under the same header may
+       extend the table. */
     ORIGIN_KEY,
     ORIGIN_INLINE /* an inline table; cannot be extended */
 } Origin;
@@ -179,8 +181,8 @@ static Node *wrong_key(Parser *q, const JsonValue *key, const char *message)
     return NULL;
 }
 
-/* Returns the table for a non-final component of a header's key. For an array of tables, returns
-   the last element. */
+/* Descends into the subtable `key` while resolving a dotted header, such as `a` in [a.b]. If `key`
+   names an array of tables, returns its last element. */
 static Node *pass(Parser *q, Node *table, const JsonValue *key)
 {
     Node *inner = find(table, key);
@@ -315,7 +317,8 @@ static bool inline_table(Parser *q, Node *node)
         return true;
     }
     uint32_t before = q->headers;
-    /* use a unique header number, so that dotted keys can extend tables only within these braces */
+    /* Treat the inline table as a section with a header number of its own. A table that a dotted
+       key creates inside the braces then cannot be extended from outside. */
     q->headers = UINT32_MAX - q->depth;
     bool more = true;
     while (more && setting(q, node)) {
@@ -352,7 +355,8 @@ static bool value(Parser *q, Node *node)
 
 /* ---- the tree ---- */
 
-/* Builds the final tree. Its recursion is limited by `nesting`. */
+/* Converts a parsed node to a JsonValue tree. The recursion depth is bounded by the parser's
+   nesting limit. */
 static JsonValue finished(Arena *a, const Node *node)
 {
     JsonValue v = node->value;

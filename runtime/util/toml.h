@@ -1,5 +1,6 @@
-/* Parses TOML 1.0 to the same tree as JSON. Tables become objects. Infinities, NaN and times become
-   strings: "Infinity", "2026-01-31T12:00:00Z". Integers become decimal strings of any length. */
+/* Parses TOML 1.0 into the same JsonValue tree that the JSON parser produces. Tables become
+   objects. Infinities, NaN and times become strings, such as "Infinity" and "2026-01-31T12:00:00Z".
+   Integers are stored as decimal text, so they can have any length. */
 #ifndef UTIL_TOML_H
 #define UTIL_TOML_H
 

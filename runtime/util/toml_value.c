@@ -90,8 +90,8 @@ static bool character(TomlText *t, const Quotes *q, Out *text)
     return true;
 }
 
-/* Counts consecutive quotes at the current position, at most 5: a multi-line string may end with
-   two literal quotes followed by the three closing quotes. */
+/* Counts the consecutive quotes at the current position, up to 5. That is the longest valid run:
+   two literal quotes at the end of a multi-line string, followed by its three closing quotes. */
 static size_t quotes_here(const TomlText *t, char mark)
 {
     size_t n = 0;
@@ -170,7 +170,8 @@ static size_t take_digits(const char *s, size_t n, size_t at, unsigned base, Out
     return at == from ? 0 : at;
 }
 
-/* Converts 0xff, 0o17 and 0b1010 to decimal digits. */
+/* Converts a hexadecimal, octal or binary integer, such as 0xff, 0o17 or 0b1010, to decimal
+   digits. */
 static bool based(TomlText *t, const char *s, size_t n, JsonValue *v)
 {
     unsigned base = s[1] == 'x' ? 16 : s[1] == 'o' ? 8 : 2;
@@ -292,7 +293,7 @@ static bool is_moment(const char *s, size_t n)
     return length && (end == n || (date && is_offset(s + end, n - end)));
 }
 
-/* Stores a date-time, normalized to the T and Z of ISO 8601. */
+/* Stores a date-time in *v, normalized to use the uppercase letters T and Z of ISO 8601. */
 static bool moment(TomlText *t, const char *s, size_t n, JsonValue *v)
 {
     if (!is_moment(s, n))

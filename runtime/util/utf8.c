@@ -54,8 +54,8 @@ typedef struct Range {
     uint32_t lo, hi;
 } Range;
 
-/* Unicode 15: general categories Mn and Me, and the joiners. Adjacent ranges are merged if no other
-   assigned characters are between them. */
+/* Code points of zero width: the Unicode 15 general categories Mn and Me (combining marks), and the
+   joiners. Ranges are merged if only unassigned code points lie between them. */
 static const Range zero_width[] = {
     {0x0300, 0x036F}, {0x0483, 0x0489},   {0x0591, 0x05BD}, {0x05BF, 0x05BF}, {0x05C1, 0x05C2},
     {0x0610, 0x061A}, {0x064B, 0x065F},   {0x0670, 0x0670}, {0x06D6, 0x06DC}, {0x06DF, 0x06E4},
@@ -65,7 +65,8 @@ static const Range zero_width[] = {
     {0xFEFF, 0xFEFF}, {0xE0100, 0xE01EF},
 };
 
-/* East Asian Width W and F, and emoji that terminals show wide. */
+/* Code points that occupy two columns: those whose East Asian Width is Wide or Fullwidth, and emoji
+   that terminals display as wide. */
 static const Range double_width[] = {
     {0x1100, 0x115F},   {0x231A, 0x231B},   {0x23E9, 0x23EC},   {0x25FD, 0x25FE},
     {0x2614, 0x2615},   {0x2648, 0x2653},   {0x26A1, 0x26A1},   {0x26CE, 0x26CE},

@@ -80,9 +80,9 @@ static void allocate(dol_Context *ctx, void *data)
     a->block = dol_alloc(ctx, a->size);
 }
 
-/* Allocates memory that is valid until dol_reset. If no DOL call is running and the allocation may
- * need a new chunk, it is wrapped in a call of its own, so that running out of memory is reported
- * as a normal trap. */
+/* Allocates memory that is valid until dol_reset. Running out of memory can be reported as a normal
+   trap only inside a DOL call. If no call is running and the allocation may need a new chunk, it is
+   therefore wrapped in dol_protect. */
 void *dol_wasm_alloc(size_t size)
 {
     Allocation a = {size, NULL};
@@ -104,8 +104,9 @@ void dol_wasm_reset(void)
     dol_context_reset(CTX);
 }
 
-/* Delivers the remaining effects of a successful call after one of its effects has failed. Traps
-   again if another effect fails, so the host must call this function until it returns normally. */
+/* Continues delivering the effects of a successful call after one of them has failed. Traps again
+   if another effect fails, so the host must call this function repeatedly until it returns
+   normally. */
 void dol_wasm_send_rest(void)
 {
     dol_send_rest(CTX);
@@ -165,12 +166,13 @@ static void collect(dol_Context *ctx, void *data)
     c->again = dol_list_order(ctx, map ? c->type->key : c->type->elem, step, c->place);
 }
 
-/* Makes a map or set from entries that the host has written in any order. Returns the index of the
-   first entry whose key occurred before, or UINT32_MAX if there is none. */
+/* Builds a map or set from entries that the host has written in any order. Returns the index of the
+   first entry with a duplicate key, or UINT32_MAX if all keys are distinct. */
 uint32_t dol_wasm_collect(const dol_Type *type, void *place, const void *items, uint32_t count)
 {
     Collection c = {type, place, items, count, UINT32_MAX};
-    if (CTX->inner->call) /* a host function's result is being built, inside the running call */
+    /* already inside a DOL call: the host is building a host function's result */
+    if (CTX->inner->call)
         collect(CTX, &c);
     else
         dol_call(CTX, NULL, collect, &c);
@@ -268,8 +270,9 @@ void dol_wasm_abandon(dol_TrapKind kind, const char *message, size_t len)
         dol_trap_text(CTX, kind, "", said);
 }
 
-/* Unregisters the host functions of the imported module `name`, because the host does not provide
-   them; calling one then traps. Each host table's key is its module's name. */
+/* Unregisters the host functions of the imported module `name`, which the host does not provide.
+   Calling one of these functions then traps. The module's table of host functions is found by its
+   key, which is the module's name. */
 void dol_wasm_host_missing(const char *name, size_t len)
 {
     const Buffer *b = &CTX->inner->hosts;

@@ -68,8 +68,9 @@ WRAP(int64_t, mul_i64, (dol_Context * ctx, int64_t a, int64_t b, const char *at)
 WRAP(uint64_t, mul_u64, (dol_Context * ctx, uint64_t a, uint64_t b, const char *at),
      (ctx, a, b, at))
 
-/* Computes the same remainder as fmod in C. The result is exact, because `step` is always |b| times
-   a power of two, and each subtraction removes more than half of `rest`. */
+/* Computes the same remainder as C's fmod, by long division. There is no rounding error: `step` is
+   always |b| times a power of two, and is more than half of `rest` when it is subtracted, so each
+   subtraction is exact. */
 double wdol_rem_f64(dol_Context *ctx, double a, double b)
 {
     (void)ctx;

@@ -5,7 +5,7 @@
 
 void *memcpy(void *to, const void *from, size_t n)
 {
-    return __builtin_memcpy(to, from, n); /* clang makes this the instruction memory.copy */
+    return __builtin_memcpy(to, from, n); /* clang compiles this to the memory.copy instruction */
 }
 
 void *memmove(void *to, const void *from, size_t n)
@@ -72,7 +72,8 @@ size_t strlen(const char *s)
     return n;
 }
 
-/* The 128-bit multiplication that clang calls for checked multiplication. */
+/* 128-bit multiplication. clang emits calls to this function for overflow-checked
+   multiplication. */
 __extension__ typedef __int128 Wide;
 Wide __multi3(Wide a, Wide b);
 Wide __multi3(Wide a, Wide b)

@@ -1,5 +1,6 @@
-/* Generates ACSL contracts (https://frama-c.com/acsl.html) that specify the result of a condition
-   in mathematical arithmetic. Frama-C can prove that the C code satisfies them. */
+/* Generates ACSL contracts (https://frama-c.com/acsl.html). A contract specifies the result of a
+   Boolean function in terms of unbounded integer arithmetic, and Frama-C can prove that the
+   generated C code satisfies it. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -155,7 +156,7 @@ static bool both(const Contract *c, const Inlined *in, const HExpr *e)
     return good;
 }
 
-/* Writes what a block returns: a value, or "condition ? value : value" for an `if`. */
+/* Writes the value that a block returns as an ACSL expression. An `if` becomes `c ? a : b`. */
 static bool returned(const Contract *c, const Inlined *in, const HBlock *b)
 {
     const HStmt *s = b->stmts.len ? b->stmts.data[0] : NULL;

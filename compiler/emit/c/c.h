@@ -1,14 +1,15 @@
-/* Declarations that the files of the C back end share.
- *
- * The program is divided into units: one for each module, or one for all. A unit is written in two
- * steps. The first writes the function bodies and records what they need in the unit (types,
- * descriptors, operations on instances, private functions, headers). The second appends the
- * definitions of those needed items to the same buffer. The source file is then assembled from that
- * buffer, with its sections in a fixed order.
- *
- * Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no module:
- * each file that needs one defines it under a guard of its own name, so that separately compiled
- * modules can be used together. */
+/* Declarations shared by the files of the C back end.
+
+   The program is divided into translation units: one per module, or a single one for the whole
+   program. A unit is generated in two steps. First, the function bodies are written to a buffer,
+   and everything they depend on is recorded in the CUnit (types, descriptors, operations on generic
+   instances, private functions, headers). Then the definitions of those dependencies are appended
+   to the buffer. Finally, the pieces of the buffer are sorted into sections to form the source
+   file.
+
+   Instances of generic types (dol_List_X, dol_Option_X, tuples, user generics) belong to no module.
+   Each file that needs an instance defines it inside an #ifndef guard named after the instance, so
+   that separately compiled modules can be used together. */
 #ifndef DOLC_EMIT_C_C_H
 #define DOLC_EMIT_C_C_H
 
@@ -22,10 +23,10 @@
 typedef enum CMarkKind { C_OPEN, C_GROUP, C_CLOSE, C_BREAK, C_ASSIGN } CMarkKind;
 /* Marks a bracket or a possible line break in the current line, for wrapping long lines. */
 typedef struct CMark {
-    /* byte offset in the line: just after an opening bracket, or just before a closing one */
+    /* byte offset in the line; for a bracket, the offset is on the inner side of the bracket */
     size_t at;
-    /* Links brackets. In a C_GROUP mark, this is the index of the matching C_CLOSE mark. In a
-     * C_OPEN mark, it is 1 plus the index of the enclosing open bracket, or 0 if there is none. */
+    /* Index of a related mark. For C_GROUP, it is the index of the matching C_CLOSE. For C_OPEN, it
+       is the 1-based index of the enclosing open bracket, or 0 if there is none. */
     uint32_t other;
     CMarkKind kind; /* an opening bracket is C_OPEN until it is closed, then C_GROUP */
     bool aligned;   /* continuation lines are aligned with the group's first item */
@@ -40,8 +41,9 @@ typedef struct CText {
     size_t start; /* start of the current section; earlier text belongs to other sections */
     CMark *marks; /* the marks in the current line */
     uint32_t nmarks, capacity;
-    uint32_t open; /* index of the innermost open bracket, plus 1; 0 if there is none */
-    Out broken;    /* scratch buffer in which a long line is wrapped */
+    /* 1-based index in `marks` of the innermost open bracket, or 0 if there is none */
+    uint32_t open;
+    Out broken; /* scratch buffer in which a long line is wrapped */
 } CText;
 /* Appends C code. A long line may later be broken at commas, inside brackets and after " = ". Use
    c_put or %s for names and strings, which are copied verbatim and never broken. */
@@ -67,8 +69,9 @@ void c_infix(CText *o, const char *operator, int level);
 void c_align(CText *o);
 /* Appends the contents of `text`, which must be either complete lines or a fragment of one line. */
 void c_add(CText *o, const CText *text);
-void c_add_lines(CText *o, const char *lines); /* adds whole lines as they are */
-void c_cut(CText *o, size_t len);              /* truncates to `len` bytes, which must end a line */
+void c_add_lines(CText *o, const char *lines); /* appends complete lines verbatim */
+/* truncates the text to `len` bytes; the cut must be at a line end */
+void c_cut(CText *o, size_t len);
 void c_free(CText *o);
 /* Appends complete lines to a file, with at most one blank line between the existing content and
    the new lines. */
@@ -81,11 +84,12 @@ typedef struct CType {
     const char *desc; /* the name of its dol_Type descriptor */
     /* index of the unit that defines the type; NO_UNIT for generic instances and libdol's types */
     uint32_t unit;
-    uint32_t words;       /* number of scalars in it; large types are passed by pointer */
-    uint32_t size, align; /* in bytes, on targets with 8-byte pointers and uint64_t */
-    bool builtin;         /* the runtime declares it */
-    bool by_pointer;      /* parameters of this type are pointers */
-    bool is_enum;         /* the type is a C enum, because none of its cases has a payload */
+    uint32_t words; /* number of scalars in the type; large types are passed by pointer */
+    /* in bytes, assuming that pointers and uint64_t have size and alignment 8 */
+    uint32_t size, align;
+    bool builtin;    /* the runtime declares it */
+    bool by_pointer; /* parameters of this type are pointers */
+    bool is_enum;    /* the type is a C enum, because none of its cases has a payload */
     /* the type is or contains a string, list, map, set or function, and therefore has pointers */
     bool points;
 } CType;
@@ -96,14 +100,17 @@ typedef struct CFunc {
     bool is_private; /* static; every unit that uses the function gets its own copy */
     /* the function can call itself, directly or indirectly, so its call depth is limited */
     bool recursive;
-    /* the body is called through a wrapper that limits recursion, rolls back or checks laws */
+    /* true if the body is called through a wrapper, which limits the recursion depth, rolls back
+       changes on failure, or checks laws */
     bool wrapped;
     bool untyped; /* takes its argument as a const void *, so that libdol can call it */
-    /* generated code also calls this `untyped` function directly, so it needs a prototype */
+    /* only for `untyped` functions: true if generated code also calls the function directly, so
+       that it needs a prototype */
     bool called;
 } CFunc;
 
-/* Operations that a unit needs on a type, each a static inline function. */
+/* The kinds of operation on a type, such as copying or comparing. Each operation that a unit uses
+   is generated as a static inline function. */
 typedef enum COpKind {
 #define OP(kind, verb) COP_##kind,
 #include "emit/c/ops.def"
@@ -124,8 +131,9 @@ typedef struct CUnit {
     const char *base;  /* path of its files without the extension, such as "enr/core" */
     const char *cname; /* prefix of its C names, such as "enr_core" */
     const char *guard; /* prefix of its include guards, such as "ENR_CORE" */
-    /* Units whose headers include each other form a group and share one header of types. `group` is
-     * the id of the group's first unit, which also gives that header its name. */
+    /* Units whose headers include each other form a group, and their types are defined in one
+       shared header. `group` is the id of the first unit in the group; the shared header is named
+       after that unit. */
     uint32_t group;
     bool grouped;    /* this unit's group contains other units too */
     bool *in_header; /* indexed by type id: whether the header must define this generic instance */
@@ -144,7 +152,8 @@ typedef struct CUnit {
     uint32_t next_literal;
 } CUnit;
 
-/* The range of reserved words (the table `reserved` in names.c) that share a first letter. */
+/* Index entry for the table `reserved` in names.c. It covers all reserved words that begin with the
+   same letter. */
 typedef struct CWords {
     uint16_t first, end; /* the range of the words in the table */
     uint32_t lengths;    /* bit n is set if one of the words has length n */
@@ -181,7 +190,8 @@ typedef struct Cg {
 
 /* ---- emit.c ---- */
 /* Assigns C names and layouts to the whole program. Returns false after reporting an error. The
-   native target also calls this function, because it has the same interface as the C target. */
+   native target calls this too, because its output must have the same C interface as the C
+   target's. */
 bool c_open(Cg *g, HProgram *p, const EmitOptions *options);
 void c_close(Cg *g);
 void c_headers(Cg *g, EmitFiles *files);
@@ -192,8 +202,9 @@ const char *c_mangle(Cg *g, const char *dotted);
 /* The C name of a field or parameter: the name itself, with '_' appended if C or C++ reserves
    it. */
 const char *c_word(Cg *g, const char *name);
-/* Returns the C name of a variable. Reserved words get a trailing '_'. To keep names distinct, so
- * do names that already look like the result: `int` becomes int_, and `int_` becomes int__. */
+/* Returns the C name of a variable. A reserved word gets a trailing '_', so `int` becomes `int_`.
+   To avoid collisions, a reserved word that is already followed by underscores gets one more, so
+   `int_` becomes `int__`. */
 const char *c_variable(Cg *g, const char *name);
 /* Whether `name` is `word` followed by zero or more underscores. */
 bool c_stem_is(const char *name, const char *word);
@@ -215,10 +226,10 @@ const char *c_case(Cg *g, const HType *t, uint32_t index);
 const char *c_payload_field(Cg *g, const HCase *c, uint32_t index);
 
 /* ---- layout.c ---- */
-void c_make_units(Cg *g); /* makes and names a unit for each module, or one for all */
+void c_make_units(Cg *g); /* creates one unit per module, or a single unit for the whole program */
 void c_layout(Cg *g);     /* decides where types are defined, and how they are passed */
 uint32_t c_unit_of(const Cg *g, const char *module);
-void c_need_type(Cg *g, CUnit *u, HType *t); /* records that the source uses the type */
+void c_need_type(Cg *g, CUnit *u, HType *t); /* records that the unit's .c file uses the type `t` */
 /* The following functions return a C name and record that the unit needs its declaration. */
 const char *c_type(Cg *g, CUnit *u, HType *t);
 const char *c_result_type(Cg *g, CUnit *u, HType *t); /* "void" for Void */
@@ -233,7 +244,8 @@ static inline CType *c_info(const Cg *g, const HType *t)
 }
 
 /* ---- text.c ---- */
-const char *c_trap_name(HTrap kind); /* returns the suffix of a DOL_TRAP_* name: "OVERFLOW" */
+/* returns the part of the trap's C name after DOL_TRAP_, such as "OVERFLOW" */
+const char *c_trap_name(HTrap kind);
 void c_comment(CText *o, const char *doc, unsigned indent);
 void c_string(CText *o, const char *s, size_t n); /* a C string literal, quotes included */
 /* Returns a source location as a C string literal, such as "core.dol:12:5", quotes included. */
@@ -262,8 +274,9 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t);
 
 /* ---- func.c: one function ---- */
 typedef enum LoopKind {
-    LOOP_PLAIN,      /* a C loop in which `break` and `continue` work */
-    LOOP_STEPS_LAST, /* a C loop whose body ends with an exit test, which `continue` would skip */
+    LOOP_PLAIN, /* a C loop in which `break` and `continue` work */
+    /* a C loop that tests for exit at the end of its body; a C `continue` would skip that test */
+    LOOP_STEPS_LAST,
     /* two nested C loops (see c_find_runs), where `break` would leave only the inner one */
     LOOP_RUNS,
     LOOP_BLOCK, /* a labelled block, which is not a loop in C */
@@ -292,27 +305,29 @@ typedef struct Fn {
 enum { LOCAL_READ = 1, LOCAL_CHANGED = 2 };
 void c_declare_function(Cg *g, CUnit *u, CText *o, HFunc *f); /* writes the function's prototype */
 void c_emit_function(Cg *g, CUnit *u, CText *o, HFunc *f);
-bool c_gives_by_pointer(const HFunc *f); /* the last parameter is a pointer to the result */
+/* whether `f` returns its result through a pointer in the last parameter */
+bool c_gives_by_pointer(const HFunc *f);
 void c_param_type(Cg *g, CUnit *u, CText *o, HType *t, bool is_ref);
 
 /* ---- locals.c ---- */
 void c_study_locals(Fn *fn);
 
 /* ---- runs.c: loops over lists ---- */
-/* Finds the lists that a range loop can traverse in runs, that is, in stretches of items that are
- * contiguous in memory. Those are the lists that the loop indexes with its counter and does not
- * modify. Stores them in l->runs, and returns false if there are none. */
+/* Finds the lists that a range loop can traverse one run at a time. (A run is a stretch of items
+   that are contiguous in memory.) A list qualifies if the loop indexes it with the loop counter and
+   does not modify it. Stores the lists in l->runs, and returns false if there are none. */
 bool c_find_runs(Fn *fn, HStmt *range, Loop *l);
 void c_declare_runs(Fn *fn, const Loop *l);
 /* Returns the name of the C pointer variable that points to the current item of the list
    l->runs.data[run]. */
 const char *c_run_name(const Fn *fn, const Loop *l, uint32_t run);
-/* If an enclosing loop has a pointer to item `index` of `list`, returns its C name, else NULL. */
+/* If an enclosing loop already maintains a C pointer to list[index], returns the name of that
+   pointer. Otherwise returns NULL. */
 const char *c_run_item(const Fn *fn, const HExpr *list, const HExpr *index);
 
 /* ---- stmt.c ---- */
 void c_block(Fn *fn, const HBlock *b);
-/* Whether the end of the block is unreachable, and a C compiler can tell that too. */
+/* Whether the end of the block is unreachable in a way that a C compiler can also detect. */
 bool c_leaves(const HBlock *b);
 
 /* ---- expr.c ---- */
@@ -338,8 +353,8 @@ void c_object(Fn *fn, const HExpr *place, bool change);
 /* Writes `place` followed by '.' or '->', so that the caller can append a member name. `change` is
    as for c_object. */
 void c_member(Fn *fn, const HExpr *place, bool change);
-/* Writes a `const T *` that points to the value of `e`, using a compound literal if `e` is no
-   lvalue. */
+/* Writes a `const T *` that points to the value of `e`. If `e` is not an lvalue, it is wrapped in a
+   compound literal. */
 void c_pointer(Fn *fn, const HExpr *e);
 /* Writes a `T *` through which the generated code may modify `place`. */
 void c_place_pointer(Fn *fn, const HExpr *place);
@@ -364,8 +379,8 @@ const char *c_payload(Cg *g, const HType *t, uint32_t case_, uint32_t index);
 /* Records that the unit needs the operation `kind` (COP_COPY or COP_EQUAL) for the types of the
    fields and payloads of `t`. */
 void c_need_parts(Cg *g, CUnit *u, COpKind kind, const HType *t);
-/* These write the bodies of the functions that copy *value, compare *a with *b, and check the
-   payloads of the enumeration *value. */
+/* These three write the bodies of generated functions. The first copies *value, the second compares
+ *a with *b, and the third validates the payloads of the enumeration *value. */
 void c_copy_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_equal_parts(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_valid_cases(Cg *g, CUnit *u, CText *o, const HType *t);
@@ -391,9 +406,9 @@ void c_emit_host_functions(Cg *g, CUnit *u, CText *o);
 void c_declare_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_checkers(Cg *g, CUnit *u, CText *o);
 void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t);
-/* Whether `f` is a getter for a non-Bool field that violation reports show. No C function is
- * emitted for it, because the dol_Shown table can refer to the field directly. A Bool getter is
- * always emitted, because it may also be used as a constraint's condition. */
+/* Whether `f` merely reads a non-Bool field for display in a violation report. Such a getter needs
+   no C function, because the dol_Shown table can refer to the field directly. Bool getters are
+   excluded, because they may also serve as a constraint's condition and so must be emitted. */
 bool c_is_member(const HFunc *f);
 
 /* ---- acsl.c ---- */
@@ -415,14 +430,16 @@ typedef void CTraitFn(void *user, const HSystem *s, const HTrait *t);
 void c_each_trait(Cg *g, CTraitFn *visit, void *user);
 /* Returns the name of the vtable with which system `s` implements trait `t`. */
 const char *c_trait_table(Cg *g, const HSystem *s, const HTrait *t);
-/* Returns the system's method for a signature of the trait, or NULL if there is none that can go in
-   a vtable. */
+/* Returns the method of system `s` that implements the trait method `signature`. Returns NULL if
+   there is none, or if it cannot go in a vtable because it is private or uses the system's type
+   other than as the receiver. */
 HFunc *c_trait_method(Cg *g, const HSystem *s, const char *signature);
 void c_declare_traits(Cg *g, CUnit *u, CText *o);
 void c_emit_traits(Cg *g, CUnit *u, CText *o);
 
 /* ---- tables.c: functions that can be called by name ---- */
-/* Declares, in the header, the function with which a host calls a method of a system. */
+/* Writes the header declaration of the C function that a host uses to call the system method
+   `f`. */
 void c_declare_system_call(Cg *g, CUnit *u, CText *o, HFunc *f);
 void c_emit_function_table(Cg *g, CUnit *u, CText *o);
 
@@ -434,8 +451,8 @@ void c_emit_types(Cg *g, CText *o, const bool *wanted);
 void c_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_group_header(Cg *g, CUnit *u, EmitFiles *files);
 void c_banner(Cg *g, const CUnit *u, CText *o);
-/* Returns the buffer that was last passed to c_give_back, or an empty one. This way large buffers
-   are reused. */
+/* Returns an empty text buffer. Reuses the memory of the buffer last passed to c_give_back, if any,
+   to avoid reallocating large buffers. */
 CText c_spare(Cg *g);
 void c_give_back(Cg *g, CText *o);
 /* Adds a file with a copy of `text` to `files`, and releases the buffer `text` for reuse. */

@@ -1,5 +1,5 @@
-/* Constraints: for each gene a fast function that returns a bool, and the tables from which libdol
-   builds the full list of violations. */
+/* Emits constraint checks. Each gene gets a fast function that returns whether a value is valid,
+   and tables from which libdol builds the full list of violations. */
 #include "emit/c/c.h"
 
 #include <string.h>
@@ -55,8 +55,8 @@ void c_declare_checkers(Cg *g, CUnit *u, CText *o)
     }
 }
 
-/* Returns the number of functions that must be called to check a constraint: one for each conjunct,
-   or just c->holds if the constraint is not split into conjuncts. */
+/* Returns how many functions must be called to check the constraint `c`. That is one per conjunct,
+   or 1 (c->holds) if the constraint has not been split into conjuncts. */
 static uint32_t conditions(const HConstraint *c)
 {
     return c->conjuncts.len ? c->conjuncts.len : 1;
@@ -138,8 +138,9 @@ static void part_of_table(CText *o, const char *table, uint32_t first, uint32_t 
     out_u64(&o->out, count);
 }
 
-/* Writes an adapter around `f`, a function that computes a Bool operand of a violation report. `f`
- * returns its result, but dol_Shown needs a getter that stores the result through a pointer. */
+/* Writes an adapter for `f`, which computes a Bool value shown in a violation report. `f` returns
+   its result directly, whereas dol_Shown expects a getter that stores the result through a
+   pointer. */
 static void bool_getter(Cg *g, CUnit *u, CText *o, HFunc *f)
 {
     const char *name = c_func(g, u, f);
@@ -196,8 +197,8 @@ static void shown_row(Cg *g, CUnit *u, CText *o, const HType *t, HFunc *f, const
     c_code(o, "),\n");
 }
 
-/* Writes the dol_Shown table of a type: the operands that violation reports display, for all
-   conjuncts of all its constraints in order. */
+/* Writes the dol_Shown table of a type, which lists the values to display in violation reports. The
+   rows are ordered by constraint, and then by conjunct. */
 static void shown_rows(Cg *g, CUnit *u, CText *o, const HType *t)
 {
     CText rows = {0};

@@ -1,4 +1,5 @@
-/* Function values: the struct with their captures, and the code object that they point to. */
+/* Emits closures. Each has a struct that holds its captured values, and a dol_Code object that its
+   function values point to. */
 #include "emit/c/c.h"
 
 #include <string.h>

@@ -184,8 +184,8 @@ void c_define_const(Cg *g, CUnit *u, CText *o, HConst *c)
     c_code(o, c->owner ? "static " : "");
     c_printf(o, "const %s %s = ", c_type(g, u, c->type), g->consts[c->id]);
     c_add(o, &text);
-    /* Omit the blank line after a field's default value, so that it stays next to the field table
-     * that uses it. */
+    /* If the constant is a field's default value, omit the blank line after it, so that it stays
+       next to the field table that uses it. */
     c_code(o, c->owner ? ";\n" : ";\n\n");
     c_free(&text);
 }

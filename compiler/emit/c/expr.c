@@ -254,8 +254,8 @@ static void arguments(Fn *fn, HExpr *const *args, uint32_t n, const bool *refs)
     }
 }
 
-/* Writes a call of an incremental aggregate (sum, min, all …) as a call into libdol, which applies
-   the function to slices of the list and combines the results. */
+/* Writes a call to an incremental aggregate function (sum, min, all …). The call goes through
+   libdol, which applies the function to slices of the list and combines the results. */
 static void call_in_parts(Fn *fn, const HExpr *e)
 {
     static const char *const names[] = {
@@ -525,7 +525,8 @@ static void arithmetic(Fn *fn, const HExpr *e, int level)
     c_printf(fn->o, ", %s)", c_place(fn->g, e->span));
 }
 
-static bool is_plain(const Fn *fn, const HType *t) /* whether C's operators can compare it */
+/* whether C's comparison operators work on type `t` */
+static bool is_plain(const Fn *fn, const HType *t)
 {
     return t->kind <= HT_F64 || (t->kind == HT_VARIANT && c_info(fn->g, t)->is_enum);
 }

@@ -1,4 +1,4 @@
-/* A function: its signature, its parameters, and the code around its body. */
+/* Emits a function: its signature, parameters, prologue and epilogue. */
 #include "emit/c/c.h"
 
 #include "hir/order.h"
@@ -25,9 +25,8 @@ static const char *param_name(Cg *g, const HLocal *l)
     return c_stem_is(name, "self") ? arena_printf(g->arena, "%s_", name) : name;
 }
 
-/* Whether the function stores its result through a pointer parameter. This is true of the functions
-   that libdol calls back (getters for violation reports, incremental aggregates), unless they
-   return Bool. */
+/* Whether `f` returns its result through a pointer parameter. This applies to libdol's callbacks
+   (getters for violation reports, and incremental aggregates) whose result type is not Bool. */
 bool c_gives_by_pointer(const HFunc *f)
 {
     return (f->kind == HF_CONSTRAINT || hir_works_in_parts(f)) && f->result->kind != HT_BOOL;
@@ -64,9 +63,9 @@ static bool is_small(const HFunc *f)
 
 /* ---- signatures ---- */
 
-/* Writes the signature of `f`, followed by `tail`. `inner` selects the static function that
-   contains the body of a wrapped function. `locals` has the C names of the variables, or is NULL
-   for a prototype. */
+/* Writes the signature of `f`, followed by `tail`. If `f` has a wrapper, `inner` selects the static
+   function that holds the real body instead of the wrapper. `locals` holds the C names of the
+   variables, or is NULL for a prototype. */
 static void signature(Cg *g, CUnit *u, CText *o, HFunc *f, bool inner, const char *const *locals,
                       const char *tail)
 {

@@ -1,4 +1,5 @@
-/* Host functions of a module: the table that the host fills in, and one C function for each. */
+/* Emits the host functions of a module: a table of function pointers that the host fills in, and a
+   C stub for each entry. */
 #include "emit/c/c.h"
 
 #include <string.h>

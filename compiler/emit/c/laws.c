@@ -9,7 +9,8 @@ const char *c_laws(Cg *g, CUnit *u, const HSystem *s)
 {
     const CType *c = c_info(g, s->state);
     if (c->unit == NO_UNIT)
-        c_desc(g, u, s->state); /* the table of a generic instance is written with its descriptor */
+        /* for a generic instance, the dol_Laws table is emitted along with the type descriptor */
+        c_desc(g, u, s->state);
     else if (c->unit != u->id)
         u->includes[c->unit] = true;
     return c_derived(g, c->name, "laws");
@@ -46,9 +47,9 @@ static void emit_holds(Cg *g, CUnit *u, CText *o, const HSystem *s, const HLaw *
     c_code(o, "};\n");
 }
 
-/* Writes a table of the state fields that a law reads, and returns its name. libdol uses the table
- * to check the law only for the values that a call has changed. Returns the string "NULL" if the
- * law must always be checked for all values. */
+/* Writes a table of the state fields that a law reads, and returns the table's name. After a method
+   call, libdol uses the table to recheck the law only on values that changed. Returns the string
+   "NULL" if the law must always be checked in full. */
 static const char *emit_reads(Cg *g, CText *o, const HSystem *s, const HLaw *l, const char *name)
 {
     HLawReads reads = {0};

@@ -50,8 +50,8 @@ static const char *upper_case(Cg *g, const char *name)
     return upper;
 }
 
-/* Names each unit's include guard after its C name in upper case. If two modules differ only in
- * case, the guard of the later one keeps its original case, so that the guards differ. */
+/* Sets each unit's include guard to its C name in upper case. If two module names differ only in
+   case, the second guard is not upper-cased, which keeps the guards distinct. */
 static void name_guards(Cg *g)
 {
     Map seen = {0};
@@ -208,8 +208,8 @@ static void measure(Cg *g, HType *t)
     default: set_extent(c, (Extent){scalar_size(t->kind), scalar_size(t->kind), 1, false}); return;
     }
     /* Genes, systems and enumerations with payloads are always passed by pointer, even if they are
-     * small. Adding a field to such a type then does not change the signatures of public
-     * functions. */
+       small. That way, adding a field to such a type does not change the signatures of public
+       functions. */
     bool grows = t->kind == HT_RECORD ? t->origin == HR_GENE || t->origin == HR_SYSTEM
                                       : t->kind == HT_VARIANT && t->variant_origin == HV_ENUM;
     c->by_pointer = !c->is_enum && (grows || c->words > 2);

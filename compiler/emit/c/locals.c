@@ -41,7 +41,7 @@ static void study_stmt(void *user, const HStmt *s)
         mark(user, s->set.place, LOCAL_CHANGED);
 }
 
-/* Modifying an alias also modifies the place that it refers to. */
+/* If `s` declares an alias that is modified, marks the aliased variable as modified too. */
 static void study_alias(void *user, const HStmt *s)
 {
     Fn *fn = user;
@@ -65,7 +65,7 @@ static bool name_is_used(const Fn *fn, const char *name, uint32_t before)
     return false;
 }
 
-/* Whether a variable of this name would hide a function of the C library or a type of stdint. */
+/* Whether a variable with this name would shadow a C library function or a type from <stdint.h>. */
 static bool hides(const char *name)
 {
     static const char *const names[] = {

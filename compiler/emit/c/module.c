@@ -87,8 +87,8 @@ static bool is_condition(const Cg *g, const CUnit *u, const HFunc *f)
     return f->kind == HF_CONSTRAINT && c_info(g, f->locals.data[0]->type)->unit == u->id;
 }
 
-/* Writes the private functions in u->todo from index *done on, including any that are added
-   meanwhile. */
+/* Writes the private functions queued in u->todo, starting at index *done. Functions that are
+   queued while this runs are written too. */
 static void write_private(Cg *g, CUnit *u, Parts *p, uint32_t *done)
 {
     while (*done < u->todo.len) {
@@ -148,8 +148,9 @@ static void write_closures(Cg *g, CUnit *u, Parts *p, uint32_t *done)
     }
 }
 
-/* Writes a forward declaration and a definition for each descriptor of a generic instance that the
-   unit needs. `done`, indexed by type id, records which have already been written. */
+/* For each generic instance whose descriptor the unit needs, writes a forward declaration and a
+   definition of the descriptor. `done`, indexed by type id, records which descriptors have already
+   been written. */
 static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
@@ -171,9 +172,10 @@ static void write_instances(Cg *g, CUnit *u, Parts *p, bool *done)
     }
 }
 
-/* Writes the private functions, closures, operations and descriptors that the code so far refers
-   to, and repeats until nothing is missing. For example, a function may need the descriptor of a
-   generic instance, which in turn needs the functions of its constraints. */
+/* Writes the private functions, closures, operations and descriptors that the generated code refers
+   to. These can have dependencies of their own, so it repeats until nothing is missing. For
+   example, a function may need the descriptor of a generic instance, which in turn needs the
+   functions of its constraints. */
 static void write_needed(Cg *g, CUnit *u, Parts *p)
 {
     uint32_t functions = 0, closures = 0, ops = 0;
@@ -233,10 +235,10 @@ static void write_part(Cg *g, CUnit *u, Parts *p, Section s, Writer *write)
     add_slice(g, p, s);
 }
 
-/* Pragmas for the top of each generated .c file. They precede the #include lines so that they also
-   apply to inline functions, because gcc inlines only functions that were compiled with the same
-   options. Warnings about tautological comparisons are disabled, because such comparisons come from
-   the user's DOL source. */
+/* Pragmas for the top of each generated .c file. They come before the #include lines so that they
+   also apply to inline functions in the headers; gcc does not inline a function that was compiled
+   with different options. They also disable warnings about tautological comparisons, which come
+   from the user's DOL source. */
 static const char rules[] = "/* These settings give floats the same bits on every machine. */\n"
                             "#if defined __clang__\n"
                             "#pragma STDC FP_CONTRACT OFF\n"

@@ -1,11 +1,11 @@
-/* Names of C entities. They follow from the DOL names: dots become '_', and instances append their
-   type arguments. */
+/* Derives C names from DOL names. Dots become '_', and a generic instance gets its type arguments
+   appended to its name. */
 #include "emit/c/c.h"
 
 #include <string.h>
 
-/* Reserved words, sorted: keywords of C11, C23 and C++20, and macros of the standard headers that
-   generated files include or that compilers predefine. */
+/* Reserved words, sorted. They are the keywords of C11, C23 and C++20, the macros that compilers
+   predefine, and the macros of the standard headers that generated files include. */
 static const char *const reserved[] = {
     "BIG_ENDIAN",
     "BYTE_ORDER",
@@ -264,7 +264,7 @@ static bool word_char(char c)
     return (unsigned char)((u | 32) - 'a') < 26 || (unsigned char)(u - '0') < 10 || u == '_';
 }
 
-/* Writes a word. Bytes that C does not allow in names become _xHH. */
+/* Writes part of a C identifier. Bytes that C does not allow in identifiers are escaped as _xHH. */
 static void add_plain(Out *o, const char *s, size_t n)
 {
     for (size_t i = 0, plain; i < n; i += plain) {
@@ -283,8 +283,8 @@ static const char *keep(Cg *g, Out *o)
     return kept;
 }
 
-/* Whether the name consists only of C identifier characters and the character `also`, so that
-   nothing needs escaping. This is true of nearly all names. */
+/* Whether `name` needs no escaping, which is true of nearly all names. The allowed characters are
+   those of C identifiers, plus the character `also`. */
 static bool is_plain(const char *name, char also)
 {
     for (const char *p = name; *p; p++)
@@ -356,8 +356,8 @@ static const char *const scalar_names[HT_COUNT] = {
     [HT_F64] = "double",    [HT_STRING] = "dol_String", [HT_FUN] = "dol_Fun",
 };
 
-/* Writes one component of a qualified name. In a type argument, a scalar type is written with its
-   DOL name, so "u64" becomes "UInt64". */
+/* Writes one component of a qualified name. If it is inside a type argument (`argument`), a scalar
+   type's HIR keyword is replaced by its DOL name, so "u64" becomes "UInt64". */
 static void add_word(Out *o, const char *s, size_t n, bool argument)
 {
     for (int k = 0; argument && k < HT_COUNT; k++) {
@@ -508,8 +508,8 @@ static void claim_fields(Cg *g, const char *owner, const HField *fields, uint32_
     c_claim_members(g, owner, names, n, at);
 }
 
-/* Reserves the C name "owner_what" for a generated helper, unless it is taken. A function or
- * constant that would later get the same name has a '_' appended instead; see own_name. */
+/* Reserves the C name "<owner>_<what>" for a generated helper, unless the name is already taken. If
+   a function or constant later asks for the same name, own_name appends '_' to it. */
 static void claim_added(Cg *g, const char *owner, const char *what)
 {
     Sym s = sym(g, join(g, owner, what));
@@ -517,7 +517,7 @@ static void claim_added(Cg *g, const char *owner, const char *what)
         claim(g, &g->by_name, s, NULL, (Span){0, 0});
 }
 
-/* Reserves all generated names of types and modules. */
+/* Reserves the C names of all helpers that are generated for types and modules. */
 static void claim_all_added(Cg *g)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
@@ -720,8 +720,8 @@ static const char *short_name(Cg *g, const HHost *h)
     return c_word(g, dot ? dot + 1 : h->name);
 }
 
-/* Whether `name` clashes with another member of the host table that contains `h`. That includes
-   `user`, the first member of every host table. */
+/* Whether `name` clashes with another member of the host table that contains `h`. Every host table
+   has a member called `user`, so that name always clashes. */
 static bool is_ambiguous(Cg *g, const HHost *h, const char *name)
 {
     for (uint32_t i = 0; i < g->hp->hosts.len; i++) {

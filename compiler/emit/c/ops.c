@@ -61,9 +61,11 @@ typedef struct Writer {
     const COp *op;
 } Writer;
 
-/* Writes a code template, replacing these placeholders with C names: %T the type, %E its element or
-   value type, %R its stored item (the entry type for a map, otherwise %E), %K its key type, %O the
-   type op->other, %D the type's descriptor, %I the element type's descriptor. */
+/* Writes the code template `text`, replacing placeholders with C names.
+
+   %T is the type, and %D is its descriptor. %E is the element or value type, and %I is the element
+   type's descriptor. %K is the key type. %R is the type of a stored item: the entry type for a map,
+   otherwise the same as %E. %O is the type op->other. */
 static void write(const Writer *w, const char *text)
 {
     while (*(text = c_code_before_percent(w->o, text))) {
@@ -84,7 +86,8 @@ static void write(const Writer *w, const char *text)
     }
 }
 
-/* Writes the head of the function. `result` ends with a space or a '*'. */
+/* Writes the signature of the operation's function. `result` is the C return type, and must end
+   with a space or '*'. */
 static void open_op(const Writer *w, const char *result, const char *params)
 {
     c_code(w->o, "\nstatic inline ");

@@ -52,8 +52,8 @@ static const char *tag_of(const HType *t)
     return t->variant_origin == HV_OPTION ? "some" : t->variant_origin == HV_RESULT ? "ok" : "tag";
 }
 
-/* Begins a statement. For a variant, guards it with an `if` that tests whether *pointer has the
-   case `c`. */
+/* Begins a generated statement. For a variant type, first writes an `if`, so that the statement
+   runs only when *pointer holds the case `c`. */
 static void begin_statement(const Case *c, const char *pointer)
 {
     const HType *t = c->type;
@@ -69,9 +69,9 @@ static void begin_statement(const Case *c, const char *pointer)
     c_code(c->o, "        ");
 }
 
-/* Starts the next term of a statement `return a && b …`, and increments *terms. Before the first
- * term it writes `return`, guarded by a test that *pointer has this case. Before later terms it
- * writes `&&`. */
+/* Writes what precedes the next operand of `return a && b …`, and increments *terms. For the first
+   operand that is `return`, inside an `if` that tests whether *pointer holds the case `c`. For
+   later operands it is `&&`. */
 static void begin_term(const Case *c, const char *pointer, uint32_t *terms)
 {
     if ((*terms)++) {

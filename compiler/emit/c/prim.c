@@ -55,9 +55,9 @@ static void wrapping(Fn *fn, const HExpr *e, const char *name, const char *op, i
         typed_call(fn, e, name, 0);
         return;
     }
-    /* Cast the left operand of a 64-bit operation to uint64_t unless it is a place. A small
-       constant, or a conditional between small constants, has a 32-bit type in C and would wrap too
-       early. */
+    /* In a 64-bit operation, cast the left operand to uint64_t. Otherwise a small constant, or a
+       conditional between small constants, would have a 32-bit type in C and wrap too early. An
+       lvalue already has the right type and needs no cast. */
     bool wide = k == HT_U32 || hir_is_place(arg(e, 0));
     c_code(fn->o, level > mine ? "(" : "");
     c_code(fn->o, wide ? "" : "(uint64_t)");
@@ -153,7 +153,7 @@ static void checked(Fn *fn, const HExpr *e, COpKind kind)
     c_code(fn->o, ")");
 }
 
-/* Writes a key of a map or an element of a set, given by its index. */
+/* Writes an expression that reads the map key or set element at a given index. */
 static void item_at(Fn *fn, const HExpr *e, int level)
 {
     bool key = e->prim.op == HP_MAP_KEY_AT, parens = !key && level > P_UNARY;

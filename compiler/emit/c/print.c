@@ -1,6 +1,6 @@
 /* The pretty-printer for C code. As code is appended, the printer marks the possible break points
-   in the current line. If the finished line is too long, it is laid out again from those marks: a
-   bracketed group that does not fit is broken open, and its items fill the following lines. */
+   in the current line. If the finished line is too long, it is wrapped at those marks. A bracketed
+   group that does not fit is split across lines, with as many items on each line as fit. */
 #include "emit/c/c.h"
 
 #include <assert.h>
@@ -141,9 +141,8 @@ static int lowest_level(const Layout *l, uint32_t i, uint32_t end)
 
 static void fill(Layout *l, Part p, size_t indent, size_t after);
 
-/* If the text up to offset `stop` contains " = " and does not fit on the current line, writes the
-   left side of the assignment and starts a new line. Returns the offset of the first byte that has
-   not been written. */
+/* Breaks the line after " = " if the text up to offset `stop` is an assignment that does not fit.
+   Returns the offset of the first byte that remains to be written. */
 static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t indent)
 {
     uint32_t i = find(l, p->first, p->end, C_ASSIGN);
@@ -155,17 +154,17 @@ static size_t break_behind_equals(Layout *l, const Part *p, size_t stop, size_t 
     return l->marks[i].at;
 }
 
-/* Returns the width from offset `from` to the first possible line break, which is the first mark of
- * `p`. If `p` has no marks, returns the width to the end of `p`, plus `after` columns for the text
- * that follows. */
+/* Returns the width of the unbreakable text that starts at offset `from`. That text ends at the
+   first mark of `p`. If `p` has no marks, it runs to the end of `p`, and the `after` columns that
+   follow `p` are added. */
 static size_t bound(const Layout *l, const Part *p, size_t from, size_t after)
 {
     return p->first < p->end ? columns(l, from, l->marks[p->first].at)
                              : columns(l, from, p->to) + after;
 }
 
-/* Returns the column at which the lines in a group begin. `after` is the number of columns that
-   follow the last item. */
+/* Returns the indentation for the continuation lines of a bracketed group. `after` is the width of
+   the text that follows the group's last item. */
 static size_t inner_indent(const Layout *l, const CMark *open, Part items, size_t indent,
                            size_t after)
 {
@@ -218,7 +217,8 @@ static void open_groups(Layout *l, Part p, size_t indent, size_t after)
    line as fit. `after` is the number of columns to leave free on the last line. */
 static void fill(Layout *l, Part p, size_t indent, size_t after)
 {
-    bool first = true, broken = false; /* broken: the previous piece took several lines */
+    /* `broken` is true if the previous piece was wrapped over several lines */
+    bool first = true, broken = false;
     int level = lowest_level(l, p.first, p.end);
     while (p.from < p.to) {
         uint32_t i = piece_end(l, p.first, p.end, level);
@@ -268,9 +268,9 @@ static void break_line(CText *o)
 
 /* ---- lines ---- */
 
-/* Decides how to adjust blank lines before appending a line to `text`; `next` is the line's first
- * character. Returns 1 if a blank line must be inserted because `text` ends with a function, -1 if
- * the new line is a redundant blank line that must be dropped, and otherwise 0. */
+/* Decides whether to add or drop a blank line before a new line is appended to `text`. `next` is
+   the first character of the new line. Returns 1 to insert a blank line (after a function), -1 to
+   drop the new line (a redundant blank line), or 0 for no change. */
 static int missing_blank(const char *text, size_t len, char next)
 {
     if (next == '\n')
@@ -305,7 +305,8 @@ static const bool special[256] = {
     [')'] = true,  ['['] = true, [']'] = true,  ['{'] = true, ['}'] = true,
 };
 
-/* Writes the special character at s, and returns the position after what was written. */
+/* Writes the punctuation character at `s`, such as a bracket or comma. Returns a pointer to the
+   rest of the string. */
 static const char *punctuation(CText *o, const char *s)
 {
     if (*s == '\n') {

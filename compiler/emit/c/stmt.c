@@ -185,8 +185,8 @@ static void negated(Fn *fn, const HExpr *cond)
     c_expr(fn, cond, P_UNARY);
 }
 
-/* If the loop reclaims memory between iterations, declares the dol_Loop variable that lists the
-   values that must survive. */
+/* If the loop reclaims memory between iterations, declares its dol_Loop variable. That variable
+   lists the values that must not be freed. */
 static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
 {
     if (!s->reuse)
@@ -204,8 +204,8 @@ static void declare_reuse(Fn *fn, const HStmt *s, uint32_t label)
     c_code(fn->o, ");\n");
 }
 
-/* Closes the header of a C loop. If the loop reclaims memory, the header first gets the text
- * `before` and a call of dol_again, so that dol_again runs after each iteration. */
+/* Writes the `)` that ends the header of a C loop. If the loop reclaims memory, first writes
+   `before` and a call to dol_again, which then runs after each iteration. */
 static void end_of_head(Fn *fn, const HStmt *s, uint32_t label, const char *before)
 {
     if (s->reuse)

@@ -1,8 +1,8 @@
-/* Emits traits as vtables: a struct of function pointers for each trait, and a constant of that
-   type for each system that implements the trait. The struct is derived from the methods of those
-   systems. Like a generic instance, it belongs to no module, so each header that needs it defines
-   it inside an include guard. A trait whose methods use Self other than as the receiver has no
-   vtable. */
+/* Emits traits as vtables. Each trait becomes a struct of function pointers, and each system that
+   implements the trait gets a constant of that struct type. The struct's members are derived from
+   the methods of the implementing systems. The struct belongs to no module, so every header that
+   needs it defines it inside an include guard. A trait has no vtable if its methods use Self
+   anywhere except as the receiver. */
 #include "emit/c/c.h"
 
 #include <string.h>

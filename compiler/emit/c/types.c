@@ -10,7 +10,8 @@ static const char *type_name(const Cg *g, const HType *t)
     return c_info(g, t)->name;
 }
 
-/* Writes the signature of a function value as a comment, because dol_Fun does not show it. */
+/* If `t` is a function type, writes its signature as a C comment. All function values have the C
+   type dol_Fun, which does not show the signature. */
 static void fun_note(Cg *g, CText *o, const HType *t)
 {
     if (t->kind != HT_FUN)
@@ -63,8 +64,9 @@ static void define_enum(Cg *g, CText *o, const HType *t, const char *name)
         c_printf(o, "    %s%s\n", c_case(g, t, i), i + 1 < t->cases.len ? "," : "");
     }
     c_printf(o, "} %s;\n", name);
-    /* A macro, because compilers warn about an extra enumerator in every exhaustive switch, and
-       about comparisons between different enums. */
+    /* Define the number of cases as a macro instead of an enumerator. As an extra enumerator in
+       this enum, it would cause a warning in every exhaustive switch. In a separate enum, it would
+       cause warnings about comparing different enums. */
     c_printf(o, "#define %s %u\n", c_derived(g, type_name(g, t), "case_count"), t->cases.len);
 }
 
@@ -125,8 +127,8 @@ static void define_container(Cg *g, CText *o, const HType *t)
                  t->kind == HT_SET ? " /* sorted */" : "", type_name(g, t->elem), name);
 }
 
-/* Defines the entry of a map. Its key and value may contain the map, so entries come after all
-   other types. */
+/* Defines the struct for a map's key-value pairs. The key or value type may itself contain the map,
+   so these structs must be emitted after all other types. */
 void c_emit_entry(Cg *g, CText *o, HType *t)
 {
     const char *name = type_name(g, t);
@@ -354,7 +356,7 @@ void c_emit_descriptor(Cg *g, CUnit *u, CText *o, HType *t)
     if (t->constraints.len)
         c_emit_constraint_tables(g, u, o, t);
     const char *storage = c->unit == NO_UNIT ? "static " : "";
-    /* no macro describes a system that has both constraints and laws */
+    /* The descriptor macros do not support a system that has both constraints and laws. */
     bool has_macro = !t->constraints.len || !hir_lawful_state(g->hp, t);
     if (fields && has_macro && t->origin != HR_TUPLE && strcmp(kind_name(g, t), "RECORD") == 0) {
         record_descriptor(g, u, o, t, storage);

@@ -65,8 +65,8 @@ static void add_part(LPass *p, char kind, uint32_t offset, uint32_t bytes, uint3
     p->parts[p->n++] = (LPart){kind, (uint8_t)offset, (uint8_t)bytes, (uint8_t)align, 64};
 }
 
-/* Splits a value into words. Each takes an integer register, except that on x86-64 a word that
-   contains only floats takes an SSE register. */
+/* Splits a value into machine words. Each word is passed in an integer register, except on x86-64,
+   where a word that contains only floats is passed in an SSE register. */
 static void by_words(const LGen *g, LPass *p, const Leaves *l, const Layout *lay)
 {
     for (uint32_t at = 0; at < lay->size; at += WORD) {
@@ -76,8 +76,8 @@ static void by_words(const LGen *g, LPass *p, const Leaves *l, const Layout *lay
     }
 }
 
-/* AArch64: whether the value is a homogeneous floating-point aggregate, with up to four floats of
-   one type. Each is passed in its own register. */
+/* AArch64: whether the value is a homogeneous floating-point aggregate, that is, up to four floats
+   of the same type. Each float is then passed in its own register. */
 static bool only_floats(const Leaves *l)
 {
     for (uint32_t i = 0; i < l->n; i++)
@@ -86,8 +86,8 @@ static bool only_floats(const Leaves *l)
     return l->n && !l->many && !l->overlaps;
 }
 
-/* RISC-V: whether the value has one or two scalars, at least one of them a float. They are then
-   passed like separate arguments. */
+/* RISC-V: whether the value consists of one or two scalars, at least one of which is a float. The
+   scalars of such a value are passed as if they were separate arguments. */
 static bool like_scalars(const Leaves *l)
 {
     bool floats = false;

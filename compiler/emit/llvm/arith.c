@@ -71,7 +71,7 @@ static void trap_one_if(LFunc *f, LVal cond, HTrap kind, Span at, HTypeKind k, L
 
 /* ---- integers ---- */
 
-typedef struct Exact { /* a wrapped result and its overflow flag */
+typedef struct Exact { /* the result of wrapping arithmetic, and whether it overflowed */
     LVal value, overflow;
 } Exact;
 
@@ -94,7 +94,8 @@ static LVal checked(LFunc *f, const char *op, HTypeKind k, LVal a, LVal b, Span 
     return r.value;
 }
 
-/* Emits a test of whether a / b overflows, which happens only for the minimum divided by -1. */
+/* Emits a test for overflow in a / b. Overflow occurs only when the type's minimum value is divided
+   by -1. */
 static LVal quotient_overflows(LFunc *f, HTypeKind k, LVal a, LVal b)
 {
     const char *t = ll_scalar_type(k);
@@ -112,7 +113,8 @@ static LVal divide(LFunc *f, HTypeKind k, LVal a, LVal b, bool rem, Span at)
         trap_two_if(f, quotient_overflows(f, k, a, b), HTRAP_OVERFLOW, at, k, a, b);
         return ll_emit(f, "sdiv %s %s, %s", t, a, b);
     }
-    /* x % -1 is 0, but `srem` is undefined if the quotient overflows, so divide by 1 instead. */
+    /* `srem` is undefined for the minimum value and a divisor of -1. Replace a divisor of -1 with
+       1; the remainder is 0 either way. */
     LVal minus = ll_emit(f, "icmp eq %s %s, -1", t, b);
     LVal by = ll_emit(f, "select i1 %s, %s 1, %s %s", minus, t, t, b);
     return ll_emit(f, "srem %s %s, %s", t, a, by);
@@ -163,7 +165,8 @@ LVal ll_compare(LFunc *f, HBinary op, HTypeKind k, LVal a, LVal b)
     return ll_emit(f, "%ccmp %s %s %s, %s", is_float(k) ? 'f' : 'i', name, ll_scalar_type(k), a, b);
 }
 
-/* Compares two values in memory, for equality or by the total order that map keys use. */
+/* Compares two values in memory, either for equality or for order. Ordering uses the same total
+   order as map keys. */
 static LVal compare_in_memory(LFunc *f, HExpr *e)
 {
     HProgram *p = f->g->hp;
@@ -189,9 +192,9 @@ static LVal compare_in_memory(LFunc *f, HExpr *e)
     return ll_compare(f, e->binary.op, HT_I32, r, "0");
 }
 
-/* Emits a comparison. Scalars are compared inline, and other values by libdol. A record that wraps
- * one float also goes to libdol for <, <=, > and >=, because records follow libdol's total order
- * (NaN last) instead of IEEE 754. */
+/* Emits a comparison. Scalars are compared inline, and other values by calling libdol. The
+   exception is a record that wraps a single float: <, <=, > and >= call libdol, because records
+   follow libdol's total order (NaN last) instead of IEEE 754. */
 static LVal compare(LFunc *f, HExpr *e)
 {
     HType *t = e->binary.left->type;
@@ -242,7 +245,8 @@ LVal ll_binary(LFunc *f, HExpr *e)
 
 /* ---- conversions (`as`) ---- */
 
-/* Emits a trap unless `v`, a value of kind `from` extended to 64 bits, fits kind `to`. */
+/* Emits a range check that traps if `v` does not fit in the integer kind `to`. `v` has kind `from`
+   and has already been extended to 64 bits. */
 static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
 {
     uint32_t bits = width(to) - is_signed(to);
@@ -256,7 +260,7 @@ static void check_fits(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at)
     } else if (is_signed(from) && is_signed(to)) {
         LVal shifted = ll_emit(f, "add i64 %s, %llu", v, (unsigned long long)max_value + 1);
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", shifted, (unsigned long long)max_value * 2 + 1);
-    } else { /* an unsigned comparison also rejects negative values, which look very large */
+    } else { /* negative values look huge as unsigned, so one comparison rejects them too */
         max_value = is_signed(from) && max_value > INT64_MAX ? INT64_MAX : max_value;
         bad = ll_emit(f, "icmp ugt i64 %s, %llu", v, (unsigned long long)max_value);
     }
@@ -295,8 +299,8 @@ static LVal float_to_int(LFunc *f, HTypeKind from, HTypeKind to, LVal v, Span at
     const HType *f64 = hir_type(g->hp, HT_F64);
     uint32_t bits = width(to) - is_signed(to);
     double power = 2.0 * (double)(UINT64_C(1) << (bits - 1));
-    /* For i64, -power - 1 rounds to -2^63, which is in range, so the test below uses >= instead of
-       >. */
+    /* The lower bound `low` is normally exclusive. For i64, however, -power - 1 rounds to -2^63,
+       which is a valid value, so the test below uses >= instead of >. */
     double low = is_signed(to) ? -power - 1 : -1;
     uint64_t below, above;
     memcpy(&below, &low, sizeof below);

@@ -1,5 +1,5 @@
-/* Constraint checking. Each gene gets one function that tests whether a value and its parts are
-   valid, and one that lists the violations. */
+/* Emits constraint checks. Each gene gets two functions: one tests whether a value and its parts
+   are valid, and the other lists the violations. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -35,7 +35,7 @@ LVal ll_valid(LFunc *f, HType *t, LVal at)
                : ll_call_runtime(&c, "dol_valid");
 }
 
-/* Emits an early `return false` that is taken unless `cond` holds. */
+/* Emits `if (!cond) return false`. */
 static void require(LFunc *f, LVal cond)
 {
     uint32_t bad = ll_label(f), good = ll_label(f);
@@ -55,8 +55,8 @@ static void require_constraint(LFunc *f, const HConstraint *c, LVal value)
     }
 }
 
-/* Defines the function that validates a value of type `t`. It checks the fields first, because a
-   record's constraints may assume that they are valid. */
+/* Defines the function that validates a value of type `t`. The function checks the fields first,
+   because a record's constraints may assume that its fields are valid. */
 void ll_checker(LGen *g, HType *t)
 {
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "valid")),
@@ -82,8 +82,8 @@ void ll_checker(LGen *g, HType *t)
 
 static void define_violations(LGen *g, HType *t)
 {
-    /* The result is a list, but the string type can stand for it here, because the calling
-       convention returns both in the same way. */
+    /* The result is really a list. Using the string type here is equivalent, because the calling
+       convention returns strings and lists in the same way. */
     const HType *list = hir_type(g->hp, HT_STRING);
     LFunc f = ll_open(g, "", arena_printf(g->arena, "@%s", named(g, t, "violations")), list);
     LVal value = ll_param(&f, "ptr", "value");

@@ -1,5 +1,5 @@
-/* Constants as static data. Lists have capacity 0, so they are never modified in place. Maps and
-   sets are sorted by key, as libdol requires. */
+/* Emits constants as static data. Lists get capacity 0, which stops libdol from modifying them in
+   place. Maps and sets are sorted by key, as libdol requires. */
 #include "emit/llvm/llvm.h"
 
 #include "hir/order.h"

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-/* Fixed ids of the module-level metadata. Other ids are allocated from M_FIRST. */
+/* The module-level metadata nodes have fixed ids. All other ids are allocated starting at
+   M_FIRST. */
 enum { M_UNIT, M_DWARF, M_VERSION, M_TYPE, M_FIRST };
 
 static uint32_t add(LGen *g, const char *text)
@@ -180,7 +181,8 @@ static uint32_t di_type_of(LGen *g, const HType *t)
     uintptr_t known = (uintptr_t)map_get(&g->di_types, map_key(t));
     if (known)
         return (uint32_t)known;
-    uint32_t number = g->next_metadata++; /* reserved first, because types can be recursive */
+    /* reserve the id before visiting the members, because types can be recursive */
+    uint32_t number = g->next_metadata++;
     map_put(g->arena, &g->di_types, map_key(t), (void *)(uintptr_t)number);
     Out parts = {.arena = g->arena};
     if (t->kind == HT_VARIANT)

@@ -1,5 +1,6 @@
-/* The entry point of JIT-compiled code. The module exports one EmitCode and contains only what that
-   refers to. It counts loop iterations and calls, so that non-terminating code traps. */
+/* Emits the entry point of JIT-compiled code. The LLVM module exports a single EmitCode table and
+   contains only the code reachable from that table. The generated code counts loop iterations and
+   calls, so that an infinite loop traps. */
 #include "emit/llvm/llvm.h"
 
 _Static_assert(HTRAP_STEPS == 18, "helpers.c has this number");
@@ -39,8 +40,9 @@ void ll_entry(LGen *g)
 
 bool ll_entry_fits(const LGen *g)
 {
-    /* Stack limits for JIT-compiled code, each half of the stack that is available. Calls run under
-     * on_large_stack, but libdolc runs checks on an ordinary stack. */
+    /* Stack budgets for JIT-compiled code; each is half of the available stack. Function calls run
+       on the large stack that on_large_stack provides, whereas libdolc runs validity checks on an
+       ordinary stack. */
     enum { CALL_STACK_BYTES = 64 << 20, CHECK_STACK_BYTES = 4 << 20 };
     const EmitEntry *e = g->options->entry;
     uint64_t depth = g->recursive ? g->hp->session->limits.eval_depth : 1;

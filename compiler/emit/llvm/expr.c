@@ -1,5 +1,5 @@
-/* Expressions. A scalar evaluates to an operand; any other value is stored at an address that the
-   caller provides. */
+/* Translates expressions. A scalar evaluates to an IR operand; any other value is stored at an
+   address that the caller provides. */
 #include "emit/llvm/llvm.h"
 
 #include <math.h>

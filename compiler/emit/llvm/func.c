@@ -317,8 +317,9 @@ static void take_params(LFunc *f)
     }
 }
 
-/* Adds the parameters of a constraint or reduction that libdol calls generically: a pointer to the
-   value and, unless the result is a Bool, a pointer to the result. */
+/* Adds the parameters of a function that libdol calls through untyped pointers (a constraint or an
+   aggregate). The first is a pointer to the value. If the result is not a Bool, a pointer to the
+   result follows. */
 static void take_untyped(LFunc *f)
 {
     HTypeKind k = ll_kind(f->g, f->fn->locals.data[0]->type);
@@ -330,13 +331,13 @@ static void take_untyped(LFunc *f)
 
 /* ---- prologue and epilogue: call depth, rollback, laws ---- */
 
-/* Sizes of dol_Mark and dol_LawFrame in bytes. They are upper bounds on i386. */
+/* Sizes of dol_Mark and dol_LawFrame in bytes. On i386 these sizes are only upper bounds. */
 enum { MARK_SIZE = 32, LAW_FRAME_SIZE = 32 };
 
 typedef struct Prologue {
     const HSystem *lawful;
     LVal laws, mark;
-    LVal *before; /* per REF parameter, a copy of its value on entry, for rollback */
+    LVal *before; /* for rollback: the value on entry of each by-reference parameter */
     bool recursive;
 } Prologue;
 
@@ -363,7 +364,8 @@ static void open_atomic(LFunc *f, Prologue *a)
     }
 }
 
-/* Calls dol_keep or dol_rollback, which take the mark by value. */
+/* Emits a call to `name`, which is dol_keep or dol_rollback. Both take the savepoint (dol_Mark) by
+   value. */
 static void end_mark(LFunc *f, const Prologue *a, const char *name)
 {
     bool copy = f->g->arch == L_X86_64 || f->g->arch == L_I386;

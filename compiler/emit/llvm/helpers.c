@@ -1,9 +1,10 @@
 /* IR versions of the inline functions in libdol's headers (runtime/dol/dol.h, dol_num.h). Each is
-   emitted as an internal function on first use, for the optimiser to inline. The struct types are
-   defined in emit.c.
+   emitted as an internal function on first use, so that the optimiser can inline it. The struct
+   types are defined in emit.c.
 
-   A size_t argument to libdol is passed as `ptr`: every architecture passes both alike, and
-   `inttoptr` converts to the right width. Similarly, a dol_List is passed as its members. */
+   A size_t argument to libdol is passed as `ptr`. This works because every architecture passes the
+   two types in the same way, and `inttoptr` converts to the right width. Similarly, a dol_List is
+   passed as separate arguments, one per member. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -19,7 +20,8 @@ typedef struct Helper {
 
 /* clang-format off */
 static const Helper helpers[] = {
-    /* dol_get: returns the address of item `index` in a flat list, or in a tree (cap == 1). */
+    /* dol_get: returns the address of item `index` of a list. The list is stored either as a flat
+       array or, if cap == 1, as a tree. */
     {"get", "dol_tree_run", TREE_RUN,
      "define internal ptr @dol.get(ptr %list, i64 %index, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -51,9 +53,9 @@ static const Helper helpers[] = {
      "  %item = getelementptr i8, ptr %items, i64 %bytes\n"
      "  ret ptr %item\n"
      "}\n", NULL},
-    /* dol_run_from: finds the contiguous run of items that contains item `from`, and returns a base
-     * address for indexing it. If the run ends before the index stored at `end`, that index is
-     * reduced to the end of the run. */
+    /* dol_run_from: finds the run of contiguous items that contains item `from`. Returns a base
+       address, such that base[i] is item i for every i in the run. Also lowers *end to the end of
+       the run, if the run ends first. */
     {"run", "dol_tree_run", TREE_RUN,
      "define internal ptr @dol.run(ptr %list, i64 %from, ptr %end, i64 %size) #1 {\n"
      "  %cap.at = getelementptr %List, ptr %list, i64 0, i32 2\n"
@@ -97,8 +99,9 @@ static const Helper helpers[] = {
      "  %base = getelementptr i8, ptr %items, i64 %back\n"
      "  ret ptr %base\n"
      "}\n", NULL},
-    /* dol_block_is_fresh: compares the serial number in the block's header with the context's
-       floor. */
+    /* dol_block_is_fresh: whether a memory block is recent enough to be modified in place without
+       an undo record. That is the case if the serial number in its header is at least
+       ctx->floor. */
     {"fresh", NULL, NULL,
      "define internal i1 @dol.fresh(ptr %ctx, ptr %data) #1 {\n"
      "  %serial.at = getelementptr i8, ptr %data, i64 -8\n"
@@ -192,7 +195,8 @@ static const Helper helpers[] = {
      "  call void @dol_trap(ptr %ctx, i32 19, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* For ll_count: charges one step. 18 is DOL_TRAP_STEPS, which entry.c asserts. */
+    /* Used by ll_count: subtracts one step from the step budget. 18 is DOL_TRAP_STEPS, as asserted
+       in entry.c. */
     {"count", "dol_trap", "declare void @dol_trap(ptr, i32, ptr) cold noreturn",
      "define internal void @dol.count(ptr %ctx, ptr %at) #1 {\n"
      "  %left = load i64, ptr @dol.left\n"
@@ -206,8 +210,8 @@ static const Helper helpers[] = {
      "  call void @dol_trap(ptr %ctx, i32 18, ptr %at)\n"
      "  unreachable\n"
      "}\n", NULL},
-    /* Defines two helpers: dol_loop, which unlike the C version returns its result through a
-     * pointer, and dol_again. */
+    /* Defines two helpers, dol_loop and dol_again. Unlike the C version, this dol_loop returns its
+       result through a pointer. */
     {"loop", NULL, NULL,
      "define internal void @dol.loop(ptr %ctx, ptr %loop, ptr %live, $ %count) #1 {\n"
      "  %next.from = getelementptr %Context, ptr %ctx, i64 0, i32 2\n"
@@ -273,8 +277,9 @@ static const Helper helpers[] = {
      "}\n", NULL},
 };
 
-/* dol_min_f64 and its relatives: the result is NaN if an operand is NaN, and -0.0 is less than 0.0.
-   `$` is replaced by the float type, and `#` by the integer type of the same width. */
+/* Template for dol_min_f64 and similar functions. The result is NaN if an operand is NaN, and -0.0
+   is less than 0.0. `$` is replaced by the float type, and `#` by the integer type of the same
+   width. */
 static const char min_text[] =
     "define internal $ @dol.min_$($ %a, $ %b) #1 {\n"
     "  %bits = bitcast $ %b to #\n"
@@ -303,8 +308,9 @@ static const char max_text[] =
     "  ret $ %r\n"
     "}\n";
 
-/* dol_pow_i64 and its relatives, returning the power and an overflow flag instead of trapping. `$`
-   is replaced by the integer type, and `#` by "s" or "u". */
+/* Template for dol_pow_i64 and similar functions. This version returns the power and an overflow
+   flag instead of trapping. `$` is replaced by the integer type, and `#` by "s" (signed) or "u"
+   (unsigned). */
 static const char power_text[] =
     "define internal { $, i1 } @dol.#pow.$($ %a, i64 %n) #0 {\n"
     "entry:\n"

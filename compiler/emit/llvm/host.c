@@ -64,7 +64,8 @@ static void key_args(LCall *c, const HHost *h)
     ll_arg(c, "ptr", ll_location(g, h->span));
 }
 
-/* Validates and deep-copies a result, because the host is not trusted and owns the memory. */
+/* Validates and deep-copies the result of a host function. The host is not trusted, and the
+   result's memory belongs to the host. */
 static void take_result(LFunc *f, const HHost *h, LVal at)
 {
     LGen *g = f->g;

@@ -36,7 +36,8 @@ typedef struct Llvm {
 } Llvm;
 
 /* Loads LLVM and fills in `l`. If the library or a function is missing, returns false and sets *why
-   to a static string or a dlerror message. The library is never unloaded, which would be unsafe. */
+   to a static string or a dlerror message. The library stays loaded, because unloading it is
+   unsafe. */
 bool llvm_load(Llvm *l, const char **why);
 /* Initialises the code generator for an architecture ("X86", "AArch64" or "RISCV"). Returns false
    if the library was built without it. */

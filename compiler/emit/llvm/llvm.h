@@ -37,8 +37,8 @@ typedef struct LGen {
     Out code;         /* IR of function definitions */
     Map known;        /* set of the symbols already declared or defined */
     Map strings;      /* interned string -> name of its constant */
-    /* maps a source offset plus 1 to the name of the string constant that describes that
-       location */
+    /* cache of ll_location: maps (source offset + 1) to the name of the location's string
+       constant */
     Map locations;
     uint32_t next;   /* counter for naming private constants */
     bool large;      /* some function is too large to optimise */
@@ -78,7 +78,7 @@ typedef struct LRegs { /* the number of argument registers that are still free *
     int integers, floats;
 } LRegs;
 LRegs ll_registers(const LGen *g);
-/* Returns the IR type of a parameter that is passed as L_COPY. */
+/* Returns the IR type of a parameter that is copied to the stack (L_COPY). */
 const char *ll_copy_type(const LGen *g, uint32_t size);
 LPass ll_pass(const LGen *g, const HType *t, LRegs *left); /* classifies a by-value argument */
 LPass ll_result(const LGen *g, const HType *t);
@@ -91,7 +91,7 @@ const char *ll_extension(const LGen *g, const HType *t);
 const char *ll_private(LGen *g, const char *what); /* returns a new name for a private constant */
 LVal ll_string(LGen *g, const char *s, size_t n);  /* a NUL-terminated string constant */
 LVal ll_location(LGen *g, Span at);                /* a string constant such as "core.dol:12:5" */
-/* Marks the symbol as known, and returns whether it was unknown before. */
+/* Records `symbol` as declared. Returns true if this is the first call for that symbol. */
 bool ll_is_new(LGen *g, const char *symbol);
 /* Emits the external declaration `text`, unless it has been emitted before. */
 void ll_declare(LGen *g, const char *text);
@@ -126,14 +126,13 @@ typedef struct LJump {
     uint32_t label, break_, continue_;
     const HLocal *counter; /* the variable of a range loop */
     HRuns runs;            /* the lists that the loop reads sequentially */
-    /* for each list in `runs`, the base address used to index the current contiguous block of
-       items */
+    /* for each list in `runs`, the base address of the current run of contiguous items */
     LVal *bases;
 } LJump;
 typedef struct LFunc {
     LGen *g;
     HFunc *fn; /* NULL for a function that the back end synthesises */
-    /* whether callees may be inlined into this function; only for synthesised functions */
+    /* only used if `fn` is NULL: whether callees may be inlined into this function */
     bool inlines;
     Out head, slots, body;
     uint32_t next;   /* number of the next SSA value */
@@ -149,14 +148,15 @@ typedef struct LFunc {
     LHome *homes;      /* where each local is stored, by HLocal.index */
     HExpr **alias_of;  /* by HLocal.index */
     VEC(LSlot) temps;
-    VEC(uint32_t) busy; /* stack of indexes of the `temps` that are in use */
+    VEC(uint32_t) busy; /* the indexes of the `temps` that are in use, as a stack */
     LJump *jumps;
     uint32_t location; /* -g: metadata id of the current source location, or 0 */
     uint32_t scope;    /* -g: metadata id of the function */
 } LFunc;
 
 LFunc ll_open(LGen *g, const char *linkage, const char *name, const HType *result);
-LVal ll_param(LFunc *f, const char *type, const char *name); /* adds a pointer or an integer */
+/* adds a pointer or integer parameter */
+LVal ll_param(LFunc *f, const char *type, const char *name);
 /* Adds a by-value parameter. Returns its value if it is a scalar, otherwise its address. */
 LVal ll_param_value(LFunc *f, const HType *t, const char *name);
 void ll_begin(LFunc *f); /* call after adding the last parameter */
@@ -180,8 +180,8 @@ void ll_jump(LFunc *f, uint32_t label);        /* no-op if the current block is 
 void ll_branch(LFunc *f, LVal cond, uint32_t yes, uint32_t no);
 LVal ll_current_block(LFunc *f); /* returns the current block's name, for a phi */
 void ll_unreachable(LFunc *f);
-/* Starts a block that runs only if `cond` is true, and that must not return. Returns the label to
-   pass to ll_continue_at after emitting that block. */
+/* Starts a basic block that runs only if `cond` is true, such as a trap. Control must never come
+   back from that block. After emitting the block, pass the returned label to ll_continue_at. */
 uint32_t ll_branch_unlikely(LFunc *f, LVal cond);
 void ll_continue_at(LFunc *f, uint32_t label);
 /* allocates a stack slot that, unlike those of ll_temp, is never reused */
@@ -207,15 +207,17 @@ typedef struct LCall {
     LPass pass;
     LVal to; /* destination of a result that is not a scalar */
 } LCall;
-/* These start a call. ll_call passes the context as the first argument; ll_call_plain does not. A
-   result that is not a scalar is stored at `to`, or in a temporary if `to` is NULL. */
+/* Both functions begin building a call. ll_call passes the context as the first argument;
+   ll_call_plain does not. A non-scalar result is stored at `to`, or in a temporary if `to` is
+   NULL. */
 LCall ll_call(LFunc *f, const HType *result, LVal to);
 LCall ll_call_plain(LFunc *f, const HType *result, LVal to);
-void ll_arg(LCall *c, const char *type, LVal v); /* adds a pointer or an integer */
+void ll_arg(LCall *c, const char *type, LVal v); /* adds a pointer or integer argument */
 /* Adds an argument of type `t`. `v` is the value itself if it is a scalar, otherwise its
    address. */
 void ll_arg_value(LCall *c, const HType *t, LVal v);
-/* These emit the call. They return the result's value if it is a scalar, otherwise its address. */
+/* These functions finish building the call and emit it. They return the result's value if it is a
+   scalar, otherwise its address. */
 LVal ll_call_end(LCall *c, LVal callee);
 LVal ll_call_runtime(LCall *c, const char *name);
 /* emits a call to a libdol function that never returns */
@@ -223,8 +225,8 @@ void ll_call_trap(LCall *c, const char *name);
 LVal ll_invoke(LFunc *f, HExpr *e, LVal to); /* emits HX_CALL, HX_CALL_VALUE or HX_CALL_HOST */
 LVal ll_code(LGen *g, HFunc *fn);            /* returns the dol_Code of a closure */
 void ll_closure(LFunc *f, LVal to, HExpr *e);
-/* Convert a scalar to and from the register type that C uses for a struct whose only field is that
- * scalar. */
+/* The C ABI may pass a struct with a single scalar field in a register of a different type than the
+   scalar. These functions convert the scalar to and from that register type. */
 LVal ll_to_register(LFunc *f, HTypeKind k, const LPart *p, LVal v);
 LVal ll_from_register(LFunc *f, HTypeKind k, const LPart *p, LVal v);
 LVal ll_load_part(LFunc *f, LVal from, const LPart *p);
@@ -269,14 +271,15 @@ void ll_copy(LFunc *f, LVal to, LVal from, const HType *t);
 LVal ll_tag(LFunc *f, HExpr *e); /* returns the case index of a variant, as i32 */
 
 /* ---- place.c ---- */
-/* Returns the address of `e`. If `e` is not a place, it is evaluated into a temporary first. */
+/* Returns the address of `e`. If `e` is not an lvalue, it is evaluated into a temporary first. */
 LVal ll_address(LFunc *f, HExpr *e, bool change);
 LVal ll_copied(LFunc *f, HExpr *e);
-/* Returns an address of the value of `e` that a callee cannot modify through an alias. */
+/* Like ll_address, but guarantees that a callee cannot modify the value at the returned address
+   through an alias. */
 LVal ll_own_address(LFunc *f, HExpr *e);
-/* Emits code that finds, in each list of the loop `j`, the contiguous run of items that contains
- * index `from`, and stores the base addresses in j->bases. The code also reduces the u64 at address
- * `stop` to the lowest index at which one of those runs ends. */
+/* For each list that the loop `j` reads, emits code to find the run of contiguous items that
+   contains index `from`. Stores the runs' base addresses in j->bases. `stop` is the address of a
+   u64 loop bound, which the code lowers to the end of whichever run ends first. */
 void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop);
 
 /* ---- arith.c ---- */
@@ -318,7 +321,7 @@ void ll_entry(LGen *g);
 /* Whether the module can be JIT-compiled: its IR must be small enough to compile quickly, and its
  * stack frames must fit on the stack at the maximum call depth. */
 bool ll_entry_fits(const LGen *g);
-void ll_count(LFunc *f, Span at); /* charges one step for an iteration or a call */
+void ll_count(LFunc *f, Span at); /* counts a loop iteration or call against the step budget */
 
 /* ---- object.c ---- */
 /* Loads LLVM and selects the target architecture. On failure, reports it and returns false. */

@@ -9,7 +9,7 @@
 
 static const struct Target {
     LArch arch;
-    const char *prefix;       /* the start of a matching triple */
+    const char *prefix;       /* prefix of the target triples that this entry matches */
     const char *architecture; /* as spelled in the LLVMInitialize* functions */
     const char *cpu, *features;
     const char *layout; /* data layout, which sets the default alignments while the IR is parsed */
@@ -39,8 +39,9 @@ bool ll_choose_target(LGen *g)
         diag_add(diags(g), DIAG_NATIVE_NO_LLVM, (Span){0, 0}, why);
         return false;
     }
-    /* LLVM parses a triple by position. Without normalisation it would not recognise Linux in
-       "i386-linux-gnu", and would not align the stack as C functions there expect. */
+    /* LLVM identifies the components of a triple by their position, so normalise the triple first.
+       Otherwise LLVM would not recognise Linux in "i386-linux-gnu", and would not align the stack
+       as C functions on Linux expect. */
     char *own = g->options->triple ? g->llvm->NormalizeTargetTriple(g->options->triple)
                                    : g->llvm->GetDefaultTargetTriple();
     g->triple = arena_strndup(g->arena, own, strlen(own));

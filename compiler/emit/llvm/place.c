@@ -33,7 +33,7 @@ void ll_open_runs(LFunc *f, LJump *j, LVal from, LVal stop)
 }
 
 /* If `number` is the counter of an enclosing loop that reads `list` sequentially, returns the
-   address of the current item; otherwise returns NULL. */
+   address of list[number] in the loop's current run of items. Otherwise returns NULL. */
 static LVal item_of_run(LFunc *f, const HExpr *list, const HExpr *number, uint32_t size)
 {
     for (const LJump *j = f->jumps; j && number->kind == HX_LOCAL; j = j->outer) {
@@ -143,7 +143,8 @@ LVal ll_address(LFunc *f, HExpr *e, bool change)
     return ll_copied(f, e);
 }
 
-/* Whether the value is in this function's own frame, where no caller can alias it. */
+/* Whether `e` is stored in this function's own stack frame, so that no pointer from a caller can
+   alias it. */
 static bool is_own(const LFunc *f, const HExpr *e)
 {
     switch ((int)e->kind) {

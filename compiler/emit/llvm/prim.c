@@ -25,7 +25,7 @@ static LVal container(LFunc *f, HExpr *e)
     return ll_address(f, arg(e, 0), hir_prim(e->prim.op)->mutates);
 }
 
-/* Emits name([ctx], arguments by value…, [source location]). */
+/* Emits a call of the form `name([ctx], arguments by value…, [source location])`. */
 static LVal plain_call(LFunc *f, HExpr *e, const char *name, int how, LVal to)
 {
     LVal values[3];
@@ -71,7 +71,7 @@ static LVal parse(LFunc *f, HExpr *e, LVal to)
     return option(f, to, ll_call_runtime(&c, "dol_parse"));
 }
 
-/* Emits name(ctx, &type, &value), which returns a string or list. */
+/* Emits a call of the form `name(ctx, &type, &value)`, which returns a string or list. */
 static LVal described(LFunc *f, HExpr *e, const char *name, LVal to)
 {
     LVal at = ll_address(f, arg(e, 0), false);
@@ -153,7 +153,8 @@ static void clear(LFunc *f, HExpr *e)
     ll_call_runtime(&c, "dol_list_clear");
 }
 
-/* Emits name(ctx, list, count or other list, element size). */
+/* Emits a call that grows a list: `name(ctx, list, x, element size)`. `x` is either an element
+   count or another list to append. */
 static void grow(LFunc *f, HExpr *e, const char *name)
 {
     bool number = !ll_in_memory(f->g, arg(e, 1)->type);
@@ -166,7 +167,7 @@ static void grow(LFunc *f, HExpr *e, const char *name)
     ll_call_runtime(&c, name);
 }
 
-/* Emits name(ctx, list, other arguments…, element size, result). */
+/* Emits a call of the form `name(ctx, list, other arguments…, element size, result)`. */
 static LVal by_size(LFunc *f, HExpr *e, const char *name, LVal to)
 {
     LVal values[3] = {ll_address(f, arg(e, 0), false)};
@@ -195,7 +196,7 @@ static LVal sort_keys(LFunc *f, HExpr *e, LVal to)
     return to;
 }
 
-/* Emits name(ctx, &type, addresses of the arguments…, result). */
+/* Emits a call of the form `name(ctx, &type, addresses of the arguments…, result)`. */
 static LVal by_type(LFunc *f, HExpr *e, const char *name, HType *t, LVal to)
 {
     LVal a = ll_address(f, arg(e, 0), false);
@@ -220,8 +221,8 @@ static LVal chars(LFunc *f, HExpr *e, const char *name, LVal to)
     return to;
 }
 
-/* Emits name([ctx], &type, addresses of the arguments…), which returns a scalar. For a map update,
-   `old` is an extra argument that receives the previous value. */
+/* Emits a call of the form `name([ctx], &type, addresses of the arguments…)`, which returns a
+   scalar. For a map update, `old` is an extra argument that receives the previous value. */
 static LVal generic(LFunc *f, HExpr *e, const char *name, int how, HType *t, LVal old)
 {
     bool mutates = hir_prim(e->prim.op)->mutates;

@@ -113,7 +113,8 @@ static void block_stmt(LFunc *f, HStmt *s)
     f->jumps = jump.outer;
 }
 
-/* Emits the body of a range loop for the counter value `i`, ending in the `continue` block. */
+/* Emits the body of a range loop, with `i` as the counter's value. Afterwards the current block is
+   the target of `continue`. */
 static void range_body(LFunc *f, HStmt *s, LVal i, LVal loop)
 {
     const HLocal *l = s->range.local;
@@ -309,8 +310,8 @@ static void check_stmt(LFunc *f, HStmt *s)
         return;
     }
     uint32_t good = ll_branch_unlikely(f, ll_emit(f, "xor i1 %s, true", ll_valid(f, t, at)));
-    /* Pass a copy of a small variable to the trap. Taking the variable's own address would keep
-     * LLVM from holding it in registers. */
+    /* If the value is a small variable, pass a copy of it to the trap function. Taking the address
+       of the variable itself would prevent LLVM from keeping it in registers. */
     if (s->check.value->kind == HX_LOCAL && ll_layout(g, t)->size <= SMALL)
         at = ll_copied(f, s->check.value);
     LCall c = ll_call(f, hir_type(g->hp, HT_UNIT), NULL);
@@ -352,7 +353,7 @@ void ll_block(LFunc *f, const HBlock *b)
         uint32_t temps = ll_temps(f);
         ll_source(f, s->span);
         stmt(f, s);
-        /* keep the temporaries of an alias statement, because the alias may point to one */
+        /* An alias may point to one of its statement's temporaries, so do not release those. */
         if (s->kind != HS_ALIAS)
             ll_temps_end(f, temps);
     }

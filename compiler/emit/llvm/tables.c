@@ -1,5 +1,5 @@
-/* Reflection tables for C code and libdol: functions and their parameters, modules and traits. Also
-   the wrappers through which a host calls the methods of a system. */
+/* Emits the reflection tables that describe functions, parameters, modules and traits to C code and
+   libdol. Also emits the wrappers that a host uses to call the methods of a system. */
 #include "emit/llvm/llvm.h"
 
 #include <string.h>
@@ -14,7 +14,8 @@ static const char *name_of(const LGen *g, const HFunc *fn)
     return g->c.funcs[fn->id].name;
 }
 
-/* Adds the value stored at address `at` as the argument for parameter `l`. */
+/* Adds an argument for parameter `l` to the call. The argument's value is stored at address
+   `at`. */
 static void pass_stored(LCall *c, const HLocal *l, LVal at)
 {
     LGen *g = c->f->g;
@@ -145,7 +146,8 @@ static void define_module(LGen *g, const CUnit *u)
                derived(g, u->cname, "module"), strings[0], strings[1], table, shown.len);
 }
 
-/* Defines a trait's table. Methods take their system by address, so no thunks are needed. */
+/* Defines the vtable with which system `s` implements trait `t`. Methods already take their
+   receiver by address, so no thunks are needed. */
 static void define_trait(void *user, const HSystem *s, const HTrait *t)
 {
     LGen *g = user;

@@ -1,4 +1,5 @@
-/* Assembles the schema document: selects and names the entries of $defs and describes them. */
+/* Assembles the schema document. Decides which types get an entry in $defs, and gives each entry a
+   name and a description. */
 #include "emit/schema/schema.h"
 
 #include <string.h>
@@ -61,9 +62,9 @@ void schema_annotate(Schema *s, const char *keyword, const char *text)
     out_json_string(&s->json, text, strlen(text));
 }
 
-/* Returns the type's documentation followed by a Markdown list of all its constraints, or NULL if
- * it has neither. The schema does not check constraints, so this text is the only place where it
- * mentions them. */
+/* Returns the type's documentation followed by a Markdown list of its constraints, or NULL if the
+   type has neither. The generated schema does not enforce constraints; they appear only in this
+   description. */
 static const char *description(Schema *s, const HType *t)
 {
     Out text = {.arena = s->arena};
@@ -103,7 +104,7 @@ bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files)
     out_str(&s.json, "{\"$schema\":\"https://json-schema.org/draft/2020-12/schema\"");
     schema_annotate(&s, "$comment", unchecked_rules);
     out_str(&s.json, ",\"$defs\":{");
-    /* Writing an entry appends the types that it refers to, so the list grows during the loop. */
+    /* Writing an entry may append further types to s.defined, so the list grows during the loop. */
     for (uint32_t i = 0; i < s.defined.len; i++) {
         out_str(&s.json, i ? "," : "");
         write_entry(&s, s.defined.data[i]);

@@ -1,4 +1,4 @@
-/* Schemas of the scalar types. They follow runtime/dol/read_number.c. */
+/* Writes the schemas of scalar types. They must match what runtime/dol/read_number.c accepts. */
 #include "emit/schema/schema.h"
 
 #include <assert.h>
@@ -17,9 +17,10 @@ static uint64_t maximum_of(const HType *t)
     return UINT64_MAX >> (64 - bits + is_signed(t));
 }
 
-/* Writes a regular expression for the decimal numbers from 0 to `maximum`, with optional leading
-   zeros. Such a number has fewer digits than the maximum, or shares a prefix with the maximum and
-   continues with a smaller digit, or is the maximum. */
+/* Writes a regular expression that matches the decimal numbers from 0 to `maximum`, with optional
+   leading zeros. It has three kinds of alternative. For a maximum of 255, they are: numbers with
+   fewer digits (0 to 99), numbers whose first differing digit is smaller (1xx, 20x to 24x, 250 to
+   254), and 255 itself. */
 static void write_digits_up_to(Out *o, uint64_t maximum)
 {
     char digits[24];
@@ -61,9 +62,9 @@ static void write_integer(Schema *s, const HType *t)
     schema_annotate(s, "description", "Written as a number. A decimal string is also accepted.");
 }
 
-/* Writes the schema of a float type. Its bounds exclude the numbers that round to infinity, because
- * libdol's JSON reader rejects them. For Float32, those start halfway between the largest finite
- * value and 2^128. */
+/* Writes the schema of a float type. Its bounds exclude numbers that would round to infinity,
+   because libdol's JSON reader rejects them. For Float32, the bound is halfway between the largest
+   finite value and 2^128. */
 static void write_float(Schema *s, const HType *t)
 {
     out_printf(&s->json,

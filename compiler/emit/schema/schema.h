@@ -14,8 +14,9 @@ typedef struct Schema {
     Map taken;                  /* set of the names already used in $defs, keyed by their hashes */
 } Schema;
 
-/* Returns the name of the type's entry in $defs, and schedules the entry if it is new. Names are
-   unique and consist of letters, digits and "._-", as OpenAPI 3.1 (section 4.8.7.1) requires. */
+/* Returns the name of the type's entry in $defs. On first use, also queues the entry to be written.
+   Names are unique and consist of letters, digits and "._-", as OpenAPI 3.1 (section 4.8.7.1)
+   requires. */
 const char *schema_define(Schema *s, const HType *t);
 
 /* These functions write the keywords of a schema object without its braces, so that the caller can

@@ -1,11 +1,13 @@
-/* Schemas of records, enumerations and collections. They follow runtime/dol/read.c. */
+/* Writes the schemas of records, enumerations and collections. They must match what
+   runtime/dol/read.c accepts. */
 #include "emit/schema/schema.h"
 
 #include "hir/json_type.h"
 
 #include <string.h>
 
-/* The prelude's records that the reader also accepts as strings (runtime/dol/read_time.c). */
+/* Record types from the prelude that libdol's JSON reader also accepts in string form (see
+   runtime/dol/read_time.c). */
 static const struct {
     const char *type, *pattern, *description;
 } time_strings[] = {
@@ -93,7 +95,8 @@ static void write_record(Schema *s, const HType *t)
         write_gene(s, t);
 }
 
-/* A variant with a payload is an object whose only member has the name of the variant. */
+/* Writes the schema of a variant with a payload. In JSON, such a variant is an object with a single
+   member, named after the variant. */
 static void write_tagged(Schema *s, const HCase *c, bool is_tuple)
 {
     out_str(&s->json, "\"type\":\"object\",\"properties\":{");
@@ -220,8 +223,8 @@ void schema_shape(Schema *s, const HType *t)
     }
 }
 
-/* Whether the type gets its own entry in $defs. Declared types do, and so do numeric types whose
- * schemas are too long to repeat. */
+/* Whether the type gets its own entry in $defs. That is true for declared types, and for numeric
+   types whose schemas are too long to repeat. */
 static bool has_entry(const HType *t)
 {
     if (t->kind == HT_RECORD)

@@ -123,8 +123,8 @@ static WExpr use(WFunc *f, Kept k)
     return k.constant ? wasm_value(f, k.constant) : wasm_get(f, k.local, k.type);
 }
 
-/* Appends code that traps if `cond` is true, by calling the function `name` of
-   runtime/wasm/inline.c with the source location and the `n` values. */
+/* Appends code that traps if `cond` is true. The code calls `name`, a function in
+   runtime/wasm/inline.c, and passes it the source location and the `n` values. */
 static void fail_if(WFunc *f, WSeq *seq, WExpr cond, const char *name, Span at, const WExpr *values,
                     uint32_t n)
 {
@@ -157,7 +157,8 @@ static WExpr finish(WFunc *f, WSeq *seq, WExpr value, BinaryenType t)
     return wasm_seq(f, seq, t);
 }
 
-/* Whether the i64 in `r` does not fit kind k, which has at most 32 bits. */
+/* Returns code that tests whether the i64 in `r` is out of range for the integer kind `k`. `k` has
+   at most 32 bits. */
 static WExpr outside(WFunc *f, Kept r, HTypeKind k)
 {
     uint32_t bits = width(k);
@@ -176,8 +177,8 @@ static HExpr *constant_of(HExpr *e)
     return e->kind == HX_CONST ? e : NULL;
 }
 
-/* Evaluates an operand so that it can be read more than once. A constant, or a variable in a wasm
- * local, needs no copy: evaluating the other operands can change memory, but not wasm locals. */
+/* Evaluates an operand so that it can be read more than once. Constants need no copy. Neither do
+   variables held in wasm locals, because evaluating the other operands can change only memory. */
 static Kept keep_operand(WFunc *f, WSeq *seq, HExpr *e)
 {
     uint32_t home = wasm_home_local(f, e);
@@ -211,8 +212,8 @@ static WExpr wide_add_sub(WFunc *f, HExpr *e, Op op)
     if (!is_signed(k)) {
         bad = op == ADD ? iop(f, LTU, true, use(f, r), use(f, a))
                         : iop(f, LTU, true, use(f, a), use(f, b));
-        /* A signed operation has overflowed if the result's sign is impossible for the operands'
-           signs. */
+        /* Otherwise the operation is signed. It overflowed if the result has the wrong sign, for
+           example if the sum of two positive numbers is negative. */
     } else {
         WExpr x = iop(f, XOR, true, use(f, a), op == ADD ? use(f, r) : use(f, b));
         WExpr y = op == ADD ? iop(f, XOR, true, use(f, b), use(f, r))
@@ -265,8 +266,8 @@ WExpr wasm_mul_div(WFunc *f, HExpr *e)
     return finish(f, &seq, B(f)->If(M(f), small, fast, slow), i64);
 }
 
-/* Computes a checked quotient, or the remainder if `rem` is set. Dividing the minimum signed value
-   by -1 traps, but the remainder of that division is 0. */
+/* Computes a checked quotient, or the remainder if `rem` is set. For the minimum signed value and a
+   divisor of -1, the quotient traps and the remainder is 0. */
 static WExpr int_div(WFunc *f, HExpr *e, bool rem)
 {
     HTypeKind k = e->type->kind;
@@ -332,8 +333,8 @@ WExpr wasm_compare_numbers(WFunc *f, HBinary op, HTypeKind k, WExpr a, WExpr b)
     return iop(f, table[op - HB_EQ][is_signed(k)], is_wide(k), a, b);
 }
 
-/* Translates a comparison of two values by calling libdol. == and != use structural equality; the
-   other operators use the total order of map keys. */
+/* Compares two values in memory by calling libdol. == and != use structural equality. The other
+   operators use the same total order as map keys. */
 static WExpr compare_in_memory(WFunc *f, HExpr *e)
 {
     WGen *g = f->g;
@@ -357,8 +358,8 @@ static WExpr compare_in_memory(WFunc *f, HExpr *e)
     return wasm_compare_numbers(f, e->binary.op, HT_I32, order, wasm_i32(g, 0));
 }
 
-/* Translates a comparison. Numbers are compared inline, except that ordering a record that wraps a
-   float goes through libdol, because records use the total order in which NaN comes last. */
+/* Translates a comparison. Numbers are compared inline. For a record that wraps a float, <, <=, >
+   and >= call libdol instead, because records use a total order in which NaN comes last. */
 static WExpr compare(WFunc *f, HExpr *e)
 {
     HType *t = e->binary.left->type;
@@ -447,8 +448,8 @@ static WExpr int_to_int(WFunc *f, HExpr *e, HTypeKind from, HTypeKind to)
                          use(f, r), wasm_site(f->g, e->span)),
                       B(f)->TypeInt32());
     if (!is_wide(to)) {
-        /* Reject a UInt64 of 2^63 or more first: the signed range check would take it for a
-           negative number. */
+        /* Reject a UInt64 of 2^63 or more first, because the signed range check would misread it as
+           a negative number. */
         if (is_wide(from) && !s && is_signed(to))
             fail_cast_if(f, &seq, negative, source, e->span, r);
         fail_cast_if(f, &seq, outside(f, r, to), source, e->span, r);

@@ -8,9 +8,9 @@
 #define B(f) ((f)->g->b)
 #define M(f) ((f)->g->module)
 
-/* Appends the code for the call's arguments to `out`. An argument of type unit is not passed, so
- * its code is appended to `before` and runs first. The reordering is safe, because at most one
- * operand has side effects (hir.h). */
+/* Appends the code for the call's arguments to `out`. Arguments of type unit are not passed, so
+   their code is appended to `before` instead and runs ahead of the others. This reordering is safe,
+   because at most one operand has side effects (see hir.h). */
 static void arguments(WFunc *f, HExpr *const *args, uint32_t n, const bool *refs, WSeq *before,
                       WSeq *out)
 {

@@ -14,10 +14,9 @@ static bool has_function(const HType *t)
 
 static const char *check_function(WGen *g, HType *t);
 
-/* Returns the argument that a generated validation function passes when it checks a part of its
- * value. If `number` is set, the whole value is a number in wasm local 0 and is itself the
- * argument. Otherwise local 0 has the value's address, and the argument is the part of type `t` at
- * `offset`. */
+/* In a generated validation function, returns the argument for checking one part of the value. The
+   part has type `t` and is at `offset` from the address in wasm local 0. If `number` is set, local
+   0 instead holds the whole value as a number, and that number is the argument. */
 static WExpr argument(WFunc *f, const HType *t, uint32_t offset, bool number)
 {
     if (number)
@@ -41,8 +40,8 @@ static void and_then(WGen *g, WExpr *all, WExpr one)
     *all = *all ? g->b->If(g->module, *all, one, wasm_i32(g, 0)) : one;
 }
 
-/* Extends the conjunction *all with a call for each conjunct of the constraint `c`. If `c` has no
-   conjuncts, its `holds` function is called instead. */
+/* Appends the check of constraint `c` to the conjunction *all. The check is one call per conjunct,
+   or a single call to c->holds if the constraint has not been split into conjuncts. */
 static void constraint_of(WFunc *f, const HType *t, const HConstraint *c, WExpr *all)
 {
     WGen *g = f->g;
@@ -53,8 +52,9 @@ static void constraint_of(WFunc *f, const HType *t, const HConstraint *c, WExpr 
     }
 }
 
-/* Returns the name of the validation function for record type `t`, generating it on first use. It
-   checks the fields first, because the record's constraints may assume that they are valid. */
+/* Returns the name of the validation function for record type `t`, generating the function on first
+   use. The function checks the fields first, because the record's constraints may assume that its
+   fields are valid. */
 static const char *check_function(WGen *g, HType *t)
 {
     const char *name = map_get(&g->checks, map_key(t));
@@ -134,7 +134,7 @@ static uint32_t shown_rows(WGen *g, const HConjunct *c)
         HFunc *fn = c->values.data[i];
         uint32_t label = wasm_text(g, c->labels.data[i], strlen(c->labels.data[i]));
         uint32_t type = wasm_descriptor(g, fn->result);
-        /* a getter of a field needs no function: libdol reads the field by its offset */
+        /* a plain field getter is not emitted, because libdol can read the field by its offset */
         bool member = fn->is_getter;
         uint32_t words[] = {label, type, member ? 0 : wasm_untyped_slot(g, fn, true),
                             member ? layout_getter(&g->layouts, fn) : 0};

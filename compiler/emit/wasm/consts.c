@@ -1,5 +1,5 @@
-/* Constants as static data. Lists have cap 0 and are never changed. Maps and sets are sorted by
-   their keys, as libdol requires. */
+/* Emits constants as static data. Lists get capacity 0, which stops libdol from modifying them in
+   place. Maps and sets are sorted by key, as libdol requires. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/order.h"

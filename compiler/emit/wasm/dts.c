@@ -185,8 +185,8 @@ static void type(WGen *g, Out *o, const HType *t)
     out_str(o, "never"); /* functions cannot leave the module */
 }
 
-/* Writes "name: ", or "name?: " if the member may be left out: it has a default, or is an Option or
-   unit. */
+/* Writes "name: " for a required member, or "name?: " for an optional one. A member is optional if
+   it has a default value, or if its type is an Option or unit. */
 static void member_name(Out *o, const HField *f)
 {
     bool option = f->type->kind == HT_VARIANT && f->type->variant_origin == HV_OPTION;
@@ -316,8 +316,9 @@ static int by_name(const void *a, const void *b)
     return strcmp((*(const HFunc *const *)a)->name, (*(const HFunc *const *)b)->name);
 }
 
-/* Declares the functions fs[lo, hi) as nested objects, one level for each component of their dotted
-   names. The functions are sorted by name, and their names share the first `at` bytes. */
+/* Declares the functions fs[lo, hi) as nested TypeScript objects, so that `a.b.f` becomes member
+   `f` of object `b` in object `a`. The functions must be sorted by name, and their names must share
+   the first `at` bytes. */
 static void tree(WGen *g, Out *o, const Funcs *fs, uint32_t lo, uint32_t hi, size_t at,
                  unsigned indent)
 {

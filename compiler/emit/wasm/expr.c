@@ -151,7 +151,8 @@ WExpr wasm_tag(WFunc *f, HExpr *e)
     WExpr tag = b->Load(M(f), size, false, 0, size, b->TypeInt32(), wasm_address(f, e, false));
     if (t->variant_origin != HV_RESULT)
         return tag;
-    /* A Result stores an `ok` flag instead of a tag. Ok is case 0, so negate the flag. */
+    /* A Result stores an `ok` flag instead of a case index. Ok is case 0, so the index is the
+       negated flag. */
     return b->Unary(M(f), b->EqZInt32(), tag);
 }
 
@@ -276,8 +277,8 @@ static void store_variant(WFunc *f, WDest to, HExpr *e, WSeq *seq)
              b->Store(M(f), size, to.offset, size, wasm_get32(f, to.local), tag, b->TypeInt32()));
 }
 
-/* Returns the capacity for a list of `len` elements. A capacity of 1 is not allowed, because that
-   value (DOL_TREE) marks a tree. */
+/* Returns the capacity to use for a list of `len` elements. The result is never 1, because a
+   capacity of 1 (DOL_TREE) marks a list that is stored as a tree. */
 static uint32_t room_for(uint32_t len)
 {
     return len == 1 ? 2 : len;

@@ -1,4 +1,5 @@
-/* Functions: parameters, the frame on the shadow stack, and the code around the body. */
+/* Emits a function: its parameters, its frame on the shadow stack, its prologue and its
+   epilogue. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -45,8 +46,8 @@ static bool returns_in_memory(const WGen *g, const HFunc *fn)
     return wasm_in_memory(g, fn->result);
 }
 
-/* Returns the index of the first declared parameter. A closure's captures come before it; they are
- * passed together, as the address of one record. */
+/* Returns the index of the first declared parameter. In a closure, the declared parameters follow
+   the captured variables, which are passed together as the address of one record. */
 static uint32_t first_param(const HFunc *fn)
 {
     return fn->kind == HF_CLOSURE ? fn->ncaptures : 0;
@@ -96,8 +97,9 @@ static void mark_aliases(void *user, HBlock *b)
     }
 }
 
-/* The maximum number of wasm locals for variables; further variables go in the frame. An engine's
-   compile time grows with the number of locals times the number of branches. */
+/* The maximum number of variables stored in wasm locals; any others are stored in the stack frame.
+   The limit exists because a wasm engine's compile time grows with the number of locals times the
+   number of branches. */
 enum { VARIABLES = 1000 };
 
 static void place_variable(WFunc *f, const HLocal *l, bool addressed)

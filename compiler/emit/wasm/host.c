@@ -11,8 +11,8 @@ static const char *short_name(const HHost *h)
     return dot ? dot + 1 : h->name;
 }
 
-/* Returns the key under which the host functions of h's module are registered with
-   dol_context_set_host: the address of the module's name. */
+/* Returns the key that identifies the module of `h` in calls to dol_context_set_host. The key is
+   the address of the module's name string. */
 static uint32_t key_of(WGen *g, const HHost *h)
 {
     return wasm_text(g, h->module, strlen(h->module));
@@ -39,9 +39,9 @@ static const char *import(WGen *g, const HHost *h)
     return name;
 }
 
-/* Appends a value to `args` in the form that the imported function expects. The value is in the
- * wasm local `local` if it is a number and `in_memory` is false. Otherwise it is in memory, at the
- * address in that local plus `offset`. */
+/* Appends a value to `args` in the form that the imported function expects. If the value is a
+   number and `in_memory` is false, the wasm local `local` holds the value itself. Otherwise `local`
+   holds an address, and the value is at that address plus `offset`. */
 static void pass(WFunc *f, const HType *t, uint32_t local, uint32_t offset, bool in_memory,
                  WSeq *args)
 {

@@ -86,9 +86,9 @@ static WExpr slot_address(WFunc *f, uint32_t offset)
     return wasm_add(f->g, wasm_get32(f, f->fp), offset);
 }
 
-/* Fills the array at frame offset `args` with pointers to the export's arguments, from parameter
-   `first` on, as dol_invoke expects. Numbers are first stored in the frame to give them an
-   address. */
+/* Builds the argument array that dol_invoke expects, at frame offset `args`. The array holds a
+   pointer to each argument of the exported function, starting at parameter `first`. A number has no
+   address, so it is first stored in the frame. */
 static void take_params(WFunc *f, const HFunc *fn, uint32_t first, uint32_t args, WSeq *seq)
 {
     WGen *g = f->g;
@@ -211,8 +211,9 @@ static void export_rows(WGen *g, const char *name, uint32_t rows, uint32_t n)
     b->AddGlobalExport(g->module, name, name);
 }
 
-/* Exports dol_hosts, a table of dol_Function descriptors for the host functions that the program
-   calls. In place of the function pointer, each has a flag that says whether it is an effect. */
+/* Exports dol_hosts, a table with one dol_Function descriptor for each host function that the
+   program calls. In these descriptors, the function pointer member holds a flag instead: whether
+   the host function is an effect. */
 static void export_hosts(WGen *g)
 {
     uint32_t n = g->imports.len, rows = wasm_data_space(g, (size_t)n * FUNCTION_SIZE, 4);
@@ -261,8 +262,8 @@ void wasm_exports(WGen *g)
                {"dol_flat", "dol_wasm_flat"},
                {"dol_snapshot", "dol_wasm_snapshot"},
                {"dol_restore", "dol_wasm_restore"}};
-    /* All exports in `own` but the last two are always added. The last two are added only if the
-       program has a system. */
+    /* The first ALWAYS entries of `own` are exported from every module. The last two, dol_snapshot
+       and dol_restore, are exported only if the program has a system. */
     enum { ALWAYS = sizeof own / sizeof *own - 2 };
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)

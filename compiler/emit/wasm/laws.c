@@ -1,4 +1,5 @@
-/* Laws of systems: a table for each system (dol_Laws), and the code around its methods. */
+/* Generates a table of laws (dol_Laws) for each system, and the code that checks those laws when a
+   method of the system runs. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/order.h"

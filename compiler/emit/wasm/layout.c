@@ -1,4 +1,4 @@
-/* The types that values have as WebAssembly locals and parameters. */
+/* Maps DOL types to the WebAssembly types used for locals and parameters. */
 #include "emit/wasm/wasm.h"
 
 BinaryenType wasm_number_type(const WGen *g, HTypeKind k)

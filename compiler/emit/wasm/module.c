@@ -128,7 +128,8 @@ bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
         wasm_add_table(&g);
         wasm_add_data(&g);
         wasm_sections(&g);
-        /* An export wrapper can exceed the engines' limits too, so check `unsupported` again. */
+        /* Check `unsupported` again, because an export wrapper can also exceed the limits of
+           WebAssembly engines. */
         ok = g.unsupported == 0 && write_module(&g, files);
     }
     ok = ok && write_beside(&g, files);

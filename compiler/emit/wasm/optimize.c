@@ -1,6 +1,6 @@
-/* Optimises the module with Binaryen. When optimising for size, it runs Binaryen's default
- * pipeline. When optimising for speed, it runs inlining and then one round of selected passes,
- * because further rounds take longer and produce the same code. */
+/* Optimises the module with Binaryen. Size optimisation uses Binaryen's default pipeline. Speed
+   optimisation runs inlining and then a single round of selected passes; more rounds would take
+   longer without changing the code. */
 #include "emit/wasm/wasm.h"
 
 #include "hir/walk.h"
@@ -26,8 +26,8 @@ static const char *const one_round[] = {"dce",
                                         "optimize-instructions",
                                         "vacuum",
                                         "duplicate-function-elimination"};
-/* The passes to run if the module has a very large function. Their time is less than quadratic in a
- * function's size. (Most of them are still quadratic in its nesting depth.) */
+/* The passes to run if the module has a very large function. These passes take less than quadratic
+   time in the size of a function, although most are still quadratic in its nesting depth. */
 static const char *const large[] = {REMOVE,
                                     "dce",
                                     "remove-unused-brs",

@@ -1,5 +1,5 @@
-/* Writes the loader and package.json, and finds the types that the companion files of a module
-   describe. */
+/* Writes the JavaScript loader and package.json. Also finds the types visible to the host, which
+   the files generated alongside the module (such as the .d.ts and .wit files) describe. */
 #include "emit/wasm/wasm.h"
 
 #include "emit/wasm/loader_text.h"

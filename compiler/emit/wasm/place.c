@@ -41,7 +41,9 @@ static WExpr item_of(WFunc *f, uint32_t list, uint32_t index, uint32_t size)
 {
     WGen *g = f->g;
     const Binaryen *b = g->b;
-    enum { CAP = 8, TREE = 1 }; /* offset of `cap` in dol_List, and its value for a tree */
+    /* CAP is the offset of dol_List.cap. That member equals TREE if the list is stored as a
+       tree. */
+    enum { CAP = 8, TREE = 1 };
     WExpr far[] = {wasm_get32(f, list), wasm_get(f, index, b->TypeInt64()), wasm_i32(g, size)};
     WExpr is_tree = b->Binary(g->module, b->EqInt32(), wasm_load32(g, wasm_get32(f, list), CAP),
                               wasm_i32(g, TREE));
@@ -146,7 +148,8 @@ static WExpr payload(WFunc *f, HExpr *e, bool change)
 
 WExpr wasm_address(WFunc *f, HExpr *e, bool change)
 {
-    switch ((int)e->kind) { /* the cast silences -Wswitch; other kinds are copied to the frame */
+    /* The cast silences -Wswitch. Expressions of any other kind are evaluated into the frame. */
+    switch ((int)e->kind) {
     case HX_LOCAL: return local_address(f, e);
     case HX_FIELD:
         if (wasm_home_local(f, e) != UINT32_MAX)
@@ -170,8 +173,8 @@ WExpr wasm_address(WFunc *f, HExpr *e, bool change)
     return wasm_copied(f, e);
 }
 
-/* Whether `e` is certainly not stored inside a collection: it is a temporary or (part of) one of
-   the function's own variables, and is not reached through a pointer. */
+/* Returns true if `e` cannot be stored inside a collection. That is the case for a temporary, and
+   for a local variable (or a part of one) that is not accessed through a pointer. */
 static bool is_own(const WFunc *f, const HExpr *e)
 {
     switch ((int)e->kind) {

@@ -35,9 +35,9 @@ static void add(WFunc *f, WSeq *args, WExpr v)
     vec_push(f->g->arena, args, v);
 }
 
-/* Calls the libdol function `name` with the primitive's arguments by value. They are preceded by
-   the result address if `to` is set and by the context if `how` has CALL_CONTEXT, and followed by
-   the source location if `how` has CALL_PLACE. */
+/* Calls the libdol function `name`, passing the primitive's arguments by value. The full argument
+   list is: the result address (if `to` is set), the context (if `how` has CALL_CONTEXT), the
+   primitive's arguments, and the source location (if `how` has CALL_PLACE). */
 static WExpr plain_call(WFunc *f, HExpr *e, const char *name, int how, const WDest *to)
 {
     WGen *g = f->g;
@@ -131,8 +131,8 @@ static WExpr difference(WFunc *f, HExpr *e)
     return number_call(f, e, "abs_diff", is_signed ? CALL_CONTEXT | CALL_PLACE : 0);
 }
 
-/* Builds an Option at `to` by storing the result of `call` as its `some` flag. `call` itself writes
-   the payload. */
+/* Builds an Option at `to`. `call` writes the payload, and its return value becomes the Option's
+   `some` flag. */
 static WExpr option(WFunc *f, WDest to, WExpr call)
 {
     return B(f)->Store(M(f), 1, to.offset, 1, wasm_get32(f, to.local), call, i32(f));
@@ -293,7 +293,8 @@ static WExpr sort_keys(WFunc *f, HExpr *e, WDest to)
               wasm_desc(g, arg(e, 1)->type->elem), keys, wasm_dest(f, to));
 }
 
-/* Calls name(ctx, descriptor of the element type, list, to). */
+/* Calls the libdol list function `name`, passing the context, the descriptor of the element type,
+   the list, and the result address `to`. */
 static WExpr by_element(WFunc *f, HExpr *e, const char *name, WDest to)
 {
     WExpr list = container(f, e);
@@ -351,7 +352,8 @@ static WExpr chars(WFunc *f, HExpr *e, const char *name, WDest to)
 static WExpr prim_number(WFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
-    switch ((int)e->prim.op) { /* the cast silences -Wswitch; prim_memory has the other cases */
+    /* The cast silences -Wswitch. prim_memory handles the primitives whose result is in memory. */
+    switch ((int)e->prim.op) {
     case HP_SQRT:
     case HP_FLOOR:
     case HP_CEIL:
@@ -393,7 +395,8 @@ static WExpr prim_number(WFunc *f, HExpr *e)
 
 static WExpr prim_memory(WFunc *f, HExpr *e, WDest to)
 {
-    switch ((int)e->prim.op) { /* the cast silences -Wswitch; prim_number has the other cases */
+    /* The cast silences -Wswitch. prim_number handles the primitives whose result is a number. */
+    switch ((int)e->prim.op) {
     case HP_CHK_ADD: return checked(f, e, "add", to);
     case HP_CHK_SUB: return checked(f, e, "sub", to);
     case HP_CHK_MUL: return checked(f, e, "mul", to);
@@ -419,8 +422,8 @@ static WExpr prim_memory(WFunc *f, HExpr *e, WDest to)
     }
 }
 
-/* Removes the element at an index from a list. The element is stored at `to` or, if `to` is NULL
-   because it is a number or unit, becomes the value of the returned expression. */
+/* Removes the element at a given index from a list, and stores the element at `to`. If the element
+   is a number or unit, `to` is NULL and the returned expression evaluates to the element. */
 static WExpr remove_value(WFunc *f, HExpr *e, const WDest *to)
 {
     if (to)

@@ -53,7 +53,7 @@ static void drop_others(void *user, HBlock *b)
 
 typedef struct Placing {
     Returns *returns;
-    bool taken; /* a variable that is in scope already occupies the result buffer */
+    bool taken; /* whether a variable in scope already occupies the result buffer */
 } Placing;
 
 static void place(void *user, HBlock *b)

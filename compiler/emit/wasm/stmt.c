@@ -54,8 +54,9 @@ static void count_root(void *user, HExpr **e)
         *root = NULL;
 }
 
-/* Whether `value` can be evaluated directly into `place`, without a temporary. It can if `place` is
-   one of the function's own variables, has no alias, and is not read by `value`. */
+/* Whether `value` can be evaluated directly into the assignment target `place`, without a
+   temporary. This requires the target to be a local variable that has no alias and that `value`
+   does not read. */
 static bool is_independent(const WFunc *f, HExpr *place, HExpr *value)
 {
     if (place->kind != HX_LOCAL || !has_own_home(f, place->local))
@@ -110,7 +111,8 @@ static WExpr expr_stmt(WFunc *f, HExpr *e)
 
 enum { LIVE_SIZE = 8, LOOP_SIZE = 24 }; /* sizes of dol_Live and dol_Loop in bytes */
 
-/* The code that lets a loop reclaim memory. The loop's dol_Loop is in the frame. */
+/* The generated code with which a loop reclaims memory between iterations. Its run-time state, a
+   dol_Loop, is stored in the frame. */
 typedef struct Reuse {
     WExpr begin, again; /* `begin` runs before the loop, and `again` in each iteration */
 } Reuse;
@@ -436,8 +438,9 @@ static WExpr check_stmt(WFunc *f, HStmt *s)
                   wasm_address(f, e, false), wasm_address(f, s->check.parts, false),
                   wasm_site(g, s->span));
     WSeq seq = {0};
-    /* Both the check and the trap need the value. Unless it is a place, which can be read twice,
-       evaluate it once and refer to it through a temporary alias. */
+    /* The value is needed twice: for the check, and for the trap if the check fails. An lvalue can
+       simply be read twice. Any other expression is evaluated once and then accessed through a
+       temporary alias. */
     uint32_t at = wasm_temp(f, g->b->TypeInt32());
     bool again = hir_is_place(e);
     if (!again)

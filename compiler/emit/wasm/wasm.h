@@ -46,7 +46,7 @@ typedef struct WGen {
     Map laws;        /* HSystem -> address of its dol_Laws */
     Map imports;     /* HHost -> name of the wrapper that calls the import */
     uint32_t unsupported; /* number of functions that cannot be translated */
-    Map files;            /* -g: SourceFile -> its index + 1 in the source map */
+    Map files;            /* with -g, maps a SourceFile to its index in the source map, plus 1 */
     Map objects;          /* name of a global variable of libdol -> its address */
 } WGen;
 
@@ -86,17 +86,18 @@ typedef struct WFunc {
     uint32_t nparams;       /* wasm parameters */
     bool sret;              /* parameter 0 is the address for the result */
     WHome *homes;           /* where each variable lives, by HLocal.index */
-    HExpr **alias_of;       /* the place that each alias refers to, by HLocal.index */
+    HExpr **alias_of;       /* the lvalue that each alias refers to, indexed by HLocal.index */
     uint32_t fp;            /* wasm local with the address of the frame */
     WTemps temps;
     uint32_t most;                         /* peak size of the frame, in bytes */
     VEC(uint32_t) pool[WASM_NUMBER_TYPES]; /* locals for temporaries, by type */
     uint32_t next_label;
-    uint32_t result;  /* the wasm local for the result, if the result is a number */
+    uint32_t result;  /* the wasm local that holds the return value, if that value is a number */
     VEC(WMark) marks; /* -g: source locations of expressions */
 } WFunc;
 
-typedef struct WDest { /* the address in wasm local `local`, plus `offset` */
+/* A destination in memory. Its address is the value of the wasm local `local` plus `offset`. */
+typedef struct WDest {
     uint32_t local, offset;
 } WDest;
 
@@ -207,13 +208,13 @@ WExpr wasm_load(WFunc *f, const HType *t, WExpr address, uint32_t offset);
 WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset, WExpr value);
 /* Copies `size` bytes from one address to another. Each address is evaluated once. */
 WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size);
-WExpr wasm_tag(WFunc *f, HExpr *e); /* index of the case of a variant */
+WExpr wasm_tag(WFunc *f, HExpr *e); /* returns the tag (case index) of the variant `e` */
 WExpr wasm_dest(WFunc *f, WDest to);
 
 /* ---- place.c ---- */
-/* Returns the address of `e`. If `e` has no address, it is first evaluated into a frame slot. If
-   `change` is set, the address is for writing: lists on the path to it are copied or logged as
-   needed. */
+/* Returns the address of `e`. If `e` has no address, it is first evaluated into a frame slot. Set
+   `change` if the caller will write to the address: the lists that contain `e` are then copied or
+   logged as needed. */
 WExpr wasm_address(WFunc *f, HExpr *e, bool change);
 /* Copies a value into the frame, and returns the address of the copy. */
 WExpr wasm_copied(WFunc *f, HExpr *e);
@@ -250,13 +251,14 @@ WExpr wasm_prim(WFunc *f, HExpr *e, const WDest *to); /* `to` is as for wasm_cal
    its index in the function table. The adapter takes the context and the address of the argument.
    With `to_memory` it also takes an address for the result; otherwise it returns a Bool. */
 uint32_t wasm_untyped_slot(WGen *g, const HFunc *fn, bool to_memory);
-WExpr wasm_valid(WFunc *f, HExpr *e); /* returns an i32: whether `e` satisfies its constraints */
+/* returns an i32 that is true if `e` satisfies its constraints */
+WExpr wasm_valid(WFunc *f, HExpr *e);
 /* Emits the dol_Constraint array of type `t` and returns its address. */
 uint32_t wasm_constraints(WGen *g, HType *t);
 
 /* ---- laws.c: law checks in functions that change or create a system ---- */
 typedef struct WLaws {
-    const HSystem *system; /* NULL if no laws are checked */
+    const HSystem *system; /* the system whose laws are checked, or NULL */
     uint32_t frame;        /* offset of the method's dol_LawFrame in the frame */
 } WLaws;
 uint32_t wasm_laws(WGen *g, const HSystem *s); /* returns the address of the system's dol_Laws */

@@ -58,8 +58,9 @@ static bool is_written(const Wit *w, const HType *t)
     return w->names[t->id] && !wasm_is_state(w->g->hp, t);
 }
 
-/* Returns a unique name and adds it to `taken`: `name`, with the suffix `what` appended as often as
-   needed. Different names can collide in kebab case, as `Rise` and `rise` do. */
+/* Makes `name` unique by appending the suffix `what` as often as needed, adds the result to
+   `taken`, and returns it. This is needed because different names, such as `Rise` and `rise`, can
+   collide in kebab case. */
 static const char *claim(WGen *g, Map *taken, const char *name, const char *what)
 {
     for (;; name = arena_printf(g->arena, "%s-%s", name, what)) {
@@ -257,7 +258,7 @@ static void hosts(Wit *w)
 
 /* ---- named types ----------------------------------------------------------------------------- */
 
-/* Whether `t` is or contains a recursive type. `seen` has the depth-first search state of each
+/* Whether `t` is or contains a recursive type. `seen` holds the depth-first search state of each
    type: 0 for unvisited, 1 for in progress, and 2 for finished. */
 static bool holds_itself(uint8_t *seen, const HType *t)
 {
@@ -276,8 +277,8 @@ static bool holds_itself(uint8_t *seen, const HType *t)
     return found;
 }
 
-/* Reports an error for each recursive type, which WIT cannot express; mutually recursive types get
-   one error together. Returns true if there are none. */
+/* Reports an error for each recursive type, because WIT cannot express recursion. A group of
+   mutually recursive types gets a single error. Returns true if no type is recursive. */
 static bool none_holds_itself(const Wit *w)
 {
     HProgram *p = w->g->hp;

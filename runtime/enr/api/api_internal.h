@@ -23,8 +23,9 @@ void api_get_metrics(http_Request *request, void *user);
 /* ---- responses ---- */
 
 void api_respond_ok(http_Request *request);
-/* Defers the response. Returns the `user` argument for a function of payments.c, whose result then
-   becomes the response. The pointer is freed with the request. */
+/* Defers the response to `request`. Pass the returned pointer as the `user` argument of a function
+   in payments.c; the response is sent when that function reports its result. The pointer is freed
+   with the request. */
 void *api_defer(node_Api *api, http_Request *request);
 /* Responds with status "unknown" to all deferred requests. */
 void api_abandon_deferred(node_Api *api);

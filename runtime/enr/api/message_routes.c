@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-/* A separate signature domain, so that data signed for a local program can never pass as one of the
-   node's own messages. */
+/* Messages of local programs are signed in their own signature domain, so that they cannot be
+   mistaken for the node's own messages. */
 static const char signature_domain[] = "enr: program";
 
 static void post_sign(http_Request *request, void *user)

@@ -64,7 +64,8 @@ void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult resu
     if (dol_call(node->api->ctx, NULL, convert_result, &call))
         http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
     else
-        /* abort instead of sending an error, which would suggest that nothing was paid */
+        /* Abort the connection. An error response would suggest to the client that nothing was
+           paid. */
         http_abort(request);
     dol_context_reset(node->api->ctx);
 }

@@ -1,6 +1,7 @@
-/* enr up --kill: kills and restarts nodes at random times, including in the middle of a write. All
- * other nodes pay the last node, so its gain shows which payments were made. The gain must include
- * every confirmed payment, and may also include payments whose result is unknown. */
+/* enr up --kill: kills and restarts nodes at random times, including in the middle of a write.
+   Meanwhile all other nodes pay the last node, so the increase in its balance shows which payments
+   were made. The increase must include every confirmed payment, and may also include payments whose
+   result is unknown. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 
@@ -14,7 +15,7 @@ enum {
     MAX_KILL_INTERVAL_US = 1500000, /* between two kills */
     /* short, because killed nodes are not restarted while a payment is pending */
     PAYMENT_TIMEOUT_S = 1,
-    CONVERGENCE_TIMEOUT_S = 40 /* for the replicas to agree at the end */
+    CONVERGENCE_TIMEOUT_S = 40 /* how long to wait at the end for the replicas to agree */
 };
 
 static volatile sig_atomic_t victim; /* the process to be killed next, or 0 */

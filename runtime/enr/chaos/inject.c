@@ -18,9 +18,10 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SLOW_STOPPED_MS = 100,         /* SlowNode: time stopped per REAL_PERIOD_MS */
-    BUSY_STOPPED_MS = 40,          /* SpikeCpu: time stopped per REAL_PERIOD_MS */
-    HEADROOM_BYTES = 1 << 20,      /* what a memory-limited process may still allocate */
+    SLOW_STOPPED_MS = 100, /* SlowNode: time stopped per REAL_PERIOD_MS */
+    BUSY_STOPPED_MS = 40,  /* SpikeCpu: time stopped per REAL_PERIOD_MS */
+    /* bytes that a process may still allocate after its memory is limited */
+    HEADROOM_BYTES = 1 << 20,
     BANDWIDTH_BYTES_PER_S = 30000, /* of a saturated link */
     QUEUE_BYTES =
         BANDWIDTH_BYTES_PER_S / 2, /* a saturated link drops packets beyond this backlog */
@@ -114,8 +115,8 @@ static uint64_t end_byzantine(Real *real, const real_Effect *effect, uint32_t no
 
 /* ---- the network ---- */
 
-/* Returns the action's index. It names the action's nftables chains, so that dropped packets are
-   counted per action. */
+/* Returns the action's index, which is used in the names of its nftables chains. Each action has
+   its own chains, so that dropped packets can be counted per action. */
 static int action_index(const Real *real, const real_Effect *effect)
 {
     return (int)(effect - real->effects);
@@ -413,8 +414,8 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- credits ---- */
 
-/* Reads the balance of `owner` from the leader. Returns false if no leader reports it. Leaves the
-   thread in a machine's namespace. */
+/* Asks the leader for the balance of `owner`. Returns false if no leader reports a balance. On
+   return, the calling thread is still in a machine's network namespace. */
 static bool find_credits(const Real *real, const up_Process *owner, uint64_t *credits)
 {
     bool found = false;
@@ -433,8 +434,8 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
     return found;
 }
 
-/* Transfers a node's credits, except effect->strength of them, to a node that is not targeted.
-   Returns false if the ledger is currently unavailable. */
+/* Drains a node's wallet down to effect->strength credits, by transferring the rest to a node that
+   the action does not target. Returns false if the ledger is currently unavailable. */
 static bool drain(Real *real, const real_Effect *effect, uint32_t node)
 {
     const real_Machine *payer = &real->machines[node];
@@ -443,8 +444,8 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
     for (uint64_t credits = 0; paid && find_credits(real, payer->node, &credits);) {
         uint64_t excess = credits > effect->strength ? credits - effect->strength : 0;
         empty = excess <= EMPTY_CREDITS;
-        /* Transfer 80% of the balance at a time, which leaves enough for the tax and for pending
-         * purchases. */
+        /* Transfer 80% of the excess at a time, which leaves enough for the tax and for pending
+           purchases. */
         paid = !empty && !payer->paused && real_enter(real, payer) &&
                up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
     }
@@ -458,10 +459,11 @@ typedef struct Injection {
     const char *begun, *ended; /* trace messages, printed after the node's name */
     /* Starts the fault and returns whether it had an effect. */
     bool (*begin)(Real *real, const real_Effect *effect, uint32_t node);
-    /* Ends the fault and returns the number of further effects that it had. NULL for a one-shot
-       fault, whose `begin` is retried until it succeeds. */
+    /* Ends the fault. Returns how often the fault had an effect while it was active, such as the
+       number of dropped packets. This pointer is NULL for a one-shot fault, whose `begin` is
+       retried until it succeeds. */
     uint64_t (*end)(Real *real, const real_Effect *effect, uint32_t node);
-    bool hinders; /* purchases of an affected machine may fail */
+    bool hinders; /* whether the fault may make the affected machine's purchases fail */
 } Injection;
 
 static const Injection injections[] = {
@@ -493,9 +495,9 @@ static const Injection injections[] = {
     [KIND(JumpClock)] = {"has a clock that is ahead", "has the correct time again", jump, jump_back,
                          false}};
 
-/* Restarts the faults that were cancelled as a side effect of ending the fault `ended`. Ending a
- * fault resets every fault on that machine that has the same `end` function, except for faults that
- * have their own nftables chains. */
+/* Reapplies the faults on `node` that were cancelled as a side effect of ending the fault `ended`.
+   For example, resetting a link removes both its latency and its packet corruption. Faults with the
+   same `end` function overlap in this way, unless they have their own nftables chains. */
 static void restart_overlapping(Real *real, const real_Effect *ended, uint32_t node)
 {
     if (injections[ended->kind].end == remove_rules)

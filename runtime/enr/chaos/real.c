@@ -1,6 +1,6 @@
-/* enr chaos --real: runs a scenario on real processes, each in its own network namespace. The
-   checker is the same as in the simulator. It receives the status that each node reports, and the
-   ground truth: which processes are alive, which can reach each other, and which payments
+/* enr chaos --real: runs a scenario on real processes, each in its own network namespace. It uses
+   the same checker as the simulator. The checker receives the status that each node reports, along
+   with the ground truth: which processes are alive, which can reach each other, and which payments
    succeeded. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/real.h"
@@ -19,12 +19,13 @@ enum {
     STARTUP_TIMEOUT_S = 32, /* time for one election and two leadership reviews */
     PAY_INTERVAL_MS = 2000, /* mean interval between a node's purchases */
     MAX_CREDITS = 20,       /* per purchase */
-    FAST_REFUSAL_MS = 1500, /* a purchase that is refused within this time still counts as served */
-    DISK_MIB = 128          /* size of each node's tmpfs */
+    /* A purchase that is refused within this time is not treated as an outage. */
+    FAST_REFUSAL_MS = 1500,
+    DISK_MIB = 128 /* size of each node's tmpfs */
 };
 
-/* The entropy budget of the node that is made price-sensitive: it pays at most this multiple of the
- * base price. */
+/* The entropy budget for one node that is deliberately made price-sensitive. That node pays at most
+   this multiple of the base price. */
 static const char LOW_BUDGET[] = "1.01";
 
 typedef struct Buyer {
@@ -131,7 +132,8 @@ static void count_purchase(Real *real, real_Machine *buyer, real_Machine *seller
     else if (!atomic_load(&real->writes[side]) || atomic_load(&real->writes_since[side]) > began) {
         atomic_fetch_add(&real->without_replica[side], 1);
         if (now - began <= FAST_REFUSAL_MS)
-            /* without a quorum, a quick refusal is the correct response and counts as service */
+            /* Without a quorum, a quick refusal is the correct response, so record the buyer as
+               served. */
             atomic_store(&buyer->served, now);
     } else
         atomic_fetch_add(&real->failed[side], 1);
@@ -198,8 +200,9 @@ static void compare_replicas(Real *real, const JsonValue *status, uint64_t appli
     memcpy(real->hashes[slot].accounts, hash, sizeof hash);
 }
 
-/* Returns the JSON source of a top-level member of a response, or an empty string. The parser
-   records only where values start, so the end is found from the next key or the closing brace. */
+/* Returns the raw JSON text of a top-level member of a response, or an empty string. The parser
+   records only where values start, so this function finds the end by looking for the next key or
+   the closing brace. */
 static dol_String member_source(const client_Response *response, const char *key)
 {
     const JsonValue *object = response->json, *value = client_member(object, key);
@@ -222,8 +225,8 @@ static bool read_status(dol_Context *ctx, const client_Response *response,
     return json.len > 0;
 }
 
-/* Whether a majority of the voters in the `newest` status is healthy and on the given side of the
-   partition. */
+/* Whether a majority of the voters are healthy and on the given side of the partition. The list of
+   voters is taken from the node status `newest`. */
 static bool side_has_quorum(const Real *real, const node_status_NodeStatus *newest, uint32_t side)
 {
     uint32_t healthy = 0;
@@ -330,9 +333,9 @@ static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
     return agreed;
 }
 
-/* Waits until the nexus is stable. Any voter may win the first election, but at its first
- * leadership review it hands over to the node that the election rule prefers. A fault aimed at the
- * nexus before that handover would hit a node that is about to become a leaf. */
+/* Waits until the nexus is stable. Any voter may win the first election, but at the first
+   leadership review the winner hands over to the node that the election rule prefers. A fault aimed
+   at the nexus before that handover would hit a node that is about to become a leaf. */
 static bool await_nexus(Real *real)
 {
     char nexus[NODE_NAME + 1] = "", before[NODE_NAME + 1] = "";
@@ -397,8 +400,8 @@ static void run_steps(Real *real, uint64_t seconds)
     for (uint32_t i = 0; i < real->up.count; i++)
         uv_thread_join(&real->machines[i].customer);
     uv_thread_join(&throttler);
-    for (uint32_t i = 0; i < real->action_count;
-         i++) /* ending the faults that are still active also counts their effects */
+    /* End the remaining faults, because some of their effects are counted only when they end. */
+    for (uint32_t i = 0; i < real->action_count; i++)
         if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode)
             real_heal(real, &real->effects[i]);
 }
@@ -416,8 +419,8 @@ static bool has_action(const Real *real, chaos_scenarios_ChaosAction_action_type
     return false;
 }
 
-/* Configures the nodes for the scenario's actions. Added latency raises prices, so if the scenario
- * adds latency, the last node gets a low budget that makes it defer its purchases. */
+/* Configures the nodes for the scenario's actions. If the scenario adds latency, the last node gets
+   a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
     if (has_action(real, chaos_scenarios_ChaosAction_action_type_JumpClock) &&

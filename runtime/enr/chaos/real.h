@@ -15,7 +15,8 @@
 typedef struct real_Byzantine {
     atomic_bool inverts; /* as nexus, publish inverted gradient aggregates */
     atomic_uint victim;  /* 1-based index of the machine to falsely suspect, or 0 */
-    atomic_uint_least64_t false_aggregates, false_updates; /* counts of the false messages sent */
+    /* how many false aggregates and false updates the node has sent */
+    atomic_uint_least64_t false_aggregates, false_updates;
 } real_Byzantine;
 
 typedef struct real_Machine {
@@ -23,7 +24,8 @@ typedef struct real_Machine {
     int netns; /* file descriptor of its network namespace */
     real_Byzantine *byzantine;
     atomic_bool alive, paused;
-    /* how long the process is paused in every REAL_PERIOD_MS, to slow it down */
+    /* To slow the process down, it is paused for this many milliseconds out of every
+       REAL_PERIOD_MS. */
     atomic_uint stopped_ms;
     atomic_uint side;
     atomic_uint hindered; /* number of active faults that may make purchases fail */
@@ -95,8 +97,8 @@ __attribute__((format(printf, 3, 4))) bool real_set_link(const Real *real, uint3
 /* Makes all nodes run under libfaketime, so that their clocks can jump. Call it before they start.
    Such nodes cannot be made Byzantine. Returns false after reporting an error. */
 bool real_fake_clocks(Real *real);
-/* Starts a node in a forked child that can be made Byzantine. Call it before starting any
-   thread. */
+/* Starts a node in a forked child process, with hooks that let the runner turn on Byzantine
+   behaviour. Call it before starting any thread. */
 bool real_start(Real *real, real_Machine *machine);
 /* Starts or ends a fault, as requested by the checker. */
 void real_inject_fault(Real *real, const chaos_runner_FaultInjection *what);

@@ -29,8 +29,9 @@ typedef struct Run {
     uint32_t count;
     chaos_runner_NodeTruth *nodes;
     uint32_t *targets;
-    bool *inactive; /* per node: whether it was last traced as inactive */
-    /* per node: since when its balance has not matched its payments, or 0 */
+    bool *inactive; /* for each node, whether the trace last reported it as inactive */
+    /* For each node, the time at which its balance stopped matching its payments, or 0 if they
+       match. */
     sim_Time *mismatch_since;
     uint32_t faults[SCENARIO_MAX_ACTIONS]; /* per action: the simulator's fault id */
     uint32_t action_count;
@@ -72,9 +73,9 @@ static chaos_observation_Traffic traffic_of(const Run *run, bool cut_off)
                                        .outside_broken = traffic->outside_broken};
 }
 
-/* Counts the nodes whose balance does not match their payments. A mismatch counts only after a
- * grace period, because if the most up-to-date replica dies, the others need a few seconds to catch
- * up. */
+/* Returns the number of nodes whose balance does not match their payments. A mismatch is ignored
+   during a grace period: if the most up-to-date replica dies, the other replicas need a few seconds
+   to catch up. */
 static uint64_t count_mismatches(dol_Context *ctx, Run *run, const chaos_audit_Auditor *auditor)
 {
     uint64_t mismatches = 0;

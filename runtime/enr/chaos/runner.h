@@ -16,8 +16,8 @@ typedef struct scenario_Result {
     char text[SCENARIO_TEXT_BYTES]; /* one finding per line, as JSON; may be truncated */
 } scenario_Result;
 
-/* The entry points of specs/chaos/runner.dol: either those compiled into enr, or those of a library
-   compiled with a user's scenarios. */
+/* Pointers to the functions of specs/chaos/runner.dol. They point either into enr itself or into a
+   library compiled from a user's scenarios. */
 typedef struct scenario_Checker {
     const dol_Type *type, *finding;
     chaos_runner_ScenarioRun (*with)(dol_Context *, const chaos_scenarios_ChaosScenario *,
@@ -54,15 +54,15 @@ typedef struct scenario_Options {
 
 extern const scenario_Checker scenario_builtin_checker; /* runs specs/chaos/scenarios.dol */
 
-/* Compiles the constant SCENARIOS in a user's file and loads the result, which is never unloaded.
-   Returns false after reporting an error. */
+/* Compiles a user's DOL file, which must define the constant SCENARIOS, and loads the resulting
+   library. The library is never unloaded. Returns false after reporting an error. */
 bool scenario_load(const char *path, scenario_Checker *checker);
 
 /* Returns all scenarios of a checker, or NULL if memory runs out. The caller frees the array. */
 scenario_Info *scenario_list(const scenario_Checker *checker, uint32_t *count);
 
-/* Runs a scenario in the simulator. Returns false after reporting an error if it cannot be run; a
-   run that fails its checks returns true, with findings in *result. */
+/* Runs a scenario in the simulator. If the scenario cannot be run, reports an error and returns
+   false. Otherwise returns true, even if checks failed; the failures are listed in *result. */
 bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_Options *options,
                   scenario_Result *result);
 
@@ -73,7 +73,8 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed, uint32_t no
 /* ---- shared by both kinds of runs ---- */
 
 /* Creates the ScenarioRun system for one run, or returns NULL on failure. `without` marks the
-   actions to skip, and `cluster` receives the cluster layout to simulate. Both may be NULL. */
+   actions to skip, and `cluster` receives the cluster layout to simulate. Either argument may be
+   NULL. */
 dol_System *scenario_new_system(dol_Context *ctx, const scenario_Info *scenario, uint64_t seed,
                                 const bool *without, chaos_scenarios_TestCluster *cluster);
 /* Stores the checker's verdict at the end of a run. effects[i] is the number of times that action i

@@ -31,7 +31,7 @@ typedef struct enr_ModuleSpec {
     /* the module that is compiled together with the user's file, as a path relative to specs/ */
     const char *specification;
     const char *name;        /* required declaration, exported as `expressions_e1` */
-    const char *declaration; /* its signature, for the error message */
+    const char *declaration; /* the expected signature of `name`, for use in error messages */
 } enr_ModuleSpec;
 
 /* Compiles a DOL file and loads it as a shared library, which is never unloaded. Returns the dlopen
@@ -61,7 +61,7 @@ typedef struct enr_Fault {
    expected syntax in *help. */
 bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, const char **help);
 
-/* Whether the fault's target can match nodes of a network that has not started yet. */
+/* Checks, before the network starts, whether the fault's target can match enough nodes. */
 bool enr_fault_has_targets(sim_World *world, const enr_Fault *fault);
 
 /* Picks the live nodes that the fault affects, stores their indexes in `nodes` and returns their

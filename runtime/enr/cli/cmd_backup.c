@@ -44,8 +44,9 @@ static bool copy_file(const char *from, const char *to, const char *name, bool r
     return ok;
 }
 
-/* Copies a replica's durable index and its log, in that order. The node may be writing meanwhile,
- * and the copied log may be ahead of the copied index but must never be behind it. */
+/* Copies a replica's durable index and then its log. The order matters because the node may be
+   writing at the same time: the copied log may be ahead of the copied index, but must never be
+   behind it. */
 static bool copy_replica(const char *from, const char *to, node_LogReport *report)
 {
     if (!copy_file(from, to, "ledger.durable", true) || !copy_file(from, to, "ledger.wal", true))

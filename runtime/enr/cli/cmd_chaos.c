@@ -57,7 +57,8 @@ typedef struct Chaos {
     uint32_t scenario_count;
     scenario_Info *chosen;
     uint32_t chosen_count;
-    scenario_Result *results; /* ordered by scenario as chosen, then by seed */
+    /* grouped by scenario, in the order of `chosen`, and then ordered by seed */
+    scenario_Result *results;
 } Chaos;
 
 /* ---- the command line ---- */
@@ -377,8 +378,8 @@ static int write_report(const Chaos *chaos, const char *path, scenario_Report *r
     return ok ? ENR_EXIT_OK : enr_error("cannot write %s: %s", path, strerror(errno));
 }
 
-/* Shrinks a failing run to the faults that it needs. Each fault is left out in turn, and is put
- * back if the run passes without it. */
+/* Reduces a failing run to the faults that are needed to reproduce the failure. Each fault is left
+   out in turn, and is put back if the run passes without it. */
 static int shrink(const scenario_Info *scenario, uint64_t seed, scenario_Options options)
 {
     scenario_Result result;

@@ -154,8 +154,8 @@ static sim_World *new_world(uint64_t seed, sim_Time pay_every, uint64_t balance,
     return world;
 }
 
-/* Returns the timestamp of the newest report in the last gradient aggregate that `node` received
-   for `region`, or 0 if it has received none. */
+/* Finds the last gradient aggregate that `node` received for `region`, and returns the timestamp of
+   the newest report in it. Returns 0 if the node has received no aggregate. */
 static uint64_t newest_source(const sim_Node *node, uint32_t region)
 {
     const economy_gradients_Gradients *gradients = &core_state(node->mesh)->economy.gradients;
@@ -165,8 +165,8 @@ static uint64_t newest_source(const sim_Node *node, uint32_t region)
     return 0;
 }
 
-/* Observes region 0 for a minute. Measures the longest interval between two aggregates, on the
-   nexus's clock, and the longest time that an aggregate takes to reach a receiver. */
+/* Observes region 0 for a minute and records two maxima: the interval between consecutive gradient
+   aggregates (by the nexus's clock), and the time that an aggregate takes to reach a receiver. */
 static void watch_gradients(sim_World *world, double *measured)
 {
     const sim_Node *nexus = sim_leader(world, 0);
@@ -234,8 +234,9 @@ static uint64_t last_redistribution_ms(sim_World *world)
                : 0;
 }
 
-/* Measures the interval between two hourly redistributions. It shares a criterion with the subsidy
- * delay from watch_subsidy, so the larger of the two values is recorded. */
+/* Measures the interval between two hourly redistributions. One criterion covers both this interval
+   and the subsidy delay that watch_subsidy measures, so the larger of the two values is
+   recorded. */
 static bool measure_redistribution(uint64_t seed, double *measured)
 {
     sim_World *world = new_world(seed, 60 * SIM_SECOND, 1000, NULL);
@@ -291,9 +292,10 @@ static bool measure_network(uint64_t seed, double *measured)
     return nexus != NULL;
 }
 
-/* Measures payments per second while each node buys every 10 ms, after a warm-up that covers the
- * election and the backlog after it. The simulator's virtual time ignores CPU cost, so the number
- * of payments is divided by virtual time or by CPU time, whichever is longer. */
+/* Measures payments per second while each node makes a purchase every 10 ms. A warm-up period first
+   lets the election finish and the resulting backlog clear. The simulator's virtual time ignores
+   CPU cost, so the number of payments is divided by virtual time or by CPU time, whichever is
+   longer. */
 static bool measure_throughput(uint64_t seed, double *measured)
 {
     enum { WARM_UP_S = 5, MEASURE_S = 2 };

@@ -25,7 +25,7 @@ static const char usage[] =
     "Exit status: 0 on success, 1 if a signature is invalid or, without --with, a decision\n"
     "differs, 2 on a usage error or if a file cannot be read.\n";
 
-enum { MAX_SHOWN = 10 }; /* differences that are printed in detail */
+enum { MAX_SHOWN = 10 }; /* maximum number of differences to print in detail */
 
 bool enr_load_rule(const char *path, gateway_Rule *rule)
 {
@@ -37,7 +37,7 @@ bool enr_load_rule(const char *path, gateway_Rule *rule)
     if (!symbol)
         return false;
     memcpy(&value, &symbol, sizeof value);
-    /* NULL suffices as the context, because the constant only returns a function value */
+    /* No context is needed: this call only returns the function value of a constant. */
     *rule = value(NULL);
     return true;
 }
@@ -127,7 +127,8 @@ static int replay_file(Replay *replay)
         replay->text = (dol_String){line, (size_t)len};
         dol_context_reset(ctx);
         if (!dol_call(ctx, NULL, replay_decision, replay)) {
-            /* libdol parses one line at a time and so always reports line 1; drop that prefix. */
+            /* Each line is parsed on its own, so libdol's error message always starts with "line 1,
+               ". Drop that prefix. */
             static const char first[] = "line 1, ";
             dol_String message = dol_error(ctx)->message;
             size_t skip = message.len > strlen(first) && !memcmp(message.data, first, strlen(first))

@@ -53,7 +53,8 @@ static const struct {
     const char *option;
     sim_FaultKind kind;
     uint64_t strength;
-    const char *state; /* describes the affected nodes; NULL unless the fault is a partition */
+    /* For a partition, the text that describes the affected nodes in the output. Otherwise NULL. */
+    const char *state;
 } kinds[] = {[ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
              [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
              [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
@@ -305,7 +306,7 @@ static void check_recovery(Simulation *run, Failure *failure)
 
 /* ---- summary ---- */
 
-/* Returns the number of suspicions that the live nodes have refuted. */
+/* Returns how often the live nodes have refuted a suspicion that they had failed. */
 static uint64_t count_refutations(sim_World *world)
 {
     uint64_t count = 0;
@@ -394,7 +395,8 @@ static void prefer_huge_pages(uint64_t nodes)
 #endif
 }
 
-/* `before` is the process's resource usage before the network was created. */
+/* Prints the resources that the simulation has used. `before` is the process's resource usage
+   before the network was created. */
 static void print_cost(const Simulation *run, const struct rusage *before)
 {
     const Options *o = &run->options;

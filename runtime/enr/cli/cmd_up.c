@@ -115,7 +115,8 @@ bool up_fork(up_Process *node)
     if (getppid() != parent || !freopen(journal, "a", stderr))
         _exit(2);
     setvbuf(stderr, NULL, _IOLBF, 0);
-    signal(SIGINT, SIG_IGN); /* Ctrl-C signals the whole group; the parent stops the nodes */
+    /* Ignore Ctrl-C, which signals the whole process group. The parent stops the nodes itself. */
+    signal(SIGINT, SIG_IGN);
     return true;
 }
 
@@ -163,7 +164,7 @@ static int remove_one(const char *path, const struct stat *info, int kind, struc
     (void)info;
     (void)kind;
     (void)position;
-    /* An exiting node may remove its own files concurrently. */
+    /* A missing file is not an error, because an exiting node may be removing its own files. */
     return remove(path) == 0 || errno == ENOENT ? 0 : -1;
 }
 
@@ -191,7 +192,7 @@ client_Response up_status(const up_Process *node)
     return response;
 }
 
-/* Returns one of the leaders, or NULL until there are as many leaders as regions. */
+/* Returns one of the region leaders, or NULL if there are still fewer leaders than regions. */
 static const up_Process *find_leader(const up_Network *up)
 {
     const up_Process *leader = NULL;
@@ -253,7 +254,8 @@ static up_Payment post_payment(up_Process *payer, const char *path, const char *
                                                              .body = body,
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});
-    /* The payment was attempted only if the request was sent and the node did not reject it. */
+    /* Status 0 means that no response arrived, so the payment may have been made. Any other status
+       except 200 means that the node rejected the request. */
     bool attempted = response.sent && (response.status == 200 || response.status == 0);
     up_Payment result = attempted ? payment_result(response.json) : UP_NOT_PAID;
     client_response_free(&response);

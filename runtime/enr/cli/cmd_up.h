@@ -30,7 +30,8 @@ typedef struct up_Network {
 } up_Network;
 
 extern volatile sig_atomic_t up_interrupted;
-void up_catch_interrupts(void); /* makes SIGINT and SIGTERM set up_interrupted instead of exiting */
+/* After this call, SIGINT and SIGTERM set up_interrupted instead of ending the process. */
+void up_catch_interrupts(void);
 
 bool up_make_directory(up_Network *up); /* returns false after reporting an error */
 void up_remove_directory(const up_Network *up);
@@ -52,7 +53,8 @@ typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);
 /* Transfers credits directly, so that neither prices nor the payee's health affect the result. */
 up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount);
-enum { UP_TIMEOUT_S = 10 }; /* a running node always responds within this time */
+/* How long to wait for a node's response. A running node always responds sooner. */
+enum { UP_TIMEOUT_S = 10 };
 
 /* Kills nodes during payments, then checks the ledger against the confirmed payments. Returns the
    exit status. */

@@ -61,7 +61,8 @@ static bool matches_target(sim_World *world, const sim_Node *node, const char *t
     return isdigit((unsigned char)*target) || !strcmp(target, node->name);
 }
 
-/* Returns the number of nodes that `target` requests, or 0 for a malformed count or percentage. */
+/* Returns how many nodes the fault target `target` asks for, or 0 if it is a malformed count or
+   percentage. */
 static uint64_t count_wanted(const sim_World *world, const char *target)
 {
     char *end;

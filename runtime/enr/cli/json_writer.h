@@ -8,7 +8,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Initialise as {.out = file}. Write errors are left in the stream, for ferror. */
+/* Initialise a writer as {.out = file}. The functions do not report write errors; call ferror on
+   the stream to detect them. */
 typedef struct jw_Writer {
     FILE *out;
     unsigned depth;
@@ -16,7 +17,7 @@ typedef struct jw_Writer {
 } jw_Writer;
 
 void jw_begin_object(jw_Writer *w, const char *key);
-void jw_end_object(jw_Writer *w); /* the outermost value is followed by a newline */
+void jw_end_object(jw_Writer *w); /* also writes a newline if this closes the outermost value */
 void jw_begin_array(jw_Writer *w, const char *key);
 void jw_end_array(jw_Writer *w);
 
@@ -25,7 +26,7 @@ void jw_bool(jw_Writer *w, const char *key, bool value);
 void jw_u64(jw_Writer *w, const char *key, uint64_t value);
 void jw_f64(jw_Writer *w, const char *key, double value);         /* null if not finite */
 void jw_string(jw_Writer *w, const char *key, const char *value); /* null if `value` is NULL */
-/* Copies `len` bytes that already are one valid JSON value. */
+/* Writes `json` verbatim. Its `len` bytes must form one valid JSON value. */
 void jw_raw(jw_Writer *w, const char *key, const char *json, size_t len);
 
 #endif

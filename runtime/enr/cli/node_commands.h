@@ -19,21 +19,21 @@ typedef struct enr_Request {
    Returns false if the command must exit at once, with the exit status in *code. */
 bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
                enr_Request *request, int *code);
-/* Sends a request without a body. Returns ENR_EXIT_OK if request->response.json is a successful
-   response. Otherwise reports the error and returns the exit status. */
+/* Sends a request without a body. On success, returns ENR_EXIT_OK and leaves the parsed response in
+   request->response.json. Otherwise reports the error and returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 
 /* Runs a node, and its gateway if one is configured. `record` is the file to record the node's
    input to, or NULL. Returns the exit status. */
 int enr_run_node(const char *path, const char *record, const log_Logger *logger);
 void enr_default_config(char path[NODE_PATH]);
-/* Parses --config, --help and, unless `json` is NULL, --json. Returns the number of positional
-   arguments, -1 after printing the help, or -2 for an invalid option. */
+/* Parses the options --config and --help, and also --json if `json` is not NULL. Returns the number
+   of positional arguments, -1 after printing the help, or -2 for an invalid option. */
 int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
                            bool *json);
 
-/* Returns false after reporting an error if the directory has a write-ahead log under its obsolete
-   file name. */
+/* Checks that the directory has no write-ahead log under the obsolete file name. If it has one,
+   reports an error and returns false. */
 bool enr_check_log_name(const char *directory);
 
 #endif

@@ -1,6 +1,7 @@
-/* Loads user-supplied DOL files. A file is compiled together with one of enr's specifications into
-   a shared library, by dolc if it has LLVM and otherwise by the C compiler. The library's types
-   match those in enr because both are generated from the same specifications. */
+/* Loads user-supplied DOL files. Each file is compiled, together with one of enr's specifications,
+   into a shared library. dolc builds the library directly if LLVM is available; otherwise it
+   generates C for the C compiler. The library's types match those in enr because both are generated
+   from the same specifications. */
 #include "enr/cli/cli.h"
 #include "enr/chaos/runner.h"
 

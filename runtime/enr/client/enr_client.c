@@ -33,8 +33,9 @@ struct enr_Client {
     void *change_user, *event_user, *gossip_user;
     Member *members; /* as last reported to on_change */
     size_t member_count;
-    uint64_t
-        node_started_ms; /* changes when the node restarts, which resets its sequence numbers */
+    /* The node's start time. A new value means that the node has restarted and reset its sequence
+       numbers. */
+    uint64_t node_started_ms;
     uint64_t last_event, last_broadcast; /* highest sequence numbers reported so far */
 };
 
@@ -110,7 +111,7 @@ static enr_Result call(enr_Client *client, const char *method, const char *path,
     if (response->status != 200)
         return fail(client, response->status == 503 ? ENR_RETRY : ENR_INVALID,
                     client_string(client_member(response->json, "error"), "message"));
-    /* no valid response; a POST may still have taken effect, so it gets ENR_RETRY */
+    /* The response is malformed. A POST may still have taken effect, so return ENR_RETRY for it. */
     if (!response->json)
         return fail(client, strcmp(method, "POST") ? ENR_UNREACHABLE : ENR_RETRY, malformed);
     return ENR_OK;
@@ -333,7 +334,8 @@ enr_Result enr_poll(enr_Client *client)
     if (started_ms != client->node_started_ms)
         client->last_event = client->last_broadcast = 0;
     client->node_started_ms = started_ms;
-    /* A handler may call the client again, which would free client->response. */
+    /* Take ownership of the response, because a handler may call the client again, which would free
+       client->response. */
     client_Response response = client->response;
     client->response = (client_Response){0};
     report_members(client, client_array(status, "peers"));

@@ -24,9 +24,10 @@ enum { ENR_NAME_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
 
 typedef enum enr_Result {
     ENR_OK,
-    ENR_REFUSED,    /* insufficient credits, an unavailable payee, or an invalid signature */
-    ENR_RETRY,      /* the ledger is unavailable or the request timed out. A payment may still have
-                       been made, so check the balance before repeating it */
+    ENR_REFUSED, /* insufficient credits, an unavailable payee, or an invalid signature */
+    /* The ledger is unavailable or the request timed out. A payment may still have been made, so
+       check the balance before repeating it. */
+    ENR_RETRY,
     ENR_INVALID,    /* an argument or the API token is invalid; see enr_last_error */
     ENR_UNREACHABLE /* the node is not running, or its response to a query is malformed */
 } enr_Result;
@@ -61,8 +62,8 @@ enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price);
    including surcharge and tax. */
 enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
                               uint64_t *cost);
-/* Stores the network entropy that the local node measures. It ranges from 0.1 (constant latency, no
-   packet loss) to 10, and higher values raise prices. */
+/* Stores in *entropy the network entropy as measured by the local node. The value ranges from 0.1
+   (constant latency, no packet loss) to 10, and higher values raise prices. */
 enr_Result enr_network_entropy(enr_Client *client, double *entropy);
 
 /* ---- events ----
@@ -99,7 +100,7 @@ enr_Result enr_sign(enr_Client *client, const void *data, size_t len,
 /* Returns ENR_OK if `signature` is the signature of `node` over the data, else ENR_REFUSED. */
 enr_Result enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
                       const char *signature);
-/* Stores the name of the region's leader (its nexus), or "" if there is none. */
+/* Writes the name of the region's leader (its nexus) to `node`, or "" if there is no leader. */
 enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES]);
 
 #if defined __GNUC__

@@ -74,8 +74,8 @@ static bool send_request(int fd, const client_Request *request)
            send_all(fd, request->body, request->body_len);
 }
 
-/* Like recv, but retries after signals and returns -1 at the deadline. SO_RCVTIMEO would restart
-   with every signal, and so might never expire. */
+/* Like recv, but retries after signals and returns -1 at the deadline. SO_RCVTIMEO is not used
+   because its timeout starts again after every signal, and so might never expire. */
 static ssize_t receive(int fd, char *buf, size_t size, int64_t deadline_ms)
 {
     for (;;) {

@@ -12,8 +12,8 @@ typedef struct node_Bytes {
     size_t len, cap;
 } node_Bytes;
 
-/* Like calloc, but exits with status 2 when memory runs out. A restarted node recovers from its
-   write-ahead log. */
+/* Like calloc, but exits with status 2 when memory runs out. Exiting is safe because a restarted
+   node recovers from its write-ahead log. */
 void *node_alloc(size_t count, size_t size);
 
 void node_bytes_append(node_Bytes *bytes, const void *data, size_t len);

@@ -21,12 +21,14 @@ typedef enum log_Level {
 
 typedef enum log_Format { LOG_FORMAT_TEXT, LOG_FORMAT_JSON } log_Format;
 
-/* A zeroed logger writes text to standard error, at level info and above. It may be copied. */
+/* A logger is a plain value and may be copied. A zero-initialised logger writes text to standard
+   error, at level info and above. */
 typedef struct log_Logger {
     log_Format format;
     log_Level min_level;
-    FILE *stream;     /* NULL for standard error; not owned */
-    const char *node; /* the node's name, or NULL or ""; only its first 8 characters are logged */
+    FILE *stream; /* NULL for standard error; not owned */
+    /* The node's name, of which the first 8 characters are logged. May be NULL or empty. */
+    const char *node;
 } log_Logger;
 
 /* Writes one line, unless `level` is below the logger's minimum. `event` is a dotted name such as

@@ -11,9 +11,9 @@
 
 enum { MAX_FILE_BYTES = 1 << 20, MAX_NESTING = 32 };
 
-/* The state of reading one file. libdol decodes only JSON, so the TOML is converted to JSON first.
- * Each value gets its own line, so that the line number in a decoding error can be mapped back to a
- * position in enr.toml. */
+/* The state for reading one configuration file. libdol decodes only JSON, so the TOML is converted
+   to JSON first. Each JSON value is put on its own line, so that the line number in a decoding
+   error can be mapped back to a position in enr.toml. */
 typedef struct Reader {
     const char *path;
     /* `text` is the TOML source and `json` its translation. `offsets` maps each JSON value back to
@@ -88,7 +88,7 @@ static void put_value(Reader *r, const JsonValue *v, const dol_Type *type)
         [JSON_NULL] = "null", [JSON_FALSE] = "false", [JSON_TRUE] = "true"};
     if (type && type->kind == DOL_KIND_OPTION)
         type = type->elem;
-    /* A bare number abbreviates a record with one field: 1000 means { amount = 1000 }. */
+    /* A bare number is shorthand for a record with one field: 1000 means { amount = 1000 }. */
     bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD && type->count == 1;
     if (bare) {
         put(r, "{\"", 2);
@@ -163,8 +163,9 @@ static void read_value(dol_Context *ctx, void *data)
                                             &(prelude_Timestamp){0});
 }
 
-/* Searches `v`, whose key is in the first `len` bytes of `key`, for the key or value at
-   `offset`. On success, `key` is its full key, such as "services[1].port". */
+/* Searches `v` for the key or value at file position `offset`, and returns whether it was found. On
+   entry, the first `len` bytes of `key` hold the path of `v`. On success, `key` holds the full path
+   of the match, such as "services[1].port". */
 static bool find_key(const JsonValue *v, uint32_t offset, char *key, size_t len, size_t size)
 {
     bool object = v->kind == JSON_OBJECT;
@@ -230,9 +231,9 @@ static const char *new_name_of(const char *key)
     return NULL;
 }
 
-/* Reports each key under `v` that has been renamed, with its new name. Keys that `type` has are
- * accepted. `path` is the key of `v`, without array indices. Returns true if there was nothing to
- * report. */
+/* Reports an error for each obsolete key name under `v`, and names its replacement. A key that is a
+   member of `type` is never reported. `path` is the dotted path of `v`, without array indices.
+   Returns true if there were no errors. */
 static bool reject_renamed(const Reader *r, const JsonValue *v, const dol_Type *type,
                            const char *path)
 {

@@ -19,8 +19,9 @@ typedef struct node_Config {
     struct sockaddr_in6 gateway; /* all zeros if the node has no gateway */
     /* How long a datagram of each priority may wait in the inbox. */
     uint64_t critical_ttl_ms, market_ttl_ms, background_ttl_ms;
-    char bus[200];                         /* the address of a message bus, or "" */
-    struct sockaddr_in6 seeds[NODE_SEEDS]; /* contacted while no peer is connected */
+    char bus[200]; /* the address of a message bus, or "" */
+    /* addresses that the node contacts while it has no connected peer */
+    struct sockaddr_in6 seeds[NODE_SEEDS];
     size_t seed_count;
     enr_types_NodeRecord record; /* the node's initial record, without its id */
     enr_core_SeptalGateConfig gates;
@@ -28,7 +29,8 @@ typedef struct node_Config {
     uint64_t history; /* maximum size of ledger.sqlite in bytes */
 } node_Config;
 
-/* Returns false after printing the errors to standard error, each with its line, key and cause. */
+/* Reads and validates the configuration file at `path`. If it is invalid, prints each error to
+   standard error with its line, key and cause, and returns false. */
 bool node_read_config(const char *path, node_Config *config);
 
 /* Like node_read_config, but also stores all settings in *settings. Their strings and lists are

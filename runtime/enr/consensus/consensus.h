@@ -73,30 +73,35 @@ typedef struct ConsensusBytes {
 
 #define CONSENSUS_MAX_COMMAND (1u << 20)  /* bytes of one command */
 #define CONSENSUS_MAX_SNAPSHOT (1u << 30) /* bytes of one snapshot */
-#define CONSENSUS_MAX_MEMBERS 64          /* voters and learners of a group */
+#define CONSENSUS_MAX_MEMBERS 64          /* limit on voters plus learners in one group */
 
 typedef struct ConsensusOptions {
-    uint64_t group; /* messages and logs of other groups are refused */
-    uint64_t id;    /* this member */
-    uint64_t seed;  /* seeds the random election delay; all members may use the same seed */
+    /* The id of the Raft group. Messages and logs with a different group id are refused. */
+    uint64_t group;
+    uint64_t id;   /* this member */
+    uint64_t seed; /* seeds the random election delay; all members may use the same seed */
 
-    /* A leader sends a message to its followers every heartbeat_ticks. A member that receives none
-     * for a random time between election_ticks and twice that starts an election. A leader steps
-     * down if no majority responds within election_ticks. 1 <= heartbeat_ticks < election_ticks <=
-     * 10000. */
+    /* A leader sends a heartbeat to its followers every heartbeat_ticks. A follower starts an
+       election if it receives nothing from the leader for a random time between election_ticks and
+       2 * election_ticks. A leader steps down if no majority responds within election_ticks. The
+       values must satisfy 1 <= heartbeat_ticks < election_ticks <= 10000. */
     uint32_t heartbeat_ticks;
     uint32_t election_ticks;
 
-    /* A group is idle when every member has the whole log and nothing is proposed. An idle group's
-     * clock runs slower by this factor, which reduces heartbeats. The range is 1 to 10000, and all
-     * members must use the same value. Above 1, the driver should call consensus_suspect for silent
-     * members; otherwise an idle group detects a dead leader that many times more slowly. A short
-     * burst of commands does not end the followers' idle state. It ends only if a member does not
-     * respond, or if the burst lasts for election_ticks. */
+    /* The factor by which the clock of an idle group slows down, to reduce heartbeats. The range is
+       1 to 10000, and all members must use the same value. A group is idle when every member has
+       the whole log and nothing is being proposed.
+
+       If the factor is above 1, the driver should call consensus_suspect for silent members.
+       Otherwise, an idle group takes idle_factor times as long to detect a dead leader.
+
+       Followers stay idle during a short burst of commands. They wake up only if a member does not
+       respond, or if the burst lasts for election_ticks. */
     uint32_t idle_factor;
 
-    /* Approximate limit for the bytes of commands in one message, at most 16 MiB; 0 stands for
-       64 KiB. A message contains at least one command, and a snapshot is a single message. */
+    /* The approximate limit on the total size of the commands in one message, in bytes. The maximum
+       is 16 MiB, and 0 selects 64 KiB. Regardless of the limit, a message can always hold one
+       command or one whole snapshot. */
     uint32_t message_bytes;
 
     /* Validates an uncommitted command from the leader. May be NULL, and must not call into the
@@ -139,7 +144,7 @@ void consensus_free(Consensus *member); /* accepts NULL */
 
 /* --- events ----------------------------------------------------------------------------------- */
 
-/* Advances the member's clock. Many ticks at once have the same effect as one after the other. */
+/* Advances the member's clock. One call with n ticks is equivalent to n calls with one tick. */
 void consensus_tick(Consensus *member, uint64_t ticks);
 
 /* Returns the number of ticks until the member next has something to do, if no other event occurs.
@@ -168,15 +173,15 @@ typedef struct ConsensusPlace {
 ConsensusResult consensus_propose(Consensus *member, const void *bytes, size_t size,
                                   ConsensusPlace *place);
 
-/* Reports that the driver's failure detector considers another member dead. If that is the leader,
-   an election starts within election_ticks, provided that the other voters suspect it, too. If the
-   report is wrong, an unnecessary election is the worst consequence. */
+/* Reports that the driver's failure detector considers member `id` dead. If `id` is the leader and
+   the other voters also suspect it, an election starts within election_ticks. At worst, a false
+   report causes an unnecessary election. */
 void consensus_suspect(Consensus *member, uint64_t id);
 
 /* --- work for the driver ---------------------------------------------------------------------- */
 
 typedef struct ConsensusMessage {
-    uint64_t to; /* the member to which the driver must send the bytes, for consensus_step */
+    uint64_t to; /* the recipient; the driver delivers the bytes to that member's consensus_step */
     ConsensusBytes bytes;
 } ConsensusMessage;
 
@@ -201,17 +206,17 @@ typedef struct ConsensusReady {
     size_t committed_count;
     uint64_t applied; /* the last applied index once this work is done */
 
-    /* Unless `write` is 0, `log` must be stored. It is appended to the stored log, or with
-       `replace` it replaces the stored log. In that case either the old or the new log must survive
-       a crash, so write another file, sync it and rename it. If storing fails, try again with the
-       same bytes, or free the member and open it later. */
+    /* If `write` is nonzero, the driver must store `log`. The bytes are appended to the stored log
+       or, if `replace` is set, replace it. A replacement must be atomic across a crash: write a new
+       file, sync it and rename it. If storing fails, retry with the same bytes, or free the member
+       and reopen it later. */
     uint64_t write; /* the number for consensus_stored */
     bool replace;
     ConsensusBytes log;
 } ConsensusReady;
 
-/* Returns the work that is due now, or NULL. It returns each piece of work only once, and the
-   member regards commands as applied as soon as this function has returned them. */
+/* Returns the work that is due now, or NULL. Each piece of work is returned only once. The member
+   regards commands as applied as soon as this function has returned them. */
 const ConsensusReady *consensus_ready(Consensus *member);
 
 /* Confirms that this write, and all before it, will survive a crash. */
@@ -250,7 +255,7 @@ typedef enum ConsensusRole {
 
 typedef struct ConsensusStatus {
     ConsensusRole role;
-    uint64_t leader; /* the leader that this member knows, perhaps itself; 0 if there is none */
+    uint64_t leader; /* the current leader as far as this member knows, or 0; may be this member */
     uint64_t term;
     bool idle; /* the group is idle, so the member's clock is slowed by idle_factor */
 

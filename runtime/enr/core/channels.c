@@ -1,4 +1,5 @@
-/* Adapts the generated functions of each layer and subsystem to the uniform core_Channel. */
+/* Wraps the generated functions of each layer and subsystem in the common core_Channel
+   interface. */
 #include "enr/core/channels.h"
 
 static node_node_Node *node_of(dol_Context *ctx)

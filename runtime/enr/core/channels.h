@@ -25,8 +25,8 @@ enum {
 
 enum { CORE_LAYERS = 3, CORE_CHANNELS = CORE_LAYERS + CORE_SUBSYSTEMS };
 
-/* The message types and handlers of one layer or subsystem. The handlers must be called inside a
-   call on the node's DOL system, and may trap. */
+/* The message types and handlers of one layer or subsystem. The handlers may trap, and must run
+   inside a DOL call on the node's system. */
 typedef struct core_Channel {
     const char *name;
     core_ChannelId id;

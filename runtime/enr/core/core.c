@@ -5,7 +5,8 @@
 #include <stdlib.h>
 
 enum {
-    /* After a timer has failed, the node retries with exponential backoff between these bounds. */
+    /* When a timer handler fails, the node retries it with exponential backoff between these
+       bounds. */
     MIN_BACKOFF_MS = 100,
     MAX_BACKOFF_MS = 60000,
     SUBSYSTEM_RETRY_MS = 1000
@@ -13,7 +14,8 @@ enum {
 
 typedef void Body(dol_Context *ctx, void *input);
 
-/* The arguments and results of a transaction. Each body uses only some of the fields. */
+/* The arguments and results of a transaction. Each transaction function (a Body) uses only some of
+   the fields. */
 typedef struct Input {
     core_Node *node;
     uint64_t now, number;
@@ -24,10 +26,12 @@ typedef struct Input {
     uint32_t count;
     void *out;
     Body *body;
-    /* Whether to simulate an allocation failure (see core_Effects). It stays set when the input is
-       retried. */
+    /* Whether to simulate an allocation failure; see `starves` in core_Effects. The flag remains
+       set if the input is retried. */
     bool starves;
-    dol_Option_UInt64 deadline; /* the next deadline of the layers, or of the subsystem */
+    /* output: the time of the next timer of the built-in layers or, if `channel` is a subsystem, of
+       that subsystem */
+    dol_Option_UInt64 deadline;
 } Input;
 
 /* ---- transactions ---- */
@@ -70,7 +74,8 @@ static bool transact(core_Node *node, uint64_t now, Body *body, Input *input)
     return ok;
 }
 
-/* A subsystem gets its own transaction, so that its traps cannot roll back the layers. */
+/* Runs a subsystem's handler in a separate transaction, so that a trap in the subsystem cannot roll
+   back changes to the built-in layers. Reports a failure to the driver. */
 static bool run_subsystem(core_Node *node, uint64_t now, Body *body, Input *input)
 {
     const core_Effects *effects = &node->core->effects;
@@ -169,7 +174,7 @@ core_Node *core_node_new(core_Context *core, const node_options_NodeOptions *opt
         node->subsystem_deadlines[i] = UINT64_MAX;
     if (dol_call(core->ctx, NULL, construct, &(Input){.value = options, .out = &state}))
         node->system = dol_system_new(core->ctx, &node_node_Node_type, &state);
-    dol_context_reset(core->ctx); /* the system has copied its state */
+    dol_context_reset(core->ctx); /* safe: dol_system_new has copied `state` */
     if (node->system && handle(node, now, start, &(Input){0}))
         return node;
     core_node_free(node);
@@ -315,9 +320,9 @@ bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String en
     Input input = {.number = index, .bytes = entry, .out = &replies};
     if (handle(node, now, apply_and_reply, &input))
         return true;
-    /* The combined transaction failed. Sending the replies depends on local state, so it can fail
-     * on one voter alone, but that voter must still apply the entry. So retry the two steps as
-     * separate transactions. */
+    /* Applying the entry and sending the replies in one transaction failed. Retry them as two
+       transactions. Sending depends on local state and may fail on this voter only, which must not
+       prevent the voter from applying the entry. */
     return handle(node, now, apply_entry, &input) && handle(node, now, send_replies, &input);
 }
 
@@ -378,7 +383,8 @@ static void run_timers(dol_Context *ctx, void *data)
 bool core_time(core_Node *node, uint64_t now)
 {
     if (!handle(node, now, run_timers, &(Input){0})) {
-        /* The same timers are still due, so without a delay the driver would spin. */
+        /* The failed timers are still due, so back off to keep the driver from retrying in a busy
+           loop. */
         node->backoff_ms = node->backoff_ms ? node->backoff_ms * 2 : MIN_BACKOFF_MS;
         if (node->backoff_ms > MAX_BACKOFF_MS)
             node->backoff_ms = MAX_BACKOFF_MS;
@@ -519,7 +525,8 @@ bool core_out_of_memory(const core_Context *core)
 /* ---- packing ---- */
 
 typedef struct Packing {
-    const dol_Type *type; /* NULL to pack a frame of `channel` */
+    /* the type of `value`; if NULL, `value` is a message to be packed into a frame for `channel` */
+    const dol_Type *type;
     const core_Channel *channel;
     dol_String from, to;
     const void *value;

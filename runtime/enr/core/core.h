@@ -12,10 +12,13 @@
 #include "enr/core/channels.h"
 
 enum {
-    /* The version of the frame envelope, the stream protocol, Raft entries and snapshots. A node
-       rejects logs, datagrams and streams of any other version. Increment it when one of these
-       types changes, or when a log would yield a different ledger; tests/runtime/enr/node/format.c
-       and tests/specs/ledger/rules.dol detect both. Each channel versions its own messages. */
+    /* The format version of frame envelopes, the stream protocol, Raft entries and snapshots. A
+       node rejects logs, datagrams and streams of any other version.
+
+       Increment the version when one of these formats changes, or when replaying an existing log
+       would produce a different ledger. The tests tests/runtime/enr/node/format.c and
+       tests/specs/ledger/rules.dol detect such changes. The messages of each channel have a
+       separate version. */
     MESH_FORMAT = 4,
     /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
     CORE_FRAME_MAX_BYTES = 1400,
@@ -33,15 +36,15 @@ typedef struct core_Effects {
     /* Passes a request to the region's Raft group. `entry` is empty unless the request is Append.
      */
     void (*propose)(void *user, const mesh_messages_GroupRequest *request, dol_String entry);
-    /* Delivers the result of an economy call. */
+    /* Delivers the result of a local call to the economy layer, such as a payment. */
     void (*ended)(void *user, uint64_t request, economy_calls_PaymentResult result);
 
     /* The remaining callbacks may be NULL. */
 
     /* Delivers a value of a subsystem's Action type. */
     void (*notify)(void *user, core_ChannelId channel, const void *action);
-    /* Reports that a subsystem trapped in a timer or on a membership event. Its state is rolled
-       back, and the rest of the node is unaffected. `error` is JSON. */
+    /* Reports that a subsystem trapped while handling a timer or a membership event. The
+       subsystem's state is rolled back, and the rest of the node is unaffected. `error` is JSON. */
     void (*subsystem_failed)(void *user, const char *subsystem, dol_String error);
     /* Lets a test modify an outgoing message before it is signed, to make a node Byzantine.
        `message` is a shallow copy: the memory that it points to must not be modified. */
@@ -53,8 +56,9 @@ typedef struct core_Effects {
        replicas would diverge. If NULL, all signatures are accepted. */
     bool (*verify)(void *user, dol_String by, dol_String bytes,
                    const uint8_t proof[CORE_PROOF_BYTES]);
-    /* Whether the next input should fail as if memory had run out. The simulator cannot fail real
-       allocations reproducibly, because their number depends on addresses and on the C compiler. */
+    /* Returns true to make the next input fail as if memory had run out. The simulator uses this
+       hook because failing real allocations is not reproducible: the number of allocations depends
+       on addresses and on the C compiler. */
     bool (*starves)(void *user);
 } core_Effects;
 
@@ -70,8 +74,8 @@ void core_node_free(core_Node *node); /* accepts NULL */
 /* ---- Inputs. A result of false means that the input was malformed or the node trapped. The node's
    state is then unchanged, and core_error has the reason. ---- */
 
-/* Handles a frame, whose bytes are untrusted. A frame of an unknown channel or channel version is
-   counted (core_unknown_frames) and dropped, which is not a failure. */
+/* Handles a frame of untrusted bytes. If the frame's channel or channel version is unknown, drops
+   the frame, counts it in core_unknown_frames, and returns true. */
 bool core_frame(core_Node *node, uint64_t now, dol_String frame);
 /* Handles a local call: a packed value of the channel's call_type. */
 bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String call);
@@ -79,15 +83,18 @@ bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String
  * If any are invalid, *entry is replaced by a copy without those requests. The copy stays valid
  * until the next call on the core has returned. Returns false if the entry is malformed. */
 bool core_verify(core_Node *node, dol_String *entry);
-/* Whether this voter refuses to acknowledge an entry that its leader proposes; see
-   specs/ledger/validation.dol. `now` is an upper bound of the current time, and `doubted_ms` is how
-   long the voter has refused the entry so far. Does not change the node. */
+/* Whether this voter should refuse to acknowledge an entry proposed by its leader; see
+   specs/ledger/validation.dol. `now` is an upper bound on the current time. `doubted_ms` is how
+   long the voter has been rejecting the entry. Does not modify the node. */
 bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_String entry);
 /* Applies a committed entry that core_verify has accepted, and sends the replies. Entries must be
- * passed in index order. Unlike with the other inputs, a result of false does not mean that nothing
- * has changed: the entry may have been applied, and only the replies lost. */
+   passed in index order.
+
+   Unlike the other input functions, this one may change the node even if it returns false: it may
+   have applied the entry and then failed to send the replies. */
 bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String entry);
-/* Reports a new leader (empty if there is none), term or set of voters. */
+/* Tells the core that the Raft leader, the term or the set of voters has changed. `leader` is empty
+   if there is no leader. */
 bool core_leader(core_Node *node, uint64_t now, dol_String leader, uint64_t term,
                  const dol_String *voters, uint32_t count);
 /* Runs the timers that are due. Call it at the time that core_next_deadline returns. */
@@ -108,7 +115,8 @@ bool core_status(core_Node *node, node_status_NodeStatus *status);
 /* Returns the node's state, read-only and valid until the next call on the node. Generated
    functions may read it from any context of the same thread. */
 const node_node_Node *core_state(const core_Node *node);
-/* Looks up the state of the member `other` in this node's view. Unknown nodes are dead. */
+/* Looks up the membership state of node `other`, as this node sees it. An unknown node is reported
+   as dead. */
 bool core_member_state(core_Node *node, dol_String other, mesh_messages_MemberState *state);
 /* Computes what this node would pay `seller` for work with a base price of `amount` credits. The
    quote is None if this node would refuse the purchase. */
@@ -122,8 +130,9 @@ bool core_has_region(const core_Node *node, uint64_t region);
 uint64_t core_unknown_frames(const core_Node *node);
 /* Returns a hash of the node's whole state. */
 uint64_t core_hash(const core_Node *node);
-/* Returns a hash of the accounts in the node's replica, or 0 if it has none. The hash excludes
-   times and request numbers, so networks that made the same payments have the same hash. */
+/* Returns a hash of the accounts in the node's ledger replica, or 0 if the node has no replica.
+   Timestamps and request numbers are not hashed, so two networks that made the same payments have
+   the same hash. */
 uint64_t core_accounts(const core_Node *node);
 /* Returns the latest failure as JSON, valid until the next call on the core. */
 dol_String core_error(core_Context *core);

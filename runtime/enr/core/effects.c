@@ -1,5 +1,5 @@
-/* Implements the `extern effect` functions of the specifications with the driver's core_Effects.
-   libdol calls these functions only after the call that caused them has succeeded. */
+/* Implements the specifications' `extern effect` functions by forwarding them to the driver's
+   core_Effects. libdol defers each effect until the DOL call that requested it has succeeded. */
 #include "enr/core/inner.h"
 
 #include <stdlib.h>

@@ -11,7 +11,7 @@ typedef struct Entry {
 } Entry;
 
 struct core_Entries {
-    dol_Context *ctx; /* owns what the entries point to */
+    dol_Context *ctx; /* owns the memory of the decoded entries */
     size_t count, bytes;
     Entry latest[MAX_ENTRIES];
 };

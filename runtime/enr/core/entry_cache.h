@@ -1,6 +1,6 @@
-/* A cache of decoded log entries. A voter reads each entry to validate it, to verify its signatures
-   and to apply it, and in a simulation all voters read the same entries. With this cache, each
-   entry is decoded only once. */
+/* A cache that lets each log entry be decoded only once. Without it, a voter would decode an entry
+   three times: to validate it, to verify its signatures and to apply it. In a simulation, every
+   voter would also repeat that work. */
 #ifndef ENR_CORE_ENTRY_CACHE_H
 #define ENR_CORE_ENTRY_CACHE_H
 

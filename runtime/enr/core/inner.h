@@ -44,12 +44,12 @@ dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_St
 
 /* ---- signatures.c: all functions must run inside a call of `ctx` ---- */
 
-/* If messages of this kind are signed, stores the signature in `proof` and points the message to
-   it. */
+/* Signs `message` if its kind requires a signature. The signature is written to the buffer `proof`,
+   and the message's signature field is set to point to that buffer. */
 void core_sign_message(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                        void *message, uint8_t proof[CORE_PROOF_BYTES]);
-/* Whether every signature in a message is valid. Ledger requests are checked after they commit,
-   with core_is_request_signed. */
+/* Whether all signatures in a message are valid. Ledger requests are an exception:
+   core_is_request_signed checks them later, after they commit. */
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message);
 /* System commands need no signature. */

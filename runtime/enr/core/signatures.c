@@ -27,8 +27,8 @@ static dol_List_UInt8 *proof_in(core_ChannelId channel, void *message)
     return NULL;
 }
 
-/* Returns the bytes that a signature covers: the channel number, which separates the channels'
-   signatures, and the message with an empty signature field. */
+/* Returns the bytes to sign: the channel number, followed by the message with an empty signature
+   field. The channel number prevents a signature from being reused on another channel. */
 static dol_String signed_bytes(dol_Context *ctx, core_ChannelId channel, void *message)
 {
     dol_List_UInt8 *field = proof_in(channel, message);

@@ -12,16 +12,18 @@ enum {
 
 enum {
     TICK_MS = 100,
-    IGNORE_MS = 4000,          /* long enough for the others to elect another leader */
+    /* How long a misbehaving leader is ignored. This gives the other voters time to elect a new
+       leader. */
+    IGNORE_MS = 4000,
     LEADER_TIMEOUT_MS = 10000, /* a leader that is silent for this long is reported as absent */
-    /* How long a voter keeps rejecting an entry before it starts to ignore the leader. The delay
-     * lets a voter that has merely missed recent gossip catch up; the leader resends the entry
-     * several times a second. */
+    /* How long a voter keeps rejecting an entry before it starts to ignore the leader. The entry
+       may look invalid only because the voter has missed recent gossip, so the delay gives the
+       voter time to catch up. Meanwhile, the leader resends the entry several times a second. */
     REJECTION_TIMEOUT_MS = 2000,
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
     /* How long a request to change the voters stays in effect. A nexus repeats the request every
-     * five seconds for as long as it is needed, so it expires if, for example, the dead voter has
-     * recovered. */
+       five seconds while the change is needed. If the need goes away, for example because a dead
+       voter recovers, the request expires. */
     VOTER_REQUEST_TTL_MS = 7000
 };
 
@@ -147,7 +149,8 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
     case mesh_messages_GroupRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
     case mesh_messages_GroupRequest_Ignore: ignore(voter, now, request->payload[0]); break;
     case mesh_messages_GroupRequest_Leave: voter->left = true; break;
-    case mesh_messages_GroupRequest_Found: break; /* the driver starts a new voter instead */
+    /* handled by the driver, which starts a voter for the new group */
+    case mesh_messages_GroupRequest_Found: break;
     case mesh_messages_GroupRequest_Voters:
         free(voter->wanted);
         voter->wanted = request;
@@ -160,8 +163,9 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
 
 /* ---- changes of voters ---- */
 
-/* Maps member ids to the current ids of the same nodes, and returns their count. An id changes when
-   its node loses its log. */
+/* Updates a list of Raft member ids that may be outdated, because a node gets a new id when it
+   loses its log. Stores each node's current id in `present`, and returns the number of ids
+   stored. */
 static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t count,
                           uint64_t present[CONSENSUS_MAX_MEMBERS])
 {
@@ -179,8 +183,9 @@ static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t c
     return found;
 }
 
-/* On the leader, takes the next step towards the desired voters. Their ids are looked up again for
-   every step, because a node can lose its log between steps. */
+/* On the leader, performs the next step of the change to the desired set of voters. The voters'
+   member ids are looked up again at every step, because a node that loses its log in between gets a
+   new id. */
 static void review_voters(core_Voter *voter, uint64_t now)
 {
     ConsensusStatus status;
@@ -259,8 +264,8 @@ static const uint64_t *all_voters(const ConsensusStatus *status,
 static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
-    /* Report no leader after a long silence, because this member may have been removed from the
-     * group without being notified. */
+    /* If the group has been silent for a long time, report that there is no leader. This member may
+       have been removed from the group without being notified. */
     bool timed_out = status->role != CONSENSUS_LEADER && now - voter->heard > LEADER_TIMEOUT_MS;
     uint64_t leader = timed_out ? 0 : status->leader, hash = 0, buffer[CONSENSUS_MAX_MEMBERS];
     uint32_t count;
@@ -282,10 +287,11 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
         voter->term = 0;
 }
 
-/* Compacts the log into a ledger snapshot if it has grown too large, and returns whether it did. A
- * log with too many entries is compacted only once half of them have been applied. Compaction
- * rewrites the whole log, and a lagging voter would otherwise do that repeatedly while catching
- * up. */
+/* Compacts the log into a ledger snapshot if the log has grown too large. Returns true if it was
+   compacted.
+
+   If the log has too many entries, compaction waits until half of them have been applied. Otherwise
+   a lagging voter would rewrite its whole log again and again while catching up. */
 static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;

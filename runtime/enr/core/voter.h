@@ -17,11 +17,12 @@ typedef struct core_VoterDriver {
     uint64_t (*id_of)(void *user, dol_String name);
     /* Returns the name of the node that has, or once had, this id. */
     dol_String (*name_of)(void *user, uint64_t id);
-    /* Returns the result of core_rejects_entry. `rejected_for_ms` is the time since the voter first
-       rejected an entry that is still uncommitted. */
+    /* Whether the voter should reject `entry`. The driver implements this by calling
+       core_rejects_entry. `rejected_for_ms` is the time since the voter first rejected an entry
+       that is still uncommitted. */
     bool (*objects)(void *user, uint64_t rejected_for_ms, dol_String entry);
-    /* Sends, applies and stores `work`, as consensus.h describes. Returns false if the node must
-       stop voting. */
+    /* Performs `work` as described in consensus.h: sends the messages, applies the committed
+       commands and stores the log. Returns false if the node must stop voting. */
     bool (*work)(void *user, const ConsensusReady *work);
     /* Passes the arguments to core_leader and returns its result. `changed` is false if the leader
        is the same as in the previous call. */
@@ -52,7 +53,8 @@ typedef struct core_Voter {
     uint64_t leader, term, voters;
     /* messages from the member with the id `ignored` are dropped until `ignored_until` */
     uint64_t ignored, ignored_until;
-    /* when this voter first and most recently rejected an invalid log entry */
+    /* The times of this voter's first (`objecting`) and latest (`objected`) rejection of a log
+       entry. */
     uint64_t objecting, objected;
     struct core_PendingRequest **last_request;
     struct core_PendingRequest *wanted; /* the latest request to change the voters, or NULL */
@@ -61,7 +63,7 @@ typedef struct core_Voter {
     bool changing;   /* a membership change is in progress */
 } core_Voter;
 
-/* What a Raft member starts from: its stored log or, if there is none, the arguments for
+/* The initial state of a Raft member: either its stored log or, for a new member, the arguments for
    consensus_new. */
 typedef struct core_VoterStart {
     uint64_t group, id, seed; /* see ConsensusOptions */
@@ -76,8 +78,9 @@ ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driv
                                  const core_VoterStart *start, uint64_t now);
 void core_voter_end(core_Voter *voter); /* also accepts a stopped voter */
 
-/* Queues a request for the next core_voter_work, so it is safe to call from the effect `propose`.
-   The request is dropped if the voter is stopped or memory runs out; the core retries. */
+/* Queues a request for the next call of core_voter_work. Nothing is executed yet, so the `propose`
+   callback may safely call this function. The request is dropped if the voter is stopped or memory
+   runs out; the core will retry it. */
 void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *proposal,
                         dol_String entry);
 

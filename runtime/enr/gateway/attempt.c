@@ -49,8 +49,9 @@ static const JsonValue *parse_leading_object(Arena *arena, const char *text)
     return object;
 }
 
-/* Returns total_tokens of the last "usage" object in the response, or 0. Only the end of a response
-   is retained, so the object is located by its key and parsed on its own. */
+/* Returns total_tokens from the last "usage" object in the response, or 0. Only the tail of the
+   response is retained, and that is not valid JSON, so this searches for the key and parses just
+   that object. */
 static uint64_t used_tokens(const Attempt *attempt)
 {
     static const char key[] = "\"usage\"";
@@ -119,9 +120,9 @@ static void keep_tail(Attempt *attempt, const char *data, size_t len)
     attempt->tail[attempt->tail_len] = 0;
 }
 
-/* Whether the request should be retried with another provider. That is the case if the HTTP status
- * shows that this provider is broken or overloaded, no longer has the model, or rejects the
- * gateway's API key. */
+/* Whether a request that got this HTTP status should be retried with another provider. This is true
+   if the provider is broken or overloaded, no longer has the model, or rejects the gateway's API
+   key. */
 static bool is_retryable(long status)
 {
     return status >= 500 || status == 429 || status == 404 || status == 401 || status == 403 ||
@@ -174,8 +175,8 @@ static size_t complete_events(const node_Bytes *text)
 }
 
 /* Forwards received data to the client. Unless `all` is set, an incomplete server-sent event is
- * held back. If the provider then fails, an error event or another provider's events can follow
- * without corrupting the stream. */
+   held back. The client's stream thus always ends at an event boundary, so if the provider fails,
+   the gateway can append an error event or another provider's events. */
 static void forward(Attempt *attempt, bool all)
 {
     Request *request = attempt->request;
@@ -191,8 +192,8 @@ static void forward(Attempt *attempt, bool all)
     node_bytes_consume(from, len);
 }
 
-/* Commits the request to this attempt and starts streaming its response. After this point a
-   retry can only resume the response, not restart it. */
+/* Selects this attempt as the winner and starts streaming its response to the client. From now on,
+   a retry must continue the partial response instead of starting over. */
 static void start_streaming(Attempt *attempt)
 {
     Request *request = attempt->request;
@@ -272,8 +273,9 @@ static bool is_running(const Request *request)
     return false;
 }
 
-/* Retries the request after provider `failed` has failed, unless a hedged attempt is still
-   running. `why` goes into the error for the client if a stream cannot be resumed. */
+/* Retries the request after provider `failed` has failed, unless a hedged attempt is still running.
+   If a partly streamed response cannot be resumed, the client receives an error that quotes `name`
+   and `why`. */
 static void retry(Request *request, const Provider *failed, const char *name, const char *why)
 {
     bool streaming = request->stage == STREAMING;
@@ -314,7 +316,7 @@ static void finish(Attempt *attempt, const char *why)
         log_write(&provider->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
                   "A request to provider %s failed: %s", name, reason);
         if (!streaming && !why && !resumes)
-            adopt_response(attempt); /* forwarded if no other provider succeeds */
+            adopt_response(attempt); /* save the error for the client, in case all retries fail */
         release(attempt, why || attempt->status >= 500 ? FAILED : DROPPED);
         retry(request, provider, name, reason);
     }
@@ -346,8 +348,9 @@ void attempts_tick(Request *request)
 
 /* ---- the request ---- */
 
-/* Returns the body to send: the client's body, with the partial completion if a stream is being
-   resumed, and with the model name replaced if `model` is a fallback. */
+/* Returns the body to send to the provider, which is normally the client's body. If a stream is
+   being resumed, the body also contains the partial completion. If `model` is a fallback model, it
+   replaces the model name that the client requested. */
 static const node_Bytes *body_for(Attempt *attempt, const char *model)
 {
     const Request *request = attempt->request;

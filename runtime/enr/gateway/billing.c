@@ -78,8 +78,9 @@ static void read_spent(Gateway *gateway)
     node_bytes_free(&text);
 }
 
-/* Saturates, because costs derive from the token counts that providers report. A total that wrapped
-   around would restore a client's budget. */
+/* Adds `credits` to *total, saturating at UINT64_MAX. Costs are computed from token counts that
+   providers report, so they may be arbitrarily large. If the total wrapped around, the client's
+   spending would be reset. */
 static void add_credits(uint64_t *total, uint64_t credits)
 {
     *total = credits > UINT64_MAX - *total ? UINT64_MAX : *total + credits;
@@ -131,7 +132,8 @@ static void read_owed(Gateway *gateway)
     }
     node_bytes_free(&text);
     gateway->outcome_unknown =
-        /* a saved payment may have been sent before the restart, so its outcome is unknown */
+        /* A payment loaded from the file may have been sent before the restart, so its outcome is
+           unknown. */
         gateway->payments.len != 0;
 }
 
@@ -236,7 +238,8 @@ static bool write_owed(Gateway *gateway)
     return good;
 }
 
-/* Cancels the pending payment and returns its credits to the debts, for the next payment. */
+/* Cancels the pending payment and adds its amounts back to the debts, so that the next payment
+   includes them. */
 static void owe_again(Gateway *gateway)
 {
     char node[NODE_NAME + 1], *rest = NULL;
@@ -263,8 +266,8 @@ static void begin_payment(Gateway *gateway)
     }
     if (!gateway->payments.len)
         return;
-    /* Make sure that idempotency keys increase even if the clock is set back, because the ledger
-     * evicts the lowest keys first. */
+    /* Idempotency keys must increase even if the clock is set back. The ledger forgets the lowest
+       keys first, so it might not deduplicate a payment with a low key. */
     gateway->number = now > gateway->number ? now : gateway->number + 1;
     gateway->outcome_unknown = false;
     if (!write_owed(gateway))
@@ -299,8 +302,8 @@ static void on_end(void *user, CURLcode code)
     node_bytes_append(&gateway->receipt, "", 1);
     gateway->receipt.len--;
     const char *text = (const char *)gateway->receipt.data;
-    /* Whether the payment may have reached the ledger. It has not if the connection failed or the
-     * node responded with an HTTP error. */
+    /* True if the payment may have reached the ledger. A failed connection attempt or an HTTP error
+       from the node proves that it did not. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
     bool refused = code == CURLE_OK && status == 200 && has_status(&gateway->receipt, "refused");
     if (refused || (!tried && !gateway->outcome_unknown)) {
@@ -367,8 +370,8 @@ void billing_end(Gateway *gateway)
     transfer_stop(gateway, &gateway->payment);
     if (!sent)
         owe_again(gateway);
-    /* Save the debts, to be paid after the next start. Skip this if the gateway failed to start: it
-     * may not have read the file yet, and must not overwrite it. */
+    /* Save the debts, so that they are paid after the next start. Skip this if startup failed,
+       because the gateway could overwrite debts that it has not yet read from the file. */
     if (gateway->settled)
         write_owed(gateway);
     node_bytes_free(&gateway->payments);

@@ -202,7 +202,8 @@ static bool begin(Gateway *gateway, gateway_Load *load)
     gateway->ticker.data = gateway->leave.data = gateway->prepare.data = gateway;
     uv_prepare_start(&gateway->prepare, on_prepare);
     uv_timer_start(&gateway->ticker, on_tick, 0, TICK_MS);
-    /* A random initial offset keeps the round-robin sequences of several gateways out of step. */
+    /* Start the round-robin counter at a random value, so that several gateways do not all pick the
+       same provider at the same time. */
     randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
     node_show_address(&gateway->node.gateway, address, sizeof address);
     log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",

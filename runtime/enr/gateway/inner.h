@@ -26,7 +26,8 @@ enum {
     MAX_STREAM_BUFFER_BYTES = 1 << 20,     /* backpressure limit for a slow client */
     MAX_JSON_DEPTH = 200,
     MODEL_NAME_BYTES = 200, /* buffer size for a model name, with the NUL */
-    TAIL_BYTES = 2048 /* how much of the end of a response is retained to read its token counts */
+    /* Only this many bytes at the end of a response are retained to extract its token counts. */
+    TAIL_BYTES = 2048
 };
 
 typedef struct gateway_Gateway Gateway;
@@ -73,8 +74,8 @@ typedef struct Model {
 typedef struct Provider {
     Gateway *gateway;
     const gateway_config_ProviderConfig *config;
-    /* The provider as the routing rule sees it. request.c fills in the fields that depend on the
-     * request. */
+    /* The data that the routing rule receives about this provider. request.c fills in the fields
+       that depend on the request. */
     gateway_balancer_Provider seen;
     char url[500], root[500];              /* base URL, and the same without a trailing "/v1" */
     char fallback_model[MODEL_NAME_BYTES]; /* may be empty */
@@ -93,8 +94,9 @@ typedef struct Provider {
 bool providers_begin(Gateway *gateway);
 void providers_end(Gateway *gateway);
 void providers_tick(Gateway *gateway); /* starts the health checks that are due */
-/* Returns the model with which the provider would serve a request for `name`: `name` itself, the
-   provider's fallback model, or NULL if it cannot serve the request. */
+/* Returns the model that the provider would use to serve a request for model `name`. That is either
+   `name` itself or the provider's fallback model. Returns NULL if the provider cannot serve the
+   request. */
 const char *provider_model(const Provider *provider, const char *name);
 /* Looks up `name` in the provider's model list, ignoring the fallback. Returns NULL if absent. */
 const Model *provider_find(const Provider *provider, const char *name);
@@ -184,7 +186,7 @@ typedef enum Stage {
     ENDED       /* the response is complete or aborted */
 } Stage;
 
-enum { MAX_ATTEMPTS = 2 /* per request at one time: the original and one hedge */ };
+enum { MAX_ATTEMPTS = 2 /* concurrent attempts per request: the original and a hedge */ };
 
 struct Request {
     struct Request *previous, *next; /* list of all requests, oldest first */
@@ -201,7 +203,7 @@ struct Request {
     bool hedged;            /* hedging was tried; it happens at most once */
     bool cached;
     uint64_t tokens;            /* estimated context length: prompt plus completion */
-    uint64_t arrived, tried_at; /* in ms: arrival, and latest routing decision */
+    uint64_t arrived, tried_at; /* times of arrival and of the latest routing decision, in ms */
     uint64_t turn;
     /* for each provider, whether it was already tried for this request or is excluded */
     bool *tried;
@@ -236,8 +238,8 @@ void request_begin_stream(Request *request);
 /* Ends a started stream with an error event. A response that is not a stream of server-sent
    events is aborted instead. */
 void request_break(Request *request, const char *why);
-/* Prepares the request for another provider after `before` has failed mid-stream. Returns false
-   if the response cannot be resumed. */
+/* Prepares the request so that another provider can continue the response after the provider
+   `before` has failed mid-stream. Returns false if the response cannot be resumed. */
 bool request_resume(Request *request, const Provider *before);
 /* Asks the routing rule for a provider, then sends, queues or rejects the request. */
 void request_route(Request *request);
@@ -301,10 +303,11 @@ struct gateway_Gateway {
     FILE *record;
     node_Identity *identity; /* signs the decision log; NULL without a node key */
 
-    /* For a gateway that runs in a thread of a node: */
+    /* The remaining fields are used only if the gateway runs as a thread inside a node's
+       process. */
     uv_thread_t thread;
     uv_async_t leave;
-    uv_mutex_t lock;            /* protects `shown` */
+    uv_mutex_t lock;            /* protects `status_snapshot` */
     node_Bytes status_snapshot; /* snapshot of the JSON status, for other threads */
 };
 

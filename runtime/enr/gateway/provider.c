@@ -14,7 +14,8 @@ enum {
 
 /* ---- model names ---- */
 
-/* Ollama lists a model as "llama3:latest" but also accepts "llama3". */
+/* Whether the requested model name `asked` matches the name `own` in the provider's model list. For
+   Ollama, "llama3" also matches "llama3:latest". */
 static bool is_name(const Provider *provider, const char *own, const char *asked)
 {
     size_t len = strlen(asked);
@@ -60,8 +61,9 @@ static const char *text_of(const JsonValue *v, const char *key)
     return found && found->kind == JSON_STRING ? found->text : "";
 }
 
-/* Replaces the model list from a response {"data": [{"id": "llama3"}, …]}. exo adds the size of
-   each model, and another gateway adds whether it is loaded. */
+/* Replaces the provider's model list with the list in a response such as {"data": [{"id":
+   "llama3"}, …]}. If the provider is exo, each entry also has the model's size. If it is another
+   gateway, each entry also says whether the model is loaded. */
 static bool take_list(Provider *provider, const JsonValue *response)
 {
     gateway_config_ProviderKind kind = provider->config->kind;

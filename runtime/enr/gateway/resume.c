@@ -11,8 +11,9 @@ static const JsonValue *is_text(const JsonValue *v)
     return v && v->kind == JSON_STRING && v->len ? v : NULL;
 }
 
-/* Appends the text of an event to `said`. Returns false if the event rules out resuming: it is
-   malformed, ends the completion, or has content other than text, such as a tool call. */
+/* Appends the text of a server-sent event to `said`. Returns false if the stream cannot be resumed
+   because the event is malformed, ends the completion, or has non-text content such as a tool
+   call. */
 static bool take_event(const JsonValue *event, node_Bytes *said)
 {
     static const char *const others[] = {"tool_calls", "function_call", "reasoning_content",
@@ -82,8 +83,8 @@ static bool wants_text(const JsonValue *body)
            (count->kind == JSON_NUMBER && !strcmp(count->text, "1"));
 }
 
-/* Builds request->resumed: the client's body with `addition` inserted at offset `at`, and the
-   members in `first` inserted after the opening brace. */
+/* Builds request->resumed from the client's JSON body. Inserts `addition` at offset `at`, and
+   inserts the JSON fields in `first` right after the opening brace. */
 static void write_body(Request *request, uint32_t at, const node_Bytes *addition, const char *first)
 {
     const node_Bytes *body = &request->body;
@@ -114,7 +115,8 @@ static bool add_prefill(Request *request, const JsonValue *body, const node_Byte
         gateway_appendf(&addition, ",{\"role\":\"assistant\",\"content\":");
         node_bytes_append(&addition, text.data, text.len);
         gateway_appendf(&addition, "}");
-        /* Without these two members, vLLM and SGLang start a new message. */
+        /* These two JSON fields make vLLM and SGLang continue the assistant's message instead of
+           starting a new one. */
         write_body(request, array_end(&request->body, messages->offset), &addition,
                    "\"add_generation_prompt\":false,\"continue_final_message\":true,");
     } else if (good) {
@@ -136,8 +138,8 @@ static bool supports_prefill(const Provider *provider)
                                                          kind == gateway_config_ProviderKind_Ollama;
 }
 
-/* Excludes the providers that would use a different model than `before` and, for a chat, those
-   that do not support prefill. */
+/* Excludes the providers that cannot continue the response of provider `before`. A provider must
+   use the same model and, for a chat request, must support prefill. */
 static void exclude(Request *request, const Provider *before, bool chat)
 {
     Gateway *gateway = request->gateway;

@@ -14,8 +14,8 @@ enum {
 
 /* ---- errors and access control ---- */
 
-/* Responds in OpenAI's error format. Its error type follows from the status, except that 429 has
-   two types, which the caller passes as `code`. */
+/* Sends an error response in OpenAI's format. The error's `type` field is derived from `status`.
+   OpenAI has several types for status 429, so in that case `code` is used as the type. */
 static void send_error(http_Request *http, unsigned status, const char *code, const char *message,
                        void *user)
 {
@@ -40,8 +40,9 @@ static bool is_loopback_origin(const char *origin)
     return false;
 }
 
-/* Without API keys, any web page could use the gateway through the user's browser, so requests
-   with a foreign Origin header are rejected. */
+/* Decides whether to serve a request. If no API keys are configured, rejects requests whose Origin
+   header names another site. Otherwise any web page could use the gateway through the user's
+   browser. */
 static bool admit(http_Request *http, void *user)
 {
     const Gateway *gateway = user;

@@ -29,8 +29,8 @@ static bool is_loaded(const Gateway *gateway, const char *name)
 void status_handle_models(http_Request *http, void *user)
 {
     const Gateway *gateway = user;
-    /* If the client is another gateway, list only local models, because its requests are never
-       forwarded to a third gateway. */
+    /* If the client is another gateway, omit the models that are available only through further
+       gateways. A request is forwarded between gateways at most once. */
     bool local_only = http_header(http, "X-Enr-Gateway") != NULL;
     size_t capacity = 1;
     uint32_t count = 0;

@@ -136,7 +136,8 @@ static ssize_t read_stream(void *user, uint64_t position, char *buffer, size_t c
     if (len) {
         memcpy(buffer, output->data + request->sent_bytes, len);
         request->sent_bytes += len;
-        /* Compacting only when half has been sent keeps the total cost linear. */
+        /* Remove the sent bytes only once they make up half of the buffer. This keeps the total
+           cost of moving bytes linear. */
         if (request->sent_bytes >= output->len / 2) {
             node_bytes_consume(output, request->sent_bytes);
             request->sent_bytes = 0;

@@ -31,8 +31,8 @@ void http_add_token(http_Server *server, const char *text, void *owner)
     server->tokens = token;
 }
 
-/* Finds the owner of the request's bearer token. It always compares with every token, so that the
- * time taken does not reveal which one matched. */
+/* Finds the owner of the request's bearer token. The token is always compared with all registered
+   tokens, so that the timing does not reveal which one matched. */
 static void *authenticate(const http_Request *request)
 {
     static const char scheme[] = "Bearer ";
@@ -114,9 +114,9 @@ const char *http_query(const http_Request *request, const char *name)
     if (MHD_lookup_connection_value_n(request->mhd, MHD_GET_ARGUMENT_KIND, name, strlen(name),
                                       &value, &len) != MHD_YES)
         return NULL;
-    /* Return an empty string for a parameter that has no "=" or contains %00. Otherwise the first
-     * would look absent and the second would be truncated. Handlers reject the empty string like
-     * any other invalid value. */
+    /* Return an empty string, which handlers reject as invalid, in two cases. A parameter without
+       "=" would otherwise look absent, and a value that contains %00 would otherwise be
+       truncated. */
     return value && strlen(value) == len ? value : "";
 }
 

@@ -96,8 +96,8 @@ static enum MHD_Result receive_body(http_Request *request, const char *data, siz
     return MHD_YES;
 }
 
-/* libmicrohttpd calls this after the headers, for each part of the body, after the body, and again
-   whenever a suspended request without a response is resumed. */
+/* libmicrohttpd calls this function after the headers, for each part of the body, and after the
+   body. It also calls it whenever it resumes a suspended request that has no response yet. */
 static enum MHD_Result on_request(void *user, struct MHD_Connection *mhd, const char *url,
                                   const char *method, const char *version, const char *upload,
                                   size_t *upload_len, void **slot)
@@ -164,8 +164,8 @@ static void schedule_run(http_Server *server)
         uv_idle_start(&server->run_soon, on_run_soon);
 }
 
-/* Runs libmicrohttpd. One call of MHD_run may leave work unfinished that no socket event will
- * announce; libmicrohttpd signals that with a timeout of 0. */
+/* Runs libmicrohttpd once. If it then reports a timeout of 0, it has more work to do. No socket
+   event would trigger that work, so another run is scheduled. */
 static void run_daemon(http_Server *server)
 {
     MHD_UNSIGNED_LONG_LONG timeout_ms;

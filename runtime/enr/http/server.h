@@ -1,9 +1,9 @@
-/* An HTTP/1.1 server: libmicrohttpd on a libuv event loop. Call every function on the loop's
-   thread.
+/* An HTTP/1.1 server built on libmicrohttpd and a libuv event loop. Call every function on the
+   loop's thread.
 
    The server reads the whole request, checks the bearer token and calls the handler of the matching
-   route. The handler may respond at once, or return and respond later; in the second case it must
-   call http_on_close to learn when the request is freed. */
+   route. The handler may respond at once, or return and respond later. A handler that responds
+   later must call http_on_close, to be notified when the request is freed. */
 #ifndef ENR_HTTP_SERVER_H
 #define ENR_HTTP_SERVER_H
 
@@ -24,8 +24,8 @@ typedef struct http_Route {
 typedef struct http_Options {
     struct sockaddr_in6 address; /* an IPv4 address is given in IPv4-mapped form */
     size_t max_body_bytes;       /* a longer body gets status 413 */
-    /* An idle connection is closed after this time, and a body that takes longer to arrive gets
-       status 408. The timeout does not apply while the server waits for a handler. */
+    /* The timeout in seconds. It closes idle connections, and a request whose body does not arrive
+       in time gets status 408. The timeout does not apply while the server waits for a handler. */
     unsigned timeout_s;
     /* The connection limit. Once 90% of it is in use, each new connection evicts the connection
        that has been idle longest. */
@@ -36,10 +36,12 @@ typedef struct http_Options {
     /* A prefix such as "/v1" that is removed from the path, if present, before routing; or NULL. */
     const char *optional_prefix;
     bool allow_anonymous; /* ignore needs_token */
-    /* Runs before routing; may be NULL. Returns false after it has responded to the request. */
+    /* An optional hook that runs before routing. To reject a request, it sends a response and
+       returns false. */
     bool (*admit)(http_Request *request, void *user);
-    /* Responds with an error in the format of this API. http_fail calls it, also for the server's
-       own errors: not_found, method_not_allowed, unauthorized, body_too_large, internal_error. */
+    /* Sends an error response in the API's own format. http_fail calls it for errors from handlers
+       and for the server's own errors: not_found, method_not_allowed, unauthorized, body_too_large
+       and internal_error. */
     void (*send_error)(http_Request *request, unsigned status, const char *code,
                        const char *message, void *user);
     void *user; /* for admit and send_error */
@@ -92,9 +94,9 @@ void http_respond_json(http_Request *request, unsigned status, const dol_Type *t
 __attribute__((format(printf, 4, 5))) void http_fail(http_Request *request, unsigned status,
                                                      const char *code, const char *format, ...);
 
-/* Starts a chunked response. `on_sent`, which may be NULL, is called whenever bytes have been
- * passed to the socket, with the number of bytes still buffered. To apply backpressure, pause the
- * producer when http_stream_write reports too many buffered bytes, and resume it in `on_sent`. */
+/* Starts a chunked response. `on_sent` may be NULL. It is called after each write to the socket,
+   and receives the number of bytes that are still buffered. To apply backpressure, pause the
+   producer when http_stream_write reports too many buffered bytes, and resume it in `on_sent`. */
 void http_stream_begin(http_Request *request, unsigned status, const char *content_type,
                        void (*on_sent)(void *data, size_t buffered_bytes), void *data);
 /* Appends a copy of `data` to the response. Returns the number of bytes now buffered. */

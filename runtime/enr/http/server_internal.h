@@ -13,8 +13,8 @@ typedef struct http_RouteTable {
     struct http_RouteTable *next;
 } http_RouteTable;
 
-/* A bearer token, stored as a hash. Comparing hashes takes the same time whatever the tokens'
- * lengths are. */
+/* A bearer token, stored as a hash so that the time taken by a comparison does not depend on the
+   token's length. */
 typedef struct http_Token {
     uint8_t hash[32];
     void *owner;
@@ -36,7 +36,9 @@ struct http_Server {
     http_Options options;
     struct MHD_Daemon *daemon;
     uv_poll_t poll;
-    uv_idle_t run_soon; /* active while libmicrohttpd has work that no socket event announces */
+    /* Schedules another run of libmicrohttpd when it has pending work that no socket event would
+       trigger. */
+    uv_idle_t run_soon;
     uv_timer_t tick;
     unsigned open_handles;
     dol_Context *json; /* scratch memory of http_respond_json */

@@ -111,7 +111,8 @@ static bool read_founder(const char *line, uint64_t region, node_Network *networ
     return true;
 }
 
-/* Whether a ledger can open with the reserve and the balances of all founders. */
+/* Whether the initial credits (the reserve plus all founders' balances) are within the ledger's
+   maximum supply. */
 static bool fits_supply(const node_Network *network)
 {
     const uint64_t max = UINT64_C(4000000000000000000); /* MAX_CREDITS in specs/enr/core.dol */
@@ -216,8 +217,8 @@ bool node_is_founder(const node_Network *network, const uint8_t key[NODE_KEY])
     return false;
 }
 
-/* Stores the network id followed by `data`, and returns the total length. Signing the id makes the
-   signature invalid in other networks. */
+/* Builds the bytes to sign, which are the network id followed by `data`, and returns their length.
+   Including the id makes the signature invalid in other networks. */
 static size_t with_network_id(const node_Network *network, const uint8_t *data, size_t len,
                               uint8_t *out)
 {
@@ -282,8 +283,8 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
     if (generation >> GENERATION_BITS ||
         (!peer && (peers->count == NODE_MAX_PEERS || node_peer_member(peers, node_member(key, 0)))))
         return NODE_FORGED;
-    /* Verify an admission only the first time. It then stays valid even if the key of the admitting
-     * node is revoked later. */
+    /* Verify a peer's admission signature only when it is first seen. The peer thus remains a
+       member even if the node that admitted it is revoked later. */
     bool known = peer && peer->stamp && !memcmp(peer->record + BY, record + BY, NODE_KEY);
     if ((!known && !is_admitted(peers, record)) ||
         !node_signed(key, record_purpose, text,

@@ -1,8 +1,8 @@
-/* The members of the network that this node knows, with their addresses and admissions.
+/* The known members of the network, with their addresses and proofs of membership.
 
-   The founders are listed in the file `network`. Every other node has an admission: a member's
-   signature of the node's key. Each node publishes its address in a signed, timestamped record, and
-   the record with the latest timestamp wins. */
+   The founders are listed in the file `network`. Every other node proves its membership with an
+   admission, which is its public key signed by an existing member. Each node publishes its address
+   in a signed, timestamped record, and the record with the latest timestamp wins. */
 #ifndef ENR_IDENTITY_PEERS_H
 #define ENR_IDENTITY_PEERS_H
 
@@ -81,8 +81,8 @@ node_Peer *node_peer_member(const node_Peers *peers, uint64_t member);
 uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation);
 bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member); /* in any generation */
 
-/* Signs this node's record and adds it to `peers`. `admission` is the signature with which the node
-   `by` admitted this node; both are NULL for a founder. */
+/* Signs this node's peer record and adds it to `peers`. `by` is the key of the member that admitted
+   this node, and `admission` is that member's signature. Both are NULL for a founder. */
 void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *admission,
                           const struct sockaddr_in6 *address, uint32_t generation, uint64_t now);
 void node_admit(const node_Identity *me, const node_Network *network, const uint8_t key[NODE_KEY],
@@ -92,8 +92,8 @@ typedef enum node_UpdateResult { NODE_UPDATED, NODE_OLD, NODE_FORGED } node_Upda
 /* Verifies an untrusted peer record, and stores it if it is newer than the known record. */
 node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE_RECORD]);
 
-/* Whether `by` may revoke the peer's key: only the peer itself and the node that admitted it
-   may. */
+/* Whether the node with key `by` may revoke the peer's key. Only the peer itself and the node that
+   admitted it have that right. */
 bool node_may_revoke(const node_Peer *peer, const uint8_t by[NODE_KEY]);
 /* Signs the revocation of `key`. `successor` is the same node's new key, or NULL. */
 void node_sign_revocation(const node_Identity *me, const node_Network *network,

@@ -88,8 +88,8 @@ bool node_own_key(const node_Config *config, node_Identity *identity)
     key_path(config, "change", path);
     if (node_read_file(path, CHANGE_BYTES, &change)) {
         bool good = true;
-        /* If KEY.new is gone, the rotation is complete and only KEY.change remains to be
-           removed. */
+        /* If KEY.new no longer exists, the new key is already installed. The only remaining step is
+           to remove KEY.change. */
         if (change.len == CHANGE_BYTES && node_find_new_key(config, &new) &&
             !memcmp(new.key, change.data, NODE_KEY))
             good = complete_rotation(config, change.data);

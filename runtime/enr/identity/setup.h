@@ -21,7 +21,7 @@ bool node_write_founding(const char *directory, const node_Network *network, boo
    On failure, returns NULL and sets errno. */
 char *node_invite(const char *directory, const node_Identity *me, uint64_t seconds);
 
-/* Stores the machine's first IPv4 address that is not a loopback address, or else 127.0.0.1. */
+/* Stores the machine's first non-loopback IPv4 address in `host`, or 127.0.0.1 if there is none. */
 void node_own_host(char host[80]);
 
 #endif

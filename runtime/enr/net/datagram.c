@@ -8,8 +8,8 @@ enum { MAGIC = 4, NUMBER = MAGIC + NODE_KEY };
 static const uint8_t magic[MAGIC] = {'E', 'N', 'F', MESH_FORMAT};
 static const char purpose[] = "enr: frame", request_purpose[] = "enr: order";
 
-/* Stores the bytes that the signature covers: the network id, which is not sent, and the
-   datagram. */
+/* Builds the bytes that a datagram's signature covers: the network id followed by the datagram. The
+   network id is signed but not transmitted. */
 static size_t signed_bytes(const node_Network *network, const uint8_t *datagram, size_t len,
                            uint8_t text[NODE_NETWORK + NODE_DATAGRAM])
 {

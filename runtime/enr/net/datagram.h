@@ -31,8 +31,9 @@ typedef enum node_DatagramStatus {
 size_t node_datagram_sign(const node_Identity *me, const node_Network *network, uint64_t number,
                           const void *frame, size_t len, uint8_t datagram[NODE_DATAGRAM]);
 
-/* Verifies an untrusted datagram. If it returns NODE_VALID, *from is the sender, and *frame points
-   into `datagram` at a frame from that sender to this node. */
+/* Verifies an untrusted datagram. On NODE_VALID, sets *from to the sender and *frame to the frame
+   inside `datagram`. The frame's header is then known to name that sender, and this node as the
+   receiver. */
 node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram,
                                          size_t len, node_Peer **from, const uint8_t **frame,
                                          size_t *frame_len);

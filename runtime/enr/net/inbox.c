@@ -8,7 +8,8 @@ static const int weights[NODE_PRIORITIES] = {4, 2, 1};
 
 node_Priority node_priority(const uint8_t *datagram, size_t len)
 {
-    /* In mesh.channel.Frame, two node ids, the channel and its version precede the priority. */
+    /* The offset of the priority in a datagram. In mesh.channel.Frame, the priority follows two
+       node ids, the channel and the channel's version. */
     enum { OFFSET = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) + 2 };
     switch (len > OFFSET ? datagram[OFFSET] : mesh_channel_Priority_Background) {
     case mesh_channel_Priority_Critical: return NODE_CRITICAL;
@@ -47,8 +48,9 @@ static void drop_stale(node_Inbox *inbox, uint64_t now, node_Priority class)
     }
 }
 
-/* Smooth weighted round-robin: each non-empty class gains its weight, and the chosen class loses
-   the sum of the weights. This interleaves the classes evenly. */
+/* Uses smooth weighted round-robin, which interleaves the priority classes evenly. Each call adds
+   every non-empty class's weight to its counter and picks the class with the highest counter. The
+   sum of those weights is then subtracted from the winner's counter. */
 bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *queued)
 {
     int next = -1, total = 0;

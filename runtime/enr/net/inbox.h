@@ -1,7 +1,7 @@
 /* A priority queue of received datagrams.
 
-   Under overload, the classes are served by weighted round-robin, so urgent traffic gets the
-   largest share and no class starves. A datagram that has waited longer than its class's TTL is
+   Under overload, the priority classes are served by weighted round-robin, so urgent traffic gets
+   the largest share and no class starves. A datagram that has waited longer than its class's TTL is
    dropped, because its sender has timed out by then. */
 #ifndef ENR_NET_INBOX_H
 #define ENR_NET_INBOX_H
@@ -30,7 +30,8 @@ typedef struct node_Inbox {
         uint64_t ttl;        /* time to live in ms */
         int turn; /* weighted round-robin credit; the class with the most is served next */
     } classes[NODE_PRIORITIES];
-    /* datagrams dropped because they waited too long, and because their queue was full */
+    /* The numbers of datagrams dropped because they waited too long (`stale`) and because their
+       queue was full (`full`). */
     uint64_t stale, full;
 } node_Inbox;
 

@@ -8,7 +8,7 @@
 /* Message layout: type (1 byte), sender's name, stream id (8 bytes), payload. */
 enum {
     HEADER_BYTES = 1 + NODE_NAME + 8,
-    MAX_CHUNK_BYTES = 256 << 10, /* a server accepts 1 MiB by default */
+    MAX_CHUNK_BYTES = 256 << 10, /* below the NATS server's default limit of 1 MiB */
     MAX_QUEUED_BYTES = 64 << 20, /* queued input beyond this is dropped */
     SUBJECT_BYTES = 100
 };
@@ -56,8 +56,8 @@ static void on_arrived(uv_async_t *arrived)
         const uint8_t *message = messages.data + at + 4;
         char from[NODE_NAME + 1] = "";
         memcpy(from, message + 1, NODE_NAME);
-        /* The name becomes part of the subject of replies, so validate it to prevent injection of
-           NATS protocol commands. */
+        /* Validate the sender's name. It becomes part of the NATS subject when this node replies,
+           so an arbitrary name could inject NATS protocol commands. */
         if (strspn(from, "0123456789abcdef") == NODE_NAME)
             bus->handler(bus->user, (node_BusMessageType)message[0], from,
                          node_load_le(message + 1 + NODE_NAME, 8), message + HEADER_BYTES,
@@ -72,7 +72,8 @@ static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJE
     snprintf(subject, SUBJECT_BYTES, "enr.%s.%.32s", bus->network, name);
 }
 
-/* The NATS client retries its first connection in the background only if this callback is set. */
+/* Does nothing, but must be registered: without this callback, the NATS client does not retry its
+   first connection in the background. */
 static void on_connected(natsConnection *connection, void *closure)
 {
     (void)connection;

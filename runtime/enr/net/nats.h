@@ -14,7 +14,7 @@ typedef enum node_BusMessageType {
     NODE_BUS_DATAGRAM = 1,
     NODE_BUS_FROM_INITIATOR, /* stream data from the initiator */
     NODE_BUS_FROM_RESPONDER, /* stream data from the responder */
-    NODE_BUS_CLOSE           /* the sender has closed the stream, or does not know it */
+    NODE_BUS_CLOSE           /* the sender closed the stream, or has no such stream */
 } node_BusMessageType;
 
 /* Receives a message. `stream_id` is the random id that the stream's initiator chose. The sender's

@@ -220,7 +220,8 @@ static bool exchange_keys(node_Stream *stream, const uint8_t other[EPHEMERAL_BYT
         text[32] = side;
         crypto_generichash(keys[side], 32, text, sizeof text, shared, sizeof shared);
     }
-    /* The ephemeral secret is no longer needed, so overwrite it with the key for receiving. */
+    /* The ephemeral secret is no longer needed, so overwrite it with the session key that decrypts
+       incoming data. */
     memcpy(stream->secret, keys[stream->initiator], 32);
     if (!stream->initiator)
         node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);
@@ -438,9 +439,9 @@ void node_transport_received(node_Listener *listener, const char *from, uint64_t
 {
     const node_Transport *transport = listener->transport;
     node_Stream *stream = find_bus_stream(listener, from, stream_id);
-    /* Only a hello may open a stream. Any other data with an unknown stream id belongs to a stream
-     * that was closed, or that was opened before this node restarted. The sender is then notified
-     * to close it. */
+    /* Only a handshake's hello message may open a stream. Other data with an unknown stream id
+       belongs to a stream that was closed or that predates this node's restart. In that case, tell
+       the sender to close its end. */
     bool opens = !stream && initiator && stream_id && len >= HELLO_BYTES &&
                  !memcmp(data, hello, HELLO_BYTES) && listener->handshakes <= MAX_HANDSHAKES;
     if (opens)

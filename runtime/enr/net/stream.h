@@ -50,8 +50,8 @@ typedef struct node_Listener {
     const node_Transport *transport; /* for node_stream_connect_bus, or NULL */
 } node_Listener;
 
-/* Opens a stream over TCP. Messages may be sent immediately, and are queued until the key exchange
-   is done. Returns NULL if the connection attempt fails at once. */
+/* Opens a stream over TCP. The caller may send messages immediately; they are queued until the key
+   exchange is done. Returns NULL if the connection attempt cannot be started. */
 node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address);
 /* Opens a stream to the named node over the listener's transport. */
 node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name);

@@ -1,5 +1,5 @@
-/* Best-effort broadcast for local programs. A message goes once to each connected node, which
-   retains the most recent messages for GET /v1/status. */
+/* Best-effort broadcast for local programs. A message is sent once to each connected node. Each
+   node retains its most recent messages, which clients read with GET /v1/status. */
 #include "enr/node/node.h"
 
 #include <assert.h>

@@ -42,9 +42,9 @@ void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, 
     peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
 }
 
-/* Compares this node's clock with its peers' clocks. It counts as skewed only if it disagrees with
- * a majority of the peers and with at least two of them, because a single peer may itself be
- * wrong. */
+/* Checks this node's clock for skew by comparing it with the peers' clocks. A single peer may
+   itself be wrong, so the clock is considered skewed only if it disagrees with at least two peers
+   that also form a majority. */
 void node_check_clock(node_Node *node)
 {
     size_t compared = 0, differ = 0;

@@ -2,7 +2,8 @@
    state that was last logged. */
 #include "enr/node/node.h"
 
-/* A redistribution older than this was replayed from the log at startup, and is not logged. */
+/* Credit redistributions older than this are not logged, because they are past events that the node
+   is replaying from the Raft log at startup. */
 enum { MAX_EVENT_AGE_MS = 60000 };
 
 static void log_member_state(node_Node *node, const char *name, mesh_messages_MemberState state)
@@ -26,8 +27,8 @@ void node_watch_peers(node_Node *node)
             state == node->reported[i].state)
             continue;
         node->reported[i].state = state;
-        /* Log only peers that the mesh knows. An unknown peer is reported as dead although it has
-         * not failed. */
+        /* Skip peers that the membership protocol has never heard of. core_member_state reports
+           them as dead even though they have not failed. */
         if (core_knows_member(node->mesh, dol_str(peer->name)))
             log_member_state(node, peer->name, state);
     }

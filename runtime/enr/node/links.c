@@ -99,8 +99,8 @@ static void add_revocations(const node_Node *node, node_Bytes *bytes)
             node_bytes_append(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
 }
 
-/* Sends all known peer records, and then the revocations, which can be verified only with the
-   records. */
+/* Sends all known peer records, followed by all revocations. The order matters because the receiver
+   needs the records to verify the revocations. */
 static void send_peers(node_Node *node, node_Stream *stream)
 {
     node_Bytes records = {0}, revocations = {0};
@@ -197,9 +197,9 @@ static void refuse(node_Stream *stream, const char *why)
     node_stream_send(stream, message, 1 + len);
 }
 
-/* Reserves a region for a joining node that wants to create it. Returns false if the region exists
-   or is reserved. The reservation lasts an hour, which covers the time until the new node starts
-   and gossip announces the region. */
+/* Reserves a region id for a joining node that wants to create that region. Returns false if the
+   region already exists or is reserved. The reservation lasts an hour, which gives the new node
+   time to start and to announce the region by gossip. */
 static bool grant_region(node_Node *node, uint64_t region)
 {
     char name[60], path[NODE_PATH], until[32];
@@ -216,8 +216,8 @@ static bool grant_region(node_Node *node, uint64_t region)
            node_write_file(path, until, (size_t)len, 0600);
 }
 
-/* Handles a join request. An invitation is a file that is named by the hash of its secret and
-   contains its expiry time. The file is removed on use, so a token works only once. */
+/* Handles a join request. Each invitation is stored as a file whose name is the hash of the secret
+   and whose content is the expiry time. The file is removed on use, so a token works only once. */
 static void handle_join(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
     char name[100] = "invitations/", path[NODE_PATH];
@@ -259,9 +259,9 @@ static void adopt_stream(node_Node *node, node_Stream *stream)
     if (!old || !node_stream_is_initiator(stream))
         peer->stream = stream;
     node_send_clock(node, stream);
-    /* Keep the old stream open: if both nodes connected at the same time, the peer may be using it.
-     * Send a message on it instead. If the peer has restarted, that provokes a TCP reset, which
-     * closes the stream. */
+    /* Do not close the old stream: if both nodes connected at the same time, the peer may still be
+       using it. Probe it with a message instead. If the peer has restarted, the probe triggers a
+       TCP reset, which closes the old stream. */
     if (old && old != stream)
         node_send_clock(node, old);
     send_peers(node, stream);

@@ -256,8 +256,8 @@ static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
     return record;
 }
 
-/* Stores the node's names from before its key rotations, most recent first, and returns their
-   count. */
+/* Stores the names that this node had before its key rotations in `names`, most recent first.
+   Returns the number of names. */
 static uint32_t former_names(const node_Node *node, enr_types_NodeId names[MAX_FORMER_NAMES])
 {
     const uint8_t *key = node->me.key;
@@ -290,8 +290,8 @@ static bool start_core(node_Node *node)
         known[i] = record_of(node, node->peers.list[i]->name); /* founders are first in the list */
         known[i].region.value = node->network.founders[i].region;
     }
-    /* A region that is created after genesis starts without credits; they arrive by inter-region
-       transfers. */
+    /* A region that is created after the network was founded starts without credits. It receives
+       credits only through transfers from other regions. */
     bool late = node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key);
     if (late)
         known[count++] = record_of(node, node->me.name);
@@ -572,7 +572,8 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
     if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
         return 2;
     signal(SIGPIPE, SIG_IGN);
-    signal(SIGXFSZ, SIG_IGN); /* a file size limit then acts like a full disk */
+    /* so that exceeding the file size limit fails the write, as a full disk does */
+    signal(SIGXFSZ, SIG_IGN);
     bool good = begin(node, config_path);
     if (good) {
         char address[80], http[80];

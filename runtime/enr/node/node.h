@@ -53,13 +53,14 @@ typedef struct node_Payment {
     const node_Peer *asked; /* the peer that was asked for a price; NULL for a payment */
     uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
     void *user;             /* NULL once the client has disconnected */
-    bool last;              /* the final payment of a key rotation */
+    bool last;              /* whether this is the final payment of a key rotation */
     struct node_Payment *next;
 } node_Payment;
 
 /* A component that runs alongside the node, such as the gateway. Its callbacks may be NULL. */
 typedef struct node_Plugin {
-    void (*show)(void *user, node_Bytes *text); /* appends a GatewayStatus as JSON, if any */
+    /* appends the gateway's status as JSON, if available */
+    void (*show)(void *user, node_Bytes *text);
     /* Alters an outgoing message, so that chaos tests can make the node Byzantine. */
     void (*tamper)(void *user, core_ChannelId channel, void *message);
     void *user;
@@ -85,9 +86,10 @@ typedef struct node_Node {
     node_Transport transport; /* used if gossip.bus is set */
     uv_loop_t loop;
     uv_udp_t udp;
-    char receive_buffer[NODE_DATAGRAM + 1]; /* the extra byte reveals an oversized datagram */
-    uv_check_t polled;                      /* runs after datagrams have been received */
-    uv_idle_t busy; /* keeps the loop from blocking while the inbox is not empty */
+    /* One byte larger than the maximum datagram, so that oversized datagrams can be detected. */
+    char receive_buffer[NODE_DATAGRAM + 1];
+    uv_check_t polled; /* runs after datagrams have been received */
+    uv_idle_t busy;    /* keeps the loop from blocking while the inbox is not empty */
     node_Inbox inbox;
     uv_tcp_t tcp;
     uv_timer_t waker, second;
@@ -102,7 +104,7 @@ typedef struct node_Node {
     const node_Plugin *companion;
     node_Subsystems subsystems;
     node_SqlExport *view;
-    uint64_t viewed; /* index of the last entry passed to `view` */
+    uint64_t viewed; /* index of the last log entry passed to the SQL export */
     /* frames that the node has sent to itself, each prefixed with its 4-byte length */
     node_Bytes loopback;
     node_Payment *payments;
@@ -117,7 +119,7 @@ typedef struct node_Node {
     uint64_t seconds;             /* since the node started */
     uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
     bool settling, ending;
-    /* The reasons for draining: a drained node neither leads nor votes. */
+    /* The two possible reasons why the node is drained, that is, neither leads nor votes. */
     bool drained;     /* requested by `enr drain` */
     bool wrong_clock; /* see node_check_clock */
 } node_Node;
@@ -132,37 +134,39 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
    returns false. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
 
-/* Initializes the node's clock. The clock starts later than the last log write and the last start
- * of the node, even if the system clock was set back. It must, because request ids and the
- * timestamp of the node's peer record are derived from it. */
+/* Initializes the node's clock. Even if the system clock was set back, the node's clock starts
+   after the last log write and after the node's previous start. This is required because request
+   ids and the timestamp of the node's peer record are derived from the clock. */
 void node_start_clock(node_Node *node);
 /* Returns the Unix time in ms. It is monotonic, and unaffected by changes to the system clock. */
 uint64_t node_now(const node_Node *node);
 
-/* Detection of clock skew. A node whose clock disagrees with those of its peers drains itself, so
- * that it cannot become the leader, whose clock provides the ledger's timestamps. */
+/* Clock skew detection. The ledger takes its timestamps from the leader's clock, so a node with a
+   wrong clock must not lead. A node therefore drains itself if its clock disagrees with its peers'
+   clocks. */
 void node_send_clock(node_Node *node, node_Stream *stream);
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
 void node_check_clock(node_Node *node);
 /* Updates the core's drain state. Call it when `drained` or `wrong_clock` has changed. */
 void node_update_drain(node_Node *node);
 
-/* Logs an event, and retains it for the status page whatever the log level is. `name` must be a
-   string literal that docs/enr/reference/log-events.md lists. */
+/* Logs an event. The event is also retained for the status page, regardless of the log level.
+   `name` must be a string literal, and must be listed in docs/enr/reference/log-events.md. */
 __attribute__((format(printf, 4, 5))) void
 node_log_event(node_Node *node, log_Level level, const char *name, const char *format, ...);
 
-/* These functions log what has changed since their previous call: events.c. */
+/* Each of these functions logs what has changed since its previous call. They are defined in
+   events.c. */
 void node_watch_peers(node_Node *node);
 void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_status);
 
-/* Starts receiving datagrams: receive.c. Returns 0 or a libuv error code. */
+/* Starts receiving datagrams (see receive.c). Returns 0 or a libuv error code. */
 int node_receive(node_Node *node);
 /* Queues an unauthenticated datagram for processing. */
 void node_take_datagram(node_Node *node, const uint8_t *data, size_t len);
 /* Passes an authenticated frame from a peer to the core. */
 void node_take_frame(node_Node *node, const uint8_t *frame, size_t len);
-/* Connects to the configured message bus: nats_transport.c. Returns false after logging an
+/* Connects to the configured message bus (see nats_transport.c). Returns false after logging an
    error. */
 bool node_open_bus(node_Node *node);
 
@@ -180,8 +184,9 @@ bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successo
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
    the call failed, in which case nothing has changed. Must not be called from an effect. */
 bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
-/* Pays another node for work. With `hold`, only reserves the credits, which node_spend can spend
-   within five minutes. The result of these requests goes to node_api_paid, with `user`. */
+/* Pays another node for work. If `hold` is set, the credits are only reserved, and node_spend can
+   spend them within five minutes. The result is reported later by a call to node_api_paid, which
+   receives `user`. */
 void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user);
 void node_spend(node_Node *node, uint64_t reservation, void *user);
 /* Pays several nodes atomically. `id` is an idempotency key of at most INT64_MAX, or 0 for none. */
@@ -191,9 +196,10 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
 void node_cancel_order(node_Node *node, uint64_t order, void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
-/* Transfers `credits` to a new key, revokes the old key and stops the node, which uses the new key
- * after a restart. If `credits` is 0, it resumes an earlier rotation whose transfer has already
- * been made. Returns NULL, or an error message if the rotation did not start. */
+/* Rotates the node's key: transfers `credits` to a new key, revokes the old key and stops the node.
+   The node uses the new key when it restarts. If `credits` is 0, resumes an interrupted rotation
+   that has already transferred the credits. Returns NULL on success, or an error message if the
+   rotation could not start. */
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
@@ -213,8 +219,8 @@ void node_raft_end(node_Node *node);   /* call it after the event loop has ended
 /* whether this node creates its region's ledger */
 bool node_raft_is_bootstrapping(const node_Node *node);
 uint32_t node_raft_generation(const node_Node *node);
-/* Returns the Unix time in ms of the last acknowledged write to the log, as of when the log was
-   last read, or 0. */
+/* Returns the Unix time in ms of the last acknowledged write to the log, or 0 if there is none. The
+   value is obtained when the log is read from disk, and later writes do not update it. */
 uint64_t node_raft_time(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
@@ -240,8 +246,8 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 
 /* ---- the HTTP API: api/ ---- */
 
-/* These send the response to a deferred HTTP request. `user` is the request, as it was passed to
-   node_pay_out or another function of payments.c. */
+/* These functions complete a deferred HTTP request by sending its response. `user` is the HTTP
+   request that was passed to node_pay_out or another function in payments.c. */
 void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);

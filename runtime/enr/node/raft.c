@@ -154,8 +154,8 @@ static uint64_t id_of(void *user, dol_String name)
     uint64_t id = node_member(peer->key, peer->generation);
     if (peer->stamp)
         return id;
-    /* The peer's record is missing, so its log generation, and thus its member id, is unknown. Use
-     * its id from the Raft configuration if it has one. */
+    /* Without the peer's record, its log generation is unknown, so `id` may be wrong. If the Raft
+       configuration lists the peer as a voter, use the id from there. */
     consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
         if (node_is_member(peer->key, status.voters[i]))
@@ -189,9 +189,9 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
 
 /* ---- callbacks of the voter ---- */
 
-/* Whether this voter rejects a proposed entry. The entry is validated against the later of the
- * node's clock and the system clock, because the node's monotonic clock falls behind while the
- * machine is suspended. */
+/* Whether this voter rejects a proposed entry. Validation uses the node's clock or the system
+   clock, whichever is later, because the node's monotonic clock stops while the machine is
+   suspended. */
 static bool objects(void *user, uint64_t rejected_for_ms, dol_String entry)
 {
     const node_Node *node = user;
@@ -237,7 +237,8 @@ static bool do_work(void *user, const ConsensusReady *work)
     if (work->restored &&
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
-        /* Continuing without the snapshot could acknowledge entries that contradict the ledger. */
+        /* Exit, because without the snapshot this node might acknowledge entries that contradict
+           the ledger. */
         node_log_event(node, LOG_LEVEL_ERROR, "ledger.snapshot_invalid",
                        "Cannot decode a ledger snapshot from %s or from the leader. Exiting "
                        "without changing the log. Run the same version of enr as the other "
@@ -260,7 +261,8 @@ static bool do_work(void *user, const ConsensusReady *work)
                            command->place.index);
         }
         if (!good && core_out_of_memory(node->core)) {
-            /* The replica would diverge from here on. A restart rebuilds it from the log. */
+            /* Exit, because skipping the entry would make this replica diverge from the others. A
+               restart rebuilds the replica from the log. */
             node_log_event(node, LOG_LEVEL_ERROR, "ledger.out_of_memory",
                            "Out of memory while applying a log entry; exiting.");
             exit(2);
@@ -408,8 +410,8 @@ static bool quarantine_corrupt_log(node_Node *node)
     return true;
 }
 
-/* Quarantines a log that was written under the node's previous key. The new key is a new Raft
-   member, which receives the ledger from the leader. */
+/* Quarantines a log that was written under the node's previous key. With its new key the node is a
+   new Raft member, so it receives the ledger afresh from the leader. */
 static bool quarantine_previous_log(node_Node *node)
 {
     node_Raft *raft = node->raft;

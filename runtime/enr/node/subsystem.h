@@ -1,8 +1,9 @@
-/* The daemon's side of a subsystem. The policy is in specs/NAME/subsystem.dol. The driver, named
-   NAME_driver, adds what needs the operating system: processes, files and HTTP routes.
+/* The interface between the daemon and a subsystem. A subsystem has two parts. Its policy is DOL
+   code in specs/NAME/subsystem.dol. Its driver, named NAME_driver, is C code for everything that
+   needs the operating system, such as processes, files and HTTP routes.
 
-   A driver keeps its state private. It sends calls to its DOL module with node_submit, and reads
-   the mesh with core_state. CONTRIBUTING.md walks through an example. */
+   A driver keeps its state private. It calls its DOL module with node_submit, and reads the node's
+   state with core_state. CONTRIBUTING.md walks through an example. */
 #ifndef ENR_NODE_SUBSYSTEM_H
 #define ENR_NODE_SUBSYSTEM_H
 
@@ -14,8 +15,9 @@ typedef struct node_Node node_Node;
 
 /* Only `start` and `stop` are required. `state` is the pointer that `start` returned. */
 typedef struct node_Driver {
-    /* Called once the core runs. `settings` is the whole enr.toml, and stays valid until `stop`.
-       Returns NULL, after logging the reason, if the node must not start. */
+    /* Starts the driver after the core has started. `settings` is the whole parsed enr.toml, and
+       stays valid until `stop`. Returns the driver's state. To abort the node's startup, logs the
+       reason and returns NULL. */
     void *(*start)(node_Node *node, const node_config_EnrConfig *settings);
     /* Releases everything, including `state`. It must return within a bounded time. */
     void (*stop)(void *state);

@@ -33,8 +33,8 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
     return payment;
 }
 
-/* Submits a call to the core. If the call fails, the core has changed nothing and will never report
- * a result for it. */
+/* Submits a call to the core. If submitting fails, the core will never report a result, so this
+   function reports the request as refused. */
 static void ask_core(node_Node *node, uint64_t request, economy_calls_EconomyCall message)
 {
     if (!node_submit(node, CORE_CHANNEL_economy, &message))

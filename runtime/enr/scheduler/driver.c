@@ -81,7 +81,8 @@ static void start_service(Scheduler *scheduler, Service *service)
     argv_free(argv);
 }
 
-/* Runs one `on_change` command at a time, so that the latest addresses are always applied last. */
+/* Starts the next `on_change` command. The commands run one at a time, so that a command with
+   outdated addresses cannot finish after a newer one. */
 static void run_next_hook(Scheduler *scheduler, Service *service)
 {
     int status = 0;
@@ -190,9 +191,9 @@ static void supervise(Scheduler *scheduler, Service *service)
         service->pid = 0;
         log_exit(scheduler->node, name, status);
     } else {
-        /* Measurements are one second apart, so the CPU time between two of them, in ms, equals the
-         * usage in millicores. The first measurement is discarded, because it includes the
-         * program's start-up. */
+        /* Measurements are one second apart, so the CPU time used since the previous one, in ms,
+           equals the usage in millicores. The first measurement is discarded because it includes
+           the program's startup. */
         uint64_t before = service->cpu_ms;
         service->cpu_ms = scheduler_cpu_time_ms(service->pid);
         call.tag = scheduler_subsystem_Call_Measured;

@@ -53,8 +53,8 @@ uint64_t scheduler_cpu_time_ms(pid_t pid)
     return (user + system) * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
 }
 
-/* Returns how many of the children are still running. It does not reap those that have exited, so
- * that their process ids cannot be reused yet. */
+/* Returns how many of the children are still running. Children that have exited are not reaped,
+   which prevents the kernel from reusing their process ids. */
 static size_t count_running(const pid_t *pids, size_t count)
 {
     size_t running = 0;

@@ -13,8 +13,9 @@ enum { SCHEDULER_EXEC_FAILED = 127 /* the exit status of a child whose program c
 pid_t scheduler_spawn(char *const *command);
 /* Returns the CPU time that a process has used so far in ms, or 0 if it cannot be read. */
 uint64_t scheduler_cpu_time_ms(pid_t pid);
-/* Sends SIGTERM to the process groups of these children, and SIGKILL after `grace_ms` at the
-   latest. Entries of 0 are skipped. Returns how many children ignored SIGTERM. */
+/* Terminates the process groups of these children. Sends SIGTERM, waits up to `grace_ms` for the
+   children to exit, and then sends SIGKILL. Entries of 0 are skipped. Returns the number of
+   children that were still running after the wait. */
 size_t scheduler_terminate(const pid_t *pids, size_t count, unsigned grace_ms);
 
 #endif

@@ -13,8 +13,8 @@ typedef struct Look {
     enr_core_Credits found;
 } Look;
 
-/* Whether the node with this `state` has a ledger replica that has applied more of the log than
- * every replica of its region in `others`. */
+/* Whether the ledger replica in `state` has applied more log entries than every replica of the same
+   region in `others`. Returns false if `state` has no replica. */
 static bool is_ahead(const node_node_Node *state, dol_List_node_status_NodeStatus others)
 {
     const ledger_replica_LedgerReplica *replica =
@@ -126,9 +126,10 @@ uint64_t sim_supply(const sim_World *world)
     return world->plan.balance * world->count + world->plan.reserve * world->plan.nexuses;
 }
 
-/* The tolerance covers surcharges, which the pool may refund, and the tax of two percent. The tax
- * is allowed on sales as well as purchases, because a sale's tax is often less than a credit and is
- * then carried over to a later payment. */
+/* The balance may deviate from the recorded purchases and sales in two ways. It may be higher
+   because the pool refunded surcharges, or lower because of the 2% tax. The tax tolerance covers
+   sales as well as purchases: the tax on a sale is often less than one credit, and is then carried
+   over to a later payment. */
 bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance)
 {
     uint64_t maybe_spent = node->maybe_spent, maybe_earned = node->maybe_earned;

@@ -10,7 +10,8 @@ enum {
 };
 #define SLOTS ((size_t)1 << SLOT_BITS)
 
-/* A small handle for an event, so that heap operations move fewer bytes. */
+/* A small reference to an event. The heaps store tickets instead of whole events, so that heap
+   operations move fewer bytes. */
 typedef struct sim_Ticket {
     sim_Time at;
     uint64_t number; /* sequence number in the high bits, slot index in the low bits */
@@ -23,7 +24,7 @@ static inline bool before(sim_Ticket a, sim_Ticket b)
     return a.at - (a.number < b.number) < b.at;
 }
 
-/* Sift-up: stores a ticket in the hole at `i` or in one of its ancestors. */
+/* Inserts `ticket` into the heap by sifting it up from the vacant position `i`. */
 static inline void rise(sim_Ticket *heap, size_t i, sim_Ticket ticket)
 {
     for (; i && before(ticket, heap[(i - 1) / 2]); i = (i - 1) / 2)
@@ -35,7 +36,8 @@ static void remove_first(sim_Heap *from)
 {
     sim_Ticket *heap = from->tickets;
     size_t len = --from->len, i = 0;
-    /* The last ticket usually belongs near the bottom, so move the hole down to a leaf first. */
+    /* Removing the root leaves a hole, which the last ticket must fill. That ticket usually belongs
+       near the bottom, so move the hole down to a leaf and then sift the ticket up from there. */
     for (size_t child; (child = 2 * i + 1) < len; i = child) {
         /* reading heap[len] is safe: it still holds the last ticket */
         child += before(heap[child + 1], heap[child]);
@@ -52,7 +54,8 @@ static sim_Heap *earlier_heap(sim_Events *events)
     return !later->len || (soon->len && before(*soon->tickets, *later->tickets)) ? soon : later;
 }
 
-/* Returns the number of queued events. That is also the index of the top of the stack `unused`. */
+/* Returns the number of queued events. This is also the index in `unused` of the next free slot
+   number. */
 static size_t count_events(const sim_Events *events)
 {
     return events->soon.len + events->later.len;
@@ -79,7 +82,7 @@ sim_Event *sim_add(sim_Events *events, sim_Time at, sim_Kind kind, uint32_t node
         grow(events);
     uint32_t slot = events->unused[count_events(events)];
     sim_Heap *heap = at < events->latest + NEAR_HORIZON_US ? &events->soon : &events->later;
-    /* Times in the heap start at 1, so that `before` can subtract without underflow. */
+    /* Store the time plus 1, so that `before` can subtract from it without underflow. */
     rise(heap->tickets, heap->len++,
          (sim_Ticket){at + (at != SIM_NEVER), events->added++ << SLOT_BITS | slot});
     events->slots[slot] = (sim_Event){.at = at, .kind = kind, .node = node};

@@ -1,5 +1,5 @@
-/* Fault injection: the actions of specs/chaos/scenarios.dol. Each fault counts its effects, so that
-   a scenario can detect a fault that had none. */
+/* Fault injection, which implements the actions of specs/chaos/scenarios.dol. The simulator counts
+   how often each fault affects the run, so that a scenario can detect a fault that did nothing. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
@@ -11,7 +11,7 @@ enum {
     MAX_SLOW_DELAY_US = 200 * SIM_MS, /* maximum event delay on a slow machine */
     MAX_BUSY_DELAY_US = 50 * SIM_MS,  /* maximum event delay under CPU contention */
     SCARCE = 100, /* when memory is scarce, one in this many calls on a node fails */
-    DRAINS = 10   /* attempts to empty a wallet, a second apart */
+    DRAINS = 10   /* number of attempts to empty a wallet, one per second */
 };
 
 static sim_Fault *fault_at(const sim_World *world, const sim_Node *node, sim_FaultKind kind)
@@ -161,8 +161,8 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
 
 void sim_reboot(sim_World *world, sim_Node *node)
 {
-    /* Mark the event as already delayed, so that a slow machine does not delay it further. The node
-     * must not continue with a corrupt replica. */
+    /* The node must not keep running with a corrupt replica, so the reboot must happen now. Setting
+       `late` exempts the event from the delay of a slow machine. */
     sim_schedule(world, world->now, SIM_REBOOT, node)->late = true;
 }
 

@@ -30,11 +30,11 @@ typedef struct OldLog {
     Buffer log;
 } OldLog;
 
-/* The member of a consensus group that runs on a node. */
+/* The state of a simulated node's Raft member, including its disk. */
 typedef struct RaftMember {
     core_Voter voter;
     uint32_t region; /* the region that the member and the log belong to */
-    uint32_t losses; /* number of log losses; each one gives the member a new id */
+    uint32_t losses; /* how often the log was lost; each loss gives the member a new id */
     sim_Time due;    /* time of its next tick event */
     uint64_t term;   /* the latest term that was reported to the node */
     uint64_t applied;
@@ -121,8 +121,8 @@ static uint64_t finish_write(RaftMember *raft, size_t bytes)
     return number;
 }
 
-/* Simulates a power failure: some of the unconfirmed writes are complete, and one may be
-   incomplete. */
+/* Simulates a power failure. Only some of the unconfirmed writes reach the disk, and one of them
+   may be torn. */
 static void lose_writes(sim_World *world, RaftMember *raft)
 {
     while (raft->write_count && sim_below(&world->disks, 2))
@@ -198,8 +198,8 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     return good;
 }
 
-/* Handles the result of applying an entry to the node. Returns false if the node ran out of memory.
-   Its replica is then invalid, so it restarts and replays its log. */
+/* Handles the result of applying a log entry to the node. If the node ran out of memory, its
+   replica is invalid, so this schedules a reboot to replay the log and returns false. */
 static bool take(sim_World *world, sim_Node *node, bool good)
 {
     bool lost = !good && core_out_of_memory(world->core);
@@ -220,7 +220,7 @@ static bool do_work(void *user, const ConsensusReady *work)
         dol_String bytes = {(const char *)message->bytes.data, message->bytes.size};
         sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
     }
-    /* A node that has moved ignores the ledger of its old region. */
+    /* A node that has moved to another region ignores the ledger of its old region. */
     bool follows = raft->region == node->region;
     if (work->restored && follows && !raft->given) {
         dol_String snapshot = {(const char *)work->snapshot.data, work->snapshot.size};
@@ -272,7 +272,8 @@ static void leave_group(sim_World *world, RaftMember *raft)
     lose_writes(world, raft);
 }
 
-/* Finds the log of a region on the disk. It is empty if the node has not voted there. */
+/* Selects the log of `region` on the node's simulated disk. The log is empty if the node has never
+   been a voter in that region. */
 static void find_log(RaftMember *raft, uint32_t region)
 {
     if (raft->region == region)
@@ -312,10 +313,13 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
     return answer == CONSENSUS_OK;
 }
 
-/* Creates the Raft group of a new region, with the node's replica as its first snapshot. If an
- * earlier message from another founder has already created a member without voters, that member is
- * discarded, which is safe. If there is no memory for the snapshot, nothing is created, and the
- * node later receives the snapshot from the other founders. */
+/* Creates the Raft group of a new region, with the node's ledger replica as the first snapshot.
+
+   A message from another founder may already have created a Raft member on this node. If that
+   member knows no voters yet, its log can safely be discarded.
+
+   If there is no memory for the snapshot, no member is created. The node then receives the snapshot
+   from the other founders later. */
 static void found(sim_World *world, sim_Node *node, RaftMember *raft)
 {
     size_t count = raft->founder_count;
@@ -350,7 +354,8 @@ static void settle(sim_World *world, sim_Node *node)
         see_to_tick(world, node, raft);
 }
 
-/* After a call on a node, its member has work only if the node made a request. */
+/* Runs the Raft member if the latest call on the node made a consensus request. Other calls create
+   no work for the member. */
 static void settle_requests(sim_World *world, sim_Node *node)
 {
     const RaftMember *raft = raft_of(world, node);

@@ -24,8 +24,8 @@ typedef struct sim_Event {
     sim_Kind kind;
     uint32_t node; /* the index of a node, or of a region for events that concern a region */
     uint32_t from;
-    /* The node's start count when the event was scheduled. The event is discarded if the node has
-       restarted since. */
+    /* How many times the node had been started when the event was scheduled. The event is discarded
+       if the node has restarted since then. */
     uint64_t starts;
     bool late;           /* the event has already been delayed for a slow machine */
     bool damaged;        /* the signature is invalid */
@@ -42,9 +42,9 @@ typedef struct sim_Heap {
 /* The queue of pending events. Events with equal times run in insertion order. A zeroed struct is
    an empty queue. */
 typedef struct sim_Events {
-    /* Two heaps: `soon` for events that are due shortly, mostly frames, and `later` for the rest,
-     * mostly timers. Frames are far more frequent, and separating them from the many waiting timers
-     * keeps their heap small. */
+    /* Events that are due shortly, mostly frames, go into `soon`. The rest, mostly timers, go into
+       `later`. Frames are by far the most frequent events, and they are queued faster in a small
+       heap that does not also hold the many waiting timers. */
     sim_Heap soon, later;
     sim_Time latest; /* time of the last event taken */
     sim_Event *slots;
@@ -77,7 +77,8 @@ typedef struct sim_ConsensusMode {
     /* Called after every call on a node, to execute the node's requests. */
     void (*settle)(sim_World *world, sim_Node *node);
     sim_Node *(*leader)(sim_World *world, uint32_t region);
-    /* Whether the region's log can be written now and this node can reach the writers. */
+    /* Whether the node can currently write to its region's log: the log must be available, and its
+       writers must be reachable from the node. */
     bool (*writes)(sim_World *world, const sim_Node *node);
     /* Flips a random bit in the log of a stopped node. Returns false if the node has no log. NULL
        if the backend has no disks. */
@@ -100,7 +101,7 @@ typedef struct sim_Purchase {
     double most;     /* maximum price multiplier that the buyer accepts */
     uint32_t serial; /* increases each time this element of `deals` is reused */
     bool inside;     /* buyer and seller were on the same side of a partition */
-    uint32_t next;   /* if this element is free: index of the next free one */
+    uint32_t next;   /* free list: the index of the next unused element of `deals` */
     bool open;
 } sim_Purchase;
 
@@ -172,8 +173,8 @@ uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
-/* A fast hash for detecting changed bytes; 0 for empty input. It depends on the host's byte order,
-   so it must only be compared for equality. */
+/* Returns a fast hash for detecting changed bytes, or 0 for empty input. The value depends on the
+   host's byte order, so use it only in equality comparisons. */
 uint64_t sim_digest(const void *bytes, size_t len);
 /* Records that a node has applied an entry of a region's log. */
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry);
@@ -186,7 +187,8 @@ void sim_buy(sim_World *world, sim_Node *node);
 void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request,
                economy_calls_PaymentResult end);
 void sim_abandon(sim_World *world, const sim_Node *buyer);
-/* Adds the amounts that the node may have spent and earned in purchases still in progress. */
+/* Accounts for the node's purchases and sales that are still in progress. Adds the amounts that the
+   node may have spent to *spent, and those it may have earned to *earned. */
 void sim_open_deals(const sim_World *world, const sim_Node *node, uint64_t *spent,
                     uint64_t *earned);
 
@@ -208,8 +210,8 @@ typedef struct sim_Auditor sim_Auditor;
 void sim_auditor_free(sim_Auditor *auditor); /* accepts NULL */
 
 uint64_t sim_clock(const sim_World *world, const sim_Node *node); /* in ms */
-/* Must be called after every call on a node. Reports a failure and schedules the node's next
-   wake. */
+/* Must be called after every call on a node. Reports a failure if `good` is false, and schedules
+   the node's next timer event. */
 void sim_after(sim_World *world, sim_Node *node, bool good);
 
 /* Sends bytes through the simulated network, which may lose or duplicate them. */

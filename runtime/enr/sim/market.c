@@ -6,9 +6,10 @@
 
 enum {
     LOWEST = 8,
-    PRICES = 5,    /* prices range from LOWEST to LOWEST + PRICES - 1 */
-    MAX_UNITS = 5, /* so that one sale does not refill a wallet that a fault has emptied */
-    RESOURCES = 2, /* few resource types are traded, so that orders match */
+    PRICES = 5, /* prices range from LOWEST to LOWEST + PRICES - 1 */
+    /* Orders are small, so that a single sale cannot refill a wallet that a fault has emptied. */
+    MAX_UNITS = 5,
+    RESOURCES = 2,                /* kept small, so that buy and sell orders often match */
     MAX_ORDER_TTL_MS = 60 * 1000, /* lifetime of an order */
     FICKLE = 5                    /* one in this many orders is cancelled */
 };
@@ -58,8 +59,8 @@ void sim_trade(sim_World *world, sim_Node *node)
     sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
-/* The buyer pays the price, and the seller pays the fee and the tax out of it. The pool may refund
-   the tax. */
+/* Records a trade. The buyer pays the price to the seller, who pays the fee and the tax. The tax is
+   also added to `surcharges`, because the pool may refund it. */
 static void note_fill(sim_World *world, sim_Node *node, const enr_accounts_Fill *fill)
 {
     sim_Node *other = sim_find(world, fill->with.value);
@@ -81,8 +82,9 @@ static bool concerns(const sim_Bid *bid, const sim_Node *owner, const sim_Node *
     return bid->worst && (node->region == bid->region || node->region == owner->region);
 }
 
-/* Handles an order with an unknown result: adds its maximum value to the amounts that every node
-   involved may have spent and earned. */
+/* Handles an order whose result is unknown. Each node that may have traded in it may have spent or
+   earned up to the order's maximum value, so that value is added to both of the node's uncertain
+   amounts. */
 static void leave_open(sim_World *world, const sim_Node *owner)
 {
     for (uint32_t i = 0; i < world->count; i++)
@@ -95,7 +97,8 @@ static void leave_open(sim_World *world, const sim_Node *owner)
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
                 const economy_calls_PaymentResult *end)
 {
-    /* a resting order was filled; ignore it, because the taker's receipt records the trade */
+    /* Request 0 reports that a resting order was filled. Ignore it, because the same trade is
+       recorded from the taker's receipt. */
     if (!request)
         return true;
     if (!(request & MARKET))
@@ -129,7 +132,8 @@ void sim_open_trades(const sim_World *world, const sim_Node *node, uint64_t *spe
             *earned += owner->bid.worst;
         }
     }
-    /* The fees of a region go to its nexus. */
+    /* Market fees are paid to the region's nexus, so any node that has been a nexus may have earned
+       them. */
     if (sim_has_led(node))
         *earned += world->counts.fees;
 }

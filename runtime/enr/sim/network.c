@@ -47,7 +47,7 @@ sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to)
     return time;
 }
 
-/* Returns the partition that stops frames of a node in this direction, or NULL. */
+/* Returns the partition fault that blocks the node's frames in this direction, or NULL. */
 static sim_Fault *cut_at(sim_World *world, const sim_Node *node, sim_Direction direction)
 {
     sim_Fault *cut = node->side ? &world->faults[node->side] : NULL;
@@ -94,7 +94,8 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
     sim_Counts *counts = &world->counts;
     counts->frames++;
     counts->bytes += bytes.len + SIGNATURE;
-    /* Raft messages use streams, so they may exceed the datagram size. */
+    /* Track the size of the largest datagram. Raft messages are excluded, because they travel over
+       streams and may be larger. */
     if (kind == SIM_FRAME && bytes.len + SIGNATURE > counts->largest)
         counts->largest = bytes.len + SIGNATURE;
     if (loses(world, from, to)) {

@@ -32,7 +32,7 @@ typedef struct sim_Config {
     sim_Link link;
     uint32_t skew;  /* maximum initial clock offset, in ms */
     uint32_t drift; /* maximum clock drift, in parts per million */
-    /* use the single-writer log instead of Raft, even if the build includes Raft */
+    /* Use a single writer per region instead of Raft, even if the build includes Raft. */
     bool no_consensus;
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
 } sim_Config;
@@ -44,8 +44,8 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions);
 /* The kinds of faults: the actions of specs/chaos/scenarios.dol. */
 typedef chaos_scenarios_ChaosAction_action_type sim_FaultKind;
 
-/* The strength of PartitionNetwork: which frames of the affected nodes are lost. The order is that
-   of DIRECTIONS in specs/chaos/scenarios.dol. */
+/* The direction in which a PartitionNetwork fault blocks the frames of the affected nodes. It is
+   passed as the fault's `strength`. The order matches DIRECTIONS in specs/chaos/scenarios.dol. */
 typedef enum sim_Direction { SIM_BOTH_WAYS, SIM_INCOMING, SIM_OUTGOING } sim_Direction;
 
 typedef struct sim_Random {
@@ -77,8 +77,9 @@ typedef struct sim_Traffic {
 typedef struct sim_Node {
     sim_World *world;
     core_Node *mesh; /* NULL if the node does not run */
-    /* A stopped core of this node, kept so that audits can read its ledger replica; or NULL. Of
-     * several stopped cores, the one with the most up-to-date replica is kept. */
+    /* The core from an earlier run of this node, retained so that audits can read its ledger
+       replica, or NULL. If the node has stopped several times, this is the core with the most
+       up-to-date replica. */
     core_Node *remains;
     char name[16];
     uint32_t region; /* region index, in order of creation */
@@ -87,13 +88,13 @@ typedef struct sim_Node {
     /* For each kind of fault, the id of the active fault that affects this node, or 0. */
     uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];
     sim_Time paused_until; /* the node is paused until this time */
-    sim_Time wake;         /* time of the next event for its timers, or SIM_NEVER */
+    sim_Time wake;         /* when the node's next SIM_WAKE event is due, or SIM_NEVER */
     uint64_t wanted;       /* the last result of core_next_deadline */
     int64_t skew, drift;   /* clock offset in ms, and drift in parts per million */
     uint64_t starts;       /* how often it has been started */
     sim_Time served;       /* when it last bought or sold something */
-    /* Credits that the node has certainly spent and earned, and credits that it may have spent and
-       earned in purchases whose result is unknown. */
+    /* `spent` and `earned` count the credits of confirmed purchases. `maybe_spent` and
+       `maybe_earned` count the credits of purchases whose result is unknown. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
     /* the part of `spent` that was paid to the revival pool as surcharges and may be paid back */
     uint64_t surcharges;
@@ -144,9 +145,10 @@ const sim_Counts *sim_counts(const sim_World *world);
 const sim_Config *sim_config(const sim_World *world);
 bool sim_is_alive(const sim_Node *node);
 
-/* Starts a fault at these nodes and returns its number. The meaning of `strength` and `variance`
-   depends on the kind, as in Strike of specs/chaos/runner.dol. `until` is the time at which the
-   caller will end the fault with sim_heal, or SIM_NEVER. Killed nodes start again at that end. */
+/* Starts a fault on the given nodes and returns the fault's id. The meaning of `strength` and
+   `variance` depends on `kind`; see Strike in specs/chaos/runner.dol. `until` is the time at which
+   the caller will end the fault with sim_heal, or SIM_NEVER. Nodes that the fault kills are
+   restarted when it ends. */
 uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *nodes,
                           uint32_t count, uint64_t strength, uint64_t variance, sim_Time until);
 void sim_heal(sim_World *world, uint32_t fault);
@@ -157,9 +159,9 @@ uint64_t sim_effects(const sim_World *world, uint32_t fault);
  * most statuses omit the individual wallets. In each region, at least one of the most up-to-date
  * voters includes them. */
 dol_List_node_status_NodeStatus sim_statuses(const sim_World *world, dol_Context *ctx);
-/* Shows an auditor the last replicas of stopped nodes, if they are more up to date than those in
- * `statuses`. Otherwise the audit could miss a transfer that a nexus acknowledged to another region
- * just before it stopped. */
+/* Passes the last ledger replica of each stopped node to `auditor`, if that replica is more up to
+   date than those in `statuses`. Without these replicas, the audit could miss an inter-region
+   transfer that a nexus acknowledged just before it stopped. */
 void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Auditor *auditor,
                       dol_List_node_status_NodeStatus statuses);
 
@@ -175,7 +177,7 @@ void sim_start(sim_World *world, sim_Node *node);
 /* Returns the leader of a region according to its group, or NULL if there is none. */
 sim_Node *sim_leader(sim_World *world, uint32_t region);
 
-/* Returns how many regions there have been, including those that have ended. */
+/* Returns the number of regions created so far, including those that no longer exist. */
 uint32_t sim_regions(const sim_World *world);
 /* Returns the RegionId that the DOL code uses for the region with this index. */
 uint64_t sim_region_id(const sim_World *world, uint32_t region);
@@ -202,7 +204,7 @@ const sim_Traffic *sim_traffic(const sim_World *world, bool cut_off);
 /* Returns the number of log entries on which two nodes diverged. */
 uint64_t sim_contradictions(const sim_World *world);
 
-/* Returns a hash of all running nodes. Equal runs have equal hashes. */
+/* Returns a hash of the state of all running nodes. Identical runs produce the same hash. */
 uint64_t sim_hash(sim_World *world);
 
 /* ---- Byzantine behaviour, shared with real nodes ---- */
@@ -210,8 +212,8 @@ uint64_t sim_hash(sim_World *world);
 enum { SIM_MAX_FALSE_UPDATES = 16 };
 /* Inverts a gradient. */
 void sim_invert(enr_core_ResourceGradient *gradient);
-/* Appends a false membership update to a list, using `room` as the list's new storage. Returns
-   false if the list is too long. */
+/* Appends a forged membership update to `updates`. The list is copied to the buffer `room` to make
+   space. Returns false if the list is too long for the buffer. */
 bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
                 const mesh_messages_MemberUpdate *false_update,
                 mesh_messages_MemberUpdate room[SIM_MAX_FALSE_UPDATES]);
@@ -232,7 +234,8 @@ static inline uint64_t sim_below(sim_Random *random, uint64_t n)
 {
     assert(n > 0);
     uint64_t drawn = sim_draw(random);
-    /* rejection sampling: discard the lowest values, so that the rest are a multiple of n */
+    /* Avoid modulo bias by rejecting the lowest values, so that the number of accepted values is a
+       multiple of n. */
     while (drawn < n && drawn < (UINT64_MAX - n + 1) % n)
         drawn = sim_draw(random);
     return drawn % n;

@@ -13,7 +13,8 @@ enum {
     MAX_REFUSAL_US = SIM_SECOND + 50 * SIM_MS /* maximum latency of a refusal */
 };
 
-/* A request id encodes the 1-based index in `deals` and the deal's serial number. */
+/* Returns the request id of a purchase. The high 32 bits are its serial number, and the low 32 bits
+   are its 1-based index in `deals`. */
 static uint64_t request_of(const sim_World *world, const sim_Purchase *deal)
 {
     return (uint64_t)deal->serial << 32 | (uint64_t)(deal - world->deals + 1);
@@ -46,7 +47,7 @@ static void close_deal(sim_World *world, sim_Purchase *deal)
     world->free_deal = (uint32_t)(deal - world->deals);
 }
 
-/* Records a purchase for which it is unknown whether the credits were paid. */
+/* Records a purchase that may or may not have been paid. */
 static void leave_open(sim_World *world, const sim_Purchase *deal)
 {
     world->nodes[deal->buyer].maybe_spent += DEAREST * deal->amount;
@@ -98,7 +99,8 @@ void sim_buy(sim_World *world, sim_Node *node)
         world->traffic[node->side != 0].outside_broken++;
 }
 
-/* Counts a purchase. A refusal counts as a failure only if no fault can explain it. */
+/* Adds a finished purchase to the traffic statistics. A refused purchase counts as a failure only
+   if no injected fault explains the refusal. */
 static void count_traffic(sim_World *world, const sim_Purchase *deal,
                           economy_calls_PaymentResult end, sim_Traffic *traffic)
 {
@@ -118,10 +120,11 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal,
         traffic->inside_failed++;
 }
 
-/* Whether a purchase may have been paid although its result is not Paid. If a purchase within a
- * region gets no reply, the buyer has at most reserved the credits. If the purchase crosses
- * regions, the buyer may already have sent a transfer. It can also cross regions without the buyer
- * knowing, if a region has just split. */
+/* Whether the seller may have been paid even though the result is not Paid.
+
+   If the result is Unknown, this depends on the regions. Within one region, the buyer has at most
+   reserved the credits. Across regions, the buyer may already have sent a transfer. After a region
+   has split, any purchase may cross regions without the buyer knowing. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
                         economy_calls_PaymentResult end)
 {
@@ -154,7 +157,8 @@ void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_call
     } else if (may_be_paid(world, deal, end)) {
         leave_open(world, deal);
     }
-    /* While the ledger has no quorum, a prompt refusal is the correct result. */
+    /* If the ledger cannot be written, failing quickly is the correct behavior, so the buyer still
+       counts as served. */
     if ((end.tag == economy_calls_PaymentResult_Refused ||
          end.tag == economy_calls_PaymentResult_Unknown) &&
         world->now - deal->at <= MAX_REFUSAL_US && !world->consensus_mode->writes(world, buyer))

@@ -17,7 +17,7 @@ uint64_t sim_clock(const sim_World *world, const sim_Node *node)
     return clock_at(node, (int64_t)(world->now / SIM_MS));
 }
 
-/* Returns the first time at which the clock of a node shows `clock` or more. */
+/* Returns the earliest simulation time at which the node's clock reads at least `clock`. */
 static sim_Time moment_of(const sim_Node *node, uint64_t clock)
 {
     int64_t shown = (int64_t)(clock - SIM_EPOCH_MS) - node->skew;
@@ -274,8 +274,9 @@ static bool begin(sim_World *world, sim_Node *node)
     return true;
 }
 
-/* Whether the node's replica should replace the one in node->remains: it has applied more entries,
- * it belongs to another region, or none was saved yet. */
+/* Whether the node's current replica should replace the one saved in node->remains. That is the
+   case if nothing is saved yet, or if the current replica has applied more entries or belongs to a
+   different region. */
 static bool has_later_replica(const sim_Node *node)
 {
     const node_node_Node *is = core_state(node->mesh);

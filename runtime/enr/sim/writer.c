@@ -9,7 +9,8 @@
 enum {
     REVIEW_INTERVAL_US = 250 * SIM_MS,  /* how often a region checks its writer */
     WRITER_TIMEOUT_US = 2 * SIM_SECOND, /* how long the writer may be silent */
-    COMPLAINT_TTL_US = 4 * SIM_SECOND   /* how long a voter's complaint about the writer counts */
+    /* how long a voter's complaint about the writer stays valid */
+    COMPLAINT_TTL_US = 4 * SIM_SECOND
 };
 
 typedef struct Entry {

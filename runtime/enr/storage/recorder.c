@@ -24,7 +24,8 @@ static bool apply_leader(core_Node *mesh, const node_Input *input)
     return core_leader(mesh, input->now, names[0], input->number, names + 1, count - 1);
 }
 
-/* A recording is untrusted, so it may name a channel that takes no calls. */
+/* Replays a recorded local call. The recording is untrusted, so this first checks that the channel
+   exists and accepts calls. */
 static bool apply_call(core_Node *mesh, const node_Input *input)
 {
     const core_Channel *channel =
@@ -88,7 +89,8 @@ static void create_node(dol_Context *ctx, void *data)
     replay->mesh = core_node_new(replay->core, &genesis, replay->input.now, NULL);
 }
 
-/* Returns the length of the input at the beginning of the bytes, or 0 if there is no valid one. */
+/* Parses the recorded input at the start of `data` into *input. Returns its length in bytes, or 0
+   if it is invalid. */
 static size_t read_input(const uint8_t *data, size_t len, node_Input *input)
 {
     if (len < HEADER_BYTES || node_load_le(data + 17, 4) > len - HEADER_BYTES)

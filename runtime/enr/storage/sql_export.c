@@ -6,9 +6,10 @@
 #include <stdlib.h>
 
 enum {
-    MAX_BACKLOG_BYTES = 256 << 20, /* entries beyond this backlog are not exported */
-    TRANSACTION_BYTES = 1 << 20,   /* entries written per transaction */
-    MAX_DELETIONS = 50,            /* maximum deletions of old requests per transaction */
+    /* if the backlog exceeds this size, new entries are not exported */
+    MAX_BACKLOG_BYTES = 256 << 20,
+    TRANSACTION_BYTES = 1 << 20, /* entries written per transaction */
+    MAX_DELETIONS = 50,          /* maximum deletions of old requests per transaction */
     PAGE_BYTES = 4096
 };
 
@@ -26,8 +27,8 @@ struct node_SqlExport {
     dol_Context *ctx;
 };
 
-/* With these pragmas, writes do not wait for the disk, readers are not blocked by the node, and the
-   file can shrink when its limit is lowered. */
+/* The database schema. The pragmas ensure that writes do not wait for the disk, that the node does
+   not block readers, and that the file can shrink when its size limit is lowered. */
 static const char schema[] =
     "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;"
     "PRAGMA journal_size_limit = 4000000; PRAGMA synchronous = OFF; PRAGMA busy_timeout = 50;"
@@ -39,8 +40,8 @@ static const char schema[] =
 static const char count_pages[] =
     "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count";
 
-/* SQL that deletes the requests of the oldest 1% of the log entries, or of one entry if that is
- * more. */
+/* Deletes the requests that belong to the oldest 1% of the log entries, and to at least one
+   entry. */
 static const char drop_requests[] =
     "DELETE FROM requests WHERE entry <= (SELECT min(entry) + (max(entry) - min(entry)) / 100"
     " FROM requests)";
@@ -179,7 +180,7 @@ static void write_all(uv_work_t *work)
         Entry entry = {sql,
                        node_load_le(entries->data + at, 8),
                        {(char *)entries->data + at + 12, node_load_le(entries->data + at + 8, 4)}};
-        /* An entry that cannot be decoded is skipped, as the replicas skip it. */
+        /* Skip an entry that cannot be decoded, just as the ledger replicas do. */
         dol_call(sql->ctx, NULL, add_requests, &entry);
         dol_context_reset(sql->ctx);
         at += 12 + entry.bytes.len;

@@ -45,7 +45,8 @@ typedef struct DurableIndex {
     uint8_t check[NODE_CHECK];
 } DurableIndex;
 
-/* Reads the newer valid slot of the durable index. A crash may have torn one of the two slots. */
+/* Reads the durable index, which identifies the last acknowledged record. The file has two slots,
+   because a crash may tear the one being written. The newest slot with a valid checksum is used. */
 static bool read_durable_index(const char *path, DurableIndex *mark)
 {
     node_Bytes bytes;
@@ -246,7 +247,8 @@ bool node_log_open(node_Log *log, const char *directory, const node_LogReport *r
 void node_log_close(node_Log *log)
 {
     if (log->file >= 0) {
-        /* Failure is harmless: readers ignore trailing zeros. */
+        /* Trim the preallocated zeros. An error can be ignored, because readers skip trailing
+           zeros. */
         if (log->allocated > log->size && ftruncate(log->file, (off_t)log->size) != 0)
             errno = 0;
         close(log->file);
@@ -269,8 +271,9 @@ static bool replace_file(node_Log *log, const node_Bytes *record)
     return true;
 }
 
-/* Extends the file with zeros if a record of `len` bytes would not fit. Errors are ignored, because
-   the record itself may still fit on the disk. */
+/* Extends the file with zeros if the preallocated space is too small for a record of `len` bytes.
+   Errors are ignored: the disk may be too full for the extension but still have room for the
+   record. */
 static void preallocate(node_Log *log, size_t len)
 {
     static const char zeros[1 << 16];

@@ -32,11 +32,13 @@ typedef enum node_LogState {
 
 typedef struct node_LogReport {
     node_LogState state;
-    uint64_t records, bytes;   /* count and total size of the valid records */
-    uint64_t first, last;      /* numbers of the first and last valid records */
-    uint64_t promised;         /* number of the last record that was acknowledged */
-    unsigned format;           /* MESH_FORMAT of the last record read */
-    const char *why;           /* what is wrong with the record at file offset `bytes`, or NULL */
+    uint64_t records, bytes; /* count and total size of the valid records */
+    uint64_t first, last;    /* numbers of the first and last valid records */
+    uint64_t promised;       /* number of the last record that was acknowledged */
+    unsigned format;         /* MESH_FORMAT of the last record read */
+    /* the defect of the first invalid record, which starts at file offset `bytes`; NULL if there is
+       none */
+    const char *why;
     uint8_t check[NODE_CHECK]; /* checksum of the last valid record */
     uint64_t member;           /* the Raft member id that owns the log */
     uint64_t time;             /* Unix time in ms of the last acknowledged write, or 0 */
@@ -60,13 +62,14 @@ bool node_log_open(node_Log *log, const char *directory, const node_LogReport *r
                    uint64_t member);
 void node_log_close(node_Log *log);
 
-/* Appends a record, or with `replace` makes it the only record. The record is durable when this
-   returns true. On failure, returns false and sets errno; the call may be retried. Blocks on the
-   disk, so do not call it from the event loop. */
+/* Appends a record to the log or, if `replace` is set, replaces the whole log with that record. The
+   record is durable when this returns true. On failure, returns false and sets errno; the call may
+   be retried. Blocks on the disk, so do not call it from the event loop. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
 
-/* Returns instructions for the operator if the directory has a log under its obsolete file name,
-   and NULL otherwise. A node must not start then: it would begin with an empty log. */
+/* Checks whether the directory contains a log under the file name that older versions used. If so,
+   returns instructions for the operator, and the node must not start, because it would begin with
+   an empty log. Otherwise returns NULL. */
 const char *node_log_obsolete_name(const char *directory);
 
 /* Renames the log to ledger.wal.damaged-TIME and removes the durable index, so that a new log can

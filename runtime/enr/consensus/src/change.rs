@@ -148,7 +148,7 @@ impl Member {
         self.is_responsive(id) && matched > 0 && matched + MAX_LEARNER_LAG >= committed
     }
 
-    /// Whether a quorum knows that the latest membership change is committed. Until it does, the
+    /// Whether a quorum knows that the latest membership change is committed. Until then, the
     /// removed members must keep running, because an election may still need their votes.
     fn majority_knows(&self) -> bool {
         let since = self.members.back().map_or(0, |(index, _)| *index);

@@ -1,5 +1,5 @@
-//! Encodes and decodes members, entries, snapshots and messages. All input from outside is checked
-//! here, because the engine panics if it is invalid.
+//! Encodes and decodes members, entries, snapshots and messages. All external input is validated
+//! here, because the Raft engine panics on invalid input.
 use bytes::{Bytes, BytesMut};
 use protobuf::Message as _;
 use raft::eraftpb::{
@@ -16,7 +16,7 @@ pub const MAX_MEMBERS: usize = 64;
 /// overflow.
 const MAX_NUMBER: u64 = 1 << 60;
 const VERSION: u8 = 1;
-/// The context with which the engine marks a vote request during a leadership transfer.
+/// The context string that the Raft engine attaches to vote requests during a leadership transfer.
 const TRANSFER: &[u8] = b"CampaignTransfer";
 
 /// The input is malformed.
@@ -183,7 +183,8 @@ impl Members {
 
 // --- entries of the log
 
-/// An allocator for commands. Most are short and are dropped together, so they share blocks.
+/// An allocator for commands. Most commands are short and are freed at the same time, so many of
+/// them share one block of memory.
 #[derive(Default)]
 pub struct Pool(BytesMut);
 
@@ -239,7 +240,7 @@ pub fn change_of(changes: &[(ConfChangeType, u64)]) -> ConfChangeV2 {
     change
 }
 
-/// Reads the change from an entry, in which the engine stores it in its own format.
+/// Decodes the configuration change in a log entry. The Raft engine stores it in its own format.
 pub fn change_in(entry: &Entry) -> ConfChangeV2 {
     ConfChangeV2::parse_from_bytes(&entry.data).unwrap_or_default()
 }

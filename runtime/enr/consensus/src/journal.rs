@@ -97,10 +97,12 @@ fn torn(bytes: &[u8]) -> bool {
     hole || zeros >= 4
 }
 
-/// Whether the damaged record at the start of `bytes` had been confirmed as durable, so that it
-/// cannot be a torn write. `write` is the number of the last intact write before it. Each record
-/// stores the number of the latest confirmed write, so this searches the remaining bytes for an
-/// intact record in which that number exceeds `write`.
+/// Whether the damaged record at the start of `bytes` was once confirmed as durable, which rules
+/// out a torn write. `write` is the sequence number of the last intact write before the damage.
+///
+/// Every record stores the sequence number of the latest write that was confirmed at the time. This
+/// function therefore searches the remaining bytes for an intact record that confirms a write later
+/// than `write`.
 fn confirmed_later(bytes: &[u8], write: u64) -> bool {
     (1..bytes.len()).any(|at| {
         let length = number_at(bytes, at).filter(|length| *length >= 6);
@@ -174,7 +176,8 @@ fn get_image(payload: &[u8], group: u64, id: u64) -> Result<(Store, u64), Damage
     Ok((Store::new(snapshot, before, entries, hard), write))
 }
 
-/// Applies a record of entries, and returns the number of its write.
+/// Adds the entries in a journal record to `store`. Returns the sequence number of the write that
+/// stored the record.
 fn add(store: &mut Store, pool: &mut Pool, payload: &[u8]) -> Result<u64, Damaged> {
     let mut from = Reader(payload);
     let (kind, write, _, hard) =

@@ -243,7 +243,8 @@ pub unsafe extern "C" fn consensus_free(member: *mut Consensus) {
     }
 }
 
-/// Calls a member, unless it has panicked before. After a panic, its state cannot be trusted.
+/// Runs `call` and catches panics. After a panic the member's state cannot be trusted, so `broken`
+/// is set and every later call just returns `otherwise`.
 fn guarded<T>(broken: &mut bool, otherwise: T, call: impl FnOnce() -> T) -> T {
     if *broken {
         return otherwise;

@@ -83,8 +83,8 @@ struct Rejection {
     latest: u64, // time of the latest rejection
 }
 
-/// For this many election timeouts after a rejection, a member votes only for candidates that lack
-/// the rejected command. This allows a few attempts to elect such a candidate.
+/// After rejecting a command, a member votes only for candidates whose log lacks that command. The
+/// restriction lasts this many election timeouts, enough for a few elections.
 const VETO_ELECTION_TIMEOUTS: u64 = 4;
 
 pub struct Member {
@@ -103,12 +103,13 @@ pub struct Member {
     pub now: u64,
     asleep: bool,
     passed: u64,        // ticks since the last tick of the engine
-    delay: u64,         // ticks by which a leader delays the engine's next tick
+    delay: u64,         // extra ticks before a leader next ticks the engine
     resting: bool,      // all members have the whole log, and are being asked to sleep
     sleepers: Vec<u64>, // the members that have acknowledged that they sleep
     woken: u64,
     heard: BTreeMap<u64, u64>, // when each member was last heard, in this term
-    snapshots: BTreeMap<u64, (u64, u32)>, // per member: last send time and attempts
+    // The snapshots sent to each member: the time of the last attempt, and the number of attempts.
+    snapshots: BTreeMap<u64, (u64, u32)>,
     elections: u64,
     was: (u64, StateRole),
     rejection: Option<Rejection>,
@@ -120,7 +121,9 @@ pub struct Member {
     confirmed: u64,                         // number of the latest confirmed write
     awaited: u64,                           // when the wait for the next confirmation began
     round: u64,                             // number of the engine's latest `Ready`
-    waiting: VecDeque<(u64, Vec<Message>)>, // messages to send after each write
+    // Outgoing messages, grouped by the number of the write that must be confirmed before they are
+    // sent.
+    waiting: VecDeque<(u64, Vec<Message>)>,
     free: Vec<Message>,
     rewrite: bool,
     restore: bool,
@@ -148,7 +151,8 @@ impl Member {
         Member::over(options, store)
     }
 
-    /// Makes this member start an election at its next tick, unless it hears from a leader first.
+    /// Expires the election timer. The member then starts an election at its next tick, unless it
+    /// hears from a leader first.
     pub fn hurry(&mut self) {
         self.node.raft.election_elapsed = self.raft().randomized_election_timeout();
     }
@@ -287,8 +291,9 @@ impl Member {
     pub fn tick(&mut self, mut ticks: u64) {
         while ticks > 0 {
             if !self.leads() && !self.raft().promotable() {
-                // A member that cannot become the leader does not need to tick the engine. It only
-                // advances its clock, which determines when it may vote for a new leader.
+                // A member that cannot become the leader has no timers, so the engine is not
+                // ticked. Only the elapsed time is updated, because it determines when the member
+                // may vote for a new leader.
                 self.now += ticks;
                 let passed = self.passed + ticks;
                 self.node.raft.election_elapsed += (passed / self.factor()) as usize;
@@ -312,8 +317,9 @@ impl Member {
         let raft = self.raft();
         let due = raft.election_elapsed + 1 >= raft.randomized_election_timeout();
         if !self.leads() && due && self.unsaved() {
-            // Postpone the election while this member has unstored writes. The engine cannot start
-            // one before its log is stored, and a member with a slow disk should not lead.
+            // Postpone the election while this member has writes that are not yet on disk. The
+            // engine cannot start an election before its log is stored, and a member with a slow
+            // disk should not lead.
             self.node.raft.election_elapsed += 1;
             return;
         }
@@ -391,8 +397,8 @@ impl Member {
         }
     }
 
-    /// Whether a member was heard from within an election timeout. Call this before `wake`, which
-    /// shortens that timeout.
+    /// Whether member `id` has sent a message within the last election timeout. The timeout is
+    /// longer while the group sleeps, so call this before `wake`.
     pub fn is_responsive(&self, id: u64) -> bool {
         let limit = self.options.election * self.factor();
         self.heard.get(&id).is_some_and(|when| self.now - when <= limit)
@@ -403,7 +409,8 @@ impl Member {
             self.wake();
             self.suspicion = (id, self.now + 2 * self.options.election);
             let elapsed = self.raft().election_elapsed.max(self.raft().election_timeout());
-            // an expired election timer also lets this member vote for others
+            // Advancing the election timer to its timeout also allows this member to vote for
+            // another candidate.
             self.node.raft.election_elapsed = elapsed;
         }
     }
@@ -441,9 +448,10 @@ impl Member {
         if message.term < self.raft().term {
             return false;
         }
-        // All rejected commands share one timer, which runs until the commit index passes the first
-        // of them. The driver accepts a command once the timer is high enough. With a timer per
-        // command, a message with two rejected commands could never be accepted as a whole.
+        // All rejected commands share one timer, which runs until the first rejected index is
+        // committed. The `accepts` callback gives in once enough time has passed. If each command
+        // had its own timer, a message with two rejected commands could never be accepted as a
+        // whole.
         self.rejection = self.rejection.filter(|rejection| rejection.index > log.committed);
         let (now, since) = (self.now, self.rejection.map_or(self.now, |rejection| rejection.since));
         let is_refused = |entry: &Entry| is_new(entry) && !accepts(&entry.data, now - since);
@@ -454,9 +462,9 @@ impl Member {
         true
     }
 
-    /// Whether to refuse this candidate a vote because it may have a command that this member
-    /// recently rejected. If elected, it would replicate that command again, whereas a leader
-    /// without the command would overwrite it.
+    /// Whether to deny a vote request because the candidate may have a command that this member
+    /// recently rejected. If elected, such a candidate would replicate the command again. A leader
+    /// without the command would overwrite it instead.
     fn is_vetoed(&self, request: &Message) -> bool {
         self.rejection.is_some_and(|rejection| {
             (request.log_term, request.index) >= (rejection.term, rejection.index)
@@ -504,9 +512,9 @@ impl Member {
         if vote && self.is_vetoed(&message) {
             return;
         }
-        // Ignore idle heartbeats from a suspected leader. Such a leader may be able to send but not
-        // receive, and while asleep it would take long to notice that. If it can receive after all,
-        // the resulting election wakes it.
+        // Ignore idle heartbeats from a suspected leader. That leader may be able to send but not
+        // to receive, and a sleeping leader is slow to detect this fault. If the suspicion is
+        // wrong, the resulting election wakes the leader.
         if from == self.suspicion.0 && self.now < self.suspicion.1 {
             if idle && message.msg_type == MessageType::MsgHeartbeat {
                 return;
@@ -547,9 +555,9 @@ impl Member {
         }
     }
 
-    /// If a snapshot was made before this member joined, adds the member to it as a learner,
-    /// because the engine refuses a snapshot that does not list it. This is safe because learners
-    /// do not vote. The log entry that really adds the member follows later.
+    /// Adds this member to a snapshot's metadata as a learner, if the snapshot predates the
+    /// member's joining. The engine refuses snapshots that do not list the member. The edit is safe
+    /// because learners do not vote. The log entry that really adds the member follows later.
     fn join(&self, about: &mut SnapshotMetadata) {
         let mut members = Members::from_engine(about.get_conf_state());
         if !members.has(self.options.id) {
@@ -697,9 +705,9 @@ impl Member {
     }
 
     /// Whether a membership change has been committed since the last call. If so, the commit index
-    /// must be stored, which Raft does not normally require. Otherwise, after a crash, this member
-    /// would need a quorum of the old configuration to learn that the change is committed, but the
-    /// removed members may be gone by then.
+    /// must be stored, although Raft does not normally require that. Without the stored index, a
+    /// restarted member could learn of the commit only from a quorum of the old configuration,
+    /// whose members may be gone by then.
     fn change_committed(&mut self) -> bool {
         let log = &self.raft().raft_log;
         let (committed, store) = (log.committed, self.node.store());
@@ -797,8 +805,8 @@ impl Member {
             return;
         }
         (self.confirmed, self.awaited) = (write, self.now);
-        // Rounds of the engine that came after the last write stored nothing, so confirming that
-        // write confirms them too.
+        // The engine's `Ready` rounds since the latest write had nothing to store. If that write is
+        // the one being confirmed, report those rounds as persisted too.
         self.node.on_persist_ready(if write == self.write { self.round } else { write });
         while self.waiting.front().is_some_and(|(until, _)| *until <= write) {
             let (_, messages) = self.waiting.pop_front().expect("there is one");

@@ -41,7 +41,7 @@ impl Store {
         self.before.0 + self.entries.len() as u64
     }
 
-    /// Replaces everything by a snapshot from the leader.
+    /// Replaces the entire contents of the store with a snapshot from the leader.
     pub fn install(&mut self, snapshot: Snapshot) {
         let about = snapshot.get_metadata();
         self.before = (about.index, about.term);
@@ -49,8 +49,7 @@ impl Store {
         self.snapshot = snapshot;
     }
 
-    /// Appends `entries`, first truncating the log so that no existing entry has an index of
-    /// `entries[0].index` or higher.
+    /// Appends `entries`. Existing entries at or after `entries[0].index` are removed first.
     pub fn append(&mut self, entries: Vec<Entry>) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.before.0 && first.index <= self.last() + 1, "a gap");
@@ -69,7 +68,8 @@ impl Store {
         let first = snapshot.get_metadata().index.saturating_sub(keep);
         if first > self.before.0 {
             let term = self.term(first).expect("compaction is bounded by what is applied");
-            // Keep enough capacity for the log to regrow, but release any excess from a burst.
+            // Keep enough capacity for the log to grow again, but free the extra memory that a
+            // burst of entries may have allocated.
             self.entries.shrink_to(self.entries.len() * 2);
             self.entries.drain(..(first - self.before.0) as usize);
             self.before = (first, term);
