@@ -2,10 +2,12 @@
 import random
 import re
 
+from oracle import LIBRARY_SUFFIX
 from templates import GRAMMAR, LIBRARY, PROBE, Expander, Production, Scope, Unavailable, Variable
 from values import Record
 
-KINDS = {"function": 42, "reduction": 16, "arithmetic": 10, "system": 30, "large": 2}
+KINDS = {"function": 42, "reduction": 16, "arithmetic": 10, "system": 30, "large": 2,
+         "migration": 3}
 THEMES = [["L"], ["L"], ["L"], ["F"], ["F", "F"], ["F", "LF"], ["M"], ["M", "L"], ["M", "T"], ["T"],
           ["G"], ["G", "LG"], ["MG"], ["LL"], ["ML"], ["S", "C"], ["E", "V"], ["O", "R", "E"],
           ["P", "B"], ["W", "L"], ["K"], ["K", "L"], ["MS", "S"], []]
@@ -44,6 +46,7 @@ class Program:
                 self.expander.weights.clear()
         self.lines = [line.strip() for line in text.splitlines() if line.strip()]
         self.library = {}
+        self.imports_library = self.chance(0.2)
 
     def is_short(self):
         """Whether every run stays within the bound of the verdict "bounded"."""
@@ -51,14 +54,19 @@ class Program:
 
     def with_library(self, lines):
         """Returns the lines of the module, followed by the declarations that it mentions."""
-        text, left = "\n".join([f"module {self.name}"] + lines), set(LIBRARY)
-        while needed := sorted(left & set(re.findall(r"\w+", " ".join([text] + self.runs)))):
+        text, left, users = "", set(LIBRARY), lines + self.runs
+        while needed := sorted(left & set(re.findall(r"\w+", " ".join([text] + users)))):
             for name in needed:
                 if name not in self.library:
                     self.library[name] = self.expander.text(LIBRARY_SCOPE, LIBRARY[name]).strip()
                 text += "\n" + self.library[name]
                 left.remove(name)
-        return text.splitlines()
+        if not self.imports_library:
+            return [f"module {self.name}", *lines, *text.strip().splitlines()]
+        # A function that another module calls, but the host cannot, is internal instead of private.
+        library, text = self.name + LIBRARY_SUFFIX, text.replace("private ", "#[internal] ")
+        return [f"module {self.name}", f"use {library}.*", *lines, f"module {library}",
+                *text.strip().splitlines()]
 
     def chance(self, p):
         return self.rng.random() < p
@@ -168,6 +176,21 @@ class Program:
         calls = self.rng.choice([";!N = fan6($N)", wide])
         return self.function("fun main", ["N"], Scope(), ["N"], 1, calls)
 
+    def make_migration(self):
+        """The body of a migration. See MIGRATION in oracle.py."""
+        self.runs = [f"upgrade({self.arguments(['N', 'N'])})" for _ in range(RUNS)]
+        parameters, scope = self.parameters(Scope(), ["N", "N"])
+        self.expander.statements = tuple(row for row in GRAMMAR["statement"]
+                                         if "RETURN" not in row.template and "h" not in row.flags
+                                         and "EXIT" not in row.template)
+        body = self.body(scope.but(is_pure=True), ["N"], 2).removesuffix("}\n")
+        genes = ("gene Stored @ 1.0.0 {; has a: %N; has b: %N; };"
+                 "gene Upgraded @ 2.0.0 {; has a: %N; has b: %N where b CMP ?N; };")
+        return (self.expander.text(scope, genes)
+                + f"fun upgrade({parameters}) -> Upgraded {body}"
+                + self.expander.text(scope.but(is_pure=True), "return Upgraded { a: #N, b: #N };")
+                + "} // upgrade\n")
+
     # ---- systems
 
     def state_scope(self, receiver, fields, is_mutable):
@@ -187,7 +210,17 @@ class Program:
             text += e.text(state, "law keyed(k: %N) { (!M.get(k) ?? 0) CMP #N or k CMP ?N };")
         if "E" in fields and self.chance(0.3):
             text += e.text(state, "law modal(m: Mode) { !E == m implies m != ?E };")
+        if self.chance(0.1):  # a temporal law is never checked, so it must not be assumed
+            text += f"law later() {{ eventually({e.produce(state, GRAMMAR['law'], 0)[0]}) }}\n"
         return text, conditions
+
+    def top_level_laws(self, fields):
+        """Returns a law outside the system, about the system or about each integer in it."""
+        state = self.state_scope("machine", fields, True).but(is_pure=True)
+        about_system = self.expander.produce(state, GRAMMAR["law"], 0)[0]
+        law = self.rng.choice([f"law whole(machine: Machine) {{ {about_system} }}",
+                               self.expander.text(state, "law every(n: %N) { n != POSITIVE }")])
+        return f"constraint Rules {{\n{law}\n}}\n"
 
     def constructors(self, fields, extra):
         """Returns the declarations, and a function that returns the text of a random call."""
@@ -269,7 +302,7 @@ class Program:
                 calls.insert(self.rng.randrange(2), call_client())
             self.runs.append("; ".join([f"mut machine = {construct()}"] + calls))
         return (text + "state meter: Meter\n" * is_nested + constructors + laws + bodies + "}\n"
-                + clients)
+                + clients + self.top_level_laws(fields) * self.chance(0.15))
 
 
 class Probe:
