@@ -21,7 +21,7 @@ typedef struct Section {
 
 static const Section sections[] = {
     {"Free", "Functions", "They are called by their names alone: `min(a, b)`."},
-    {"Any", "Every value", ""},
+    {"Any", "Every value", "Systems are the exception: a system has only the methods it declares."},
     {"Static", "Types", "They are called on the type: `Int8::min_value()`, `Account::default()`."},
     {"Num", "Numbers", "A gene whose only field is a number also has these methods."},
     {"Number", "Integers and floats", ""},

@@ -209,6 +209,8 @@ def found_or(g, t, known):
 
 @makes(anything, 1)
 def copied(g, t, known):
+    if kinds.is_system(t):  # a system has only the methods that it declares
+        raise Unfit
     return Expr(t, g.receiver(t), ".copy()")
 
 
