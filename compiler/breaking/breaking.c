@@ -4,12 +4,27 @@
 
 static const Span nowhere = {0, 0};
 
+typedef struct Lookup {
+    Sym name;
+    const Def *found;
+} Lookup;
+
+static void match_export(void *user, Sym name, Def *d)
+{
+    Lookup *l = user;
+    if (name == l->name && !l->found)
+        l->found = d;
+}
+
 const Def *counterpart(const Comparison *c, const Def *old)
 {
-    const Module *m = old->module == c->old_module
-                          ? c->new_module
-                          : map_get(&c->after->by_name, map_key(old->module->name));
-    return m ? map_get(&m->names, map_key(old->name)) : NULL;
+    Module *m = old->module == c->old_module
+                    ? c->new_module
+                    : map_get(&c->after->by_name, map_key(old->module->name));
+    Lookup l = {old->name, m ? map_get(&m->names, map_key(old->name)) : NULL};
+    if (m && !l.found && old->is_pub)
+        sema_exports(c->after, m, match_export, &l);
+    return l.found;
 }
 
 bool is_compared_separately(const Comparison *c, const Def *old)
@@ -101,7 +116,9 @@ static void compare_modules(Comparison *c)
             vec_push(c->session->arena, &roots, d);
         if (!has_name(d) || !d->is_pub)
             continue;
-        const Def *now = map_get(&new->names, map_key(d->name));
+        const Def *now = counterpart(c, d);
+        if (now && now->module != new)
+            change(c, CHANGE_MOVED, d->name, d->span, now->span, NULL);
         if (now)
             compare_defs(c, d, now);
         else

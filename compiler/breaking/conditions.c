@@ -59,27 +59,45 @@ static const Term *mean_by_names(Reader *r, const Said *s)
     return term_make(r->terms, TERM_OTHER, "with", parts.data, parts.len);
 }
 
-static void mean_both(const Comparison *c, const Said *old, const Said *new, const Term **a,
-                      const Term **b)
+/* One version of a condition: its value, and the condition under which evaluating it traps. */
+typedef struct Meaning {
+    const Term *value, *traps;
+} Meaning;
+
+static Meaning meaning(const Reader *r, const Term *value)
+{
+    return (Meaning){value, term_or(r->terms, r->traps.data, r->traps.len)};
+}
+
+static void mean_both(const Comparison *c, const Said *old, const Said *new, Meaning *a, Meaning *b)
 {
     Reader before = reader_of(c, false, READ_THROUGH), after = reader_of(c, true, READ_THROUGH);
-    *a = mean_said(&before, old);
-    *b = mean_said(&after, new);
+    *a = meaning(&before, mean_said(&before, old));
+    *b = meaning(&after, mean_said(&after, new));
     if (before.left && after.left)
         return;
     before = reader_of(c, false, READ_NAMES);
     after = reader_of(c, true, READ_NAMES);
-    *a = mean_by_names(&before, old);
-    *b = mean_by_names(&after, new);
+    *a = meaning(&before, mean_by_names(&before, old));
+    *b = meaning(&after, mean_by_names(&after, new));
+}
+
+/* Whether `b` may trap on a value that `a` accepts. The values of the terms do not show this,
+   because terms ignore the order of the operands of `and` and `or`. */
+static bool adds_trap(Terms *t, Meaning a, Meaning b)
+{
+    if (b.traps == a.traps || b.traps->kind == TERM_FALSE)
+        return false;
+    const Term *accepts = term_and(t, (const Term *[]){a.value, term_not(t, a.traps, false)}, 2);
+    return !term_implies(accepts, term_not(t, b.traps, false));
 }
 
 Difference compare_said(const Comparison *c, const Said *old, const Said *new)
 {
-    const Term *a, *b;
+    Meaning a, b;
     mean_both(c, old, new, &a, &b);
-    if (a == b)
-        return SAME;
-    bool stricter = term_implies(b, a), looser = term_implies(a, b);
+    bool same = a.value == b.value, stricter = same || term_implies(b.value, a.value);
+    bool looser = (same || term_implies(a.value, b.value)) && !adds_trap(c->terms, a, b);
     if (stricter && looser)
         return SAME;
     return looser ? LOOSER : stricter ? STRICTER : OTHER;

@@ -37,8 +37,8 @@ typedef struct Comparison {
 
 typedef VEC(const Def *) Defs;
 
-/* breaking.c: finds the top-level declaration `old` in the new program, by module and name. Returns
-   NULL if it no longer exists. */
+/* breaking.c: finds the top-level declaration `old` in the new program, by module and name, also if
+   the module now re-exports it. Returns NULL if it no longer exists. */
 const Def *counterpart(const Comparison *c, const Def *old);
 /* Whether the top-level declaration `old` gets its own comparison. If so, its breaking changes are
    reported there and need not be reported again for each declaration that uses it. */
@@ -61,7 +61,7 @@ bool announces_breaks(Version new, Version old);
    and structure. */
 bool same_type(const Comparison *c, const Type *a, const Type *b);
 /* Whether declaration `a` of the old program and declaration `b` of the new program have the same
-   qualified name. */
+   qualified name. The name under which `b` is re-exported also counts. */
 bool same_def(const Comparison *c, const Def *a, const Def *b);
 
 /* conditions.c: one side of a comparison: a condition or a value, taken from either the old or the

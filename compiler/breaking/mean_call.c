@@ -115,7 +115,10 @@ static const Term *call_builtin(Reader *r, const Expr *e, Builtin b, const Term 
     /* include the result type in the name, because parse() behaves differently for each type */
     if (b == BI_STR_PARSE)
         name = arena_printf(r->arena, "parse %s", type_name(r->program->types, e->type));
-    return term_make(r->terms, TERM_OTHER, name, all, n);
+    const Term *t = term_make(r->terms, TERM_OTHER, name, all, n);
+    bool unwraps =
+        b == BI_OPT_UNWRAP || b == BI_OPT_EXPECT || b == BI_RES_UNWRAP || b == BI_RES_EXPECT;
+    return unwraps ? mean_may_trap(r, t) : t;
 }
 
 /* ---- any call ------------------------------------------------------------------------------ */

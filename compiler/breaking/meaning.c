@@ -16,7 +16,32 @@ Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
                     .values = values,
                     .arena = p->session->arena,
                     .mode = mode,
+                    .path = term_bool(terms, true),
                     .left = mode == READ_THROUGH ? MAX_NODES : UINT32_MAX};
+}
+
+const Term *mean_may_trap(Reader *r, const Term *operation)
+{
+    const Term *parts[2] = {r->path, term_with(r->terms, "traps", operation)};
+    vec_push(r->arena, &r->traps, term_and(r->terms, parts, 2));
+    return operation;
+}
+
+/* Adds "`cond` has the value `value`" to the path condition. Returns the previous path condition,
+   which the caller restores. */
+static const Term *assume(Reader *r, const Term *cond, bool value)
+{
+    const Term *parts[2] = {r->path, value ? cond : term_not(r->terms, cond, false)};
+    r->path = term_and(r->terms, parts, 2);
+    return parts[0];
+}
+
+/* Translates `e`, which is evaluated only if `cond` has the value `value`. */
+static const Term *mean_guarded(Reader *r, Expr *e, const Term *cond, bool value)
+{
+    const Term *outer = assume(r, cond, value), *t = mean_expr(r, e);
+    r->path = outer;
+    return t;
 }
 
 static const Term *make(Reader *r, const char *text, const Term *const *parts, uint32_t n)
@@ -147,6 +172,14 @@ static bool has_total_order(const Type *t)
     return type_is_int(t) || t->kind == TY_BOOL || t->kind == TY_CHAR || t->kind == TY_STRING;
 }
 
+/* Whether an operation on a left operand of type `t` can overflow or divide by zero. */
+static bool can_trap(BinaryOp op, const Type *t, const Term *right)
+{
+    if (op == OP_DIV || op == OP_REM)
+        return type_is_int(t) && !(right->kind == TERM_INT && right->integer > 0);
+    return type_is_int(t) && (op == OP_ADD || op == OP_SUB || op == OP_MUL || op == OP_POW);
+}
+
 static const Term *mean_binary(Reader *r, Expr *e)
 {
     BinaryOp op = e->binary.op;
@@ -155,7 +188,9 @@ static const Term *mean_binary(Reader *r, Expr *e)
         return mean_target(r, e, e->binary.target, left, &right, 1);
     if (op == OP_IN)
         return mean_in(r, e);
-    const Term *parts[2] = {mean_expr(r, left), mean_expr(r, right)};
+    const Term *parts[2] = {mean_expr(r, left), NULL};
+    bool short_circuits = op == OP_AND || op == OP_OR || op == OP_IMPLIES;
+    parts[1] = short_circuits ? mean_guarded(r, right, parts[0], op != OP_OR) : mean_expr(r, right);
     switch (op) {
     case OP_AND: return term_and(r->terms, parts, 2);
     case OP_OR: return term_or(r->terms, parts, 2);
@@ -193,7 +228,8 @@ static const Term *mean_binary(Reader *r, Expr *e)
     case OP_SHL:
     case OP_SHR: break;
     }
-    return make(r, binary_op_text(op), parts, 2);
+    const Term *t = make(r, binary_op_text(op), parts, 2);
+    return can_trap(op, left->type, parts[1]) ? mean_may_trap(r, t) : t;
 }
 
 /* Returns true if the subexpression that was just translated compares only totally ordered values
@@ -299,8 +335,11 @@ static const Term *mean_condition(Reader *r, const Expr *e, bool *total)
 static const Term *mean_if(Reader *r, Expr *e)
 {
     bool total;
-    const Term *cond = mean_condition(r, e, &total), *yes = mean_expr(r, e->if_.then);
-    return term_choose(r->terms, cond, total, yes, mean_or(r, e->if_.else_, "()"));
+    const Term *cond = mean_condition(r, e, &total);
+    const Term *yes = mean_guarded(r, e->if_.then, cond, true);
+    const Term *no =
+        e->if_.else_ ? mean_guarded(r, e->if_.else_, cond, false) : term_name(r->terms, "()");
+    return term_choose(r->terms, cond, total, yes, no);
 }
 
 /* Whether the condition of a match arm only tests for one variant. Such arms can be reordered. */
@@ -330,7 +369,7 @@ static void sort_arms(ReadArm *arms, uint32_t n)
 static const Term *mean_match(Reader *r, Expr *e)
 {
     uint32_t n = e->match.arms.len;
-    const Term *subject = mean_expr(r, e->match.subject);
+    const Term *subject = mean_expr(r, e->match.subject), *outer = r->path;
     ReadArm *arms = ARENA_ARRAY(r->arena, ReadArm, n);
     for (uint32_t i = 0; i < n; i++) {
         const Arm *arm = &e->match.arms.data[i];
@@ -338,11 +377,14 @@ static const Term *mean_match(Reader *r, Expr *e)
         r->partial = false;
         arms[i].cond = mean_pattern(r, arm->pat, subject);
         if (arm->guard)
-            arms[i].cond =
-                term_and(r->terms, (const Term *[]){arms[i].cond, mean_expr(r, arm->guard)}, 2);
+            arms[i].cond = term_and(
+                r->terms,
+                (const Term *[]){arms[i].cond, mean_guarded(r, arm->guard, arms[i].cond, true)}, 2);
         arms[i].total = is_total(r, partial);
-        arms[i].body = mean_expr(r, arm->body);
+        arms[i].body = mean_guarded(r, arm->body, arms[i].cond, true);
+        assume(r, arms[i].cond, false);
     }
+    r->path = outer;
     if (n == 0)
         return term_with(r->terms, "match", subject);
     sort_arms(arms, n);
@@ -454,8 +496,10 @@ static const Term *mean_statements(Reader *r, Expr *e, uint32_t from)
         Expr *early = e == r->body && !last ? early_value(s) : NULL;
         if (early) {
             bool total;
-            const Term *cond = mean_condition(r, s, &total), *yes = mean_expr(r, early);
+            const Term *cond = mean_condition(r, s, &total);
+            const Term *yes = mean_guarded(r, early, cond, true), *outer = assume(r, cond, false);
             const Term *no = mean_statements(r, e, i + 1);
+            r->path = outer;
             const Term *all = term_choose(r->terms, cond, total, yes, no);
             vec_push(r->arena, &parts, all);
             break;
@@ -499,7 +543,8 @@ static const Term *mean_kind(Reader *r, Expr *e)
                          arena_printf(r->arena, "%" PRIu32, e->tuple_index.index),
                          e->tuple_index.index);
     case EX_INDEX:
-        return mean_all(r, TERM_OTHER, "[]", (Expr *[]){e->index.base, e->index.index}, 2);
+        return mean_may_trap(
+            r, mean_all(r, TERM_OTHER, "[]", (Expr *[]){e->index.base, e->index.index}, 2));
     case EX_CALL:
         return mean_target(r, e, e->call.target, e->call.receiver, e->call.args.data,
                            e->call.args.len);

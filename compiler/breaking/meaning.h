@@ -47,6 +47,8 @@ typedef struct Reader {
     /* Set when a comparison is translated whose operands may lack a total order, such as floats.
        `!(a < b)` must then not be rewritten to `b <= a`. */
     bool partial;
+    const Term *path; /* the condition under which the current subexpression is evaluated */
+    TermVec traps;    /* for each operation that may trap, the condition under which it does */
     /* how many more expression nodes may be translated; if it reaches 0, the term is incomplete */
     uint32_t left;
     VEC(const Def *) running; /* functions that are being inlined, outermost first */
@@ -59,6 +61,8 @@ typedef struct Reader {
 Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode);
 
 const Term *mean_expr(Reader *r, Expr *e);
+/* Records in r->traps that `operation` may trap on the current path, and returns `operation`. */
+const Term *mean_may_trap(Reader *r, const Term *operation);
 /* Translates a standalone expression, such as a constant's value or a default, ignoring the current
    bindings of `this` and `result`. */
 const Term *mean_alone(Reader *r, Expr *e);

@@ -91,7 +91,7 @@ void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new
         bool looser = d == SAME || d == LOOSER;
         if (looser && was && same_text(c->session, was->body->span, k->body->span))
             continue;
-        /* Also ask the prover: the comparison of terms above ignores that a condition may trap. */
+        /* Also ask the prover: the comparison of terms above knows only some causes of traps. */
         const Acceptance accepts = compare_acceptance(c, k);
         if (accepts.kind == ACCEPTS_ALL || (looser && accepts.kind == ACCEPTANCE_UNKNOWN))
             continue;

@@ -30,9 +30,13 @@ bool same_def(const Comparison *c, const Def *a, const Def *b)
         return a == b;
     if (a->kind == DEF_TYPARAM && b->kind == DEF_TYPARAM)
         return position(a) == position(b);
+    bool is_member = a->parent && a->parent->kind != DEF_MODULE;
+    if (is_member)
+        return a->name == b->name && same_def(c, a->parent, b->parent);
     bool parents =
         !a->parent || !b->parent ? a->parent == b->parent : same_def(c, a->parent, b->parent);
-    return a->name == b->name && parents && same_module(c, a->module, b->module);
+    return (a->name == b->name && parents && same_module(c, a->module, b->module)) ||
+           (a->module && counterpart(c, a) == b);
 }
 
 bool same_type(const Comparison *c, const Type *a, const Type *b)
