@@ -26,9 +26,7 @@ static Expr *inner(Expr *e)
     return e;
 }
 
-/* Converts `this` to the base type for an inherited constraint, by building a value from the
-   leading fields. */
-static HExpr *as_base(Fn *fn, HExpr *self, HType *base)
+HExpr *as_base(Fn *fn, HExpr *self, HType *base)
 {
     if (self->type == base)
         return self;

@@ -151,24 +151,34 @@ static bool is_two_state(const LawInfo *law)
     return law->two_state && !law->temporal && law->fun;
 }
 
+/* Returns the gene that `closed` extends, with its type arguments substituted, or NULL. */
+static Type *parent_of(Lower *lw, Type *closed)
+{
+    TypeInfo *info = closed->def->info;
+    Subst s = subst_of(lw, info, closed);
+    return info->extends ? type_subst(lw->p->types, info->extends, s.params, s.args, s.n) : NULL;
+}
+
 HExpr *lw_save_for_laws(Fn *fn, Type *closed)
 {
     /* A private method runs only as a step of another method, so it may temporarily violate a law
        that uses `old`. */
     if (!closed || !closed->def || closed->def->kind != DEF_GENE || fn->info->def->is_private)
         return NULL;
-    AppliedLaws laws = laws_of(fn->lw, closed);
-    for (uint32_t i = 0; i < laws.len; i++)
-        if (is_two_state(laws.data[i].law))
-            return fn_temp(fn, hx_clone(fn, fn->this_->e));
+    for (Type *gene = closed; gene; gene = parent_of(fn->lw, gene)) {
+        AppliedLaws laws = laws_of(fn->lw, gene);
+        for (uint32_t i = 0; i < laws.len; i++)
+            if (is_two_state(laws.data[i].law))
+                return fn_temp(fn, hx_clone(fn, fn->this_->e));
+    }
     return NULL;
 }
 
 /* Returns the function (before, this) -> Bool that tests a law of the gene `t`. */
 static HFunc *two_state_function(Lower *lw, HType *t, AppliedLaw law)
 {
-    const char *name =
-        arena_printf(lw->a, "%s.law_%s_%s", t->name, law.law->owner->name->text, law_name(law.law));
+    const char *name = arena_printf(lw->a, "%s.step_law_%s_%s", t->name, law.law->owner->name->text,
+                                    law_name(law.law));
     bool is_new;
     HFunc *f = lower_named_fun(lw, HF_LAW, name, t->module, &is_new);
     if (!is_new)
@@ -186,19 +196,31 @@ static HFunc *two_state_function(Lower *lw, HType *t, AppliedLaw law)
     return f;
 }
 
-void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before)
+/* Emits checks of the laws of `gene` that use `old`, inherited laws first. `gene` is the type of
+   `this` or a type that it extends. */
+static void check_two_state(Fn *fn, Type *gene, const HExpr *before)
 {
-    Scope outer = enter_unless_rolled_back(fn, fn->result);
-    AppliedLaws laws = laws_of(fn->lw, closed);
+    Type *parent = parent_of(fn->lw, gene);
+    if (parent)
+        check_two_state(fn, parent, before);
+    HType *base = lower_type(fn->lw, gene);
+    AppliedLaws laws = laws_of(fn->lw, gene);
     for (uint32_t i = 0; i < laws.len; i++) {
         if (!is_two_state(laws.data[i].law))
             continue;
-        HFunc *f = two_state_function(fn->lw, before->type, laws.data[i]);
-        HExpr *args[2] = {hx_clone(fn, before), hx_clone(fn, fn->this_->e)};
+        HFunc *f = two_state_function(fn->lw, base, laws.data[i]);
+        HExpr *args[2] = {as_base(fn, hx_clone(fn, before), base),
+                          as_base(fn, hx_clone(fn, fn->this_->e), base)};
         const char *name =
             arena_printf(fn->a, "%s.%s", before->type->name, law_name(laws.data[i].law));
         fn_trap_unless(fn, hx_call(fn, f, args, 2, f->span), HTRAP_LAW,
                        hx_str(fn, name, (uint32_t)strlen(name), f->span), f->span);
     }
+}
+
+void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before)
+{
+    Scope outer = enter_unless_rolled_back(fn, fn->result);
+    check_two_state(fn, closed, before);
     fn_leave(fn, outer);
 }

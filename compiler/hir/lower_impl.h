@@ -459,8 +459,11 @@ void lower_loose_laws(Lower *lw, const Def *constraint);
 /* Emits the body of a function that returns whether a gene's law holds for all values of the law's
    parameters. `before` is NULL unless the law uses `old`. */
 void lw_gene_law(Fn *fn, AppliedLaw law, HExpr *before, HExpr *self);
+/* lower_constraint.c: converts `self` to `base`, which is its type or a type that it extends, by
+   building a value from the leading fields. */
+HExpr *as_base(Fn *fn, HExpr *self, HType *base);
 /* Saves `this` for the laws that use `old`, and returns the copy. Returns NULL unless `fn` is a
-   mutating method of the gene `closed` and the gene has such a law. */
+   mutating method of the gene `closed` and the gene has or inherits such a law. */
 HExpr *lw_save_for_laws(Fn *fn, Type *closed);
 /* Emits checks of the laws that use `old`, at the end of a method of the gene `closed`. */
 void lw_two_state_laws(Fn *fn, Type *closed, const HExpr *before);

@@ -1,6 +1,8 @@
 /* Lowering of the laws of systems, and of the laws that belong to no type. */
 #include "hir/lower_impl.h"
 
+#include "sema/flow.h"
+
 #include <string.h>
 
 /* Returns the type arguments for a law of `trait` as implemented by `self`: Self, followed by the
@@ -21,20 +23,63 @@ static Subst subst_of_trait(Lower *lw, const Type *trait, Type *self)
     return (Subst){params, args, trait->args.len + 1};
 }
 
+static void find_old(void *found, Expr *e)
+{
+    if (e->kind == EX_OLD)
+        *(bool *)found = true;
+    else
+        flow_children(e, find_old, found);
+}
+
+/* Returns the conjunction of the top-level conjuncts of `e` that do not use `old`, or NULL if there
+   are none. */
+static Expr *without_old(Lower *lw, Expr *e)
+{
+    while (e->kind == EX_BLOCK && e->block.stmts.len == 1)
+        e = e->block.stmts.data[0];
+    bool has_old = false;
+    find_old(&has_old, e);
+    if (!has_old)
+        return e;
+    if (e->kind != EX_BINARY || e->binary.op != OP_AND)
+        return NULL;
+    Expr *left = without_old(lw, e->binary.left), *right = without_old(lw, e->binary.right);
+    if (!left || !right)
+        return left ? left : right;
+    Expr *both = ARENA_NEW(lw->a, Expr);
+    expr_become(both, e);
+    both->binary.left = left;
+    both->binary.right = right;
+    return both;
+}
+
+/* Appends a law to `all`. A law that uses `old` cannot be checked on a new value, so its conjuncts
+   without `old` are appended first, as a single-state law of the same name. */
+static void apply_law(Lower *lw, AppliedLaws *all, LawInfo *law, Subst subst)
+{
+    Expr *plain = law->two_state && !law->temporal && law->fun ? without_old(lw, law->body) : NULL;
+    if (plain) {
+        LawInfo *part = ARENA_NEW(lw->a, LawInfo);
+        *part = *law;
+        part->two_state = false;
+        part->fun = ARENA_NEW(lw->a, FunInfo);
+        *part->fun = *law->fun;
+        part->body = part->fun->body = plain;
+        vec_push(lw->a, all, ((AppliedLaw){part, subst}));
+    }
+    vec_push(lw->a, all, ((AppliedLaw){law, subst}));
+}
+
 AppliedLaws laws_of(Lower *lw, Type *closed)
 {
     const TypeInfo *info = closed->def->info;
     AppliedLaws all = {0};
-    for (uint32_t i = 0; i < info->laws.len; i++) {
-        AppliedLaw one = {info->laws.data[i], subst_of(lw, info, closed)};
-        vec_push(lw->a, &all, one);
-    }
+    for (uint32_t i = 0; i < info->laws.len; i++)
+        apply_law(lw, &all, info->laws.data[i], subst_of(lw, info, closed));
     for (uint32_t i = 0; i < info->traits.len; i++) {
         const Type *t = info->traits.data[i];
-        for (uint32_t j = 0; t->def->kind == DEF_TRAIT && j < t->def->trait->laws.len; j++) {
-            AppliedLaw one = {t->def->trait->laws.data[j], subst_of_trait(lw, t, closed)};
-            vec_push(lw->a, &all, one);
-        }
+        for (uint32_t j = 0; t->def->kind == DEF_TRAIT && j < t->def->trait->laws.len; j++)
+            apply_law(lw, &all, t->def->trait->laws.data[j], subst_of_trait(lw, t, closed));
     }
     return all;
 }
@@ -111,6 +156,8 @@ static HLaw lower_law(Lower *lw, HSystem *sys, AppliedLaw applied)
     const char *name = sys && rule
                            ? arena_printf(lw->a, "%s.law_%s_%s", owner, rule->name->text, own)
                            : arena_printf(lw->a, "%s.law_%s", owner, own);
+    if (law->body != law->decl->body) /* the part of a law that apply_law split off */
+        name = arena_printf(lw->a, "%s.without_old", name);
     out.holds = hir_func(lw->hp, HF_LAW, name, sys ? sys->module : rule->module->name->text);
     out.holds->system = sys;
     lower_predicate(lw, out.holds, applied, sys ? sys->state : NULL);

@@ -275,8 +275,21 @@ static bool looks_at_part(const CallTarget *t)
     case BI_RES_IS_ERR:
     case BI_RES_UNWRAP:
     case BI_RES_EXPECT: return true;
-    default: return builtin_changes_receiver(t->builtin);
+    default: return false;
     }
+}
+
+/* Walks `e`, which reads a part of a value. Reading a part of a copy normally does not count as a
+   use (see live_part), and the author writes `.copy()` to show that the copy is intended. A system
+   has no `copy` method, so reading any part of a copied system counts. */
+static void live_read(Live *l, Expr *e)
+{
+    const Def *d = place_base_local(e);
+    const Def *type = d && d->type ? type_resolve(d->type)->def : NULL;
+    if (type && type->kind == DEF_SYSTEM) {
+        use(l, d, e->span);
+    }
+    live_part(l, e);
 }
 
 static void live_call_events(Live *l, Expr *e, const FunInfo *fun)
@@ -324,8 +337,12 @@ static void live_call(Live *l, Expr *e)
         }
     }
     if (e->call.receiver) {
-        if (looks_at_part(t)) {
+        bool mutates = t->kind == CALL_BUILTIN ? builtin_changes_receiver(t->builtin)
+                                               : fun && call_changes_receiver(e);
+        if (mutates) {
             live_part(l, e->call.receiver);
+        } else if (looks_at_part(t)) {
+            live_read(l, e->call.receiver);
         } else {
             live(l, e->call.receiver);
         }
@@ -533,7 +550,7 @@ static void live(Live *l, Expr *e)
     case EX_FIELD:
     case EX_TUPLE_INDEX:
     case EX_INDEX:
-    case EX_TRY: live_part(l, e); break;
+    case EX_TRY: live_read(l, e); break;
     case EX_CALL: live_call(l, e); break;
     case EX_ASSIGN: live_assign(l, e); break;
     case EX_LET:

@@ -77,9 +77,16 @@ static void fix_insert(Places *p, Diag *d, uint32_t at, const char *text, const 
     diag_fix(p->diags, d, FIX_MAYBE, place, text, "%s", label);
 }
 
+/* Whether values of the type have the method `copy`. Systems do not. */
+static bool has_copy(Type *t)
+{
+    const Def *d = t ? type_resolve(t)->def : NULL;
+    return !d || d->kind != DEF_SYSTEM;
+}
+
 static void fix_copy_in_body(Places *p, Diag *d, const Def *local, const Expr *body)
 {
-    if (!body || body->kind != EX_BLOCK || !body->block.stmts.len) {
+    if (!body || body->kind != EX_BLOCK || !body->block.stmts.len || !has_copy(local->type)) {
         return;
     }
     uint32_t at = body->block.stmts.data[0]->span.lo;
@@ -142,7 +149,7 @@ static void fix_view(Places *p, Diag *d, const Def *local)
         diag_note(p->diags, d, "a list with changed elements is made with `xs.map(|x| x + 1)`");
     } else if (element) {
         fix_copy_in_body(p, d, local, b->kind == EX_FOR ? b->for_.body : b->closure.body);
-    } else if (init && gives_copy(init) && !l->pat && is_postfix(init)) {
+    } else if (init && gives_copy(init) && !l->pat && is_postfix(init) && has_copy(local->type)) {
         fix_insert(p, d, init->span.hi, ".copy()", "change a copy");
     }
 }
@@ -175,6 +182,43 @@ static void report_const(Places *p, Span at, const Def *constant)
     diag_peer(p->diags, d, constant->span, "declared here");
 }
 
+/* Returns a law of the system, or of a trait that it implements, that uses `old`, or NULL. */
+static const LawInfo *two_state_law(const TypeInfo *system)
+{
+    for (uint32_t i = 0; i < system->laws.len; i++) {
+        if (system->laws.data[i]->two_state && !system->laws.data[i]->temporal) {
+            return system->laws.data[i];
+        }
+    }
+    for (uint32_t i = 0; i < system->traits.len; i++) {
+        const Def *t = system->traits.data[i]->def;
+        for (uint32_t k = 0; t->kind == DEF_TRAIT && k < t->trait->laws.len; k++) {
+            if (t->trait->laws.data[k]->two_state && !t->trait->laws.data[k]->temporal) {
+                return t->trait->laws.data[k];
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Reports a `provides` function that mutates the fields of its caller's system through a `mut`
+   parameter, if a law uses `old`. Such a law is checked only when a method returns. */
+static void check_callers_state(Places *p, const Expr *place)
+{
+    const Def *system = place_foreign_system(place, NULL);
+    const LawInfo *law = system ? two_state_law(system->info) : NULL;
+    Place root = place_of(place);
+    if (!law || root.root != PLACE_LOCAL || !root.def->local->is_param ||
+        !root.def->local->is_mut) {
+        return;
+    }
+    Diag *d = diag_add(p->diags, DIAG_FOREIGN_STATE, place->span, system->name->text);
+    diag_peer(p->diags, d, law->decl->span, "this law uses `old`");
+    diag_note(p->diags, d,
+              "a law that uses `old` is checked after methods, not after `provides` functions: "
+              "write a method for this change");
+}
+
 /* Reports a mutation of a system's state from outside the system. Only the system's own methods may
    mutate the state, because the laws are checked when a method returns. The exception is a
    `provides` function of the system, which may mutate the state that it is constructing. */
@@ -183,6 +227,7 @@ static void check_state(Places *p, const Expr *place)
     const Def *own = p->fun && p->fun->self == SELF_NONE ? p->fun->owner : NULL;
     const Def *system = place_foreign_system(place, own);
     if (!system) {
+        check_callers_state(p, place);
         return;
     }
     Diag *d = diag_add(p->diags, DIAG_FOREIGN_STATE, place->span, system->name->text);
@@ -294,7 +339,7 @@ static void report_no_place(Places *p, DiagCode code, Span at, const char *name,
     Def *local = place_base_local(from);
     if (copies_place(from) || wraps_place(from)) {
         diag_peer(p->diags, d, from->span, "this gives a copy");
-        if (is_postfix(from)) {
+        if (is_postfix(from) && has_copy(from->type)) {
             fix_insert(p, d, from->span.hi, ".copy()", "change a copy");
         }
     } else if (local) {
