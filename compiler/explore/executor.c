@@ -2,6 +2,7 @@
 
 #include "hir/lower.h"
 #include "hir/preconditions.h"
+#include "testing/generated.h"
 
 enum {
     MAX_CALL_STEPS = 1000000,
@@ -112,7 +113,11 @@ static Outcome classify_trap(Executor *x)
     const EvalTrap *t = eval_trap(x->ev);
     switch ((int)t->kind) {
     case HTRAP_REQUIRES: return t->calls == 1 ? OUTCOME_REJECTED : OUTCOME_FAILED;
-    case HTRAP_USER: return OUTCOME_REJECTED;
+    case HTRAP_USER:
+        if (trap_is_in_law(t))
+            return OUTCOME_FAILED;
+        return t->calls > EVAL_TRACE ? unknown(x, "runs `trap` in a deeply nested call")
+                                     : OUTCOME_REJECTED;
     case HTRAP_HOST: return unknown(x, "calls the host");
     case HTRAP_UNFINISHED: return unknown(x, "is unfinished");
     case HTRAP_MEMORY: x->evaluated = SETTLE_AFTER_WORK; return unknown(x, "runs out of memory");

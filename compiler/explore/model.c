@@ -1,6 +1,7 @@
 /* Finds the actions of a system, and checks that only these actions can produce states. */
 #include "explore/model.h"
 
+#include "hir/lower.h"
 #include "hir/preconditions.h"
 #include "hir/walk.h"
 
@@ -110,19 +111,31 @@ static void check_outsider(Model *m, HFunc *f)
     hir_block_changes(&f->body, check_change, &o);
 }
 
-/* Marks the search as incomplete if the system has a public generic method, because the HIR covers
-   only the type arguments that this program uses. */
-static void check_generic_methods(Model *m, const Program *source)
+/* Returns how a module that is not part of this program could use the system's function `d` in a
+   way that the search does not try, or NULL. */
+static const char *unexplored_use(const Def *d)
+{
+    if (d->is_pub && d->fun->tparams.len) /* the HIR has only the type arguments in use */
+        return "is generic";
+    if (d->is_pub && lower_is_internal(d))
+        return "is internal, so other modules can call it";
+    if (d->fun->trait_method && !d->is_pub)
+        return "is private, but generic functions can call it through its trait";
+    return NULL;
+}
+
+static void check_declarations(Model *m, const Program *source)
 {
     for (uint32_t i = 0; i < source->all_funs.len && !m->incomplete; i++) {
         const Def *d = source->all_funs.data[i], *owner = d->fun->owner;
-        if (!owner || owner->kind != DEF_SYSTEM || !d->is_pub || !d->fun->tparams.len)
+        const char *use = owner && owner->kind == DEF_SYSTEM ? unexplored_use(d) : NULL;
+        if (!use)
             continue;
         const char *name =
             arena_printf(m->arena, "%s.%s", owner->module->name->text, owner->name->text);
         if (strcmp(name, m->system->name) == 0)
             m->incomplete =
-                arena_printf(m->arena, "`%s.%s` is generic", owner->name->text, d->name->text);
+                arena_printf(m->arena, "`%s.%s` %s", owner->name->text, d->name->text, use);
     }
 }
 
@@ -140,7 +153,7 @@ static void check_host(Model *m, const HHost *h)
 static void check_program(Model *m, const Program *source)
 {
     const HProgram *p = m->program;
-    check_generic_methods(m, source);
+    check_declarations(m, source);
     for (uint32_t i = 0; i < p->hosts.len && !m->incomplete; i++)
         check_host(m, p->hosts.data[i]);
     for (uint32_t i = 0; i < p->migrations.len && !m->incomplete; i++)

@@ -28,4 +28,9 @@ void hir_note_law_costs(Program *p);
 /* Adds one more function to an already lowered program (dolc eval -e). */
 HFunc *lower_expression(HProgram *hp, Program *p, FunInfo *f);
 
+/* Whether the function `d` has the `internal` attribute, either directly or through its module. A
+   module's attribute does not apply to the functions of its systems, because systems are the
+   module's interface to the host. */
+bool lower_is_internal(const Def *d);
+
 #endif

@@ -161,10 +161,7 @@ static bool grows(Lower *lw, Job *j, const Subst *s)
     return j->growth > MAX_GROWTH || lw->grown > MAX_GROWN || weight >= MAX_WEIGHT;
 }
 
-/* Whether the function `d` has the `internal` attribute, either directly or through its module. A
-   module's attribute does not apply to the functions of its systems, because systems are the
-   module's interface to the host. */
-static bool is_internal(const Def *d)
+bool lower_is_internal(const Def *d)
 {
     const SourceUnit *unit = d->module->unit;
     bool in_system = d->fun->owner && d->fun->owner->kind == DEF_SYSTEM;
@@ -186,7 +183,7 @@ HFunc *lower_fun(Lower *lw, Def *d, Type *const *targs, uint32_t n)
         return f;
     f->span = d->span;
     f->doc = info->decl ? doc_text(lw, &info->decl->doc) : NULL;
-    f->is_pub = d->is_pub && !is_internal(d);
+    f->is_pub = d->is_pub && !lower_is_internal(d);
     f->is_atomic = info->decl && info->decl->flags & FUN_ATOMIC;
     f->effects = info->effects;
     f->unchanged = info->self == SELF_MUT && info->writes ? ~info->writes : 0;

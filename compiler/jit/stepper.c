@@ -216,5 +216,5 @@ JitOutcome jit_step(JitStepper *s, uint32_t method, const Packed *args, Packed *
     *next = j.next;
     if (returned)
         return j.is_enabled ? JIT_RETURNED : JIT_REJECTED;
-    return jit_engine_trap(s->engine) == DOL_TRAP_USER ? JIT_REJECTED : JIT_TRAPPED;
+    return JIT_TRAPPED;
 }

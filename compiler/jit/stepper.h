@@ -46,7 +46,7 @@ void jit_skip_rejected(JitStepper *s, uint32_t method, JitChoices *choices, uint
 
 typedef enum JitOutcome {
     JIT_RETURNED,
-    JIT_REJECTED, /* the call violates the method's preconditions, or runs `trap` */
+    JIT_REJECTED, /* the call violates the method's preconditions */
     JIT_TRAPPED   /* any other trap */
 } JitOutcome;
 /* Calls a method with one argument for each parameter but `this`. If it returns, *next is the new

@@ -21,8 +21,8 @@ typedef struct Pump Pump;
 /* Creates a pump that reads from the file descriptor `in` and writes to `out`. Returns NULL if the
    reading thread cannot be started. */
 Pump *pump_new(int in, int out);
-/* Waits for the reading thread to end, which it does after `exit` or at the end of the input, and
-   frees the pump. */
+/* Joins the reader thread and frees the pump. The thread ends after the `exit` notification or at
+   the end of the input. */
 void pump_free(Pump *p);
 /* Returns the next message and frees the previous one. Returns NULL at the end of the input or, if
    `wait` is false, when no message is queued. */

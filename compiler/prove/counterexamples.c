@@ -4,6 +4,7 @@
 
 #include "eval/json.h"
 #include "hir/order.h"
+#include "testing/generated.h"
 #include "testing/shrink.h"
 #include "testing/text.h"
 
@@ -56,7 +57,7 @@ static bool is_failure(const Subject *s, const EvalTrap *t)
                     t->kind == HTRAP_HOST;
     bool rejects_value =
         s->constraint != UINT32_MAX && (t->kind == HTRAP_OVERFLOW || t->kind == HTRAP_CAST);
-    return !is_limit && !rejects_value && t->kind != HTRAP_USER &&
+    return !is_limit && !rejects_value && (t->kind != HTRAP_USER || trap_is_in_law(t)) &&
            (t->kind != HTRAP_REQUIRES || t->calls > 1);
 }
 
@@ -175,10 +176,10 @@ bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m)
 
 /* ---- tests ----------------------------------------------------------------------------------- */
 
-typedef struct Tests {
+typedef struct RandomCalls {
     Subject *subject;
     bool is_inconclusive; /* a trap was nested too deeply in calls to be matched to a goal */
-} Tests;
+} RandomCalls;
 
 /* Returns the goal that is responsible for the trap, or NULL. If several goals match the trap's
    call stack, chooses the innermost and most specific. If `only_unproved` is set, proved goals are
@@ -216,7 +217,7 @@ static bool is_reported_by_callee(const Subject *s, const EvalTrap *t)
 
 static void note_trap(void *user, Sample **args)
 {
-    Tests *tests = user;
+    RandomCalls *tests = user;
     Subject *s = tests->subject;
     Eval *ev = s->prover->eval;
     if (!is_failure(s, eval_trap(ev)) || !are_valid(s, args))
@@ -240,12 +241,12 @@ static void note_trap(void *user, Sample **args)
 void subject_test_randomly(Subject *s, uint32_t calls)
 {
     concrete_run(s->prover, s->fn, s->constraint, s->fn->nparams ? calls : 1, note_trap,
-                 &(Tests){s, false});
+                 &(RandomCalls){s, false});
 }
 
 void subject_test_exhaustively(Subject *s)
 {
-    Tests tests = {s, false};
+    RandomCalls tests = {s, false};
     if (!concrete_all(s->prover, s->fn, note_trap, &tests) || tests.is_inconclusive)
         return;
     for (uint32_t i = 0; i < s->goals.len; i++) {

@@ -33,7 +33,7 @@ static void record_branch(SymExec *ex, const HBlock *b, Span parent)
 }
 
 /* Whether the block is the branch of `get_or_create` that inserts a missing entry. That branch is
-   not reported as dead, because `get_or_create` is legitimate where the key always exists. */
+   not reported as dead, because it is fine to call `get_or_create` even if the key exists. */
 static bool makes_entry(const HBlock *b)
 {
     const HStmt *last = b->stmts.len ? b->stmts.data[b->stmts.len - 1] : NULL;

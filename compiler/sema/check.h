@@ -399,9 +399,9 @@ bool is_undeclared_result(Sema *sm, Type *var);
 Type *unknown_name(Sema *sm, Expr *e, Name name);
 void report_open(Sema *sm, Expr *base, Type *var, Name member);
 Def *this_field(Sema *sm, Sym name); /* returns the field `name` of `this`, or NULL */
-/* Handles an error caused by writing `x = e` where `this.x = e` was meant (see
-   Body.field_lookalikes). If `at` lies within such an `e`, adds that fix to `d` and returns
-   true. */
+/* Adds a fix to `d` that suggests `this.x = e`, if the error at `at` lies in the right-hand side of
+   a statement `x = e` and `x` is also the name of a field (see Body.field_lookalikes). Returns
+   whether it added the fix. */
 bool explain_missing_this(Sema *sm, Diag *d, Span at);
 Def *import_anyway(Sema *sm, Name name);
 /* If `name` comes from another programming language, adds a note to `d` that gives the DOL

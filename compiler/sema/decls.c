@@ -94,7 +94,7 @@ static void payload(Sema *sm, VariantInfo *v, VariantDecl *vd)
     }
 }
 
-/* Returns the number of a variant: the explicit number, or the previous variant's number plus one.
+/* Returns the discriminant of a variant: its explicit value, or the previous discriminant plus one.
    It must fit in an Int64. */
 static int64_t variant_number(Sema *sm, const VariantDecl *vd, int64_t before)
 {

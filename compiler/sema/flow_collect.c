@@ -404,6 +404,15 @@ static void walk_closure(Collect *c, Expr *e)
 
 /* ---- statements ------------------------------------------------------------------------- */
 
+/* Whether the last statement of `block` is a condition that ends a test but lacks `then`, so that
+   it is never checked. Other values are fine there: a test may evaluate one to provoke a trap. */
+static bool ends_test_unchecked(const Collect *c, const Expr *block, const Expr *last)
+{
+    bool is_test = block == c->body->body && c->body->decl && c->body->decl->flags & FUN_TEST;
+    return is_test && last->kind == EX_BINARY && last->type &&
+           type_resolve(last->type)->kind == TY_BOOL;
+}
+
 static bool walk_block(Collect *c, Expr *e)
 {
     uint32_t mark = lint_mark(&c->lint);
@@ -418,7 +427,8 @@ static bool walk_block(Collect *c, Expr *e)
                       "nothing after this is reached");
             told = true;
         }
-        if (c->idle && open && (i + 1 < n || s->has_semi) && lint_may_be_idle(s)) {
+        bool is_discarded = i + 1 < n || s->has_semi || ends_test_unchecked(c, e, s);
+        if (c->idle && open && is_discarded && lint_may_be_idle(s)) {
             IdleStatement idle = {s, c->body};
             vec_push(c->scratch, &c->idlers, idle);
         }

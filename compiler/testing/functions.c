@@ -21,7 +21,7 @@ typedef struct TestCase {
     MockHost *host;
     HostCalls script; /* while shrinking, the results that host functions return */
     bool is_shrinking;
-    bool was_slow; /* the last call exceeded GENERATED_STEPS */
+    bool was_slow; /* the last call exceeded the limit on steps or call depth */
     bool rejected; /* the last arguments violated a precondition */
     HTrap kind;    /* `kind` and `at` identify the trap that shrinking must preserve */
     Span at;
@@ -33,6 +33,8 @@ bool generated_applies(const HFunc *f)
     if ((f->kind != HF_FUN && f->kind != HF_METHOD) || !f->is_pub || (f->effects & stateful) ||
         strchr(f->name, '<') || f->result->origin == HR_SYSTEM)
         return false;
+    if (!*f->module) /* an expression of a written test, not a declaration */
+        return false;
     if (!f->nparams && !(f->effects & HEFF_HOST)) /* there is no input to vary */
         return false;
     for (uint32_t i = 0; i < f->nparams; i++)
@@ -41,12 +43,20 @@ bool generated_applies(const HFunc *f)
     return true;
 }
 
+bool trap_is_in_law(const EvalTrap *t)
+{
+    for (uint32_t i = 0; i < t->calls && i < EVAL_TRACE; i++)
+        if (t->trace[i].fn->kind == HF_LAW)
+            return true;
+    return false;
+}
+
 bool generated_is_failure(const EvalTrap *t)
 {
     switch (t->kind) {
     case HTRAP_REQUIRES: /* not a bug if the generated call violates it */ return t->calls > 1;
     case HTRAP_USER:
-    case HTRAP_EXPECT: /* a deliberate rejection */
+    case HTRAP_EXPECT: /* a deliberate rejection */ return trap_is_in_law(t);
     case HTRAP_UNFINISHED:
     case HTRAP_STEPS:
     case HTRAP_DEPTH:
@@ -78,7 +88,7 @@ static bool call_fails(TestCase *t)
         return false;
     eval_recover(ev, NULL, 0);
     const EvalTrap *trap = eval_trap(ev);
-    t->was_slow = trap->kind == HTRAP_STEPS;
+    t->was_slow = trap->kind == HTRAP_STEPS || trap->kind == HTRAP_DEPTH;
     t->rejected = trap->kind == HTRAP_REQUIRES && trap->calls == 1;
     return generated_is_failure(trap) && !is_arithmetic(t->fn, trap);
 }
@@ -149,6 +159,8 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
         shrink(test_case);
         report(t, one, test_case);
     }
+    if (test_case->was_slow)
+        return "every call exceeded the limit on steps or call depth";
     return test_case->rejected ? "no arguments were found that satisfy its preconditions" : NULL;
 }
 

@@ -24,6 +24,9 @@ bool generated_applies(const HFunc *f);
 /* Whether a trap in a call with valid arguments is a bug, as opposed to a deliberate rejection or a
    resource limit. */
 bool generated_is_failure(const EvalTrap *t);
+/* Whether the trap occurred while a law was being checked. The law then does not hold, even if the
+   trap comes from `trap` or `expect`. Only the innermost EVAL_TRACE calls are examined. */
+bool trap_is_in_law(const EvalTrap *t);
 
 /* Each of these runs one test in a new evaluator, and sets the test's status. */
 void generated_function(Tests *t, Test *one);

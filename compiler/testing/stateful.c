@@ -235,9 +235,9 @@ static bool is_known_failure(const Search *s, const HFunc *fn, const EvalTrap *t
 }
 
 /* Whether the latest trap is an overflow that should be ignored because the test input was too
-   large. The generator may exceed the magnitude limit StatefulOptions.reach for a value that it
-   takes to be an identifier. If such a value was passed and a large operand then overflows, the
-   value was probably a quantity after all. */
+   large. The generator may exceed StatefulOptions.reach for an argument that looks like an opaque
+   ID, such as an account number. If arithmetic on such an argument overflows, the argument was
+   really an amount, and the generator should have kept it small. */
 static bool is_beyond_reach(const Search *s, const Step *last)
 {
     const EvalTrap *trap = eval_trap(s->tree.instance.ev);

@@ -117,8 +117,8 @@ fn confirmed_later(bytes: &[u8], write: u64) -> bool {
 
 // --- writing: `out` must be empty
 
-/// Writes the start of a record. `write` is the number of the write that stores it, and `confirmed`
-/// is the number of the latest write known to be durable.
+/// Writes the start of a record. `write` is the sequence number of the write that stores the record,
+/// and `confirmed` is that of the latest write known to be durable.
 fn begin(out: &mut Vec<u8>, kind: u8, write: u64, confirmed: u64, hard: &HardState) {
     out.extend_from_slice(&[0; HEADER]);
     out.push(kind);
