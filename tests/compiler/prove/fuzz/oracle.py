@@ -78,11 +78,11 @@ class Dolc:
 
     def evaluate(self, modules):
         """Returns the trap, or None, of each run by module, and the errors of the other modules."""
-        # One process consumes one list of host results. A module that reads the list gets its own
-        # process, so that its runs do not depend on the other modules.
-        readers = [m for m in modules if any("peek(" in line for line in m.lines)]
+        # A module gets its own process if it would affect the others: peek() consumes a shared list
+        # of results, and a top-level law applies to the systems of all modules.
+        alone = [m for m in modules if re.search(r"peek\(|constraint Rules", " ".join(m.lines))]
         traps, errors = {}, {}
-        for batch in [[m for m in modules if m not in readers]] + [[m] for m in readers]:
+        for batch in [[m for m in modules if m not in alone]] + [[m] for m in alone]:
             for total, part in zip((traps, errors), self.evaluate_batch(batch)):
                 total.update(part)
         return traps, errors
