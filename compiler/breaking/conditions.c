@@ -34,6 +34,43 @@ static const Term *mean_declaration(Reader *r, Def *d)
     return mean_body(r, d->fun, NULL, params, d->fun->params.len);
 }
 
+/* Appends what is known about every `value` of type `t`: the constraints of a gene, the state laws
+   of a system, and the same for their fields, down to `depth` levels. */
+static void add_validity(Reader *r, const Type *t, const Term *value, uint32_t depth, TermVec *out)
+{
+    const TypeInfo *info = t ? sema_info(t) : NULL;
+    if (!info)
+        return;
+    for (const TypeInfo *of = info; of; of = of->extends ? sema_info(of->extends) : NULL)
+        for (uint32_t i = 0; i < of->constraints.len; i++) {
+            const FunInfo *f = of->constraints.data[i]->fun;
+            const Term *holds = f && f->body ? mean_body(r, f, value, NULL, 0) : NULL;
+            if (holds)
+                vec_push(r->arena, out, holds);
+        }
+    for (uint32_t i = 0; info->is_system && i < info->laws.len; i++) {
+        const LawInfo *l = info->laws.data[i];
+        if (!l->fun || !l->fun->body || l->params.len || l->temporal || l->two_state)
+            continue;
+        const Term *holds = mean_body(r, l->fun, value, NULL, 0);
+        vec_push(r->arena, out, holds);
+    }
+    for (uint32_t i = 0; depth && i < info->fields.len; i++) {
+        const FieldInfo *f = &info->fields.data[i];
+        const Term *part = term_with(r->terms, arena_printf(r->arena, ".%s", f->name->text), value);
+        add_validity(r, field_type(r->program, info, f), part, depth - 1, out);
+    }
+}
+
+static void add_entry_facts(Reader *r, const FunInfo *f, TermVec *out)
+{
+    enum { MAX_FIELD_DEPTH = 3 };
+    for (uint32_t i = 0; i < f->params.len; i++)
+        add_validity(r, f->params.data[i]->type, parameter(r, i), MAX_FIELD_DEPTH, out);
+    if (f->self != SELF_NONE && (f->owner->kind == DEF_GENE || f->owner->kind == DEF_SYSTEM))
+        add_validity(r, f->owner->info->type, term_name(r->terms, "this"), MAX_FIELD_DEPTH, out);
+}
+
 static const Term *mean_said(Reader *r, const Said *s)
 {
     if (s->def)
@@ -41,10 +78,14 @@ static const Term *mean_said(Reader *r, const Said *s)
     r->types = s->types;
     for (uint32_t i = 0; i < s->params.len; i++)
         mean_bind(r, s->params.data[i], parameter(r, i));
-    const Term **parts = ARENA_ARRAY(r->arena, const Term *, s->parts.len);
-    for (uint32_t i = 0; i < s->parts.len; i++)
-        parts[i] = mean_alone(r, s->parts.data[i]);
-    return s->parts.len == 1 ? parts[0] : term_and(r->terms, parts, s->parts.len);
+    TermVec parts = {0};
+    for (uint32_t i = 0; i < s->parts.len; i++) {
+        const Term *part = mean_alone(r, s->parts.data[i]);
+        vec_push(r->arena, &parts, part);
+    }
+    if (s->on_entry_to)
+        add_entry_facts(r, s->on_entry_to->fun, &parts);
+    return parts.len == 1 ? parts.data[0] : term_and(r->terms, parts.data, parts.len);
 }
 
 /* Builds the term for a condition that is too large to inline its calls. The first operand of the
@@ -101,6 +142,16 @@ Difference compare_said(const Comparison *c, const Said *old, const Said *new)
     if (stricter && looser)
         return SAME;
     return looser ? LOOSER : stricter ? STRICTER : OTHER;
+}
+
+Defs used_by(const Comparison *c, const Said *new)
+{
+    Reader r = reader_of(c, true, READ_NAMES);
+    Defs used = {0};
+    mean_by_names(&r, new);
+    for (uint32_t i = 0; i < r.named.len; i++)
+        vec_push(r.arena, &used, r.named.data[i].def);
+    return used;
 }
 
 /* ---- the cause ----------------------------------------------------------------------------- */

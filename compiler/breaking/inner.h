@@ -33,6 +33,7 @@ typedef struct Comparison {
     Terms *terms;
     Values *old_values, *new_values;
     HProgram *old_hir, *new_hir; /* lowered on demand for the prover */
+    Proof *new_proof;            /* the verdicts on the new program, computed on demand */
 } Comparison;
 
 typedef VEC(const Def *) Defs;
@@ -75,6 +76,9 @@ typedef struct Said {
     TypeArgs types; /* type arguments to substitute in `parts`, if known */
     /* the constant, function or field to compare (for a field: its default value), or NULL */
     Def *def;
+    /* If set, the condition also includes what is known on entry to this function: the constraints
+       of its arguments and the laws of its system. */
+    const Def *on_entry_to;
 } Said;
 
 typedef enum Difference { SAME, LOOSER, STRICTER, OTHER } Difference;
@@ -84,6 +88,9 @@ Difference compare_said(const Comparison *c, const Said *old, const Said *new);
 /* Finds the edited constant or function that makes the two conditions differ. The result is empty
    if the condition itself was edited. */
 Cause find_cause(const Comparison *c, const Said *old, const Said *new);
+/* Returns the functions and constants that a condition of the new program uses, directly or
+   indirectly. */
+Defs used_by(const Comparison *c, const Said *new);
 
 /* accept.c: asks the prover whether the constraint `k` of the new gene accepts all previously valid
    values. Unlike compare_said, the prover reasons about arithmetic and can find a
@@ -93,6 +100,9 @@ Acceptance compare_acceptance(Comparison *c, const ConstraintInfo *k);
    `requires` is the span of the new precondition to test. Returns the call as text, or NULL if none
    was found. */
 const char *refused_call(Comparison *c, const Def *old, const Def *new, Span requires);
+/* Whether the prover shows that the postcondition `clause` of the function `new` always holds, and
+   that evaluating it cannot trap. */
+bool is_proved_postcondition(Comparison *c, const Def *new, const Said *clause);
 
 /* rules.c */
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new);

@@ -1,6 +1,8 @@
 /* Compares the members of genes, systems and traits. */
 #include "breaking/inner.h"
 
+#include "hir/lower.h"
+
 static const Span nowhere = {0, 0};
 
 /* ---- enumerations ---- */
@@ -308,9 +310,17 @@ static bool has_flag(const FunInfo *f, FunFlag flag)
     return f->decl && f->decl->flags & flag;
 }
 
+/* Whether compiled code exports the function to the host. */
+static bool is_exported(const Def *d)
+{
+    return d->is_pub && has_body(d) && !d->fun->tparams.len && !lower_is_internal(d);
+}
+
 void compare_functions(Comparison *c, const Def *old, const Def *new)
 {
     const FunInfo *f = old->fun, *g = new->fun;
+    if (is_exported(old) && lower_is_internal(new))
+        change(c, CHANGE_INTERNAL, new->name, old->span, new->span, NULL);
     if (!same_type(c, f->type, g->type) || f->self != g->self || f->tparams.len != g->tparams.len ||
         (is_host(old) && is_host(new) && has_flag(f, FUN_EFFECT) != has_flag(g, FUN_EFFECT))) {
         change(c, CHANGE_SIGNATURE, new->name, old->span, new->span,

@@ -282,14 +282,21 @@ static Said said_by_clauses(const Def *fun, Expr **clauses, uint32_t n)
     return s;
 }
 
+static bool implies(const Comparison *c, const Said *old, const Said *new)
+{
+    Difference d = compare_said(c, old, new);
+    return d == SAME || d == LOOSER;
+}
+
 static void compare_requires(Comparison *c, const Def *old, const Def *new)
 {
     FunDecl *a = old->fun->decl, *b = new->fun->decl;
     const Said before = said_by_clauses(old, a->requires.data, a->requires.len);
+    Said on_entry = before;
+    on_entry.on_entry_to = old;
     for (uint32_t i = 0; i < b->requires.len; i++) {
         const Said is = said_by_clauses(new, &b->requires.data[i], 1);
-        Difference d = compare_said(c, &before, &is);
-        if (d == SAME || d == LOOSER)
+        if (implies(c, &before, &is) || implies(c, &on_entry, &is))
             continue;
         Span at = b->requires.data[i]->span;
         const Cause cause = {.note = no_longer(c, refused_call(c, old, new, at), "allowed")};
@@ -301,17 +308,32 @@ static void compare_requires(Comparison *c, const Def *old, const Def *new)
     }
 }
 
-/* Reports any change in the meaning of a function's postconditions. Weakening them can break
- * callers that rely on them, and strengthening them can make calls fail at run time. */
+/* Whether each postcondition of `new` is proved, or follows from the old postconditions `was`. */
+static bool cannot_fail(Comparison *c, const Said *was, const Def *new)
+{
+    FunDecl *b = new->fun->decl;
+    for (uint32_t i = 0; i < b->ensures.len; i++) {
+        const Said clause = said_by_clauses(new, &b->ensures.data[i], 1);
+        if (!implies(c, was, &clause) && !is_proved_postcondition(c, new, &clause))
+            return false;
+    }
+    return true;
+}
+
+/* Reports a change in the meaning of a function's postconditions. Weakening them can break callers
+ * that rely on them. Strengthening them can make calls trap, unless the new ones are proved. */
 static void compare_ensures(Comparison *c, const Def *old, const Def *new)
 {
     FunDecl *a = old->fun->decl, *b = new->fun->decl;
     const Said was = said_by_clauses(old, a->ensures.data, a->ensures.len);
     const Said is = said_by_clauses(new, b->ensures.data, b->ensures.len);
     Difference d = compare_said(c, &was, &is);
-    if (d == SAME)
+    if (d == SAME || (d == STRICTER && cannot_fail(c, &was, new)))
         return;
-    const Cause cause = find_cause(c, &was, &is);
+    Cause cause = find_cause(c, &was, &is);
+    if (d == STRICTER)
+        cause.note = "a stronger `ensures` is compatible only if it is proved for all callers: "
+                     "see `dolc prove`";
     change_through(c, d == STRICTER ? CHANGE_ENSURES_ADDED : CHANGE_ENSURES_CHANGED, new->name,
                    a->ensures.len ? a->ensures.data[0]->span : old->span,
                    b->ensures.len ? b->ensures.data[0]->span : new->span, &cause);

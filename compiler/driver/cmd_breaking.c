@@ -10,6 +10,7 @@ static Program *side(Driver *d, const char *path)
     one.options.args.data = &path;
     one.options.args.len = one.options.args.cap = 1;
     Build b = build_start(&one);
+    b.want_refs = true; /* the prover needs them */
     bool good = driver_prepare(&one) && build_check(&b);
     d->misused = one.misused;
     d->err = one.err;

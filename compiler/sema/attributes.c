@@ -7,8 +7,8 @@
 
 /* Attributes that the compiler or its tools interpret. Any other name is probably misspelt. */
 static const char *const known[] = {
-    "allow",  "crdt",     "personal",    "deprecated", "derive", "doc",   "test",
-    "inline", "must_use", "wasm_export", "export",     "cfg",    "fails", "internal",
+    "allow",    "crdt",        "personal", "deprecated", "derive", "doc",      "test", "inline",
+    "must_use", "wasm_export", "export",   "cfg",        "fails",  "internal", "host",
 };
 static const char *const strategies[] = {
     "immutable", "lww", "or_set", "pn_counter", "peritext", "rga", "mv_register",
