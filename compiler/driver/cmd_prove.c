@@ -30,6 +30,15 @@ static void list(Session *s, Out *o, const Proof *p)
     }
 }
 
+/* Counts the properties that only the model checker proved. No other proof has a `reason`. */
+static uint32_t count_model_checked(const Proof *p)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < p->properties.len; i++)
+        n += p->properties.data[i].verdict == VERDICT_PROVED && p->properties.data[i].reason;
+    return n;
+}
+
 static void summary(Out *o, const Proof *p)
 {
     out_printf(o, "%u propert%s:", (unsigned)p->properties.len,
@@ -39,6 +48,8 @@ static void summary(Out *o, const Proof *p)
         if (!p->count[v])
             continue;
         out_printf(o, "%s %u %s", comma, (unsigned)p->count[v], verdict_name(v));
+        if (v == VERDICT_PROVED && count_model_checked(p))
+            out_printf(o, " (%u only in reachable states)", (unsigned)count_model_checked(p));
         comma = ",";
     }
     uint32_t omitted = 0;

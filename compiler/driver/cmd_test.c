@@ -86,6 +86,7 @@ static int run_tests(Driver *d)
     Tests t = {.session = d->session,
                .program = b.program,
                .hir = b.hir,
+               .answers = &e.answers,
                .filter = opt_value(&d->options, OPT_FILTER, ""),
                .seed = seed,
                .cases = opt_given(&d->options, OPT_WRITTEN) ? 0 : (uint32_t)cases,

@@ -4,10 +4,16 @@
 #include "driver/check_again.h"
 #include "fmt/fmt.h"
 
-/* Writes the test in the canonical format. The session is used only to format it. */
+/* Writes the test in the canonical format. The session is used only to format it. Lines at the
+   start of `body` that are attributes go above the test. */
 static void write_test(Session *s, const char *name, const char *body, Out *out)
 {
     Out text = {.arena = s->arena};
+    while (strncmp(body, "#[", 2) == 0) {
+        size_t n = strcspn(body, "\n") + 1;
+        out_bytes(&text, body, n);
+        body += n;
+    }
     out_str(&text, "test ");
     out_quoted(&text, name, '"');
     out_printf(&text, " {\n%s}\n", body);
@@ -35,7 +41,8 @@ static void add_test(Session *s, const SavedTest *one, Arena *a, FixedFile *to)
         write_test(s, name.data, one->body, &test);
         if (contains(to, test.data, test.len))
             return;
-        if (!contains(to, test.data, (size_t)(strstr(test.data, " {\n") - test.data)))
+        const char *head = *test.data == '#' ? strstr(test.data, "\ntest ") + 1 : test.data;
+        if (!contains(to, head, (size_t)(strstr(head, " {\n") - head)))
             break;
         name = (Out){.arena = a};
         out_printf(&name, "%s (%u)", one->name, n);

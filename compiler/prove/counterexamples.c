@@ -5,8 +5,11 @@
 #include "eval/json.h"
 #include "hir/order.h"
 #include "testing/generated.h"
+#include "testing/mock_host.h"
 #include "testing/shrink.h"
 #include "testing/text.h"
+
+#include <string.h>
 
 /* ---- valid arguments ------------------------------------------------------------------------- */
 
@@ -68,6 +71,8 @@ typedef struct Replay {
     const Site *site;
     Sample **args;
     uint64_t steps; /* evaluator steps used by all calls so far */
+    MockHost *host; /* if not NULL, the evaluator's host, which replays `script` */
+    HostCalls script;
 } Replay;
 
 static bool still_traps(void *user)
@@ -76,6 +81,12 @@ static bool still_traps(void *user)
     Eval *ev = r->subject->prover->eval;
     if (r->steps > MAX_SHRINK_STEPS || !are_valid(r->subject, r->args))
         return false;
+    if (r->host) {
+        if (!host_calls_are_valid(ev, &r->script))
+            return false;
+        r->host->elapsed_ms = 0;
+        mock_host_begin(r->host, &r->script);
+    }
     bool traps = inputs_trap(ev, r->subject->fn, r->args);
     r->steps += eval_steps(ev);
     return traps && is_failure(r->subject, eval_trap(ev)) &&
@@ -137,10 +148,26 @@ static void record_call(const Subject *s, Sample *const *args, Property *c)
     out_free(&rest);
 }
 
+/* Adds the host results of a failing call to the counterexample. */
+static void record_host_calls(Replay *r, Property *c)
+{
+    Subject *s = r->subject;
+    Out text = {.arena = s->prover->arena}, test = {.arena = s->prover->arena};
+    r->steps = 0;
+    still_traps(r); /* records the results that the shrunk call receives */
+    const HostCalls calls = mock_host_calls(r->host, s->arena);
+    host_calls_text(&text, &calls);
+    if (calls.n)
+        vec_push(s->prover->arena, &c->inputs, text.data + strlen(", "));
+    host_calls_attributes(&test, s->prover->eval, &calls, 1);
+    text_test(&test, s->fn, r->args);
+    c->call.test = test.data;
+}
+
 /* Marks the goal as refuted by `args`, then shrinks the arguments and attaches them as the
    counterexample. No counterexample is attached for a private function, because its goals are
-   checked again in each caller. */
-static void refute(Subject *s, Goal *g, Sample **args)
+   checked again in each caller. `host` is NULL, or the host that recorded the failing call. */
+static void refute(Subject *s, Goal *g, Sample **args, MockHost *host)
 {
     enum { MAX_ATTEMPTS = 2000 };
     Property *c = &g->property;
@@ -150,27 +177,37 @@ static void refute(Subject *s, Goal *g, Sample **args)
     g->is_trivial = false;
     if (!is_entry_point(s->fn))
         return;
-    shrink_values(s->arena, args, n, still_traps, &(Replay){s, g->site, args, 0}, &tries);
+    Replay replay = {.subject = s, .site = g->site, .args = args, .host = host};
+    if (host)
+        replay.script = mock_host_calls(host, s->arena);
+    shrink_values(s->arena, args, n, still_traps, &replay, &tries);
+    shrink_values(s->arena, replay.script.results, replay.script.n, still_traps, &replay, &tries);
+    if (replay.script
+            .n) /* after the host results are simplified, the arguments may shrink further */
+        shrink_values(s->arena, args, n, still_traps, &replay, &tries);
     for (uint32_t i = 0; i < n; i++) {
         Out o = {.arena = s->prover->arena};
         out_printf(&o, "%s = ", s->fn->locals.data[i]->name);
         text_value(&o, args[i]);
         vec_push(s->prover->arena, &c->inputs, o.data);
     }
-    record_call(s, args, c);
+    if (host)
+        record_host_calls(&replay, c);
+    else
+        record_call(s, args, c);
 }
 
 bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m)
 {
     uint32_t n = s->fn->nparams;
     eval_settle(s->prover->eval, NULL, 0);
-    Replay again = {s, g->site, ARENA_ARRAY(s->arena, Sample *, n), 0};
+    Replay again = {.subject = s, .site = g->site, .args = ARENA_ARRAY(s->arena, Sample *, n)};
     for (uint32_t i = 0; i < n; i++)
         if (!(again.args[i] = input_from_model(r->symex, m, r->inputs[i])))
             return false;
     if (!still_traps(&again))
         return false;
-    refute(s, g, again.args);
+    refute(s, g, again.args, NULL);
     return true;
 }
 
@@ -228,13 +265,13 @@ static void note_trap(void *user, Sample **args)
     if ((!g || site_is_collective(g->site)) && is_reported_by_callee(s, t))
         return;
     if (g && goal_is_open(g))
-        refute(s, g, args);
+        refute(s, g, args, NULL);
     tests->is_inconclusive = tests->is_inconclusive || t->calls > EVAL_TRACE;
     if (g || t->calls > EVAL_TRACE)
         return;
     g = goal_of(s, t, false);
     g = g ? g : &s->goals.data[0];
-    refute(s, g, args);
+    refute(s, g, args, NULL);
     g->property.reason = "the proof is wrong, because a test refutes it: please report this bug";
 }
 
@@ -256,4 +293,73 @@ void subject_test_exhaustively(Subject *s)
             g->property.reason = NULL;
         }
     }
+}
+
+/* ---- tests with long lists and a mock host --------------------------------------------------- */
+
+/* Whether the function can be called with generated arguments, and has an open goal. Systems are
+   left to prove_system. */
+static bool needs_wider_tests(const Subject *s)
+{
+    const HFunc *f = s->fn;
+    if ((f->kind != HF_FUN && f->kind != HF_METHOD) || s->constraint != UINT32_MAX ||
+        !is_entry_point(f) || f->result->origin == HR_SYSTEM)
+        return false;
+    for (uint32_t i = 0; i < f->nparams; i++)
+        if (!can_generate(f->locals.data[i]->type))
+            return false;
+    for (uint32_t i = 0; i < s->goals.len; i++)
+        if (goal_is_open(&s->goals.data[i]))
+            return true;
+    return false;
+}
+
+/* Makes one call, and refutes the open goal at which it traps. Returns its evaluator steps. */
+static uint64_t test_once(Subject *s, Sample **args, MockHost *host)
+{
+    Eval *ev = s->prover->eval;
+    if (!are_valid(s, args))
+        return 0;
+    host->elapsed_ms = 0;
+    mock_host_begin(host, NULL);
+    bool fails = inputs_trap(ev, s->fn, args) && is_failure(s, eval_trap(ev));
+    uint64_t steps = eval_steps(ev);
+    Goal *g = fails ? goal_of(s, eval_trap(ev), true) : NULL;
+    if (g && goal_is_open(g) &&
+        !(site_is_collective(g->site) && is_reported_by_callee(s, eval_trap(ev))))
+        refute(s, g, args, s->fn->effects & HEFF_HOST ? host : NULL);
+    return steps;
+}
+
+void subject_test_widely(Subject *s)
+{
+    enum { CALLS = 640, MAX_SIZE = 32, ATTEMPTS = 4, MAX_STEPS = 2000000, MAX_BYTES = 8 << 20 };
+    if (!needs_wider_tests(s))
+        return;
+    Prover *p = s->prover;
+    Eval *without_host = p->eval;
+    MockHost host;
+    const EvalOptions options = {.steps = MAX_STEPS / 2, .host = &host.callbacks};
+    p->eval = eval_new(p->program, &options);
+    ValueGenerator m = {.arena = arena_new(0, NULL, NULL),
+                        .ev = p->eval,
+                        .reach = 0x1p100,
+                        .left = CALLS * ATTEMPTS};
+    content_add_constants(p->contents, s->fn, NULL, &m);
+    Sample **args = ARENA_ARRAY(m.arena, Sample *, s->fn->nparams);
+    uint64_t steps = 0;
+    for (uint32_t i = 0; i < CALLS && m.left && steps < MAX_STEPS &&
+                         arena_used(m.arena) < MAX_BYTES && needs_wider_tests(s);
+         i++) {
+        if (i % (4 * MOCK_RESULTS) == 0) /* generates new results for the host functions */
+            mock_host_init(&host, p->program, &m, s->fn->effects & HEFF_HOST);
+        host.allows_long_gaps = i >= CALLS / 2;
+        m.size = 1 + i % MAX_SIZE;
+        eval_settle(p->eval, NULL, 0);
+        if (!generate_arguments(&m, s->fn, 0, args))
+            steps += test_once(s, args, &host);
+    }
+    eval_free(p->eval);
+    p->eval = without_host;
+    arena_free(m.arena);
 }

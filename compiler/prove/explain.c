@@ -47,6 +47,9 @@ static const char *explain(Arena *a, const Approximation *cause)
             "callers need",
             cause->name);
     case APPROX_HOST:
+        if (strcmp(cause->name, "prelude.now") == 0)
+            return "it depends on `now()`, which may return any time, even an earlier one than "
+                   "before: check the result, or use saturating arithmetic";
         return arena_printf(
             a,
             "it depends on the host function `%s`, which may return any value of its "
@@ -72,8 +75,8 @@ const char *explain_spurious(const Subject *s, const SymExec *ex, const Obligati
     if (cause && cause->kind == APPROX_LOOP && g->site->trap == HTRAP_INVARIANT)
         return "the invariant is not known to be inductive: it must hold before the loop, "
                "and after an iteration it must follow from the invariants that held before"
-               " that iteration, so state another invariant about the variables that it "
-               "depends on";
+               " that iteration, so either it is false, or it needs another invariant "
+               "about the variables that it depends on";
     if (cause)
         return explain(s->prover->arena, cause);
     for (uint32_t i = 0; i < s->fn->nparams; i++)

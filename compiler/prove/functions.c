@@ -359,6 +359,7 @@ static void prove_subject(Subject *s, Findings *out)
     subject_test_randomly(s, p->options->trials ? p->options->trials
                              : p->by_solver     ? EXTERNAL_CROSS_CHECK_CALLS
                                                 : CROSS_CHECK_CALLS);
+    subject_test_widely(s);
     for (uint32_t i = 0; i < s->goals.len; i++)
         if (!is_vacuous || s->goals.data[i].property.verdict != VERDICT_PROVED)
             add_finding(s, &s->goals.data[i], &first.symex->obligations.data[i], out);

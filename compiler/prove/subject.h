@@ -47,6 +47,9 @@ void subject_test_randomly(Subject *s, uint32_t calls);
 /* Decides all open goals by testing the function on every possible argument. Does so only if the
    number of possible arguments is small. */
 void subject_test_exhaustively(Subject *s);
+/* Tries to refute the goals that are still open, with a mock host and with lists that exceed the
+   unroll bound. Never proves a goal. */
+void subject_test_widely(Subject *s);
 
 /* ---- explain.c ---- */
 /* Explains why the solver's counterexample to an obligation is spurious, and suggests a remedy. */

@@ -45,6 +45,7 @@ static void add_written(Tests *t, const Def *d, HFunc *run)
 {
     Test one = {.kind = TEST_WRITTEN, .module = d->module->name->text, .span = d->span, .run = run};
     one.name = title(t, d->name);
+    one.attrs = d->attrs;
     one.fails = expected_trap(t, d->attrs);
     add(t, &one);
 }

@@ -127,8 +127,8 @@ static void report(Tests *t, Test *one, TestCase *test_case)
     one->status = TEST_FAILED;
     HostCalls asked = mock_host_calls(test_case->host, test_case->generator->arena);
     Out found = {.arena = t->session->arena};
-    host_calls_comment(&found, test_case->generator->ev, &asked, 1);
-    out_printf(&found, "    when %s\n", call.data);
+    host_calls_attributes(&found, test_case->generator->ev, &asked, 1);
+    text_test(&found, test_case->fn, test_case->args);
     one->found = found.data;
     host_calls_text(&call, &asked);
     Diag *d = one->failure =
@@ -188,6 +188,7 @@ void generated_function(Tests *t, Test *one)
         /* Use extreme values only in the second half of the run, because a counterexample with
            ordinary values is easier to understand. */
         m.extremes = i >= t->cases / 2 && i % 2 && extreme_cost < t->cases * EXTREME_STEPS_PER_CASE;
+        host.allows_long_gaps = i >= t->cases / 2;
         size_t used = arena_used(m.arena);
         const char *why = try_once(t, one, &test_case);
         if (m.extremes)

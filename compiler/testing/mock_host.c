@@ -26,6 +26,17 @@ uint64_t random_duration_ms(uint64_t *random)
     return random_next(random) & ((UINT64_C(1) << bits) - 1);
 }
 
+/* Returns the time that passes before the next call of `now()`. A long gap is between 2^26 and 2^39
+   ms, or 19 hours and 17 years. Long gaps stop after about 35 years, so that they cannot add up to
+   a date that no real clock will show. */
+static uint64_t random_gap_ms(MockHost *h)
+{
+    if (!h->allows_long_gaps || h->elapsed_ms >> 40 || random_below(&h->random, 4))
+        return random_duration_ms(&h->random);
+    uint64_t min_ms = UINT64_C(1) << (26 + random_below(&h->random, 13));
+    return min_ms + random_next(&h->random) % min_ms;
+}
+
 static Sample *next_result(MockHost *h, const HHost *host)
 {
     if (h->script) {
@@ -35,7 +46,7 @@ static Sample *next_result(MockHost *h, const HHost *host)
         return NULL;
     }
     if (is_clock(host)) {
-        uint64_t ms = h->target_ms ? h->target_ms : h->elapsed_ms + random_duration_ms(&h->random);
+        uint64_t ms = h->target_ms ? h->target_ms : h->elapsed_ms + random_gap_ms(h);
         h->target_ms = 0;
         return timestamp(h->arena, host->result, ms);
     }
@@ -154,7 +165,7 @@ void host_calls_text(Out *o, const HostCalls *calls)
     arena_free(a);
 }
 
-void host_calls_comment(Out *o, Eval *ev, const HostCalls *calls, uint32_t n)
+void host_calls_attributes(Out *o, Eval *ev, const HostCalls *calls, uint32_t n)
 {
     Arena *a = arena_new(0, NULL, NULL);
     Map options = {0}; /* HHost -> Out */
@@ -172,7 +183,12 @@ void host_calls_comment(Out *o, Eval *ev, const HostCalls *calls, uint32_t n)
             eval_json(option, ev, sample_value(ev, returned(a, c, i)));
         }
     }
-    for (uint32_t i = 0; i < options.len; i++)
-        out_printf(o, "    // Run with --host '%s]'\n", ((Out *)options.entries[i].value)->data);
+    for (uint32_t i = 0; i < options.len; i++) {
+        Out *option = options.entries[i].value;
+        out_char(option, ']');
+        out_str(o, "#[host(");
+        out_quoted(o, option->data, '"');
+        out_str(o, ")]\n");
+    }
     arena_free(a);
 }

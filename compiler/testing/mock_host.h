@@ -29,6 +29,7 @@ typedef struct MockHost {
     /* If not 0, the next call of `now()` advances the clock to this value instead of by a random
        amount. Ignored while a script is being replayed. */
     uint64_t target_ms;
+    bool allows_long_gaps; /* the clock sometimes advances by days or years; callers may set it */
     const HostCalls *script;
     uint32_t next; /* the first unused entry of `script` */
     VEC(const HHost *) hosts;
@@ -54,9 +55,8 @@ bool mock_host_delay(MockHost *h, const HostCalls *calls, uint64_t delay_ms);
 bool host_calls_are_valid(Eval *ev, const HostCalls *calls); /* checks the results' constraints */
 /* Prints ", where f() returns 1, g() returns 2", or nothing if there are no calls. */
 void host_calls_text(Out *o, const HostCalls *calls);
-/* Prints a comment to be included in a saved test. The comment lists the --host options that
-   reproduce the host results recorded in calls[0, n). Prints nothing if no host function was
-   called. */
-void host_calls_comment(Out *o, Eval *ev, const HostCalls *calls, uint32_t n);
+/* Prints the `#[host]` attributes that give a saved test the host results recorded in calls[0, n),
+   one line for each host function that was called. */
+void host_calls_attributes(Out *o, Eval *ev, const HostCalls *calls, uint32_t n);
 
 #endif

@@ -103,11 +103,50 @@ static void run_written(Tests *t, Test *one, Eval *ev)
     eval_settle(ev, NULL, 0);
 }
 
+/* Adds the results in the attribute `#[host("NAME=JSON")]`. If the attribute is malformed, fails
+   the test and returns false. */
+static bool add_answers(Tests *t, Test *one, const Attr *host, EvalAnswers *to)
+{
+    Arena *a = t->session->arena;
+    const Expr *arg = host->args.len == 1 ? host->args.data[0].value : NULL;
+    const char *text =
+        arg && arg->kind == EX_STRING ? arena_strndup(a, arg->string.text, arg->string.len) : "";
+    const char *equals = strchr(text, '=');
+    JsonError error = {0, "expected one string of the form \"NAME=JSON\""};
+    if (equals && eval_answers_add(to, arena_strndup(a, text, (size_t)(equals - text)), equals + 1,
+                                   strlen(equals + 1), &error))
+        return true;
+    one->status = TEST_FAILED;
+    one->failure = diag_add(t->session->diags, DIAG_TEST_FAILED, host->span, one->name,
+                            arena_printf(a, "invalid `#[host]` attribute: %s", error.message));
+    return false;
+}
+
+/* Runs a written test. If it has `#[host]` attributes, they replace the results from --host. */
+static void run_with_answers(Tests *t, Test *one, Eval *ev)
+{
+    EvalAnswers *own = NULL;
+    for (uint32_t i = 0; t->answers && one->attrs && i < one->attrs->len; i++) {
+        const Attr *a = &one->attrs->data[i];
+        if (!a->name.sym || strcmp(a->name.sym->text, "host") != 0)
+            continue;
+        own = own ? own : eval_answers_new(t->session->arena);
+        if (!add_answers(t, one, a, own))
+            return;
+    }
+    EvalAnswers *shared = own ? *t->answers : NULL;
+    if (own)
+        *t->answers = own;
+    run_written(t, one, ev);
+    if (own)
+        *t->answers = shared;
+}
+
 void test_run(Tests *t, Test *one, Eval *ev)
 {
     switch (one->kind) {
     case TEST_PROSE: break;
-    case TEST_WRITTEN:
+    case TEST_WRITTEN: run_with_answers(t, one, ev); break;
     case TEST_EXAMPLE: run_written(t, one, ev); break;
     case TEST_LAW:
         one->failure = eval_try_law(ev, one->law);

@@ -99,6 +99,13 @@ static bool is_finished(const Search *s)
            (max && s->result->failures.len >= max);
 }
 
+/* Extreme values and long gaps of time are used only after an eighth of the budget is spent,
+   because a counterexample with ordinary values is easier to understand. */
+static bool allows_extremes(const Search *s)
+{
+    return s->steps > step_budget(s) / 8 || s->calls > s->options->calls / 8;
+}
+
 /* ---- the tree ---- */
 
 /* Returns the sequence of steps that leads to `node`, allocated with room for one more step. The
@@ -296,6 +303,7 @@ static CallOutcome call(Search *s, Method *m, Step *step)
     Instance *in = &t->instance;
     step->has_large_id |= t->known.used_large_id;
     t->known.used_large_id = false;
+    in->host.allows_long_gaps = allows_extremes(s) && s->calls % 4 == 0;
     feedback_begin_call(&t->feedback);
     CallOutcome outcome = step_run(in, step, false);
     bool is_new = feedback_end_call(&t->feedback);
@@ -332,10 +340,7 @@ static bool generate_step(Search *s, Method *m, Step *step)
     step->args = ARENA_ARRAY(g->arena, Sample *, step->nargs + 1);
     g->left = GENERATOR_ATTEMPTS;
     g->seen = m->constants;
-    /* Use extreme values only after an eighth of the budget is spent, because a counterexample with
-       ordinary values is easier to understand. */
-    g->extremes = s->steps > step_budget(s) / 8 || s->calls > s->options->calls / 8;
-    g->extremes = g->extremes && below(s, 24) == 0;
+    g->extremes = allows_extremes(s) && below(s, 24) == 0;
     if (m->fn ? generate_arguments(g, m->fn, first, step->args) != NULL
               : !(step->args[0] = generate_value(g, s->system->state))) {
         charge(s, m, GENERATOR_ATTEMPTS * STEPS_PER_CALL);

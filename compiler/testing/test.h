@@ -4,7 +4,7 @@
 #ifndef DOLC_TESTING_TEST_H
 #define DOLC_TESTING_TEST_H
 
-#include "eval/eval.h"
+#include "eval/answers.h"
 #include "sema/sema.h"
 #include "testing/stateful.h"
 
@@ -29,6 +29,7 @@ typedef struct Test {
     /* NULL unless the test is expected to trap. Otherwise the trap message must contain this
        string, which is "" for a plain `#[fails]`. */
     const char *fails;
+    const Attrs *attrs; /* TEST_WRITTEN: its attributes; may be NULL */
     TestStatus status;
     const char *why;   /* TEST_SKIPPED: the reason */
     Diag *failure;     /* TEST_FAILED: the diagnostic */
@@ -42,6 +43,9 @@ typedef struct Tests {
     HProgram *hir;
     void (*ran)(void *user, const HFunc *f, Span at); /* see EvalOptions.ran; may be NULL */
     Map *ran_by; /* the set of executed functions (mutate.c) or spans (coverage.c) */
+    /* The variable from which the evaluator's host takes its results, or NULL. A test with
+       `#[host]` attributes replaces its value while the test runs. */
+    EvalAnswers **answers;
     const char *filter;
     uint64_t seed;  /* for generated values */
     uint32_t cases; /* generated test cases per function; 0 disables generated tests */

@@ -214,7 +214,8 @@ void text_test(Out *o, const HFunc *f, Sample *const *args)
         text_value(o, args[i]);
         out_char(o, '\n');
     }
-    out_str(o, "    when ");
+    bool is_result = f->result->kind == HT_VARIANT && f->result->variant_origin == HV_RESULT;
+    out_str(o, is_result ? "    when _ = " : "    when "); /* avoids `unused-result` */
     text_call(o, f, names, args);
     out_char(o, '\n');
     arena_free(a);

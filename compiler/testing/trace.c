@@ -130,12 +130,14 @@ StatefulFailure trace_failure(Instance *in, const Trace *t, Arena *a)
     Out test = {.arena = a};
     for (uint32_t i = 0; i < t->n; i++)
         host_calls[i] = t->steps[i].host_calls;
-    host_calls_comment(&test, in->ev, host_calls, t->n);
+    host_calls_attributes(&test, in->ev, host_calls, t->n);
     for (uint32_t i = 0; i < t->n; i++) {
         Out line = {.arena = a};
         out_str(&line, i ? "" : "system = ");
         step_text(&line, &t->steps[i]);
-        out_printf(&test, "    %s %s\n", i ? "when" : "given mut", line.data);
+        bool discards = i && is_result(t->steps[i].fn->result); /* avoids `unused-result` */
+        out_printf(&test, "    %s %s%s\n", i ? "when" : "given mut", discards ? "_ = " : "",
+                   line.data);
         host_calls_text(&line, &host_calls[i]);
         vec_push(a, &f.steps, line.data);
     }
