@@ -90,7 +90,7 @@ AM_CONDITIONAL([BINARYEN], [test "$have_binaryen" = yes])
 DOLC_CHECK_LLVM
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
-DOLC_CHECK_CONSENSUS([1.78])
+DOLC_CHECK_CONSENSUS([1.85])
 DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
 

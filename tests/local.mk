@@ -133,5 +133,5 @@ if CONSENSUS
 check_PROGRAMS += tests/runtime/enr/consensus/consensus
 tests_runtime_enr_consensus_consensus_SOURCES = tests/runtime/enr/consensus/bench.c tests/runtime/enr/consensus/consensus.c \
     tests/runtime/enr/consensus/stories.c tests/runtime/enr/consensus/world.c tests/runtime/enr/consensus/world.h
-tests_runtime_enr_consensus_consensus_LDADD = $(CONSENSUS_LIBS)
+tests_runtime_enr_consensus_consensus_LDADD = $(ENGINE_LIBS)
 endif

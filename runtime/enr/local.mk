@@ -27,7 +27,7 @@ libsim_la_SOURCES =
 nodist_libsim_la_SOURCES = enr.gen/node/node.c
 libsim_la_CPPFLAGS = $(enr_cppflags)
 libsim_la_LIBADD = libdol.la -lm
-sim_libs = libsim.la $(CONSENSUS_LIBS)
+sim_libs = libsim.la $(ENGINE_LIBS)
 
 if NODE
 noinst_LTLIBRARIES += libnode.la
@@ -54,6 +54,8 @@ enr_objects = $(libsim_la_OBJECTS) $(libnode_la_OBJECTS) $(enr_OBJECTS)
 include runtime/enr/common/local.mk
 include runtime/enr/config/local.mk
 include runtime/enr/consensus/local.mk
+include runtime/enr/crypto/local.mk
+include runtime/enr/engines/local.mk
 include runtime/enr/core/local.mk
 include runtime/enr/sim/local.mk
 include runtime/enr/net/local.mk

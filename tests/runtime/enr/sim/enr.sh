@@ -30,7 +30,7 @@ verdict "faults at second 0, restarts, damaged logs and one-way partitions" $?
 flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"
 others=$(find "$builddir/runtime" -path '*/.libs' -prune -o -name 'libsim_la-*.o' -print -o \
     -name 'enr-*.o' -print)
-engine=$(find "$builddir/runtime/enr/consensus" -maxdepth 1 -name 'libconsensus.a' 2>/dev/null)
+engine=$(find "$builddir/runtime/enr/engines" -maxdepth 1 -name libengines.a 2>/dev/null)
 libs="$builddir/.libs/libenr-http.a $builddir/.libs/libutil-core.a"
 if [ -f "$builddir/.libs/libnode.a" ]; then
     engine="$builddir/.libs/libnode.a $engine"

@@ -21,7 +21,7 @@ import time
 ENR = ["cli/cmd_chaos", "cli/cmd_criteria", "cli/cmd_route", "cli/cmd_sim", "cli/faults",
        "cli/json_writer", "cli/main", "cli/user_module", "chaos/report", "chaos/report_html",
        "chaos/runner"]
-LIBRARIES = [".libs/libutil-core.a", ".libs/libdol.a", "runtime/enr/consensus/libconsensus.a"]
+LIBRARIES = [".libs/libutil-core.a", ".libs/libdol.a", "runtime/enr/engines/libengines.a"]
 TESTS = ["single", "network", "partition", "regions"]
 LIMIT = 300  # seconds for one judge
 # The tests have few seeds here, and the scenarios one.

@@ -2,7 +2,7 @@
 # SLOW
 # The simulator notices faults that are planted in the specifications and in its runtime.
 set -u
-if grep -q '^CONSENSUS_LIBS = .' "$builddir/Makefile"; then
+if grep -q '^ENGINE_LIBS = .' "$builddir/Makefile"; then
     python3 "$srcdir/tests/runtime/enr/sim/faults.py" --source "$srcdir" --build "$builddir" --work "$scratch/work" \
         --jobs 2 >"$scratch/log" && echo "ok planted faults" ||
         { sed 's/^/# /' "$scratch/log"; echo "not ok planted faults"; }

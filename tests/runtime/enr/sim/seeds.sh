@@ -5,7 +5,7 @@
 # libdol and the simulator are all recompiled. SEEDS=100 tries fewer than 1,000 seeds.
 set -u
 count=${SEEDS:-1000}
-engine=$builddir/runtime/enr/consensus/libconsensus.a
+engine=$builddir/runtime/enr/engines/libengines.a
 set -- "$srcdir/tests/runtime/enr/sim/seeds.c" "$builddir/enr.gen/node/node.c" \
     "$srcdir"/runtime/dol/*.c
 for file in "$srcdir"/runtime/enr/core/*.c "$srcdir"/runtime/enr/sim/*.c; do

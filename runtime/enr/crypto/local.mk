@@ -1,0 +1,2 @@
+crypto_sources = runtime/enr/crypto/Cargo.toml runtime/enr/crypto/src/lib.rs \
+    runtime/enr/crypto/src/signatures.rs runtime/enr/crypto/src/tls.rs

@@ -1,0 +1,28 @@
+# The Rust code, with the interfaces of consensus.h and crypto.h. Programs that use it are inside
+# "if CONSENSUS" and link $(ENGINE_LIBS).
+engine_sources = runtime/enr/engines/Cargo.toml runtime/enr/engines/Cargo.lock \
+    runtime/enr/engines/lib.rs $(consensus_sources) $(crypto_sources)
+EXTRA_DIST += runtime/enr/rustfmt.toml runtime/enr/consensus/consensus.h \
+    runtime/enr/crypto/crypto.h $(engine_sources)
+
+if CONSENSUS
+engine_needs = -lpthread -ldl -lm
+engine_library = runtime/enr/engines/libengines.a
+ENGINE_LIBS = $(engine_library) $(engine_needs)
+endif
+
+# cargo uses all cores by itself. configure has downloaded the crates. If CARGO_TARGET_DIR is set,
+# builds that run one after the other can share the results of cargo in that directory. CC and
+# CFLAGS are unset because aws-lc would otherwise be recompiled for each such build.
+runtime/enr/engines/libengines.a: $(engine_sources)
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && unset CC CFLAGS && \
+	    target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/enr/engines/cargo} && \
+	    MAKEFLAGS= $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
+	        --manifest-path $(srcdir)/runtime/enr/engines/Cargo.toml && \
+	    cp "$$target/release/libengines.a" $@
+CLEANFILES += runtime/enr/engines/libengines.a
+
+clean-local: clean-engines
+clean-engines:
+	rm -rf runtime/enr/engines/cargo
+.PHONY: clean-engines
