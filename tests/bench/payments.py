@@ -75,7 +75,7 @@ def measure_enr(enr, nodes, batch, connections, follower=""):
         port = next(one for one in ports if one != port)
     token = open(f"{folder}/node{ports.index(port) + 1}/api.token").read()
     status = json.load(urllib.request.urlopen(f"http://127.0.0.1:{port}/v1/status"))
-    payee = next(peer["name"] for peer in status["peers"] if peer["name"] != status["name"])
+    payee = next(peer["id"] for peer in status["peers"] if peer["id"] != status["id"])
     request = post(port, "/v1/payments", f"{payee} 1\n" * batch, f"Authorization: Bearer {token}\r\n")
     times, passed = exchange(port, [request] * connections, b'"paid"')
     up.terminate()

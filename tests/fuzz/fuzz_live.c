@@ -15,7 +15,7 @@
 enum {
     TIMEOUT_S = 30,    /* s */
     RAW_REQUEST = 200, /* selectors from here on send the input as the raw request */
-    PRICE_REQUEST_BYTES = 16 + NODE_NAME /* size of a price request */
+    PRICE_REQUEST_BYTES = 16 + NODE_ID /* size of a price request */
 };
 
 typedef struct Live {
@@ -69,7 +69,7 @@ static void found_network(Live *live)
     node_read_address(address, &live->address);
     node_read_address(http, &live->http);
     node_Founder founder = {.address = live->address};
-    memcpy(founder.key, live->host.key, NODE_KEY);
+    memcpy(founder.key, live->host.key.ed25519, NODE_KEY);
     node_Network network = {.balance = 1000000, .founders = &founder, .count = 1};
     expect(node_write_founding(live->directory, &network, true), "the network");
     FILE *config = fopen(live->config, "a");
@@ -89,15 +89,15 @@ static void invite_guest(Live *live)
     expect(node_read_file(path, 10000, &text) &&
                node_read_network((char *)text.data, &network, &line),
            path);
-    crypto_sign_keypair(live->guest.key, live->guest.secret);
-    node_name(live->guest.key, live->guest.name);
+    crypto_sign_keypair(live->guest.key.ed25519, live->guest.secret);
+    node_id_of(live->guest.key.ed25519, live->guest.id);
     admission = (node_Bytes){0};
     node_bytes_append(&admission, (uint8_t[NODE_SIGNATURE]){0}, NODE_SIGNATURE);
-    node_admit(&live->host, &network, live->guest.key, admission.data);
+    node_admit(&live->host, &network, live->guest.key.ed25519, admission.data);
     node_peers_begin(&peers, &network, &live->guest);
-    node_sign_own_record(&peers, live->host.key, admission.data, &live->address, 1, 1);
+    node_sign_own_record(&peers, live->host.key.ed25519, admission.data, &live->address, 1, 1);
     live->record[0] = NODE_PEERS;
-    memcpy(live->record + 1, node_peer_with(&peers, live->guest.key)->record, NODE_RECORD);
+    memcpy(live->record + 1, node_peer_with(&peers, live->guest.key.ed25519)->record, NODE_RECORD);
     node_peers_end(&peers);
     free(network.founders);
     node_bytes_free(&admission);

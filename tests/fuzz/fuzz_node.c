@@ -33,7 +33,7 @@ static void open_datagram(const uint8_t *data, size_t size)
 {
     static const char text[] = "enr network 1\nfounder 3b6a27bcceb6a42d62a3a8d02a6f0d73653215771de"
                                "243a63ac048a18b59da29 127.0.0.1:1\n";
-    static const node_Identity nobody = {.name = "0"};
+    static const node_Identity nobody = {.id = "0"};
     node_Network network;
     node_Peers peers;
     node_Peer *from;
@@ -134,12 +134,12 @@ static void take_stream(const uint8_t *data, size_t size)
 {
     static const char other[] = "00000000000000000000000000000000";
     static const node_Transport transport = {.send = ignore_bytes, .end = ignore_end};
-    node_Identity me = {.name = "0"};
+    node_Identity me = {.id = "0"};
     uv_loop_t loop;
     size_t part = size ? data[0] % size : 0;
     if (uv_loop_init(&loop) != 0)
         abort();
-    crypto_sign_keypair(me.key, me.secret);
+    crypto_sign_keypair(me.key.ed25519, me.secret);
     node_Listener listener = {NULL,      &loop, &me,  on_ready,  on_message,
                               on_closed, 0,     NULL, &transport};
     node_transport_received(&listener, other, 1, true,

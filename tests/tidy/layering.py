@@ -8,20 +8,21 @@ import re
 import sys
 
 # Each directory of runtime/, and the directories that it may include besides itself.
-DAEMON = "util dol common consensus core config identity http net storage"
+DAEMON = "util dol common consensus crypto core config identity http net storage"
 C_LAYERS = {
     "util": "",
     "dol": "",
     "wasm": "dol",
     "common": "util dol",
     "consensus": "",
+    "crypto": "",
     "client": "util",
     "core": "dol consensus",
     "sim": "dol consensus core",
     "http": "util dol common",
     "config": "util dol common core identity",
-    "identity": "util dol common core config",
-    "net": "util dol common core config identity",
+    "identity": "util dol common crypto core config",
+    "net": "util dol common crypto core config identity",
     "storage": "util dol common core",
     "gateway": "util dol common core config identity http",
     "node": DAEMON,

@@ -46,7 +46,7 @@ static void post_revoke(http_Request *request, void *user)
         http_fail(request, 403, "not_permitted",
                   "this node may not revoke the key of %s; send the request to that node or to "
                   "the node that admitted it",
-                  peer->name);
+                  peer->id);
 }
 
 void api_add_admin_routes(node_Api *api)

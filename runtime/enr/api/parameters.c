@@ -49,12 +49,12 @@ node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char
     }
     for (size_t i = 0; i < peers->count; i++) {
         node_Peer *peer = peers->list[i];
-        if (strncmp(peer->name, text, len) != 0)
+        if (strncmp(peer->id, text, len) != 0)
             continue;
         if (found && !peer->revoked) {
             http_fail(request, 400, "ambiguous_node",
                       "%s: \"%s\" is ambiguous: it matches %s and %s; give more characters", place,
-                      text, found->name, peer->name);
+                      text, found->id, peer->id);
             return NULL;
         }
         *(peer->revoked ? &revoked : &found) = peer;
@@ -62,7 +62,7 @@ node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char
     if (!found && revoked)
         http_fail(request, 404, "revoked_node",
                   "%s: the key of node %s has been revoked; 'enr members' lists the current nodes",
-                  place, revoked->name);
+                  place, revoked->id);
     else if (!found)
         http_fail(request, 404, "unknown_node",
                   "%s: unknown node \"%s\"; 'enr members' lists the nodes", place, text);

@@ -111,7 +111,7 @@ void api_abandon_deferred(node_Api *api)
 
 static bool is_self(const node_Api *api, const node_Peer *peer)
 {
-    return !memcmp(peer->key, api->node->me.key, NODE_KEY);
+    return !memcmp(peer->key, api->node->me.key.ed25519, NODE_KEY);
 }
 
 static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)
@@ -124,7 +124,7 @@ static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)
         http_fail(request, 400, "self_payment",
                   "parameter \"to\" names this node, which cannot pay itself; name another node");
     else
-        node_pay(api->node, dol_str(payee->name), amount, reserve, api_defer(api, request));
+        node_pay(api->node, dol_str(payee->id), amount, reserve, api_defer(api, request));
 }
 
 static void post_pay(http_Request *request, void *user)
@@ -157,7 +157,7 @@ static bool parse_payment(const node_Api *api, http_Request *request, char *line
     const node_Peer *payee = api_parse_node(api, request, place, line);
     if (!payee)
         return false;
-    payment->to.value = dol_str(payee->name);
+    payment->to.value = dol_str(payee->id);
     return api_parse_integer(request, place, space + 1, 1, UINT64_MAX, &payment->amount.amount);
 }
 
@@ -223,7 +223,7 @@ static void get_price(http_Request *request, void *user)
     if (!seller || !api_integer(request, "amount", 1, UINT64_MAX, &amount))
         return;
     if (is_self(api, buyer)) {
-        if (core_quote(api->node->mesh, dol_str(seller->name), amount, &quote))
+        if (core_quote(api->node->mesh, dol_str(seller->id), amount, &quote))
             respond_quote(request, quote.some, quote.value.surcharge.amount,
                           quote.value.tax.amount);
         else
@@ -237,7 +237,7 @@ static void get_price(http_Request *request, void *user)
         http_fail(
             request, 503, "not_connected",
             "parameter \"from\" names %s, which is not connected; try again when it is running",
-            buyer->name);
+            buyer->id);
     }
 }
 

@@ -20,14 +20,14 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
     node_api_Peer *peers = dol_alloc(ctx, count * sizeof *peers);
     for (uint32_t i = 0; i < count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        enr_types_NodeId id = {dol_str(peer->name)};
+        enr_types_NodeId id = {dol_str(peer->id)};
         char *address = dol_alloc(ctx, MAX_ADDRESS_BYTES);
         node_show_address(&peer->address, address, MAX_ADDRESS_BYTES);
         peers[i] = (node_api_Peer){
-            .name = id.value,
+            .id = id.value,
             .address = dol_str(address),
             .revoked = peer->revoked,
-            .connected = peer->stream || !memcmp(peer->key, node->me.key, NODE_KEY),
+            .connected = peer->stream || !memcmp(peer->key, node->me.key.ed25519, NODE_KEY),
             .state = node->reported[i].state,
             .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
     }
@@ -76,7 +76,7 @@ static void build_response(dol_Context *ctx, void *data)
     uint64_t hash = core_accounts(node->mesh);
     node_raft_status(node, &raft);
     snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
-    response->name = dol_str(node->me.name);
+    response->id = dol_str(node->me.id);
     response->now = node_now(node);
     response->up_ms = response->now - node->base;
     response->is_leader = raft.leads;

@@ -46,7 +46,7 @@ static bool restart_killed(up_Network *up)
         if (waitpid(node->pid, &status, WNOHANG) != node->pid)
             continue;
         if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL) {
-            enr_error("%.8s exited unexpectedly; see %s/journal", node->name, node->directory);
+            enr_error("%.8s exited unexpectedly; see %s/journal", node->id, node->directory);
             node->pid = 0;
             return false;
         }
@@ -75,7 +75,7 @@ static bool balance_at(const up_Process *node, const char *owner, uint64_t *cred
    that balance. Returns false on a timeout. */
 static bool read_balance(up_Network *up, uint64_t *balance)
 {
-    const char *payee = up->nodes[up->count - 1].name;
+    const char *payee = up->nodes[up->count - 1].id;
     for (int second = 0; second < CONVERGENCE_TIMEOUT_S && !up_interrupted && restart_killed(up);
          second++) {
         uint64_t applied = 0, first = 0, readers = 0;

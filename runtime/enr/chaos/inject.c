@@ -68,7 +68,7 @@ static void tamper(void *user, core_ChannelId channel, void *message)
         mesh_messages_MemberUpdate update = {.record = self->record,
                                              .state = mesh_messages_MemberState_Suspect,
                                              .incarnation = real_now(self->real) / 1000};
-        update.record.id.value = dol_str(self->real->up.nodes[victim - 1].name);
+        update.record.id.value = dol_str(self->real->up.nodes[victim - 1].id);
         if (sim_spread(&mesh->as.Ack.updates, &update, self->false_updates))
             atomic_fetch_add(&byzantine->false_updates, 1);
     }
@@ -425,7 +425,7 @@ static bool find_credits(const Real *real, const up_Process *owner, uint64_t *cr
             continue;
         client_Response status = up_status(machine->node);
         const JsonValue *balances = client_member(client_member(status.json, "node"), "balances");
-        const JsonValue *account = client_member(balances, owner->name);
+        const JsonValue *account = client_member(balances, owner->id);
         found = account && client_is_true(status.json, "is_leader");
         if (found)
             *credits = client_u64(account, "amount");
@@ -520,7 +520,7 @@ void real_heal(Real *real, real_Effect *effect)
         restart_overlapping(real, effect, effect->nodes[i]);
         atomic_fetch_sub(&machine->hindered, injection->hinders);
         atomic_store(&machine->healed, real_now(real));
-        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->ended);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->ended);
     }
     effect->count = 0;
 }
@@ -539,10 +539,10 @@ void real_inject_fault(Real *real, const chaos_runner_FaultInjection *fault)
     effect->variance = fault->variance;
     for (uint32_t k = 0; k < real->up.count; k++)
         for (uint32_t i = 0; i < fault->nodes.len; i++)
-            if (!memcmp(real->up.nodes[k].name, fault->nodes.data[i].value.data, NODE_NAME))
+            if (!memcmp(real->up.nodes[k].id, fault->nodes.data[i].value.data, NODE_ID))
                 effect->nodes[effect->count++] = k;
     for (uint32_t i = 0; i < effect->count; i++) {
-        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->begun);
         atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, injection->hinders);
         bool done = injection->begin(real, effect, effect->nodes[i]);
         effect->done += done;
@@ -561,6 +561,6 @@ void real_retry_pending(Real *real)
                 continue;
             effect->pending[i] = false;
             effect->done++;
-            real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].name, injection->begun);
+            real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->begun);
         }
 }

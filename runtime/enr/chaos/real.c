@@ -89,7 +89,7 @@ static void restart_exited(Real *real)
         const real_Machine *machine = &real->machines[i];
         if (!machine->alive || waitpid(machine->node->pid, NULL, WNOHANG) != machine->node->pid)
             continue;
-        real_trace(real, "%.8s exited unexpectedly and is restarted", machine->node->name);
+        real_trace(real, "%.8s exited unexpectedly and is restarted", machine->node->id);
         if (real_enter(real, machine))
             up_start(machine->node);
         real_enter(real, NULL);
@@ -233,7 +233,7 @@ static bool side_has_quorum(const Real *real, const node_status_NodeStatus *newe
     for (uint32_t i = 0; newest && i < newest->voters.len; i++)
         for (uint32_t k = 0; k < real->up.count; k++) {
             const real_Machine *machine = &real->machines[k];
-            healthy += !memcmp(machine->node->name, newest->voters.data[i].value.data, NODE_NAME) &&
+            healthy += !memcmp(machine->node->id, newest->voters.data[i].value.data, NODE_ID) &&
                        machine->alive && !machine->paused && !atomic_load(&machine->hindered) &&
                        atomic_load(&machine->side) == side;
         }
@@ -275,7 +275,7 @@ static void observe(dol_Context *ctx, void *data)
         const real_Machine *machine = &real->machines[i];
         uint32_t side = atomic_load(&machine->side);
         cut_off |= side;
-        nodes[i] = (chaos_runner_NodeTruth){.id = {dol_str(machine->node->name)},
+        nodes[i] = (chaos_runner_NodeTruth){.id = {dol_str(machine->node->id)},
                                             .alive = machine->alive,
                                             .side = side,
                                             .cut_off = !atomic_load(&real->writes[side]),
@@ -317,7 +317,7 @@ static bool step(Real *real)
 /* ---- the run ---- */
 
 /* Finds the nexus that all nodes follow. Returns false if they do not agree on one. */
-static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
+static bool find_nexus(Real *real, char nexus[NODE_ID + 1])
 {
     Observation observation = {.real = real};
     bool agreed = true;
@@ -326,7 +326,7 @@ static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
         const JsonValue *section = client_member(observation.statuses[i].json, "node");
         const char *name = client_string(section, "nexus");
         if (i == 0)
-            snprintf(nexus, NODE_NAME + 1, "%s", name);
+            snprintf(nexus, NODE_ID + 1, "%s", name);
         agreed = agreed && *name && !strcmp(nexus, name);
         client_response_free(&observation.statuses[i]);
     }
@@ -338,7 +338,7 @@ static bool find_nexus(Real *real, char nexus[NODE_NAME + 1])
    at the nexus before that handover would hit a node that is about to become a leaf. */
 static bool await_nexus(Real *real)
 {
-    char nexus[NODE_NAME + 1] = "", before[NODE_NAME + 1] = "";
+    char nexus[NODE_ID + 1] = "", before[NODE_ID + 1] = "";
     uint64_t seconds = 0; /* how long the nexus has been unchanged */
     for (int second = 0; second < STARTUP_TIMEOUT_S; second++) {
         if (up_interrupted)

@@ -238,13 +238,13 @@ int cmd_init(int argc, char **argv)
         !node_write_directory(setup.directory, setup.address, setup.http, setup.region, &me))
         return ENR_EXIT_ERROR;
     founder.region = setup.region;
-    memcpy(founder.key, me.key, NODE_KEY);
+    memcpy(founder.key, me.key.ed25519, NODE_KEY);
     node_read_address(setup.address, &founder.address);
     node_Network network = {
         .balance = setup.balance, .reserve = setup.balance, .founders = &founder, .count = 1};
     if (!node_write_founding(setup.directory, &network, true))
         return ENR_EXIT_ERROR;
-    printf("Created node %s. Start it with:\n\n    enr node --config %s/enr.toml\n\n", me.name,
+    printf("Created node %s. Start it with:\n\n    enr node --config %s/enr.toml\n\n", me.id,
            setup.directory);
     return print_invitation(setup.directory, &me, setup.address);
 }
@@ -290,7 +290,7 @@ int cmd_join(int argc, char **argv)
     snprintf(path, sizeof path, "%s/enr.toml", setup.directory);
     if (!setup.no_start)
         return enr_run_node(path, getenv("ENR_RECORD"), &(log_Logger){0});
-    printf("Node %s has joined the network. Start it with:\n\n    enr node --config %s\n", me.name,
+    printf("Node %s has joined the network. Start it with:\n\n    enr node --config %s\n", me.id,
            path);
     return ENR_EXIT_OK;
 }

@@ -12,7 +12,7 @@ enum { DRAIN_TIMEOUT_S = 60 };
 static bool is_name(const char *text)
 {
     size_t len = strlen(text);
-    return len >= 4 && len <= NODE_NAME && strspn(text, "0123456789abcdef") == len;
+    return len >= 4 && len <= NODE_ID && strspn(text, "0123456789abcdef") == len;
 }
 
 /* ---- enr pay, enr reserve ---- */
@@ -220,7 +220,7 @@ static const char rekey_usage[] =
 static bool transferable_credits(const JsonValue *status, uint64_t *credits)
 {
     const JsonValue *balances = client_member(client_member(status, "node"), "balances");
-    const JsonValue *account = client_member(balances, client_string(status, "name"));
+    const JsonValue *account = client_member(balances, client_string(status, "id"));
     uint64_t balance = account ? client_u64(account, "amount") : 0;
     *credits = balance ? (balance - 1) / 51 * 50 + (balance - 1) % 51 * 50 / 51 : 0;
     return balances && balances->len;

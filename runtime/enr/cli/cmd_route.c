@@ -80,8 +80,8 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
 static void check_signature(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
 {
 #ifdef ENR_NODE
-    char name[NODE_NAME + 1];
-    switch (gateway_sealed(ctx, record, name)) {
+    char id[NODE_ID + 1];
+    switch (gateway_sealed(ctx, record, id)) {
     case SEAL_MISSING: break;
     case SEAL_GOOD: replay->sealed++; break;
     case SEAL_WRONG:

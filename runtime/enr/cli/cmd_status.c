@@ -58,7 +58,7 @@ static int print_status(const JsonValue *status)
                     *log = client_member(status, "log");
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
-    const char *name = client_string(status, "name"), *credits = credits_of(status, name);
+    const char *name = client_string(status, "id"), *credits = credits_of(status, name);
     printf("%s\n", name);
     if (client_is_true(node_status, "draining"))
         puts("  It is draining ('enr drain').");
@@ -98,7 +98,7 @@ static void print_member_table(const JsonValue *status, bool narrow)
            "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
-        const char *name = client_string(peer, "name"), *credits = credits_of(status, name);
+        const char *name = client_string(peer, "id"), *credits = credits_of(status, name);
         printf("%.*s  %-10s%-*s%-8s%s\n", name_width, name,
                client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "state"), address,
                narrow ? "" : client_string(peer, "address"),

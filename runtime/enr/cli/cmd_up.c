@@ -91,8 +91,8 @@ bool up_write_nodes(up_Network *up)
         founders[i].region = i * up->regions / up->count;
         if (!node_write_directory(node->directory, address, http, founders[i].region, &me))
             return false;
-        memcpy(node->name, me.name, sizeof node->name);
-        memcpy(founders[i].key, me.key, NODE_KEY);
+        memcpy(node->id, me.id, sizeof node->id);
+        memcpy(founders[i].key, me.key.ed25519, NODE_KEY);
         node_read_address(address, &founders[i].address);
         node_read_address(http, &node->http);
     }
@@ -265,14 +265,14 @@ static up_Payment post_payment(up_Process *payer, const char *path, const char *
 up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
 {
     char path[100];
-    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->name, amount);
+    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->id, amount);
     return post_payment(payer, path, "", seconds);
 }
 
 up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount)
 {
     char line[100];
-    snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->name, amount);
+    snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->id, amount);
     return post_payment(payer, "/v1/payments", line, UP_TIMEOUT_S);
 }
 

@@ -19,7 +19,7 @@ enum {
 };
 
 typedef struct Member {
-    char name[ENR_NAME_BYTES];
+    char name[ENR_ID_BYTES];
     enr_MemberState state;
 } Member;
 
@@ -136,7 +136,7 @@ static bool is_hex(const char *string)
 static bool is_name(const char *node)
 {
     assert(node);
-    return strlen(node) < ENR_NAME_BYTES && is_hex(node);
+    return strlen(node) < ENR_ID_BYTES && is_hex(node);
 }
 
 /* ---- payments ---- */
@@ -198,7 +198,7 @@ enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t cre
     if (result != ENR_OK)
         return result;
     snprintf(path, sizeof path, "/v1/price?from=%.32s&to=%s&amount=%" PRIu64,
-             client_string(client->response.json, "name"), node, credits);
+             client_string(client->response.json, "id"), node, credits);
     result = call_payment(client, "GET", path, "surcharge", &surcharge);
     if (result == ENR_OK && cost)
         *cost = credits + surcharge + client_u64(client->response.json, "tax");
@@ -277,7 +277,7 @@ static void report_members(enr_Client *client, const JsonValue *peers)
 {
     for (uint32_t i = 0; i < peers->len; i++) {
         const char *state = client_string(&peers->items[i], "state");
-        update_member(client, client_string(&peers->items[i], "name"),
+        update_member(client, client_string(&peers->items[i], "id"),
                       !strcmp(state, "Alive")     ? ENR_ALIVE
                       : !strcmp(state, "Suspect") ? ENR_SUSPECT
                                                   : ENR_DEAD);
@@ -375,11 +375,11 @@ enr_Result enr_verify(enr_Client *client, const char *node, const void *data, si
     return result;
 }
 
-enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES])
+enr_Result enr_leader(enr_Client *client, char node[ENR_ID_BYTES])
 {
     assert(node);
     enr_Result result = get_status(client);
     if (result == ENR_OK)
-        snprintf(node, ENR_NAME_BYTES, "%s", client_string(node_section(client), "nexus"));
+        snprintf(node, ENR_ID_BYTES, "%s", client_string(node_section(client), "nexus"));
     return result;
 }

@@ -19,8 +19,8 @@ extern "C" {
 #pragma GCC visibility push(default)
 #endif
 
-/* Buffer sizes for a node name and a signature: hexadecimal strings, including the NUL. */
-enum { ENR_NAME_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
+/* Buffer sizes for a node id and a signature: hexadecimal strings, including the NUL. */
+enum { ENR_ID_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
 
 typedef enum enr_Result {
     ENR_OK,
@@ -45,7 +45,7 @@ const char *enr_last_error(const enr_Client *client);
 
 /* ---- payments ----
 
-   Amounts are positive integers, in credits. `node` is a node name or a unique prefix of one.
+   Amounts are positive integers, in credits. `node` is a node id or a unique prefix of one.
    Output pointers may be NULL. */
 
 /* Buys work from a node and waits for the result. *price receives the cost, excluding tax. */
@@ -81,7 +81,7 @@ void enr_on_connection_change(enr_Client *client,
    human-readable message. */
 void enr_on_event(enr_Client *client, void (*handler)(void *user, uint64_t at, const char *text),
                   void *user);
-/* Registers a handler for messages sent with enr_broadcast. `node` is the sender's name. */
+/* Registers a handler for messages sent with enr_broadcast. `node` is the sender's id. */
 void enr_on_gossip(enr_Client *client,
                    void (*handler)(void *user, const char *node, const void *data, size_t len),
                    void *user);
@@ -100,8 +100,8 @@ enr_Result enr_sign(enr_Client *client, const void *data, size_t len,
 /* Returns ENR_OK if `signature` is the signature of `node` over the data, else ENR_REFUSED. */
 enr_Result enr_verify(enr_Client *client, const char *node, const void *data, size_t len,
                       const char *signature);
-/* Writes the name of the region's leader (its nexus) to `node`, or "" if there is no leader. */
-enr_Result enr_leader(enr_Client *client, char node[ENR_NAME_BYTES]);
+/* Writes the id of the region's leader (its nexus) to `node`, or "" if there is no leader. */
+enr_Result enr_leader(enr_Client *client, char node[ENR_ID_BYTES]);
 
 #if defined __GNUC__
 #pragma GCC visibility pop

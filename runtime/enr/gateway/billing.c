@@ -103,7 +103,7 @@ static void owe(Gateway *gateway, const char *node, uint64_t credits)
 /* Parses a line written by write_owed. Returns false if it is malformed. */
 static bool read_owed_line(Gateway *gateway, const char *line)
 {
-    char node[NODE_NAME + 1], more;
+    char node[NODE_ID + 1], more;
     uint64_t credits;
     if (sscanf(line, "pay %32s %" SCNu64 " %c", node, &credits, &more) == 2)
         gateway_appendf(&gateway->payments, "%s %" PRIu64 "\n", node, credits);
@@ -242,7 +242,7 @@ static bool write_owed(Gateway *gateway)
    includes them. */
 static void owe_again(Gateway *gateway)
 {
-    char node[NODE_NAME + 1], *rest = NULL;
+    char node[NODE_ID + 1], *rest = NULL;
     uint64_t credits;
     node_bytes_append(&gateway->payments, "", 1);
     for (char *line = strtok_r((char *)gateway->payments.data, "\n", &rest); line;

@@ -224,7 +224,7 @@ static void end(Gateway *gateway)
     if (gateway->record)
         fclose(gateway->record);
     if (gateway->identity)
-        sodium_memzero(gateway->identity, sizeof *gateway->identity);
+        node_identity_end(gateway->identity);
     free(gateway->identity);
     node_bytes_free(&gateway->status_snapshot);
     uv_mutex_destroy(&gateway->lock);

@@ -15,14 +15,14 @@ void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digit
     uint8_t signature[NODE_SIGNATURE];
     dol_String part = sealed_part(ctx, record);
     node_sign(identity, purpose, (const uint8_t *)part.data, part.len, signature);
-    sodium_bin2hex(digits->key, sizeof digits->key, identity->key, NODE_KEY);
+    sodium_bin2hex(digits->key, sizeof digits->key, identity->key.ed25519, NODE_KEY);
     sodium_bin2hex(digits->signature, sizeof digits->signature, signature, NODE_SIGNATURE);
     record->seal.some = true;
     record->seal.value = (gateway_balancer_Seal){dol_str(digits->key), dol_str(digits->signature)};
 }
 
 gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record,
-                              char name[NODE_NAME + 1])
+                              char id[NODE_ID + 1])
 {
     uint8_t key[NODE_KEY], signature[NODE_SIGNATURE];
     const gateway_balancer_Seal *seal = &record->seal.value;
@@ -33,6 +33,6 @@ gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *r
         !node_from_hex(seal->signature.data, seal->signature.len, signature, NODE_SIGNATURE) ||
         !node_signed(key, purpose, (const uint8_t *)part.data, part.len, signature))
         return SEAL_WRONG;
-    node_name(key, name);
+    node_id_of(key, id);
     return SEAL_GOOD;
 }

@@ -22,6 +22,6 @@ void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digit
 
 /* Verifies a record's signature. On SEAL_GOOD, `name` receives the name of the signing node. */
 gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record,
-                              char name[NODE_NAME + 1]);
+                              char id[NODE_ID + 1]);
 
 #endif

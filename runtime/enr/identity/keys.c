@@ -3,16 +3,18 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { SEED_BYTES = crypto_sign_SEEDBYTES, SEED_DIGITS = 2 * SEED_BYTES };
+enum { SEED_DIGITS = 2 * NODE_SEED };
 
-void node_name(const uint8_t key[NODE_KEY], char name[NODE_NAME + 1])
+void node_id_of(const uint8_t key[NODE_KEY], char id[NODE_ID + 1])
 {
-    uint8_t hash[NODE_NAME / 2];
+    uint8_t hash[NODE_ID / 2];
     crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
-    sodium_bin2hex(name, NODE_NAME + 1, hash, sizeof hash);
+    sodium_bin2hex(id, NODE_ID + 1, hash, sizeof hash);
 }
 
 bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size)
@@ -22,16 +24,39 @@ bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size)
            got == size;
 }
 
-static void from_seed(node_Identity *identity, uint8_t seed[SEED_BYTES])
+/* Derives a seed for one algorithm with keyed BLAKE2b, so that breaking one key pair reveals
+   nothing about the others. */
+static void derive(const uint8_t seed[NODE_SEED], const char *algorithm, uint8_t *out, size_t size)
 {
-    crypto_sign_seed_keypair(identity->key, identity->secret, seed);
-    sodium_memzero(seed, SEED_BYTES);
-    node_name(identity->key, identity->name);
+    crypto_generichash(out, size, (const uint8_t *)algorithm, strlen(algorithm), seed, NODE_SEED);
+}
+
+void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
+{
+    uint8_t derived[NODE_SEED];
+    derive(seed, "enr: Ed25519", derived, sizeof derived);
+    crypto_sign_seed_keypair(identity->key.ed25519, identity->secret, derived);
+    derive(seed, "enr: ML-DSA-44", derived, sizeof derived);
+    identity->mldsa = crypto_mldsa_new(derived, identity->key.mldsa);
+    sodium_memzero(derived, sizeof derived);
+    if (!identity->mldsa) {
+        fputs("enr: out of memory\n", stderr);
+        exit(2);
+    }
+    derive(seed, "enr: SLH-DSA-SHA2-128s", identity->slhdsa_seed, sizeof identity->slhdsa_seed);
+    crypto_slhdsa_public(identity->slhdsa_seed, identity->key.slhdsa);
+    node_id_of(identity->key.ed25519, identity->id);
+}
+
+void node_identity_end(node_Identity *identity)
+{
+    crypto_mldsa_free(identity->mldsa);
+    sodium_memzero(identity, sizeof *identity);
 }
 
 bool node_new_key(const char *path, node_Identity *identity)
 {
-    uint8_t seed[SEED_BYTES];
+    uint8_t seed[NODE_SEED];
     char text[SEED_DIGITS + 2];
     randombytes_buf(seed, sizeof seed);
     sodium_bin2hex(text, sizeof text, seed, sizeof seed);
@@ -42,8 +67,11 @@ bool node_new_key(const char *path, node_Identity *identity)
     bool good = write(file, text, SEED_DIGITS + 1) == SEED_DIGITS + 1 && fsync(file) == 0;
     close(file);
     sodium_memzero(text, sizeof text);
-    from_seed(identity, seed);
-    if (good && node_sync_directory(path))
+    good = good && node_sync_directory(path);
+    if (good)
+        node_identity_begin(identity, seed);
+    sodium_memzero(seed, sizeof seed);
+    if (good)
         return true;
     int saved_errno = errno;
     unlink(path); /* a partial key file would make every retry fail with EEXIST */
@@ -53,7 +81,7 @@ bool node_new_key(const char *path, node_Identity *identity)
 
 bool node_read_key(const char *path, node_Identity *identity)
 {
-    uint8_t seed[SEED_BYTES];
+    uint8_t seed[NODE_SEED];
     node_Bytes text;
     if (!node_read_file(path, SEED_DIGITS + 1, &text)) {
         errno = errno == EFBIG ? EINVAL : errno;
@@ -64,9 +92,10 @@ bool node_read_key(const char *path, node_Identity *identity)
     sodium_memzero(text.data, text.len);
     node_bytes_free(&text);
     if (good)
-        from_seed(identity, seed);
+        node_identity_begin(identity, seed);
     else
         errno = EINVAL;
+    sodium_memzero(seed, sizeof seed);
     return good;
 }
 

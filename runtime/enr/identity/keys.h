@@ -1,21 +1,37 @@
-/* A node's identity is an Ed25519 key pair. Its name is the BLAKE2b-128 hash of the public key in
-   hexadecimal, so no node can claim another node's name. */
+/* The keys of a node. One secret seed determines three key pairs: Ed25519 for small signatures,
+   ML-DSA for TLS and checkpoints, and SLH-DSA for the daily root of the node's logs. */
 #ifndef ENR_IDENTITY_KEYS_H
 #define ENR_IDENTITY_KEYS_H
 
 #include "enr/common/bytes.h"
+#include "enr/crypto/crypto.h"
 
 #include <sodium.h>
 
-enum { NODE_KEY = 32, NODE_NAME = 32 /* characters */, NODE_SIGNATURE = 64 };
+/* The sizes of an Ed25519 key and signature in bytes, and of a node id in hexadecimal digits. */
+enum { NODE_KEY = 32, NODE_SIGNATURE = 64, NODE_ID = 32, NODE_SEED = 32 };
 
+/* The struct has no padding, so its bytes are also its encoding. */
+typedef struct node_PublicKey {
+    uint8_t ed25519[NODE_KEY];
+    uint8_t mldsa[CRYPTO_MLDSA_KEY];
+    uint8_t slhdsa[CRYPTO_SLHDSA_KEY];
+} node_PublicKey;
+
+/* A key with its secret parts. Release it with node_identity_end. */
 typedef struct node_Identity {
-    uint8_t key[NODE_KEY]; /* public */
+    node_PublicKey key;
     uint8_t secret[crypto_sign_SECRETKEYBYTES];
-    char name[NODE_NAME + 1];
+    CryptoKey *mldsa;
+    uint8_t slhdsa_seed[CRYPTO_SLHDSA_SEED];
+    char id[NODE_ID + 1];
 } node_Identity;
 
-void node_name(const uint8_t key[NODE_KEY], char name[NODE_NAME + 1]);
+/* Derives the keys from a seed, which takes about 40 ms. Exits if memory runs out. */
+void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED]);
+void node_identity_end(node_Identity *identity); /* erases the secrets; accepts all zeros */
+
+void node_id_of(const uint8_t key[NODE_KEY], char id[NODE_ID + 1]);
 
 /* Generates a key and writes it to a new file with mode 0600. On failure, returns false and sets
    errno. An existing file is never overwritten (EEXIST). */

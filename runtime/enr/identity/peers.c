@@ -153,17 +153,17 @@ node_Peer *node_peer_with(const node_Peers *peers, const uint8_t key[NODE_KEY])
     return NULL;
 }
 
-node_Peer *node_peer_named(const node_Peers *peers, const char *name, size_t len)
+node_Peer *node_peer_by_id(const node_Peers *peers, const char *name, size_t len)
 {
-    for (size_t i = 0; len == NODE_NAME && i < peers->count; i++)
-        if (!memcmp(peers->list[i]->name, name, NODE_NAME))
+    for (size_t i = 0; len == NODE_ID && i < peers->count; i++)
+        if (!memcmp(peers->list[i]->id, name, NODE_ID))
             return peers->list[i];
     return NULL;
 }
 
 uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation)
 {
-    uint8_t hash[NODE_NAME / 2];
+    uint8_t hash[NODE_ID / 2];
     crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
     return (node_load_le(hash, 8) | 1u << GENERATION_BITS) >> GENERATION_BITS << GENERATION_BITS |
            generation;
@@ -187,7 +187,7 @@ static node_Peer *add_peer(node_Peers *peers, const uint8_t key[NODE_KEY])
     assert(peers->count < NODE_MAX_PEERS);
     node_Peer *peer = node_alloc(1, sizeof *peer);
     memcpy(peer->key, key, NODE_KEY);
-    node_name(key, peer->name);
+    node_id_of(key, peer->id);
     return peers->list[peers->count++] = peer;
 }
 
@@ -240,8 +240,8 @@ void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *a
 {
     uint8_t record[NODE_RECORD] = {0}, text[NODE_NETWORK + NODE_RECORD];
     const node_Identity *me = peers->me;
-    memcpy(record + KEY, me->key, NODE_KEY);
-    memcpy(record + BY, by ? by : me->key, NODE_KEY);
+    memcpy(record + KEY, me->key.ed25519, NODE_KEY);
+    memcpy(record + BY, by ? by : me->key.ed25519, NODE_KEY);
     if (admission)
         memcpy(record + ADMISSION, admission, NODE_SIGNATURE);
     memcpy(record + ADDRESS, address->sin6_addr.s6_addr, 16);
@@ -316,7 +316,7 @@ void node_sign_revocation(const node_Identity *me, const node_Network *network,
     uint8_t text[NODE_NETWORK + REVOKER_SIGNATURE];
     memset(revocation, 0, NODE_REVOCATION);
     memcpy(revocation, key, NODE_KEY);
-    memcpy(revocation + REVOKER, me->key, NODE_KEY);
+    memcpy(revocation + REVOKER, me->key.ed25519, NODE_KEY);
     if (successor)
         memcpy(revocation + SUCCESSOR, successor, NODE_KEY);
     node_sign(me, revoke_purpose, text,

@@ -34,7 +34,7 @@ typedef struct node_Network {
 
 typedef struct node_Peer {
     uint8_t key[NODE_KEY];
-    char name[NODE_NAME + 1];
+    char id[NODE_ID + 1];
     uint8_t record[NODE_RECORD]; /* the signed record, in wire format */
     struct sockaddr_in6 address; /* the port is 0 if the address is unknown */
     uint32_t generation;         /* generation of its Raft log: see node_member */
@@ -72,7 +72,7 @@ bool node_is_founder(const node_Network *network, const uint8_t key[NODE_KEY]);
 void node_peers_begin(node_Peers *peers, const node_Network *network, const node_Identity *me);
 void node_peers_end(node_Peers *peers);
 node_Peer *node_peer_with(const node_Peers *peers, const uint8_t key[NODE_KEY]);
-node_Peer *node_peer_named(const node_Peers *peers, const char *name, size_t len);
+node_Peer *node_peer_by_id(const node_Peers *peers, const char *name, size_t len);
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member);
 
 /* Returns a node's Raft member id: 40 bits derived from its key, followed by the 24-bit generation

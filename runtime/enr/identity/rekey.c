@@ -41,9 +41,9 @@ bool node_decide_change(const node_Config *config, const node_Network *network,
     char path[KEY_PATH_BYTES];
     uint8_t change[CHANGE_BYTES];
     memcpy(change, new_key, NODE_KEY);
-    memcpy(change + ADMISSION, me->key, NODE_KEY);
+    memcpy(change + ADMISSION, me->key.ed25519, NODE_KEY);
     node_admit(me, network, new_key, change + ADMISSION + NODE_KEY);
-    node_sign_revocation(me, network, me->key, new_key, change + REVOCATION);
+    node_sign_revocation(me, network, me->key.ed25519, new_key, change + REVOCATION);
     key_path(config, "change", path);
     return node_write_file(path, change, sizeof change, 0600);
 }
@@ -84,16 +84,16 @@ bool node_own_key(const node_Config *config, node_Identity *identity)
 {
     char path[KEY_PATH_BYTES];
     node_Bytes change;
-    node_Identity new;
+    node_Identity new = {0};
     key_path(config, "change", path);
     if (node_read_file(path, CHANGE_BYTES, &change)) {
         bool good = true;
         /* If KEY.new no longer exists, the new key is already installed. The only remaining step is
            to remove KEY.change. */
         if (change.len == CHANGE_BYTES && node_find_new_key(config, &new) &&
-            !memcmp(new.key, change.data, NODE_KEY))
+            !memcmp(new.key.ed25519, change.data, NODE_KEY))
             good = complete_rotation(config, change.data);
-        sodium_memzero(&new, sizeof new);
+        node_identity_end(&new);
         node_bytes_free(&change);
         if (!good || unlink(path) != 0)
             return false;

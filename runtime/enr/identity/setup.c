@@ -78,7 +78,7 @@ char *node_invite(const char *directory, const node_Identity *me, uint64_t secon
     char name[2 * sizeof hash + 1], path[NODE_PATH], until[32];
     randombytes_buf(token, NODE_INVITATION);
     crypto_generichash(hash, sizeof hash, token, NODE_INVITATION, NULL, 0);
-    node_from_hex(me->name, NODE_NAME, token + NODE_INVITATION, NODE_NAME / 2);
+    node_from_hex(me->id, NODE_ID, token + NODE_INVITATION, NODE_ID / 2);
     sodium_bin2hex(name, sizeof name, hash, sizeof hash);
     snprintf(path, sizeof path, "%s/invitations/%s", directory, name);
     int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + seconds);

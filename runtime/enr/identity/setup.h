@@ -7,7 +7,7 @@
 enum {
     NODE_INVITATION = 16, /* size of an invitation secret in bytes */
     /* A token is the secret, followed by the inviting node's name in binary. */
-    NODE_TOKEN_BYTES = NODE_INVITATION + NODE_NAME / 2
+    NODE_TOKEN_BYTES = NODE_INVITATION + NODE_ID / 2
 };
 
 /* Writes a commented enr.toml and a new key to `directory`, which is created if necessary. Returns

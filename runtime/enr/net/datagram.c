@@ -25,7 +25,7 @@ size_t node_datagram_sign(const node_Identity *me, const node_Network *network, 
     uint8_t text[NODE_NETWORK + NODE_DATAGRAM];
     size_t size = NODE_FRAME_HEAD + len;
     memcpy(datagram, magic, MAGIC);
-    memcpy(datagram + MAGIC, me->key, NODE_KEY);
+    memcpy(datagram + MAGIC, me->key.ed25519, NODE_KEY);
     node_store_le(datagram + NUMBER, number, 8);
     memcpy(datagram + NODE_FRAME_HEAD, frame, len);
     size_t text_len = signed_bytes(network, datagram, size, text);
@@ -46,7 +46,7 @@ void node_sign_order(const node_Identity *me, const node_Network *network, dol_S
                      uint8_t proof[CORE_PROOF_BYTES])
 {
     node_Bytes text = signed_request(network, request);
-    memcpy(proof, me->key, NODE_KEY);
+    memcpy(proof, me->key.ed25519, NODE_KEY);
     node_sign(me, request_purpose, text.data, text.len, proof + NODE_KEY);
     node_bytes_free(&text);
 }
@@ -54,9 +54,9 @@ void node_sign_order(const node_Identity *me, const node_Network *network, dol_S
 bool node_verify_order(const node_Network *network, dol_String by, dol_String request,
                        const uint8_t proof[CORE_PROOF_BYTES])
 {
-    char name[NODE_NAME + 1];
-    node_name(proof, name);
-    if (!dol_string_equal(by, dol_str(name)))
+    char id[NODE_ID + 1];
+    node_id_of(proof, id);
+    if (!dol_string_equal(by, dol_str(id)))
         return false;
     node_Bytes text = signed_request(network, request);
     bool good = node_signed(proof, request_purpose, text.data, text.len, proof + NODE_KEY);
@@ -66,9 +66,8 @@ bool node_verify_order(const node_Network *network, dol_String by, dol_String re
 
 bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, size_t len)
 {
-    return len > 2 * (NODE_NAME + 1) && frame[0] == NODE_NAME &&
-           !memcmp(frame + 1, from, NODE_NAME) && frame[NODE_NAME + 1] == NODE_NAME &&
-           !memcmp(frame + NODE_NAME + 2, to, NODE_NAME);
+    return len > 2 * (NODE_ID + 1) && frame[0] == NODE_ID && !memcmp(frame + 1, from, NODE_ID) &&
+           frame[NODE_ID + 1] == NODE_ID && !memcmp(frame + NODE_ID + 2, to, NODE_ID);
 }
 
 node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t *datagram,
@@ -92,6 +91,6 @@ node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t 
         return NODE_REPLAYED;
     *frame = datagram + NODE_FRAME_HEAD;
     *frame_len = len - NODE_FRAME_HEAD;
-    return node_frame_matches((*from)->name, peers->me->name, *frame, *frame_len) ? NODE_VALID
-                                                                                  : NODE_MALFORMED;
+    return node_frame_matches((*from)->id, peers->me->id, *frame, *frame_len) ? NODE_VALID
+                                                                              : NODE_MALFORMED;
 }

@@ -10,7 +10,7 @@ node_Priority node_priority(const uint8_t *datagram, size_t len)
 {
     /* The offset of the priority in a datagram. In mesh.channel.Frame, the priority follows two
        node ids, the channel and the channel's version. */
-    enum { OFFSET = NODE_FRAME_HEAD + 2 * (NODE_NAME + 1) + 2 };
+    enum { OFFSET = NODE_FRAME_HEAD + 2 * (NODE_ID + 1) + 2 };
     switch (len > OFFSET ? datagram[OFFSET] : mesh_channel_Priority_Background) {
     case mesh_channel_Priority_Critical: return NODE_CRITICAL;
     case mesh_channel_Priority_Market: return NODE_MARKET;

@@ -7,7 +7,7 @@
 
 /* Message layout: type (1 byte), sender's name, stream id (8 bytes), payload. */
 enum {
-    HEADER_BYTES = 1 + NODE_NAME + 8,
+    HEADER_BYTES = 1 + NODE_ID + 8,
     MAX_CHUNK_BYTES = 256 << 10, /* below the NATS server's default limit of 1 MiB */
     MAX_QUEUED_BYTES = 64 << 20, /* queued input beyond this is dropped */
     SUBJECT_BYTES = 100
@@ -16,7 +16,7 @@ enum {
 struct node_Bus {
     natsConnection *connection;
     natsSubscription *subscription;
-    char network[SUBJECT_BYTES - NODE_NAME - 10], me[NODE_NAME + 1];
+    char network[SUBJECT_BYTES - NODE_ID - 10], me[NODE_ID + 1];
     node_BusHandler handler;
     void *user;
     uv_async_t arrived;
@@ -54,13 +54,13 @@ static void on_arrived(uv_async_t *arrived)
     for (size_t at = 0; at < messages.len;) {
         size_t len = node_load_le(messages.data + at, 4);
         const uint8_t *message = messages.data + at + 4;
-        char from[NODE_NAME + 1] = "";
-        memcpy(from, message + 1, NODE_NAME);
+        char from[NODE_ID + 1] = "";
+        memcpy(from, message + 1, NODE_ID);
         /* Validate the sender's name. It becomes part of the NATS subject when this node replies,
            so an arbitrary name could inject NATS protocol commands. */
-        if (strspn(from, "0123456789abcdef") == NODE_NAME)
+        if (strspn(from, "0123456789abcdef") == NODE_ID)
             bus->handler(bus->user, (node_BusMessageType)message[0], from,
-                         node_load_le(message + 1 + NODE_NAME, 8), message + HEADER_BYTES,
+                         node_load_le(message + 1 + NODE_ID, 8), message + HEADER_BYTES,
                          len - HEADER_BYTES);
         at += 4 + len;
     }
@@ -155,7 +155,7 @@ void node_bus_send(node_Bus *bus, node_BusMessageType type, const char *to, uint
         uint8_t number[8];
         node_store_le(number, stream_id, 8);
         node_bytes_append(&message, &(uint8_t){(uint8_t)type}, 1);
-        node_bytes_append(&message, bus->me, NODE_NAME);
+        node_bytes_append(&message, bus->me, NODE_ID);
         node_bytes_append(&message, number, sizeof number);
         node_bytes_append(&message, from, chunk);
         /* Errors are ignored: the protocols above this transport tolerate loss. */

@@ -19,9 +19,8 @@ typedef enum node_BusMessageType {
 
 /* Receives a message. `stream_id` is the random id that the stream's initiator chose. The sender's
    name is not authenticated. */
-typedef void (*node_BusHandler)(void *user, node_BusMessageType type,
-                                const char from[NODE_NAME + 1], uint64_t stream_id,
-                                const uint8_t *data, size_t len);
+typedef void (*node_BusHandler)(void *user, node_BusMessageType type, const char from[NODE_ID + 1],
+                                uint64_t stream_id, const uint8_t *data, size_t len);
 
 /* Connects to a NATS server such as "nats://10.0.0.1:4222", and keeps retrying in the background.
    `network` is the network id, which separates the subjects of different networks. Sets *why to a

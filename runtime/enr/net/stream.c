@@ -35,9 +35,9 @@ struct node_Stream {
     node_Stream *next, **link; /* links of the listener's list */
     Phase phase;
     bool initiator, closing, is_member;
-    unsigned handles;          /* number of handles that are not closed yet */
-    uint64_t stream_id;        /* nonzero only on a message bus */
-    char other[NODE_NAME + 1]; /* the peer's name, on a message bus */
+    unsigned handles;        /* number of handles that are not closed yet */
+    uint64_t stream_id;      /* nonzero only on a message bus */
+    char other[NODE_ID + 1]; /* the peer's name, on a message bus */
     uint8_t secret[EPHEMERAL_BYTES], ephemeral[EPHEMERAL_BYTES], key[NODE_KEY];
     uint8_t transcript[32];
     Cipher in, out;
@@ -228,7 +228,7 @@ static bool exchange_keys(node_Stream *stream, const uint8_t other[EPHEMERAL_BYT
     crypto_secretstream_xchacha20poly1305_init_push(&stream->out, header, keys[!stream->initiator]);
     node_bytes_append(&out, header, HEADER_BYTES);
     text[32] = stream->initiator;
-    memcpy(proof, stream->listener->me->key, NODE_KEY);
+    memcpy(proof, stream->listener->me->key.ed25519, NODE_KEY);
     node_sign(stream->listener->me, handshake_purpose, text, sizeof text, proof + NODE_KEY);
     encrypt(stream, proof, sizeof proof, &out);
     for (size_t at = 0; at < stream->queued.len;) {
@@ -410,7 +410,7 @@ static node_Stream *bus_stream_new(node_Listener *listener, const char *other, u
 {
     node_Stream *stream = stream_new(listener, initiator);
     stream->stream_id = stream_id;
-    memcpy(stream->other, other, NODE_NAME);
+    memcpy(stream->other, other, NODE_ID);
     return stream;
 }
 
@@ -428,8 +428,7 @@ static node_Stream *find_bus_stream(const node_Listener *listener, const char *f
                                     uint64_t stream_id)
 {
     node_Stream *stream = listener->streams;
-    while (stream &&
-           (stream->stream_id != stream_id || memcmp(stream->other, from, NODE_NAME) != 0))
+    while (stream && (stream->stream_id != stream_id || memcmp(stream->other, from, NODE_ID) != 0))
         stream = stream->next;
     return stream;
 }

@@ -21,12 +21,12 @@ bool node_broadcast(node_Node *node, const uint8_t *data, size_t len)
     for (size_t i = 0; i < node->peers.count; i++)
         if (node->peers.list[i]->stream)
             node_send_stream(node, node->peers.list[i], NODE_BROADCAST, data, len);
-    retain(node, node->me.name, data, len);
+    retain(node, node->me.id, data, len);
     return true;
 }
 
 void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     if (len && len <= NODE_BROADCAST_MAX_BYTES)
-        retain(node, from->name, data, len);
+        retain(node, from->id, data, len);
 }

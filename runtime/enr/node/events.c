@@ -23,14 +23,14 @@ void node_watch_peers(node_Node *node)
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         mesh_messages_MemberState state;
-        if (!core_member_state(node->mesh, dol_str(peer->name), &state) ||
+        if (!core_member_state(node->mesh, dol_str(peer->id), &state) ||
             state == node->reported[i].state)
             continue;
         node->reported[i].state = state;
         /* Skip peers that the membership protocol has never heard of. core_member_state reports
            them as dead even though they have not failed. */
-        if (core_knows_member(node->mesh, dol_str(peer->name)))
-            log_member_state(node, peer->name, state);
+        if (core_knows_member(node->mesh, dol_str(peer->id)))
+            log_member_state(node, peer->id, state);
     }
 }
 
@@ -38,7 +38,7 @@ void node_watch_peers(node_Node *node)
  *listed changed. */
 static bool update_listed(bool *listed, const void *names, const node_Peer *peer)
 {
-    const enr_types_NodeId name = {dol_str(peer->name)};
+    const enr_types_NodeId name = {dol_str(peer->id)};
     bool before = *listed;
     *listed = dol_list_index_of(&enr_types_NodeId_type, names, &name) >= 0;
     return *listed != before;
@@ -70,10 +70,10 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
         const node_Peer *peer = node->peers.list[i];
         node_ReportedState *reported = &node->reported[i];
         if (update_listed(&reported->shut, &node_status->closed_gates, peer))
-            log_gate(node, peer->name, reported->shut);
+            log_gate(node, peer->id, reported->shut);
         if (node_status->holdings.some &&
             update_listed(&reported->isolated, &node_status->isolated, peer))
-            log_isolation(node, peer->name, reported->isolated);
+            log_isolation(node, peer->id, reported->isolated);
     }
     uint64_t latest =
         node_status->last_redistribution.some ? node_status->last_redistribution.value.ms : 0;

@@ -20,7 +20,7 @@ void node_connect_peer(node_Node *node, node_Peer *peer)
         now < peer->tried + RECONNECT_INTERVAL_MS)
         return;
     peer->tried = now;
-    peer->stream = node->listener.transport ? node_stream_connect_bus(&node->listener, peer->name)
+    peer->stream = node->listener.transport ? node_stream_connect_bus(&node->listener, peer->id)
                                             : node_stream_connect(&node->listener, &peer->address);
 }
 
@@ -45,7 +45,7 @@ static void send_datagram(node_Node *node, const node_Peer *peer, dol_String fra
                                     frame.len, datagram);
     const node_Transport *transport = node->listener.transport;
     if (transport) {
-        transport->datagram(transport->user, peer->name, datagram, len);
+        transport->datagram(transport->user, peer->id, datagram, len);
         return;
     }
     uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)len);
@@ -56,14 +56,14 @@ static void send_datagram(node_Node *node, const node_Peer *peer, dol_String fra
 void node_send_frame(void *user, dol_String to, dol_String frame)
 {
     node_Node *node = user;
-    if (to.len == NODE_NAME && !memcmp(to.data, node->me.name, NODE_NAME)) {
+    if (to.len == NODE_ID && !memcmp(to.data, node->me.id, NODE_ID)) {
         uint8_t size[4];
         node_store_le(size, frame.len, 4);
         node_bytes_append(&node->loopback, size, 4);
         node_bytes_append(&node->loopback, frame.data, frame.len);
         return;
     }
-    node_Peer *peer = node_peer_named(&node->peers, to.data, to.len);
+    node_Peer *peer = node_peer_by_id(&node->peers, to.data, to.len);
     if (!peer)
         return;
     node->counts.frames_out++;
@@ -146,7 +146,7 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
         if (node->peers.count > count) {
             node->reported[count].state = mesh_messages_MemberState_Dead; /* until it responds */
             node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
-                           node->peers.list[count]->name);
+                           node->peers.list[count]->id);
         }
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
@@ -166,7 +166,7 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
         node_Peer *revoked = node_peer_with(&node->peers, data);
         node_log_event(node, LOG_LEVEL_WARN, "member.revoked",
                        "The key of node %.8s was revoked; the node is no longer a member.",
-                       revoked->name);
+                       revoked->id);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
@@ -181,7 +181,7 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
 bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor)
 {
     uint8_t revocation[NODE_REVOCATION];
-    if (!node_may_revoke(peer, node->me.key))
+    if (!node_may_revoke(peer, node->me.key.ed25519))
         return false;
     node_sign_revocation(&node->me, &node->network, peer->key, successor, revocation);
     learn_revoked(node, revocation, sizeof revocation);
@@ -273,7 +273,7 @@ bool node_on_stream_ready(void *user, node_Stream *stream)
     const node_Peer *peer = node_peer_with(&node->peers, node_stream_peer_key(stream));
     bool is_self =
         /* reject a connection to this node itself, which may be listed as a seed */
-        !memcmp(node_stream_peer_key(stream), node->me.key, NODE_KEY);
+        !memcmp(node_stream_peer_key(stream), node->me.key.ed25519, NODE_KEY);
     if (is_self || (peer && peer->revoked))
         return false;
     if (!peer)
@@ -301,7 +301,7 @@ void node_on_stream_message(void *user, node_Stream *stream, const uint8_t *data
         break;
     case NODE_JOIN: handle_join(node, stream, data + 1, len - 1); break;
     case NODE_FRAME:
-        if (peer && node_frame_matches(peer->name, node->me.name, data + 1, len - 1))
+        if (peer && node_frame_matches(peer->id, node->me.id, data + 1, len - 1))
             node_take_frame(node, data + 1, len - 1);
         break;
     case NODE_RAFT:

@@ -30,7 +30,7 @@ static void free_bus(void *user)
     node_bus_free(user);
 }
 
-static void on_message(void *user, node_BusMessageType type, const char from[NODE_NAME + 1],
+static void on_message(void *user, node_BusMessageType type, const char from[NODE_ID + 1],
                        uint64_t stream_id, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
@@ -51,13 +51,13 @@ bool node_open_bus(node_Node *node)
     char network[2 * NODE_NETWORK + 1];
     const char *why;
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
-    node->transport = (node_Transport){node_bus_open(&node->loop, node->config.bus, network,
-                                                     node->me.name, on_message, node, &why),
-                                       send_stream,
-                                       close_stream,
-                                       send_datagram,
-                                       close_bus,
-                                       free_bus};
+    node->transport = (node_Transport){
+        node_bus_open(&node->loop, node->config.bus, network, node->me.id, on_message, node, &why),
+        send_stream,
+        close_stream,
+        send_datagram,
+        close_bus,
+        free_bus};
     node->listener.transport = &node->transport;
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",

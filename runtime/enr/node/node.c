@@ -208,13 +208,13 @@ static void on_second(uv_timer_t *timer)
     node_Node *node = timer->data;
     bool alone = true;
     for (size_t i = 0; i < node->peers.count; i++) {
-        if (memcmp(node->peers.list[i]->key, node->me.key, NODE_KEY) != 0)
+        if (memcmp(node->peers.list[i]->key, node->me.key.ed25519, NODE_KEY) != 0)
             node_connect_peer(node, node->peers.list[i]);
         alone &= !is_connected(node->peers.list[i]);
     }
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
         node_stream_connect(&node->listener, &node->config.seeds[i]);
-    if (node_peer_with(&node->peers, node->me.key)->revoked && !node->leaving) {
+    if (node_peer_with(&node->peers, node->me.key.ed25519)->revoked && !node->leaving) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
                        "This node's key was revoked; shutting down.");
         uv_stop(&node->loop);
@@ -260,13 +260,13 @@ static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
    Returns the number of names. */
 static uint32_t former_names(const node_Node *node, enr_types_NodeId names[MAX_FORMER_NAMES])
 {
-    const uint8_t *key = node->me.key;
+    const uint8_t *key = node->me.key.ed25519;
     uint32_t count = 0;
     for (size_t i = 0; i < node->peers.count && count < MAX_FORMER_NAMES;) {
         const node_Peer *peer = node->peers.list[i++];
         if (!node_is_successor(peer, key))
             continue;
-        names[count++].value = dol_str(peer->name);
+        names[count++].value = dol_str(peer->id);
         key = peer->key;
         i = 0;
     }
@@ -287,17 +287,18 @@ static bool start_core(node_Node *node)
     size_t count = node->network.count;
     enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
     for (size_t i = 0; i < count; i++) {
-        known[i] = record_of(node, node->peers.list[i]->name); /* founders are first in the list */
+        known[i] = record_of(node, node->peers.list[i]->id); /* founders are first in the list */
         known[i].region.value = node->network.founders[i].region;
     }
     /* A region that is created after the network was founded starts without credits. It receives
        credits only through transfers from other regions. */
-    bool late = node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key);
+    bool late =
+        node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key.ed25519);
     if (late)
-        known[count++] = record_of(node, node->me.name);
+        known[count++] = record_of(node, node->me.id);
     enr_types_NodeId former[MAX_FORMER_NAMES];
     node_options_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
-                                        .record = record_of(node, node->me.name),
+                                        .record = record_of(node, node->me.id),
                                         .known = {known, (uint32_t)count, 0},
                                         .balance = {node->network.balance},
                                         .reserve = {node->network.reserve},
@@ -327,7 +328,7 @@ static bool check_region(node_Node *node)
     uint64_t region = node->config.record.region.value;
     for (size_t i = 0; i < node->network.count; i++) {
         const node_Founder *founder = &node->network.founders[i];
-        if (memcmp(founder->key, node->me.key, NODE_KEY) != 0 || founder->region == region)
+        if (memcmp(founder->key, node->me.key.ed25519, NODE_KEY) != 0 || founder->region == region)
             continue;
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "enr.toml sets node.region to %" PRIu64
@@ -379,7 +380,7 @@ static bool read_files(node_Node *node)
     }
     if (!check_region(node))
         return false;
-    const node_Peer *me = node_peer_with(&node->peers, node->me.key);
+    const node_Peer *me = node_peer_with(&node->peers, node->me.key.ed25519);
     if (!me || !me->revoked)
         return true;
     node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
@@ -421,7 +422,7 @@ static bool sign_own_record(node_Node *node)
                          invited ? admission.data + NODE_KEY : NULL, &address,
                          node_raft_generation(node), node_now(node));
     node_bytes_free(&admission);
-    if (node_peer_with(&node->peers, node->me.key))
+    if (node_peer_with(&node->peers, node->me.key.ed25519))
         return true;
     node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                    "This node is not a member of the network: it is not a founder, and the "
@@ -552,7 +553,7 @@ static void end(node_Node *node)
     free(node->reported);
     node_bytes_free(&node->loopback);
     node_inbox_clear(&node->inbox);
-    sodium_memzero(&node->me, sizeof node->me);
+    node_identity_end(&node->me);
 }
 
 int node_run(const char *config_path, const char *record, const node_Plugin *companion,
@@ -561,7 +562,7 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
     node_Node *node = node_alloc(1, sizeof *node);
     if (logger)
         node->logger = *logger;
-    node->logger.node = node->me.name;
+    node->logger.node = node->me.id;
     node->companion = companion;
     if (record && !(node->record = fopen(record, "wb"))) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",

@@ -35,7 +35,7 @@ typedef struct node_Event {
 
 /* A broadcast from a local client of the node `from`. */
 typedef struct node_Broadcast {
-    char from[NODE_NAME + 1];
+    char from[NODE_ID + 1];
     uint8_t data[NODE_BROADCAST_MAX_BYTES];
     size_t len;
 } node_Broadcast;

@@ -141,13 +141,13 @@ static void store(node_Node *node, const ConsensusReady *work)
 
 static uint64_t own_id(const node_Node *node)
 {
-    return node_member(node->me.key, node->raft->generation);
+    return node_member(node->me.key.ed25519, node->raft->generation);
 }
 
 static uint64_t id_of(void *user, dol_String name)
 {
     const node_Node *node = user;
-    const node_Peer *peer = node_peer_named(&node->peers, name.data, name.len);
+    const node_Peer *peer = node_peer_by_id(&node->peers, name.data, name.len);
     ConsensusStatus status;
     if (!peer)
         return 0;
@@ -167,7 +167,7 @@ static dol_String name_of(void *user, uint64_t id)
 {
     const node_Node *node = user;
     const node_Peer *peer = node_peer_member(&node->peers, id);
-    return dol_str(peer ? peer->name : "unknown");
+    return dol_str(peer ? peer->id : "unknown");
 }
 
 /* Stores the ids of the initial voters and returns their count. Every founder must pass the same
@@ -179,7 +179,7 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
     if (!core_status(node->mesh, &node_status))
         return 0;
     for (uint32_t i = 0; i < node_status.voters.len && i < CONSENSUS_MAX_MEMBERS; i++) {
-        const node_Peer *peer = node_peer_named(&node->peers, node_status.voters.data[i].value.data,
+        const node_Peer *peer = node_peer_by_id(&node->peers, node_status.voters.data[i].value.data,
                                                 node_status.voters.data[i].value.len);
         if (peer)
             ids[count++] = node_member(peer->key, 0);
@@ -205,7 +205,7 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
                       const dol_String *voters, uint32_t count)
 {
     node_Node *node = user;
-    char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_NAME + 1)];
+    char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_ID + 1)];
     if (changed && !leader.len)
         node_log_event(node, LOG_LEVEL_WARN, "raft.leader_lost",
                        "The region has no leader; waiting for an election.");
@@ -289,7 +289,7 @@ static bool join_group(node_Node *node)
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
     core_VoterStart start = {.group = node->config.record.region.value + 1,
                              .id = own_id(node),
-                             .seed = node_load_le(node->me.key, 8),
+                             .seed = node_load_le(node->me.key.ed25519, 8),
                              .log = {raft->found.data, raft->found.len},
                              .founders = founders};
     if (!raft->opened &&
@@ -329,7 +329,7 @@ bool node_raft_transfer_leader(node_Node *node)
         const node_Peer *peer = node_peer_member(&node->peers, status.voters[i]);
         mesh_messages_MemberState member_state;
         if (status.voters[i] != own_id(node) && peer &&
-            core_member_state(node->mesh, dol_str(peer->name), &member_state) &&
+            core_member_state(node->mesh, dol_str(peer->id), &member_state) &&
             member_state == mesh_messages_MemberState_Alive)
             return consensus_transfer_leader(member, status.voters[i]) == CONSENSUS_OK;
     }
@@ -349,7 +349,7 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
         node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",
                        "Rejected an invalid entry from the leader %.8s; trying to elect another "
                        "leader.",
-                       from->name);
+                       from->id);
 }
 
 /* Stops the Raft member. The log is kept, and the node resumes from it if it becomes a voter
@@ -444,7 +444,7 @@ bool node_raft_begin(node_Node *node)
     raft->founding = access(path, F_OK) == 0;
     if (raft->founding && raft->report.state != NODE_LOG_NEW)
         end_founding(node);
-    if (raft->report.member && !node_is_member(node->me.key, raft->report.member) &&
+    if (raft->report.member && !node_is_member(node->me.key.ed25519, raft->report.member) &&
         !quarantine_previous_log(node))
         return false;
     raft->generation = (uint32_t)(raft->report.member & GENERATION_MASK);

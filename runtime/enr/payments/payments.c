@@ -79,7 +79,7 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
     economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
     randombytes_buf(&offer->id.value, sizeof offer->id.value);
     offer->id.value >>= 1; /* the ledger accepts only IDs up to INT64_MAX */
-    offer->node.value = dol_str(node->me.name);
+    offer->node.value = dol_str(node->me.id);
     message.as.Trade.request = add_payment(node, user)->request;
     message.as.Trade.offer = *offer;
     ask_core(node, message.as.Trade.request, message);
@@ -97,11 +97,11 @@ void node_cancel_order(node_Node *node, uint64_t order, void *user)
 static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
     const node_Peer *with =
-        node_peer_named(&node->peers, fill->with.value.data, fill->with.value.len);
+        node_peer_by_id(&node->peers, fill->with.value.data, fill->with.value.len);
     node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
                    "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
                    ".",
-                   with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
+                   with ? with->id : "A node", fill->bought ? "sold" : "bought", fill->quantity,
                    fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
 }
 
@@ -111,18 +111,18 @@ static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
    restarts. */
 static bool commit_new_key(node_Node *node)
 {
-    node_Identity new;
+    node_Identity new = {0};
     bool good = node_find_new_key(&node->config, &new) &&
-                node_decide_change(&node->config, &node->network, &node->me, new.key);
+                node_decide_change(&node->config, &node->network, &node->me, new.key.ed25519);
     if (good) {
         node_log_event(node, LOG_LEVEL_INFO, "key.rotated",
-                       "Rotated the key; the new name of this node is %.8s.", new.name);
-        node_revoke(node, node_peer_with(&node->peers, node->me.key), new.key);
+                       "Rotated the key; the new name of this node is %.8s.", new.id);
+        node_revoke(node, node_peer_with(&node->peers, node->me.key.ed25519), new.key.ed25519);
     } else {
         node_log_event(node, LOG_LEVEL_ERROR, "key.rotation_failed",
                        "Cannot write the new key: %s. Run 'enr rekey' again.", strerror(errno));
     }
-    sodium_memzero(&new, sizeof new);
+    node_identity_end(&new);
     return good;
 }
 
@@ -138,7 +138,7 @@ static bool may_have_credits(const node_Node *node, const char *name)
     for (uint32_t i = 0; i < owned.len; i++) {
         const dol_Map_enr_types_NodeId_enr_core_Credits_entry *entry =
             dol_get(owned, i, sizeof *entry);
-        if (entry->key.value.len == NODE_NAME && !memcmp(entry->key.value.data, name, NODE_NAME))
+        if (entry->key.value.len == NODE_ID && !memcmp(entry->key.value.data, name, NODE_ID))
             return entry->value.amount > 0;
     }
     return !owned.len;
@@ -146,14 +146,14 @@ static bool may_have_credits(const node_Node *node, const char *name)
 
 const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
 {
-    node_Identity new;
+    node_Identity new = {0};
     bool found =
         credits ? node_make_new_key(&node->config, &new) : node_find_new_key(&node->config, &new);
     sodium_memzero(new.secret, sizeof new.secret);
     if (!found)
         return credits ? "cannot write the new key; check the data directory"
                        : "no earlier attempt has created a new key; pass the credits to transfer";
-    if (!credits && !may_have_credits(node, new.name))
+    if (!credits && !may_have_credits(node, new.id))
         return "the new key has no credits yet; pass the credits to transfer";
     node_Payment *last = add_payment(node, user);
     last->last = true;
@@ -163,7 +163,7 @@ const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
             (economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Paid});
         return NULL;
     }
-    enr_accounts_Payment payment = {.to = {dol_str(new.name)}, .amount = {credits}};
+    enr_accounts_Payment payment = {.to = {dol_str(new.id)}, .amount = {credits}};
     economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_PayOut};
     message.as.PayOut.request = last->request;
     message.as.PayOut.payments.data = &payment;
@@ -195,7 +195,7 @@ void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_Pay
 /* Wire format, with little-endian integers and sizes in bytes:
      request:  request ID (8), amount (8), name of the seller
      response: request ID (8), 1 if the node buys from the seller (1), surcharge (8), tax (8) */
-enum { PRICE_REQUEST_BYTES = 16 + NODE_NAME, PRICE_RESPONSE_BYTES = 8 + 1 + 16 };
+enum { PRICE_REQUEST_BYTES = 16 + NODE_ID, PRICE_RESPONSE_BYTES = 8 + 1 + 16 };
 
 void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,
                 void *user)
@@ -207,7 +207,7 @@ void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint
     pending->until = node_now(node) + QUOTE_TIMEOUT_MS;
     node_store_le(request, pending->request, 8);
     node_store_le(request + 8, amount, 8);
-    memcpy(request + 16, seller->name, NODE_NAME);
+    memcpy(request + 16, seller->id, NODE_ID);
     node_send_stream(node, buyer, NODE_PRICE, request, sizeof request);
 }
 
@@ -218,7 +218,7 @@ void node_on_price_request(node_Node *node, node_Peer *from, const uint8_t *data
     if (len != PRICE_REQUEST_BYTES)
         return;
     memcpy(response, data, 8);
-    if (core_quote(node->mesh, (dol_String){(const char *)data + 16, NODE_NAME},
+    if (core_quote(node->mesh, (dol_String){(const char *)data + 16, NODE_ID},
                    node_load_le(data + 8, 8), &quote) &&
         quote.some) {
         response[8] = 1;

@@ -16,7 +16,7 @@
 
 typedef struct Observed {
     unsigned alive, events;
-    char other[ENR_NAME_BYTES];
+    char other[ENR_ID_BYTES];
     const char *me;
 } Observed;
 
@@ -50,8 +50,8 @@ static void expect(const char *name, int ok)
 #define NAME "0123456789abcdef0123456789abcdef"
 #define EVENT(number) "{\"number\": " number ", \"at\": 7, \"text\": \"[\\\"\"}"
 #define STATUS(now, up, events)                                                         \
-    "{\"name\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"      \
-    "  {\"name\": \"" NAME "\", \"address\": \"[::1]:7\", \"state\": \"Alive\"}],\n"    \
+    "{\"id\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"        \
+    "  {\"id\": \"" NAME "\", \"address\": \"[::1]:7\", \"state\": \"Alive\"}],\n"      \
     "\"gateway\": {\"providers\": [{\"name\": \"node\", \"presence\": \"events\"}]},\n" \
     "\"node\": {\"events\": []},\n\"events\": [" events "],\n"                          \
     "\"broadcasts\": [\n  {\"number\": 1, \"from\": \"" NAME "\", \"data\": \"6100622263\"}]}\n"
@@ -125,7 +125,7 @@ static void test_fake_node(void)
 
 int main(int argc, char **argv)
 {
-    char signature[ENR_SIGNATURE_BYTES], me[ENR_NAME_BYTES];
+    char signature[ENR_SIGNATURE_BYTES], me[ENR_ID_BYTES];
     uint64_t price = 0, reservation = 0, cost = 0;
     double entropy = -1;
     enr_Client *client = argc == 3 ? enr_client_new((uint16_t)atoi(argv[1]), argv[2]) : NULL;

@@ -78,8 +78,8 @@ def fails(http_status, code, text, *request, **options):
 spec = json.loads(until(lambda: send("GET", "/v1/openapi.json")[1]))
 token = open(glob.glob(f"{scratch}/enr-up-*/node1/api.token")[0]).read()
 until(lambda: sum(peer["connected"] for peer in status()["peers"]) == 3)
-me = status()["name"]
-other, third = (peer["name"] for peer in status()["peers"] if peer["name"] != me)
+me = status()["id"]
+other, third = (peer["id"] for peer in status()["peers"] if peer["id"] != me)
 until(lambda: post(f"/v1/pay?to={other[:8]}&amount=5").get("status") == "paid")
 
 held = expect("reserve", post(f"/v1/reserve?to={other}&amount=7"), status="reserved")

@@ -57,7 +57,7 @@ static ledger_messages_LedgerRequest forged(dol_Context *ctx, uint64_t number,
                                             enr_accounts_Payment *payment,
                                             uint8_t proof[CORE_PROOF_BYTES])
 {
-    enr_types_NodeId victim = {dol_str(members[VICTIM].me.name)};
+    enr_types_NodeId victim = {dol_str(members[VICTIM].me.id)};
     ledger_messages_LedgerRequest order = {.by = victim,
                                            .number = number,
                                            .authority = {.tag = enr_commands_Authority_Owner},
@@ -78,7 +78,7 @@ static void lie(dol_Context *ctx, void *data)
     ledger_messages_LedgerRequest orders[20], old;
     uint8_t proof[CORE_PROOF_BYTES];
     uint32_t count = 0;
-    enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.name)}, {100}};
+    enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.id)}, {100}};
     dol_unpack(ctx, &ledger_messages_Batch_type, lie->entry, &batch);
     assert_true(batch.requests.len < 10);
     for (uint32_t i = 0; i < batch.requests.len; i++) {
@@ -105,10 +105,10 @@ static void abuse_leadership(dol_Context *ctx, void *data)
 {
     Lie *lie = data;
     ledger_messages_Batch batch;
-    ledger_messages_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.name)},
+    ledger_messages_LedgerRequest abuse = {.by = {dol_str(members[THIEF].me.id)},
                                            .authority = {.tag = enr_commands_Authority_Septal},
                                            .command = {.tag = enr_commands_LedgerCommand_Isolate}};
-    abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.name);
+    abuse.command.as.Isolate.value = dol_str(members[VICTIM].me.id);
     dol_unpack(ctx, &ledger_messages_Batch_type, lie->entry, &batch);
     if (habit == INVENT) { /* the leader attests the transfer itself */
         static uint8_t proof[CORE_PROOF_BYTES];
@@ -158,7 +158,7 @@ static void write_members(const char *directory)
         snprintf(address, sizeof address, "127.0.0.1:%u", port + 2 * i);
         snprintf(http, sizeof http, "127.0.0.1:%u", port + 2 * i + 1);
         assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
-        memcpy(founders[i].key, one->me.key, NODE_KEY);
+        memcpy(founders[i].key, one->me.key.ed25519, NODE_KEY);
         node_read_address(address, &founders[i].address);
         node_read_address(http, &one->http);
     }
@@ -226,7 +226,7 @@ static bool will_answer(const Member *member, const char *method, const char *pa
 static void expect_credits(const Member *owner, unsigned credits)
 {
     char text[100];
-    snprintf(text, sizeof text, "\"%s\":{\"amount\":%u}", owner->me.name, credits);
+    snprintf(text, sizeof text, "\"%s\":{\"amount\":%u}", owner->me.id, credits);
     for (int i = 0; i < NODES; i++)
         assert_true(will_answer(&members[i], "GET", "/v1/status", "", text));
 }
@@ -258,7 +258,7 @@ static void test_forged_orders(void **state)
     (void)state;
     habit = FORGE;
     begin(directory);
-    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
+    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.id, PRICE);
     for (int i = 0; i < PAYMENTS; i++)
         assert_true(answers(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
     /* The tax is 2 %. */
@@ -297,7 +297,7 @@ static void expect_objection(void)
     int orders = 0;
     bool noticed = false;
     begin(directory);
-    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.name, PRICE);
+    snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.id, PRICE);
     assert_true(will_answer(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
     for (int i = 0; i < NODES; i++)
         noticed |= answers(&members[i], "GET", "/v1/status", "", "Rejected an invalid entry");

@@ -49,7 +49,7 @@ names = []
 while len(names) < 2:
     names = list(ask("GET", "/v1/status")["node"]["balances"])
     time.sleep(0.2)
-payee = next(name for name in names if name != ask("GET", "/v1/status")["name"])
+payee = next(name for name in names if name != ask("GET", "/v1/status")["id"])
 body = f"{payee} 1\n" * PAYMENTS
 written = largest = 0
 for i in range(BATCHES):

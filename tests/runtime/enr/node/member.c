@@ -79,10 +79,10 @@ static void make_place(Place *place, unsigned port)
     snprintf(address, sizeof address, "127.0.0.1:%u", port);
     snprintf(http, sizeof http, "127.0.0.1:%u", port + 1);
     assert_true(node_write_directory(place->directory, address, http, 0, &place->us));
-    crypto_sign_keypair(place->them.key, place->them.secret);
-    node_name(place->them.key, place->them.name);
-    memcpy(place->founders[0].key, place->us.key, NODE_KEY);
-    memcpy(place->founders[1].key, place->them.key, NODE_KEY);
+    crypto_sign_keypair(place->them.key.ed25519, place->them.secret);
+    node_id_of(place->them.key.ed25519, place->them.id);
+    memcpy(place->founders[0].key, place->us.key.ed25519, NODE_KEY);
+    memcpy(place->founders[1].key, place->them.key.ed25519, NODE_KEY);
     node_read_address(address, &place->founders[0].address);
     node_read_address("127.0.0.1:1", &place->founders[1].address);
     node_Network network = {.balance = 5, .founders = place->founders, .count = 2};
@@ -134,7 +134,7 @@ static void test_failed_payment(void **state)
     (void)state;
     make_place(&place, 1000);
     enr_types_NodeRecord record = place.config.record;
-    record.id.value = dol_str(place.us.name);
+    record.id.value = dol_str(place.us.id);
     const node_options_NodeOptions genesis = {.record = record,
                                               .known = {&record, 1, 0},
                                               .balance = {5},
@@ -205,7 +205,8 @@ static void on_second(uv_timer_t *timer)
     } else if (intruder->welcome >= STREAMS && !intruder->revoked) {
         const Place *place = intruder->place;
         intruder->revoked = true;
-        node_sign_revocation(&place->them, &place->network, place->them.key, NULL, message + 1);
+        node_sign_revocation(&place->them, &place->network, place->them.key.ed25519, NULL,
+                             message + 1);
         node_stream_send(listener->streams, message, sizeof message);
     } else if (listener->streams && intruder->revoked) {
         node_stream_send(listener->streams, clock, sizeof clock);
@@ -259,23 +260,23 @@ static void test_new_key(void **state)
     assert_false(node_find_new_key(&place.config, &new));
     assert_true(node_make_new_key(&place.config, &new));
     assert_true(node_make_new_key(&place.config, &found)); /* a retry reuses the key */
-    assert_string_equal(found.name, new.name);
+    assert_string_equal(found.id, new.id);
     /* The rotation is not committed yet, so the old key is still in use. */
     assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.name, place.us.name);
-    assert_true(node_decide_change(&place.config, &place.network, &place.us, new.key));
+    assert_string_equal(found.id, place.us.id);
+    assert_true(node_decide_change(&place.config, &place.network, &place.us, new.key.ed25519));
     assert_true(node_read_file(change, 1000, &kept));
     /* Simulate a crash after the old key was renamed. */
     assert_int_equal(rename(name, old), 0);
     assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.name, new.name);
+    assert_string_equal(found.id, new.id);
     assert_int_not_equal(access(change, F_OK), 0);
     /* Simulate a crash before KEY.change was removed. The rotation must not run again. */
     assert_true(node_write_file(change, kept.data, kept.len, 0600));
     assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.name, new.name);
+    assert_string_equal(found.id, new.id);
     assert_true(node_read_key(old, &found));
-    assert_string_equal(found.name, place.us.name);
+    assert_string_equal(found.id, place.us.id);
     /* Peers accept the new key and reject the old key. */
     node_Peers peers;
     struct sockaddr_in6 address = place.founders[0].address;
@@ -288,7 +289,7 @@ static void test_new_key(void **state)
     snprintf(name, sizeof name, "%s/admission", place.directory);
     assert_true(node_read_file(name, 1000, &admission));
     node_sign_own_record(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
-    assert_non_null(node_peer_with(&peers, new.key));
+    assert_non_null(node_peer_with(&peers, new.key.ed25519));
     node_peers_end(&peers);
     node_bytes_free(&kept);
     node_bytes_free(&admission);

@@ -253,8 +253,8 @@ typedef struct Pair {
 
 static void draw(node_Identity *identity)
 {
-    crypto_sign_keypair(identity->key, identity->secret);
-    node_name(identity->key, identity->name);
+    crypto_sign_keypair(identity->key.ed25519, identity->secret);
+    node_id_of(identity->key.ed25519, identity->id);
 }
 
 static void make_pair(Pair *pair)
@@ -264,8 +264,8 @@ static void make_pair(Pair *pair)
     draw(&pair->us);
     draw(&pair->them);
     draw(&pair->outsider);
-    memcpy(pair->founders[0].key, pair->us.key, NODE_KEY);
-    memcpy(pair->founders[1].key, pair->them.key, NODE_KEY);
+    memcpy(pair->founders[0].key, pair->us.key.ed25519, NODE_KEY);
+    memcpy(pair->founders[1].key, pair->them.key.ed25519, NODE_KEY);
     node_read_address("10.0.0.1:7946", &pair->founders[0].address);
     node_read_address("[::1]:7946", &pair->founders[1].address);
     node_Network network = {.balance = 5, .founders = pair->founders, .count = 2};
@@ -285,8 +285,8 @@ static void end_pair(Pair *pair)
 /* Writes a frame with a valid header, and returns its length. */
 static size_t frame_between(const char *from, const char *to, char frame[200])
 {
-    return (size_t)snprintf(frame, 200, "%c%s%c%s, and then the message", NODE_NAME, from,
-                            NODE_NAME, to);
+    return (size_t)snprintf(frame, 200, "%c%s%c%s, and then the message", NODE_ID, from, NODE_ID,
+                            to);
 }
 
 static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, size_t len)
@@ -393,7 +393,7 @@ static void test_hostile_datagrams(void **state)
     struct timespec begin, end;
     (void)state;
     make_pair(&pair);
-    size_t frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    size_t frame_len = frame_between(pair.them.id, pair.us.id, frame);
     size_t len = node_datagram_sign(&pair.them, &pair.network, 1000, frame, frame_len, datagram);
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &begin);
     for (uint64_t i = 0; i < hostile; i++) {
@@ -424,25 +424,25 @@ static void test_forged_datagrams(void **state)
     (void)state;
     make_pair(&pair);
     /* The signer does not belong to the network. */
-    size_t frame_len = frame_between(pair.outsider.name, pair.us.name, frame);
+    size_t frame_len = frame_between(pair.outsider.id, pair.us.id, frame);
     size_t len = node_datagram_sign(&pair.outsider, &pair.network, 1, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The frame names another sender and another receiver. */
-    frame_len = frame_between(pair.us.name, pair.us.name, frame);
+    frame_len = frame_between(pair.us.id, pair.us.id, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 1, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
-    frame_len = frame_between(pair.them.name, pair.outsider.name, frame);
+    frame_len = frame_between(pair.them.id, pair.outsider.id, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 2, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
     /* The datagram has another wire format. */
-    frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    frame_len = frame_between(pair.them.id, pair.us.id, frame);
     len = node_datagram_sign(&pair.them, &pair.network, 3, frame, frame_len, datagram);
     datagram[3]--;
     assert_int_equal(open_one(&pair, datagram, len), NODE_VERSION_MISMATCH);
     /* The datagram comes from another network with the same nodes. */
     node_Network other = pair.network;
     other.id[0] ^= 1;
-    frame_len = frame_between(pair.them.name, pair.us.name, frame);
+    frame_len = frame_between(pair.them.id, pair.us.id, frame);
     len = node_datagram_sign(&pair.them, &other, 3, frame, frame_len, datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_BAD_SIGNATURE);
     end_pair(&pair);
@@ -475,13 +475,13 @@ static void test_records(void **state)
     node_read_address("10.0.0.9:7000", &address);
     /* The outsider is not a founder, so admitting itself has no effect. */
     node_peers_begin(&theirs, &pair.network, &pair.outsider);
-    node_admit(&pair.outsider, &pair.network, pair.outsider.key, admission);
-    node_sign_own_record(&theirs, pair.outsider.key, admission, &address, 3, 50);
-    assert_null(node_peer_with(&theirs, pair.outsider.key));
+    node_admit(&pair.outsider, &pair.network, pair.outsider.key.ed25519, admission);
+    node_sign_own_record(&theirs, pair.outsider.key.ed25519, admission, &address, 3, 50);
+    assert_null(node_peer_with(&theirs, pair.outsider.key.ed25519));
     /* A member admits it. */
-    node_admit(&pair.them, &pair.network, pair.outsider.key, admission);
-    node_sign_own_record(&theirs, pair.them.key, admission, &address, 3, 50);
-    const node_Peer *peer = node_peer_with(&theirs, pair.outsider.key);
+    node_admit(&pair.them, &pair.network, pair.outsider.key.ed25519, admission);
+    node_sign_own_record(&theirs, pair.them.key.ed25519, admission, &address, 3, 50);
+    const node_Peer *peer = node_peer_with(&theirs, pair.outsider.key.ed25519);
     assert_non_null(peer);
     memcpy(record, peer->record, sizeof record);
     for (size_t byte = 0; byte < sizeof record; byte++) {
@@ -504,10 +504,10 @@ static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, cons
     uint8_t admission[NODE_SIGNATURE];
     node_read_address("10.0.0.9:7000", &address);
     node_peers_begin(&theirs, &pair->network, who);
-    node_admit(by, &pair->network, who->key, admission);
-    node_sign_own_record(&theirs, by->key, admission, &address, 3, now);
+    node_admit(by, &pair->network, who->key.ed25519, admission);
+    node_sign_own_record(&theirs, by->key.ed25519, admission, &address, 3, now);
     node_UpdateResult updated =
-        node_peers_update(&pair->peers, node_peer_with(&theirs, who->key)->record);
+        node_peers_update(&pair->peers, node_peer_with(&theirs, who->key.ed25519)->record);
     node_peers_end(&theirs);
     return updated;
 }
@@ -522,17 +522,18 @@ static void test_revocations(void **state)
     make_pair(&pair);
     draw(&new);
     draw(&other);
-    const node_Peer *them = node_peer_with(&pair.peers, pair.them.key);
+    const node_Peer *them = node_peer_with(&pair.peers, pair.them.key.ed25519);
     /* The outsider was admitted by `them`, so `us` cannot revoke it. */
     assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 50), NODE_UPDATED);
-    node_sign_revocation(&pair.us, &pair.network, pair.outsider.key, NULL, revocation);
+    node_sign_revocation(&pair.us, &pair.network, pair.outsider.key.ed25519, NULL, revocation);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_FORGED);
-    node_sign_revocation(&pair.them, &pair.network, pair.outsider.key, NULL, revocation);
+    node_sign_revocation(&pair.them, &pair.network, pair.outsider.key.ed25519, NULL, revocation);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_OLD);
     assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 60), NODE_OLD);
     /* A founder revokes itself, and names its new key. */
-    node_sign_revocation(&pair.them, &pair.network, pair.them.key, new.key, revocation);
+    node_sign_revocation(&pair.them, &pair.network, pair.them.key.ed25519, new.key.ed25519,
+                         revocation);
     for (size_t byte = 0; byte < sizeof revocation; byte++) {
         revocation[byte] ^= 0x10;
         assert_int_not_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
@@ -542,7 +543,7 @@ static void test_revocations(void **state)
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_true(them->revoked);
     size_t len = node_datagram_sign(&pair.them, &pair.network, 9, frame,
-                                    frame_between(pair.them.name, pair.us.name, frame), datagram);
+                                    frame_between(pair.them.id, pair.us.id, frame), datagram);
     assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The old key can admit nobody but the new one. */
     assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);

@@ -68,7 +68,7 @@ def expect(name, true, seconds=60):
 nodes = [start(i) for i in range(NODES)]
 try:
     expect("each region has a leader", lambda: ledger(NORTH) and ledger(SOUTH))
-    names = [ask(i, "GET", "/v1/status")["name"] for i in range(NODES)]
+    names = [ask(i, "GET", "/v1/status")["id"] for i in range(NODES)]
     expect("each region has its own ledger",
            lambda: ledger(NORTH)["region"] == 0 and ledger(SOUTH)["region"] == 1)
     paid = sum(pay(0, 4) == "paid" for _ in range(PAYMENTS))
@@ -109,7 +109,7 @@ try:
     nodes.append(start(6))
     expect("a new region has a leader", lambda: ledger(EAST) and ledger(EAST)["region"] == 2)
     expect("it begins without credits", lambda: ledger(EAST)["credits"]["amount"] == 0)
-    names.append(ask(6, "GET", "/v1/status")["name"])
+    names.append(ask(6, "GET", "/v1/status")["id"])
     expect("its node can be paid by others", lambda: pay(0, 6) == "paid")
     expect("it has the credits", lambda: ledger(EAST)["balances"].get(names[6], {}).get("amount", 0) >= PRICE)
     expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("status") == "paid")

@@ -56,7 +56,7 @@ def balances(i):
 
 nodes = [start(i) for i in range(3)]
 try:
-    names = [until(lambda i=i: ask(i, "GET", "/v1/status").get("name")) for i in range(3)]
+    names = [until(lambda i=i: ask(i, "GET", "/v1/status").get("id")) for i in range(3)]
     expected, spent, doubtful = [100000] * 3, [0] * 3, 0
     for number in range(1, ROUNDS + 1):
         chief = until(leader)
