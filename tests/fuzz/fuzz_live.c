@@ -69,7 +69,7 @@ static void found_network(Live *live)
     node_read_address(address, &live->address);
     node_read_address(http, &live->http);
     node_Founder founder = {.address = live->address};
-    memcpy(founder.key, live->host.key.ed25519, NODE_KEY);
+    founder.key = live->host.key;
     node_Network network = {.balance = 1000000, .founders = &founder, .count = 1};
     expect(node_write_founding(live->directory, &network, true), "the network");
     FILE *config = fopen(live->config, "a");
@@ -90,7 +90,7 @@ static void invite_guest(Live *live)
                node_read_network((char *)text.data, &network, &line),
            path);
     crypto_sign_keypair(live->guest.key.ed25519, live->guest.secret);
-    node_id_of(live->guest.key.ed25519, live->guest.id);
+    node_id_of(&live->guest.key, live->guest.id);
     admission = (node_Bytes){0};
     node_bytes_append(&admission, (uint8_t[NODE_SIGNATURE]){0}, NODE_SIGNATURE);
     node_admit(&live->host, &network, live->guest.key.ed25519, admission.data);

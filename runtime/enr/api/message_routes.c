@@ -35,7 +35,7 @@ static void post_verify(http_Request *request, void *user)
         return;
     }
     node_api_VerifyResponse response = {
-        node_signed(peer->key, signature_domain, body->data, body->len, signature)};
+        node_signed(peer->key.ed25519, signature_domain, body->data, body->len, signature)};
     http_respond_json(request, 200, &node_api_VerifyResponse_type, &response);
 }
 

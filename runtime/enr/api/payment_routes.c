@@ -111,7 +111,7 @@ void api_abandon_deferred(node_Api *api)
 
 static bool is_self(const node_Api *api, const node_Peer *peer)
 {
-    return !memcmp(peer->key, api->node->me.key.ed25519, NODE_KEY);
+    return !memcmp(peer->key.ed25519, api->node->me.key.ed25519, NODE_KEY);
 }
 
 static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)

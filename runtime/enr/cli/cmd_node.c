@@ -238,7 +238,7 @@ int cmd_init(int argc, char **argv)
         !node_write_directory(setup.directory, setup.address, setup.http, setup.region, &me))
         return ENR_EXIT_ERROR;
     founder.region = setup.region;
-    memcpy(founder.key, me.key.ed25519, NODE_KEY);
+    founder.key = me.key;
     node_read_address(setup.address, &founder.address);
     node_Network network = {
         .balance = setup.balance, .reserve = setup.balance, .founders = &founder, .count = 1};

@@ -92,7 +92,7 @@ bool up_write_nodes(up_Network *up)
         if (!node_write_directory(node->directory, address, http, founders[i].region, &me))
             return false;
         memcpy(node->id, me.id, sizeof node->id);
-        memcpy(founders[i].key, me.key.ed25519, NODE_KEY);
+        founders[i].key = me.key;
         node_read_address(address, &founders[i].address);
         node_read_address(http, &node->http);
     }

@@ -10,10 +10,10 @@
 
 enum { SEED_DIGITS = 2 * NODE_SEED };
 
-void node_id_of(const uint8_t key[NODE_KEY], char id[NODE_ID + 1])
+void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1])
 {
     uint8_t hash[NODE_ID / 2];
-    crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
+    crypto_generichash(hash, sizeof hash, key->ed25519, NODE_KEY, NULL, 0);
     sodium_bin2hex(id, NODE_ID + 1, hash, sizeof hash);
 }
 
@@ -45,7 +45,7 @@ void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
     }
     derive(seed, "enr: SLH-DSA-SHA2-128s", identity->slhdsa_seed, sizeof identity->slhdsa_seed);
     crypto_slhdsa_public(identity->slhdsa_seed, identity->key.slhdsa);
-    node_id_of(identity->key.ed25519, identity->id);
+    node_id_of(&identity->key, identity->id);
 }
 
 void node_identity_end(node_Identity *identity)

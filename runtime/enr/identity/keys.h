@@ -31,7 +31,7 @@ typedef struct node_Identity {
 void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED]);
 void node_identity_end(node_Identity *identity); /* erases the secrets; accepts all zeros */
 
-void node_id_of(const uint8_t key[NODE_KEY], char id[NODE_ID + 1]);
+void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1]);
 
 /* Generates a key and writes it to a new file with mode 0600. On failure, returns false and sets
    errno. An existing file is never overwritten (EEXIST). */

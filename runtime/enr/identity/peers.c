@@ -10,7 +10,7 @@
 /* Field offsets in a peer record. */
 enum {
     KEY = 0,
-    BY = KEY + NODE_KEY,
+    BY = KEY + sizeof(node_PublicKey),
     ADMISSION = BY + NODE_KEY,
     ADDRESS = ADMISSION + NODE_SIGNATURE,
     PORT = ADDRESS + 16,
@@ -78,7 +78,7 @@ static void compute_network_id(node_Network *network)
 
 void node_write_network(const node_Network *network, node_Bytes *text)
 {
-    char line[200];
+    char line[3000];
     uint64_t region = network->count ? network->founders->region : 0;
     int n =
         snprintf(line, sizeof line,
@@ -86,13 +86,14 @@ void node_write_network(const node_Network *network, node_Bytes *text)
                  region, network->balance, network->reserve);
     node_bytes_append(text, line, (size_t)n);
     for (size_t i = 0; i < network->count; i++) {
-        char key[2 * NODE_KEY + 1], address[80];
+        char key[2 * sizeof(node_PublicKey) + 1], address[80];
         if (network->founders[i].region != region) {
             region = network->founders[i].region;
             n = snprintf(line, sizeof line, "region %" PRIu64 "\n", region);
             node_bytes_append(text, line, (size_t)n);
         }
-        sodium_bin2hex(key, sizeof key, network->founders[i].key, NODE_KEY);
+        sodium_bin2hex(key, sizeof key, (const uint8_t *)&network->founders[i].key,
+                       sizeof(node_PublicKey));
         node_show_address(&network->founders[i].address, address, sizeof address);
         n = snprintf(line, sizeof line, "founder %s %s\n", key, address);
         node_bytes_append(text, line, (size_t)n);
@@ -101,10 +102,10 @@ void node_write_network(const node_Network *network, node_Bytes *text)
 
 static bool read_founder(const char *line, uint64_t region, node_Network *network)
 {
-    char key[2 * NODE_KEY + 1], address[80];
+    char key[2 * sizeof(node_PublicKey) + 1], address[80];
     node_Founder founder = {.region = region};
-    if (sscanf(line, "founder %64s %79s", key, address) != 2 ||
-        !node_from_hex(key, strlen(key), founder.key, NODE_KEY) ||
+    if (sscanf(line, "founder %2752s %79s", key, address) != 2 ||
+        !node_from_hex(key, strlen(key), (uint8_t *)&founder.key, sizeof founder.key) ||
         !node_read_address(address, &founder.address) || network->count == NODE_MAX_PEERS)
         return false;
     network->founders[network->count++] = founder;
@@ -127,7 +128,7 @@ bool node_read_network(const char *text, node_Network *network, unsigned *line)
     network->founders = node_alloc(NODE_MAX_PEERS, sizeof *network->founders);
     *line = 0;
     while (*text) {
-        char now[200];
+        char now[3000];
         size_t len = strcspn(text, "\n");
         snprintf(now, sizeof now, "%.*s", (int)len, text);
         text += len + (text[len] == '\n');
@@ -148,7 +149,7 @@ bool node_read_network(const char *text, node_Network *network, unsigned *line)
 node_Peer *node_peer_with(const node_Peers *peers, const uint8_t key[NODE_KEY])
 {
     for (size_t i = 0; i < peers->count; i++)
-        if (!memcmp(peers->list[i]->key, key, NODE_KEY))
+        if (!memcmp(peers->list[i]->key.ed25519, key, NODE_KEY))
             return peers->list[i];
     return NULL;
 }
@@ -161,33 +162,61 @@ node_Peer *node_peer_by_id(const node_Peers *peers, const char *name, size_t len
     return NULL;
 }
 
-uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation)
+node_Peer *node_peer_by_key(const node_Peers *peers, const node_PublicKey *key)
+{
+    node_Peer *peer = node_peer_by_mldsa(peers, key->mldsa);
+    return peer && !memcmp(&peer->key, key, sizeof *key) ? peer : NULL;
+}
+
+node_Peer *node_peer_by_mldsa(const node_Peers *peers, const uint8_t key[CRYPTO_MLDSA_KEY])
+{
+    for (size_t i = 0; i < peers->count; i++)
+        if (!memcmp(peers->list[i]->key.mldsa, key, CRYPTO_MLDSA_KEY))
+            return peers->list[i];
+    return NULL;
+}
+
+node_Peer *node_self(const node_Peers *peers)
+{
+    return node_peer_by_id(peers, peers->me->id, NODE_ID);
+}
+
+bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, const uint8_t *data,
+                      size_t len, const uint8_t signature[NODE_SIGNATURE])
+{
+    (void)any_key;
+    return node_signed(peer->key.ed25519, purpose, data, len, signature);
+}
+
+uint64_t node_member(const char *id, uint32_t generation)
 {
     uint8_t hash[NODE_ID / 2];
-    crypto_generichash(hash, sizeof hash, key, NODE_KEY, NULL, 0);
+    node_from_hex(id, NODE_ID, hash, sizeof hash);
     return (node_load_le(hash, 8) | 1u << GENERATION_BITS) >> GENERATION_BITS << GENERATION_BITS |
            generation;
 }
 
-bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member)
+bool node_is_member(const char *id, uint64_t member)
 {
-    return node_member(key, 0) >> GENERATION_BITS == member >> GENERATION_BITS;
+    return node_member(id, 0) >> GENERATION_BITS == member >> GENERATION_BITS;
 }
 
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member)
 {
     for (size_t i = 0; i < peers->count; i++)
-        if (node_is_member(peers->list[i]->key, member))
+        if (node_is_member(peers->list[i]->id, member))
             return peers->list[i];
     return NULL;
 }
 
-static node_Peer *add_peer(node_Peers *peers, const uint8_t key[NODE_KEY])
+static node_Peer *add_peer(node_Peers *peers, const node_PublicKey *key)
 {
     assert(peers->count < NODE_MAX_PEERS);
     node_Peer *peer = node_alloc(1, sizeof *peer);
-    memcpy(peer->key, key, NODE_KEY);
+    peer->key = *key;
     node_id_of(key, peer->id);
+    memcpy(peer->name, peer->id, 8);
+    peer->rights = NODE_RIGHT_ADMIN | NODE_RIGHT_INVITE | NODE_RIGHT_VOTE;
     return peers->list[peers->count++] = peer;
 }
 
@@ -196,7 +225,7 @@ void node_peers_begin(node_Peers *peers, const node_Network *network, const node
     *peers = (node_Peers){.network = network, .me = me};
     peers->list = node_alloc(NODE_MAX_PEERS, sizeof *peers->list);
     for (size_t i = 0; i < network->count; i++)
-        add_peer(peers, network->founders[i].key)->address = network->founders[i].address;
+        add_peer(peers, &network->founders[i].key)->address = network->founders[i].address;
 }
 
 void node_peers_end(node_Peers *peers)
@@ -212,7 +241,7 @@ void node_peers_end(node_Peers *peers)
 bool node_is_founder(const node_Network *network, const uint8_t key[NODE_KEY])
 {
     for (size_t i = 0; i < network->count; i++)
-        if (!memcmp(network->founders[i].key, key, NODE_KEY))
+        if (!memcmp(network->founders[i].key.ed25519, key, NODE_KEY))
             return true;
     return false;
 }
@@ -240,7 +269,7 @@ void node_sign_own_record(node_Peers *peers, const uint8_t *by, const uint8_t *a
 {
     uint8_t record[NODE_RECORD] = {0}, text[NODE_NETWORK + NODE_RECORD];
     const node_Identity *me = peers->me;
-    memcpy(record + KEY, me->key.ed25519, NODE_KEY);
+    memcpy(record + KEY, &me->key, sizeof me->key);
     memcpy(record + BY, by ? by : me->key.ed25519, NODE_KEY);
     if (admission)
         memcpy(record + ADMISSION, admission, NODE_SIGNATURE);
@@ -280,8 +309,7 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
              generation = node_load_le(record + GENERATION, 4);
     if (peer && (stamp <= peer->stamp || peer->revoked))
         return NODE_OLD;
-    if (generation >> GENERATION_BITS ||
-        (!peer && (peers->count == NODE_MAX_PEERS || node_peer_member(peers, node_member(key, 0)))))
+    if (generation >> GENERATION_BITS || (!peer && (peers->count == NODE_MAX_PEERS)))
         return NODE_FORGED;
     /* Verify a peer's admission signature only when it is first seen. The peer thus remains a
        member even if the node that admitted it is revoked later. */
@@ -291,7 +319,7 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
                      with_network_id(peers->network, record, SIGNATURE, text), record + SIGNATURE))
         return NODE_FORGED;
     if (!peer)
-        peer = add_peer(peers, key);
+        peer = add_peer(peers, (const node_PublicKey *)key);
     memcpy(peer->record, record, NODE_RECORD);
     peer->stamp = stamp;
     peer->generation = (uint32_t)generation;
@@ -305,7 +333,7 @@ node_UpdateResult node_peers_update(node_Peers *peers, const uint8_t record[NODE
 
 bool node_may_revoke(const node_Peer *peer, const uint8_t by[NODE_KEY])
 {
-    return !memcmp(peer->key, by, NODE_KEY) ||
+    return !memcmp(peer->key.ed25519, by, NODE_KEY) ||
            (peer->stamp && !memcmp(peer->record + BY, by, NODE_KEY));
 }
 

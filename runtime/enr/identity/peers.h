@@ -11,14 +11,19 @@
 #include <netinet/in.h>
 
 enum {
-    NODE_RECORD = 2 * NODE_KEY + NODE_SIGNATURE + 16 + 2 + 4 + 8 + NODE_SIGNATURE,
+    NODE_RECORD =
+        sizeof(node_PublicKey) + NODE_KEY + NODE_SIGNATURE + 16 + 2 + 4 + 8 + NODE_SIGNATURE,
     NODE_REVOCATION = 3 * NODE_KEY + NODE_SIGNATURE,
     NODE_MAX_PEERS = 1000,
+    NODE_MAX_KNOWN = 4096, /* maximum number of members and former members */
+    NODE_NAME_MAX = 63,
     NODE_NETWORK = 16 /* size of a network id in bytes */
 };
 
+enum { NODE_RIGHT_ADMIN = 1, NODE_RIGHT_INVITE = 2, NODE_RIGHT_VOTE = 4 };
+
 typedef struct node_Founder {
-    uint8_t key[NODE_KEY];
+    node_PublicKey key;
     struct sockaddr_in6 address;
     uint64_t region;
 } node_Founder;
@@ -33,8 +38,11 @@ typedef struct node_Network {
 } node_Network;
 
 typedef struct node_Peer {
-    uint8_t key[NODE_KEY];
     char id[NODE_ID + 1];
+    char name[NODE_NAME_MAX + 1];
+    node_PublicKey key; /* the current key */
+    unsigned rights;    /* a set of NODE_RIGHT_ flags */
+    uint64_t region;
     uint8_t record[NODE_RECORD]; /* the signed record, in wire format */
     struct sockaddr_in6 address; /* the port is 0 if the address is unknown */
     uint32_t generation;         /* generation of its Raft log: see node_member */
@@ -73,13 +81,20 @@ void node_peers_begin(node_Peers *peers, const node_Network *network, const node
 void node_peers_end(node_Peers *peers);
 node_Peer *node_peer_with(const node_Peers *peers, const uint8_t key[NODE_KEY]);
 node_Peer *node_peer_by_id(const node_Peers *peers, const char *name, size_t len);
+node_Peer *node_peer_by_key(const node_Peers *peers, const node_PublicKey *key);
+node_Peer *node_peer_by_mldsa(const node_Peers *peers, const uint8_t key[CRYPTO_MLDSA_KEY]);
+node_Peer *node_self(const node_Peers *peers);
+/* Verifies an Ed25519 signature under the peer's current key. With `any_key`, the keys that the
+   peer has replaced are also accepted. */
+bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, const uint8_t *data,
+                      size_t len, const uint8_t signature[NODE_SIGNATURE]);
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member);
 
 /* Returns a node's Raft member id: 40 bits derived from its key, followed by the 24-bit generation
  * of its log. A node that loses its log picks a new generation and so gets a new id. It must not
  * reuse the old id, because it has forgotten its votes. */
-uint64_t node_member(const uint8_t key[NODE_KEY], uint32_t generation);
-bool node_is_member(const uint8_t key[NODE_KEY], uint64_t member); /* in any generation */
+uint64_t node_member(const char *id, uint32_t generation);
+bool node_is_member(const char *id, uint64_t member); /* in any generation */
 
 /* Signs this node's peer record and adds it to `peers`. `by` is the key of the member that admitted
    this node, and `admission` is that member's signature. Both are NULL for a founder. */

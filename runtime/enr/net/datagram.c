@@ -55,7 +55,7 @@ bool node_verify_order(const node_Network *network, dol_String by, dol_String re
                        const uint8_t proof[CORE_PROOF_BYTES])
 {
     char id[NODE_ID + 1];
-    node_id_of(proof, id);
+    node_id_of((const node_PublicKey *)proof, id);
     if (!dol_string_equal(by, dol_str(id)))
         return false;
     node_Bytes text = signed_request(network, request);
@@ -84,8 +84,8 @@ node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t 
     if (!*from || (*from)->revoked)
         return NODE_UNKNOWN_PEER;
     len -= NODE_SIGNATURE;
-    if (!node_signed((*from)->key, purpose, text, signed_bytes(peers->network, datagram, len, text),
-                     datagram + len))
+    if (!node_signed((*from)->key.ed25519, purpose, text,
+                     signed_bytes(peers->network, datagram, len, text), datagram + len))
         return NODE_BAD_SIGNATURE;
     if (!node_replay_window_accept(*from, node_load_le(datagram + NUMBER, 8)))
         return NODE_REPLAYED;

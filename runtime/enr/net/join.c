@@ -25,7 +25,7 @@ static bool on_ready(void *user, node_Stream *stream)
     const Joining *joining = user;
     char id[NODE_ID + 1];
     uint8_t message[1 + NODE_INVITATION + 8] = {NODE_JOIN}, inviting[NODE_ID / 2];
-    node_id_of(node_stream_peer_key(stream), id);
+    node_id_of((const node_PublicKey *)node_stream_peer_key(stream), id);
     node_from_hex(id, NODE_ID, inviting, sizeof inviting);
     if (memcmp(inviting, joining->token + NODE_INVITATION, sizeof inviting) != 0) {
         fputs("enr: the token was not issued by the node at this address\n", stderr);

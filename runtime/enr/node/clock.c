@@ -16,7 +16,7 @@ void node_start_clock(node_Node *node)
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
     uint64_t ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-    const node_Peer *me = node_peer_with(&node->peers, node->me.key.ed25519);
+    const node_Peer *me = node_self(&node->peers);
     uint64_t last = node_raft_time(node);
     if (me && me->stamp > last)
         last = me->stamp;

@@ -183,7 +183,7 @@ bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successo
     uint8_t revocation[NODE_REVOCATION];
     if (!node_may_revoke(peer, node->me.key.ed25519))
         return false;
-    node_sign_revocation(&node->me, &node->network, peer->key, successor, revocation);
+    node_sign_revocation(&node->me, &node->network, peer->key.ed25519, successor, revocation);
     learn_revoked(node, revocation, sizeof revocation);
     return true;
 }

@@ -200,7 +200,7 @@ static bool open_sql_export(node_Node *node)
 /* Whether the handshake on the peer's stream has authenticated that peer. */
 static bool is_connected(const node_Peer *peer)
 {
-    return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key, NODE_KEY);
+    return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key.ed25519, NODE_KEY);
 }
 
 static void on_second(uv_timer_t *timer)
@@ -208,13 +208,13 @@ static void on_second(uv_timer_t *timer)
     node_Node *node = timer->data;
     bool alone = true;
     for (size_t i = 0; i < node->peers.count; i++) {
-        if (memcmp(node->peers.list[i]->key, node->me.key.ed25519, NODE_KEY) != 0)
+        if (memcmp(node->peers.list[i]->key.ed25519, node->me.key.ed25519, NODE_KEY) != 0)
             node_connect_peer(node, node->peers.list[i]);
         alone &= !is_connected(node->peers.list[i]);
     }
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
         node_stream_connect(&node->listener, &node->config.seeds[i]);
-    if (node_peer_with(&node->peers, node->me.key.ed25519)->revoked && !node->leaving) {
+    if (node_self(&node->peers)->revoked && !node->leaving) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
                        "This node's key was revoked; shutting down.");
         uv_stop(&node->loop);
@@ -267,7 +267,7 @@ static uint32_t former_names(const node_Node *node, enr_types_NodeId names[MAX_F
         if (!node_is_successor(peer, key))
             continue;
         names[count++].value = dol_str(peer->id);
-        key = peer->key;
+        key = peer->key.ed25519;
         i = 0;
     }
     return count;
@@ -328,7 +328,8 @@ static bool check_region(node_Node *node)
     uint64_t region = node->config.record.region.value;
     for (size_t i = 0; i < node->network.count; i++) {
         const node_Founder *founder = &node->network.founders[i];
-        if (memcmp(founder->key, node->me.key.ed25519, NODE_KEY) != 0 || founder->region == region)
+        if (memcmp(founder->key.ed25519, node->me.key.ed25519, NODE_KEY) != 0 ||
+            founder->region == region)
             continue;
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "enr.toml sets node.region to %" PRIu64
@@ -380,7 +381,7 @@ static bool read_files(node_Node *node)
     }
     if (!check_region(node))
         return false;
-    const node_Peer *me = node_peer_with(&node->peers, node->me.key.ed25519);
+    const node_Peer *me = node_self(&node->peers);
     if (!me || !me->revoked)
         return true;
     node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
@@ -422,7 +423,7 @@ static bool sign_own_record(node_Node *node)
                          invited ? admission.data + NODE_KEY : NULL, &address,
                          node_raft_generation(node), node_now(node));
     node_bytes_free(&admission);
-    if (node_peer_with(&node->peers, node->me.key.ed25519))
+    if (node_self(&node->peers))
         return true;
     node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                    "This node is not a member of the network: it is not a founder, and the "
@@ -501,7 +502,7 @@ static bool begin(node_Node *node, const char *path)
                                      0,
                                      NULL,
                                      NULL};
-    node->reported = node_alloc(NODE_MAX_PEERS, sizeof *node->reported);
+    node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!sign_own_record(node) || !start_core(node) || !open_sockets(node) || !open_bus(node) ||
         !node_api_begin(node) || !open_sql_export(node))
         return false;

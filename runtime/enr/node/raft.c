@@ -141,7 +141,7 @@ static void store(node_Node *node, const ConsensusReady *work)
 
 static uint64_t own_id(const node_Node *node)
 {
-    return node_member(node->me.key.ed25519, node->raft->generation);
+    return node_member(node->me.id, node->raft->generation);
 }
 
 static uint64_t id_of(void *user, dol_String name)
@@ -151,14 +151,14 @@ static uint64_t id_of(void *user, dol_String name)
     ConsensusStatus status;
     if (!peer)
         return 0;
-    uint64_t id = node_member(peer->key, peer->generation);
+    uint64_t id = node_member(peer->id, peer->generation);
     if (peer->stamp)
         return id;
     /* Without the peer's record, its log generation is unknown, so `id` may be wrong. If the Raft
        configuration lists the peer as a voter, use the id from there. */
     consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
-        if (node_is_member(peer->key, status.voters[i]))
+        if (node_is_member(peer->id, status.voters[i]))
             return status.voters[i];
     return id;
 }
@@ -182,7 +182,7 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
         const node_Peer *peer = node_peer_by_id(&node->peers, node_status.voters.data[i].value.data,
                                                 node_status.voters.data[i].value.len);
         if (peer)
-            ids[count++] = node_member(peer->key, 0);
+            ids[count++] = node_member(peer->id, 0);
     }
     return count;
 }
@@ -342,7 +342,7 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
     if (!voter->member && !join_group(node))
         return;
     core_MessageResult result =
-        core_voter_message(voter, node_now(node), node_member(from->key, from->generation),
+        core_voter_message(voter, node_now(node), node_member(from->id, from->generation),
                            (ConsensusBytes){data, len});
     node->counts.verdicts[NODE_MALFORMED] += result == MESH_MALFORMED;
     if (result == MESH_OPPOSED)
@@ -444,7 +444,7 @@ bool node_raft_begin(node_Node *node)
     raft->founding = access(path, F_OK) == 0;
     if (raft->founding && raft->report.state != NODE_LOG_NEW)
         end_founding(node);
-    if (raft->report.member && !node_is_member(node->me.key.ed25519, raft->report.member) &&
+    if (raft->report.member && !node_is_member(node->me.id, raft->report.member) &&
         !quarantine_previous_log(node))
         return false;
     raft->generation = (uint32_t)(raft->report.member & GENERATION_MASK);

@@ -117,7 +117,7 @@ static bool commit_new_key(node_Node *node)
     if (good) {
         node_log_event(node, LOG_LEVEL_INFO, "key.rotated",
                        "Rotated the key; the new name of this node is %.8s.", new.id);
-        node_revoke(node, node_peer_with(&node->peers, node->me.key.ed25519), new.key.ed25519);
+        node_revoke(node, node_self(&node->peers), new.key.ed25519);
     } else {
         node_log_event(node, LOG_LEVEL_ERROR, "key.rotation_failed",
                        "Cannot write the new key: %s. Run 'enr rekey' again.", strerror(errno));

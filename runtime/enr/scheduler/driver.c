@@ -254,8 +254,7 @@ static void write_metrics(void *state, http_Metrics *metrics)
 static bool configure(node_Node *node, const node_config_EnrConfig *settings)
 {
     char host[80];
-    node_show_address(&node_peer_with(&node->peers, node->me.key.ed25519)->address, host,
-                      sizeof host);
+    node_show_address(&node_self(&node->peers)->address, host, sizeof host);
     *strrchr(host, ':') = 0;
     enr_types_NodeId *peers = node_alloc(node->peers.count + 1, sizeof *peers);
     for (size_t i = 0; i < node->peers.count; i++)

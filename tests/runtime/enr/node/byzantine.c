@@ -158,7 +158,7 @@ static void write_members(const char *directory)
         snprintf(address, sizeof address, "127.0.0.1:%u", port + 2 * i);
         snprintf(http, sizeof http, "127.0.0.1:%u", port + 2 * i + 1);
         assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
-        memcpy(founders[i].key, one->me.key.ed25519, NODE_KEY);
+        founders[i].key = one->me.key;
         node_read_address(address, &founders[i].address);
         node_read_address(http, &one->http);
     }

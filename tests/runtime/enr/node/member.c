@@ -80,9 +80,9 @@ static void make_place(Place *place, unsigned port)
     snprintf(http, sizeof http, "127.0.0.1:%u", port + 1);
     assert_true(node_write_directory(place->directory, address, http, 0, &place->us));
     crypto_sign_keypair(place->them.key.ed25519, place->them.secret);
-    node_id_of(place->them.key.ed25519, place->them.id);
-    memcpy(place->founders[0].key, place->us.key.ed25519, NODE_KEY);
-    memcpy(place->founders[1].key, place->them.key.ed25519, NODE_KEY);
+    node_id_of(&place->them.key, place->them.id);
+    place->founders[0].key = place->us.key;
+    place->founders[1].key = place->them.key;
     node_read_address(address, &place->founders[0].address);
     node_read_address("127.0.0.1:1", &place->founders[1].address);
     node_Network network = {.balance = 5, .founders = place->founders, .count = 2};

@@ -254,7 +254,7 @@ typedef struct Pair {
 static void draw(node_Identity *identity)
 {
     crypto_sign_keypair(identity->key.ed25519, identity->secret);
-    node_id_of(identity->key.ed25519, identity->id);
+    node_id_of(&identity->key, identity->id);
 }
 
 static void make_pair(Pair *pair)
@@ -264,8 +264,8 @@ static void make_pair(Pair *pair)
     draw(&pair->us);
     draw(&pair->them);
     draw(&pair->outsider);
-    memcpy(pair->founders[0].key, pair->us.key.ed25519, NODE_KEY);
-    memcpy(pair->founders[1].key, pair->them.key.ed25519, NODE_KEY);
+    pair->founders[0].key = pair->us.key;
+    pair->founders[1].key = pair->them.key;
     node_read_address("10.0.0.1:7946", &pair->founders[0].address);
     node_read_address("[::1]:7946", &pair->founders[1].address);
     node_Network network = {.balance = 5, .founders = pair->founders, .count = 2};
