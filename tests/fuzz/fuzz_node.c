@@ -23,9 +23,10 @@ static void ignore_ended(void *user, uint64_t request, economy_calls_PaymentResu
 {
     (void)user, (void)request, (void)end;
 }
-static void ignore_sign(void *user, dol_String order, uint8_t proof[CORE_PROOF_BYTES])
+static void ignore_sign(void *user, core_Purpose purpose, dol_String order,
+                        uint8_t proof[CORE_PROOF_BYTES])
 {
-    (void)user, (void)order;
+    (void)user, (void)purpose, (void)order;
     memset(proof, 0, CORE_PROOF_BYTES);
 }
 

@@ -237,30 +237,6 @@ static const ledger_messages_Batch *batch_of(dol_Context *ctx, const Input *in)
     return core_entries_read(in->node->core->entries, ctx, in->bytes);
 }
 
-static void verify_entry(dol_Context *ctx, void *data)
-{
-    Input *in = data;
-    const ledger_messages_Batch *batch = batch_of(ctx, in);
-    ledger_messages_LedgerRequest *kept = dol_alloc(ctx, (batch->requests.len + 1) * sizeof *kept);
-    ledger_messages_Batch valid = {batch->at, {kept, 0, 0}};
-    for (uint32_t i = 0; i < batch->requests.len; i++)
-        if (core_is_request_signed(ctx, in->node, &batch->requests.data[i]))
-            kept[valid.requests.len++] = batch->requests.data[i];
-    if (valid.requests.len < batch->requests.len)
-        in->bytes = dol_pack(ctx, &ledger_messages_Batch_type, &valid);
-}
-
-bool core_verify(core_Node *node, dol_String *entry)
-{
-    Input input = {.node = node, .bytes = *entry};
-    if (!node->core->effects.verify)
-        return true;
-    dol_context_reset(node->core->ctx);
-    bool ok = dol_call(node->core->ctx, NULL, verify_entry, &input);
-    *entry = input.bytes;
-    return ok;
-}
-
 static bool has_evidence(const ledger_messages_Batch *batch)
 {
     for (uint32_t i = 0; i < batch->requests.len; i++)
@@ -272,23 +248,33 @@ static bool has_evidence(const ledger_messages_Batch *batch)
 static void validate_entry(dol_Context *ctx, void *data)
 {
     Input *in = data;
+    core_EntryVerdict *result = in->out;
     ledger_messages_Batch batch = *batch_of(ctx, in);
+    for (uint32_t i = 0; i < batch.requests.len; i++) {
+        core_Verdict verdict = core_verify_request(ctx, in->node, &batch.requests.data[i]);
+        if (verdict != CORE_SIGNED) {
+            *result = verdict == CORE_FORGED ? CORE_ENTRY_REJECTED : CORE_ENTRY_UNDECIDED;
+            return;
+        }
+    }
     if (has_evidence(&batch)) {
         dol_copy(ctx, &ledger_messages_Batch_type, &batch, &batch); /* the cache is read-only */
         for (uint32_t i = 0; i < batch.requests.len; i++)
             core_drop_forged_evidence(ctx, in->node, &batch.requests.data[i]);
     }
-    *(bool *)in->out =
-        node_node_Node_accepts_entry(ctx, core_state(in->node), in->now, in->number, &batch);
+    if (!node_node_Node_accepts_entry(ctx, core_state(in->node), in->now, in->number, &batch))
+        *result = CORE_ENTRY_REJECTED;
 }
 
-bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_String entry)
+core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubted_ms,
+                                   dol_String entry)
 {
-    bool accepted;
-    Input input = {
-        .node = node, .now = now, .number = doubted_ms, .bytes = entry, .out = &accepted};
+    core_EntryVerdict verdict = CORE_ENTRY_ACCEPTED;
+    Input input = {.node = node, .now = now, .number = doubted_ms, .bytes = entry, .out = &verdict};
     dol_context_reset(node->core->ctx);
-    return dol_call(node->core->ctx, NULL, validate_entry, &input) && !accepted;
+    if (dol_call(node->core->ctx, NULL, validate_entry, &input))
+        return verdict;
+    return core_out_of_memory(node->core) ? CORE_ENTRY_UNDECIDED : CORE_ENTRY_REJECTED;
 }
 
 /* Applies a log entry. Stores the decoded batch in in->value and the replies in *in->out, where

@@ -22,8 +22,35 @@ enum {
     MESH_FORMAT = 4,
     /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
     CORE_FRAME_MAX_BYTES = 1400,
-    CORE_PROOF_BYTES = 96 /* a signature and the public key that verifies it */
+    CORE_PROOF_BYTES = 64 /* an Ed25519 signature */
 };
+
+/* The kinds of signed things. A signature is valid only for the purpose that it was made for. */
+typedef enum core_Purpose {
+    CORE_PURPOSE_REQUEST,
+    CORE_PURPOSE_TRANSFER,
+    CORE_PURPOSE_HANDOFF,
+    CORE_PURPOSE_REPORT,
+    CORE_PURPOSE_AGGREGATE,
+    CORE_PURPOSE_VOTERS,
+    CORE_PURPOSE_NEXUS,
+    CORE_PURPOSES
+} core_Purpose;
+
+/* Returns a static string that is different for each purpose, for domain separation. */
+const char *core_purpose_name(core_Purpose purpose);
+
+/* Which of a node's keys may have made a signature. */
+typedef enum core_KeySet {
+    CORE_CURRENT_KEY, /* the current key of a node that is not revoked */
+    CORE_ANY_KEY      /* any key ever certified for the node, even if replaced or revoked since */
+} core_KeySet;
+
+typedef enum core_Verdict {
+    CORE_SIGNED,
+    CORE_FORGED,
+    CORE_UNKNOWN_SIGNER /* the signer's certificate has not arrived yet, or does not exist */
+} core_Verdict;
 
 typedef struct core_Context core_Context; /* shared by all nodes of one thread */
 typedef struct core_Node core_Node;
@@ -51,11 +78,13 @@ typedef struct core_Effects {
     void (*tamper)(void *user, core_ChannelId channel, void *message);
     /* Signs bytes with the node's key. If NULL, as in simulations and replays, signatures are all
        zeros. */
-    void (*sign)(void *user, dol_String bytes, uint8_t proof[CORE_PROOF_BYTES]);
-    /* Whether the node `by` signed these bytes. The result must depend only on the arguments, or
-       replicas would diverge. If NULL, all signatures are accepted. */
-    bool (*verify)(void *user, dol_String by, dol_String bytes,
-                   const uint8_t proof[CORE_PROOF_BYTES]);
+    void (*sign)(void *user, core_Purpose purpose, dol_String bytes,
+                 uint8_t proof[CORE_PROOF_BYTES]);
+    /* Checks that the node `by` signed these bytes. The verdict may change as the driver learns of
+       keys, so it is never consulted when an entry is applied. If NULL, all signatures are
+       accepted. */
+    core_Verdict (*verify)(void *user, core_Purpose purpose, dol_String by, core_KeySet keys,
+                           dol_String bytes, const uint8_t proof[CORE_PROOF_BYTES]);
     /* Returns true to make the next input fail as if memory had run out. The simulator uses this
        hook because failing real allocations is not reproducible: the number of allocations depends
        on addresses and on the C compiler. */
@@ -79,16 +108,21 @@ void core_node_free(core_Node *node); /* accepts NULL */
 bool core_frame(core_Node *node, uint64_t now, dol_String frame);
 /* Handles a local call: a packed value of the channel's call_type. */
 bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String call);
-/* Checks the signatures of the requests in a committed entry, because the leader may be Byzantine.
- * If any are invalid, *entry is replaced by a copy without those requests. The copy stays valid
- * until the next call on the core has returned. Returns false if the entry is malformed. */
-bool core_verify(core_Node *node, dol_String *entry);
-/* Whether this voter should refuse to acknowledge an entry proposed by its leader; see
-   specs/ledger/validation.dol. `now` is an upper bound on the current time. `doubted_ms` is how
-   long the voter has been rejecting the entry. Does not modify the node. */
-bool core_rejects_entry(core_Node *node, uint64_t now, uint64_t doubted_ms, dol_String entry);
-/* Applies a committed entry that core_verify has accepted, and sends the replies. Entries must be
-   passed in index order.
+
+typedef enum core_EntryVerdict {
+    CORE_ENTRY_ACCEPTED,
+    CORE_ENTRY_REJECTED, /* malformed, forged, or refused by specs/ledger/validation.dol */
+    /* a signer is unknown or memory ran out, so the verdict must wait */
+    CORE_ENTRY_UNDECIDED
+} core_EntryVerdict;
+
+/* Decides whether this voter may acknowledge an entry from its leader, who may be Byzantine. `now`
+   is an upper bound on the current time. `doubted_ms` is how long the voter has been rejecting the
+   entry. Does not modify the node. */
+core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubted_ms,
+                                   dol_String entry);
+/* Applies a committed entry without verifying its signatures, and sends the replies. Entries must
+   be passed in index order.
 
    Unlike the other input functions, this one may change the node even if it returns false: it may
    have applied the entry and then failed to send the replies. */

@@ -1,5 +1,5 @@
 /* A cache that lets each log entry be decoded only once. Without it, a voter would decode an entry
-   three times: to validate it, to verify its signatures and to apply it. In a simulation, every
+   twice: to validate it and to apply it. In a simulation, every
    voter would also repeat that work. */
 #ifndef ENR_CORE_ENTRY_CACHE_H
 #define ENR_CORE_ENTRY_CACHE_H

@@ -44,17 +44,21 @@ dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_St
 
 /* ---- signatures.c: all functions must run inside a call of `ctx` ---- */
 
+/* Call the driver's `sign` and `verify`, or do what core_Effects specifies if they are NULL. */
+void core_sign(const core_Node *node, core_Purpose purpose, dol_String bytes,
+               uint8_t proof[CORE_PROOF_BYTES]);
+core_Verdict core_verify(const core_Node *node, core_Purpose purpose, dol_String by,
+                         core_KeySet keys, dol_String bytes, dol_List_UInt8 proof);
 /* Signs `message` if its kind requires a signature. The signature is written to the buffer `proof`,
    and the message's signature field is set to point to that buffer. */
 void core_sign_message(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                        void *message, uint8_t proof[CORE_PROOF_BYTES]);
-/* Whether all signatures in a message are valid. Ledger requests are an exception:
-   core_is_request_signed checks them later, after they commit. */
+/* Whether all signatures in a message are valid. */
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message);
-/* System commands need no signature. */
-bool core_is_request_signed(dol_Context *ctx, const core_Node *node,
-                            const ledger_messages_LedgerRequest *request);
+/* Verifies a request in a log entry. System commands need no signature. */
+core_Verdict core_verify_request(dol_Context *ctx, const core_Node *node,
+                                 const ledger_messages_LedgerRequest *request);
 /* Removes the attestations with invalid signatures from a request, in place. */
 void core_drop_forged_evidence(dol_Context *ctx, const core_Node *node,
                                ledger_messages_LedgerRequest *request);

@@ -4,66 +4,117 @@
 
 #include <assert.h>
 
-/* Returns the signature field of a message, or NULL if messages of this kind are not signed. */
-static dol_List_UInt8 *proof_in(core_ChannelId channel, void *message)
+/* The maximum size of a packed request. A batch of 1,000 payments takes about 44 KB. */
+enum { MAX_REQUEST_BYTES = 64 << 10 };
+
+const char *core_purpose_name(core_Purpose purpose)
+{
+    static const char *const names[CORE_PURPOSES] = {
+        [CORE_PURPOSE_REQUEST] = "enr: ledger request",
+        [CORE_PURPOSE_TRANSFER] = "enr: transfer attestation",
+        [CORE_PURPOSE_HANDOFF] = "enr: handoff attestation",
+        [CORE_PURPOSE_REPORT] = "enr: gradient report",
+        [CORE_PURPOSE_AGGREGATE] = "enr: gradient aggregate",
+        [CORE_PURPOSE_VOTERS] = "enr: change of voters",
+        [CORE_PURPOSE_NEXUS] = "enr: nexus endorsement",
+    };
+    assert(purpose < CORE_PURPOSES && names[purpose]);
+    return names[purpose];
+}
+
+void core_sign(const core_Node *node, core_Purpose purpose, dol_String bytes,
+               uint8_t proof[CORE_PROOF_BYTES])
+{
+    const core_Effects *effects = &node->core->effects;
+    memset(proof, 0, CORE_PROOF_BYTES);
+    if (effects->sign)
+        effects->sign(node->user, purpose, bytes, proof);
+}
+
+core_Verdict core_verify(const core_Node *node, core_Purpose purpose, dol_String by,
+                         core_KeySet keys, dol_String bytes, dol_List_UInt8 proof)
+{
+    const core_Effects *effects = &node->core->effects;
+    if (!effects->verify)
+        return CORE_SIGNED;
+    if (proof.len != CORE_PROOF_BYTES)
+        return CORE_FORGED;
+    return effects->verify(node->user, purpose, by, keys, bytes, proof.data);
+}
+
+/* The signature field of a message. `proof` is NULL if messages of that kind are not signed. */
+typedef struct Field {
+    dol_List_UInt8 *proof;
+    core_Purpose purpose;
+} Field;
+
+static Field field_of(core_ChannelId channel, void *message)
 {
     if (channel == CORE_CHANNEL_ledger) {
         ledger_messages_LedgerMessage *m = message;
         switch (m->tag) {
-        case ledger_messages_LedgerMessage_Request: return &m->as.Request.request.proof;
-        case ledger_messages_LedgerMessage_Transfer: return &m->as.Transfer.proof;
-        case ledger_messages_LedgerMessage_Handoff: return &m->as.Handoff.proof;
-        default: return NULL;
+        case ledger_messages_LedgerMessage_Request:
+            return (Field){&m->as.Request.request.proof, CORE_PURPOSE_REQUEST};
+        case ledger_messages_LedgerMessage_Transfer:
+            return (Field){&m->as.Transfer.proof, CORE_PURPOSE_TRANSFER};
+        case ledger_messages_LedgerMessage_Handoff:
+            return (Field){&m->as.Handoff.proof, CORE_PURPOSE_HANDOFF};
+        default: break;
         }
     }
     if (channel == CORE_CHANNEL_economy) {
         economy_messages_EconomyMessage *m = message;
         switch (m->tag) {
-        case economy_messages_EconomyMessage_Report: return &m->as.Report.proof;
-        case economy_messages_EconomyMessage_Aggregate: return &m->as.Aggregate.proof;
-        default: return NULL;
+        case economy_messages_EconomyMessage_Report:
+            return (Field){&m->as.Report.proof, CORE_PURPOSE_REPORT};
+        case economy_messages_EconomyMessage_Aggregate:
+            return (Field){&m->as.Aggregate.proof, CORE_PURPOSE_AGGREGATE};
+        default: break;
         }
     }
-    return NULL;
+    return (Field){0};
 }
 
-/* Returns the bytes to sign: the channel number, followed by the message with an empty signature
-   field. The channel number prevents a signature from being reused on another channel. */
+/* Returns the bytes to sign: the packed message with an empty signature field. */
 static dol_String signed_bytes(dol_Context *ctx, core_ChannelId channel, void *message)
 {
-    dol_List_UInt8 *field = proof_in(channel, message);
+    dol_List_UInt8 *field = field_of(channel, message).proof;
     assert(field);
     const dol_List_UInt8 proof = *field;
     *field = (dol_List_UInt8){0};
     dol_String packed = dol_pack(ctx, core_channel(channel)->message_type, message);
     *field = proof;
-    char *bytes = dol_alloc(ctx, packed.len + 1);
-    bytes[0] = (char)channel;
-    memcpy(bytes + 1, packed.data, packed.len);
-    return (dol_String){bytes, packed.len + 1};
+    return packed;
 }
 
 void core_sign_message(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                        void *message, uint8_t proof[CORE_PROOF_BYTES])
 {
-    const core_Effects *effects = &node->core->effects;
-    dol_List_UInt8 *field = proof_in(channel, message);
-    if (!field)
+    const Field field = field_of(channel, message);
+    if (!field.proof)
         return;
     memset(proof, 0, CORE_PROOF_BYTES);
-    if (effects->sign)
-        effects->sign(node->user, signed_bytes(ctx, channel, message), proof);
-    *field = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
+    if (node->core->effects.sign)
+        core_sign(node, field.purpose, signed_bytes(ctx, channel, message), proof);
+    *field.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
+}
+
+static core_Verdict verify_message(dol_Context *ctx, const core_Node *node, dol_String signer,
+                                   core_KeySet keys, core_ChannelId channel, void *message)
+{
+    const Field field = field_of(channel, message);
+    if (!node->core->effects.verify)
+        return CORE_SIGNED;
+    dol_String bytes = signed_bytes(ctx, channel, message);
+    if (field.purpose == CORE_PURPOSE_REQUEST && bytes.len > MAX_REQUEST_BYTES)
+        return CORE_FORGED;
+    return core_verify(node, field.purpose, signer, keys, bytes, *field.proof);
 }
 
 static bool verify(dol_Context *ctx, const core_Node *node, dol_String signer,
                    core_ChannelId channel, void *message)
 {
-    const core_Effects *effects = &node->core->effects;
-    const dol_List_UInt8 *proof = proof_in(channel, message);
-    return !effects->verify ||
-           (proof->len == CORE_PROOF_BYTES &&
-            effects->verify(node->user, signer, signed_bytes(ctx, channel, message), proof->data));
+    return verify_message(ctx, node, signer, CORE_CURRENT_KEY, channel, message) == CORE_SIGNED;
 }
 
 static bool is_aggregate_signed(dol_Context *ctx, const core_Node *node,
@@ -106,17 +157,23 @@ bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_Channe
     if (channel != CORE_CHANNEL_ledger)
         return true;
     ledger_messages_LedgerMessage copy = *(const ledger_messages_LedgerMessage *)message;
-    bool is_attestation = copy.tag == ledger_messages_LedgerMessage_Transfer ||
-                          copy.tag == ledger_messages_LedgerMessage_Handoff;
-    return !is_attestation || verify(ctx, node, from, channel, &copy);
+    /* Any node other than the nexus only redirects a request, so it need not verify it. */
+    if (copy.tag == ledger_messages_LedgerMessage_Request &&
+        !mesh_leadership_Leadership_leads(ctx, &core_state(node)->mesh.leadership))
+        return true;
+    return !field_of(channel, &copy).proof || verify(ctx, node, from, channel, &copy);
 }
 
-bool core_is_request_signed(dol_Context *ctx, const core_Node *node,
-                            const ledger_messages_LedgerRequest *request)
+core_Verdict core_verify_request(dol_Context *ctx, const core_Node *node,
+                                 const ledger_messages_LedgerRequest *request)
 {
     ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Request,
                                              .as.Request.request = *request};
-    return !request->number || verify(ctx, node, request->by.value, CORE_CHANNEL_ledger, &message);
+    if (!request->number)
+        return CORE_SIGNED;
+    /* The author may have replaced its key, or been revoked, since the leader verified it. */
+    return verify_message(ctx, node, request->by.value, CORE_ANY_KEY, CORE_CHANNEL_ledger,
+                          &message);
 }
 
 /* Reconstructs the message that the attesting voter sent, and checks its signature. */
@@ -136,7 +193,8 @@ static bool is_attestation_signed(dol_Context *ctx, const core_Node *node,
     } else {
         return false;
     }
-    return verify(ctx, node, attestation->by.value, CORE_CHANNEL_ledger, &message);
+    return verify_message(ctx, node, attestation->by.value, CORE_ANY_KEY, CORE_CHANNEL_ledger,
+                          &message) == CORE_SIGNED;
 }
 
 void core_drop_forged_evidence(dol_Context *ctx, const core_Node *node,

@@ -20,6 +20,9 @@ enum {
        may look invalid only because the voter has missed recent gossip, so the delay gives the
        voter time to catch up. Meanwhile, the leader resends the entry several times a second. */
     REJECTION_TIMEOUT_MS = 2000,
+    /* The same delay for an entry whose signer is unknown. The signer's certificate is probably on
+       its way, but a Byzantine leader must not stall the group forever with an invented signer. */
+    UNKNOWN_SIGNER_TIMEOUT_MS = 30000,
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
     /* How long a request to change the voters stays in effect. A nexus repeats the request every
        five seconds while the change is needed. If the need goes away, for example because a dead
@@ -43,9 +46,10 @@ static ConsensusBytes bytes_of(dol_String text)
 
 static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
 {
-    const core_Voter *voter = user;
-    return !voter->driver->objects(voter->user, ticks * TICK_MS,
-                                   (dol_String){(const char *)entry.data, entry.size});
+    core_Voter *voter = user;
+    voter->verdict = voter->driver->check(voter->user, ticks * TICK_MS,
+                                          (dol_String){(const char *)entry.data, entry.size});
+    return voter->verdict == CORE_ENTRY_ACCEPTED;
 }
 
 ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driver, void *user,
@@ -229,7 +233,8 @@ core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t 
     if (now - voter->objected > REJECTION_TIMEOUT_MS)
         voter->objecting = now;
     voter->objected = now;
-    if (now - voter->objecting < REJECTION_TIMEOUT_MS)
+    if (now - voter->objecting <
+        (voter->verdict == CORE_ENTRY_UNDECIDED ? UNKNOWN_SIGNER_TIMEOUT_MS : REJECTION_TIMEOUT_MS))
         return MESH_HEARD;
     ignore(voter, now, sender);
     return MESH_OPPOSED;

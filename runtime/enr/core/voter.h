@@ -17,10 +17,9 @@ typedef struct core_VoterDriver {
     uint64_t (*id_of)(void *user, dol_String name);
     /* Returns the name of the node that has, or once had, this id. */
     dol_String (*name_of)(void *user, uint64_t id);
-    /* Whether the voter should reject `entry`. The driver implements this by calling
-       core_rejects_entry. `rejected_for_ms` is the time since the voter first rejected an entry
-       that is still uncommitted. */
-    bool (*objects)(void *user, uint64_t rejected_for_ms, dol_String entry);
+    /* Returns the result of core_check_entry. `rejected_for_ms` is the time since the voter first
+       rejected an entry that is still uncommitted. */
+    core_EntryVerdict (*check)(void *user, uint64_t rejected_for_ms, dol_String entry);
     /* Performs `work` as described in consensus.h: sends the messages, applies the committed
        commands and stores the log. Returns false if the node must stop voting. */
     bool (*work)(void *user, const ConsensusReady *work);
@@ -56,6 +55,7 @@ typedef struct core_Voter {
     /* The times of this voter's first (`objecting`) and latest (`objected`) rejection of a log
        entry. */
     uint64_t objecting, objected;
+    core_EntryVerdict verdict; /* on the latest entry that was checked */
     struct core_PendingRequest **last_request;
     struct core_PendingRequest *wanted; /* the latest request to change the voters, or NULL */
     uint64_t wanted_until;

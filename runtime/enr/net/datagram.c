@@ -6,7 +6,7 @@
 enum { MAGIC = 4, NUMBER = MAGIC + NODE_KEY };
 
 static const uint8_t magic[MAGIC] = {'E', 'N', 'F', MESH_FORMAT};
-static const char purpose[] = "enr: frame", request_purpose[] = "enr: order";
+static const char purpose[] = "enr: frame";
 
 /* Builds the bytes that a datagram's signature covers: the network id followed by the datagram. The
    network id is signed but not transmitted. */
@@ -31,37 +31,6 @@ size_t node_datagram_sign(const node_Identity *me, const node_Network *network, 
     size_t text_len = signed_bytes(network, datagram, size, text);
     node_sign(me, purpose, text, text_len, datagram + size);
     return size + NODE_SIGNATURE;
-}
-
-/* Returns the bytes that a request's signature covers: the network id and the request. */
-static node_Bytes signed_request(const node_Network *network, dol_String request)
-{
-    node_Bytes text = {0};
-    node_bytes_append(&text, network->id, NODE_NETWORK);
-    node_bytes_append(&text, request.data, request.len);
-    return text;
-}
-
-void node_sign_order(const node_Identity *me, const node_Network *network, dol_String request,
-                     uint8_t proof[CORE_PROOF_BYTES])
-{
-    node_Bytes text = signed_request(network, request);
-    memcpy(proof, me->key.ed25519, NODE_KEY);
-    node_sign(me, request_purpose, text.data, text.len, proof + NODE_KEY);
-    node_bytes_free(&text);
-}
-
-bool node_verify_order(const node_Network *network, dol_String by, dol_String request,
-                       const uint8_t proof[CORE_PROOF_BYTES])
-{
-    char id[NODE_ID + 1];
-    node_id_of((const node_PublicKey *)proof, id);
-    if (!dol_string_equal(by, dol_str(id)))
-        return false;
-    node_Bytes text = signed_request(network, request);
-    bool good = node_signed(proof, request_purpose, text.data, text.len, proof + NODE_KEY);
-    node_bytes_free(&text);
-    return good;
 }
 
 bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, size_t len)

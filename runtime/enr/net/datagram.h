@@ -41,12 +41,4 @@ node_DatagramStatus node_datagram_verify(const node_Peers *peers, const uint8_t 
 /* Whether the frame's header names `from` as the sender and `to` as the receiver. */
 bool node_frame_matches(const char *from, const char *to, const uint8_t *frame, size_t len);
 
-/* Signs a ledger request for this network. The proof is the public key followed by the
-   signature. */
-void node_sign_order(const node_Identity *me, const node_Network *network, dol_String request,
-                     uint8_t proof[CORE_PROOF_BYTES]);
-/* Whether `proof` shows that the node named `by` signed the request. */
-bool node_verify_order(const node_Network *network, dol_String by, dol_String request,
-                       const uint8_t proof[CORE_PROOF_BYTES]);
-
 #endif

@@ -2,6 +2,7 @@
 #include "enr/node/node.h"
 #include "enr/node/links.h"
 #include "enr/node/resources.h"
+#include "enr/node/signatures.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
 
@@ -68,26 +69,6 @@ static void on_subsystem_failed(void *user, const char *subsystem, dol_String er
     node->counts.faults++;
     node_log_event(node, LOG_LEVEL_ERROR, "subsystem.failed", "Subsystem %s failed: %.*s",
                    subsystem, (int)error.len, error.data);
-}
-
-static void on_sign(void *user, dol_String order, uint8_t proof[CORE_PROOF_BYTES])
-{
-    const node_Node *node = user;
-    node_sign_order(&node->me, &node->network, order, proof);
-}
-
-static bool on_verify(void *user, dol_String by, dol_String order,
-                      const uint8_t proof[CORE_PROOF_BYTES])
-{
-    node_Node *node = user;
-    if (node_verify_order(&node->network, by, order, proof))
-        return true;
-    node->counts.verdicts[NODE_BAD_SIGNATURE]++;
-    node_log_event(node, LOG_LEVEL_WARN, "ledger.bad_signature",
-                   "Ignored a request or report with an invalid signature, in the name of "
-                   "node %.*s.",
-                   by.len < 8 ? (int)by.len : 8, by.data);
-    return false;
 }
 
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes)
@@ -282,8 +263,8 @@ static bool start_core(node_Node *node)
                                   .notify = on_notify,
                                   .subsystem_failed = on_subsystem_failed,
                                   .tamper = tampers ? on_tamper : NULL,
-                                  .sign = on_sign,
-                                  .verify = on_verify};
+                                  .sign = node_core_sign,
+                                  .verify = node_core_verify};
     size_t count = node->network.count;
     enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
     for (size_t i = 0; i < count; i++) {

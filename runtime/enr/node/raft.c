@@ -189,16 +189,16 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
 
 /* ---- callbacks of the voter ---- */
 
-/* Whether this voter rejects a proposed entry. Validation uses the node's clock or the system
+/* Validates a proposed entry. Validation uses the node's clock or the system
    clock, whichever is later, because the node's monotonic clock stops while the machine is
    suspended. */
-static bool objects(void *user, uint64_t rejected_for_ms, dol_String entry)
+static core_EntryVerdict check_entry(void *user, uint64_t rejected_for_ms, dol_String entry)
 {
     const node_Node *node = user;
     struct timespec machine;
     clock_gettime(CLOCK_REALTIME, &machine);
     uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
-    return core_rejects_entry(node->mesh, now > other ? now : other, rejected_for_ms, entry);
+    return core_check_entry(node->mesh, now > other ? now : other, rejected_for_ms, entry);
 }
 
 static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term,
@@ -249,13 +249,11 @@ static bool do_work(void *user, const ConsensusReady *work)
     for (size_t i = 0; i < work->committed_count; i++) {
         const ConsensusCommand *command = &work->committed[i];
         dol_String entry = {(const char *)command->bytes.data, command->bytes.size};
-        bool good = core_verify(node->mesh, &entry);
-        if (good) {
-            node_sql_export_entry(node->view, command->place.index, entry);
-            good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
-        } else if (!core_out_of_memory(node->core)) {
+        node_sql_export_entry(node->view, command->place.index, entry);
+        bool good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
+        if (!good && !core_out_of_memory(node->core)) {
             node_log_event(node, LOG_LEVEL_ERROR, "ledger.entry_skipped",
-                           "Cannot decode log entry %" PRIu64
+                           "Cannot apply log entry %" PRIu64
                            ", so every replica skips it. The leader that "
                            "proposed it is faulty or Byzantine.",
                            command->place.index);
@@ -278,7 +276,7 @@ static bool join_group(node_Node *node)
 {
     static const core_VoterDriver driver = {.id_of = id_of,
                                             .name_of = name_of,
-                                            .objects = objects,
+                                            .check = check_entry,
                                             .work = do_work,
                                             .leader = on_leader,
                                             .renews = on_member_reset,

@@ -175,10 +175,10 @@ static dol_String name_of(void *user, uint64_t id)
     return dol_str(node_of(node->world, id)->name);
 }
 
-static bool objects(void *user, uint64_t doubted, dol_String entry)
+static core_EntryVerdict check_entry(void *user, uint64_t doubted, dol_String entry)
 {
     const sim_Node *node = user;
-    return core_rejects_entry(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
+    return core_check_entry(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
@@ -232,8 +232,8 @@ static bool do_work(void *user, const ConsensusReady *work)
         dol_String bytes = {(const char *)command->bytes.data, command->bytes.size};
         sim_read(world, raft->region, command->place.index, bytes);
         follows = take(world, node,
-                       core_verify(node->mesh, &bytes) &&
-                           core_committed(node->mesh, clock, command->place.index, bytes));
+
+                       core_committed(node->mesh, clock, command->place.index, bytes));
     }
     raft->applied = work->applied;
     if (work->write)
@@ -245,7 +245,7 @@ static bool do_work(void *user, const ConsensusReady *work)
    take snapshots. */
 static const core_VoterDriver driver = {.id_of = id_named,
                                         .name_of = name_of,
-                                        .objects = objects,
+                                        .check = check_entry,
                                         .work = do_work,
                                         .leader = tell_leader,
                                         .message_bytes = 1100,

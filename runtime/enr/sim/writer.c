@@ -136,8 +136,7 @@ static void read_on(sim_World *world, sim_Node *node)
         const Entry *entry = &region->log[region->read[voter]++];
         dol_String bytes = {(const char *)entry->data, entry->len};
         sim_read(world, node->region, region->read[voter], bytes);
-        bool good = core_verify(node->mesh, &bytes) &&
-                    core_committed(node->mesh, sim_clock(world, node), region->read[voter], bytes);
+        bool good = core_committed(node->mesh, sim_clock(world, node), region->read[voter], bytes);
         bool lost = !good && core_out_of_memory(world->core);
         sim_after(world, node, good);
         if (lost) { /* the node missed an entry, so its replica is invalid and it must restart */

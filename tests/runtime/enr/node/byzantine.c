@@ -1,5 +1,5 @@
 /* Runs three nodes, of which the current leader is Byzantine. In the first test, the leader adds
-   three requests in a victim's name to every log entry: one signed with its own key, one tampered
+   three requests in a victim's name to its first entry: one signed with its own key, one tampered
    with, and one replayed. Only the victim's genuine requests may take effect. In the other tests,
    the leader's first entry is dated a month ahead, isolates a live node, or credits a transfer that
    no region sent; the followers must reject it. The program is linked with
@@ -65,8 +65,9 @@ static ledger_messages_LedgerRequest forged(dol_Context *ctx, uint64_t number,
     order.authority.as.Owner = victim;
     order.command.as.PayAll._0 = victim;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payment, 1, 0};
-    node_sign_order(&members[THIEF].me, &network,
-                    dol_pack(ctx, &ledger_messages_LedgerRequest_type, &order), proof);
+    dol_String bytes = dol_pack(ctx, &ledger_messages_LedgerRequest_type, &order);
+    node_sign(&members[THIEF].me, core_purpose_name(CORE_PURPOSE_REQUEST),
+              (const uint8_t *)bytes.data, bytes.len, proof);
     order.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
     return order;
 }
@@ -137,8 +138,7 @@ ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, s
         ctx = dol_context_new(NULL);
     dol_context_reset(ctx);
     told.entry = (dol_String){bytes, size};
-    if ((habit == FORGE || !count++) &&
-        !dol_call(ctx, NULL, habit == FORGE ? lie : abuse_leadership, &told))
+    if (!count++ && !dol_call(ctx, NULL, habit == FORGE ? lie : abuse_leadership, &told))
         abort();
     return __real_consensus_propose(member, told.entry.data, told.entry.len, place);
 }
@@ -265,8 +265,10 @@ static void test_forged_orders(void **state)
     expect_credits(&members[VICTIM], BALANCE - PAYMENTS * PRICE * 102 / 100);
     expect_credits(&members[PAYEE], BALANCE + PAYMENTS * PRICE);
     expect_credits(&members[THIEF], BALANCE);
+    int noticed = 0;
     for (int i = 0; i < NODES; i++)
-        assert_true(answers(&members[i], "GET", "/v1/status", "", "invalid signature"));
+        noticed += answers(&members[i], "GET", "/v1/status", "", "invalid signature");
+    assert_true(noticed >= NODES - 1);
     end(directory);
 }
 

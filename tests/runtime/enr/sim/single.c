@@ -134,11 +134,11 @@ static void test_refused_transfer(void **state)
 /* ---- signatures ---- */
 
 /* In this test, a proof begins with the first letter of its signer. */
-static bool is_letter(void *user, dol_String by, dol_String text,
-                      const uint8_t proof[CORE_PROOF_BYTES])
+static core_Verdict is_letter(void *user, core_Purpose purpose, dol_String by, core_KeySet keys,
+                              dol_String text, const uint8_t proof[CORE_PROOF_BYTES])
 {
-    (void)user, (void)text;
-    return proof[0] == (uint8_t)by.data[0];
+    (void)user, (void)purpose, (void)keys, (void)text;
+    return proof[0] == (uint8_t)by.data[0] ? CORE_SIGNED : CORE_FORGED;
 }
 
 /* An aggregate without its nexus's signature is not audited, so a nexus cannot be framed with a

@@ -1,0 +1,43 @@
+#include "enr/node/signatures.h"
+
+#include "enr/node/node.h"
+
+/* Prepends the network id, so that a signature is invalid in any other network. */
+static node_Bytes signed_bytes(const node_Node *node, dol_String bytes)
+{
+    node_Bytes message = {0};
+    node_bytes_append(&message, node->network.id, NODE_NETWORK);
+    node_bytes_append(&message, bytes.data, bytes.len);
+    return message;
+}
+
+void node_core_sign(void *user, core_Purpose purpose, dol_String bytes,
+                    uint8_t proof[CORE_PROOF_BYTES])
+{
+    const node_Node *node = user;
+    node_Bytes message = signed_bytes(node, bytes);
+    node_sign(&node->me, core_purpose_name(purpose), message.data, message.len, proof);
+    node_bytes_free(&message);
+}
+
+core_Verdict node_core_verify(void *user, core_Purpose purpose, dol_String by, core_KeySet keys,
+                              dol_String bytes, const uint8_t proof[CORE_PROOF_BYTES])
+{
+    node_Node *node = user;
+    const node_Peer *peer = node_peer_by_id(&node->peers, by.data, by.len);
+    if (!peer)
+        return CORE_UNKNOWN_SIGNER;
+    if (peer->revoked && keys == CORE_CURRENT_KEY)
+        return CORE_FORGED;
+    node_Bytes message = signed_bytes(node, bytes);
+    bool valid = node_peer_signed(peer, keys == CORE_ANY_KEY, core_purpose_name(purpose),
+                                  message.data, message.len, proof);
+    node_bytes_free(&message);
+    if (valid)
+        return CORE_SIGNED;
+    node->counts.verdicts[NODE_BAD_SIGNATURE]++;
+    node_log_event(node, LOG_LEVEL_WARN, "ledger.bad_signature",
+                   "Ignored a message with an invalid signature, in the name of node %.8s.",
+                   peer->id);
+    return CORE_FORGED;
+}
