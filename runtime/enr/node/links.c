@@ -1,4 +1,5 @@
 #include "enr/node/links.h"
+#include "enr/node/roster_calls.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -147,6 +148,8 @@ static void learn_peers(node_Node *node, const uint8_t *data, size_t len)
             node->reported[count].state = mesh_messages_MemberState_Dead; /* until it responds */
             node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
                            node->peers.list[count]->id);
+            node_admit_member(node, node->peers.list[count]->id, node->peers.list[count]->region,
+                              true, 0);
         }
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
@@ -167,6 +170,7 @@ static void learn_revoked(node_Node *node, const uint8_t *data, size_t len)
         node_log_event(node, LOG_LEVEL_WARN, "member.revoked",
                        "The key of node %.8s was revoked; the node is no longer a member.",
                        revoked->id);
+        node_revoke_member(node, revoked->id);
         for (size_t i = 0; i < node->peers.count; i++)
             if (node->peers.list[i]->stream)
                 node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);

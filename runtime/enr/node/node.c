@@ -2,6 +2,7 @@
 #include "enr/node/node.h"
 #include "enr/node/links.h"
 #include "enr/node/resources.h"
+#include "enr/node/roster_calls.h"
 #include "enr/node/signatures.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
@@ -487,6 +488,13 @@ static bool begin(node_Node *node, const char *path)
     if (!sign_own_record(node) || !start_core(node) || !open_sockets(node) || !open_bus(node) ||
         !node_api_begin(node) || !open_sql_export(node))
         return false;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        uint64_t region = i < node->network.count ? node->network.founders[i].region : peer->region;
+        node_admit_member(node, peer->id, region, peer->rights & NODE_RIGHT_VOTE, 0);
+        if (peer->revoked)
+            node_revoke_member(node, peer->id);
+    }
     node_raft_start(node);
     start_timers(node);
     node_save_peers(node);
