@@ -1,12 +1,10 @@
 # RUN
 # WAITS
-# NEEDS: ip sqlite3
+# NEEDS: sqlite3
 # Runs every command of docs/enr/how-to/operations.md verbatim, on machines that are network
 # namespaces. Placeholders such as NODE are replaced with real values.
-set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-. runtime/enr/node/machines.inc
-make_machines o$$ 10.0.0 1 2 3 4
+. runtime/enr/cluster/machines.inc
+machines 1 2 3 4
 verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; cat "$scratch/out"; fi
 }
@@ -16,15 +14,15 @@ awk '/^```/ { fence = !fence; inside = fence && $0 == "```"; next } inside { sub
     ../docs/enr/how-to/operations.md | sort -u >"$scratch/commands"
 : >"$scratch/done"
 NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- DIR=$scratch/backup FILE=$scratch/record
-on() { # machine, shell command
-    HOME=$scratch/home$1 ip netns exec "$id-$1" sh -c "$2"
+shell() { # machine, shell command
+    on "$1" sh -c "$2"
 }
 run() { # machine, command of the document
     grep -qxF -- "$2" "$scratch/commands" || echo "not ok '$2' is the document"
     printf '%s\n' "$2" >>"$scratch/done"
     command=$(printf '%s\n' "$2" | sed "s/\bNODE\b/$NODE/; s/\bBUYER\b/$BUYER/; s/\bSELLER\b/$SELLER/
         s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bDIR\b|$DIR|; s|\bFILE\b|$FILE|")
-    on "$1" "$command"
+    shell "$1" "$command"
 }
 check() { # MACHINE COMMAND EXPECTED_OUTPUT
     run "$1" "$2" >"$scratch/out" 2>&1 && grep -q "$3" "$scratch/out"
@@ -32,7 +30,7 @@ check() { # MACHINE COMMAND EXPECTED_OUTPUT
 }
 until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to match
     for _ in $(seq 300); do
-        on "$1" 'enr status --json' 2>/dev/null | grep -q "$2" && return 0
+        shell "$1" 'enr status --json' 2>/dev/null | grep -q "$2" && return 0
         sleep 0.2
     done
     return 1
@@ -42,18 +40,18 @@ start() { # machine
 }
 ends() { # MACHINE: waits up to 10 s for the node to exit
     for _ in $(seq 100); do
-        [ -z "$(ip netns pids "$id-$1")" ] && return 0
+        [ -z "$(processes "$1")" ] && return 0
         sleep 0.1
     done
     return 1
 }
 halt() { # machine
-    ip netns pids "$id-$1" | xargs -r kill
+    processes "$1" | xargs -r kill
     ends "$1"
 }
 
 grep -qxF 'enr up' "$scratch/commands" && echo 'enr up' >>"$scratch/done"
-on 4 'timeout -s INT 5 enr up' >"$scratch/out" 2>&1
+shell 4 'timeout -s INT 5 enr up' >"$scratch/out" 2>&1
 grep -q '5 nodes run' "$scratch/out"
 verdict 'enr up' $?
 
@@ -63,13 +61,13 @@ start 1
 until_says 1 '"is_leader":true'
 verdict "enr node" $?
 for i in 2 3; do
-    TOKEN=$(on 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
+    TOKEN=$(shell 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
     run $i 'enr join 10.0.0.1:7946 TOKEN' 2>"$scratch/journal$i" &
     until_says $i '"is_voter":true'
     verdict "enr join: machine $i" $?
 done
-BUYER=$(on 1 'enr status' | head -n 1)
-NODE=$(on 2 'enr status' | head -n 1)
+BUYER=$(shell 1 'enr status' | head -n 1)
+NODE=$(shell 2 'enr status' | head -n 1)
 SELLER=$NODE
 
 # --- every day
@@ -89,22 +87,22 @@ sleep 1 # a follower learns of the order with the next heartbeat
 check 1 'enr market' 'bid  *5 units for  *12 credits'
 check 1 'enr log verify' 'records are valid'
 echo 'enr top' >>"$scratch/done"
-on 1 'timeout 3 enr top' | grep -q "^$NODE  *Alive"
+shell 1 'timeout 3 enr top' | grep -q "^$NODE  *Alive"
 verdict 'enr top' $?
 sleep 2 # the SQL export lags by up to 1 s
 check 1 "$(grep '^sqlite3' "$scratch/commands")" "^$NODE|50$"
 
 # --- maintenance
 check 1 'enr drain' 'can be stopped'
-on 1 'enr pay '"$NODE"' 5' >"$scratch/out" 2>&1
+shell 1 'enr pay '"$NODE"' 5' >"$scratch/out" 2>&1
 verdict "a drained node can still pay" $?
-on 2 "enr pay $BUYER 5" >"$scratch/out" 2>&1
+shell 2 "enr pay $BUYER 5" >"$scratch/out" 2>&1
 [ $? = 1 ]
 verdict "nothing is bought from a drained node" $?
 halt 1
 until_says 2 '"nexus":"'
 for _ in $(seq 100); do
-    on 2 "enr pay $(on 3 'enr status' | head -n 1) 5" >"$scratch/out" 2>&1 && break
+    shell 2 "enr pay $(shell 3 'enr status' | head -n 1) 5" >"$scratch/out" 2>&1 && break
     sleep 0.2
 done
 grep -q Paid "$scratch/out"
@@ -114,18 +112,18 @@ until_says 1 '"is_voter":true'
 verdict "it takes part again when it starts" $?
 
 # --- a key leaked
-before=$(on 2 'enr balance' | sed -n "s/^$NODE  *//p")
+before=$(shell 2 'enr balance' | sed -n "s/^$NODE  *//p")
 # The credits reach the new key, but KEY.change cannot be written. A retry must not pay again.
-on 2 'enr rekey 999999999' >"$scratch/out" 2>&1
-[ $? = 1 ] && ! on 2 'enr rekey 0' >"$scratch/out" 2>&1 && grep -q 'has no credits yet' "$scratch/out"
+shell 2 'enr rekey 999999999' >"$scratch/out" 2>&1
+[ $? = 1 ] && ! shell 2 'enr rekey 0' >"$scratch/out" 2>&1 && grep -q 'has no credits yet' "$scratch/out"
 verdict "no key is replaced before its credits have moved" $?
 mkdir "$scratch/home2/.enr/node.key.change.new"
-on 2 'enr rekey' >"$scratch/out" 2>&1
-[ $? = 3 ] && on 2 'enr status' | grep -q "^$NODE"
+shell 2 'enr rekey' >"$scratch/out" 2>&1
+[ $? = 3 ] && shell 2 'enr status' | grep -q "^$NODE"
 verdict "a node keeps its key while the new one cannot be written" $?
 rmdir "$scratch/home2/.enr/node.key.change.new"
 for _ in $(seq 50); do # its replica lags behind the leader's
-    on 2 'enr balance' | grep -q "^$NODE  *$before$" || break
+    shell 2 'enr balance' | grep -q "^$NODE  *$before$" || break
     sleep 0.2
 done
 check 2 'enr rekey' 'has a new key'
@@ -133,8 +131,8 @@ ends 2
 start 2
 until_says 2 '"is_voter":true'
 verdict "the node takes part with its new key" $?
-renewed=$(on 2 'enr status' | head -n 1)
-after=$(on 1 'enr balance' | sed -n "s/^$renewed  *//p")
+renewed=$(shell 2 'enr status' | head -n 1)
+after=$(shell 1 'enr balance' | sed -n "s/^$renewed  *//p")
 [ "$renewed" != "$NODE" ] && [ $((after * 100 / before)) -ge 96 ]
 verdict "it has its credits, without the tax" $?
 # An attacker runs a node with the old key.
@@ -143,27 +141,27 @@ mv "$scratch/thief/node.key.revoked" "$scratch/thief/node.key"
 rm -f "$scratch/thief/revoked" "$scratch/thief"/ledger.* "$scratch/thief/admission"
 cp "$scratch/home3/.enr/peers" "$scratch/thief/peers"
 sed -i 's/10.0.0.2/10.0.0.4/' "$scratch/thief/enr.toml"
-on 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
+shell 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
 sleep 3
-on 4 "enr pay $BUYER 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1
-[ $? != 0 ] && on 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'has no leader'
+shell 4 "enr pay $BUYER 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1
+[ $? != 0 ] && shell 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'has no leader'
 verdict "nobody can pay with the old key" $?
 halt 4
-NODE=$(on 3 'enr status' | head -n 1)
+NODE=$(shell 3 'enr status' | head -n 1)
 check 1 'enr revoke NODE' 'is revoked'
-ends 3 && on 1 'enr members' | grep -q "^$NODE  *Revoked"
+ends 3 && shell 1 'enr members' | grep -q "^$NODE  *Revoked"
 verdict "a node whose key is revoked ends" $?
 
 # --- another region
-TOKEN=$(on 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
+TOKEN=$(shell 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
 run 4 'enr join 10.0.0.1:7946 TOKEN --region 1 --new-region' 2>>"$scratch/journal4" &
-until_says 4 '"is_leader":true' && on 4 'enr status --json' | grep -q '"region":1,"nexus"'
+until_says 4 '"is_leader":true' && shell 4 'enr status --json' | grep -q '"region":1,"nexus"'
 verdict "a node founds a region" $?
 halt 4
 rm -r "$scratch/home4/.enr"
 
 # --- a single node
-on 4 'enr init' >/dev/null
+shell 4 'enr init' >/dev/null
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
 until_says 4 '"is_leader":true'
 check 4 'enr backup DIR' 'Backed up the node'

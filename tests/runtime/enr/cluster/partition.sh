@@ -1,19 +1,11 @@
 # RUN
 # WAITS
-# NEEDS: ip
 # Tests three machines in network namespaces. Each joins with one command; then the leader is
 # partitioned from the others and reconnected.
-set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-. runtime/enr/node/machines.inc
-make_machines e$$ 10.77.0 1 2 3
+. runtime/enr/cluster/machines.inc
+machines 1 2 3
 verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
-}
-on() { # machine, command...
-    machine=$1
-    shift
-    HOME=$scratch/home$machine ip netns exec "$id-$machine" "$@"
 }
 until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to match
     for _ in $(seq 300); do
@@ -54,7 +46,7 @@ leader=0
 for i in 1 2 3; do on $i enr status --json | grep -q '"is_leader":true' && leader=$i; done
 old=$(on $leader enr status | head -n 1)
 other=$((leader % 3 + 1))
-ip netns exec "$id-b" ip link set "$id$leader" down
+ip link set "port$leader" down
 replaced=1
 for _ in $(seq 40); do
     on $other enr status --json | grep '"nexus":"' | grep -qv "\"nexus\":\"$old\"" && replaced=0 && break
@@ -69,7 +61,7 @@ on $leader enr pay "$payee" 5 >"$scratch/out"
 code=$?
 [ $code = 1 ] || [ $code = 3 ] # status 3: the outcome is unknown
 verdict "the partitioned machine does not confirm a payment" $?
-ip netns exec "$id-b" ip link set "$id$leader" up
+ip link set "port$leader" up
 until_says $leader '"is_leader":false'
 paid=$(on $third enr status | sed -n 's/.*It has \([0-9]*\) credits.*/\1/p')
 same=1

@@ -1,0 +1,7 @@
+# Sourced by the scripts that run checks with lab.py.
+set -u
+enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
+
+run_checks() { # NAME: runs NAME.py of this directory
+    python3 -B "runtime/enr/security/$1.py"
+}
