@@ -168,12 +168,12 @@ class Node:
         series = re.findall(rf"^enr_{name}(\{{.*\}})? (\S+)$", text, re.M)
         return sum(float(value) for found, value in series if all(one in found for one in labels))
 
-    def post(self, path, body):
-        return json.loads(self.request("POST", path, json.dumps(body))[1])
+    def post(self, path, body=""):
+        return json.loads(self.request("POST", path, body)[1])
 
     def pay(self, payee_id, amount=5):
         """Pays without a price check. Returns the status, such as "paid", or an error code."""
-        response = self.post("/v1/payments", {"payments": [{"to": payee_id, "amount": amount}]})
+        response = self.post("/v1/payments", f"{payee_id} {amount}\n")
         return response.get("status") or response["error"]["code"]
 
     def balances(self):
