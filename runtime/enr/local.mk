@@ -34,16 +34,16 @@ noinst_LTLIBRARIES += libnode.la
 libnode_la_LIBTOOLFLAGS = $(static_only)
 libnode_la_SOURCES =
 libnode_la_CPPFLAGS = $(enr_cppflags)
-node_libs = libnode.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
+node_libs = libnode.la libenr-http.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
 else
-node_libs = libutil-core.la $(sim_libs)
+node_libs = libenr-http.la libutil-core.la $(sim_libs)
 endif
 
 bin_PROGRAMS += enr
 enr_SOURCES =
 enr_CPPFLAGS = $(enr_cppflags) -DENR_VERSION='"$(PACKAGE_VERSION)"' \
     -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
-enr_LDADD = libenr-http.la $(node_libs)
+enr_LDADD = $(node_libs)
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic

@@ -32,12 +32,22 @@ def report(name, batch, times, passed):
           f"   {times[len(times) * 99 // 100] * 1000:>6.1f} ms")
 
 
-def exchange(port, requests, good):
+def connect(address):
+    """Connects to a TCP port on loopback, or to the path of a Unix socket."""
+    if isinstance(address, str):
+        one = socket.socket(socket.AF_UNIX)
+        one.connect(address)
+    else:
+        one = socket.create_connection(("127.0.0.1", address))
+        one.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return one
+
+
+def exchange(address, requests, good):
     """Sends one request after the other on each connection. Returns the times until the answers."""
     selector = selectors.DefaultSelector()
     for request in requests:
-        one = socket.create_connection(("127.0.0.1", port))
-        one.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        one = connect(address)
         selector.register(one, selectors.EVENT_READ, [time.perf_counter(), request])
         one.sendall(request)
     start, times = time.perf_counter(), []
@@ -54,8 +64,8 @@ def exchange(port, requests, good):
     return times, time.perf_counter() - start
 
 
-def post(port, path, body, headers=""):
-    return (f"POST {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n{headers}"
+def post(port, path, body):
+    return (f"POST {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\n"
             f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
 
 
@@ -73,11 +83,11 @@ def measure_enr(enr, nodes, batch, connections, follower=""):
         port = ports[0]
     elif follower:
         port = next(one for one in ports if one != port)
-    token = open(f"{folder}/node{ports.index(port) + 1}/api.token").read()
-    status = json.load(urllib.request.urlopen(f"http://127.0.0.1:{port}/v1/status"))
+    home = f"{folder}/node{ports.index(port) + 1}"
+    status = json.loads(subprocess.check_output([enr, "status", "--json", "--config", f"{home}/enr.toml"]))
     payee = next(peer["id"] for peer in status["peers"] if peer["id"] != status["id"])
-    request = post(port, "/v1/payments", f"{payee} 1\n" * batch, f"Authorization: Bearer {token}\r\n")
-    times, passed = exchange(port, [request] * connections, b'"paid"')
+    request = post(port, "/v1/payments", f"{payee} 1\n" * batch)
+    times, passed = exchange(f"{home}/enr.sock", [request] * connections, b'"paid"')
     up.terminate()
     up.wait()
     shutil.rmtree(folder)

@@ -3,6 +3,7 @@
    stream message from a Byzantine member. */
 #include "fuzz.h"
 
+#include "enr/client/http.h"
 #include "enr/node/node.h"
 #include "enr/identity/setup.h"
 
@@ -19,8 +20,8 @@ enum {
 };
 
 typedef struct Live {
-    char directory[40], config[60], token[40];
-    struct sockaddr_in6 address, http;
+    char directory[40], config[60];
+    struct sockaddr_in6 address;
     unsigned port;
     node_Identity host, guest;
     uint8_t record[1 + NODE_RECORD]; /* the message that introduces the guest */
@@ -67,7 +68,6 @@ static void found_network(Live *live)
     expect(node_write_directory(live->directory, address, http, 0, &live->host),
            "the data directory of the node");
     node_read_address(address, &live->address);
-    node_read_address(http, &live->http);
     node_Founder founder = {.address = live->address};
     founder.key = live->host.key;
     node_Network network = {.balance = 1000000, .founders = &founder, .count = 1};
@@ -108,13 +108,11 @@ static void invite_guest(Live *live)
 
 static int call(const Live *live)
 {
-    int node = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    int node = client_connect(live->directory, TIMEOUT_S);
     struct timeval wait = {TIMEOUT_S, 0};
-    setsockopt(node, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
-    if (connect(node, (const struct sockaddr *)&live->http, sizeof live->http) == 0)
-        return node;
-    close(node);
-    return -1;
+    if (node >= 0)
+        setsockopt(node, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
+    return node;
 }
 
 static void ask(const Live *live, unsigned path, const uint8_t *body, size_t size)
@@ -129,10 +127,10 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
     int node = call(live);
     expect(node >= 0, "the node does not listen any more");
     int len = snprintf(head, sizeof head,
-                       "POST /v1/%s HTTP/1.1\r\nHost: localhost:%u\r\n"
-                       "Connection: close\r\nAuthorization: Bearer %s\r\n"
+                       "POST /v1/%s HTTP/1.1\r\nHost: enr\r\n"
+                       "Connection: close\r\n"
                        "Content-Length: %zu\r\n\r\n",
-                       paths[path % DOL_COUNT(paths)], live->port + 1, live->token, size);
+                       paths[path % DOL_COUNT(paths)], size);
     ssize_t n = 0;
     /* A raw request may be incomplete, in which case there is no response. */
     if (path < RAW_REQUEST)
@@ -197,8 +195,6 @@ static void send_message(Live *live, const uint8_t *data, size_t size)
 
 static void begin(Live *live)
 {
-    char path[60];
-    node_Bytes token;
     int node = -1;
     expect(sodium_init() >= 0 && uv_loop_init(&live->loop) == 0, "the libraries");
     live->port = 27000 + (unsigned)getpid() % 2500 * 2;
@@ -210,10 +206,6 @@ static void begin(Live *live)
     }
     expect(node >= 0, "the node does not start");
     close(node);
-    snprintf(path, sizeof path, "%s/api.token", live->directory);
-    expect(node_read_file(path, sizeof live->token - 1, &token), path);
-    memcpy(live->token, token.data, token.len);
-    node_bytes_free(&token);
     invite_guest(live);
     live->listener = (node_Listener){live,      &live->loop, &live->guest, on_ready, on_message,
                                      on_closed, 0,           NULL,         NULL};

@@ -1,5 +1,6 @@
-/* The node's HTTP server for local programs and people: a JSON API, metrics and a web page.
-   Requests that change state need the bearer token in the file api.token. */
+/* The node's two HTTP servers. The Unix socket in the data directory serves the whole API, and its
+   file mode is the access control. The TCP port, which every user of the machine can reach, serves
+   only the read-only routes that browsers and monitoring systems need. */
 #include "enr/api/api_internal.h"
 
 #include "node/page.h" /* generated */
@@ -12,9 +13,10 @@
 
 enum {
     TOKEN_CHARS = 32,
-    MAX_TOKEN_FILE_BYTES = 100,
     TIMEOUT_S = 30,
     MAX_CONNECTIONS = 1000,
+    /* Low, so that other users of the machine cannot exhaust the node's file descriptors. */
+    MAX_WEB_CONNECTIONS = 100,
     MAX_BODY_BYTES = 1 << 16 /* enough for the longest body of /v1/payments */
 };
 
@@ -81,25 +83,25 @@ static void get_openapi(http_Request *request, void *user)
     http_respond(request, 200, "application/json", node_openapi, sizeof node_openapi);
 }
 
-/* Reads api.token, or creates it if it is missing or too short. */
-static bool load_token(const node_Config *config, char token[TOKEN_CHARS + 1])
+/* The routes that both servers have. On TCP, a route that returns private data needs the token. */
+static const http_Route web_routes[] = {{"GET", "/", false, get_page},
+                                        {"GET", "/v1/openapi.json", false, get_openapi},
+                                        {"GET", "/v1/status", true, api_get_status},
+                                        {"GET", "/metrics", false, api_get_metrics}};
+
+void node_api_rotate_token(node_Node *node)
 {
-    char path[NODE_PATH];
-    node_Bytes file;
+    char path[NODE_PATH], token[TOKEN_CHARS + 1];
     uint8_t random[TOKEN_CHARS / 2];
-    node_data_path(config, "api.token", path);
-    if (node_read_file(path, MAX_TOKEN_FILE_BYTES, &file)) {
-        snprintf(token, TOKEN_CHARS + 1, "%s", (char *)file.data);
-        node_bytes_free(&file);
-        if (strlen(token) == TOKEN_CHARS)
-            return true;
-    }
+    assert(node->api && node->api->web);
     randombytes_buf(random, sizeof random);
-    sodium_bin2hex(token, TOKEN_CHARS + 1, random, sizeof random);
-    if (node_write_file(path, token, TOKEN_CHARS, 0600))
-        return true;
-    fprintf(stderr, "enr: cannot write %s: %s\n", path, strerror(errno));
-    return false;
+    sodium_bin2hex(token, sizeof token, random, sizeof random);
+    http_clear_tokens(node->api->web);
+    http_add_token(node->api->web, token, node->api);
+    node_data_path(&node->config, "api.token", path);
+    if (!node_write_file(path, token, TOKEN_CHARS, 0600))
+        fprintf(stderr, "enr: cannot write %s: %s; the status page is unavailable\n", path,
+                strerror(errno));
 }
 
 http_Server *node_api_server(const node_Node *node)
@@ -108,38 +110,57 @@ http_Server *node_api_server(const node_Node *node)
     return node->api->server;
 }
 
-bool node_api_begin(node_Node *node)
+static bool start_socket_server(node_Api *api)
 {
-    static const http_Route routes[] = {{"GET", "/", false, get_page},
-                                        {"GET", "/v1/openapi.json", false, get_openapi},
-                                        {"GET", "/v1/status", false, api_get_status},
-                                        {"GET", "/metrics", false, api_get_metrics}};
-    char token[TOKEN_CHARS + 1];
-    assert(!node->api);
-    node_Api *api = node->api = node_alloc(1, sizeof *api);
-    api->node = node;
-    node_show_address(&node->config.http, api->host, sizeof api->host);
-    if (!load_token(&node->config, token))
-        return false;
-    http_Options options = {.address = node->config.http,
-                            .max_body_bytes = MAX_BODY_BYTES,
-                            .timeout_s = TIMEOUT_S,
-                            .max_connections = MAX_CONNECTIONS,
-                            .admit = admit,
-                            .send_error = send_error,
-                            .user = api};
-    api->ctx = dol_context_new(NULL);
-    api->server = api->ctx ? http_start(&node->loop, &options) : NULL;
+    const char *directory = api->node->config.directory;
+    api->server = http_start(&api->node->loop, &(http_Options){.socket_directory = directory,
+                                                               .max_body_bytes = MAX_BODY_BYTES,
+                                                               .timeout_s = TIMEOUT_S,
+                                                               .max_connections = MAX_CONNECTIONS,
+                                                               .allow_anonymous = true,
+                                                               .send_error = send_error});
     if (!api->server) {
-        fprintf(stderr, "enr: cannot listen at %s: %s\n", api->host, strerror(errno));
+        fprintf(stderr, "enr: cannot listen on %s/enr.sock: %s\n", directory,
+                errno == EADDRINUSE ? "the node is already running" : strerror(errno));
         return false;
     }
-    http_add_token(api->server, token, api);
-    http_add_routes(api->server, routes, DOL_COUNT(routes), api);
+    http_add_routes(api->server, web_routes, DOL_COUNT(web_routes), api);
     api_add_payment_routes(api);
     api_add_message_routes(api);
     api_add_admin_routes(api);
     return true;
+}
+
+static bool start_web_server(node_Api *api)
+{
+    const struct sockaddr_in6 *address = &api->node->config.http;
+    node_show_address(address, api->host, sizeof api->host);
+    api->web = http_start(&api->node->loop, &(http_Options){.address = *address,
+                                                            .timeout_s = TIMEOUT_S,
+                                                            .max_connections = MAX_WEB_CONNECTIONS,
+                                                            .admit = admit,
+                                                            .send_error = send_error,
+                                                            .user = api});
+    if (!api->web) {
+        fprintf(stderr,
+                "enr: cannot listen at %s: %s; choose another node.http_address in enr.toml\n",
+                api->host, strerror(errno));
+        return false;
+    }
+    http_add_routes(api->web, web_routes, DOL_COUNT(web_routes), api);
+    /* An open page sends its token to whichever process listens on the port while the node is down,
+       so a token must not outlive the node's process. */
+    node_api_rotate_token(api->node);
+    return true;
+}
+
+bool node_api_begin(node_Node *node)
+{
+    assert(!node->api);
+    node_Api *api = node->api = node_alloc(1, sizeof *api);
+    api->node = node;
+    api->ctx = dol_context_new(NULL);
+    return api->ctx && start_socket_server(api) && start_web_server(api);
 }
 
 void node_api_end(node_Node *node)
@@ -149,6 +170,7 @@ void node_api_end(node_Node *node)
         return;
     api_abandon_deferred(api);
     http_stop(api->server);
+    http_stop(api->web);
     dol_context_free(api->ctx);
     free(api);
     node->api = NULL;

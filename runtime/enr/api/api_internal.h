@@ -7,9 +7,10 @@
 
 struct node_Api {
     node_Node *node;
-    http_Server *server;
-    dol_Context *ctx; /* scratch memory for building a response; reset after each use */
-    char host[80];    /* the listening address as it appears in a Host header */
+    http_Server *server; /* on the Unix socket */
+    http_Server *web;    /* on TCP */
+    dol_Context *ctx;    /* scratch memory for building a response; reset after each use */
+    char host[80];       /* the TCP address as it appears in a Host header */
 };
 
 /* ---- routes: each handler receives the node_Api ---- */

@@ -414,14 +414,13 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- credits ---- */
 
-/* Asks the leader for the balance of `owner`. Returns false if no leader reports a balance. On
-   return, the calling thread is still in a machine's network namespace. */
+/* Asks the leader for the balance of `owner`. Returns false if no leader reports a balance. */
 static bool find_credits(const Real *real, const up_Process *owner, uint64_t *credits)
 {
     bool found = false;
     for (uint32_t i = 0; i < real->up.count && !found; i++) {
         const real_Machine *machine = &real->machines[i];
-        if (!machine->alive || machine->paused || !real_enter(real, machine))
+        if (!machine->alive || machine->paused)
             continue;
         client_Response status = up_status(machine->node);
         const JsonValue *balances = client_member(client_member(status.json, "node"), "balances");
@@ -446,10 +445,9 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
         empty = excess <= EMPTY_CREDITS;
         /* Transfer 80% of the excess at a time, which leaves enough for the tax and for pending
            purchases. */
-        paid = !empty && !payer->paused && real_enter(real, payer) &&
-               up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
+        paid =
+            !empty && !payer->paused && up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
     }
-    real_enter(real, NULL);
     return empty;
 }
 

@@ -146,8 +146,6 @@ static void buy(void *data)
     Real *real = customer->real;
     real_Machine *buyer = customer->machine;
     uint32_t count = (uint32_t)real->up.count;
-    if (!real_enter(real, buyer))
-        return;
     while (!atomic_load(&real->over)) {
         usleep((PAY_INTERVAL_MS / 2 + randombytes_uniform(PAY_INTERVAL_MS)) * 1000);
         if (!buyer->alive || buyer->paused || atomic_load(&real->over))
@@ -172,17 +170,15 @@ typedef struct Observation {
     dol_List_chaos_runner_FaultInjection injections;
 } Observation;
 
-/* Fetches the status of every running node, from inside that node's namespace. */
+/* Fetches the status of every running node. */
 static void fetch_statuses(Real *real, Observation *observation)
 {
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
-        if (!machine->alive || machine->paused || !real_enter(real, machine))
+        if (!machine->alive || machine->paused)
             continue;
         observation->statuses[i] = up_status(machine->node);
     }
-    if (!real_enter(real, NULL))
-        enr_error("cannot leave the network namespace: %s", strerror(errno));
 }
 
 /* Checks that replicas with the same applied index have the same accounts hash. `hashes` caches the

@@ -80,7 +80,7 @@ static bool parse_arguments(int argc, char **argv, const char *usage, node_Confi
 
 int cmd_backup(int argc, char **argv)
 {
-    static const char *const files[] = {"admission", "api.token",    "enr.toml",       "peers",
+    static const char *const files[] = {"admission", "enr.toml",     "peers",
                                         "revoked",   "node.key.new", "node.key.change"};
     node_Config config;
     node_LogReport report;

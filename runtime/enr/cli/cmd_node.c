@@ -135,7 +135,7 @@ static const char init_usage[] =
     "options:\n"
     "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"
     "  -a, --address HOST:PORT address for peers (default: this machine, port 7946)\n"
-    "      --http HOST:PORT    local HTTP API and status page (default: 127.0.0.1:7947)\n"
+    "      --http HOST:PORT    status page and metrics (default: 127.0.0.1:7947)\n"
     "      --region N          id of the first region (default: 0)\n"
     "      --balance N         initial credits of the first node (default: 1000000)\n"
     "  -h, --help              show this help\n";
@@ -149,7 +149,7 @@ static const char join_usage[] =
     "options:\n"
     "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"
     "  -a, --address HOST:PORT address for peers (default: this machine, port 7946)\n"
-    "      --http HOST:PORT    local HTTP API and status page (default: 127.0.0.1:7947)\n"
+    "      --http HOST:PORT    status page and metrics (default: 127.0.0.1:7947)\n"
     "      --region N          region to join (default: 0)\n"
     "      --new-region        create that region and its ledger; it must not exist yet\n"
     "      --no-start          write the data directory, but do not run the node\n"

@@ -177,20 +177,17 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
 
 int enr_request(enr_Request *request, const char *method, const char *path)
 {
-    char file[NODE_PATH];
-    node_Bytes token = {0};
     bool post = !strcmp(method, "POST");
-    node_data_path(&request->config, "api.token", file);
-    if (post && !node_read_file(file, 100, &token))
-        return enr_error("%s: %s", file, strerror(errno));
     client_Response *response = &request->response;
     client_response_free(response);
-    *response = client_send(&(client_Request){.address = &request->config.http,
+    *response = client_send(&(client_Request){.directory = request->config.directory,
                                               .method = method,
                                               .path = path,
-                                              .token = (char *)token.data,
                                               .timeout_s = REQUEST_TIMEOUT_S});
-    node_bytes_free(&token);
+    if (response->connect_error == EACCES)
+        return enr_error("no permission to use %s/" CLIENT_SOCKET_NAME
+                         "; run the command as the node's user or as root",
+                         request->config.directory);
     if (!response->sent)
         return enr_error("cannot connect to the node; start it with 'enr node'");
     if (!response->status) {
@@ -202,6 +199,19 @@ int enr_request(enr_Request *request, const char *method, const char *path)
         return *error ? enr_error("%s", error)
                       : enr_error("the node responded with HTTP status %d", response->status);
     return response->json ? ENR_EXIT_OK : enr_error("the node's response is not valid JSON");
+}
+
+void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
+                   char link[ENR_LINK_BYTES])
+{
+    char path[NODE_PATH], address[80];
+    node_Bytes token = {0};
+    snprintf(path, sizeof path, "%s/api.token", directory);
+    node_show_address(http, address, sizeof address);
+    bool has_token = node_read_file(path, 64, &token);
+    snprintf(link, ENR_LINK_BYTES, "http://%s/#token=%s", address,
+             has_token ? (char *)token.data : "");
+    node_bytes_free(&token);
 }
 
 /* Prints part of a /v1/status response and returns the exit status. */
@@ -218,6 +228,11 @@ static int show_status(int argc, char **argv, StatusPrinter *print)
         fputs(request.response.body, stdout);
     else if (!code)
         code = print(request.response.json);
+    if (!code && !request.json && print == print_status) {
+        char link[ENR_LINK_BYTES];
+        enr_page_link(request.config.directory, &request.config.http, link);
+        log_print_line("Status page: %s", link);
+    }
     client_response_free(&request.response);
     return code;
 }

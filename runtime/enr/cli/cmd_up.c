@@ -186,7 +186,7 @@ void up_remove_directory(const up_Network *up)
 client_Response up_status(const up_Process *node)
 {
     client_Response response = client_send(&(client_Request){
-        .address = &node->http, .method = "GET", .path = "/v1/status", .timeout_s = 2});
+        .directory = node->directory, .method = "GET", .path = "/v1/status", .timeout_s = 2});
     if (response.status != 200)
         client_response_free(&response);
     return response;
@@ -223,17 +223,6 @@ static void print_events(up_Network *up)
 
 /* ---- the workload ---- */
 
-static void read_token(up_Process *node)
-{
-    char path[230];
-    node_Bytes text;
-    snprintf(path, sizeof path, "%s/api.token", node->directory);
-    if (node_read_file(path, sizeof node->token - 1, &text)) {
-        snprintf(node->token, sizeof node->token, "%s", (char *)text.data);
-        node_bytes_free(&text);
-    }
-}
-
 static up_Payment payment_result(const JsonValue *response)
 {
     const char *outcome = client_string(response, "status");
@@ -245,12 +234,9 @@ static up_Payment payment_result(const JsonValue *response)
 static up_Payment post_payment(up_Process *payer, const char *path, const char *body,
                                unsigned timeout_s)
 {
-    if (!*payer->token)
-        read_token(payer);
-    client_Response response = client_send(&(client_Request){.address = &payer->http,
+    client_Response response = client_send(&(client_Request){.directory = payer->directory,
                                                              .method = "POST",
                                                              .path = path,
-                                                             .token = payer->token,
                                                              .body = body,
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});
@@ -307,7 +293,7 @@ static int run(up_Network *up)
 {
     struct timespec start;
     const up_Process *leader = NULL;
-    char http[80];
+    char link[ENR_LINK_BYTES];
     clock_gettime(CLOCK_MONOTONIC, &start);
     if (!up_write_nodes(up))
         return ENR_EXIT_ERROR;
@@ -324,12 +310,12 @@ static int run(up_Network *up)
         return enr_error("no leader was elected within %d seconds; see the file 'journal' in "
                          "each node's data directory",
                          START_TIMEOUT_S);
-    node_show_address(&leader->http, http, sizeof http);
+    enr_page_link(leader->directory, &leader->http, link);
     if (up->kills)
         return up_crash_test(up);
-    printf("%" PRIu64 " nodes running after %.1f s. Status page: http://%s/\nPress Ctrl-C to "
+    printf("%" PRIu64 " nodes running after %.1f s. Status page: %s\nPress Ctrl-C to "
            "stop. Data directory: %s\n",
-           up->count, seconds_since(&start), http, up->directory);
+           up->count, seconds_since(&start), link, up->directory);
     fflush(stdout);
     run_workload(up, &start);
     printf("%" PRIu64 " payments succeeded, %" PRIu64 " failed.\n", up->paid, up->unpaid);

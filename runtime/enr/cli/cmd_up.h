@@ -11,7 +11,7 @@ enum { UP_MAX_NODES = 50 };
 
 typedef struct up_Process {
     pid_t pid; /* 0 if the node is not running */
-    char directory[200], config[220], token[64], id[NODE_ID + 1];
+    char directory[200], config[220], id[NODE_ID + 1];
     struct sockaddr_in6 http;
     /* The path of libfaketime, or NULL. If set, the process's clock is offset by the value in the
        file "clock" in its data directory. */

@@ -23,6 +23,11 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
    request->response.json. Otherwise reports the error and returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 
+enum { ENR_LINK_BYTES = 160 };
+/* Stores the URL of a running node's status page, with the token from the node's data directory. */
+void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
+                   char link[ENR_LINK_BYTES]);
+
 /* Runs a node, and its gateway if one is configured. `record` is the file to record the node's
    input to, or NULL. Returns the exit status. */
 int enr_run_node(const char *path, const char *record, const log_Logger *logger);

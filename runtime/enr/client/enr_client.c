@@ -10,13 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-    TOKEN_BYTES = 33,
-    ERROR_BYTES = 200,
-    TIMEOUT_S = 60,
-    MAX_MEMBERS = 1000,
-    MAX_BROADCAST_BYTES = 1000
-};
+enum { ERROR_BYTES = 200, TIMEOUT_S = 60, MAX_MEMBERS = 1000, MAX_BROADCAST_BYTES = 1000 };
 
 typedef struct Member {
     char name[ENR_ID_BYTES];
@@ -24,8 +18,8 @@ typedef struct Member {
 } Member;
 
 struct enr_Client {
-    struct sockaddr_in6 address;
-    char token[TOKEN_BYTES], error[ERROR_BYTES];
+    char *directory;
+    char error[ERROR_BYTES];
     client_Response response; /* to the last request */
     void (*on_change)(void *user, const char *node, enr_MemberState state);
     void (*on_event)(void *user, uint64_t at, const char *text);
@@ -42,27 +36,13 @@ struct enr_Client {
 static const char malformed[] = "the node's response is malformed";
 static const char bad_name[] = "a node name consists of up to 32 lowercase hexadecimal digits";
 
-enr_Client *enr_client_new(uint16_t port, const char *token_file)
+enr_Client *enr_client_new(const char *data_dir)
 {
-    static const uint8_t loopback[16] = {[10] = 0xff, 0xff, 127, 0, 0, 1};
+    assert(data_dir);
     enr_Client *client = calloc(1, sizeof *client);
-    if (!client)
-        return NULL;
-    client->address.sin6_family = AF_INET6;
-    client->address.sin6_port = htons(port);
-    memcpy(&client->address.sin6_addr, loopback, sizeof loopback);
-    if (!token_file)
+    if (client && (client->directory = strdup(data_dir)))
         return client;
-    errno = EINVAL; /* reported for an empty file */
-    FILE *file = fopen(token_file, "r");
-    bool ok = file && fgets(client->token, sizeof client->token, file);
-    int saved_errno = errno;
-    if (file)
-        fclose(file);
-    if (ok)
-        return client;
-    enr_client_free(client);
-    errno = saved_errno;
+    free(client);
     return NULL;
 }
 
@@ -72,6 +52,7 @@ void enr_client_free(enr_Client *client)
         return;
     client_response_free(&client->response);
     free(client->members);
+    free(client->directory);
     free(client);
 }
 
@@ -97,15 +78,17 @@ static enr_Result call(enr_Client *client, const char *method, const char *path,
     client_Response *response = &client->response;
     client_response_free(response);
     client->error[0] = 0;
-    *response = client_send(&(client_Request){.address = &client->address,
+    *response = client_send(&(client_Request){.directory = client->directory,
                                               .method = method,
                                               .path = path,
-                                              .token = *client->token ? client->token : NULL,
                                               .body = body,
                                               .body_len = len,
                                               .timeout_s = TIMEOUT_S});
     if (!response->sent)
-        return fail(client, ENR_UNREACHABLE, "cannot connect to the node");
+        return fail(client, ENR_UNREACHABLE,
+                    response->connect_error == EACCES
+                        ? "no permission to use the node's data directory"
+                        : "cannot connect to the node");
     if (!response->status)
         return fail(client, ENR_RETRY, "no response from the node; the request may have succeeded");
     if (response->status != 200)

@@ -28,16 +28,16 @@ typedef enum enr_Result {
     /* The ledger is unavailable or the request timed out. A payment may still have been made, so
        check the balance before repeating it. */
     ENR_RETRY,
-    ENR_INVALID,    /* an argument or the API token is invalid; see enr_last_error */
+    ENR_INVALID,    /* an argument is invalid; see enr_last_error */
     ENR_UNREACHABLE /* the node is not running, or its response to a query is malformed */
 } enr_Result;
 
 typedef struct enr_Client enr_Client;
 
-/* Creates a client for the node whose HTTP API listens on 127.0.0.1:`port` (7947 by default).
-   `token_file` is the path of the node's api.token, or NULL for a read-only client. Returns NULL
-   and sets errno if memory runs out or the file cannot be read. */
-enr_Client *enr_client_new(uint16_t port, const char *token_file);
+/* Creates a client for the node whose data directory is `data_dir`. Requests go to the Unix socket
+   enr.sock in that directory, so the program must run as the node's user or as root. The node need
+   not be running yet. Returns NULL if memory runs out. */
+enr_Client *enr_client_new(const char *data_dir);
 void enr_client_free(enr_Client *client); /* `client` may be NULL */
 /* Returns the error message of the last call, or "" if that call succeeded. The string is valid
    until the next call with this client. */

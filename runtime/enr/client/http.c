@@ -2,7 +2,6 @@
 
 #include "util/num.h"
 
-#include <arpa/inet.h>
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -12,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -24,22 +24,47 @@ static int64_t now_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-/* Returns a connected socket, or -1. An IPv4-mapped address gets an IPv4 socket, which also works
-   on hosts where IPv6 is disabled. */
-static int connect_to(const struct sockaddr_in6 *address)
+bool client_address_open(client_Address *address, const char *directory)
 {
-    struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = address->sin6_port};
-    bool is_v4 = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
-    memcpy(&v4.sin_addr, address->sin6_addr.s6_addr + 12, sizeof v4.sin_addr);
-    int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM, 0);
-    if (fd < 0)
+    *address = (client_Address){.socket.sun_family = AF_UNIX, .directory_fd = -1};
+    char *path = address->socket.sun_path;
+    size_t size = sizeof address->socket.sun_path;
+    if ((size_t)snprintf(path, size, "%s/" CLIENT_SOCKET_NAME, directory) < size)
+        return true;
+    address->directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    snprintf(path, size, "/proc/self/fd/%d/" CLIENT_SOCKET_NAME, address->directory_fd);
+    return address->directory_fd >= 0;
+}
+
+void client_address_close(client_Address *address)
+{
+    int error = errno;
+    if (address->directory_fd >= 0)
+        close(address->directory_fd);
+    address->directory_fd = -1;
+    errno = error;
+}
+
+int client_connect(const char *directory, unsigned timeout_s)
+{
+    client_Address address;
+    if (!client_address_open(&address, directory))
         return -1;
-    fcntl(fd, F_SETFD, FD_CLOEXEC);
-    if ((is_v4 ? connect(fd, (const struct sockaddr *)&v4, sizeof v4)
-               : connect(fd, (const struct sockaddr *)address, sizeof *address)) == 0)
-        return fd;
-    close(fd);
-    return -1;
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), result = -1;
+    if (fd >= 0) {
+        /* Without a timeout, connect would block for as long as the node's backlog is full. */
+        struct timeval timeout = {.tv_sec = (time_t)timeout_s};
+        setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+        do
+            result = connect(fd, (const struct sockaddr *)&address.socket, sizeof address.socket);
+        while (result != 0 && errno == EINTR);
+    }
+    int error = errno;
+    if (fd >= 0 && result != 0)
+        close(fd);
+    client_address_close(&address);
+    errno = error;
+    return result == 0 ? fd : -1;
 }
 
 static bool send_all(int fd, const char *data, size_t len)
@@ -58,18 +83,11 @@ static bool send_all(int fd, const char *data, size_t len)
 
 static bool send_request(int fd, const client_Request *request)
 {
-    const struct in6_addr *ip = &request->address->sin6_addr;
-    const char *token = request->token;
-    bool is_v4 = IN6_IS_ADDR_V4MAPPED(ip);
-    char host[INET6_ADDRSTRLEN], head[1000];
-    inet_ntop(is_v4 ? AF_INET : AF_INET6, ip->s6_addr + (is_v4 ? 12 : 0), host, sizeof host);
-    int len =
-        snprintf(head, sizeof head,
-                 "%s %s HTTP/1.1\r\nHost: %s%s%s:%u\r\nConnection: close\r\n"
-                 "Content-Length: %zu\r\n%s%s%s\r\n",
-                 request->method, request->path, is_v4 ? "" : "[", host, is_v4 ? "" : "]",
-                 (unsigned)ntohs(request->address->sin6_port), request->body_len,
-                 token ? "Authorization: Bearer " : "", token ? token : "", token ? "\r\n" : "");
+    char head[1000];
+    int len = snprintf(head, sizeof head,
+                       "%s %s HTTP/1.1\r\nHost: enr\r\nConnection: close\r\n"
+                       "Content-Length: %zu\r\n\r\n",
+                       request->method, request->path, request->body_len);
     return len > 0 && (size_t)len < sizeof head && send_all(fd, head, (size_t)len) &&
            send_all(fd, request->body, request->body_len);
 }
@@ -135,12 +153,12 @@ static void parse_body(client_Response *response)
 
 client_Response client_send(const client_Request *request)
 {
-    assert(request->address && request->method && request->path && request->timeout_s > 0);
+    assert(request->directory && request->method && request->path && request->timeout_s > 0);
     assert(request->body || !request->body_len);
     client_Response response = {0};
-    int fd = connect_to(request->address);
+    int fd = client_connect(request->directory, request->timeout_s);
     if (fd < 0)
-        return response;
+        return (client_Response){.connect_error = errno};
     response.sent = send_request(fd, request);
     char *raw =
         response.sent ? receive_all(fd, now_ms() + (int64_t)request->timeout_s * 1000) : NULL;

@@ -4,12 +4,30 @@
 
 #include "util/json.h"
 
-#include <netinet/in.h>
+#include <sys/un.h>
+
+/* The name of the Unix socket in a node's data directory on which the node serves its API. */
+#define CLIENT_SOCKET_NAME "enr.sock"
+
+/* The address of a node's API socket. */
+typedef struct client_Address {
+    struct sockaddr_un socket;
+    /* A path that is too long for sun_path is abbreviated to /proc/self/fd/N/enr.sock, where N is
+       this descriptor of the directory. Otherwise it is -1. */
+    int directory_fd;
+} client_Address;
+
+/* Computes the address of the socket in `directory`. The address is valid in this process until
+   client_address_close. On failure, returns false and sets errno. */
+bool client_address_open(client_Address *address, const char *directory);
+void client_address_close(client_Address *address); /* preserves errno */
+/* Returns a blocking socket that is connected to the node in `directory`, or -1 with errno set. The
+   timeout applies to connecting and to each send. */
+int client_connect(const char *directory, unsigned timeout_s);
 
 typedef struct client_Request {
-    const struct sockaddr_in6 *address; /* an IPv4 address is given in its IPv4-mapped form */
+    const char *directory; /* the node's data directory */
     const char *method, *path;
-    const char *token; /* bearer token, or NULL */
     const void *body;
     size_t body_len;
     unsigned timeout_s; /* for receiving the whole response */
@@ -18,6 +36,7 @@ typedef struct client_Request {
 typedef struct client_Response {
     int status;            /* HTTP status code, or 0 if no complete response arrived */
     bool sent;             /* the whole request was sent, so the node may have executed it */
+    int connect_error;     /* the errno value if connecting failed, otherwise 0 */
     char *body;            /* NUL-terminated; NULL if `status` is 0 */
     const JsonValue *json; /* the parsed body; NULL if the body is missing or is not JSON */
     Arena *arena;          /* owns `json` */

@@ -403,7 +403,7 @@ bool attempt_start(Request *request, Provider *provider)
     dol_call(gateway->rules, NULL, apply_feedback, &(Feedback){.provider = provider, .end = SENT});
     if (transfer_start(gateway, &attempt->transfer,
                        &(TransferOptions){url, (char *)body->data, body->len,
-                                          end > now ? end - now : 1, headers}))
+                                          end > now ? end - now : 1, headers, NULL}))
         return true;
     release(attempt, DROPPED);
     return false;

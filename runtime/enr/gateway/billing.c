@@ -139,6 +139,10 @@ static void read_owed(Gateway *gateway)
 
 bool billing_begin(Gateway *gateway)
 {
+    if (!client_address_open(&gateway->node_socket, gateway->node.directory)) {
+        fprintf(stderr, "enr: %s: %s\n", gateway->node.directory, strerror(errno));
+        return false;
+    }
     char path[NODE_PATH];
     node_Bytes text;
     bool local = is_local(&gateway->node.gateway);
@@ -329,27 +333,23 @@ static void on_end(void *user, CURLcode code)
 
 static void pay(Gateway *gateway)
 {
-    char path[NODE_PATH], address[80], url[150], authorization[100];
-    node_Bytes token;
+    char url[80];
     if (!gateway->payments.len)
         begin_payment(gateway);
     else
         write_owed(gateway); /* save the debts incurred since the last try */
-    node_data_path(&gateway->node, "api.token", path);
-    if (!gateway->payments.len || !node_read_file(path, 100, &token))
+    if (!gateway->payments.len)
         return;
-    node_show_address(&gateway->node.http, address, sizeof address);
-    snprintf(url, sizeof url, "http://%s/v1/payments?id=%" PRIu64, address, gateway->number);
-    snprintf(authorization, sizeof authorization, "Authorization: Bearer %s", (char *)token.data);
-    node_bytes_free(&token);
-    const char *const headers[] = {authorization, "Content-Type: text/plain", "Expect:", NULL};
+    snprintf(url, sizeof url, "http://enr/v1/payments?id=%" PRIu64, gateway->number);
+    const char *const headers[] = {"Content-Type: text/plain", "Expect:", NULL};
     gateway->receipt.len = 0;
     gateway->payment.user = gateway;
     gateway->payment.on_data = on_data;
     gateway->payment.on_end = on_end;
     transfer_start(gateway, &gateway->payment,
                    &(TransferOptions){url, (const char *)gateway->payments.data,
-                                      gateway->payments.len, PAYMENT_TIMEOUT_MS, headers});
+                                      gateway->payments.len, PAYMENT_TIMEOUT_MS, headers,
+                                      gateway->node_socket.socket.sun_path});
 }
 
 void billing_tick(Gateway *gateway)
@@ -376,6 +376,8 @@ void billing_end(Gateway *gateway)
         write_owed(gateway);
     node_bytes_free(&gateway->payments);
     node_bytes_free(&gateway->receipt);
+    if (gateway->node_socket.socket.sun_family)
+        client_address_close(&gateway->node_socket);
     if (gateway->clients)
         sodium_memzero(gateway->clients, gateway->client_count * sizeof *gateway->clients);
     free(gateway->clients);

@@ -7,6 +7,7 @@
 #define ENR_GATEWAY_INNER_H
 
 #include "util/json.h"
+#include "enr/client/http.h"
 #include "enr/gateway/gateway.h"
 #include "enr/gateway/seal.h"
 #include "enr/common/bytes.h"
@@ -52,6 +53,7 @@ typedef struct TransferOptions {
     size_t len;
     uint64_t deadline;          /* timeout for the whole transfer, in ms */
     const char *const *headers; /* NULL-terminated */
+    const char *unix_socket;    /* connect to this path instead of the host in `url`; or NULL */
 } TransferOptions;
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options);
@@ -288,8 +290,9 @@ struct gateway_Gateway {
     gateway_balancer_Provider *asked; /* scratch array for RoutingInput.providers */
     Client *clients;
     size_t client_count;
-    bool spent;       /* gateway.spent is out of date */
-    uint64_t settled; /* when billing last ran, in ms; or 0 */
+    bool spent;                 /* gateway.spent is out of date */
+    uint64_t settled;           /* when billing last ran, in ms; or 0 */
+    client_Address node_socket; /* all zeros before billing_begin */
     Transfer payment;
     /* Idempotency key of the latest payment, derived from its start time in ms. */
     uint64_t number;

@@ -184,7 +184,7 @@ static bool ask(Provider *provider)
     provider->probe.on_end = on_end;
     provider->response.len = 0;
     return transfer_start(provider->gateway, &provider->probe,
-                          &(TransferOptions){url, NULL, 0, PROBE_TIMEOUT_MS, headers});
+                          &(TransferOptions){url, NULL, 0, PROBE_TIMEOUT_MS, headers, NULL});
 }
 
 void provider_probe(Provider *provider)

@@ -128,6 +128,10 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)options->deadline);
+    if (options->unix_socket) {
+        curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, options->unix_socket);
+        curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore $http_proxy */
+    }
     if (options->body) {
         curl_easy_setopt(easy, CURLOPT_POSTFIELDS, options->body);
         curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)options->len);

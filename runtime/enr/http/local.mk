@@ -1,5 +1,6 @@
 if NODE
 libnode_la_SOURCES += \
+    runtime/enr/http/listen.c \
     runtime/enr/http/metrics.c runtime/enr/http/metrics.h \
     runtime/enr/http/response.c \
     runtime/enr/http/router.c \

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -29,6 +30,15 @@ void http_add_token(http_Server *server, const char *text, void *owner)
     token->owner = owner;
     token->next = server->tokens;
     server->tokens = token;
+}
+
+void http_clear_tokens(http_Server *server)
+{
+    while (server->tokens) {
+        http_Token *next = server->tokens->next;
+        free(server->tokens);
+        server->tokens = next;
+    }
 }
 
 /* Finds the owner of the request's bearer token. The token is always compared with all registered

@@ -227,15 +227,17 @@ static void on_tick(uv_timer_t *timer)
 static struct MHD_Daemon *start_daemon(http_Server *server)
 {
     const http_Options *options = &server->options;
-    return MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_IPv6 | MHD_USE_DUAL_STACK, 0, NULL, NULL,
-        on_request, server, MHD_OPTION_SOCK_ADDR, &options->address, MHD_OPTION_NOTIFY_COMPLETED,
-        on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
-        MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s, MHD_OPTION_CONNECTION_LIMIT,
-        options->max_connections, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        (size_t)CONNECTION_MEMORY_BYTES, MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
-        (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_LISTENING_ADDRESS_REUSE, 1u,
-        MHD_OPTION_END);
+    int listener = http_listen(options);
+    if (listener < 0)
+        return NULL;
+    return MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request,
+                            server, MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_NOTIFY_COMPLETED,
+                            on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection,
+                            server, MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s,
+                            MHD_OPTION_CONNECTION_LIMIT, options->max_connections,
+                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_MEMORY_BYTES,
+                            MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
+                            (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_END);
 }
 
 static void free_server(http_Server *server)
@@ -244,10 +246,7 @@ static void free_server(http_Server *server)
         next = table->next;
         free(table);
     }
-    for (http_Token *token = server->tokens, *next; token; token = next) {
-        next = token->next;
-        free(token);
-    }
+    http_clear_tokens(server);
     dol_context_free(server->json);
     free(server);
 }
@@ -301,6 +300,8 @@ void http_stop(http_Server *server)
         return;
     assert(!server->stopping);
     server->stopping = true;
+    if (server->options.socket_directory)
+        http_unlink_socket(server->options.socket_directory);
     uv_close((uv_handle_t *)&server->poll, on_handle_closed);
     uv_close((uv_handle_t *)&server->run_soon, on_handle_closed);
     uv_close((uv_handle_t *)&server->tick, on_handle_closed);

@@ -23,7 +23,10 @@ typedef struct http_Route {
 
 typedef struct http_Options {
     struct sockaddr_in6 address; /* an IPv4 address is given in IPv4-mapped form */
-    size_t max_body_bytes;       /* a longer body gets status 413 */
+    /* If set, the server listens on the Unix socket enr.sock in this directory, with mode 0600,
+       instead of on `address`. The string must outlive the server. */
+    const char *socket_directory;
+    size_t max_body_bytes; /* a longer body gets status 413 */
     /* The timeout in seconds. It closes idle connections, and a request whose body does not arrive
        in time gets status 408. The timeout does not apply while the server waits for a handler. */
     unsigned timeout_s;
@@ -49,13 +52,15 @@ typedef struct http_Options {
 
 /* ---- server ---- */
 
-/* Starts listening. Returns NULL and sets errno on failure. */
+/* Starts listening. Returns NULL and sets errno on failure; EADDRINUSE means that another
+   server is listening there. */
 http_Server *http_start(uv_loop_t *loop, const http_Options *options);
 /* Adds a route table, which must outlive the server. Its handlers receive `user`. */
 void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
 /* Registers a valid bearer token, which is copied. For requests that carry the token,
    http_token_owner returns `owner`. */
 void http_add_token(http_Server *server, const char *token, void *owner);
+void http_clear_tokens(http_Server *server);
 /* Stops accepting connections. Open connections are still served. */
 void http_stop_accepting(http_Server *server);
 /* Sends the responses that are ready, aborts all other requests and closes the server, which may be

@@ -77,6 +77,10 @@ struct http_Request {
     void *sent_data;
 };
 
+/* Returns a non-blocking socket that listens where `options` specify, or -1 with errno set. */
+int http_listen(const http_Options *options);
+/* Removes the file enr.sock from `directory`. */
+void http_unlink_socket(const char *directory);
 /* Calls the handler of a request that has been read completely, or responds with an error. */
 void http_dispatch(http_Request *request);
 /* Passes the response to libmicrohttpd. */

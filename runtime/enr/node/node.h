@@ -254,6 +254,9 @@ void node_api_price_unknown(void *user);
 /* Starts the HTTP server. Returns false after reporting an error. */
 bool node_api_begin(node_Node *node);
 http_Server *node_api_server(const node_Node *node); /* valid after node_api_begin */
+/* Replaces the status page's token and writes it to api.token. The old token becomes invalid even
+   if writing fails, in which case the function prints an error. */
+void node_api_rotate_token(node_Node *node);
 void node_api_end(node_Node *node);
 
 #endif

@@ -1,15 +1,15 @@
-/* Tests libenr against a running node and against a scripted fake node. Usage: client PORT
-   TOKEN-FILE */
+/* Tests libenr against a running node and against a scripted fake node. Usage: client DATA-DIR
+   EMPTY-DIR */
 #define _XOPEN_SOURCE 700
 #include "enr_client.h"
 
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -81,13 +81,12 @@ static void on_alarm(int number)
     (void)number;
 }
 
-static void test_fake_node(void)
+static void test_fake_node(const char *directory)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    socklen_t len = sizeof address;
-    int listener = socket(AF_INET, SOCK_STREAM, 0);
-    if (bind(listener, (struct sockaddr *)&address, len) != 0 || listen(listener, 5) != 0 ||
-        getsockname(listener, (struct sockaddr *)&address, &len) != 0)
+    struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = "enr.sock"};
+    int listener = socket(AF_UNIX, SOCK_STREAM, 0);
+    if (chdir(directory) != 0 || bind(listener, (struct sockaddr *)&address, sizeof address) != 0 ||
+        listen(listener, 5) != 0)
         exit(2);
     fflush(stdout);
     pid_t node = fork();
@@ -103,7 +102,7 @@ static void test_fake_node(void)
     setitimer(ITIMER_REAL, &often, NULL);
     Observed seen = {.me = ""};
     unsigned received = 0;
-    enr_Client *client = enr_client_new(ntohs(address.sin_port), NULL);
+    enr_Client *client = enr_client_new(".");
     enr_on_connection_change(client, on_change, &seen);
     enr_on_event(client, on_event, &seen);
     enr_on_gossip(client, on_gossip, &received);
@@ -128,9 +127,8 @@ int main(int argc, char **argv)
     char signature[ENR_SIGNATURE_BYTES], me[ENR_ID_BYTES];
     uint64_t price = 0, reservation = 0, cost = 0;
     double entropy = -1;
-    enr_Client *client = argc == 3 ? enr_client_new((uint16_t)atoi(argv[1]), argv[2]) : NULL;
-    enr_Client *anonymous = enr_client_new((uint16_t)atoi(argv[1]), NULL);
-    if (!client || !anonymous)
+    enr_Client *client = argc == 3 ? enr_client_new(argv[1]) : NULL;
+    if (!client)
         return 2;
     expect("the leader is reported", enr_leader(client, me) == ENR_OK && strlen(me) == 32);
     Observed seen = {.me = me};
@@ -155,24 +153,21 @@ int main(int argc, char **argv)
     expect("too few credits", enr_pay(client, seen.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
                                   *enr_last_error(client));
     expect("an invalid name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_INVALID);
-    expect("no payment without the token", enr_pay(anonymous, seen.other, 5, NULL) == ENR_INVALID &&
-                                               strstr(enr_last_error(anonymous), "token"));
     /* The tax is 2 %. */
     expect("placement", enr_placement_cost(client, seen.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);
     expect("entropy",
            enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0 && entropy <= 1);
     expect("a signature", enr_sign(client, "a\0b", 3, signature) == ENR_OK &&
-                              enr_verify(anonymous, me, "a\0b", 3, signature) == ENR_OK);
+                              enr_verify(client, me, "a\0b", 3, signature) == ENR_OK);
     expect("a signature of other data is refused",
            enr_verify(client, me, "a\0c", 3, signature) == ENR_REFUSED);
     expect("a signature of another node is refused",
            enr_verify(client, seen.other, "a\0b", 3, signature) == ENR_REFUSED);
     enr_client_free(client);
-    enr_client_free(anonymous);
-    client = enr_client_new(1, NULL);
+    client = enr_client_new(argv[2]);
     expect("no node", enr_poll(client) == ENR_UNREACHABLE);
     enr_client_free(client);
-    test_fake_node();
+    test_fake_node(argv[2]);
     return 0;
 }

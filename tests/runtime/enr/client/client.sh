@@ -30,7 +30,8 @@ for _ in $(seq 50); do
     [ "$(enr members --config "$data/node1/enr.toml" | grep -c Alive)" = 3 ] && break
     sleep 0.1
 done
-"$scratch/client" "$leader" "$data/node$(((leader - port - 1) / 2 + 1))/api.token"
+mkdir "$scratch/fake"
+"$scratch/client" "$data/node$(((leader - port - 1) / 2 + 1))" "$scratch/fake"
 received=0
 for i in 1 2 3; do
     enr status --json --config "$data/node$i/enr.toml" | grep -q '"data":"6100622263"' &&

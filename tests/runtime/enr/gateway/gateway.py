@@ -550,14 +550,15 @@ def payments_are_idempotent():
     answers = [(503, NO_LEADER), (200, {"status": "refused", "price": 0}), unknown,
                (503, NO_LEADER), unknown, (200, {"status": "paid", "price": 8}),
                (200, {"status": "paid", "price": 8})]
-    node = Stub(lambda handler, _: handler.send(*answers[len(node.seen) - 1]))
+    os.makedirs(os.path.join(directory, "twice"))
+    home = os.open(os.path.join(directory, "twice"), os.O_RDONLY)  # keeps the socket's path short
+    node = Stub(lambda handler, _: handler.send(*answers[len(node.seen) - 1]),
+                unix_socket=f"/proc/self/fd/{home}/enr.sock")
     provider, name = Stub(), "0123456789abcdef" * 2
 
     def start():
         return Gateway(os.path.join(directory, "twice"),
-                       [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')],
-                       files={"api.token": "x" * 32},
-                       node=stub.NODE + f'http_address = "127.0.0.1:{node.port}"\n')
+                       [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')])
     gateway = start()
     try:
         assert ask(gateway, chat())[0].status == 200

@@ -3,6 +3,7 @@ import json
 import os
 import signal
 import socket
+import socketserver
 import subprocess
 import threading
 import time
@@ -194,10 +195,16 @@ class Server(ThreadingHTTPServer):
         """Ignores errors: the tests disconnect clients on purpose."""
 
 
+class UnixServer(socketserver.ThreadingUnixStreamServer):
+    daemon_threads, server_port = True, 0
+    handle_error = Server.handle_error
+
+
 class Stub:
     """A stub provider. `answer` is the function that handles its inference requests."""
 
-    def __init__(self, answer=fine, models=("m",), pages=None):
+    def __init__(self, answer=fine, models=("m",), pages=None, unix_socket=None):
+        self.unix_socket = unix_socket
         self.answer, self.models, self.pages = answer, list(models), pages or {}
         self.connections, self.seen, self.lock, self.ending = [], [], threading.Lock(), threading.Event()
         self.running = self.most = self.disconnects = self.sent = 0
@@ -206,7 +213,8 @@ class Stub:
         self.start()
 
     def start(self):
-        self.server = Server(("127.0.0.1", self.port), Handler)
+        self.server = (UnixServer(self.unix_socket, Handler) if self.unix_socket
+                       else Server(("127.0.0.1", self.port), Handler))
         self.server.stub = self
         self.port = self.server.server_port
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()

@@ -8,6 +8,8 @@ import time
 
 import jsonschema
 
+from unix_http import Connection
+
 scratch, port, reference = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 api_doc = open(f"{reference}/http-api.md").read()
 spec, token, called = None, "", set()
@@ -30,9 +32,15 @@ def until(condition):
     sys.exit("not ok timed out")
 
 
+def data_dir():
+    return until(lambda: glob.glob(f"{scratch}/enr-up-*/node1"))[0]
+
+
 def send(method, url, body=None, headers=None):
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
-    connection.request(method, url, body, {"Authorization": "Bearer " + token, **(headers or {})})
+    """Uses the Unix socket, or TCP if there are `headers`."""
+    connection = (http.client.HTTPConnection("127.0.0.1", port, timeout=60) if headers
+                  else Connection(data_dir(), 60))
+    connection.request(method, url, body, headers or {})
     response = connection.getresponse()
     return response, response.read()
 
@@ -76,7 +84,7 @@ def fails(http_status, code, text, *request, **options):
 
 
 spec = json.loads(until(lambda: send("GET", "/v1/openapi.json")[1]))
-token = open(glob.glob(f"{scratch}/enr-up-*/node1/api.token")[0]).read()
+token = open(f"{data_dir()}/api.token").read()
 until(lambda: sum(peer["connected"] for peer in status()["peers"]) == 3)
 me = status()["id"]
 other, third = (peer["id"] for peer in status()["peers"] if peer["id"] != me)
@@ -105,7 +113,7 @@ expect("drain", post("/v1/drain?on=false"), ok=True)
 
 fails(404, "not_found", '"/v1/nothing"', "GET", "/v1/nothing")
 fails(405, "method_not_allowed", "use POST", "GET", "/v1/pay")
-fails(401, "unauthorized", "not valid", "POST", "/v1/sign",
+fails(401, "unauthorized", "not valid", "GET", "/v1/status",
       headers={"Authorization": "Bearer " + token[:-1]})
 fails(403, "forbidden_host", "evil.example", "GET", "/", headers={"Host": "evil.example"})
 fails(403, "forbidden_origin", "evil", "GET", "/", headers={"Origin": "http://evil.example"})

@@ -10,4 +10,4 @@ export TMPDIR
 enr up --nodes 3 --port "$DOLC_TEST_PORT" --seconds 300 --idle --quiet >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT
-python3 runtime/enr/node/api.py "$scratch" $((DOLC_TEST_PORT + 1)) ../docs/enr/reference
+python3 -B runtime/enr/node/api.py "$scratch" $((DOLC_TEST_PORT + 1)) ../docs/enr/reference

@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "enr/client/http.h"
 #include "enr/node/node.h"
 #include "enr/identity/setup.h"
 #include "port.h"
@@ -34,7 +35,6 @@ static enum { FORGE, HURRY, FREEZE, INVENT } habit;
 typedef struct Member {
     char directory[60], config[80];
     node_Identity me;
-    struct sockaddr_in6 http;
     pid_t pid;
 } Member;
 
@@ -160,7 +160,6 @@ static void write_members(const char *directory)
         assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
         founders[i].key = one->me.key;
         node_read_address(address, &founders[i].address);
-        node_read_address(http, &one->http);
     }
     node_Bytes text = {0};
     unsigned line;
@@ -188,27 +187,15 @@ static void start(Member *member)
 static bool answers(const Member *member, const char *method, const char *path, const char *body,
                     const char *text)
 {
-    static char answer[1 << 16];
-    char file[100];
-    size_t len = 0;
-    ssize_t n = 0;
-    node_Bytes token;
-    snprintf(file, sizeof file, "%s/api.token", member->directory);
-    int node = socket(AF_INET6, SOCK_STREAM, 0);
-    if (connect(node, (const struct sockaddr *)&member->http, sizeof member->http) == 0 &&
-        node_read_file(file, 100, &token)) {
-        dprintf(node,
-                "%s %s HTTP/1.1\r\nHost: localhost:%u\r\nConnection: close\r\n"
-                "Authorization: Bearer %.*s\r\nContent-Length: %zu\r\n\r\n%s",
-                method, path, ntohs(member->http.sin6_port), (int)token.len, (char *)token.data,
-                strlen(body), body);
-        node_bytes_free(&token);
-        while ((n = read(node, answer + len, sizeof answer - 1 - len)) > 0)
-            len += (size_t)n;
-    }
-    close(node);
-    answer[len] = 0;
-    return strstr(answer, text) != NULL;
+    client_Response response = client_send(&(client_Request){.directory = member->directory,
+                                                             .method = method,
+                                                             .path = path,
+                                                             .body = body,
+                                                             .body_len = strlen(body),
+                                                             .timeout_s = 60});
+    bool found = response.body && strstr(response.body, text);
+    client_response_free(&response);
+    return found;
 }
 
 /* Retries the request until the response matches or the timeout expires. */

@@ -15,19 +15,19 @@ for i in 1 2; do
     enr node --config "$root_dir/node$i/enr.toml" 2>"$scratch/journal$i" &
     nodes="$nodes $!"
 done
-python3 - "$root_dir" $port <<'P'
+PYTHONPATH=runtime/enr/node python3 -B - "$root_dir" $port <<'P'
 import http.client, json, os, sys, time
+from unix_http import Connection
 root_dir, port = sys.argv[1], int(sys.argv[2])
 BATCHES, PAYMENTS = 1500, 1000
-token = open(f"{root_dir}/node1/api.token").read()
-connection = http.client.HTTPConnection("127.0.0.1", port + 1, timeout=20)
+connection = Connection(f"{root_dir}/node1")
 
 
 def ask(method, path, body=None):
     """Repeats a request until it succeeds. A node refuses payments until the first election."""
     for _ in range(200):
         try:
-            connection.request(method, path, body, {"Authorization": "Bearer " + token})
+            connection.request(method, path, body)
             answer = json.loads(connection.getresponse().read())
             if answer.get("status") == "paid" if body else "node" in answer:
                 return answer

@@ -38,14 +38,13 @@ for i in 1 2 3; do
 done
 
 pay() { # PAYER_DIRECTORY PAYMENT: retries until the payment succeeds
-    python3 - "$1" "$2" <<'P'
-import http.client, json, re, sys, time
+    PYTHONPATH=runtime/enr/node python3 -B - "$1" "$2" <<'P'
+import json, sys, time
+from unix_http import Connection
 root_dir, line = sys.argv[1:]
-host = re.search(r'http_address = "(.*)"', open(f"{root_dir}/enr.toml").read()).group(1)
-token = open(f"{root_dir}/api.token").read()
 for _ in range(100):
-    connection = http.client.HTTPConnection(host, timeout=20)
-    connection.request("POST", "/v1/payments", line + "\n", {"Authorization": "Bearer " + token})
+    connection = Connection(root_dir)
+    connection.request("POST", "/v1/payments", line + "\n")
     end = json.load(connection.getresponse()).get("status")
     if end == "paid":
         sys.exit(0)

@@ -211,10 +211,10 @@ ask GET /v1/status "Host: evil.example" 403
 verdict "another Host is refused" $?
 ask GET /v1/status "Origin: http://evil.example" 403
 verdict "another Origin is refused" $?
-ask POST "/v1/pay?to=$name&amount=5" "Accept: */*" 401
-verdict "nobody pays without the token" $?
-ask POST "/v1/pay?to=$name&amount=x" "Authorization: Bearer $(cat "$first/api.token")" 400
-verdict "an amount is a number" $?
+ask GET /v1/status "Accept: */*" 401
+verdict "the status needs the token" $?
+ask POST "/v1/pay?to=$name&amount=5" "Authorization: Bearer $(cat "$first/api.token")" 404
+verdict "nobody pays over TCP" $?
 refused=0
 for amount in 18446744073709551615 9223372036854775808 400000000000000000; do
     enr pay "$name" $amount --config "$first/enr.toml" >"$scratch/out" 2>&1

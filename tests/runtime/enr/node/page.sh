@@ -15,7 +15,7 @@ for _ in $(seq 100); do
     grep -q 'http://' "$scratch/out" && break
     sleep 0.1
 done
-page=$(sed -n 's|.*\(http://[0-9.:]*/\).*|\1|p' "$scratch/out" | head -n 1)
+page=$(sed -n 's|.*\(http://[0-9.:]*/#token=[0-9a-f]*\).*|\1|p' "$scratch/out" | head -n 1)
 render() { # width
     timeout 60 chromium --headless=new --no-sandbox --disable-gpu --user-data-dir="$scratch/browser" \
         --window-size=$1,900 --virtual-time-budget=5000 --dump-dom "$page" \
@@ -36,7 +36,7 @@ for width in 1100 500; do
 done
 
 shown=${page##*:}
-shown=$(((${shown%/} - port + 1) / 2)) # the node that serves the page
+shown=$(((${shown%/*} - port + 1) / 2)) # the node that serves the page
 stopped="$scratch/enr-up-.*/node$((shown % 3 + 1))/enr.toml"
 pkill -STOP -f "$stopped"
 for _ in $(seq 300); do

@@ -10,8 +10,9 @@ export TMPDIR
 port=$DOLC_TEST_PORT
 enr up --nodes 6 --regions 2 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
 root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-python3 - "$root_dir" $port <<'P'
+PYTHONPATH=runtime/enr/node python3 -B - "$root_dir" $port <<'P'
 import http.client, json, subprocess, sys, time
+from unix_http import Connection
 root_dir, port = sys.argv[1], int(sys.argv[2])
 NODES, BALANCE, PRICE, TAX, PAYMENTS = 6, 100_000, 100, 2, 5
 NORTH, SOUTH, EAST = range(3), range(3, 6), range(6, 7)
@@ -24,10 +25,9 @@ def start(i):
 
 def ask(i, method, path):
     """Returns the response as JSON, or {} if there is none."""
-    connection = http.client.HTTPConnection("127.0.0.1", port + 2 * i + 1, timeout=20)
+    connection = Connection(f"{root_dir}/node{i + 1}")
     try:
-        token = open(f"{root_dir}/node{i + 1}/api.token").read()
-        connection.request(method, path, headers={"Authorization": "Bearer " + token})
+        connection.request(method, path)
         return json.loads(connection.getresponse().read())
     except (OSError, http.client.HTTPException, ValueError):
         return {}

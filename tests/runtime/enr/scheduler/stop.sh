@@ -30,10 +30,12 @@ node=$!
 trap 'kill -9 $node $(cat "$scratch/pid" 2>/dev/null) 2>/dev/null' EXIT
 eventually test -s "$scratch/pid"
 verdict "the service starts" $?
-python3 - "$((DOLC_TEST_PORT + 1))" <<'END'
-import json, sys, urllib.request
-opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-[service] = json.load(opener.open(f"http://127.0.0.1:{sys.argv[1]}/v1/services"))["services"]
+PYTHONPATH=runtime/enr/node python3 -B - "$HOME/.enr" <<'END'
+import json, sys
+from unix_http import Connection
+connection = Connection(sys.argv[1])
+connection.request("GET", "/v1/services")
+[service] = json.load(connection.getresponse())["services"]
 assert service["name"] == "stubborn\x1b[2J" and service["runs_here"] and len(service["addresses"]) == 1
 END
 verdict "the API lists the replica" $?
