@@ -267,6 +267,7 @@ static const char *const used[] = {"node",
                                    "gateway",
                                    "services",
                                    "gossip.listen_address",
+                                   "gossip.advertise_addresses",
                                    "gossip.seed_addresses",
                                    "gossip.bus",
                                    "gossip.critical_ttl",
@@ -365,18 +366,30 @@ static bool set_bus(const Reader *r, node_Config *config)
     return good;
 }
 
-static bool set_seeds(const Reader *r, node_Config *config)
+/* Copies a list of at most `max` endpoints to `to`, and stores its length in *count. */
+static bool set_endpoints(const Reader *r, const char *key, dol_List_String list, unsigned max,
+                          char (*to)[NODE_ENDPOINT_BYTES], size_t *count)
 {
-    static const char key[] = "gossip.seed_addresses";
-    dol_List_String seeds = r->config.gossip.seed_addresses;
-    bool good = true;
-    if (seeds.len > NODE_SEEDS) {
-        report_error(r, offset_of(r, key), key, "too many addresses; the maximum is 16");
+    char why[60];
+    struct sockaddr_in6 address;
+    if (list.len > max) {
+        snprintf(why, sizeof why, "too many addresses; the maximum is %u", max);
+        report_error(r, offset_of(r, key), key, why);
         return false;
     }
-    for (uint32_t i = 0; i < seeds.len; i++)
-        good &= parse_address(r, key, seeds.data[i], &config->seeds[config->seed_count++]);
-    return good;
+    for (*count = 0; *count < list.len; ++*count) {
+        dol_String text = list.data[*count];
+        char *endpoint = to[*count];
+        snprintf(endpoint, NODE_ENDPOINT_BYTES, "%.*s", (int)text.len, text.data);
+        if (strlen(endpoint) != text.len || !node_is_endpoint(endpoint) ||
+            (node_read_numeric_endpoint(endpoint, &address) && !node_is_unicast(&address))) {
+            report_error(r, offset_of(r, key), key,
+                         "invalid address; expected the address of one machine, such as "
+                         "\"10.0.0.1:7946\", \"[fd00::1]:7946\" or \"host.example:7946\"");
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool apply_settings(const Reader *r, node_Config *config)
@@ -387,7 +400,11 @@ static bool apply_settings(const Reader *r, node_Config *config)
     good &=
         parse_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
     good &= parse_address(r, "node.http_address", from->node.http_address, &config->http);
-    good &= reject_unused(r, r->tree, "") && set_seeds(r, config) && set_bus(r, config);
+    good &= set_endpoints(r, "gossip.seed_addresses", from->gossip.seed_addresses, NODE_SEEDS,
+                          config->seeds, &config->seed_count);
+    good &= set_endpoints(r, "gossip.advertise_addresses", from->gossip.advertise_addresses,
+                          NODE_MAX_ADDRESSES, config->advertised, &config->advertised_count);
+    good &= reject_unused(r, r->tree, "") && set_bus(r, config);
     config->gates = from->septal;
     config->critical_ttl_ms = from->gossip.critical_ttl.ms;
     config->market_ttl_ms = from->gossip.market_ttl.ms;

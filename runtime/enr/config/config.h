@@ -2,6 +2,7 @@
 #ifndef ENR_CONFIG_CONFIG_H
 #define ENR_CONFIG_CONFIG_H
 
+#include "enr/common/address.h"
 #include "enr/core/core.h"
 #include "enr/identity/peers.h"
 
@@ -20,9 +21,12 @@ typedef struct node_Config {
     /* How long a datagram of each priority may wait in the inbox. */
     uint64_t critical_ttl_ms, market_ttl_ms, background_ttl_ms;
     char bus[200]; /* the address of a message bus, or "" */
-    /* addresses that the node contacts while it has no connected peer */
-    struct sockaddr_in6 seeds[NODE_SEEDS];
+    /* endpoints that the node contacts while it has no connected peer */
+    char seeds[NODE_SEEDS][NODE_ENDPOINT_BYTES];
     size_t seed_count;
+    /* endpoints that the node announces ahead of the addresses on which it listens */
+    char advertised[NODE_MAX_ADDRESSES][NODE_ENDPOINT_BYTES];
+    size_t advertised_count;
     enr_types_NodeRecord record; /* the node's initial record, without its id */
     enr_core_SeptalGateConfig gates;
     double budget;    /* maximum price that the node pays, as a multiple of the base price */

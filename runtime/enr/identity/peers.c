@@ -32,40 +32,6 @@ enum { REPLAY_WINDOW = 64, GENERATION_BITS = 24 };
 static const char admit_purpose[] = "enr: admit", record_purpose[] = "enr: introduce";
 static const char revoke_purpose[] = "enr: revoke";
 
-/* ---- addresses ---- */
-
-bool node_read_address(const char *text, struct sockaddr_in6 *address)
-{
-    char host[64];
-    const char *colon = strrchr(text, ':');
-    *address = (struct sockaddr_in6){.sin6_family = AF_INET6};
-    if (!colon || colon == text || (size_t)(colon - text) >= sizeof host || !colon[1])
-        return false;
-    char *end;
-    unsigned long port = strtoul(colon + 1, &end, 10);
-    if (*end || colon[1] < '0' || colon[1] > '9' || port > 65535)
-        return false;
-    address->sin6_port = htons((uint16_t)port);
-    bool ipv6 = *text == '[' && colon[-1] == ']';
-    const char *from = text + ipv6;
-    snprintf(host, sizeof host, "%.*s", (int)(colon - ipv6 - from), from);
-    if (ipv6)
-        return inet_pton(AF_INET6, host, &address->sin6_addr) == 1;
-    /* Store the IPv4-mapped form (::ffff:10.0.0.1), which dual-stack sockets use. */
-    uint8_t *bytes = address->sin6_addr.s6_addr;
-    bytes[10] = bytes[11] = 0xff;
-    return inet_pton(AF_INET, host, bytes + 12) == 1;
-}
-
-void node_show_address(const struct sockaddr_in6 *address, char *text, size_t size)
-{
-    char host[INET6_ADDRSTRLEN];
-    bool ipv4 = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
-    const uint8_t *bytes = address->sin6_addr.s6_addr;
-    inet_ntop(ipv4 ? AF_INET : AF_INET6, ipv4 ? bytes + 12 : bytes, host, sizeof host);
-    snprintf(text, size, ipv4 ? "%s:%u" : "[%s]:%u", host, ntohs(address->sin6_port));
-}
-
 /* ---- the network ---- */
 
 static void compute_network_id(node_Network *network)

@@ -6,6 +6,7 @@
 #ifndef ENR_IDENTITY_PEERS_H
 #define ENR_IDENTITY_PEERS_H
 
+#include "enr/common/address.h"
 #include "enr/identity/keys.h"
 
 #include <netinet/in.h>
@@ -64,11 +65,6 @@ typedef struct node_Peers {
     node_Peer **list; /* in the order of their admission */
     size_t count;
 } node_Peers;
-
-/* Parses a numeric address such as "10.0.0.1:7946" or "[::1]:7946". An IPv4 address is stored in
-   IPv4-mapped form. Returns false if the string is invalid. */
-bool node_read_address(const char *text, struct sockaddr_in6 *address);
-void node_show_address(const struct sockaddr_in6 *address, char *text, size_t size);
 
 /* Parses the file `network`. On a malformed line, returns false and stores its number in *line. The
    caller frees network->founders in either case. */

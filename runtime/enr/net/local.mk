@@ -2,6 +2,7 @@ if NODE
 libnode_la_SOURCES += \
     runtime/enr/net/datagram.c runtime/enr/net/datagram.h \
     runtime/enr/net/inbox.c runtime/enr/net/inbox.h \
+    runtime/enr/net/interfaces.c runtime/enr/net/interfaces.h \
     runtime/enr/net/join.c runtime/enr/net/join.h \
     runtime/enr/net/messages.h \
     runtime/enr/net/stream.c runtime/enr/net/stream.h

@@ -1,4 +1,6 @@
 #include "enr/node/links.h"
+
+#include "enr/node/sockets.h"
 #include "enr/node/roster_calls.h"
 
 #include <assert.h>
@@ -49,9 +51,7 @@ static void send_datagram(node_Node *node, const node_Peer *peer, dol_String fra
         transport->datagram(transport->user, peer->id, datagram, len);
         return;
     }
-    uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)len);
-    /* Errors are ignored: the protocols tolerate the loss of datagrams. */
-    uv_udp_try_send(&node->udp, &buffer, 1, (const struct sockaddr *)&peer->address);
+    node_send_udp(node, &peer->address, datagram, len);
 }
 
 void node_send_frame(void *user, dol_String to, dol_String frame)

@@ -2,6 +2,7 @@
 #include "enr/node/node.h"
 #include "enr/node/links.h"
 #include "enr/node/resources.h"
+#include "enr/node/sockets.h"
 #include "enr/node/roster_calls.h"
 #include "enr/node/signatures.h"
 #include "enr/identity/rekey.h"
@@ -194,8 +195,10 @@ static void on_second(uv_timer_t *timer)
             node_connect_peer(node, node->peers.list[i]);
         alone &= !is_connected(node->peers.list[i]);
     }
+    struct sockaddr_in6 seed;
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
-        node_stream_connect(&node->listener, &node->config.seeds[i]);
+        if (node_read_numeric_endpoint(node->config.seeds[i], &seed))
+            node_stream_connect(&node->listener, &seed);
     if (node_self(&node->peers)->revoked && !node->leaving) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
                        "This node's key was revoked; shutting down.");
@@ -372,20 +375,13 @@ static bool read_files(node_Node *node)
     return false;
 }
 
-static bool listens_everywhere(const struct sockaddr_in6 *address)
-{
-    static const uint8_t anywhere[4];
-    return IN6_IS_ADDR_V4MAPPED(&address->sin6_addr) &&
-           !memcmp(address->sin6_addr.s6_addr + 12, anywhere, sizeof anywhere);
-}
-
 /* Returns the address to advertise. A wildcard listen address is replaced with an address of this
    machine. */
 static struct sockaddr_in6 own_address(const node_Node *node)
 {
     struct sockaddr_in6 address = node->config.address;
     char text[100], host[80];
-    if (!listens_everywhere(&address))
+    if (!node_is_wildcard(&address))
         return address;
     node_own_host(host);
     snprintf(text, sizeof text, "%s:%u", host, ntohs(address.sin6_port));
@@ -411,34 +407,6 @@ static bool sign_own_record(node_Node *node)
                    "This node is not a member of the network: it is not a founder, and the "
                    "file 'admission' is missing or invalid.");
     return false;
-}
-
-static bool listen_failed(node_Node *node, const struct sockaddr_in6 *address, int code)
-{
-    char text[80];
-    node_show_address(address, text, sizeof text);
-    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot listen on %s: %s", text,
-                   uv_strerror(code));
-    return false;
-}
-
-static bool open_sockets(node_Node *node)
-{
-    struct sockaddr_in6 where = node->config.address;
-    const struct sockaddr *address = (const struct sockaddr *)&where;
-    uv_udp_init(&node->loop, &node->udp);
-    uv_tcp_init(&node->loop, &node->tcp);
-    node->udp.data = node->tcp.data = node;
-    if (listens_everywhere(&where))
-        where.sin6_addr = in6addr_any;
-    int code = uv_udp_bind(&node->udp, address, 0);
-    if (!code)
-        code = node_receive(node);
-    if (!code)
-        code = uv_tcp_bind(&node->tcp, address, 0);
-    if (!code)
-        code = uv_listen((uv_stream_t *)&node->tcp, 128, node_on_connection);
-    return !code || listen_failed(node, &node->config.address, code);
 }
 
 /* Connects to the message bus, if one is configured. */
@@ -485,8 +453,8 @@ static bool begin(node_Node *node, const char *path)
                                      NULL,
                                      NULL};
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
-    if (!sign_own_record(node) || !start_core(node) || !open_sockets(node) || !open_bus(node) ||
-        !node_api_begin(node) || !open_sql_export(node))
+    if (!sign_own_record(node) || !start_core(node) || !node_open_sockets(node) ||
+        !open_bus(node) || !node_api_begin(node) || !open_sql_export(node))
         return false;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];

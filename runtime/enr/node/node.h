@@ -86,6 +86,7 @@ typedef struct node_Node {
     node_Transport transport; /* used if gossip.bus is set */
     uv_loop_t loop;
     uv_udp_t udp;
+    bool udp_is_ipv6; /* whether the socket has the family AF_INET6 */
     /* One byte larger than the maximum datagram, so that oversized datagrams can be detected. */
     char receive_buffer[NODE_DATAGRAM + 1];
     uv_check_t polled; /* runs after datagrams have been received */
