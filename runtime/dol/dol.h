@@ -492,6 +492,11 @@ DOL_API dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *
 /* Decodes the output of dol_pack. The input may be untrusted: the function traps with
    DOL_TRAP_INPUT unless the bytes encode a valid value. */
 DOL_API void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out);
+/* Like dol_unpack, but also traps with DOL_TRAP_INPUT if the value's strings and the items of its
+   lists, sets and maps need more than `budget` bytes. The spare capacity of lists is not counted.
+   SIZE_MAX means no limit. */
+DOL_API void dol_unpack_within(dol_Context *ctx, const dol_Type *type, dol_String bytes,
+                               size_t budget, void *out);
 /* Parses `text` as a number, Bool, Char or String, or as a record whose only field has such a type.
    Returns false if `text` is not a value of `type`. */
 DOL_API bool dol_parse(const dol_Type *type, dol_String text, void *out);

@@ -188,6 +188,7 @@ dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value)
 typedef struct Bytes {
     dol_Context *ctx;
     const char *start, *end;
+    size_t budget; /* the bytes of memory that strings and items may still occupy */
     uint32_t depth;
     bool valid; /* all values so far satisfy their constraints */
 } Bytes;
@@ -206,6 +207,15 @@ static inline void need(const Bytes *b, const char *at, uint64_t n)
 {
     if (n > (uint64_t)(b->end - at))
         fail(b, at, "the bytes end too early");
+}
+
+static inline void spend(Bytes *b, const char *at, uint64_t bytes)
+{
+    if (b->budget == SIZE_MAX)
+        return;
+    if (bytes > b->budget)
+        fail(b, at, "the value exceeds the memory budget");
+    b->budget -= (size_t)bytes;
 }
 
 typedef struct Number {
@@ -292,10 +302,11 @@ static DOL_APART void check_text(const Bytes *b, const char *at, const char *end
     }
 }
 
-static inline const char *unpack_string(const Bytes *b, const char *at, dol_String *out)
+static inline const char *unpack_string(Bytes *b, const char *at, dol_String *out)
 {
     Number n = unpack_u64(b, at, SIZE_MAX / 2);
     need(b, n.end, n.value);
+    spend(b, n.end, n.value);
     size_t len = (size_t)n.value, low = count_low_bytes(n.end, len);
     if (low < len)
         check_text(b, n.end + low, n.end + len);
@@ -329,6 +340,7 @@ static DOL_APART const char *unpack_items(Bytes *b, const char *at, const dol_Ty
     const dol_Field *f = dol_item_parts(type, &p);
     if (count > (uint64_t)(b->end - at))
         fail(b, at, "more items than bytes");
+    spend(b, at, count * step);
     if (type->kind == DOL_KIND_LIST && type->elem->kind == DOL_KIND_U8)
         return unpack_bytes(b, at, (uint32_t)count, out);
     uint64_t room = count * step < RESERVED ? count : RESERVED / step;
@@ -427,9 +439,10 @@ static const char *unpack(Bytes *b, const char *at, const dol_Field *f, uint32_t
     return at;
 }
 
-void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out)
+void dol_unpack_within(dol_Context *ctx, const dol_Type *type, dol_String bytes, size_t budget,
+                       void *out)
 {
-    Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), 0, true};
+    Bytes b = {ctx, bytes.data, dol_bytes_at(bytes.data, bytes.len), budget, 0, true};
     dol_Parts p;
     const dol_Field *f = first_parts(type, out, &p);
     /* If first_parts returned a record's fields, that record counts as one level of nesting. */
@@ -439,4 +452,9 @@ void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *
         fail(&b, end, "more bytes than the value has");
     if (!b.valid)
         dol_trap_input(ctx, type, out);
+}
+
+void dol_unpack(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out)
+{
+    dol_unpack_within(ctx, type, bytes, SIZE_MAX, out);
 }

@@ -1,4 +1,5 @@
 /* GET /metrics. docs/enr/reference/metrics.md lists every metric. */
+#include "enr/core/authorization.h"
 #include "enr/http/metrics.h"
 #include "enr/api/api_internal.h"
 
@@ -24,12 +25,22 @@ static void write_drops(http_Metrics *metrics, const node_Node *node)
                  {"malformed", verdicts[NODE_MALFORMED]},
                  {"expired", node->inbox.stale},
                  {"queue_full", node->inbox.full},
-                 {"unknown_channel", core_unknown_frames(node->mesh)},
                  {"rejected", node->counts.refused}};
     http_metric_family(metrics, HTTP_COUNTER, "enr_messages_dropped_total",
                        "Incoming messages that were dropped, by reason.");
     for (size_t i = 0; i < DOL_COUNT(drops); i++)
         http_metric_sample(metrics, "reason", dol_str(drops[i].reason), (double)drops[i].count);
+}
+
+static void write_refusals(http_Metrics *metrics, const node_Node *node)
+{
+    http_metric_family(metrics, HTTP_COUNTER, "enr_messages_refused_total",
+                       "Messages from authenticated nodes that were refused, by reason.");
+    for (unsigned i = 0; i < mesh_channel_Refusal_case_count; i++) {
+        mesh_channel_Refusal reason = (mesh_channel_Refusal)i;
+        http_metric_sample(metrics, "reason", dol_str(core_refusal_name(reason)),
+                           (double)core_refusals(node->mesh, reason));
+    }
 }
 
 void api_get_metrics(http_Request *request, void *user)
@@ -66,6 +77,7 @@ void api_get_metrics(http_Request *request, void *user)
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
     write_drops(&metrics, node);
+    write_refusals(&metrics, node);
     node_subsystems_write_metrics(&node->subsystems, &metrics);
     http_respond_metrics(request, &metrics);
 }

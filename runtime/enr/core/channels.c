@@ -71,7 +71,7 @@ static void economy_on_call(dol_Context *ctx, uint64_t now, const void *call)
 #define LAYER(layer, message)                                                         \
     .name = #layer, .id = CORE_CHANNEL_##layer, .version = layer##_messages_VERSION,  \
     .message_type = &layer##_messages_##message##_type, .priority = layer##_priority, \
-    .on_message = layer##_on_message
+    .rules = layer##_messages_rules, .on_message = layer##_on_message
 
 const core_Channel core_channels[CORE_CHANNELS] = {
     {LAYER(mesh, MeshMessage), .call_type = &mesh_messages_MeshCall_type, .on_call = mesh_on_call},
@@ -84,6 +84,7 @@ const core_Channel core_channels[CORE_CHANNELS] = {
      .version = subsystem##_subsystem_VERSION,            \
      .message_type = &subsystem##_subsystem_Message_type, \
      .call_type = &subsystem##_subsystem_Call_type,       \
+     .rules = subsystem##_subsystem_rules,                \
      .priority = subsystem##_priority,                    \
      .on_message = subsystem##_on_message,                \
      .on_call = subsystem##_on_call,                      \

@@ -33,6 +33,7 @@ typedef struct core_Channel {
     uint8_t version;
     const dol_Type *message_type;
     const dol_Type *call_type; /* NULL if the channel has no local calls */
+    dol_List_mesh_channel_Rule (*rules)(dol_Context *ctx); /* its rows of the authorization table */
     mesh_channel_Priority (*priority)(dol_Context *ctx, const void *message);
     void (*on_message)(dol_Context *ctx, uint64_t now, enr_types_NodeId from, const void *message);
     void (*on_call)(dol_Context *ctx, uint64_t now, const void *call);

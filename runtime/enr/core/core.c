@@ -66,6 +66,7 @@ static bool transact(core_Node *node, uint64_t now, Body *body, Input *input)
     input->body = body;
     input->starves |= core->effects.starves && core->effects.starves(node->user);
     core->current = node;
+    core->malformed = false;
     bool ok = dol_call(core->ctx, node->system, run_body, input);
     core->current = NULL;
     if (ok)
@@ -130,7 +131,8 @@ core_Context *core_context_new(const core_Effects *effects, const dol_Allocator 
     core->ctx = dol_context_new(allocator);
     core->entries = core_entries_new(allocator);
     if (!core->ctx || !core->entries ||
-        !dol_context_set_host(core->ctx, node_node_host_key, &core->host)) {
+        !dol_context_set_host(core->ctx, node_node_host_key, &core->host) ||
+        !core_load_rules(core)) {
         core_context_free(core);
         return NULL;
     }
@@ -145,6 +147,7 @@ void core_context_free(core_Context *core)
     if (core->ctx)
         dol_context_free(core->ctx);
     core_entries_free(core->entries);
+    core_free_rules(core);
     free(core);
 }
 
@@ -187,6 +190,8 @@ void core_node_free(core_Node *node)
         return;
     if (node->system)
         dol_system_free(node->system);
+    core_rates_free(&node->rates[0]);
+    core_rates_free(&node->rates[1]);
     free(node);
 }
 
@@ -195,24 +200,40 @@ void core_node_free(core_Node *node)
 static void receive_frame(dol_Context *ctx, void *data)
 {
     Input *in = data;
+    core_Context *core = in->node->core;
+    core_Origin *origin = &core->origin;
     mesh_channel_Frame frame;
+    core->malformed = true; /* until decoding has succeeded */
     dol_unpack(ctx, &mesh_channel_Frame_type, in->bytes, &frame);
-    const core_Channel *channel = core_channel(frame.channel);
-    if (!channel || channel->version != frame.version) {
-        in->node->unknown_frames++;
+    /* A packed frame starts with the length of `from` and its bytes. Unlike frame.from, these bytes
+       outlive a trap. */
+    if (frame.from.value.len < 0x80)
+        origin->from = (dol_String){in->bytes.data + 1, frame.from.value.len};
+    origin->rule = core_rule_of_frame(core, &frame);
+    if (!core_check(ctx, in->node, in->now, origin, frame.payload.len))
         return;
-    }
-    in->channel = channel;
+    const core_Channel *channel = in->channel = origin->rule->channel;
     void *message = dol_alloc(ctx, channel->message_type->size);
-    dol_unpack(ctx, channel->message_type,
-               (dol_String){(const char *)frame.payload.data, frame.payload.len}, message);
+    dol_unpack_within(ctx, channel->message_type,
+                      (dol_String){(const char *)frame.payload.data, frame.payload.len},
+                      (size_t)(origin->rule->max_bytes * mesh_authorization_MAX_EXPANSION),
+                      message);
+    core->malformed = false;
     if (core_is_message_signed(ctx, in->node, channel->id, frame.from.value, message))
         channel->on_message(ctx, in->now, frame.from, message);
+    else
+        core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
 }
 
 bool core_frame(core_Node *node, uint64_t now, dol_String frame)
 {
-    return handle(node, now, receive_frame, &(Input){.bytes = frame});
+    core_Context *core = node->core;
+    core->origin = (core_Origin){dol_str(""), NULL};
+    bool ok = handle(node, now, receive_frame, &(Input){.bytes = frame});
+    if (!ok && core_was_malformed(core))
+        core_refuse(node, &core->origin, mesh_channel_Refusal_Malformed);
+    core->origin = (core_Origin){dol_str(""), NULL};
+    return ok;
 }
 
 static void receive_call(dol_Context *ctx, void *data)
@@ -444,11 +465,6 @@ uint64_t core_hash(const core_Node *node)
     return dol_system_hash(node->system);
 }
 
-uint64_t core_unknown_frames(const core_Node *node)
-{
-    return node->unknown_frames;
-}
-
 /* Returns the record of the member at this position in the node's view, or NULL past the end. */
 static const enr_types_NodeRecord *member_at(const core_Node *node, uint32_t position)
 {
@@ -506,6 +522,11 @@ dol_String core_error(core_Context *core)
 bool core_out_of_memory(const core_Context *core)
 {
     return dol_error(core->ctx)->kind == DOL_TRAP_MEMORY;
+}
+
+bool core_was_malformed(const core_Context *core)
+{
+    return core->malformed && !core_out_of_memory(core);
 }
 
 /* ---- packing ---- */

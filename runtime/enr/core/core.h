@@ -73,6 +73,9 @@ typedef struct core_Effects {
     /* Reports that a subsystem trapped while handling a timer or a membership event. The
        subsystem's state is rolled back, and the rest of the node is unaffected. `error` is JSON. */
     void (*subsystem_failed)(void *user, const char *subsystem, dol_String error);
+    /* Reports a refused message. `message` names its type. `from` is empty if the frame was too
+       malformed to name a sender. */
+    void (*refused)(void *user, dol_String from, const char *message, mesh_channel_Refusal reason);
     /* Lets a test modify an outgoing message before it is signed, to make a node Byzantine.
        `message` is a shallow copy: the memory that it points to must not be modified. */
     void (*tamper)(void *user, core_ChannelId channel, void *message);
@@ -103,8 +106,8 @@ void core_node_free(core_Node *node); /* accepts NULL */
 /* ---- Inputs. A result of false means that the input was malformed or the node trapped. The node's
    state is then unchanged, and core_error has the reason. ---- */
 
-/* Handles a frame of untrusted bytes. If the frame's channel or channel version is unknown, drops
-   the frame, counts it in core_unknown_frames, and returns true. */
+/* Handles a frame of untrusted bytes, whose field `from` the driver has authenticated. Returns true
+   also if the frame is well-formed but refused; see authorization.h. */
 bool core_frame(core_Node *node, uint64_t now, dol_String frame);
 /* Handles a local call: a packed value of the channel's call_type. */
 bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String call);
@@ -160,8 +163,6 @@ bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
 bool core_knows_member(const core_Node *node, dol_String id);
 /* Whether the node knows a member of this region. */
 bool core_has_region(const core_Node *node, uint64_t region);
-/* Returns how many frames were dropped because of an unknown channel or channel version. */
-uint64_t core_unknown_frames(const core_Node *node);
 /* Returns a hash of the node's whole state. */
 uint64_t core_hash(const core_Node *node);
 /* Returns a hash of the accounts in the node's ledger replica, or 0 if the node has no replica.
@@ -172,6 +173,9 @@ uint64_t core_accounts(const core_Node *node);
 dol_String core_error(core_Context *core);
 /* Whether the latest failure was an allocation failure, so that a retry may succeed. */
 bool core_out_of_memory(const core_Context *core);
+/* Whether the latest input failed only because it was a frame that could not be decoded, which is
+   the sender's fault and not an error of this node. */
+bool core_was_malformed(const core_Context *core);
 
 /* ---- Packing. The result is valid until the next call on the core, and empty on failure. ---- */
 

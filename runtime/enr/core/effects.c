@@ -95,6 +95,13 @@ static void on_publish(void *user, dol_Context *ctx, const mesh_membership_Membe
     core->events_end = &queued->next;
 }
 
+static void on_refuse_message(void *user, dol_Context *ctx)
+{
+    const core_Context *core = user;
+    (void)ctx;
+    core_refuse(core->current, &core->origin, mesh_channel_Refusal_Invalid);
+}
+
 void core_bind_effects(core_Context *core)
 {
     node_node_host *host = &core->host;
@@ -106,6 +113,7 @@ void core_bind_effects(core_Context *core)
     host->request_group = on_group_request;
     host->propose = on_propose;
     host->publish = on_publish;
+    host->refuse_message = on_refuse_message;
 #define SUBSYSTEM(name, channel)               \
     host->name##_subsystem_send = name##_send; \
     host->name##_subsystem_notify = name##_notify;

@@ -2,8 +2,18 @@
 #ifndef ENR_CORE_INNER_H
 #define ENR_CORE_INNER_H
 
-#include "enr/core/core.h"
+#include "enr/core/authorization.h"
 #include "enr/core/entry_cache.h"
+#include "enr/core/rate_limit.h"
+
+enum { CORE_MAX_MESSAGE_TYPES = 32 /* per channel */ };
+
+/* The sender of a message, and the row of the authorization table for its type (NULL if the type is
+   unknown). */
+typedef struct core_Origin {
+    dol_String from;
+    const core_Rule *rule;
+} core_Origin;
 
 /* A membership event that waits for delivery to the subsystems, in packed form. */
 typedef struct core_Event {
@@ -19,6 +29,11 @@ struct core_Context {
     node_node_host host;
     core_Node *current; /* the node whose call is running, or NULL */
     core_Event *events, **events_end;
+    core_Rule *rules;
+    uint32_t rule_count;
+    const core_Rule *rule_of[CORE_CHANNELS][CORE_MAX_MESSAGE_TYPES]; /* by channel index and tag */
+    core_Origin origin; /* of the frame that is being handled */
+    bool malformed;     /* see core_was_malformed */
 };
 
 struct core_Node {
@@ -31,8 +46,24 @@ struct core_Node {
     uint64_t deadline, subsystem_deadlines[CORE_SUBSYSTEMS];
     uint64_t backoff_ms; /* the delay after the latest failed timer, or 0 */
     uint64_t resume;     /* when that delay ends */
-    uint64_t unknown_frames;
+    uint64_t refusals[mesh_channel_Refusal_case_count];
+    /* The rate limits of frames and of the daemon's other messages. They are separate because only
+       frames are recorded, and a replay must refuse the same frames. */
+    core_Rates rates[2];
 };
+
+/* ---- authorization.c ---- */
+
+/* Copies the table from the DOL modules into the context. Returns false if out of memory. */
+bool core_load_rules(core_Context *core);
+void core_free_rules(core_Context *core);
+/* Returns the row for a frame's payload, or NULL if its channel, version or type is unknown. */
+const core_Rule *core_rule_of_frame(const core_Context *core, const mesh_channel_Frame *frame);
+/* Like core_authorize, for use inside a call of `ctx`. */
+bool core_check(dol_Context *ctx, core_Node *node, uint64_t now, const core_Origin *origin,
+                size_t len);
+/* Counts a refusal, and reports it to the driver. */
+void core_refuse(core_Node *node, const core_Origin *origin, mesh_channel_Refusal reason);
 
 /* ---- effects.c ---- */
 

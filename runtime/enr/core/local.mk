@@ -1,4 +1,6 @@
 libsim_la_SOURCES += \
+    runtime/enr/core/authorization.c runtime/enr/core/authorization.h \
+    runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \
     runtime/enr/core/effects.c runtime/enr/core/inner.h runtime/enr/core/signatures.c \
     runtime/enr/core/core.c runtime/enr/core/core.h \
@@ -6,4 +8,11 @@ libsim_la_SOURCES += \
 if CONSENSUS
 libsim_la_SOURCES += \
     runtime/enr/core/voter.c runtime/enr/core/voter.h
+endif
+if NODE
+unit_programs += tests/runtime/enr/core/authorization
+tests_runtime_enr_core_authorization_SOURCES = tests/runtime/enr/core/authorization.c
+tests_runtime_enr_core_authorization_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_core_authorization_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_core_authorization_OBJECTS)
 endif

@@ -1,6 +1,7 @@
 #include "enr/node/links.h"
 
 #include "enr/node/sockets.h"
+#include "enr/node/authorize.h"
 #include "enr/node/roster_calls.h"
 
 #include <assert.h>
@@ -295,7 +296,7 @@ void node_on_stream_message(void *user, node_Stream *stream, const uint8_t *data
         node_stream_close(stream);
         return;
     }
-    if (!len)
+    if (!len || (peer && !node_authorize(node, peer, data[0], len - 1)))
         return;
     switch ((node_StreamMessageType)data[0]) {
     case NODE_PEERS:

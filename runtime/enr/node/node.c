@@ -1,5 +1,6 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
 #include "enr/node/node.h"
+#include "enr/node/authorize.h"
 #include "enr/node/links.h"
 #include "enr/node/resources.h"
 #include "enr/node/sockets.h"
@@ -80,6 +81,8 @@ bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_Strin
         node_write_input(node->record, &input);
     if (node_apply(node->mesh, &input))
         return true;
+    if (core_was_malformed(node->core))
+        return false;
     dol_String why = core_error(node->core);
     node->counts.faults++;
     node_log_event(node, LOG_LEVEL_ERROR, "core.error", "Internal error in the core: %.*s",
@@ -266,6 +269,7 @@ static bool start_core(node_Node *node)
                                   .ended = on_ended,
                                   .notify = on_notify,
                                   .subsystem_failed = on_subsystem_failed,
+                                  .refused = node_on_refused,
                                   .tamper = tampers ? on_tamper : NULL,
                                   .sign = node_core_sign,
                                   .verify = node_core_verify};

@@ -121,8 +121,9 @@ typedef struct node_Node {
     uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
     bool settling, ending;
     /* The two possible reasons why the node is drained, that is, neither leads nor votes. */
-    bool drained;     /* requested by `enr drain` */
-    bool wrong_clock; /* see node_check_clock */
+    bool drained;               /* requested by `enr drain` */
+    uint64_t refusal_logged_at; /* see node_on_refused */
+    bool wrong_clock;           /* see node_check_clock */
 } node_Node;
 
 /* Runs a node until it receives SIGTERM or SIGINT, and returns the process's exit status. If

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
+enum { STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */, HOST_BYTES = 80 };
 
 typedef struct Service {
     const scheduler_config_ServiceConfig *config;
@@ -23,6 +23,7 @@ typedef struct Service {
 
 typedef struct Scheduler {
     node_Node *node;
+    uint64_t hosts_hash; /* of the latest Located call */
     uint32_t count;
     Service services[];
 } Scheduler;
@@ -204,9 +205,43 @@ static void supervise(Scheduler *scheduler, Service *service)
     node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
 }
 
+/* Writes the address at which this node reaches a member, without the port. Returns false if there
+   is none. */
+static bool host_of(const node_Peer *peer, char host[HOST_BYTES])
+{
+    if (peer->revoked || !peer->address.sin6_port)
+        return false;
+    node_show_address(&peer->address, host, HOST_BYTES);
+    *strrchr(host, ':') = 0;
+    return true;
+}
+
+/* Passes the members' addresses to the core if they have changed. */
+static void locate_members(Scheduler *scheduler)
+{
+    node_Node *node = scheduler->node;
+    char(*addresses)[HOST_BYTES] = node_alloc(node->peers.count + 1, sizeof *addresses);
+    scheduler_subsystem_Host *hosts = node_alloc(node->peers.count + 1, sizeof *hosts);
+    uint32_t count = 0;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        if (host_of(peer, addresses[i]))
+            hosts[count++] = (scheduler_subsystem_Host){{dol_str(peer->id)}, dol_str(addresses[i])};
+    }
+    const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Located,
+                                           .as.Located.hosts = {hosts, count, 0}};
+    uint64_t hash = dol_hash(&scheduler_subsystem_Call_type, &call);
+    if (hash != scheduler->hosts_hash && node_submit(node, CORE_CHANNEL_scheduler, &call))
+        scheduler->hosts_hash = hash;
+    free(hosts);
+    free(addresses);
+}
+
 static void every_second(void *state)
 {
     Scheduler *scheduler = state;
+    if (scheduler->count)
+        locate_members(scheduler);
     for (uint32_t i = 0; i < scheduler->count; i++) {
         run_next_hook(scheduler, &scheduler->services[i]);
         supervise(scheduler, &scheduler->services[i]);
@@ -253,25 +288,15 @@ static void write_metrics(void *state, http_Metrics *metrics)
 
 static bool configure(node_Node *node, const node_config_EnrConfig *settings)
 {
-    char host[80];
-    node_show_address(&node_self(&node->peers)->address, host, sizeof host);
-    *strrchr(host, ':') = 0;
-    enr_types_NodeId *peers = node_alloc(node->peers.count + 1, sizeof *peers);
-    for (size_t i = 0; i < node->peers.count; i++)
-        peers[i].value = dol_str(node->peers.list[i]->id);
     uint64_t seed, memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
     randombytes_buf(&seed, sizeof seed);
     const scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_Configure,
         .as.Configure = {.services = settings->services,
-                         .host = dol_str(host),
                          .capacity = {.cpu = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN) * 1000,
                                       .memory = memory >> 20},
-                         .peers = {peers, (uint32_t)node->peers.count, 0},
                          .seed = seed >> 1}};
-    bool ok = node_submit(node, CORE_CHANNEL_scheduler, &call);
-    free(peers);
-    return ok;
+    return node_submit(node, CORE_CHANNEL_scheduler, &call);
 }
 
 static void *start(node_Node *node, const node_config_EnrConfig *settings)

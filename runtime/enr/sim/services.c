@@ -2,7 +2,21 @@
    process starts instantly and runs until its node dies. */
 #include "enr/sim/inner.h"
 
+#include <stdlib.h>
+
 enum { MACHINE_MILLICORES = 4000, MACHINE_MEMORY_MB = 8192, SERVICE_PORT = 53 };
+
+/* A simulated node's address is its id. */
+static void locate_members(sim_World *world, sim_Node *node)
+{
+    scheduler_subsystem_Host *hosts = sim_alloc(world->count, sizeof *hosts);
+    for (uint32_t i = 0; i < world->count; i++)
+        hosts[i] = (scheduler_subsystem_Host){world->records[i].id, world->records[i].id.value};
+    const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Located,
+                                           .as.Located.hosts = {hosts, world->count, 0}};
+    sim_call(world, node, CORE_CHANNEL_scheduler, &call);
+    free(hosts);
+}
 
 void sim_configure_services(sim_World *world, sim_Node *node)
 {
@@ -18,10 +32,10 @@ void sim_configure_services(sim_World *world, sim_Node *node)
     const scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_Configure,
         .as.Configure = {.services = {&service, 1, 0},
-                         .host = dol_str(node->name),
                          .capacity = {.cpu = MACHINE_MILLICORES, .memory = MACHINE_MEMORY_MB},
                          .seed = (uint64_t)node->index << 40 | node->starts << 20}};
     sim_call(world, node, CORE_CHANNEL_scheduler, &call);
+    locate_members(world, node);
 }
 
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action)

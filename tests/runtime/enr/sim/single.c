@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "enr/core/entry_cache.h"
-#include "enr/core/core.h"
+#include "enr/core/authorization.h"
 
 /* ---- an entry of the log ---- */
 
@@ -158,7 +158,7 @@ static void test_invented_claim(void **state)
     assert_non_null(node);
     assert_true(core_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2));
     static uint8_t proof[CORE_PROOF_BYTES];
-    economy_messages_ReportRef source = {ada, {900}};
+    economy_messages_ReportRef source = {.node = ada, .at = {900}};
     economy_messages_EconomyMessage message = {.tag = economy_messages_EconomyMessage_Aggregate};
     message.as.Aggregate =
         (economy_messages_GradientAggregate){.nexus = ada, .sources = {&source, 1, 0}};
@@ -352,10 +352,12 @@ static void test_unknown_channel(void **state)
     frame.channel = CORE_CHANNEL_mesh;
     frame.version = mesh_messages_VERSION + 1;
     assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
-    assert_int_equal(core_unknown_frames(bo->node), 2);
-    frame.version = mesh_messages_VERSION; /* an empty payload is malformed on a known channel */
+    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 2);
+    frame.version = mesh_messages_VERSION;
+    frame.payload =
+        (dol_List_UInt8){&(uint8_t){mesh_messages_MeshMessage_Ping}, 1, 0}; /* cut off */
     assert_false(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
-    assert_int_equal(core_unknown_frames(bo->node), 2);
+    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 2);
     assert_int_equal(core_hash(bo->node), before);
 }
 
