@@ -41,6 +41,9 @@ AC_ARG_ENABLE([gcov], [AS_HELP_STRING([--enable-gcov], [record line coverage])],
               [], [enable_gcov=no])
 AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers],
               [build the libFuzzer targets (needs clang)])], [], [enable_fuzzers=no])
+AC_ARG_ENABLE([hardening], [AS_HELP_STRING([--disable-hardening],
+              [omit the stack protector, _FORTIFY_SOURCE, full RELRO and PIE])],
+              [], [enable_hardening=yes])
 
 DOLC_CFLAGS=
 DOLC_LDFLAGS=
@@ -53,6 +56,7 @@ AS_IF([test "$enable_ubsan" = yes], [DOLC_ADD_BOTH([-fsanitize=undefined])
        DOLC_ADD_BOTH([-fno-sanitize-recover=all])])
 AS_IF([test "$enable_gcov" = yes], [DOLC_ADD_BOTH([--coverage])])
 AS_IF([test "$enable_fuzzers" = yes], [DOLC_ADD_BOTH([-fsanitize=fuzzer-no-link])])
+AS_IF([test "$enable_hardening" = yes], [DOLC_ADD_HARDENING])
 AS_IF([test "$enable_debug" = yes], [AC_DEFINE([DOLC_VERIFY], [1], [Verify the HIR after passes])])
 AC_SUBST([DOLC_CFLAGS])
 AC_SUBST([DOLC_LDFLAGS])
@@ -111,6 +115,7 @@ AC_MSG_NOTICE([
     compiler            $CC $CFLAGS
     warnings are errors $enable_werror
     sanitizers          asan=$enable_asan ubsan=$enable_ubsan
+    hardening           $enable_hardening
     checked build       $enable_debug
     WASM target         $have_binaryen$why_no_wasm
     native target       $have_llvm$why_no_llvm

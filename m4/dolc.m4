@@ -25,6 +25,42 @@ AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])],
 CFLAGS=$dolc_saved_cflags
 ])
 
+# DOLC_TRY_FLAGS(CFLAGS, LDFLAGS): adds the flags to DOLC_CFLAGS and DOLC_LDFLAGS if a program
+# builds with them without a warning.
+AC_DEFUN([DOLC_TRY_FLAGS], [
+AC_MSG_CHECKING([whether $CC takes $1 $2])
+dolc_saved_cflags=$CFLAGS
+dolc_saved_ldflags=$LDFLAGS
+CFLAGS="-Werror $1 $CFLAGS"
+LDFLAGS="$2 $LDFLAGS"
+AC_LINK_IFELSE([AC_LANG_PROGRAM([#include <stdio.h>], [[char line[64]; return !fgets(line, 64, stdin);]])],
+    [AC_MSG_RESULT([yes])
+     DOLC_CFLAGS="$DOLC_CFLAGS $1"
+     DOLC_LDFLAGS="$DOLC_LDFLAGS $2"],
+    [AC_MSG_RESULT([no])])
+CFLAGS=$dolc_saved_cflags
+LDFLAGS=$dolc_saved_ldflags
+])
+
+# DOLC_IF_CPP(CONDITION, ACTION): runs ACTION if the preprocessor condition is true with the user's
+# flags.
+AC_DEFUN([DOLC_IF_CPP], [AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[
+#if !($1)
+#error false
+#endif
+]], [])], [$2])])
+
+# _FORTIFY_SOURCE needs optimization, and would hide calls from AddressSanitizer's interceptors. A
+# level that the compiler or the user has defined is kept.
+AC_DEFUN([DOLC_ADD_HARDENING], [
+DOLC_TRY_FLAGS([-fstack-protector-strong], [])
+DOLC_TRY_FLAGS([], [-Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack])
+DOLC_IF_CPP([!defined __PIE__], [DOLC_TRY_FLAGS([-fPIE], [-pie])])
+AS_IF([test "$enable_asan" != yes],
+      [DOLC_IF_CPP([defined __OPTIMIZE__ && !defined _FORTIFY_SOURCE],
+                   [DOLC_TRY_FLAGS([-D_FORTIFY_SOURCE=2], [])])])
+])
+
 # Versioned symbols need a linker that knows version scripts.
 AC_DEFUN([DOLC_CHECK_VERSION_SCRIPT], [
 AC_MSG_CHECKING([whether the linker takes version scripts])

@@ -291,6 +291,21 @@ void out_json_string(Out *o, const char *s, size_t n)
     out_char(o, '"');
 }
 
+void out_escaped(Out *o, const char *s, size_t n, OutEscape syntax)
+{
+    out_bytes(o, "", 0);
+    for (size_t i = 0, step; i < n; i += step) {
+        uint32_t cp;
+        step = utf8_decode(s + i, n - i, &cp);
+        if (step == 1 && (unsigned char)s[i] >= 0x80)
+            out_str(o, "\xef\xbf\xbd");
+        else if (!utf8_is_control(cp) || (syntax == OUT_ESCAPE_JSON && cp == '\n'))
+            out_bytes(o, s + i, step);
+        else
+            out_printf(o, syntax == OUT_ESCAPE_JSON ? "\\u%04x" : "\\u{%x}", (unsigned)cp);
+    }
+}
+
 void out_visible(Out *o, const char *s)
 {
     size_t left = strlen(s);

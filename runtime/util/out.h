@@ -52,6 +52,19 @@ void out_f32(Out *o, float v);
 void out_quoted(Out *o, const char *s, char quote);
 /* Writes `s` for display: control characters other than newline are escaped, as in \u{1b}. */
 void out_visible(Out *o, const char *s);
+
+typedef enum OutEscape {
+    OUT_ESCAPE_LINE, /* the input is one line of text; ESC becomes \u{1b} and a newline \u{a} */
+    /* The input is a JSON document whose only whitespace is spaces and newlines. U+009B becomes
+       \u009b, so the document keeps its value. */
+    OUT_ESCAPE_JSON
+} OutEscape;
+
+/* Appends untrusted bytes in a form that is safe for terminals and log files. Escapes the
+   characters for which utf8_is_control is true, and replaces invalid UTF-8 by U+FFFD. Escaping the
+   result again does not change it. */
+void out_escaped(Out *o, const char *s, size_t n, OutEscape syntax);
+
 /* Writes a JSON string with its quotes. Invalid UTF-8 becomes U+FFFD. */
 void out_json_string(Out *o, const char *s, size_t n);
 void out_free(Out *o);

@@ -11,8 +11,8 @@
 size_t utf8_decode(const char *s, size_t n, uint32_t *cp);
 /* Writes the character to `out` and returns its length, at most 4. cp must be a scalar value. */
 size_t utf8_encode(uint32_t cp, char out[4]);
-/* Whether `cp` is a control character or a bidirectional formatting character. A terminal would
-   interpret such a character instead of displaying it. */
+/* Whether `cp` is a control character, a line or paragraph separator, or a bidirectional formatting
+   character. A terminal would interpret such a character instead of displaying it. */
 bool utf8_is_control(uint32_t cp);
 /* Returns the number of terminal columns: 0 for combining marks, 2 for wide East Asian characters
    and emoji, else 1. */

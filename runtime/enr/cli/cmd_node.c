@@ -206,8 +206,8 @@ static int parse_setup_options(int argc, char **argv, const char *usage, bool jo
     if (!node_read_address(setup->address, &address))
         return enr_error("invalid --address '%s': expected an address such as 10.0.0.1:7946",
                          setup->address);
-    if (!node_read_address(setup->http, &address))
-        return enr_error("invalid --http '%s': expected an address such as 127.0.0.1:7947",
+    if (!node_read_address(setup->http, &address) || !node_is_loopback(&address))
+        return enr_error("invalid --http '%s': expected a loopback address such as 127.0.0.1:7947",
                          setup->http);
     return ENR_EXIT_OK;
 }

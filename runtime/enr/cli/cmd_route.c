@@ -1,5 +1,6 @@
 /* enr route: replays a gateway's decision log with the built-in or a user-supplied routing rule. */
 #include "enr/cli/cli.h"
+#include "util/out.h"
 #include "enr/gateway/rule.h"
 #ifdef ENR_NODE
 #include "enr/gateway/seal.h"
@@ -107,8 +108,12 @@ static void replay_decision(dol_Context *ctx, void *data)
     if (replay->different++ < MAX_SHOWN) {
         dol_String before = gateway_balancer_in_words(ctx, &record.input, &record.decision);
         dol_String after = gateway_balancer_in_words(ctx, &record.input, &now);
-        printf("line %" PRIu64 ": %.*s\n  now: %.*s\n", replay->line, (int)before.len, before.data,
-               (int)after.len, after.data);
+        Out lines = {0};
+        out_escaped(&lines, before.data, before.len, OUT_ESCAPE_LINE);
+        out_str(&lines, "\n  now: ");
+        out_escaped(&lines, after.data, after.len, OUT_ESCAPE_LINE);
+        printf("line %" PRIu64 ": %s\n", replay->line, lines.data);
+        out_free(&lines);
     }
 }
 
@@ -148,9 +153,13 @@ static int replay_file(Replay *replay)
 static void print_counts(const Replay *replay)
 {
     printf("%-30s%12s%12s\n", "provider", "recorded", "now");
-    for (size_t i = 0; i < replay->count; i++)
-        printf("%-30s%12" PRIu64 "%12" PRIu64 "\n", replay->counts[i].name,
-               replay->counts[i].before, replay->counts[i].now);
+    for (size_t i = 0; i < replay->count; i++) {
+        Out name = {0};
+        out_escaped(&name, replay->counts[i].name, strlen(replay->counts[i].name), OUT_ESCAPE_LINE);
+        printf("%-30s%12" PRIu64 "%12" PRIu64 "\n", name.data, replay->counts[i].before,
+               replay->counts[i].now);
+        out_free(&name);
+    }
     printf("%" PRIu64 " of %" PRIu64 " decisions are different.\n", replay->different,
            replay->line);
     if (replay->sealed || replay->forged)

@@ -2,6 +2,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/log.h"
+#include "util/out.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -175,6 +176,33 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
     return node_read_config(path, &request->config);
 }
 
+/* Escapes every string and key, so that no command can print a peer's control characters. */
+static void escape_strings(Arena *arena, JsonValue *value)
+{
+    if (value->kind == JSON_STRING) {
+        Out text = {.arena = arena};
+        out_escaped(&text, value->text, value->len, OUT_ESCAPE_LINE);
+        value->text = text.data;
+        value->len = (uint32_t)text.len;
+    }
+    size_t count = value->kind == JSON_OBJECT  ? 2 * (size_t)value->len
+                   : value->kind == JSON_ARRAY ? value->len
+                                               : 0;
+    for (size_t i = 0; i < count; i++)
+        escape_strings(arena, &value->items[i]);
+}
+
+/* Parses the body again, because the arena of client_send cannot allocate after that call. */
+static void escape_response(client_Response *response)
+{
+    JsonError error;
+    arena_free(response->arena);
+    response->arena = arena_new(0, NULL, NULL);
+    response->json = json_parse(response->arena, response->body, strlen(response->body),
+                                CLIENT_MAX_JSON_DEPTH, &error);
+    escape_strings(response->arena, (JsonValue *)response->json);
+}
+
 int enr_request(enr_Request *request, const char *method, const char *path)
 {
     bool post = !strcmp(method, "POST");
@@ -194,6 +222,8 @@ int enr_request(enr_Request *request, const char *method, const char *path)
         enr_error("no response from the node%s", post ? "; the request may have succeeded" : "");
         return post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
+    if (response->json)
+        escape_response(response);
     const char *error = client_string(client_member(response->json, "error"), "message");
     if (response->status != 200)
         return *error ? enr_error("%s", error)

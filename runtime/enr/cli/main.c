@@ -1,9 +1,12 @@
 /* The entry point of enr: dispatches to the commands of commands.def. */
 #include "enr/cli/cli.h"
 
+#include "util/out.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #define IF_CORE(function) function
 #ifdef ENR_NODE
@@ -17,15 +20,19 @@
 #define IF_GATEWAY(function) NULL
 #endif
 
+enum { PRIVATE_CORE = false, PRIVATE_NODE = true, PRIVATE_GATEWAY = true };
+
 typedef struct Command {
     const char *name; /* NULL for a section heading */
     const char *summary;
     int (*run)(int argc, char **argv); /* NULL if the command is not in this build */
+    bool is_private; /* the command handles a node's data, so only the user may read its files */
 } Command;
 
 static const Command commands[] = {
-#define SECTION(heading) {NULL, heading, NULL},
-#define COMMAND(name, requires, summary) {#name, summary, IF_##requires(cmd_##name)},
+#define SECTION(heading) {NULL, heading, NULL, false},
+#define COMMAND(name, requires, summary) \
+    {#name, summary, IF_##requires(cmd_##name), PRIVATE_##requires},
 #include "enr/cli/commands.def"
 #undef COMMAND
 #undef SECTION
@@ -45,10 +52,18 @@ int enr_error(const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    fputs("enr: ", stderr);
-    vfprintf(stderr, format, args);
-    fputc('\n', stderr);
+    char *message;
+    int len = vasprintf(&message, format, args);
     va_end(args);
+    if (len < 0) {
+        fputs("enr: out of memory\n", stderr);
+        return ENR_EXIT_ERROR;
+    }
+    Out line = {0};
+    out_escaped(&line, message, (size_t)len, OUT_ESCAPE_LINE);
+    fprintf(stderr, "enr: %s\n", line.data);
+    out_free(&line);
+    free(message);
     return ENR_EXIT_ERROR;
 }
 
@@ -96,6 +111,8 @@ static int run_command(const Command *command, int argc, char **argv)
                 is_option(argv[i], renamed_options[k].old_name))
                 return enr_error("unknown option '%s'; use '%s'", renamed_options[k].old_name,
                                  renamed_options[k].new_name);
+    if (command->is_private)
+        umask(077);
     return command->run(argc, argv);
 }
 

@@ -20,7 +20,8 @@ typedef struct enr_Request {
 bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
                enr_Request *request, int *code);
 /* Sends a request without a body. On success, returns ENR_EXIT_OK and leaves the parsed response in
-   request->response.json. Otherwise reports the error and returns the exit status. */
+   request->response.json, with all strings escaped for printing. Otherwise reports the error and
+   returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 
 enum { ENR_LINK_BYTES = 160 };

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20, MAX_JSON_DEPTH = 100 };
+enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20 };
 
 static int64_t now_ms(void)
 {
@@ -147,8 +147,8 @@ static void parse_body(client_Response *response)
     if (setjmp(recovery))
         return;
     response->arena = arena_new(0, on_out_of_memory, &recovery);
-    response->json =
-        json_parse(response->arena, response->body, strlen(response->body), MAX_JSON_DEPTH, &error);
+    response->json = json_parse(response->arena, response->body, strlen(response->body),
+                                CLIENT_MAX_JSON_DEPTH, &error);
 }
 
 client_Response client_send(const client_Request *request)

@@ -9,6 +9,8 @@
 /* The name of the Unix socket in a node's data directory on which the node serves its API. */
 #define CLIENT_SOCKET_NAME "enr.sock"
 
+enum { CLIENT_MAX_JSON_DEPTH = 100 };
+
 /* The address of a node's API socket. */
 typedef struct client_Address {
     struct sockaddr_un socket;

@@ -119,7 +119,8 @@ bool node_write_file(const char *path, const void *data, size_t len, unsigned mo
         errno = ENAMETOOLONG;
         return false;
     }
-    int file = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, (mode_t)mode);
+    unlink(temporary); /* a leftover file would keep its old mode, and could be a symbolic link */
+    int file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, (mode_t)mode);
     if (file < 0)
         return false;
     bool good = true;

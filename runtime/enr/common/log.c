@@ -1,7 +1,6 @@
 #include "enr/common/log.h"
 
 #include "util/out.h"
-#include "util/utf8.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -54,29 +53,11 @@ static void format_now(char timestamp[TIMESTAMP_BYTES])
     snprintf(timestamp + len, TIMESTAMP_BYTES - len, ".%03dZ", (int)(now.tv_nsec / 1000000));
 }
 
-/* Escapes control characters, including newlines, so that a message from a peer can neither forge
-   a log line nor send commands to a terminal. */
-static void write_escaped(Out *out, const char *message)
-{
-    for (size_t left = strlen(message); left;) {
-        uint32_t code_point;
-        size_t len = utf8_decode(message, left, &code_point);
-        if (len == 1 && (unsigned char)*message >= 0x80)
-            out_str(out, "\xef\xbf\xbd");
-        else if (utf8_is_control(code_point))
-            out_printf(out, "\\u{%x}", (unsigned)code_point);
-        else
-            out_bytes(out, message, len);
-        message += len;
-        left -= len;
-    }
-}
-
 static void write_text(Out *out, const Line *line)
 {
     out_printf(out, "%s %-5s %s %s: ", line->time, line->level, *line->node ? line->node : "-",
                line->event);
-    write_escaped(out, line->message);
+    out_escaped(out, line->message, strlen(line->message), OUT_ESCAPE_LINE);
 }
 
 static void write_member(Out *out, const char *key, const char *value)
@@ -84,7 +65,10 @@ static void write_member(Out *out, const char *key, const char *value)
     out_char(out, out->len ? ',' : '{');
     out_json_string(out, key, strlen(key));
     out_char(out, ':');
-    out_json_string(out, value, strlen(value));
+    Out quoted = {0};
+    out_json_string(&quoted, value, strlen(value));
+    out_escaped(out, quoted.data, quoted.len, OUT_ESCAPE_JSON);
+    out_free(&quoted);
 }
 
 static void write_json(Out *out, const Line *line)
@@ -113,7 +97,8 @@ void log_print_line(const char *format, ...)
     va_end(args);
 
     Out out = {0};
-    write_escaped(&out, message ? message : format);
+    const char *line = message ? message : format;
+    out_escaped(&out, line, strlen(line), OUT_ESCAPE_LINE);
     out_char(&out, '\n');
     fwrite(out.data, 1, out.len, stdout);
     out_free(&out);

@@ -392,6 +392,19 @@ static bool set_endpoints(const Reader *r, const char *key, dol_List_String list
     return true;
 }
 
+static bool set_http_address(const Reader *r, node_Config *config)
+{
+    static const char key[] = "node.http_address";
+    if (!parse_address(r, key, r->config.node.http_address, &config->http))
+        return false;
+    if (node_is_loopback(&config->http))
+        return true;
+    report_error(r, offset_of(r, key), key,
+                 "must be a loopback address such as 127.0.0.1:7947, because the port has no "
+                 "encryption; for remote access, use an SSH tunnel or a reverse proxy");
+    return false;
+}
+
 static bool apply_settings(const Reader *r, node_Config *config)
 {
     const node_config_EnrConfig *from = &r->config;
@@ -399,7 +412,7 @@ static bool apply_settings(const Reader *r, node_Config *config)
     bool good = set_directory(r, config) && set_key_file(r, config);
     good &=
         parse_address(r, "gossip.listen_address", from->gossip.listen_address, &config->address);
-    good &= parse_address(r, "node.http_address", from->node.http_address, &config->http);
+    good &= set_http_address(r, config);
     good &= set_endpoints(r, "gossip.seed_addresses", from->gossip.seed_addresses, NODE_SEEDS,
                           config->seeds, &config->seed_count);
     good &= set_endpoints(r, "gossip.advertise_addresses", from->gossip.advertise_addresses,

@@ -2,7 +2,8 @@
 # "if CONSENSUS" and link $(ENGINE_LIBS).
 engine_sources = runtime/enr/engines/Cargo.toml runtime/enr/engines/Cargo.lock \
     runtime/enr/engines/lib.rs $(consensus_sources) $(crypto_sources)
-EXTRA_DIST += runtime/enr/rustfmt.toml runtime/enr/consensus/consensus.h \
+EXTRA_DIST += runtime/enr/rustfmt.toml runtime/enr/engines/.cargo/audit.toml \
+    runtime/enr/consensus/consensus.h \
     runtime/enr/crypto/crypto.h $(engine_sources)
 
 if CONSENSUS

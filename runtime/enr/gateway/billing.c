@@ -20,13 +20,6 @@ static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
 
 /* ---- keys ---- */
 
-static bool is_local(const struct sockaddr_in6 *address)
-{
-    const uint8_t *bytes = address->sin6_addr.s6_addr;
-    return IN6_IS_ADDR_LOOPBACK(&address->sin6_addr) ||
-           (IN6_IS_ADDR_V4MAPPED(&address->sin6_addr) && bytes[12] == 127);
-}
-
 /* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
 static bool read_client(char *line, Client *client)
 {
@@ -145,7 +138,7 @@ bool billing_begin(Gateway *gateway)
     }
     char path[NODE_PATH];
     node_Bytes text;
-    bool local = is_local(&gateway->node.gateway);
+    bool local = node_is_loopback(&gateway->node.gateway);
     read_owed(gateway);
     if (!gateway->config.keys_file.len) {
         if (!local)

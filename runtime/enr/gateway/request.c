@@ -1,6 +1,7 @@
 /* Validates requests, sends them to the provider that the routing rule chooses, and queues them
    while all providers are busy. */
 #include "enr/gateway/inner.h"
+#include "util/out.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -175,8 +176,10 @@ static void decide(dol_Context *ctx, void *data)
         if (gateway->identity)
             gateway_seal(ctx, gateway->identity, &digits, &record);
         dol_String line = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
-        fwrite(line.data, 1, line.len, gateway->record);
-        putc('\n', gateway->record);
+        Out escaped = {0};
+        out_escaped(&escaped, line.data, line.len, OUT_ESCAPE_JSON);
+        fprintf(gateway->record, "%s\n", escaped.data);
+        out_free(&escaped);
         fflush(gateway->record);
     }
 }

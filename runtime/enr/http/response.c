@@ -1,5 +1,6 @@
 /* Buffered, JSON, error and streamed responses. */
 #include "enr/http/server_internal.h"
+#include "util/out.h"
 #include "util/utf8.h"
 
 #include <assert.h>
@@ -55,8 +56,11 @@ void http_respond_json(http_Request *request, unsigned status, const dol_Type *t
     dol_Context *ctx = request->server->json;
     JsonCall call = {.type = type, .value = value};
     if (dol_call(ctx, NULL, write_json, &call)) {
-        http_respond(request, status, "application/json", call.json.data, call.json.len);
-        node_bytes_append(&request->output, "\n", 1);
+        Out json = {0}; /* escaped, because curl and --json print responses unchanged */
+        out_escaped(&json, call.json.data, call.json.len, OUT_ESCAPE_JSON);
+        out_char(&json, '\n');
+        http_respond(request, status, "application/json", json.data, json.len);
+        out_free(&json);
     } else if (status != 500) {
         http_fail(request, 500, "internal_error", "cannot serialise the response as JSON");
     } else {

@@ -1,5 +1,6 @@
 #include "enr/identity/keys.h"
 
+#include "enr/common/private.h"
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -83,6 +84,10 @@ bool node_read_key(const char *path, node_Identity *identity)
 {
     uint8_t seed[NODE_SEED];
     node_Bytes text;
+    if (!node_check_private(path)) {
+        errno = EPERM;
+        return false;
+    }
     if (!node_read_file(path, SEED_DIGITS + 1, &text)) {
         errno = errno == EFBIG ? EINVAL : errno;
         return false;

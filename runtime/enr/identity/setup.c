@@ -1,5 +1,6 @@
 #include "enr/identity/setup.h"
 
+#include "enr/common/private.h"
 #include "enr/config/config.h"
 
 #include <arpa/inet.h>
@@ -23,7 +24,7 @@ static const char template[] =
     "role = \"Leaf\"\n"
     "# Each region has its own ledger. Put nodes that are close together in the same region.\n"
     "region = %" PRIu64 "\n"
-    "# The address of the HTTP API and the status page, for local clients.\n"
+    "# The address of the status page and the metrics. It must be a loopback address.\n"
     "http_address = \"%s\"\n"
     "# The maximum size of ledger.sqlite in megabytes. The oldest requests are deleted first.\n"
     "history_mb = 500\n"
@@ -43,8 +44,8 @@ bool node_write_directory(const char *directory, const char *address, const char
 {
     char path[NODE_PATH], text[2000];
     struct stat info;
-    if (mkdir(directory, 0700) != 0 && errno != EEXIST)
-        return failed(directory);
+    if (!node_make_private_directory(directory))
+        return false;
     snprintf(path, sizeof path, "%s/enr.toml", directory);
     if (stat(path, &info) == 0) {
         errno = EEXIST;

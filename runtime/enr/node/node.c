@@ -1,4 +1,5 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
+#include "enr/common/private.h"
 #include "enr/node/node.h"
 #include "enr/node/authorize.h"
 #include "enr/node/links.h"
@@ -444,7 +445,10 @@ static void start_timers(node_Node *node)
 
 static bool begin(node_Node *node, const char *path)
 {
-    if (!node_read_config(path, &node->config) || !read_files(node) || !node_raft_begin(node))
+    if (!node_read_config(path, &node->config) ||
+        (node->lock = node_lock_directory(node->config.directory)) < 0)
+        return false;
+    if (!read_files(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
     node->listener = (node_Listener){node,
@@ -516,6 +520,8 @@ static void end(node_Node *node)
     node_bytes_free(&node->loopback);
     node_inbox_clear(&node->inbox);
     node_identity_end(&node->me);
+    if (node->lock >= 0)
+        close(node->lock);
 }
 
 int node_run(const char *config_path, const char *record, const node_Plugin *companion,
@@ -526,6 +532,7 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
         node->logger = *logger;
     node->logger.node = node->me.id;
     node->companion = companion;
+    node->lock = -1;
     if (record && !(node->record = fopen(record, "wb"))) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "Cannot create the recording %s: %s", record, strerror(errno));

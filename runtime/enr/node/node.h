@@ -102,6 +102,7 @@ typedef struct node_Node {
     FILE *record; /* recording of the core's inputs, or NULL */
     node_Raft *raft;
     node_Api *api;
+    int lock; /* the descriptor from node_lock_directory, or -1 */
     const node_Plugin *companion;
     node_Subsystems subsystems;
     node_SqlExport *view;

@@ -2,6 +2,7 @@
    driver starts and measures their processes, and publishes their addresses. */
 #include "enr/node/node.h"
 #include "enr/scheduler/process.h"
+#include "util/out.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -14,11 +15,12 @@ enum { STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */, HOST_BYTES = 80 }
 
 typedef struct Service {
     const scheduler_config_ServiceConfig *config;
-    pid_t pid;        /* 0 if the service does not run on this node */
-    bool fork_failed; /* fork failed, and the core has not been notified yet */
-    uint64_t cpu_ms;  /* the CPU time of `pid` at the previous measurement */
-    pid_t hook;       /* the running `on_change` command, or 0 */
-    char **next_hook; /* the `on_change` command to run once `hook` has exited, or NULL */
+    scheduler_Sandbox sandbox;
+    pid_t pid;         /* 0 if the service does not run on this node */
+    bool spawn_failed; /* the program could not be run, and the core has not been notified yet */
+    uint64_t cpu_ms;   /* the CPU time of `pid` at the previous measurement */
+    pid_t hook;        /* the running `on_change` command, or 0 */
+    char **next_hook;  /* the `on_change` command to run once `hook` has exited, or NULL */
 } Service;
 
 typedef struct Scheduler {
@@ -69,16 +71,17 @@ static void start_service(Scheduler *scheduler, Service *service)
     assert(!service->pid);
     dol_String name = service->config->name;
     char **argv = argv_new(service->config->command, (dol_List_String){0});
+    char error[SCHEDULER_ERROR_BYTES];
     service->cpu_ms = 0;
-    service->pid = scheduler_spawn(argv);
-    service->fork_failed = !service->pid;
+    service->pid = scheduler_spawn(argv, &service->sandbox, error);
+    service->spawn_failed = !service->pid;
     if (service->pid)
         node_log_event(scheduler->node, LOG_LEVEL_INFO, "service.started",
                        "Started service %.*s (pid %d).", (int)name.len, name.data,
                        (int)service->pid);
     else
         node_log_event(scheduler->node, LOG_LEVEL_ERROR, "service.start_failed",
-                       "Cannot start service %.*s: %s.", (int)name.len, name.data, strerror(errno));
+                       "Cannot start service %.*s: %s.", (int)name.len, name.data, error);
     argv_free(argv);
 }
 
@@ -95,9 +98,13 @@ static void run_next_hook(Scheduler *scheduler, Service *service)
                        "The on_change command of service %.*s failed (%s %d).", (int)name.len,
                        name.data, WIFSIGNALED(status) ? "signal" : "status",
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-    if (service->hook || !service->next_hook ||
-        !(service->hook = scheduler_spawn(service->next_hook)))
+    if (service->hook || !service->next_hook)
         return;
+    char error[SCHEDULER_ERROR_BYTES];
+    if (!(service->hook = scheduler_spawn(service->next_hook, &service->sandbox, error)))
+        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.on_change_failed",
+                       "The on_change command of service %.*s failed: %s.", (int)name.len,
+                       name.data, error);
     argv_free(service->next_hook);
     service->next_hook = NULL;
 }
@@ -109,12 +116,17 @@ static void publish_addresses(Scheduler *scheduler, Service *service, dol_List_S
     char **argv = argv_new(service->config->on_change, addresses);
     node_Bytes lines = {0};
     for (char **address = argv + service->config->on_change.len; *address; address++) {
+        Out escaped = {0};
+        out_escaped(&escaped, *address, strlen(*address), OUT_ESCAPE_LINE);
+        free(*address);
+        *address = strcpy(node_alloc(escaped.len + 1, 1), escaped.data);
+        out_free(&escaped);
         node_bytes_append(&lines, *address, strlen(*address));
         node_bytes_append(&lines, "\n", 1);
     }
     snprintf(file, sizeof file, "%.*s.addresses", (int)name.len, name.data);
     node_data_path(&scheduler->node->config, file, path);
-    if (!node_write_file(path, lines.data, lines.len, 0644))
+    if (!node_write_file(path, lines.data, lines.len, 0600))
         node_log_event(scheduler->node, LOG_LEVEL_ERROR, "service.write_failed",
                        "Cannot write %s: %s.", path, strerror(errno));
     node_bytes_free(&lines);
@@ -169,14 +181,9 @@ static void on_action(void *state, const void *data)
 
 static void log_exit(node_Node *node, dol_String name, int status)
 {
-    if (WIFEXITED(status) && WEXITSTATUS(status) == SCHEDULER_EXEC_FAILED)
-        node_log_event(node, LOG_LEVEL_ERROR, "service.start_failed",
-                       "Cannot run the program of service %.*s; check its `command` in enr.toml.",
-                       STRING(name));
-    else
-        node_log_event(node, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
-                       STRING(name), WIFSIGNALED(status) ? "signal" : "status",
-                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    node_log_event(node, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
+                   STRING(name), WIFSIGNALED(status) ? "signal" : "status",
+                   WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
 static void supervise(Scheduler *scheduler, Service *service)
@@ -184,8 +191,8 @@ static void supervise(Scheduler *scheduler, Service *service)
     int status = 0;
     dol_String name = service->config->name;
     scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Exited, .as.Exited = {name}};
-    if (service->fork_failed) {
-        service->fork_failed = false;
+    if (service->spawn_failed) {
+        service->spawn_failed = false;
     } else if (!service->pid) {
         return;
     } else if (waitpid(service->pid, &status, WNOHANG) != 0) {
@@ -307,8 +314,17 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
     Scheduler *scheduler = node_alloc(1, sizeof *scheduler + count * sizeof(Service));
     scheduler->node = node;
     scheduler->count = count;
-    for (uint32_t i = 0; i < count; i++)
-        scheduler->services[i].config = &settings->services.data[i];
+    for (uint32_t i = 0; i < count; i++) {
+        Service *service = &scheduler->services[i];
+        char error[SCHEDULER_ERROR_BYTES];
+        service->config = &settings->services.data[i];
+        if (!scheduler_sandbox_init(&service->sandbox, &node->config, service->config, error)) {
+            node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Service %.*s: %s.",
+                           STRING(service->config->name), error);
+            free(scheduler);
+            return NULL;
+        }
+    }
     return scheduler;
 }
 

@@ -1,38 +1,102 @@
 #include "enr/scheduler/process.h"
 
 #include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 enum { POLL_INTERVAL_MS = 10 };
 
-/* Uses fork directly, because uv_spawn cannot set PR_SET_PDEATHSIG. */
-pid_t scheduler_spawn(char *const *command)
+/* What a child sends to its parent if it cannot run its program. */
+typedef struct Failure {
+    const char *sandbox_step; /* a literal, so valid in the parent too; NULL if exec has failed */
+    int error;
+} Failure;
+
+/* Libraries and the node's own parent leave descriptors open that may refer to private files. */
+static void close_descriptors_on_exec(void)
+{
+#ifdef SYS_close_range
+    enum { SET_CLOEXEC = 1 << 2 }; /* CLOSE_RANGE_CLOEXEC, since Linux 5.11 */
+    if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0u, SET_CLOEXEC) == 0)
+        return;
+#endif
+    for (int fd = STDERR_FILENO + 1, limit = getdtablesize(); fd < limit; fd++)
+        fcntl(fd, F_SETFD, FD_CLOEXEC);
+}
+
+/* Runs in the child, and returns only on failure. */
+static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox, pid_t parent)
+{
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    signal(SIGPIPE, SIG_DFL);
+    setsid(); /* without a controlling terminal, the child cannot type into the user's shell */
+    umask(022);
+    int null = open("/dev/null", O_RDONLY);
+    if (null < 0 || dup2(null, STDIN_FILENO) < 0)
+        return (Failure){"open /dev/null", errno};
+    close_descriptors_on_exec();
+    const char *step = scheduler_sandbox_enter(sandbox);
+    if (step)
+        return (Failure){step, errno};
+    prctl(PR_SET_PDEATHSIG, SIGTERM); /* after the sandbox, because changing the user clears it */
+    if (getppid() == parent)
+        execvp(command[0], command);
+    return (Failure){NULL, errno};
+}
+
+static void describe(Failure failure, const char *program, char *error)
+{
+    if (failure.sandbox_step)
+        snprintf(error, SCHEDULER_ERROR_BYTES,
+                 "cannot %s (%s); see \"Service isolation\" in the operations guide, or set "
+                 "`isolate = false` to trust the service with the node's key",
+                 failure.sandbox_step, strerror(failure.error));
+    else
+        snprintf(error, SCHEDULER_ERROR_BYTES,
+                 "cannot run %.200s (%s); check the command in enr.toml", program,
+                 strerror(failure.error));
+}
+
+/* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
+pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
+                      char error[SCHEDULER_ERROR_BYTES])
 {
     assert(command[0]);
+    Failure failure;
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        describe((Failure){NULL, errno}, command[0], error);
+        return 0;
+    }
     pid_t parent = getpid(), pid = fork();
     if (pid == 0) {
-        sigset_t none;
-        sigemptyset(&none);
-        sigprocmask(SIG_SETMASK, &none, NULL);
-        signal(SIGPIPE, SIG_DFL);
-        setpgid(0, 0);
-        prctl(PR_SET_PDEATHSIG, SIGTERM);
-        if (getppid() == parent)
-            execvp(command[0], command);
-        _exit(SCHEDULER_EXEC_FAILED);
+        failure = exec_child(command, sandbox, parent);
+        (void)!write(ends[1], &failure, sizeof failure);
+        _exit(127);
     }
-    if (pid < 0)
-        return 0;
-    /* set the group in the parent too, so that it exists before this function returns */
-    setpgid(pid, pid);
-    return pid;
+    failure = (Failure){NULL, errno};
+    close(ends[1]);
+    /* A successful exec closes the pipe without writing to it. */
+    bool failed = pid < 0 || TEMP_FAILURE_RETRY(read(ends[0], &failure, sizeof failure)) > 0;
+    close(ends[0]);
+    if (!failed)
+        return pid;
+    if (pid > 0)
+        waitpid(pid, NULL, 0);
+    describe(failure, command[0], error);
+    return 0;
 }
 
 /* Reads utime and stime, fields 14 and 15 of /proc/PID/stat; see proc(5). */
@@ -69,11 +133,8 @@ static size_t count_running(const pid_t *pids, size_t count)
 static void signal_groups(const pid_t *pids, size_t count, int number)
 {
     for (size_t i = 0; i < count; i++)
-        if (pids[i]) {
-            kill(-pids[i], number);
-            if (getpgid(pids[i]) != pids[i]) /* the child has moved to another group */
-                kill(pids[i], number);
-        }
+        if (pids[i])
+            kill(-pids[i], number); /* a session leader cannot leave its process group */
 }
 
 size_t scheduler_terminate(const pid_t *pids, size_t count, unsigned grace_ms)

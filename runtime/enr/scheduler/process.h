@@ -1,16 +1,16 @@
-/* The child processes of the scheduler. Each child leads its own process group. */
+/* The child processes of the scheduler. Each child leads its own session and process group. */
 #ifndef ENR_SCHEDULER_PROCESS_H
 #define ENR_SCHEDULER_PROCESS_H
 
-#include <dol/dol.h>
+#include "enr/scheduler/sandbox.h"
 
 #include <sys/types.h>
 
-enum { SCHEDULER_EXEC_FAILED = 127 /* the exit status of a child whose program cannot be run */ };
-
-/* Starts `command`, a NULL-terminated argument vector. The child gets SIGTERM if this process dies.
-   Returns 0 if fork fails. */
-pid_t scheduler_spawn(char *const *command);
+/* Starts `command`, a NULL-terminated argument vector, inside the sandbox. The child inherits only
+   standard output and standard error, and gets SIGTERM if this process dies. If the program cannot
+   be run, returns 0 and stores the cause and the remedy in `error`. */
+pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
+                      char error[SCHEDULER_ERROR_BYTES]);
 /* Returns the CPU time that a process has used so far in ms, or 0 if it cannot be read. */
 uint64_t scheduler_cpu_time_ms(pid_t pid);
 /* Terminates the process groups of these children. Sends SIGTERM, waits up to `grace_ms` for the

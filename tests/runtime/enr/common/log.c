@@ -46,6 +46,19 @@ static void json_escapes_the_message(void **state)
     free(line);
 }
 
+static void c1_and_bidirectional_controls_are_escaped(void **state)
+{
+    (void)state;
+    /* CSI, a right-to-left override, a right-to-left mark, DEL and an overlong ESC */
+    static const char message[] = "\xc2\x9b\xe2\x80\xae\xe2\x80\x8f\x7f\xc0\x9b";
+    char *text = logged((log_Logger){0}, LOG_LEVEL_WARN, message);
+    char *json = logged((log_Logger){.format = LOG_FORMAT_JSON}, LOG_LEVEL_WARN, message);
+    assert_non_null(strstr(text, "\\u{9b}\\u{202e}\\u{200f}\\u{7f}\xef\xbf\xbd\xef\xbf\xbd\n"));
+    assert_non_null(strstr(json, "\\u009b\\u202e\\u200f\\u007f\xef\xbf\xbd\xef\xbf\xbd\""));
+    free(text);
+    free(json);
+}
+
 static void levels_below_the_minimum_are_dropped(void **state)
 {
     (void)state;
@@ -64,6 +77,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_is_one_line_without_control_characters),
         cmocka_unit_test(json_escapes_the_message),
+        cmocka_unit_test(c1_and_bidirectional_controls_are_escaped),
         cmocka_unit_test(levels_below_the_minimum_are_dropped)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

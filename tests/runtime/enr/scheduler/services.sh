@@ -63,6 +63,7 @@ name = "dns"
 command = ["unbound", "-d", "-c", "$scratch/unbound$1.conf"]
 port = 535$(($1 + 2))
 cpu_millicores = 20
+isolate = false # writes to the scratch directory
 on_change = ["sh", "-c", 'echo "\$@" >>$scratch/changed$1', "sh"]
 END
 }

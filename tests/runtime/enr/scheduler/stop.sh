@@ -24,6 +24,7 @@ cat >>"$config" <<END
 name = "stubborn\\u001b[2J"
 command = ["sh", "-c", "trap '' TERM; echo \$\$ >$scratch/pid; exec sleep 600"]
 port = 5353
+isolate = false # writes to the scratch directory
 END
 ENR_RECORD=$scratch/recording enr node 2>"$scratch/log" &
 node=$!
