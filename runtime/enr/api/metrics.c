@@ -43,6 +43,15 @@ static void write_refusals(http_Metrics *metrics, const node_Node *node)
     }
 }
 
+static void write_connections(http_Metrics *metrics, const node_Node *node)
+{
+    http_metric_family(metrics, HTTP_COUNTER, "enr_connections_failed_total",
+                       "Connections with other nodes that failed or were refused, by reason.");
+    for (node_StreamEnd end = NODE_END_LOST; end < NODE_STREAM_ENDS; end++)
+        http_metric_sample(metrics, "reason", dol_str(node_stream_end_name(end)),
+                           (double)node->counts.connections_failed[end]);
+}
+
 void api_get_metrics(http_Request *request, void *user)
 {
     const node_Node *node = ((const node_Api *)user)->node;
@@ -78,6 +87,7 @@ void api_get_metrics(http_Request *request, void *user)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
     write_drops(&metrics, node);
     write_refusals(&metrics, node);
+    write_connections(&metrics, node);
     node_subsystems_write_metrics(&node->subsystems, &metrics);
     http_respond_metrics(request, &metrics);
 }

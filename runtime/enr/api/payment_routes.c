@@ -231,7 +231,7 @@ static void get_price(http_Request *request, void *user)
                       "parameter \"amount\" is too large: the price of %" PRIu64
                       " credits overflows; use a smaller amount",
                       amount);
-    } else if (buyer->stream) {
+    } else if (node_is_connected(buyer)) {
         node_quote(api->node, buyer, seller, amount, api_defer(api, request));
     } else {
         http_fail(

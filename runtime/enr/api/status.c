@@ -27,7 +27,8 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
             .id = id.value,
             .address = dol_str(address),
             .revoked = peer->revoked,
-            .connected = peer->stream || !memcmp(peer->key.ed25519, node->me.key.ed25519, NODE_KEY),
+            .connected = node_is_connected(peer) ||
+                         !memcmp(peer->key.ed25519, node->me.key.ed25519, NODE_KEY),
             .state = node->reported[i].state,
             .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
     }

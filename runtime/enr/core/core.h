@@ -19,9 +19,9 @@ enum {
        would produce a different ledger. The tests tests/runtime/enr/node/format.c and
        tests/specs/ledger/rules.dol detect such changes. The messages of each channel have a
        separate version. */
-    MESH_FORMAT = 4,
+    MESH_FORMAT = 5,
     /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
-    CORE_FRAME_MAX_BYTES = 1400,
+    CORE_FRAME_MAX_BYTES = 1100,
     CORE_PROOF_BYTES = 64 /* an Ed25519 signature */
 };
 

@@ -27,7 +27,7 @@ enum {
     REVOKER_SIGNATURE = SUCCESSOR + NODE_KEY
 };
 
-enum { REPLAY_WINDOW = 64, GENERATION_BITS = 24 };
+enum { GENERATION_BITS = 24 };
 
 static const char admit_purpose[] = "enr: admit", record_purpose[] = "enr: introduce";
 static const char revoke_purpose[] = "enr: revoke";
@@ -334,19 +334,4 @@ node_UpdateResult node_learn_revocation(node_Peers *peers,
     peer->revoked = true;
     memcpy(peer->revocation, revocation, NODE_REVOCATION);
     return NODE_UPDATED;
-}
-
-bool node_replay_window_accept(node_Peer *peer, uint64_t number)
-{
-    if (number > peer->highest) {
-        uint64_t ahead = number - peer->highest;
-        peer->seen = ahead < REPLAY_WINDOW ? peer->seen << ahead | UINT64_C(1) << (ahead - 1) : 0;
-        peer->highest = number;
-        return true;
-    }
-    uint64_t behind = peer->highest - number;
-    if (behind == 0 || behind >= REPLAY_WINDOW || peer->seen >> (behind - 1) & 1)
-        return false;
-    peer->seen |= UINT64_C(1) << (behind - 1);
-    return true;
 }

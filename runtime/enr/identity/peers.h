@@ -48,14 +48,10 @@ typedef struct node_Peer {
     struct sockaddr_in6 address; /* the port is 0 if the address is unknown */
     uint32_t generation;         /* generation of its Raft log: see node_member */
     uint64_t stamp;              /* timestamp of the record in Unix ms; 0 if there is none */
-    /* The replay window: the highest sequence number received, and a bitmap of the 63 numbers
-       before it. */
-    uint64_t highest, seen;
-    void *stream;   /* the stream to this peer, or NULL */
-    uint64_t tried; /* when the local node last tried to open a stream to the peer */
-    bool has_clock; /* whether the peer has sent its time */
-    int64_t ahead;  /* the peer's clock minus this node's clock, in ms */
-    bool revoked;   /* the key is revoked, and its messages are dropped */
+    void *link;                  /* owned by net/link.h */
+    bool has_clock;              /* whether the peer has sent its time */
+    int64_t ahead;               /* the peer's clock minus this node's clock, in ms */
+    bool revoked;                /* the key is revoked, and its messages are dropped */
     uint8_t revocation[NODE_REVOCATION];
 } node_Peer;
 
@@ -115,9 +111,5 @@ bool node_is_successor(const node_Peer *revoked, const uint8_t key[NODE_KEY]);
 /* Verifies and stores an untrusted revocation. Its first NODE_KEY bytes are the revoked key. */
 node_UpdateResult node_learn_revocation(node_Peers *peers,
                                         const uint8_t revocation[NODE_REVOCATION]);
-
-/* Records a datagram's sequence number. Returns false if the number was seen before or is older
-   than the replay window. */
-bool node_replay_window_accept(node_Peer *peer, uint64_t number);
 
 #endif

@@ -6,12 +6,12 @@
 /* The weights of the classes. */
 static const int weights[NODE_PRIORITIES] = {4, 2, 1};
 
-node_Priority node_priority(const uint8_t *datagram, size_t len)
+node_Priority node_priority(const uint8_t *frame, size_t len)
 {
-    /* The offset of the priority in a datagram. In mesh.channel.Frame, the priority follows two
+    /* The offset of the priority in a frame. In mesh.channel.Frame, the priority follows two
        node ids, the channel and the channel's version. */
-    enum { OFFSET = NODE_FRAME_HEAD + 2 * (NODE_ID + 1) + 2 };
-    switch (len > OFFSET ? datagram[OFFSET] : mesh_channel_Priority_Background) {
+    enum { OFFSET = 2 * (NODE_ID + 1) + 2 };
+    switch (len > OFFSET ? frame[OFFSET] : mesh_channel_Priority_Background) {
     case mesh_channel_Priority_Critical: return NODE_CRITICAL;
     case mesh_channel_Priority_Market: return NODE_MARKET;
     default: return NODE_BACKGROUND;
@@ -24,11 +24,11 @@ static node_Datagram take_oldest(node_Inbox *inbox, node_Priority class)
     return inbox->classes[class].queue[inbox->classes[class].first++ % NODE_WAITING];
 }
 
-void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len)
+void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *frame, size_t len)
 {
-    node_Priority class = node_priority(datagram, len);
+    node_Priority class = node_priority(frame, len);
     node_Datagram queued = {now, len, node_alloc(len, 1)};
-    memcpy(queued.data, datagram, len);
+    memcpy(queued.data, frame, len);
     if (inbox->classes[class].end - inbox->classes[class].first == NODE_WAITING) {
         free(take_oldest(inbox, class).data);
         inbox->full++;

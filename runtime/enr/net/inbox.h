@@ -1,4 +1,4 @@
-/* A priority queue of received datagrams.
+/* A priority queue of the frames that have arrived in datagrams.
 
    Under overload, the priority classes are served by weighted round-robin, so urgent traffic gets
    the largest share and no class starves. A datagram that has waited longer than its class's TTL is
@@ -35,11 +35,11 @@ typedef struct node_Inbox {
     uint64_t stale, full;
 } node_Inbox;
 
-/* Returns a datagram's class from its header, which has not been authenticated yet. */
-node_Priority node_priority(const uint8_t *datagram, size_t len);
+/* Returns the class that a frame's header declares. */
+node_Priority node_priority(const uint8_t *frame, size_t len);
 
-/* Enqueues a copy of a datagram. If its class is full, drops the oldest datagram of that class. */
-void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *datagram, size_t len);
+/* Enqueues a copy of a frame. If its class is full, drops the oldest frame of that class. */
+void node_inbox_push(node_Inbox *inbox, uint64_t now, const uint8_t *frame, size_t len);
 /* Dequeues the next datagram, whose data the caller frees. Returns false if the inbox is empty. */
 bool node_inbox_pop(node_Inbox *inbox, uint64_t now, node_Datagram *datagram);
 void node_inbox_clear(node_Inbox *inbox);

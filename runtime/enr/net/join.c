@@ -25,14 +25,14 @@ static bool on_ready(void *user, node_Stream *stream)
     const Joining *joining = user;
     char id[NODE_ID + 1];
     uint8_t message[1 + NODE_INVITATION + 8] = {NODE_JOIN}, inviting[NODE_ID / 2];
-    node_id_of((const node_PublicKey *)node_stream_peer_key(stream), id);
+    node_id_of(node_stream_peer_key(stream), id);
     node_from_hex(id, NODE_ID, inviting, sizeof inviting);
     if (memcmp(inviting, joining->token + NODE_INVITATION, sizeof inviting) != 0) {
         fputs("enr: the token was not issued by the node at this address\n", stderr);
         ((Joining *)user)->reported = true;
         return false;
     }
-    node_stream_set_member(stream);
+    node_stream_allow(stream, NODE_STREAM_MAX_BYTES, NODE_STRANGER_TIMEOUT_MS);
     memcpy(message + 1, joining->token, NODE_INVITATION);
     node_store_le(message + 1 + NODE_INVITATION, joining->region, 8);
     return node_stream_send(stream, message, sizeof message - (joining->founding ? 0 : 8));
@@ -52,7 +52,7 @@ static bool write_admission(const Joining *joining, const node_Stream *stream, c
     node_bytes_append(&text, "", 1);
     bool good = node_read_network((char *)text.data, &network, &line) &&
                 node_write_founding(joining->directory, &network, joining->founding);
-    memcpy(admission, node_stream_peer_key(stream), NODE_KEY);
+    memcpy(admission, node_stream_peer_key(stream)->ed25519, NODE_KEY);
     memcpy(admission + NODE_KEY, data, NODE_SIGNATURE);
     snprintf(path, sizeof path, "%s/admission", joining->directory);
     if (good && !node_write_file(path, admission, sizeof admission, 0600)) {
@@ -95,9 +95,13 @@ bool node_join(const char *directory, const node_Identity *me, const char *addre
     }
     if (uv_loop_init(&joining.loop) < 0)
         return false;
-    joining.listener = (node_Listener){
-        &joining, &joining.loop, me, on_ready, on_message, on_closed, 0, NULL, NULL};
-    node_stream_connect(&joining.listener, &where);
+    joining.listener = (node_Listener){.user = &joining,
+                                       .loop = &joining.loop,
+                                       .me = me,
+                                       .ready = on_ready,
+                                       .message = on_message,
+                                       .closed = on_closed};
+    node_stream_connect(&joining.listener, &(node_Route){.address = where}, NULL, true);
     uv_run(&joining.loop, UV_RUN_DEFAULT);
     uv_loop_close(&joining.loop);
     if (!joining.joined && !joining.reported)

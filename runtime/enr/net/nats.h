@@ -1,6 +1,6 @@
 /* A NATS transport for machines that cannot connect to each other directly. It carries the same
-   signed datagrams and encrypted streams as UDP and TCP, so the server cannot forge messages or
-   read streams. Joining a network still needs one direct connection. */
+   encrypted datagrams and streams as UDP and TCP, so the server can neither read nor forge them. It
+   does see which nodes communicate. Joining a network still needs one direct connection. */
 #ifndef ENR_NET_NATS_H
 #define ENR_NET_NATS_H
 

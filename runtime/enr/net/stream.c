@@ -1,99 +1,167 @@
 #include "enr/net/stream.h"
 
+#include "enr/common/address.h"
 #include "enr/core/core.h"
 
 #include <assert.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 enum {
-    HELLO_BYTES = 4,
-    EPHEMERAL_BYTES = 32,
-    HEADER_BYTES = crypto_secretstream_xchacha20poly1305_HEADERBYTES,
-    OVERHEAD_BYTES = crypto_secretstream_xchacha20poly1305_ABYTES,
-    CHUNK_BYTES = 1 << 16,
-    PEER_TIMEOUT_MS = 5000,
-    MAX_HANDSHAKES = 128,
-    MAX_QUEUED_BYTES = 64 << 20
+    LENGTH_BYTES = 4, /* the prefix of each message */
+    PROOF_BYTES = NODE_KEY + CRYPTO_SLHDSA_KEY + NODE_SIGNATURE,
+    CHALLENGE_BYTES = 32,
+    SIGNED_BYTES = CHALLENGE_BYTES + 1 + sizeof(node_PublicKey),
+    HANDSHAKE_TIMEOUT_MS = 5000,
+    TCP_TIMEOUT_MS = 5000,
+    FINISH_TIMEOUT_MS = 5000,
+    PROTOCOL_BYTES = 64,
+    TLS_HANDSHAKE_RECORD = 22, /* the first byte of a connection (RFC 8446, section 5.1) */
+    MAX_IDLE_BUFFER_BYTES = 1 << 18
 };
 
-static const uint8_t hello[HELLO_BYTES] = {'E', 'N', 'R', MESH_FORMAT};
-static const char handshake_purpose[] = "enr: stream";
+static const char proof_purpose[] = "enr: stream", proof_label[] = "EXPORTER-enr-proof";
 
-typedef crypto_secretstream_xchacha20poly1305_state Cipher;
-
-/* The step of the handshake that the stream is waiting for. */
-typedef enum Phase { AWAIT_KEY, AWAIT_HEADER, AWAIT_PROOF, OPEN } Phase;
+typedef enum Phase {
+    HANDSHAKE, /* of TLS */
+    PROVING,   /* waiting for the peer's proof */
+    READY,
+    FINISHING, /* writing the last messages */
+    BROKEN,    /* failed while sending; the timer will close it */
+    CLOSED
+} Phase;
 
 struct node_Stream {
-    uv_tcp_t tcp;
-    uv_timer_t timeout;
+    uv_tcp_t tcp; /* unused over a transport */
+    uv_timer_t timer;
     uv_connect_t connecting;
+    uv_shutdown_t shutdown;
+    unsigned handles; /* number of handles that are not closed yet */
     node_Listener *listener;
     node_Stream *next, **link; /* links of the listener's list */
+    void *user;
+    node_Route route;
+    uint64_t stream_id;      /* only over a transport */
+    char other[NODE_ID + 1]; /* the peer's id on the transport */
     Phase phase;
-    bool initiator, closing, is_member;
-    unsigned handles;        /* number of handles that are not closed yet */
-    uint64_t stream_id;      /* nonzero only on a message bus */
-    char other[NODE_ID + 1]; /* the peer's name, on a message bus */
-    uint8_t secret[EPHEMERAL_BYTES], ephemeral[EPHEMERAL_BYTES], key[NODE_KEY];
-    uint8_t transcript[32];
-    Cipher in, out;
-    node_Bytes inbox, message;
-    node_Bytes queued; /* messages sent before the keys were exchanged: length (4), bytes */
-    char buffer[CHUNK_BYTES];
+    bool initiator, is_stranger, key_refused;
+    CryptoTls *tls;
+    node_PublicKey key;
+    node_Bytes inbox; /* plaintext that is not a whole message yet */
+    /* The total bytes received and sent, and their limits. */
+    uint64_t received, sent, max_received, max_sent;
+    node_StreamEnd end;
+    char why[120];
 };
 
 typedef struct WriteRequest {
     uv_write_t request;
-    uint8_t *data;
+    uint8_t data[];
 } WriteRequest;
 
-const uint8_t *node_stream_peer_key(const node_Stream *stream)
+const node_PublicKey *node_stream_peer_key(const node_Stream *stream)
 {
-    return stream->key;
+    return &stream->key;
 }
 bool node_stream_is_initiator(const node_Stream *stream)
 {
     return stream->initiator;
 }
-void node_stream_set_member(node_Stream *stream)
+bool node_stream_is_stranger(const node_Stream *stream)
 {
-    stream->is_member = true;
+    return stream->is_stranger;
+}
+const node_Route *node_stream_route(const node_Stream *stream)
+{
+    return &stream->route;
+}
+void *node_stream_user(const node_Stream *stream)
+{
+    return stream->user;
+}
+void node_stream_set_user(node_Stream *stream, void *user)
+{
+    stream->user = user;
+}
+uint64_t node_stream_received(const node_Stream *stream)
+{
+    return stream->received;
+}
+bool node_stream_is_receiving(const node_Stream *stream)
+{
+    return stream->inbox.len > 0;
+}
+size_t node_stream_backlog(const node_Stream *stream)
+{
+    return uv_stream_get_write_queue_size((const uv_stream_t *)&stream->tcp);
 }
 
-/* ---- opening and closing ---- */
+node_StreamEnd node_stream_end(const node_Stream *stream, const char **why)
+{
+    assert(stream->phase == CLOSED);
+    *why = stream->why;
+    return stream->end;
+}
+
+const char *node_stream_end_name(node_StreamEnd end)
+{
+    static const char *const names[NODE_STREAM_ENDS] = {"local",    "lost",          "unreachable",
+                                                        "timeout",  "other_network", "wrong_key",
+                                                        "rejected", "protocol",      "limit"};
+    return names[end];
+}
+
+void node_stream_export(const node_Stream *stream, const char *label, uint8_t *secret, size_t size)
+{
+    if (!crypto_tls_export(stream->tls, label, secret, size))
+        abort(); /* the handshake is incomplete; continuing would use a predictable secret */
+}
+
+/* ---- closing ---- */
 
 static void on_closed(uv_handle_t *handle)
 {
     node_Stream *stream = handle->data;
     if (--stream->handles)
         return;
+    crypto_tls_free(stream->tls);
     node_bytes_free(&stream->inbox);
-    node_bytes_free(&stream->message);
-    node_bytes_free(&stream->queued);
-    sodium_memzero(stream, sizeof *stream);
     free(stream);
+}
+
+/* Records why the stream ends. Only the first cause is kept. */
+static void set_end(node_Stream *stream, node_StreamEnd end, const char *why)
+{
+    if (stream->phase >= FINISHING)
+        return;
+    stream->end = end;
+    snprintf(stream->why, sizeof stream->why, "%s", why);
+}
+
+void node_stream_fail(node_Stream *stream, node_StreamEnd end, const char *why)
+{
+    if (stream->phase == CLOSED)
+        return;
+    set_end(stream, end, why);
+    stream->phase = CLOSED;
+    *stream->link = stream->next;
+    if (stream->next)
+        stream->next->link = stream->link;
+    node_strangers_remove(&stream->listener->strangers, stream);
+    const node_Transport *transport = stream->route.transport;
+    if (transport)
+        transport->end(transport->user, stream->other, stream->stream_id);
+    uv_close((uv_handle_t *)&stream->tcp, on_closed);
+    uv_close((uv_handle_t *)&stream->timer, on_closed);
+    stream->listener->closed(stream->listener->user, stream);
 }
 
 void node_stream_close(node_Stream *stream)
 {
-    if (stream->closing)
-        return;
-    stream->closing = true;
-    *stream->link = stream->next;
-    if (stream->next)
-        stream->next->link = stream->link;
-    if (stream->phase != OPEN)
-        stream->listener->handshakes -= !stream->initiator;
-    stream->listener->closed(stream->listener->user, stream);
-    const node_Transport *transport = stream->listener->transport;
-    if (stream->stream_id)
-        transport->end(transport->user, stream->other, stream->stream_id);
-    uv_close((uv_handle_t *)&stream->tcp, on_closed);
-    uv_close((uv_handle_t *)&stream->timeout, on_closed);
+    node_stream_fail(stream, NODE_END_LOCAL, "closed by this node");
 }
 
 void node_stream_close_all(node_Listener *listener)
@@ -104,22 +172,312 @@ void node_stream_close_all(node_Listener *listener)
 
 static void on_timeout(uv_timer_t *timer)
 {
-    node_stream_close(timer->data);
+    node_stream_fail(timer->data, NODE_END_TIMEOUT, "timed out");
 }
+
+/* Closes the stream from the event loop, so that the caller is not reentered through `closed`. */
+static void fail_later(node_Stream *stream, node_StreamEnd end, const char *why)
+{
+    if (stream->phase >= BROKEN)
+        return;
+    set_end(stream, end, why);
+    stream->phase = BROKEN;
+    uv_timer_start(&stream->timer, on_timeout, 0, 0);
+}
+
+/* ---- sending ---- */
+
+static void on_written(uv_write_t *request, int status)
+{
+    node_Stream *stream = request->handle->data;
+    free(request);
+    if (status < 0)
+        node_stream_fail(stream, NODE_END_LOST, uv_strerror(status));
+}
+
+/* Writes the pending ciphertext. */
+static void flush(node_Stream *stream)
+{
+    size_t len;
+    const uint8_t *data = crypto_tls_output(stream->tls, &len);
+    const node_Transport *transport = stream->route.transport;
+    if (!len)
+        return;
+    if (transport) {
+        transport->send(transport->user, stream->other, stream->stream_id, stream->initiator, data,
+                        len);
+    } else {
+        WriteRequest *writing = node_alloc(1, sizeof *writing + len);
+        uv_buf_t buffer = uv_buf_init(memcpy(writing->data, data, len), (unsigned)len);
+        int code = uv_write(&writing->request, (uv_stream_t *)&stream->tcp, &buffer, 1, on_written);
+        if (code < 0) {
+            free(writing);
+            fail_later(stream, NODE_END_LOST, uv_strerror(code));
+        }
+    }
+    if (len > MAX_IDLE_BUFFER_BYTES)
+        crypto_tls_output(stream->tls, &len); /* releases the buffer of the previous call */
+}
+
+static void encrypt(node_Stream *stream, const void *data, size_t len)
+{
+    uint8_t *message = node_alloc(LENGTH_BYTES + len, 1);
+    node_store_le(message, len, LENGTH_BYTES);
+    if (len)
+        memcpy(message + LENGTH_BYTES, data, len);
+    if (!crypto_tls_send(stream->tls, message, LENGTH_BYTES + len))
+        fail_later(stream, NODE_END_LOST, crypto_tls_error(stream->tls));
+    free(message);
+}
+
+bool node_stream_send(node_Stream *stream, const void *data, size_t len)
+{
+    if (stream->phase != READY)
+        return false;
+    stream->sent += LENGTH_BYTES + len;
+    if (len > NODE_STREAM_MAX_BYTES || stream->sent > stream->max_sent ||
+        node_stream_backlog(stream) > NODE_STREAM_MAX_BYTES) {
+        fail_later(stream, NODE_END_LIMIT, "too much data to send");
+        return false;
+    }
+    encrypt(stream, data, len);
+    flush(stream);
+    return stream->phase == READY;
+}
+
+void node_stream_allow(node_Stream *stream, size_t max_bytes, uint64_t timeout_ms)
+{
+    assert(stream->is_stranger);
+    if (stream->phase != READY)
+        return;
+    stream->max_received = stream->received + max_bytes;
+    stream->max_sent = stream->sent + max_bytes;
+    uv_timer_start(&stream->timer, on_timeout, timeout_ms, 0);
+}
+
+static void on_shutdown(uv_shutdown_t *request, int status)
+{
+    if (status < 0)
+        node_stream_close(request->handle->data);
+}
+
+/* Over TCP, waits for the peer to close its end. Closing a socket with unread input would send a
+   reset, which discards the data that has not been transmitted yet. */
+void node_stream_finish(node_Stream *stream)
+{
+    if (stream->phase >= FINISHING)
+        return;
+    set_end(stream, NODE_END_LOCAL, "closed by this node");
+    stream->phase = FINISHING;
+    if (stream->route.transport ||
+        uv_shutdown(&stream->shutdown, (uv_stream_t *)&stream->tcp, on_shutdown) < 0)
+        fail_later(stream, NODE_END_LOCAL, "");
+    else if (!uv_is_active((uv_handle_t *)&stream->timer)) /* a stranger keeps its deadline */
+        uv_timer_start(&stream->timer, on_timeout, FINISH_TIMEOUT_MS, 0);
+}
+
+/* ---- the handshake ---- */
+
+static void stranger_protocol(char name[PROTOCOL_BYTES])
+{
+    snprintf(name, PROTOCOL_BYTES, "enr-stranger/%d", MESH_FORMAT);
+}
+
+static void member_protocol(const uint8_t network[NODE_NETWORK], char name[PROTOCOL_BYTES])
+{
+    char hex[2 * NODE_NETWORK + 1];
+    sodium_bin2hex(hex, sizeof hex, network, NODE_NETWORK);
+    snprintf(name, PROTOCOL_BYTES, "enr/%d/%s", MESH_FORMAT, hex);
+}
+
+static bool on_peer_key(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
+{
+    node_Stream *stream = user;
+    const node_Listener *listener = stream->listener;
+    memcpy(stream->key.mldsa, mldsa, CRYPTO_MLDSA_KEY);
+    stream->key_refused = !stream->is_stranger && !listener->accepts(listener->user, stream, mldsa);
+    return !stream->key_refused;
+}
+
+/* A client offers one protocol, and a server accepts both. */
+static bool start_tls(node_Stream *stream)
+{
+    char member[PROTOCOL_BYTES] = "", stranger[PROTOCOL_BYTES] = "", both[2 * PROTOCOL_BYTES];
+    if (!stream->is_stranger && stream->listener->network)
+        member_protocol(stream->listener->network, member);
+    if (stream->is_stranger || !stream->initiator)
+        stranger_protocol(stranger);
+    snprintf(both, sizeof both, "%s%s%s", member, *member && *stranger ? " " : "", stranger);
+    stream->tls = crypto_tls_new(&(CryptoTlsOptions){.key = stream->listener->me->mldsa,
+                                                     .is_server = !stream->initiator,
+                                                     .protocols = both,
+                                                     .accepts = on_peer_key,
+                                                     .user = stream});
+    if (!stream->tls)
+        fail_later(stream, NODE_END_LIMIT, "cannot initialize TLS");
+    return stream->tls != NULL;
+}
+
+/* Notes which protocol the client has selected. The client sends its key only after the server's
+   response, so this function has run by the time on_peer_key is called. */
+static void note_protocol(node_Stream *stream)
+{
+    char stranger[PROTOCOL_BYTES];
+    size_t len;
+    const char *name = crypto_tls_protocol(stream->tls, &len);
+    stranger_protocol(stranger);
+    stream->is_stranger = len == strlen(stranger) && !memcmp(name, stranger, len);
+}
+
+/* Builds the bytes that a proof signs. The exported value ties the proof to this connection, and
+   the role prevents it from being reflected to its signer. */
+static void signed_bytes(const node_Stream *stream, bool by_initiator, const node_PublicKey *key,
+                         uint8_t bytes[SIGNED_BYTES])
+{
+    node_stream_export(stream, proof_label, bytes, CHALLENGE_BYTES);
+    bytes[CHALLENGE_BYTES] = by_initiator;
+    memcpy(bytes + CHALLENGE_BYTES + 1, key, sizeof *key);
+}
+
+static void send_proof(node_Stream *stream)
+{
+    const node_Identity *me = stream->listener->me;
+    uint8_t proof[PROOF_BYTES], bytes[SIGNED_BYTES];
+    memcpy(proof, me->key.ed25519, NODE_KEY);
+    memcpy(proof + NODE_KEY, me->key.slhdsa, CRYPTO_SLHDSA_KEY);
+    signed_bytes(stream, stream->initiator, &me->key, bytes);
+    node_sign(me, proof_purpose, bytes, sizeof bytes, proof + NODE_KEY + CRYPTO_SLHDSA_KEY);
+    stream->phase = PROVING;
+    encrypt(stream, proof, sizeof proof);
+}
+
+static void receive_proof(node_Stream *stream, const uint8_t proof[PROOF_BYTES])
+{
+    node_Listener *listener = stream->listener;
+    uint8_t bytes[SIGNED_BYTES];
+    memcpy(stream->key.ed25519, proof, NODE_KEY);
+    memcpy(stream->key.slhdsa, proof + NODE_KEY, CRYPTO_SLHDSA_KEY);
+    signed_bytes(stream, !stream->initiator, &stream->key, bytes);
+    if (!node_signed(stream->key.ed25519, proof_purpose, bytes, sizeof bytes,
+                     proof + NODE_KEY + CRYPTO_SLHDSA_KEY)) {
+        node_stream_fail(stream, NODE_END_WRONG_KEY, "the peer's Ed25519 signature is invalid");
+        return;
+    }
+    stream->phase = READY;
+    if (stream->is_stranger) {
+        uv_timer_start(&stream->timer, on_timeout, NODE_STRANGER_TIMEOUT_MS, 0);
+    } else {
+        uv_timer_stop(&stream->timer);
+        node_strangers_remove(&listener->strangers, stream);
+        stream->max_received = stream->max_sent = UINT64_MAX;
+    }
+    if (!listener->ready(listener->user, stream))
+        node_stream_fail(stream, NODE_END_WRONG_KEY, "the peer's key is not the expected key");
+}
+
+/* Closes the stream after a TLS error. The alerts are identified by their names in rustls. */
+static void fail_tls(node_Stream *stream)
+{
+    const char *error = crypto_tls_error(stream->tls);
+    if (stream->key_refused)
+        node_stream_fail(stream, NODE_END_WRONG_KEY,
+                         stream->initiator ? "the peer's key is not the expected key"
+                                           : "the peer's key is not a member's");
+    else if (strstr(error, "NoApplicationProtocol") || strstr(error, "any known protocol"))
+        node_stream_fail(stream, NODE_END_OTHER_NETWORK,
+                         "the peer belongs to another network, or runs another version of enr");
+    else if (strstr(error, "UnknownCA"))
+        node_stream_fail(stream, NODE_END_REJECTED, "the peer does not accept this node's key");
+    else
+        node_stream_fail(stream, strstr(error, "closed") ? NODE_END_LOST : NODE_END_PROTOCOL,
+                         error);
+}
+
+/* ---- receiving ---- */
+
+static node_Source source_of(const node_Route *route)
+{
+    node_Source source = {{0}};
+    const struct in6_addr *address = &route->address.sin6_addr;
+    if (route->transport)
+        node_store_le(source.bytes, (uintptr_t)route->transport, 8);
+    else
+        memcpy(source.bytes, address, IN6_IS_ADDR_V4MAPPED(address) ? 16 : 8);
+    return source;
+}
+
+/* Delivers the whole messages in the inbox. */
+static void deliver(node_Stream *stream)
+{
+    size_t at = 0;
+    while ((stream->phase == PROVING || stream->phase == READY) &&
+           stream->inbox.len - at >= LENGTH_BYTES) {
+        const uint8_t *message = stream->inbox.data + at + LENGTH_BYTES;
+        size_t len = node_load_le(message - LENGTH_BYTES, LENGTH_BYTES);
+        if (stream->phase == PROVING ? len != PROOF_BYTES : len > NODE_STREAM_MAX_BYTES) {
+            node_stream_fail(stream, NODE_END_PROTOCOL, "a message has an invalid length");
+            return;
+        }
+        if (stream->inbox.len - at - LENGTH_BYTES < len)
+            break;
+        at += LENGTH_BYTES + len;
+        if (stream->phase == PROVING)
+            receive_proof(stream, message);
+        else
+            stream->listener->message(stream->listener->user, stream, message, len);
+    }
+    if (at)
+        node_bytes_consume(&stream->inbox, at);
+    if (!stream->inbox.len && stream->inbox.cap > MAX_IDLE_BUFFER_BYTES)
+        node_bytes_free(&stream->inbox);
+}
+
+/* A server allocates its TLS state only when data arrives, so silent connections cost little. */
+static bool start_server(node_Stream *stream)
+{
+    node_Listener *listener = stream->listener;
+    if (node_strangers_may_handshake(&listener->strangers, source_of(&stream->route),
+                                     uv_now(listener->loop)))
+        return start_tls(stream);
+    node_stream_fail(stream, NODE_END_LIMIT, "too many handshakes from one address");
+    return false;
+}
+
+static void receive_bytes(node_Stream *stream, const void *data, size_t len)
+{
+    stream->received += len;
+    if (stream->received > stream->max_received)
+        node_stream_fail(stream, NODE_END_LIMIT, "too much data from an unauthenticated peer");
+    if (!len || stream->phase >= FINISHING || (!stream->tls && !start_server(stream)))
+        return;
+    bool good = crypto_tls_receive(stream->tls, data, len);
+    if (stream->phase == HANDSHAKE && !stream->initiator)
+        note_protocol(stream);
+    if (stream->phase == HANDSHAKE && good && crypto_tls_is_established(stream->tls))
+        send_proof(stream);
+    flush(stream);
+    const uint8_t *plaintext = crypto_tls_input(stream->tls, &len);
+    node_bytes_append(&stream->inbox, plaintext, len);
+    deliver(stream);
+    if (!good)
+        fail_tls(stream);
+    else if (node_stream_backlog(stream) > 2 * (size_t)NODE_STREAM_MAX_BYTES)
+        node_stream_fail(stream, NODE_END_LIMIT, "the peer does not read"); /* TLS key updates */
+}
+
+/* ---- opening ---- */
 
 static node_Stream *stream_new(node_Listener *listener, bool initiator)
 {
     node_Stream *stream = node_alloc(1, sizeof *stream);
     stream->listener = listener;
     stream->initiator = initiator;
+    stream->max_received = stream->max_sent = NODE_STRANGER_MAX_BYTES;
     stream->handles = 2;
     uv_tcp_init(listener->loop, &stream->tcp);
-    uv_timer_init(listener->loop, &stream->timeout);
-    stream->tcp.data = stream->timeout.data = stream->connecting.data = stream;
-    uv_timer_start(&stream->timeout, on_timeout, PEER_TIMEOUT_MS, 0);
-    randombytes_buf(stream->secret, EPHEMERAL_BYTES);
-    crypto_scalarmult_base(stream->ephemeral, stream->secret);
-    listener->handshakes += !initiator;
+    uv_timer_init(listener->loop, &stream->timer);
+    stream->tcp.data = stream->timer.data = stream->connecting.data = stream;
+    uv_timer_start(&stream->timer, on_timeout, HANDSHAKE_TIMEOUT_MS, 0);
     stream->next = listener->streams;
     stream->link = &listener->streams;
     if (stream->next)
@@ -128,332 +486,131 @@ static node_Stream *stream_new(node_Listener *listener, bool initiator)
     return stream;
 }
 
-/* ---- sending ---- */
-
-static void on_written(uv_write_t *request, int status)
+static void add_stranger(node_Stream *stream)
 {
-    WriteRequest *writing = (WriteRequest *)request;
-    node_Stream *stream = request->handle->data;
-    free(writing->data);
-    free(writing);
-    if (status < 0)
-        node_stream_close(stream);
-}
-
-/* Writes the bytes and takes ownership of them. */
-static void write_out(node_Stream *stream, node_Bytes *bytes)
-{
-    const node_Transport *transport = stream->listener->transport;
-    if (stream->stream_id) {
-        transport->send(transport->user, stream->other, stream->stream_id, stream->initiator,
-                        bytes->data, bytes->len);
-        node_bytes_free(bytes);
-        return;
-    }
-    WriteRequest *writing = node_alloc(1, sizeof *writing);
-    writing->data = bytes->data;
-    uv_buf_t buffer = uv_buf_init((char *)bytes->data, (unsigned)bytes->len);
-    *bytes = (node_Bytes){0};
-    if (uv_write(&writing->request, (uv_stream_t *)&stream->tcp, &buffer, 1, on_written) < 0) {
-        free(writing->data);
-        free(writing);
-        node_stream_close(stream);
-    }
-}
-
-/* Encrypts a message in chunks and appends them to `out`. TAG_PUSH marks the last chunk. */
-static void encrypt(node_Stream *stream, const uint8_t *data, size_t len, node_Bytes *out)
-{
-    uint8_t chunk[4 + CHUNK_BYTES + OVERHEAD_BYTES];
-    do {
-        size_t chunk_len = len < CHUNK_BYTES ? len : CHUNK_BYTES;
-        len -= chunk_len;
-        uint8_t tag = len ? crypto_secretstream_xchacha20poly1305_TAG_MESSAGE
-                          : crypto_secretstream_xchacha20poly1305_TAG_PUSH;
-        node_store_le(chunk, chunk_len + OVERHEAD_BYTES, 4);
-        crypto_secretstream_xchacha20poly1305_push(&stream->out, chunk + 4, NULL, data, chunk_len,
-                                                   NULL, 0, tag);
-        node_bytes_append(out, chunk, 4 + chunk_len + OVERHEAD_BYTES);
-        data += chunk_len;
-    } while (len);
-}
-
-bool node_stream_send(node_Stream *stream, const void *data, size_t len)
-{
-    node_Bytes out = {0};
-    uint8_t size[4];
-    if (stream->closing || len > NODE_STREAM_MAX_BYTES || stream->queued.len > MAX_QUEUED_BYTES ||
-        uv_stream_get_write_queue_size((uv_stream_t *)&stream->tcp) > MAX_QUEUED_BYTES)
-        return false;
-    if (stream->phase < AWAIT_HEADER) {
-        node_store_le(size, len, 4);
-        node_bytes_append(&stream->queued, size, 4);
-        node_bytes_append(&stream->queued, data, len);
-        return true;
-    }
-    encrypt(stream, data, len, &out);
-    write_out(stream, &out);
-    return true;
-}
-
-/* ---- handshake ---- */
-
-/* Derives the session keys from the peer's ephemeral key, then sends this node's proof of identity
-   and the queued messages. Returns false if the peer's key is invalid. */
-static bool exchange_keys(node_Stream *stream, const uint8_t other[EPHEMERAL_BYTES])
-{
-    uint8_t shared[EPHEMERAL_BYTES], keys[2][32], proof[NODE_KEY + NODE_SIGNATURE], text[33];
-    uint8_t header[HEADER_BYTES];
-    crypto_generichash_state state;
-    node_Bytes out = {0};
-    if (crypto_scalarmult(shared, stream->secret, other) != 0)
-        return false;
-    crypto_generichash_init(&state, NULL, 0, 32);
-    crypto_generichash_update(&state, hello, HELLO_BYTES);
-    crypto_generichash_update(&state, stream->initiator ? stream->ephemeral : other,
-                              EPHEMERAL_BYTES);
-    crypto_generichash_update(&state, stream->initiator ? other : stream->ephemeral,
-                              EPHEMERAL_BYTES);
-    crypto_generichash_final(&state, stream->transcript, 32);
-    for (uint8_t side = 0; side < 2; side++) { /* one key for each direction */
-        memcpy(text, stream->transcript, 32);
-        text[32] = side;
-        crypto_generichash(keys[side], 32, text, sizeof text, shared, sizeof shared);
-    }
-    /* The ephemeral secret is no longer needed, so overwrite it with the session key that decrypts
-       incoming data. */
-    memcpy(stream->secret, keys[stream->initiator], 32);
-    if (!stream->initiator)
-        node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);
-    crypto_secretstream_xchacha20poly1305_init_push(&stream->out, header, keys[!stream->initiator]);
-    node_bytes_append(&out, header, HEADER_BYTES);
-    text[32] = stream->initiator;
-    memcpy(proof, stream->listener->me->key.ed25519, NODE_KEY);
-    node_sign(stream->listener->me, handshake_purpose, text, sizeof text, proof + NODE_KEY);
-    encrypt(stream, proof, sizeof proof, &out);
-    for (size_t at = 0; at < stream->queued.len;) {
-        size_t len = node_load_le(stream->queued.data + at, 4);
-        encrypt(stream, stream->queued.data + at + 4, len, &out);
-        at += 4 + len;
-    }
-    node_bytes_free(&stream->queued);
-    sodium_memzero(keys, sizeof keys);
-    sodium_memzero(shared, sizeof shared);
-    write_out(stream, &out);
-    stream->phase = AWAIT_HEADER;
-    return true;
-}
-
-static bool verify_proof(node_Stream *stream, const uint8_t *data, size_t len)
-{
-    uint8_t text[33];
-    memcpy(text, stream->transcript, 32);
-    text[32] = !stream->initiator;
-    if (len != NODE_KEY + NODE_SIGNATURE ||
-        !node_signed(data, handshake_purpose, text, sizeof text, data + NODE_KEY))
-        return false;
-    memcpy(stream->key, data, NODE_KEY);
-    stream->phase = OPEN;
-    stream->listener->handshakes -= !stream->initiator;
-    uv_timer_stop(&stream->timeout);
-    return stream->listener->ready(stream->listener->user, stream);
-}
-
-/* ---- receiving ---- */
-
-/* Decrypts a chunk, and delivers the message if this chunk completes it. */
-static bool receive_chunk(node_Stream *stream, const uint8_t *data, size_t len)
-{
-    uint8_t plain[CHUNK_BYTES];
-    unsigned long long size;
-    uint8_t tag;
-    size_t max_bytes = stream->is_member ? NODE_STREAM_MAX_BYTES : NODE_UNAUTHENTICATED_MAX_BYTES;
-    if (crypto_secretstream_xchacha20poly1305_pull(&stream->in, plain, &size, &tag, data, len, NULL,
-                                                   0) != 0 ||
-        stream->message.len + size > max_bytes)
-        return false;
-    node_bytes_append(&stream->message, plain, size);
-    if (tag != crypto_secretstream_xchacha20poly1305_TAG_PUSH)
-        return true;
-    bool good = true;
-    if (stream->phase == AWAIT_PROOF)
-        good = verify_proof(stream, stream->message.data, stream->message.len);
-    else
-        stream->listener->message(stream->listener->user, stream, stream->message.data,
-                                  stream->message.len);
-    stream->message.len = 0;
-    return good;
-}
-
-/* Parses the next handshake element or chunk. Stores its length in *used, or 0 if more bytes are
-   needed. Returns false if the stream must be closed. */
-static bool receive_element(node_Stream *stream, const uint8_t *data, size_t len, size_t *used)
-{
-    size_t front = stream->initiator ? 0 : HELLO_BYTES;
-    *used = 0;
-    if (stream->phase == AWAIT_KEY) {
-        if (memcmp(data, hello, len < front ? len : front) != 0)
-            return false;
-        if (len < front + EPHEMERAL_BYTES)
-            return true;
-        *used = front + EPHEMERAL_BYTES;
-        return exchange_keys(stream, data + front);
-    }
-    if (stream->phase == AWAIT_HEADER) {
-        if (len < HEADER_BYTES)
-            return true;
-        *used = HEADER_BYTES;
-        stream->phase = AWAIT_PROOF;
-        return crypto_secretstream_xchacha20poly1305_init_pull(&stream->in, data, stream->secret) ==
-               0;
-    }
-    if (len < 4)
-        return true;
-    size_t size = node_load_le(data, 4);
-    if (size < OVERHEAD_BYTES || size > CHUNK_BYTES + OVERHEAD_BYTES)
-        return false;
-    if (len < 4 + size)
-        return true;
-    *used = 4 + size;
-    return receive_chunk(stream, data + 4, size);
-}
-
-static void receive_bytes(node_Stream *stream, const void *data, size_t len)
-{
-    size_t at = 0, used = 1;
-    bool good = true;
-    node_bytes_append(&stream->inbox, data, len);
-    while (good && used && !stream->closing && at < stream->inbox.len) {
-        good = receive_element(stream, stream->inbox.data + at, stream->inbox.len - at, &used);
-        at += used;
-    }
-    if (!good)
-        node_stream_close(stream);
-    else
-        node_bytes_consume(&stream->inbox, at);
+    node_Stream *evicted =
+        node_strangers_add(&stream->listener->strangers, stream, source_of(&stream->route));
+    if (evicted)
+        node_stream_fail(evicted, NODE_END_LIMIT, "too many unauthenticated connections");
 }
 
 static void on_read(uv_stream_t *tcp, ssize_t len, const uv_buf_t *buffer)
 {
     if (len < 0)
-        node_stream_close(tcp->data);
+        node_stream_fail(tcp->data, NODE_END_LOST,
+                         len == UV_EOF ? "closed by the peer" : uv_strerror((int)len));
     else
         receive_bytes(tcp->data, buffer->base, (size_t)len);
 }
 
 static void on_alloc(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 {
-    node_Stream *stream = handle->data;
+    node_Listener *listener = ((node_Stream *)handle->data)->listener;
     (void)size;
-    *buffer = uv_buf_init(stream->buffer, sizeof stream->buffer);
+    *buffer = uv_buf_init(listener->buffer, sizeof listener->buffer);
 }
-
-/* ---- TCP ---- */
 
 /* Starts reading, with TCP keepalive and a user timeout so that a dead peer is detected within
    seconds rather than hours. */
 static void start_reading(node_Stream *stream)
 {
     int file;
-    unsigned timeout_ms = PEER_TIMEOUT_MS;
+    unsigned timeout_ms = TCP_TIMEOUT_MS;
     uv_tcp_nodelay(&stream->tcp, 1);
     uv_tcp_keepalive(&stream->tcp, 1, 5);
     if (uv_fileno((uv_handle_t *)&stream->tcp, &file) == 0)
         setsockopt(file, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
-    if (uv_read_start((uv_stream_t *)&stream->tcp, on_alloc, on_read) < 0)
-        node_stream_close(stream);
-}
-
-static void send_hello(node_Stream *stream)
-{
-    node_Bytes out = {0};
-    node_bytes_append(&out, hello, HELLO_BYTES);
-    node_bytes_append(&out, stream->ephemeral, EPHEMERAL_BYTES);
-    write_out(stream, &out);
+    int code = uv_read_start((uv_stream_t *)&stream->tcp, on_alloc, on_read);
+    if (code < 0)
+        fail_later(stream, NODE_END_LOST, uv_strerror(code));
 }
 
 static void on_connected(uv_connect_t *request, int status)
 {
     node_Stream *stream = request->data;
-    if (status < 0) {
-        node_stream_close(stream);
+    if (status < 0)
+        node_stream_fail(stream, NODE_END_UNREACHABLE, uv_strerror(status));
+    if (stream->phase != HANDSHAKE || !start_tls(stream))
         return;
-    }
     start_reading(stream);
-    if (!stream->closing)
-        send_hello(stream);
+    flush(stream);
 }
 
-node_Stream *node_stream_connect(node_Listener *listener, const struct sockaddr_in6 *address)
+node_Stream *node_stream_connect(node_Listener *listener, const node_Route *route, const char *to,
+                                 bool as_stranger)
 {
+    assert((as_stranger || listener->network) && (to || !route->transport));
     node_Stream *stream = stream_new(listener, true);
-    if (uv_tcp_connect(&stream->connecting, &stream->tcp, (const struct sockaddr *)address,
-                       on_connected) == 0)
+    stream->route = *route;
+    stream->is_stranger = as_stranger;
+    if (route->transport) {
+        memcpy(stream->other, to, NODE_ID);
+        randombytes_buf(&stream->stream_id, sizeof stream->stream_id);
+        if (start_tls(stream))
+            flush(stream);
         return stream;
-    node_stream_close(stream);
-    return NULL;
+    }
+    struct sockaddr_storage address;
+    node_socket_address(&route->address, &address);
+    int code = uv_tcp_connect(&stream->connecting, &stream->tcp, (const struct sockaddr *)&address,
+                              on_connected);
+    if (code < 0)
+        fail_later(stream, NODE_END_UNREACHABLE, uv_strerror(code));
+    return stream;
 }
 
 void node_stream_accept(node_Listener *listener, uv_stream_t *server)
 {
     node_Stream *stream = stream_new(listener, false);
-    if (uv_accept(server, (uv_stream_t *)&stream->tcp) < 0 || listener->handshakes > MAX_HANDSHAKES)
-        node_stream_close(stream);
-    else
-        start_reading(stream);
+    struct sockaddr_storage address;
+    int size = sizeof address, code = uv_accept(server, (uv_stream_t *)&stream->tcp);
+    if (!code)
+        code = uv_tcp_getpeername(&stream->tcp, (struct sockaddr *)&address, &size);
+    if (code < 0) {
+        node_stream_fail(stream, NODE_END_LOST, uv_strerror(code));
+        return;
+    }
+    stream->route.address = node_address_of((const struct sockaddr *)&address);
+    start_reading(stream);
+    add_stranger(stream);
 }
 
-/* ---- message bus ---- */
-
-static node_Stream *bus_stream_new(node_Listener *listener, const char *other, uint64_t stream_id,
-                                   bool initiator)
-{
-    node_Stream *stream = stream_new(listener, initiator);
-    stream->stream_id = stream_id;
-    memcpy(stream->other, other, NODE_ID);
-    return stream;
-}
-
-node_Stream *node_stream_connect_bus(node_Listener *listener, const char *name)
-{
-    assert(listener->transport);
-    uint64_t stream_id;
-    randombytes_buf(&stream_id, sizeof stream_id);
-    node_Stream *stream = bus_stream_new(listener, name, stream_id | 1, true);
-    send_hello(stream);
-    return stream;
-}
-
-static node_Stream *find_bus_stream(const node_Listener *listener, const char *from,
-                                    uint64_t stream_id)
+static node_Stream *find_stream(const node_Listener *listener, const node_Transport *transport,
+                                const char *from, uint64_t stream_id)
 {
     node_Stream *stream = listener->streams;
-    while (stream && (stream->stream_id != stream_id || memcmp(stream->other, from, NODE_ID) != 0))
+    while (stream && (stream->route.transport != transport || stream->stream_id != stream_id ||
+                      memcmp(stream->other, from, NODE_ID) != 0))
         stream = stream->next;
     return stream;
 }
 
-void node_transport_received(node_Listener *listener, const char *from, uint64_t stream_id,
-                             bool initiator, const uint8_t *data, size_t len)
+void node_transport_received(node_Listener *listener, const node_Transport *transport,
+                             const char *from, uint64_t stream_id, bool initiator,
+                             const uint8_t *data, size_t len)
 {
-    const node_Transport *transport = listener->transport;
-    node_Stream *stream = find_bus_stream(listener, from, stream_id);
-    /* Only a handshake's hello message may open a stream. Other data with an unknown stream id
-       belongs to a stream that was closed or that predates this node's restart. In that case, tell
-       the sender to close its end. */
-    bool opens = !stream && initiator && stream_id && len >= HELLO_BYTES &&
-                 !memcmp(data, hello, HELLO_BYTES) && listener->handshakes <= MAX_HANDSHAKES;
-    if (opens)
-        stream = bus_stream_new(listener, from, stream_id, false);
+    assert(transport);
+    node_Stream *stream = find_stream(listener, transport, from, stream_id);
+    /* Only a ClientHello may open a stream. Other data with an unknown stream id belongs to a
+       stream that was closed or that predates this node's restart. */
+    if (!stream && initiator && len && data[0] == TLS_HANDSHAKE_RECORD) {
+        stream = stream_new(listener, false);
+        stream->route.transport = transport;
+        stream->stream_id = stream_id;
+        memcpy(stream->other, from, NODE_ID);
+        add_stranger(stream);
+    }
     if (stream && stream->initiator != initiator)
         receive_bytes(stream, data, len);
     else
         transport->end(transport->user, from, stream_id);
 }
 
-void node_transport_closed(node_Listener *listener, const char *from, uint64_t stream_id)
+void node_transport_closed(node_Listener *listener, const node_Transport *transport,
+                           const char *from, uint64_t stream_id)
 {
-    node_Stream *stream = stream_id ? find_bus_stream(listener, from, stream_id) : NULL;
+    assert(transport);
+    node_Stream *stream = find_stream(listener, transport, from, stream_id);
     if (stream)
-        node_stream_close(stream);
+        node_stream_fail(stream, NODE_END_LOST, "closed by the peer");
 }

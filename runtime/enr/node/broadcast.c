@@ -19,7 +19,7 @@ bool node_broadcast(node_Node *node, const uint8_t *data, size_t len)
     if (!len || len > NODE_BROADCAST_MAX_BYTES)
         return false;
     for (size_t i = 0; i < node->peers.count; i++)
-        if (node->peers.list[i]->stream)
+        if (node_is_connected(node->peers.list[i]))
             node_send_stream(node, node->peers.list[i], NODE_BROADCAST, data, len);
     retain(node, node->me.id, data, len);
     return true;

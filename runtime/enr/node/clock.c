@@ -22,16 +22,15 @@ void node_start_clock(node_Node *node)
         last = me->stamp;
     node->base = ms > last ? ms : last + 1;
     node->started = uv_hrtime() / 1000000;
-    node->number = node->base * 1000;
 }
 
 /* ---- clock skew ---- */
 
-void node_send_clock(node_Node *node, node_Stream *stream)
+void node_send_clock(node_Node *node, node_Peer *peer)
 {
-    uint8_t message[9] = {NODE_CLOCK};
-    node_store_le(message + 1, node_now(node), 8);
-    node_stream_send(stream, message, sizeof message);
+    uint8_t now[8];
+    node_store_le(now, node_now(node), sizeof now);
+    node_send_stream(node, peer, NODE_CLOCK, now, sizeof now);
 }
 
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
@@ -50,7 +49,7 @@ void node_check_clock(node_Node *node)
     size_t compared = 0, differ = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        if (!peer->stream || !peer->has_clock)
+        if (!node_is_connected(peer) || !peer->has_clock)
             continue;
         compared++;
         differ += peer->ahead > MAX_SKEW_MS || peer->ahead < -MAX_SKEW_MS;

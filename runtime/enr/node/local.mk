@@ -1,6 +1,7 @@
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/node/authorize.c runtime/enr/node/authorize.h \
+    runtime/enr/node/admission.c runtime/enr/node/admission.h \
     runtime/enr/node/broadcast.c \
     runtime/enr/node/clock.c \
     runtime/enr/node/events.c \

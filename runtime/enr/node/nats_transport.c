@@ -34,15 +34,17 @@ static void on_message(void *user, node_BusMessageType type, const char from[NOD
                        uint64_t stream_id, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
+    node_Listener *listener = node_links_listener(node->links);
+    const node_Route route = {.transport = &node->transport};
     switch (type) {
-    case NODE_BUS_DATAGRAM: node_take_datagram(node, data, len); break;
+    case NODE_BUS_DATAGRAM: node_take_datagram(node, &route, data, len); break;
     case NODE_BUS_FROM_INITIATOR:
-        node_transport_received(&node->listener, from, stream_id, true, data, len);
+        node_transport_received(listener, route.transport, from, stream_id, true, data, len);
         break;
     case NODE_BUS_FROM_RESPONDER:
-        node_transport_received(&node->listener, from, stream_id, false, data, len);
+        node_transport_received(listener, route.transport, from, stream_id, false, data, len);
         break;
-    case NODE_BUS_CLOSE: node_transport_closed(&node->listener, from, stream_id); break;
+    case NODE_BUS_CLOSE: node_transport_closed(listener, route.transport, from, stream_id); break;
     }
 }
 
@@ -58,7 +60,6 @@ bool node_open_bus(node_Node *node)
         send_datagram,
         close_bus,
         free_bus};
-    node->listener.transport = &node->transport;
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
                        node->config.bus, why);

@@ -2,6 +2,7 @@
 #include "enr/common/private.h"
 #include "enr/node/node.h"
 #include "enr/node/authorize.h"
+#include "enr/node/admission.h"
 #include "enr/node/links.h"
 #include "enr/node/resources.h"
 #include "enr/node/sockets.h"
@@ -184,12 +185,6 @@ static bool open_sql_export(node_Node *node)
     return node->view != NULL;
 }
 
-/* Whether the handshake on the peer's stream has authenticated that peer. */
-static bool is_connected(const node_Peer *peer)
-{
-    return peer->stream && !memcmp(node_stream_peer_key(peer->stream), peer->key.ed25519, NODE_KEY);
-}
-
 static void on_second(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
@@ -197,12 +192,12 @@ static void on_second(uv_timer_t *timer)
     for (size_t i = 0; i < node->peers.count; i++) {
         if (memcmp(node->peers.list[i]->key.ed25519, node->me.key.ed25519, NODE_KEY) != 0)
             node_connect_peer(node, node->peers.list[i]);
-        alone &= !is_connected(node->peers.list[i]);
+        alone &= !node_is_connected(node->peers.list[i]);
     }
     struct sockaddr_in6 seed;
     for (size_t i = 0; alone && i < node->config.seed_count; i++)
         if (node_read_numeric_endpoint(node->config.seeds[i], &seed))
-            node_stream_connect(&node->listener, &seed);
+            node_link_dial(node->links, NULL, &(node_Route){.address = seed});
     if (node_self(&node->peers)->revoked && !node->leaving) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
                        "This node's key was revoked; shutting down.");
@@ -451,15 +446,7 @@ static bool begin(node_Node *node, const char *path)
     if (!read_files(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
-    node->listener = (node_Listener){node,
-                                     &node->loop,
-                                     &node->me,
-                                     node_on_stream_ready,
-                                     node_on_stream_message,
-                                     node_on_stream_closed,
-                                     0,
-                                     NULL,
-                                     NULL};
+    node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!sign_own_record(node) || !start_core(node) || !node_open_sockets(node) ||
         !open_bus(node) || !node_api_begin(node) || !open_sql_export(node))
@@ -490,8 +477,8 @@ static void end(node_Node *node)
     node->ending = true;
     node_api_end(node);
     node_subsystems_stop(&node->subsystems);
-    node_stream_close_all(&node->listener);
-    const node_Transport *transport = node->listener.transport;
+    node_links_end(node);
+    const node_Transport *transport = node->transport.send ? &node->transport : NULL;
     if (transport)
         transport->close(transport->user);
     uv_walk(&node->loop, close_handle, NULL);

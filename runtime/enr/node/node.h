@@ -13,7 +13,7 @@
 #include "enr/net/messages.h"
 #include "enr/storage/wal.h"
 #include "enr/storage/recorder.h"
-#include "enr/net/stream.h"
+#include "enr/net/bytestream.h"
 #include "enr/node/subsystem.h"
 #include "enr/storage/sql_export.h"
 
@@ -42,8 +42,9 @@ typedef struct node_Broadcast {
 
 typedef struct node_Counts {
     uint64_t frames_in, frames_out, bytes_in, bytes_out;
-    uint64_t verdicts[NODE_VERDICTS]; /* number of datagrams by verdict */
-    uint64_t refused;                 /* authentic frames that the core rejected */
+    uint64_t verdicts[NODE_VERDICTS];              /* number of datagrams by verdict */
+    uint64_t refused;                              /* authentic frames that the core rejected */
+    uint64_t connections_failed[NODE_STREAM_ENDS]; /* by cause */
     uint64_t paid, unpaid, faults, written;
 } node_Counts;
 
@@ -82,13 +83,14 @@ typedef struct node_Node {
     node_Identity me;
     node_Network network;
     node_Peers peers;
-    node_Listener listener;
+    node_Links *links;
+    node_ByteStreams *bytestreams;
     node_Transport transport; /* used if gossip.bus is set */
     uv_loop_t loop;
     uv_udp_t udp;
     bool udp_is_ipv6; /* whether the socket has the family AF_INET6 */
     /* One byte larger than the maximum datagram, so that oversized datagrams can be detected. */
-    char receive_buffer[NODE_DATAGRAM + 1];
+    char receive_buffer[NODE_DATAGRAM_MAX_BYTES + 1];
     uv_check_t polled; /* runs after datagrams have been received */
     uv_idle_t busy;    /* keeps the loop from blocking while the inbox is not empty */
     node_Inbox inbox;
@@ -96,7 +98,6 @@ typedef struct node_Node {
     uv_timer_t waker, second;
     uv_signal_t signals[2];
     uint64_t base, started; /* the clock: see node_now */
-    uint64_t number;        /* sequence number of the last datagram sent */
     core_Context *core;
     core_Node *mesh;
     FILE *record; /* recording of the core's inputs, or NULL */
@@ -147,7 +148,7 @@ uint64_t node_now(const node_Node *node);
 /* Clock skew detection. The ledger takes its timestamps from the leader's clock, so a node with a
    wrong clock must not lead. A node therefore drains itself if its clock disagrees with its peers'
    clocks. */
-void node_send_clock(node_Node *node, node_Stream *stream);
+void node_send_clock(node_Node *node, node_Peer *peer);
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
 void node_check_clock(node_Node *node);
 /* Updates the core's drain state. Call it when `drained` or `wrong_clock` has changed. */
@@ -165,8 +166,11 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
 
 /* Starts receiving datagrams (see receive.c). Returns 0 or a libuv error code. */
 int node_receive(node_Node *node);
-/* Queues an unauthenticated datagram for processing. */
-void node_take_datagram(node_Node *node, const uint8_t *data, size_t len);
+/* Authenticates an untrusted datagram, and passes it to node_on_datagram if it is valid. */
+void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *data, size_t len);
+/* Implements node_LinkHandler.datagram. `user` is the node. */
+void node_on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8_t type,
+                      const uint8_t *data, size_t len);
 /* Passes an authenticated frame from a peer to the core. */
 void node_take_frame(node_Node *node, const uint8_t *frame, size_t len);
 /* Connects to the configured message bus (see nats_transport.c). Returns false after logging an
@@ -175,6 +179,7 @@ bool node_open_bus(node_Node *node);
 
 /* Performs pending work and arms the timer for the next deadline. Call it after each event. */
 void node_process_pending(node_Node *node);
+/* Queues a message for a peer: see node_link_send. */
 void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
                       const void *data, size_t len);
 

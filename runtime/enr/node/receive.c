@@ -1,25 +1,11 @@
-/* Receives datagrams. They are queued as they are read and processed in priority order after each
-   poll of the event loop: see net/inbox.h. */
+/* Receives datagrams. They are authenticated as they are read, so forged datagrams cannot displace
+   genuine ones. Their frames are queued, and processed in priority order after each poll of the
+   event loop: see net/inbox.h. */
 #include "enr/node/node.h"
 
 #include <stdlib.h>
 
 enum { BATCH_SIZE = 16 /* datagrams processed between two polls */ };
-
-static void process(node_Node *node, const node_Datagram *datagram)
-{
-    node_Peer *peer;
-    const uint8_t *frame;
-    size_t len;
-    node_DatagramStatus status =
-        node_datagram_verify(&node->peers, datagram->data, datagram->len, &peer, &frame, &len);
-    if (!node->counts.verdicts[status]++ && status == NODE_VERSION_MISMATCH)
-        node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
-                       "Dropped a datagram from another version of enr. All nodes of a network "
-                       "must use the same wire format.");
-    if (status == NODE_VALID)
-        node_take_frame(node, frame, len);
-}
 
 static void on_busy(uv_idle_t *busy)
 {
@@ -32,7 +18,7 @@ static void on_polled(uv_check_t *polled)
     node_Datagram datagram;
     int count = 0;
     while (count < BATCH_SIZE && node_inbox_pop(&node->inbox, node_now(node), &datagram)) {
-        process(node, &datagram);
+        node_take_frame(node, datagram.data, datagram.len);
         free(datagram.data);
         count++;
     }
@@ -42,9 +28,24 @@ static void on_polled(uv_check_t *polled)
         uv_idle_stop(&node->busy);
 }
 
-void node_take_datagram(node_Node *node, const uint8_t *data, size_t len)
+void node_on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8_t type,
+                      const uint8_t *data, size_t len)
 {
-    node_inbox_push(&node->inbox, node_now(node), data, len);
+    node_Node *node = user;
+    (void)from;
+    if (type == NODE_FRAME && node_frame_matches(peer->id, node->me.id, data, len))
+        node_inbox_push(&node->inbox, node_now(node), data, len);
+    else
+        node->counts.verdicts[NODE_MALFORMED]++;
+}
+
+void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *data, size_t len)
+{
+    node_DatagramStatus status = node_links_receive(node->links, from, data, len);
+    if (!node->counts.verdicts[status]++ && status == NODE_VERSION_MISMATCH)
+        node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
+                       "Dropped a datagram from another version of enr. All nodes of a network "
+                       "must use the same wire format.");
 }
 
 static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,
@@ -56,7 +57,8 @@ static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,
     if (flags & UV_UDP_PARTIAL)
         node->counts.verdicts[NODE_MALFORMED]++;
     else
-        node_take_datagram(node, (uint8_t *)buffer->base, (size_t)len);
+        node_take_datagram(node, &(node_Route){.address = node_address_of(from)},
+                           (uint8_t *)buffer->base, (size_t)len);
 }
 
 static void on_alloc(uv_handle_t *handle, size_t size, uv_buf_t *buffer)

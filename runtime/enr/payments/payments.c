@@ -201,7 +201,7 @@ void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint
                 void *user)
 {
     uint8_t request[PRICE_REQUEST_BYTES];
-    assert(buyer->stream);
+    assert(node_is_connected(buyer));
     node_Payment *pending = add_payment(node, user);
     pending->asked = buyer;
     pending->until = node_now(node) + QUOTE_TIMEOUT_MS;

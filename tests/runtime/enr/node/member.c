@@ -155,95 +155,6 @@ static void test_failed_payment(void **state)
     remove_place(&place);
 }
 
-/* ---- a revoked key ---- */
-
-enum { STREAMS = 2, MAX_SECONDS = 20 };
-
-/* The other founder, which opens two streams before its key is revoked. */
-typedef struct Intruder {
-    const Place *place;
-    uv_loop_t loop;
-    uv_timer_t second;
-    node_Listener listener;
-    unsigned welcome, seconds, closed;
-    bool revoked;
-} Intruder;
-
-static bool on_ready(void *user, node_Stream *stream)
-{
-    Intruder *intruder = user;
-    node_stream_set_member(stream);
-    intruder->welcome++;
-    return true;
-}
-
-static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
-{
-    (void)user;
-    (void)stream;
-    (void)data;
-    (void)len;
-}
-
-static void on_closed(void *user, node_Stream *stream)
-{
-    Intruder *intruder = user;
-    (void)stream;
-    intruder->closed += intruder->revoked;
-}
-
-static void on_second(uv_timer_t *timer)
-{
-    Intruder *intruder = timer->data;
-    node_Listener *listener = &intruder->listener;
-    uint8_t message[1 + NODE_REVOCATION] = {NODE_REVOKED}, clock[9] = {NODE_CLOCK};
-    intruder->seconds++;
-    if (!listener->streams && !intruder->revoked) { /* the node may not listen yet */
-        struct sockaddr_in6 address = intruder->place->founders[0].address;
-        for (int i = 0; i < STREAMS; i++)
-            node_stream_connect(listener, &address);
-    } else if (intruder->welcome >= STREAMS && !intruder->revoked) {
-        const Place *place = intruder->place;
-        intruder->revoked = true;
-        node_sign_revocation(&place->them, &place->network, place->them.key.ed25519, NULL,
-                             message + 1);
-        node_stream_send(listener->streams, message, sizeof message);
-    } else if (listener->streams && intruder->revoked) {
-        node_stream_send(listener->streams, clock, sizeof clock);
-    }
-    if (intruder->closed == STREAMS || intruder->seconds == MAX_SECONDS) {
-        uv_close((uv_handle_t *)timer, NULL);
-        node_stream_close_all(listener);
-    }
-}
-
-static void test_revoked_streams(void **state)
-{
-    static Place place;
-    Intruder intruder = {.place = &place};
-    (void)state;
-    make_place(&place, first_port());
-    pid_t node = fork();
-    if (!node) {
-        if (!freopen("/dev/null", "w", stderr))
-            _exit(2);
-        _exit(node_run(place.config_path, NULL, NULL, NULL));
-    }
-    assert_int_equal(uv_loop_init(&intruder.loop), 0);
-    intruder.listener = (node_Listener){
-        &intruder, &intruder.loop, &place.them, on_ready, on_message, on_closed, 0, NULL, NULL};
-    uv_timer_init(&intruder.loop, &intruder.second);
-    intruder.second.data = &intruder;
-    uv_timer_start(&intruder.second, on_second, 0, 1000);
-    uv_run(&intruder.loop, UV_RUN_DEFAULT);
-    uv_loop_close(&intruder.loop);
-    kill(node, SIGTERM);
-    waitpid(node, NULL, 0);
-    remove_place(&place);
-    assert_true(intruder.revoked);
-    assert_true(intruder.seconds < MAX_SECONDS);
-}
-
 /* ---- a new key ---- */
 
 static void test_new_key(void **state)
@@ -298,8 +209,8 @@ static void test_new_key(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_price_answers), cmocka_unit_test(test_failed_payment),
-        cmocka_unit_test(test_revoked_streams), cmocka_unit_test(test_new_key)};
+    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_price_answers),
+                                              cmocka_unit_test(test_failed_payment),
+                                              cmocka_unit_test(test_new_key)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }

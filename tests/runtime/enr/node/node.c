@@ -1,8 +1,5 @@
-/* Tests the write-ahead log's detection of corruption, the inbox, and the verification of datagrams
-   and peer records.
-
-   With a count as its argument, the program verifies that many hostile datagrams and prints the
-   rate. */
+/* Tests the write-ahead log's detection of corruption, the inbox, and the verification of peer
+   records. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -20,8 +17,6 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-
-static uint64_t hostile = 20000;
 
 /* ---- the log ---- */
 
@@ -282,29 +277,14 @@ static void end_pair(Pair *pair)
     free(pair->network.founders);
 }
 
-/* Writes a frame with a valid header, and returns its length. */
-static size_t frame_between(const char *from, const char *to, char frame[200])
-{
-    return (size_t)snprintf(frame, 200, "%c%s%c%s, and then the message", NODE_ID, from, NODE_ID,
-                            to);
-}
-
-static node_DatagramStatus open_one(const Pair *pair, const uint8_t *datagram, size_t len)
-{
-    node_Peer *from;
-    const uint8_t *frame;
-    size_t frame_len;
-    return node_datagram_verify(&pair->peers, datagram, len, &from, &frame, &frame_len);
-}
-
 /* ---- more datagrams than the node can process ---- */
 
 enum { TTL_MS = 5000 /* of the critical class; the other classes get 2x and 3x */ };
 
 enum { PING = 100 /* stands for a mesh ping among the tags of economy messages */ };
 
-/* Writes a datagram with a message of this type, packed as the core packs it. */
-static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
+/* Writes a frame with a message of this type, packed as the core packs it. */
+static size_t write_message(uint32_t tag, uint8_t datagram[CORE_FRAME_MAX_BYTES])
 {
     static const core_Effects none;
     static const char name[] = "0123456789abcdef0123456789abcdef";
@@ -315,11 +295,10 @@ static size_t write_message(uint32_t tag, uint8_t datagram[NODE_DATAGRAM])
         tag == PING
             ? core_pack_frame(core, CORE_CHANNEL_mesh, dol_str(name), dol_str(name), &ping)
             : core_pack_frame(core, CORE_CHANNEL_economy, dol_str(name), dol_str(name), &economy);
-    assert_in_range(bytes.len, 1, NODE_FRAME_MAX_BYTES);
-    memset(datagram, 0, NODE_FRAME_HEAD);
-    memcpy(datagram + NODE_FRAME_HEAD, bytes.data, bytes.len);
+    assert_in_range(bytes.len, 1, CORE_FRAME_MAX_BYTES);
+    memcpy(datagram, bytes.data, bytes.len);
     core_context_free(core);
-    return NODE_FRAME_HEAD + bytes.len;
+    return bytes.len;
 }
 
 static const uint32_t kinds[NODE_PRIORITIES] = {PING, economy_messages_EconomyMessage_Delivered,
@@ -327,7 +306,7 @@ static const uint32_t kinds[NODE_PRIORITIES] = {PING, economy_messages_EconomyMe
 
 static void fill_inbox(node_Inbox *inbox, uint64_t now, int count)
 {
-    uint8_t datagram[NODE_DATAGRAM];
+    uint8_t datagram[CORE_FRAME_MAX_BYTES];
     for (int i = 0; i < NODE_PRIORITIES; i++) {
         size_t len = write_message(kinds[i], datagram);
         inbox->classes[i].ttl = (uint64_t)(i + 1) * TTL_MS;
@@ -385,85 +364,6 @@ static void test_stale_datagrams(void **state)
     free(inbox);
 }
 
-static void test_hostile_datagrams(void **state)
-{
-    Pair pair;
-    char frame[200];
-    uint8_t datagram[NODE_DATAGRAM], copy[NODE_DATAGRAM + 1] = {0};
-    struct timespec begin, end;
-    (void)state;
-    make_pair(&pair);
-    size_t frame_len = frame_between(pair.them.id, pair.us.id, frame);
-    size_t len = node_datagram_sign(&pair.them, &pair.network, 1000, frame, frame_len, datagram);
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &begin);
-    for (uint64_t i = 0; i < hostile; i++) {
-        memcpy(copy, datagram, len);
-        for (uint32_t flips = 1 + randombytes_uniform(3); flips > 0; flips--)
-            copy[randombytes_uniform((uint32_t)len)] ^= (uint8_t)(1 + randombytes_uniform(255));
-        if (memcmp(copy, datagram, len) != 0)
-            assert_int_not_equal(open_one(&pair, copy, len), NODE_VALID);
-    }
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &end);
-    if (hostile > 20000)
-        printf("# %.0f hostile datagrams a second of one core\n",
-               (double)hostile / ((double)(end.tv_sec - begin.tv_sec) +
-                                  (double)(end.tv_nsec - begin.tv_nsec) / 1e9));
-    for (size_t part = 0; part < len; part++)
-        assert_int_not_equal(open_one(&pair, datagram, part), NODE_VALID);
-    assert_int_equal(open_one(&pair, copy, sizeof copy), NODE_MALFORMED);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_VALID);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_REPLAYED);
-    end_pair(&pair);
-}
-
-static void test_forged_datagrams(void **state)
-{
-    Pair pair;
-    char frame[200];
-    uint8_t datagram[NODE_DATAGRAM];
-    (void)state;
-    make_pair(&pair);
-    /* The signer does not belong to the network. */
-    size_t frame_len = frame_between(pair.outsider.id, pair.us.id, frame);
-    size_t len = node_datagram_sign(&pair.outsider, &pair.network, 1, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
-    /* The frame names another sender and another receiver. */
-    frame_len = frame_between(pair.us.id, pair.us.id, frame);
-    len = node_datagram_sign(&pair.them, &pair.network, 1, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
-    frame_len = frame_between(pair.them.id, pair.outsider.id, frame);
-    len = node_datagram_sign(&pair.them, &pair.network, 2, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_MALFORMED);
-    /* The datagram has another wire format. */
-    frame_len = frame_between(pair.them.id, pair.us.id, frame);
-    len = node_datagram_sign(&pair.them, &pair.network, 3, frame, frame_len, datagram);
-    datagram[3]--;
-    assert_int_equal(open_one(&pair, datagram, len), NODE_VERSION_MISMATCH);
-    /* The datagram comes from another network with the same nodes. */
-    node_Network other = pair.network;
-    other.id[0] ^= 1;
-    frame_len = frame_between(pair.them.id, pair.us.id, frame);
-    len = node_datagram_sign(&pair.them, &other, 3, frame, frame_len, datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_BAD_SIGNATURE);
-    end_pair(&pair);
-}
-
-/* Datagrams may be reordered, but duplicates are rejected. */
-static void test_numbers(void **state)
-{
-    static const struct {
-        uint64_t number;
-        bool is_new;
-    } steps[] = {{100, true},  {100, false}, {102, true},  {101, true},  {101, false}, {102, false},
-                 {163, true},  {100, false}, {101, false}, {103, true},  {103, false}, {227, true},
-                 {163, false}, {164, true},  {164, false}, {1000, true}, {999, true},  {937, true},
-                 {936, false}, {227, false}, {1000, false}};
-    node_Peer peer = {0};
-    (void)state;
-    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++)
-        assert_int_equal(node_replay_window_accept(&peer, steps[i].number), steps[i].is_new);
-}
-
 static void test_records(void **state)
 {
     Pair pair;
@@ -516,8 +416,7 @@ static void test_revocations(void **state)
 {
     Pair pair;
     node_Identity new, other;
-    char frame[200];
-    uint8_t revocation[NODE_REVOCATION], datagram[NODE_DATAGRAM];
+    uint8_t revocation[NODE_REVOCATION];
     (void)state;
     make_pair(&pair);
     draw(&new);
@@ -542,16 +441,13 @@ static void test_revocations(void **state)
     assert_false(them->revoked);
     assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
     assert_true(them->revoked);
-    size_t len = node_datagram_sign(&pair.them, &pair.network, 9, frame,
-                                    frame_between(pair.them.id, pair.us.id, frame), datagram);
-    assert_int_equal(open_one(&pair, datagram, len), NODE_UNKNOWN_PEER);
     /* The old key can admit nobody but the new one. */
     assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);
     assert_int_equal(introduce_to(&pair, &new, &pair.them, 70), NODE_UPDATED);
     end_pair(&pair);
 }
 
-int main(int argc, char **argv)
+int main(void)
 {
     static const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
                                               cmocka_unit_test(test_truncated),
@@ -559,14 +455,9 @@ int main(int argc, char **argv)
                                               cmocka_unit_test(test_torn_mark),
                                               cmocka_unit_test(test_zeros),
                                               cmocka_unit_test(test_open_log),
-                                              cmocka_unit_test(test_hostile_datagrams),
-                                              cmocka_unit_test(test_forged_datagrams),
-                                              cmocka_unit_test(test_numbers),
                                               cmocka_unit_test(test_records),
                                               cmocka_unit_test(test_revocations),
                                               cmocka_unit_test(test_no_class_starves),
                                               cmocka_unit_test(test_stale_datagrams)};
-    if (argc > 1)
-        hostile = strtoull(argv[1], NULL, 10);
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }
