@@ -47,9 +47,14 @@ static uint32_t untargeted_machine(const Real *real, const real_Effect *effect, 
 typedef struct ByzantineNode {
     const Real *real;
     real_Byzantine *byzantine;
-    mesh_messages_MemberUpdate false_updates[SIM_MAX_FALSE_UPDATES];
-    enr_types_NodeRecord record; /* template for forged member updates */
+    mesh_messages_Update false_updates[SIM_MAX_FALSE_UPDATES];
+    const node_Node *node;
 } ByzantineNode;
+
+static void on_started(void *user, node_Node *node)
+{
+    ((ByzantineNode *)user)->node = node;
+}
 
 /* Tampers with an outgoing message. Runs in the node's process. */
 static void tamper(void *user, core_ChannelId channel, void *message)
@@ -65,10 +70,12 @@ static void tamper(void *user, core_ChannelId channel, void *message)
         atomic_fetch_add(&byzantine->false_aggregates, 1);
     }
     if (victim && mesh && mesh->tag == mesh_messages_MeshMessage_Ack) {
-        mesh_messages_MemberUpdate update = {.record = self->record,
-                                             .state = mesh_messages_MemberState_Suspect,
-                                             .incarnation = real_now(self->real) / 1000};
-        update.record.id.value = dol_str(self->real->up.nodes[victim - 1].id);
+        const dol_String id = dol_str(self->real->up.nodes[victim - 1].id);
+        const mesh_messages_Update update = {
+            .tag = mesh_messages_Update_Accused,
+            .as.Accused = {.node = {id},
+                           .incarnation = core_incarnation(self->node->mesh, id),
+                           .by = {dol_str(self->node->me.id)}}};
         if (sim_spread(&mesh->as.Ack.updates, &update, self->false_updates))
             atomic_fetch_add(&byzantine->false_updates, 1);
     }
@@ -76,15 +83,12 @@ static void tamper(void *user, core_ChannelId channel, void *message)
 
 bool real_start(Real *real, real_Machine *machine)
 {
-    node_Config config;
     if (machine->node->faketime) /* LD_PRELOAD takes effect only on exec */
         return up_start(machine->node);
     if (!up_fork(machine->node))
         return machine->node->pid > 0;
-    if (!node_read_config(machine->node->config, &config))
-        _exit(2);
-    ByzantineNode self = {.real = real, .byzantine = machine->byzantine, .record = config.record};
-    const node_Plugin plugin = {.tamper = tamper, .user = &self};
+    ByzantineNode self = {.real = real, .byzantine = machine->byzantine};
+    const node_Plugin plugin = {.started = on_started, .tamper = tamper, .user = &self};
     _exit(node_run(machine->node->config, NULL, &plugin, NULL));
 }
 

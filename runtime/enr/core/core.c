@@ -219,6 +219,8 @@ static void receive_frame(dol_Context *ctx, void *data)
                       (size_t)(origin->rule->max_bytes * mesh_authorization_MAX_EXPANSION),
                       message);
     core->malformed = false;
+    if (channel->id == CORE_CHANNEL_mesh && !core_drop_forged_updates(ctx, in->node, message))
+        core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
     if (core_is_message_signed(ctx, in->node, channel->id, frame.from.value, message))
         channel->on_message(ctx, in->now, frame.from, message);
     else
@@ -249,6 +251,23 @@ bool core_call(core_Node *node, uint64_t now, core_ChannelId channel, dol_String
     Input input = {.channel = core_channel(channel), .bytes = call};
     assert(input.channel && input.channel->call_type);
     return handle(node, now, receive_call, &input);
+}
+
+static void send_packed(dol_Context *ctx, void *data)
+{
+    Input *in = data;
+    const core_Channel *channel = core_channel((unsigned)in->number);
+    void *message = dol_alloc(ctx, channel->message_type->size);
+    dol_unpack(ctx, channel->message_type, in->bytes, message);
+    core_send_message(in->node->core, ctx, channel->id, *(const enr_types_NodeId *)in->value,
+                      message);
+}
+
+bool core_send(core_Node *node, core_ChannelId channel, dol_String to, dol_String message)
+{
+    Input input = {.number = channel, .bytes = message, .value = &(enr_types_NodeId){to}};
+    assert(core_channel(channel));
+    return transact(node, 0, send_packed, &input);
 }
 
 /* ---- Raft ---- */
@@ -465,32 +484,56 @@ uint64_t core_hash(const core_Node *node)
     return dol_system_hash(node->system);
 }
 
-/* Returns the record of the member at this position in the node's view, or NULL past the end. */
-static const enr_types_NodeRecord *member_at(const core_Node *node, uint32_t position)
+static void query_clock(dol_Context *ctx, void *data)
 {
-    const dol_Map_enr_types_NodeId_mesh_messages_MemberUpdate *members =
+    Input *in = data;
+    const dol_List_mesh_clocks_ClockReading readings = {
+        (mesh_clocks_ClockReading *)(uintptr_t)in->value, in->count, 0};
+    *(bool *)in->out = mesh_clocks_is_skewed(ctx, &core_state(in->node)->mesh.members, readings);
+}
+
+bool core_clock_is_skewed(core_Node *node, const mesh_clocks_ClockReading *readings, uint32_t count)
+{
+    bool skewed;
+    Input input = {.node = node, .value = readings, .count = count, .out = &skewed};
+    return dol_call(node->core->ctx, NULL, query_clock, &input) && skewed;
+}
+
+/* Returns the member at this position in the node's view, or NULL past the end. */
+static const mesh_member_Member *member_at(const core_Node *node, uint32_t position)
+{
+    const dol_Map_enr_types_NodeId_mesh_member_Member *members =
         &core_state(node)->mesh.members.members;
     if (position >= members->len)
         return NULL;
-    const dol_Map_enr_types_NodeId_mesh_messages_MemberUpdate_entry *entry =
+    const dol_Map_enr_types_NodeId_mesh_member_Member_entry *entry =
         dol_get((dol_List){members->entries, members->len, members->cap}, position, sizeof *entry);
-    return &entry->value.record;
+    return &entry->value;
 }
 
 bool core_knows_member(const core_Node *node, dol_String id)
 {
-    const enr_types_NodeRecord *member;
+    const mesh_member_Member *member;
     for (uint32_t i = 0; (member = member_at(node, i)); i++)
-        if (dol_string_equal(member->id.value, id))
+        if (dol_string_equal(member->record.id.value, id))
             return true;
     return false;
 }
 
+uint64_t core_incarnation(const core_Node *node, dol_String id)
+{
+    const mesh_member_Member *member;
+    for (uint32_t i = 0; (member = member_at(node, i)); i++)
+        if (dol_string_equal(member->record.id.value, id))
+            return member->incarnation;
+    return 0;
+}
+
 bool core_has_region(const core_Node *node, uint64_t region)
 {
-    const enr_types_NodeRecord *member;
+    const mesh_member_Member *member;
     for (uint32_t i = 0; (member = member_at(node, i)); i++)
-        if (member->region.value == region)
+        if (member->record.region.value == region)
             return true;
     return false;
 }

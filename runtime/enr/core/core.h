@@ -34,6 +34,8 @@ typedef enum core_Purpose {
     CORE_PURPOSE_AGGREGATE,
     CORE_PURPOSE_VOTERS,
     CORE_PURPOSE_NEXUS,
+    CORE_PURPOSE_ANNOUNCEMENT,
+    CORE_PURPOSE_ACCUSATION,
     CORE_PURPOSES
 } core_Purpose;
 
@@ -139,6 +141,10 @@ bool core_time(core_Node *node, uint64_t now);
 /* Replaces the node's replica with a snapshot from core_snapshot. */
 bool core_restore(core_Node *node, uint64_t now, dol_String snapshot);
 
+/* Signs and sends a packed value of the channel's message_type, as if the node's own logic had sent
+   it. Lets a test make a node Byzantine. Returns false if the bytes are not a valid message. */
+bool core_send(core_Node *node, core_ChannelId channel, dol_String to, dol_String message);
+
 /* ---- Queries ---- */
 
 /* Returns the time of the next timer, or UINT64_MAX if none is set. */
@@ -161,6 +167,11 @@ bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
                 dol_Option_enr_pricing_PriceQuote *quote);
 /* Whether the node has ever learned of this member. */
 bool core_knows_member(const core_Node *node, dol_String id);
+/* Returns the incarnation under which the node knows a member, or 0. Effects may call it. */
+uint64_t core_incarnation(const core_Node *node, dol_String id);
+/* Whether the node's clock is wrong; see specs/mesh/clocks.dol. */
+bool core_clock_is_skewed(core_Node *node, const mesh_clocks_ClockReading *readings,
+                          uint32_t count);
 /* Whether the node knows a member of this region. */
 bool core_has_region(const core_Node *node, uint64_t region);
 /* Returns a hash of the node's whole state. */

@@ -18,14 +18,15 @@ dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_St
     return dol_pack(ctx, &mesh_channel_Frame_type, &frame);
 }
 
-/* `message` is the caller's shallow copy, which this function may modify. */
-static void send_message(core_Context *core, dol_Context *ctx, core_ChannelId id,
-                         enr_types_NodeId to, void *message)
+void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, enr_types_NodeId to,
+                       void *message)
 {
     const core_Node *node = core->current;
     uint8_t proof[CORE_PROOF_BYTES];
     if (core->effects.tamper)
         core->effects.tamper(node->user, id, message);
+    if (id == CORE_CHANNEL_mesh)
+        core_sign_updates(ctx, node, message);
     core_sign_message(ctx, node, id, message, proof);
     core->effects.send(node->user, to.value,
                        core_make_frame(ctx, core_channel(id), node->name, to.value, message));
@@ -35,7 +36,7 @@ static void send_message(core_Context *core, dol_Context *ctx, core_ChannelId id
     static void name##_send(void *core, dol_Context *ctx, enr_types_NodeId to, const Message *m) \
     {                                                                                            \
         Message copy = *m;                                                                       \
-        send_message(core, ctx, CORE_CHANNEL_##name, to, &copy);                                 \
+        core_send_message(core, ctx, CORE_CHANNEL_##name, to, &copy);                            \
     }
 
 SEND(mesh, mesh_messages_MeshMessage)

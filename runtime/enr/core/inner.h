@@ -73,6 +73,21 @@ void core_bind_effects(core_Context *core);
 dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,
                            dol_String to, const void *message);
 
+/* Signs and sends a message of the current node. `message` is the caller's shallow copy, which this
+   function may modify. */
+void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, enr_types_NodeId to,
+                       void *message);
+
+/* ---- gossip.c: both functions must run inside a call of `ctx`, and replace the message's list of
+   updates by a copy that `ctx` owns ---- */
+
+/* Signs the updates whose author is `node`. */
+void core_sign_updates(dol_Context *ctx, const core_Node *node, mesh_messages_MeshMessage *message);
+/* Removes the updates that would change the node's membership but lack a valid signature. Returns
+   true if there were none. */
+bool core_drop_forged_updates(dol_Context *ctx, const core_Node *node,
+                              mesh_messages_MeshMessage *message);
+
 /* ---- signatures.c: all functions must run inside a call of `ctx` ---- */
 
 /* Call the driver's `sign` and `verify`, or do what core_Effects specifies if they are NULL. */

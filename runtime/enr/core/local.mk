@@ -1,5 +1,6 @@
 libsim_la_SOURCES += \
     runtime/enr/core/authorization.c runtime/enr/core/authorization.h \
+    runtime/enr/core/gossip.c \
     runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \
     runtime/enr/core/effects.c runtime/enr/core/inner.h runtime/enr/core/signatures.c \

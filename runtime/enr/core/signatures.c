@@ -17,6 +17,8 @@ const char *core_purpose_name(core_Purpose purpose)
         [CORE_PURPOSE_AGGREGATE] = "enr: gradient aggregate",
         [CORE_PURPOSE_VOTERS] = "enr: change of voters",
         [CORE_PURPOSE_NEXUS] = "enr: nexus endorsement",
+        [CORE_PURPOSE_ANNOUNCEMENT] = "enr: member announcement",
+        [CORE_PURPOSE_ACCUSATION] = "enr: member accusation",
     };
     assert(purpose < CORE_PURPOSES && names[purpose]);
     return names[purpose];

@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { MAX_SKEW_MS = 60000 };
-
 uint64_t node_now(const node_Node *node)
 {
     return node->base + uv_hrtime() / 1000000 - node->started;
@@ -41,20 +39,24 @@ void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, 
     peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
 }
 
-/* Checks this node's clock for skew by comparing it with the peers' clocks. A single peer may
-   itself be wrong, so the clock is considered skewed only if it disagrees with at least two peers
-   that also form a majority. */
-void node_check_clock(node_Node *node)
+static bool is_skewed(node_Node *node)
 {
-    size_t compared = 0, differ = 0;
+    mesh_clocks_ClockReading *readings = node_alloc(node->peers.count + 1, sizeof *readings);
+    uint32_t count = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        if (!node_is_connected(peer) || !peer->has_clock)
-            continue;
-        compared++;
-        differ += peer->ahead > MAX_SKEW_MS || peer->ahead < -MAX_SKEW_MS;
+        uint64_t offset_ms = peer->ahead < 0 ? -(uint64_t)peer->ahead : (uint64_t)peer->ahead;
+        if (node_is_connected(peer) && peer->has_clock)
+            readings[count++] = (mesh_clocks_ClockReading){{dol_str(peer->id)}, offset_ms};
     }
-    bool wrong = differ > 1 && differ * 2 > compared;
+    bool skewed = core_clock_is_skewed(node->mesh, readings, count);
+    free(readings);
+    return skewed;
+}
+
+void node_check_clock(node_Node *node)
+{
+    bool wrong = is_skewed(node);
     if (wrong == node->wrong_clock)
         return;
     node->wrong_clock = wrong;

@@ -532,6 +532,8 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
     /* so that exceeding the file size limit fails the write, as a full disk does */
     signal(SIGXFSZ, SIG_IGN);
     bool good = begin(node, config_path);
+    if (good && companion && companion->started)
+        companion->started(companion->user, node);
     if (good) {
         char address[80], http[80];
         node_show_address(&node->config.address, address, sizeof address);

@@ -58,8 +58,12 @@ typedef struct node_Payment {
     struct node_Payment *next;
 } node_Payment;
 
+struct node_Node;
+
 /* A component that runs alongside the node, such as the gateway. Its callbacks may be NULL. */
 typedef struct node_Plugin {
+    /* Called once the core exists, before the event loop runs. */
+    void (*started)(void *user, struct node_Node *node);
     /* appends the gateway's status as JSON, if available */
     void (*show)(void *user, node_Bytes *text);
     /* Alters an outgoing message, so that chaos tests can make the node Byzantine. */

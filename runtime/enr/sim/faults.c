@@ -215,23 +215,22 @@ void sim_invert(enr_core_ResourceGradient *gradient)
     gradient->bandwidth_available = 1 - gradient->bandwidth_available;
 }
 
-bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
-                const mesh_messages_MemberUpdate *false_update,
-                mesh_messages_MemberUpdate room[SIM_MAX_FALSE_UPDATES])
+bool sim_spread(dol_List_mesh_messages_Update *updates, const mesh_messages_Update *false_update,
+                mesh_messages_Update room[SIM_MAX_FALSE_UPDATES])
 {
     uint32_t others = 0;
-    if (updates->len + 1u >= SIM_MAX_FALSE_UPDATES)
+    if (updates->len >= SIM_MAX_FALSE_UPDATES)
         return false;
     for (; others < updates->len; others++)
         room[others] = updates->data[others];
     room[others] = *false_update;
-    *updates = (dol_List_mesh_messages_MemberUpdate){room, others + 1, 0};
+    *updates = (dol_List_mesh_messages_Update){room, others + 1, 0};
     return true;
 }
 
 /* Colluding nodes spread a false suspicion about an honest node. */
 static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
-                    dol_List_mesh_messages_MemberUpdate *updates)
+                    dol_List_mesh_messages_Update *updates)
 {
     const sim_Node *victim = NULL;
     for (uint32_t i = 0; i < world->count && !victim; i++)
@@ -239,9 +238,11 @@ static void slander(sim_World *world, const sim_Node *node, sim_Fault *fault,
             victim = &world->nodes[(node->index + i) % world->count];
     if (!victim)
         return;
-    const mesh_messages_MemberUpdate false_update = {.record = world->records[victim->index],
-                                                     .state = mesh_messages_MemberState_Suspect,
-                                                     .incarnation = world->now / SIM_SECOND};
+    const mesh_messages_Update false_update = {
+        .tag = mesh_messages_Update_Accused,
+        .as.Accused = {.node = {dol_str(victim->name)},
+                       .incarnation = core_incarnation(node->mesh, dol_str(victim->name)),
+                       .by = {dol_str(node->name)}}};
     fault->effects += sim_spread(updates, &false_update, world->false_updates);
 }
 

@@ -141,7 +141,7 @@ struct sim_World {
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
     uint64_t drains;
-    mesh_messages_MemberUpdate false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
+    mesh_messages_Update false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
     sim_Purchase *deals;
     /* the capacity of `deals`, and the index of its first free element (deal_cap if it is full) */
     uint32_t deal_cap, free_deal;

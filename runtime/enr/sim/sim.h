@@ -209,14 +209,13 @@ uint64_t sim_hash(sim_World *world);
 
 /* ---- Byzantine behaviour, shared with real nodes ---- */
 
-enum { SIM_MAX_FALSE_UPDATES = 16 };
+enum { SIM_MAX_FALSE_UPDATES = 6 /* UPDATES_PER_FRAME in specs/mesh/messages.dol */ };
 /* Inverts a gradient. */
 void sim_invert(enr_core_ResourceGradient *gradient);
 /* Appends a forged membership update to `updates`. The list is copied to the buffer `room` to make
    space. Returns false if the list is too long for the buffer. */
-bool sim_spread(dol_List_mesh_messages_MemberUpdate *updates,
-                const mesh_messages_MemberUpdate *false_update,
-                mesh_messages_MemberUpdate room[SIM_MAX_FALSE_UPDATES]);
+bool sim_spread(dol_List_mesh_messages_Update *updates, const mesh_messages_Update *false_update,
+                mesh_messages_Update room[SIM_MAX_FALSE_UPDATES]);
 
 /* ---- random numbers: SplitMix64 ---- */
 

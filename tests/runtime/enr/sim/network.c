@@ -375,17 +375,15 @@ static void test_order_survives(void **state)
 /* Gossips to all nodes that a node leads region 1, with a much higher term than the real nexus. */
 static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarnation)
 {
-    mesh_messages_MemberUpdate claim = {.record = {.id = {dol_str(named->name)},
-                                                   .role = enr_types_NodeRole_Nexus,
+    mesh_messages_Update claim = {.tag = mesh_messages_Update_Announced,
+                                  .as.Announced = {.node = {dol_str(named->name)},
+                                                   .incarnation = incarnation,
+                                                   .term = 1000,
                                                    .region = {1},
-                                                   .uptime = 1,
-                                                   .bandwidth = 100000000,
-                                                   .reputation = 1,
-                                                   .health_passing = true},
-                                        .incarnation = incarnation,
-                                        .term = 1000};
+                                                   .role = enr_types_NodeRole_Nexus,
+                                                   .health_passing = true}};
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&claim, 1, 0};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_Update){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
         if (sim_is_alive(sim_node(world, i)))
             forge(world, 0, sim_node(world, i), CORE_CHANNEL_mesh, &gossip);
@@ -410,13 +408,14 @@ static void test_false_loss(void **state)
     const dol_List_enr_types_NodeId *voters = &core_state(nexus->mesh)->mesh.leadership.voters;
     const sim_Node *voter = sim_find(world, voters->data[0].value);
     voter = voter == nexus ? sim_find(world, voters->data[1].value) : voter;
-    mesh_messages_MemberUpdate false_update = {.record = core_state(voter->mesh)->mesh.record,
-                                               .state = mesh_messages_MemberState_Dead};
-    false_update.record.id.value = dol_str(voter->name);
+    mesh_messages_Update false_update = {.tag = mesh_messages_Update_Accused,
+                                         .as.Accused = {.node = {dol_str(voter->name)},
+                                                        .dead = true,
+                                                        .by = {dol_str(sim_node(world, 0)->name)}}};
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&false_update, 1, 0};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_Update){&false_update, 1, 0};
     while (sim_now(world) < 45 * SIM_SECOND) {
-        false_update.incarnation = core_state(voter->mesh)->mesh.members.me.incarnation;
+        false_update.as.Accused.incarnation = core_state(voter->mesh)->mesh.members.me.incarnation;
         forge(world, 0, nexus, CORE_CHANNEL_mesh, &gossip);
         sim_run(world, sim_now(world) + 2 * SIM_MS);
         bool votes = false;

@@ -108,9 +108,12 @@ static void test_refused_transfer(void **state)
     core_Node *node = core_node_new(core, &genesis, 1000, &sent);
     assert_non_null(node);
     assert_true(core_leader(node, 1000, ada.value, 1, &ada.value, 1));
-    mesh_messages_MemberUpdate leads = {.record = records[1], .incarnation = 2, .term = 1};
+    mesh_messages_Update leads = {
+        .tag = mesh_messages_Update_Announced,
+        .as.Announced = {
+            .node = bo, .incarnation = 2, .term = 1, .role = enr_types_NodeRole_Nexus}};
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
-    gossip.as.Gossip.updates = (dol_List_mesh_messages_MemberUpdate){&leads, 1, 0};
+    gossip.as.Gossip.updates = (dol_List_mesh_messages_Update){&leads, 1, 0};
     assert_true(core_frame(node, 1000,
                            core_pack_frame(core, CORE_CHANNEL_mesh, bo.value, ada.value, &gossip)));
     for (uint64_t index = 1; index <= 2; index++) {
@@ -230,12 +233,21 @@ static void tell(Single *bo, uint64_t now, const char *from, mesh_messages_MeshM
         core_pack_frame(bo->core, CORE_CHANNEL_mesh, dol_str(from), dol_str("bo"), &message)));
 }
 
-static void tell_update(Single *bo, uint64_t now, const char *name,
-                        mesh_messages_MemberState member_state)
+static void admit(Single *bo, uint64_t now, const char *name)
 {
-    mesh_messages_MemberUpdate update = {
-        .record = {.id = {dol_str(name)}}, .state = member_state, .incarnation = 1};
-    tell(bo, now, name,
+    const mesh_messages_MeshCall call = {.tag = mesh_messages_MeshCall_Admit,
+                                         .as.Admit = {.id = {dol_str(name)}, .may_vote = true}};
+    assert_true(core_call(bo->node, now, CORE_CHANNEL_mesh,
+                          core_pack(bo->core, &mesh_messages_MeshCall_type, &call)));
+}
+
+static void accuse(Single *bo, uint64_t now, const char *name, bool dead)
+{
+    mesh_messages_Update update = {
+        .tag = mesh_messages_Update_Accused,
+        .as.Accused = {
+            .node = {dol_str(name)}, .incarnation = 1, .dead = dead, .by = {dol_str("cy")}}};
+    tell(bo, now, "cy",
          (mesh_messages_MeshMessage){mesh_messages_MeshMessage_Gossip,
                                      .as.Gossip = {{&update, 1, 0}}});
 }
@@ -247,7 +259,7 @@ static void test_join_during_probe(void **state)
     uint64_t now = core_state(bo->node)->mesh.members.rounds.next.value;
     assert_true(core_time(bo->node, now));
     assert_int_equal(bo->receiver, 'c');
-    tell_update(bo, now, "ada", mesh_messages_MemberState_Alive);
+    admit(bo, now, "ada");
     assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS - 1));
     bo->receiver = 0;
     assert_true(core_time(bo->node, now + mesh_membership_PROBE_TIMEOUT_MS));
@@ -260,7 +272,7 @@ static void test_lost_voter_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
-    tell_update(bo, 1000, "cy", mesh_messages_MemberState_Dead);
+    accuse(bo, 1000, "cy", true);
     assert_int_equal(bo->receiver, 0);
     assert_true(core_leader(bo->node, 1000, voters[0], 2, voters, 2));
     assert_int_equal(bo->receiver, 'c');
@@ -273,7 +285,8 @@ static void test_nexus_is_probed(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
-    tell_update(bo, 1000, "ada", mesh_messages_MemberState_Suspect);
+    admit(bo, 1000, "ada");
+    accuse(bo, 1000, "ada", false);
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -283,6 +296,7 @@ static void test_enquiry_is_answered(void **state)
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
     assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    admit(bo, 1000, "ada");
     tell(bo, 1000, "ada",
          (mesh_messages_MeshMessage){.tag = mesh_messages_MeshMessage_QueryVoters});
     assert_int_equal(bo->receiver, 'a');
