@@ -538,10 +538,10 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
         char address[80], http[80];
         node_show_address(&node->config.address, address, sizeof address);
         node_show_address(&node->config.http, http, sizeof http);
-        node_log_event(
-            node, LOG_LEVEL_INFO, "node.started",
-            "Listening on %s. Metrics: http://%s/metrics. 'enr status' prints the link to the status page.",
-            address, http);
+        node_log_event(node, LOG_LEVEL_INFO, "node.started",
+                       "Listening on %s. Metrics: http://%s/metrics. "
+                       "'enr status' prints the link to the status page.",
+                       address, http);
         node_process_pending(node);
         uv_run(&node->loop, UV_RUN_DEFAULT);
         node_log_event(node, LOG_LEVEL_INFO, "node.stopped", "Shutting down.");

@@ -262,6 +262,7 @@ check_interval = "500ms"
         for name, content in {"enr.toml": text, **(files or {})}.items():
             with open(os.path.join(directory, name), "w", encoding="utf-8") as file:
                 file.write(content)
+            os.chmod(file.name, 0o600)
         self.log = open(os.path.join(directory, "log"), "w+", encoding="utf-8")
         self.process = subprocess.Popen(
             ["enr", command, "--config", os.path.join(directory, "enr.toml")], stderr=self.log)
