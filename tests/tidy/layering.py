@@ -8,7 +8,7 @@ import re
 import sys
 
 # Each directory of runtime/, and the directories that it may include besides itself.
-DAEMON = "util dol common consensus crypto core config identity http net storage"
+DAEMON = "util dol common consensus crypto core config identity http net storage tlog"
 C_LAYERS = {
     "util": "",
     "dol": "",
@@ -21,8 +21,9 @@ C_LAYERS = {
     "sim": "dol consensus core",
     "http": "util dol common client",
     "config": "util dol common core identity",
-    "identity": "util dol common crypto core config",
+    "identity": "util dol common crypto core config tlog",
     "net": "util dol common crypto core config identity",
+    "tlog": "util dol common crypto core identity",
     "storage": "util dol common core",
     "gateway": "util dol common core config identity http client",
     "node": DAEMON,

@@ -14,7 +14,8 @@ typedef enum node_StreamMessageType {
     NODE_PRICE,     /* a request for the price that the receiver would pay a third node */
     NODE_PRICED,    /* the response to NODE_PRICE */
     NODE_CLOCK,     /* the sender's time in ms since the Unix epoch (8 bytes) */
-    NODE_BROADCAST  /* a broadcast from a local client of the sender */
+    NODE_BROADCAST, /* a broadcast from a local client of the sender */
+    NODE_LOG        /* a message of tlog/sync.h */
 } node_StreamMessageType;
 
 #endif

@@ -1,6 +1,7 @@
 #include "enr/node/authorize.h"
 
 #include "enr/core/authorization.h"
+#include "enr/node/audit.h"
 
 enum { LOG_INTERVAL_MS = 10000 };
 
@@ -17,6 +18,7 @@ const char *node_message_name(unsigned type)
         ROW(PRICED);
         ROW(CLOCK);
         ROW(BROADCAST);
+        ROW(LOG);
     case NODE_JOIN:
     case NODE_WELCOME:
     case NODE_REFUSED: break;
@@ -37,6 +39,7 @@ void node_on_refused(void *user, dol_String from, const char *message, mesh_chan
     node_Node *node = user;
     const node_Peer *peer = node_peer_by_id(&node->peers, from.data, from.len);
     uint64_t now = node_now(node);
+    node_audit_refusal(node, core_refusal_name(reason), peer ? peer->id : NULL);
     if (now < node->refusal_logged_at + LOG_INTERVAL_MS)
         return;
     node->refusal_logged_at = now;

@@ -2,7 +2,9 @@
 
 #include "enr/net/echo.h"
 #include "enr/node/admission.h"
+#include "enr/node/audit.h"
 #include "enr/node/authorize.h"
+#include "enr/node/replication.h"
 #include "enr/node/sockets.h"
 
 #include <string.h>
@@ -73,6 +75,7 @@ void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
     node->counts.bytes_in += len;
     bool good = node_input(node, NODE_IN_FRAME, 0, (dol_String){(const char *)frame, len});
     node->counts.refused += !good;
+    node_audit_frame(node, frame, len);
     node_process_pending(node);
 }
 
@@ -93,6 +96,7 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_REVOKED: node_learn_revoked(node, data, len); break;
     case NODE_PRICE: node_on_price_request(node, peer, data, len); break;
     case NODE_PRICED: node_on_price_response(node, peer, data, len); break;
+    case NODE_LOG: node_replication_message(node, peer, data, len); break;
     case NODE_CLOCK: node_on_clock(node, peer, data, len); break;
     case NODE_BROADCAST: node_on_broadcast(node, peer, data, len); break;
     case NODE_JOIN:
@@ -113,6 +117,7 @@ static node_Peer *find_member(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
 static void on_changed(void *user, node_Peer *peer, bool is_new_session)
 {
     node_Node *node = user;
+    node_replication_link_changed(node, peer);
     if (!is_new_session)
         return;
     node_send_clock(node, peer);
@@ -125,6 +130,11 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
     node_Node *node = user;
     (void)why;
     node->counts.connections_failed[end]++;
+    if (end >= NODE_END_OTHER_NETWORK && end != NODE_END_REJECTED) {
+        char address[80];
+        node_show_address(&route->address, address, sizeof address);
+        node_audit_refusal(node, node_stream_end_name(end), peer ? peer->id : address);
+    }
     /* The peer may not have heard of this node's admission yet. */
     if (dialed && end == NODE_END_REJECTED)
         node_stream_connect(node_links_listener(node->links), route, peer ? peer->id : NULL, true);

@@ -3,7 +3,9 @@
 #include "enr/node/node.h"
 #include "enr/node/authorize.h"
 #include "enr/node/admission.h"
+#include "enr/node/audit.h"
 #include "enr/node/links.h"
+#include "enr/node/replication.h"
 #include "enr/node/resources.h"
 #include "enr/node/sockets.h"
 #include "enr/node/roster_calls.h"
@@ -39,6 +41,7 @@ void node_log_event(node_Node *node, log_Level level, const char *name, const ch
     vsnprintf(message, sizeof message, format, args);
     va_end(args);
     log_write(&node->logger, level, name, "%s", message);
+    node_audit_event(node, name, message);
 
     node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
     *event = (node_Event){.at = node->base ? node_now(node) : 0, .level = level, .name = name};
@@ -438,12 +441,24 @@ static void start_timers(node_Node *node)
     }
 }
 
+static bool open_logs(node_Node *node)
+{
+    char error[TLOG_ERROR_BYTES];
+    tlog_Options options = {
+        .directory = node->config.directory, .me = &node->me, .id = node->me.id};
+    memcpy(options.network, node->network.id, sizeof options.network);
+    if (!(node->logs = tlog_open(&options, error)))
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot open the logs: %s",
+                       error);
+    return node->logs != NULL;
+}
+
 static bool begin(node_Node *node, const char *path)
 {
     if (!node_read_config(path, &node->config) ||
         (node->lock = node_lock_directory(node->config.directory)) < 0)
         return false;
-    if (!read_files(node) || !node_raft_begin(node))
+    if (!read_files(node) || !open_logs(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
     node_links_begin(node);
@@ -458,6 +473,7 @@ static bool begin(node_Node *node, const char *path)
         if (peer->revoked)
             node_revoke_member(node, peer->id);
     }
+    node_replication_begin(node);
     node_raft_start(node);
     start_timers(node);
     node_save_peers(node);
@@ -489,6 +505,9 @@ static void end(node_Node *node)
     if (node->raft)
         node_raft_end(node);
     node_sql_export_close(node->view);
+    node_replication_end(node);
+    node_audit_end(node);
+    tlog_close(node->logs);
     if (node->record && node->mesh)
         node_write_input(node->record,
                          &(node_Input){NODE_IN_END, 0, core_hash(node->mesh), {NULL, 0}});

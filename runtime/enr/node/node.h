@@ -16,6 +16,7 @@
 #include "enr/net/bytestream.h"
 #include "enr/node/subsystem.h"
 #include "enr/storage/sql_export.h"
+#include "enr/tlog/store.h"
 
 #include <uv.h>
 
@@ -73,6 +74,8 @@ typedef struct node_Plugin {
 
 typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
+typedef struct node_Audit node_Audit;
+typedef struct node_Replication node_Replication;
 
 /* The most recently logged state of a peer, used to log only changes. */
 typedef struct node_ReportedState {
@@ -107,6 +110,9 @@ typedef struct node_Node {
     FILE *record; /* recording of the core's inputs, or NULL */
     node_Raft *raft;
     node_Api *api;
+    tlog_Store *logs;
+    node_Replication *replication;
+    node_Audit *audit;
     int lock; /* the descriptor from node_lock_directory, or -1 */
     const node_Plugin *companion;
     node_Subsystems subsystems;

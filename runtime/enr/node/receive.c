@@ -1,6 +1,7 @@
 /* Receives datagrams. They are authenticated as they are read, so forged datagrams cannot displace
    genuine ones. Their frames are queued, and processed in priority order after each poll of the
    event loop: see net/inbox.h. */
+#include "enr/node/audit.h"
 #include "enr/node/node.h"
 
 #include <stdlib.h>
@@ -42,6 +43,8 @@ void node_on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8
 void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *data, size_t len)
 {
     node_DatagramStatus status = node_links_receive(node->links, from, data, len);
+    if (status != NODE_VALID && status != NODE_REPLAYED) /* paths may duplicate a datagram */
+        node_audit_refusal(node, "invalid_datagram", NULL);
     if (!node->counts.verdicts[status]++ && status == NODE_VERSION_MISMATCH)
         node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
                        "Dropped a datagram from another version of enr. All nodes of a network "

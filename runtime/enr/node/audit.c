@@ -1,0 +1,260 @@
+#include "enr/node/audit.h"
+
+#include "enr/tlog/chain.h"
+#include "enr/tlog/daily.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    TICK_MS = 1000,
+    TICKS_PER_MINUTE = 60000 / TICK_MS,
+    DAILY_ROOT_DELAY_TICKS = 10, /* keeps the signing away from the work of starting up */
+    MAX_COUNTERS = 64,           /* the named sources, and one counter for each reason */
+    MAX_PENDING_BYTES = 4 << 20, /* bounds the memory while the disk refuses writes */
+    MAX_MESSAGE_BYTES = 400
+};
+
+typedef struct Counter {
+    const char *reason;
+    char source[64];
+    uint64_t count;
+} Counter;
+
+struct node_Audit {
+    uv_timer_t timer;
+    uint64_t ticks;
+    node_Bytes pending; /* a bundle of the entries that are not written yet */
+    bool has_failed;    /* the last write failed, and the failure was logged */
+    Counter counters[MAX_COUNTERS];
+    size_t counter_count, named_count;
+    uint64_t refusal_budget; /* a token bucket of `refusals` entries */
+    tlog_Chain chain;
+    uv_work_t work;
+    tlog_DailyRoot *root; /* the root that a worker thread is signing, or NULL */
+};
+
+/* ---- entries ---- */
+
+typedef struct Record {
+    node_Node *node;
+    const char *kind;
+    const dol_Type *type;
+    const void *body;
+} Record;
+
+static void encode(dol_Context *ctx, void *data)
+{
+    const Record *record = data;
+    dol_String json = dol_json_write(ctx, record->type, record->body);
+    tlog_add_entry(record->node->logs, record->kind, json.data, json.len,
+                   &record->node->audit->pending);
+}
+
+static void add(node_Node *node, const char *kind, const dol_Type *type, const void *body)
+{
+    if (node->audit->pending.len > MAX_PENDING_BYTES)
+        return;
+    dol_call(node->logs->policy, NULL, encode, &(Record){node, kind, type, body});
+    dol_context_reset(node->logs->policy);
+}
+
+/* Copies a string and replaces the bytes outside ASCII, which may not be valid UTF-8. */
+static void copy_ascii(char *to, size_t size, const char *from)
+{
+    snprintf(to, size, "%s", from);
+    for (; *to; to++)
+        if ((unsigned char)*to > 127)
+            *to = '?';
+}
+
+typedef struct Query {
+    const char *event;
+    bool is_audited;
+} Query;
+
+static void ask_policy(dol_Context *ctx, void *data)
+{
+    Query *query = data;
+    query->is_audited = logs_audit_is_audited(ctx, dol_str(query->event));
+}
+
+void node_audit_event(node_Node *node, const char *name, const char *message)
+{
+    char text[MAX_MESSAGE_BYTES];
+    Query query = {name, false};
+    if (!node->audit)
+        return;
+    dol_call(node->logs->policy, NULL, ask_policy, &query);
+    dol_context_reset(node->logs->policy);
+    if (!query.is_audited)
+        return;
+    copy_ascii(text, sizeof text, message);
+    add(node, name, &logs_audit_LoggedEvent_type, &(logs_audit_LoggedEvent){dol_str(text)});
+}
+
+/* ---- refusals ---- */
+
+static Counter *find_counter(node_Audit *audit, const char *reason, const char *source)
+{
+    for (size_t i = 0; i < audit->counter_count; i++) {
+        Counter *counter = &audit->counters[i];
+        if (!strcmp(counter->reason, reason) &&
+            !strncmp(counter->source, source, sizeof counter->source - 1))
+            return counter;
+    }
+    if (*source && audit->named_count == logs_audit_MAX_NAMED_SOURCES)
+        return find_counter(audit, reason, "");
+    if (audit->counter_count == MAX_COUNTERS)
+        return NULL;
+    Counter *added = &audit->counters[audit->counter_count++];
+    *added = (Counter){.reason = reason};
+    copy_ascii(added->source, sizeof added->source, source);
+    audit->named_count += *source != '\0';
+    return added;
+}
+
+void node_audit_refusal(node_Node *node, const char *reason, const char *source)
+{
+    Counter *counter = node->audit ? find_counter(node->audit, reason, source ? source : "") : NULL;
+    if (counter)
+        counter->count++;
+}
+
+static void add_refusals(node_Node *node)
+{
+    node_Audit *audit = node->audit;
+    logs_audit_RefusalCount counts[MAX_COUNTERS];
+    for (size_t i = 0; i < audit->counter_count; i++) {
+        const Counter *counter = &audit->counters[i];
+        counts[i] = (logs_audit_RefusalCount){dol_str(counter->reason), dol_str(counter->source),
+                                              counter->count};
+    }
+    if (audit->counter_count)
+        add(node, "refusals", &logs_audit_Refusals_type,
+            &(logs_audit_Refusals){{counts, (uint32_t)audit->counter_count, 0}});
+    audit->counter_count = audit->named_count = 0;
+}
+
+/* ---- frames ---- */
+
+void node_audit_frame(node_Node *node, const uint8_t *frame, size_t len)
+{
+    if (node->audit)
+        tlog_chain_add(&node->audit->chain, frame, len);
+}
+
+static void log_failure(node_Node *node)
+{
+    node_log_event(node, LOG_LEVEL_ERROR, "storage.log_failed", "Auditing failed: %s",
+                   tlog_error(node->logs));
+}
+
+static void add_frames(node_Node *node)
+{
+    tlog_Chain *chain = &node->audit->chain;
+    char value[2 * TLOG_HASH_BYTES + 1];
+    if (!chain->count)
+        return;
+    sodium_bin2hex(value, sizeof value, chain->value.bytes, TLOG_HASH_BYTES);
+    add(node, "frames", &logs_audit_Frames_type,
+        &(logs_audit_Frames){chain->step, chain->count, dol_str(value)});
+    tlog_chain_advance(chain);
+    if (!tlog_chain_save(node->logs, chain))
+        log_failure(node);
+}
+
+static void write_pending(node_Node *node)
+{
+    node_Audit *audit = node->audit;
+    if (!audit->pending.len)
+        return;
+    bool had_failed = audit->has_failed;
+    audit->has_failed = !tlog_append_bundle(node->logs, TLOG_AUDIT, &audit->pending);
+    if (!audit->has_failed)
+        node_bytes_free(&audit->pending);
+    else if (!had_failed)
+        log_failure(node);
+}
+
+/* ---- the daily root ---- */
+
+static void sign_root(uv_work_t *work)
+{
+    tlog_daily_sign(((node_Node *)work->data)->audit->root);
+}
+
+static void on_root_signed(uv_work_t *work, int status)
+{
+    node_Node *node = work->data;
+    (void)status;
+    if (!tlog_daily_finish(node->logs, node->audit->root))
+        log_failure(node);
+    node->audit->root = NULL;
+}
+
+static void start_daily_root(node_Node *node)
+{
+    node_Audit *audit = node->audit;
+    if (audit->root || !(audit->root = tlog_daily_begin(node->logs, tlog_now_ms())))
+        return;
+    audit->work.data = node;
+    uv_queue_work(&node->loop, &audit->work, sign_root, on_root_signed);
+}
+
+/* ---- the timer ---- */
+
+static void on_tick(uv_timer_t *timer)
+{
+    node_Node *node = timer->data;
+    node_Audit *audit = node->audit;
+    uint64_t phase = ++audit->ticks % TICKS_PER_MINUTE;
+    if (!phase) {
+        add_frames(node);
+        audit->refusal_budget += audit->refusal_budget < logs_audit_REFUSAL_BURST;
+    }
+    if (audit->counter_count && audit->refusal_budget) {
+        audit->refusal_budget--;
+        add_refusals(node);
+    }
+    if (!audit->has_failed || !phase)
+        write_pending(node);
+    if (phase == DAILY_ROOT_DELAY_TICKS)
+        start_daily_root(node);
+}
+
+bool node_audit_begin(node_Node *node)
+{
+    tlog_Chain chain;
+    if (!tlog_chain_load(node->logs, node->config.directory, &chain)) {
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot start the audit log: %s",
+                       tlog_error(node->logs));
+        return false;
+    }
+    node_Audit *audit = node->audit = node_alloc(1, sizeof *audit);
+    audit->chain = chain;
+    sodium_memzero(&chain, sizeof chain);
+    audit->refusal_budget = logs_audit_REFUSAL_BURST;
+    uv_timer_init(&node->loop, &audit->timer);
+    audit->timer.data = node;
+    uv_timer_start(&audit->timer, on_tick, TICK_MS, TICK_MS);
+    TLOG_EACH_NAME(label, node->logs->damaged)
+    node_log_event(node, LOG_LEVEL_ERROR, "log.damaged",
+                   "logs/%s is damaged and is not used. Run 'enr audit verify' for details.",
+                   label);
+    return true;
+}
+
+void node_audit_end(node_Node *node)
+{
+    if (!node->audit)
+        return;
+    add_refusals(node);
+    add_frames(node);
+    write_pending(node);
+    node_bytes_free(&node->audit->pending);
+    sodium_memzero(node->audit, sizeof *node->audit);
+    free(node->audit);
+    node->audit = NULL;
+}

@@ -1,0 +1,106 @@
+/* The store's state, and the operations that replication and auditing need beyond store.h. */
+#ifndef ENR_TLOG_INNER_H
+#define ENR_TLOG_INNER_H
+
+#include "enr/core/core.h"
+#include "enr/tlog/tiles.h"
+
+#include <inttypes.h>
+
+/* The start of a stored entry. The JSON of its body and a closing brace follow. */
+#define TLOG_ENTRY_PREFIX "{\"time\":%" PRIu64 ",\"counter\":%" PRIu64 ",\"kind\":\"%s\",\"body\":"
+
+enum { TLOG_MAX_SUBSCRIPTIONS = 32 };
+
+typedef struct tlog_Subscription {
+    const char *kind;
+    tlog_Handler *handler;
+    void *user;
+} tlog_Subscription;
+
+/* A proof that a key has signed two conflicting checkpoints. See evidence.c. */
+typedef struct tlog_Evidence {
+    tlog_Name name;
+    node_PublicKey key;
+    node_Bytes encoded;
+    bool is_active; /* the key is still the current key of a member */
+    bool is_announced;
+    struct tlog_Evidence *next; /* the list is sorted by author */
+} tlog_Evidence;
+
+struct tlog_Store {
+    tlog_Options options;
+    char id[NODE_ID + 1];
+    char directory[TLOG_PATH_BYTES]; /* DATA_DIR/logs */
+    int lock;                        /* a file descriptor, or -1 */
+    dol_Context *policy;
+    hybrid_clock_HybridTime clock;
+    uint64_t life; /* of the logs that this node writes; 0 until its next entry starts a life */
+    uint64_t saved_life; /* according to the file `life` */
+    tlog_Log **logs;     /* sorted by name; a log is not removed until the store is closed */
+    size_t count, capacity;
+    tlog_Subscription subscriptions[TLOG_MAX_SUBSCRIPTIONS];
+    size_t subscription_count;
+    tlog_Evidence *evidence;
+    node_Bytes damaged; /* labels of the logs that failed to load, each followed by a NUL */
+    uint64_t version;   /* changes whenever a size, a limit or the evidence changes */
+    bool is_delivering, must_notify;
+    bool has_read_error;               /* entries could not be delivered; `error` says why */
+    bool skips_fsync;                  /* during a large import */
+    void (*on_change)(void *observer); /* called after `version` has changed; may be NULL */
+    void *observer;
+    char error[TLOG_ERROR_BYTES];
+};
+
+/* Sets the store's error message, and returns false. */
+__attribute__((format(printf, 2, 3))) bool tlog_fail(tlog_Store *store, const char *format, ...);
+/* Like tlog_fail, for an operation on `path` that has set errno. */
+bool tlog_fail_io(tlog_Store *store, const char *verb, const char *path);
+void tlog_changed(tlog_Store *store);
+uint64_t tlog_now_ms(void); /* the system clock */
+
+/* Returns the index of the first log whose name is not less than `name`. */
+size_t tlog_lower_bound(const tlog_Store *store, const tlog_Name *name);
+tlog_Log *tlog_find(const tlog_Store *store, const tlog_Name *name); /* or NULL; may be empty */
+tlog_Log *tlog_find_or_add(tlog_Store *store, const tlog_Name *name);
+tlog_Limit tlog_limit_of(const tlog_Store *store, const tlog_Name *name, const node_PublicKey *key);
+/* Returns the number of committed entries within the log's limit. */
+uint64_t tlog_valid_size(const tlog_Log *log);
+/* Whether the tree reaches the log's cut-off with another root than the limit names. */
+bool tlog_is_wrong_branch(const tlog_Log *log);
+/* Empties a copy, on disk and in memory. */
+void tlog_discard(tlog_Store *store, tlog_Log *log);
+/* Whether the author's quota has space for the entries of a bundle in the named log. */
+bool tlog_has_space(tlog_Store *store, const tlog_Name *name, const uint8_t *bundle, size_t len);
+
+/* Parses a stored entry into the time, kind and JSON of `entry`. `kind` is the buffer for the kind.
+   Returns false if the entry is malformed. */
+bool tlog_parse_entry(const uint8_t *data, size_t len, char kind[TLOG_MAX_KIND_BYTES + 1],
+                      tlog_Entry *entry);
+void tlog_observe_clock(tlog_Store *store, const tlog_Entry *entry);
+
+/* ---- the node's own logs: own.c ---- */
+
+/* Finds the logs that the node may continue. Called when a writable store is opened. */
+bool tlog_resume_life(tlog_Store *store);
+bool tlog_is_own(const tlog_Store *store, const tlog_Name *name); /* in the current life */
+/* Formats an entry with the next time of the clock, and adds it to a bundle. */
+bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_t json_len,
+                    node_Bytes *bundle);
+/* Appends entries durably, under one new checkpoint. Does not deliver them. */
+bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle);
+/* Records that the log's checkpoint is about to leave this node. */
+void tlog_publish(tlog_Store *store, tlog_Log *log);
+/* Stops writing the current logs, and moves their unpublished entries to a new life. */
+bool tlog_abandon_life(tlog_Store *store);
+
+/* ---- conflicting checkpoints: evidence.c ---- */
+
+bool tlog_load_evidence(tlog_Store *store);
+/* Stores a verified note that contradicts `log` and is not larger, as evidence. */
+void tlog_expose(tlog_Store *store, tlog_Log *log, const uint8_t *note, size_t len, uint64_t size);
+/* Verifies and stores untrusted evidence. Evidence that is known, or whose key is not a member's
+   current key, is ignored. Returns false if the evidence is invalid. */
+bool tlog_add_evidence(tlog_Store *store, const uint8_t *data, size_t len);
+
+#endif

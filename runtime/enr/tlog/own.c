@@ -1,0 +1,296 @@
+/* Writes the node's own logs, and starts a new life whenever continuing could fork them. */
+#include "enr/tlog/inner.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static bool read_number(const char *directory, const char *name, uint64_t *number)
+{
+    char path[TLOG_PATH_BYTES];
+    node_Bytes file;
+    bool ok = node_read_file(tlog_path(path, directory, name), 8, &file) && file.len == 8;
+    if (ok)
+        *number = node_load_le(file.data, 8);
+    node_bytes_free(&file);
+    return ok;
+}
+
+static bool write_number(const char *directory, const char *name, uint64_t number, bool is_durable)
+{
+    char path[TLOG_PATH_BYTES];
+    uint8_t bytes[8];
+    node_store_le(bytes, number, sizeof bytes);
+    return tlog_write(tlog_path(path, directory, name), bytes, sizeof bytes, is_durable);
+}
+
+bool tlog_is_own(const tlog_Store *store, const tlog_Name *name)
+{
+    return store->life && name->life == store->life && !strcmp(name->author, store->id);
+}
+
+static tlog_Name own_name(const tlog_Store *store, uint64_t life, tlog_Type type)
+{
+    tlog_Name name = {.life = life, .type = type};
+    memcpy(name.author, store->id, sizeof name.author);
+    return name;
+}
+
+/* Returns the log that the node writes. Chooses a life if there is none, which is later than all
+   of the node's known lives. */
+static tlog_Log *own_log(tlog_Store *store, tlog_Type type)
+{
+    assert(store->options.me);
+    if (!store->life) {
+        uint64_t start_s = tlog_now_ms() / 1000;
+        for (size_t i = 0; i < store->count; i++) {
+            const tlog_Name *name = &store->logs[i]->checkpoint.name;
+            if (!strcmp(name->author, store->id) && name->life >> 32 >= start_s)
+                start_s = (name->life >> 32) + 1;
+        }
+        /* A damaged or deleted log may have started in the same second. */
+        if (store->saved_life >> 32 >= start_s)
+            start_s = (store->saved_life >> 32) + 1;
+        store->life = start_s << 32 | tlog_key_tag(&store->options.me->key);
+    }
+    tlog_Name name = own_name(store, store->life, type);
+    tlog_Log *log = tlog_find_or_add(store, &name);
+    log->key = store->options.me->key;
+    return log;
+}
+
+tlog_Head tlog_own_head(tlog_Store *store)
+{
+    const tlog_Log *log = own_log(store, TLOG_SHARED);
+    return (tlog_Head){store->life, log->checkpoint.size,
+                       tlog_tree_root(&log->tree, log->checkpoint.size), &log->key};
+}
+
+static bool sign(tlog_Store *store, const tlog_Log *log, uint64_t size, node_Bytes *note)
+{
+    tlog_Checkpoint checkpoint = log->checkpoint;
+    checkpoint.size = size;
+    checkpoint.root = tlog_tree_root(&log->tree, size);
+    if (tlog_sign_note(&checkpoint, store->options.me, NULL, tlog_now_ms() / 1000, note))
+        return true;
+    errno = ENOMEM;
+    return false;
+}
+
+/* Writes the files that an own log needs before its first commit. */
+static bool create_files(const tlog_Log *log)
+{
+    char path[TLOG_PATH_BYTES];
+    node_Bytes keys = {0};
+    tlog_verifier_keys(&log->checkpoint, &log->key, &keys);
+    bool ok = tlog_write(tlog_path(path, log->directory, "vkeys"), keys.data, keys.len, true) &&
+              write_number(log->directory, "published", 0, true);
+    node_bytes_free(&keys);
+    return ok;
+}
+
+/* The file `life` names the current life and the types of its logs that exist. It is written after
+   a log's first commit and before that log is published, so a log that it names but that is missing
+   was lost. */
+static bool save_life(tlog_Store *store)
+{
+    char path[TLOG_PATH_BYTES];
+    uint8_t bytes[8 + TLOG_TYPES];
+    node_store_le(bytes, store->life, 8);
+    for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
+        tlog_Name name = own_name(store, store->life, type);
+        const tlog_Log *log = tlog_find(store, &name);
+        bytes[8 + type] = log && log->checkpoint.size;
+    }
+    store->saved_life = store->life;
+    return tlog_write(tlog_path(path, store->directory, "life"), bytes, sizeof bytes, true);
+}
+
+bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle)
+{
+    tlog_Log *log = own_log(store, type);
+    uint64_t first = log->checkpoint.size;
+    node_Bytes note = {0};
+    if (!tlog_has_space(store, &log->checkpoint.name, bundle->data, bundle->len))
+        return tlog_fail(store, "this node's shared log has reached its quota; use another node");
+    tlog_log_extend(log, bundle->data, bundle->len);
+    bool is_signed = (first || create_files(log)) &&
+                     tlog_log_stage(log, first, bundle->data, bundle->len) &&
+                     sign(store, log, log->tree.size, &note);
+    bool ok = is_signed && tlog_log_commit(log, note.data, note.len) && (first || save_life(store));
+    node_bytes_free(&note);
+    if (ok) {
+        tlog_changed(store);
+        return true;
+    }
+    tlog_fail_io(store, "write", log->directory);
+    tlog_log_drop_staged(log);
+    if (is_signed)
+        store->life = 0; /* the checkpoint may be on disk, so its size must not be signed again */
+    return false;
+}
+
+bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_t json_len,
+                    node_Bytes *bundle)
+{
+    assert(strlen(kind) <= TLOG_MAX_KIND_BYTES);
+    char parsed_kind[TLOG_MAX_KIND_BYTES + 1];
+    tlog_Entry parsed;
+    node_Bytes entry = {0};
+    store->clock = logs_policy_time_of_entry(store->policy, &store->clock,
+                                             &(prelude_Timestamp){tlog_now_ms()});
+    tlog_printf(&entry, TLOG_ENTRY_PREFIX, store->clock.wall.ms, (uint64_t)store->clock.counter,
+                kind);
+    node_bytes_append(&entry, json, json_len);
+    node_bytes_append(&entry, "}", 1);
+    bool ok = false;
+    if (entry.len > TLOG_MAX_ENTRY_BYTES) {
+        tlog_fail(store, "a log entry of kind '%s' has %zu bytes, but the maximum is %d", kind,
+                  entry.len, TLOG_MAX_ENTRY_BYTES);
+    } else if (!tlog_parse_entry(entry.data, entry.len, parsed_kind, &parsed)) {
+        tlog_fail(store, "a log entry of kind '%s' is malformed", kind);
+    } else {
+        tlog_bundle_append(bundle, entry.data, entry.len);
+        ok = true;
+    }
+    node_bytes_free(&entry);
+    return ok;
+}
+
+bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len)
+{
+    node_Bytes bundle = {0};
+    bool ok = tlog_add_entry(store, kind, json, json_len, &bundle) &&
+              tlog_append_bundle(store, TLOG_SHARED, &bundle);
+    node_bytes_free(&bundle);
+    if (ok)
+        tlog_refresh(store);
+    return ok;
+}
+
+void tlog_change_key(tlog_Store *store, const node_Identity *me)
+{
+    store->options.me = me;
+    store->life = 0;
+}
+
+/* The number need not be durable: if it is too low, tlog_abandon_life only repeats entries. */
+void tlog_publish(tlog_Store *store, tlog_Log *log)
+{
+    if (!tlog_is_own(store, &log->checkpoint.name) || log->published == log->checkpoint.size)
+        return;
+    log->published = log->checkpoint.size;
+    write_number(log->directory, "published", log->published, false);
+}
+
+static bool collect(void *bundle, uint64_t index, const uint8_t *entry, size_t len)
+{
+    (void)index;
+    tlog_bundle_append(bundle, entry, len);
+    return true;
+}
+
+/* Appends the unpublished entries of a former life to the current life, and then removes them. Its
+   peers may have other entries at these positions. The file `published` is removed last, so that
+   tlog_resume_life repeats an interrupted move. */
+static bool move_unpublished(tlog_Store *store, tlog_Log *log)
+{
+    char path[TLOG_PATH_BYTES];
+    node_Bytes bundle = {0}, note = {0};
+    uint64_t size = log->checkpoint.size, published;
+    if (!read_number(log->directory, "published", &published))
+        return true;
+    bool ok = true;
+    if (published < size) {
+        ok = (tlog_log_read(log, published, size, collect, &bundle) ||
+              tlog_fail_io(store, "read", log->directory)) &&
+             tlog_append_bundle(store, log->checkpoint.name.type, &bundle);
+        if (ok && !published)
+            tlog_discard(store, log);
+        else if (ok)
+            ok = (sign(store, log, published, &note) &&
+                  tlog_log_truncate(log, published, note.data, note.len)) ||
+                 tlog_fail_io(store, "truncate", log->directory);
+        if (log->delivered > log->checkpoint.size)
+            log->delivered = log->checkpoint.size;
+    }
+    if (ok && unlink(tlog_path(path, log->directory, "published")) == 0)
+        node_sync_directory(path);
+    node_bytes_free(&bundle);
+    node_bytes_free(&note);
+    return ok;
+}
+
+static bool is_signed_by_me(const tlog_Store *store, const tlog_Log *log)
+{
+    return !strcmp(log->checkpoint.name.author, store->id) &&
+           !memcmp(&log->key, &store->options.me->key, sizeof log->key);
+}
+
+/* Moving only inserts logs after the current index, because a new life sorts last. */
+static bool close_former_lives(tlog_Store *store)
+{
+    for (size_t i = 0; i < store->count; i++) {
+        tlog_Log *log = store->logs[i];
+        if (is_signed_by_me(store, log) && !tlog_is_own(store, &log->checkpoint.name) &&
+            !move_unpublished(store, log))
+            return false;
+    }
+    return true;
+}
+
+bool tlog_abandon_life(tlog_Store *store)
+{
+    store->life = 0;
+    own_log(store, TLOG_SHARED);
+    return (save_life(store) || tlog_fail_io(store, "write to", store->directory)) &&
+           close_former_lives(store);
+}
+
+static bool observe(void *user, uint64_t index, const uint8_t *data, size_t len)
+{
+    tlog_Store *store = user;
+    char kind[TLOG_MAX_KIND_BYTES + 1];
+    tlog_Entry entry = {.author = store->id, .index = index};
+    if (tlog_parse_entry(data, len, kind, &entry))
+        tlog_observe_clock(store, &entry);
+    return true;
+}
+
+/* Whether the node can continue the life that the file `life` names. */
+static bool can_resume(tlog_Store *store, const node_Bytes *file)
+{
+    if (file->len != 8 + TLOG_TYPES)
+        return false;
+    store->saved_life = node_load_le(file->data, 8);
+    for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
+        tlog_Name name = own_name(store, store->saved_life, type);
+        const tlog_Log *log = tlog_find(store, &name);
+        if (file->data[8 + type] && !(log && log->checkpoint.size && is_signed_by_me(store, log)))
+            return false;
+    }
+    return (uint32_t)store->saved_life == tlog_key_tag(&store->options.me->key);
+}
+
+bool tlog_resume_life(tlog_Store *store)
+{
+    char path[TLOG_PATH_BYTES];
+    node_Bytes file;
+    if (!node_read_file(tlog_path(path, store->directory, "life"), 64, &file) && errno != ENOENT)
+        return tlog_fail_io(store, "read", path);
+    store->life = can_resume(store, &file) ? store->saved_life : 0;
+    node_bytes_free(&file);
+    for (size_t i = 0; i < store->count; i++) {
+        tlog_Log *log = store->logs[i];
+        uint64_t size = log->checkpoint.size;
+        if (!size || strcmp(log->checkpoint.name.author, store->id) != 0)
+            continue;
+        if (!tlog_log_read(log, size - 1, size, observe, store))
+            return tlog_fail_io(store, "read", log->directory);
+        if (!read_number(log->directory, "published", &log->published))
+            log->published = size;
+    }
+    return close_former_lives(store);
+}
