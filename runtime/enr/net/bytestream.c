@@ -53,6 +53,7 @@ struct node_ByteStream {
     size_t window;    /* bytes that the peer may still send */
     node_Bytes inbox; /* its first `read_at` bytes have been read */
     size_t read_at;
+    size_t owed; /* credit that the dispatcher has yet to send */
     uint64_t offline_ms;
 };
 
@@ -123,6 +124,8 @@ static node_ByteStream *stream_new(node_ByteStreams *streams, node_Peer *peer, u
 
 /* ---- events ---- */
 
+static void send_credit(node_ByteStream *stream);
+
 static void on_dispatch(uv_idle_t *dispatcher)
 {
     node_ByteStreams *streams = dispatcher->data;
@@ -130,6 +133,7 @@ static void on_dispatch(uv_idle_t *dispatcher)
     for (streams->cursor = streams->first; streams->cursor;) {
         node_ByteStream *stream = streams->cursor;
         streams->cursor = stream->next;
+        send_credit(stream);
         if (!stream->is_due)
             continue;
         stream->is_due = false;
@@ -137,11 +141,16 @@ static void on_dispatch(uv_idle_t *dispatcher)
     }
 }
 
+static void schedule(node_ByteStreams *streams)
+{
+    if (!streams->is_closing)
+        uv_idle_start(&streams->dispatcher, on_dispatch);
+}
+
 static void notify(node_ByteStream *stream)
 {
     stream->is_due = true;
-    if (!stream->streams->is_closing)
-        uv_idle_start(&stream->streams->dispatcher, on_dispatch);
+    schedule(stream->streams);
 }
 
 static void fail(node_ByteStream *stream, Failure failure)
@@ -176,6 +185,18 @@ static void send_reset(node_ByteStream *stream, Failure failure)
 {
     if (!stream->is_shut || !stream->has_ended)
         send_on(stream, RESET, &(uint8_t){(uint8_t)failure}, 1);
+}
+
+/* Reading must not send this message itself. The message takes room in the lane, and the reader may
+   have relied on that room when it chose how much to read. */
+static void send_credit(node_ByteStream *stream)
+{
+    uint8_t credit[4];
+    node_store_le(credit, stream->owed, sizeof credit);
+    if (stream->owed && !stream->has_ended)
+        send_on(stream, CREDIT, credit, sizeof credit);
+    stream->window += stream->owed;
+    stream->owed = 0;
 }
 
 /* Sends OPEN once the lane is connected. Waiting for the connection keeps a new stream from failing
@@ -260,11 +281,8 @@ size_t node_bytestream_read(node_ByteStream *stream, void *buffer, size_t size)
     stream->read_at += len;
     /* Credit is granted in large steps, to limit the number of messages and of copies. */
     if (stream->read_at >= NODE_BYTESTREAM_WINDOW_BYTES / 4) {
-        uint8_t credit[4];
-        node_store_le(credit, stream->read_at, sizeof credit);
-        if (!stream->has_ended)
-            send_on(stream, CREDIT, credit, sizeof credit);
-        stream->window += stream->read_at;
+        stream->owed += stream->read_at;
+        schedule(stream->streams);
         node_bytes_consume(&stream->inbox, stream->read_at);
         stream->read_at = 0;
     }

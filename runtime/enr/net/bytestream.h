@@ -42,7 +42,7 @@ node_ByteStream *node_bytestream_open(node_ByteStreams *streams, node_Peer *peer
 void node_bytestream_set_handler(node_ByteStream *stream, node_ByteStreamHandler handler,
                                  void *user);
 
-/* Returns how many bytes node_bytestream_write would accept now. */
+/* Returns how many bytes node_bytestream_write would accept now. Reading does not reduce it. */
 size_t node_bytestream_room(const node_ByteStream *stream);
 /* Writes as many bytes as flow control allows, and returns their number. After a short write, the
    handler is called when there is room again. */

@@ -414,6 +414,25 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
         node_stream_fail(stream, NODE_END_PROTOCOL, "the peer has sent an invalid record");
 }
 
+static bool on_large(void *user, node_Stream *stream, const uint8_t *head, size_t len)
+{
+    const node_LinkHandler *handler = &((node_Links *)user)->handler;
+    const Connection *connection = node_stream_user(stream);
+    Link *link = connection->link;
+    if (connection->state != CONNECTION_GREETING && connection->lane == LANE_CONTROL &&
+        head[0] == RECORD_DATA) {
+        if (!handler->accepts_large ||
+            handler->accepts_large(handler->user, link->peer, head[LANE_HEADER_BYTES - 1],
+                                   len - LANE_HEADER_BYTES))
+            return true;
+        /* Acknowledge the discarded message, or the peer would retransmit it forever. */
+        if (lane_receive(&link->lanes[LANE_CONTROL], head, LANE_HEADER_BYTES) != LANE_INVALID)
+            return false;
+    }
+    node_stream_fail(stream, NODE_END_PROTOCOL, "the peer has sent an invalid record");
+    return false;
+}
+
 static void remove_connection(Connection *connection)
 {
     Link *link = connection->link;
@@ -542,12 +561,16 @@ static void tick_link(Link *link)
         connect_bulk(link);
 }
 
-static void on_tick(uv_timer_t *timer)
+void links_tick(node_Links *links)
 {
-    node_Links *links = timer->data;
     links->tick++;
     for (Link *link = links->list; link; link = link->next)
         tick_link(link);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    links_tick(timer->data);
 }
 
 /* ---- startup and shutdown ---- */
@@ -565,6 +588,7 @@ node_Links *node_links_new(uv_loop_t *loop, const node_Identity *me, const uint8
     listener->accepts = on_key;
     listener->ready = on_ready;
     listener->message = on_message;
+    listener->accepts_large = on_large;
     listener->closed = on_closed;
     links->handler = *handler;
     links->tick = 1; /* differs from the initial Link.asked_at */

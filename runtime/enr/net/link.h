@@ -23,7 +23,7 @@ enum {
 typedef struct node_Links node_Links;
 
 /* No callback except `dial` and `send_udp` is called from a function that sends. The callbacks from
-   `changed` on may be NULL. */
+   `accepts_large` on may be NULL. */
 typedef struct node_LinkHandler {
     void *user;
     /* Returns the member that may connect with this key, or NULL. */
@@ -38,6 +38,9 @@ typedef struct node_LinkHandler {
     void (*datagram)(void *user, node_Peer *peer, const node_Route *from, uint8_t type,
                      const uint8_t *data, size_t len);
 
+    /* Decides whether a message that exceeds NODE_LARGE_MESSAGE_BYTES is received. Otherwise it is
+       discarded without being buffered. */
+    bool (*accepts_large)(void *user, node_Peer *peer, uint8_t type, size_t len);
     /* The control connection was established, replaced or lost. `is_new_session` is set for the
        first connection since either node started, and after this node has dropped messages. */
     void (*changed)(void *user, node_Peer *peer, bool is_new_session);

@@ -97,6 +97,8 @@ struct node_Links {
 Link *link_of(node_Links *links, node_Peer *peer);
 /* Asks the handler to dial, unless the link is connected, is being dialed or has asked recently. */
 void link_ask_to_dial(Link *link);
+/* Advances all timeouts by LINK_TICK_MS. */
+void links_tick(node_Links *links);
 
 /* ---- lane.c ---- */
 

@@ -50,7 +50,9 @@ struct node_Stream {
     bool initiator, is_stranger, key_refused;
     CryptoTls *tls;
     node_PublicKey key;
-    node_Bytes inbox; /* plaintext that is not a whole message yet */
+    node_Bytes inbox;       /* plaintext that is not a whole message yet */
+    size_t skipping;        /* the bytes of a discarded message that have yet to arrive */
+    bool is_large_accepted; /* the first message of the inbox has passed `accepts_large` */
     /* The total bytes received and sent, and their limits. */
     uint64_t received, sent, max_received, max_sent;
     node_StreamEnd end;
@@ -92,7 +94,7 @@ uint64_t node_stream_received(const node_Stream *stream)
 }
 bool node_stream_is_receiving(const node_Stream *stream)
 {
-    return stream->inbox.len > 0;
+    return stream->inbox.len || stream->skipping;
 }
 size_t node_stream_backlog(const node_Stream *stream)
 {
@@ -406,25 +408,46 @@ static node_Source source_of(const node_Route *route)
     return source;
 }
 
+/* Processes the next part of the plaintext, which is `available` bytes long. Returns the number of
+   bytes consumed, or 0 if more are needed. */
+static size_t consume(node_Stream *stream, const uint8_t *data, size_t available)
+{
+    node_Listener *listener = stream->listener;
+    size_t skipped = available < stream->skipping ? available : stream->skipping;
+    stream->skipping -= skipped;
+    if (skipped || available < LENGTH_BYTES)
+        return skipped;
+    const uint8_t *message = data + LENGTH_BYTES;
+    size_t len = node_load_le(data, LENGTH_BYTES);
+    available -= LENGTH_BYTES;
+    if (stream->phase == PROVING ? len != PROOF_BYTES : len > NODE_STREAM_MAX_BYTES) {
+        node_stream_fail(stream, NODE_END_PROTOCOL, "a message has an invalid length");
+        return 0;
+    }
+    if (len > NODE_LARGE_MESSAGE_BYTES && available >= NODE_MESSAGE_HEAD_BYTES &&
+        !stream->is_large_accepted && !stream->is_stranger && listener->accepts_large) {
+        stream->is_large_accepted = listener->accepts_large(listener->user, stream, message, len);
+        stream->skipping = stream->is_large_accepted ? 0 : len;
+        if (stream->skipping || stream->phase != READY)
+            return LENGTH_BYTES;
+    }
+    if (available < len)
+        return 0;
+    stream->is_large_accepted = false;
+    if (stream->phase == PROVING)
+        receive_proof(stream, message);
+    else
+        listener->message(listener->user, stream, message, len);
+    return LENGTH_BYTES + len;
+}
+
 /* Delivers the whole messages in the inbox. */
 static void deliver(node_Stream *stream)
 {
-    size_t at = 0;
-    while ((stream->phase == PROVING || stream->phase == READY) &&
-           stream->inbox.len - at >= LENGTH_BYTES) {
-        const uint8_t *message = stream->inbox.data + at + LENGTH_BYTES;
-        size_t len = node_load_le(message - LENGTH_BYTES, LENGTH_BYTES);
-        if (stream->phase == PROVING ? len != PROOF_BYTES : len > NODE_STREAM_MAX_BYTES) {
-            node_stream_fail(stream, NODE_END_PROTOCOL, "a message has an invalid length");
-            return;
-        }
-        if (stream->inbox.len - at - LENGTH_BYTES < len)
-            break;
-        at += LENGTH_BYTES + len;
-        if (stream->phase == PROVING)
-            receive_proof(stream, message);
-        else
-            stream->listener->message(stream->listener->user, stream, message, len);
+    size_t at = 0, used = 1;
+    while (used && at < stream->inbox.len && (stream->phase == PROVING || stream->phase == READY)) {
+        used = consume(stream, stream->inbox.data + at, stream->inbox.len - at);
+        at += used;
     }
     if (at)
         node_bytes_consume(&stream->inbox, at);

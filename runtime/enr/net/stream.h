@@ -19,6 +19,8 @@
 
 enum {
     NODE_STREAM_MAX_BYTES = 64 << 20, /* maximum size of a message, and of the send queue */
+    NODE_LARGE_MESSAGE_BYTES = 1 << 20,
+    NODE_MESSAGE_HEAD_BYTES = 32,
     /* A stranger stream carries at most this many bytes in each direction, and is closed after this
        time. See node_stream_allow. */
     NODE_STRANGER_MAX_BYTES = 128 << 10,
@@ -74,6 +76,10 @@ typedef struct node_Listener {
     /* Called when the peer has proved its keys. Returning false refuses the peer. */
     bool (*ready)(void *user, node_Stream *stream);
     void (*message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);
+    /* Decides whether a message on a member stream that exceeds NODE_LARGE_MESSAGE_BYTES is
+       buffered. `head` is its first NODE_MESSAGE_HEAD_BYTES bytes. If it returns false, the message
+       is discarded as it arrives. May be NULL. */
+    bool (*accepts_large)(void *user, node_Stream *stream, const uint8_t *head, size_t len);
     /* Called once for every stream, even if it never became ready. The stream is then freed. */
     void (*closed)(void *user, node_Stream *stream);
 

@@ -79,6 +79,11 @@ void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
     node_process_pending(node);
 }
 
+static bool accepts_large(void *user, node_Peer *peer, uint8_t type, size_t len)
+{
+    return node_authorize(user, peer, type, len);
+}
+
 static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t *data, size_t len)
 {
     node_Node *node = user;
@@ -190,6 +195,7 @@ void node_links_begin(node_Node *node)
                                       .send_udp = on_send_udp,
                                       .message = on_message,
                                       .datagram = node_on_datagram,
+                                      .accepts_large = accepts_large,
                                       .changed = on_changed,
                                       .failed = on_failed,
                                       .stranger_ready = on_stranger_ready,
