@@ -27,12 +27,16 @@ check-all: $(test_programs)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
 bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/counted \
-    tests/bench/evaluated
+    tests/bench/evaluated tests/bench/traffic
 EXTRA_PROGRAMS += $(bench_programs)
 tests_bench_ageing_SOURCES = tests/bench/ageing.c
 tests_bench_ageing_CPPFLAGS = $(enr_cppflags)
 tests_bench_ageing_LDADD = $(sim_libs)
 $(tests_bench_ageing_OBJECTS): enr.gen/node/node.h
+tests_bench_traffic_SOURCES = tests/bench/traffic.c
+tests_bench_traffic_CPPFLAGS = $(enr_cppflags)
+tests_bench_traffic_LDADD = $(sim_libs)
+$(tests_bench_traffic_OBJECTS): enr.gen/node/node.h
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_counted_SOURCES = tests/bench/local/counted.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c

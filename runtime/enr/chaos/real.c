@@ -419,6 +419,9 @@ static bool has_action(const Real *real, chaos_scenarios_ChaosAction_action_type
    a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
+    if (has_action(real, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
+        return enr_error("SendArbitraryMessages works only in the simulator; omit --real") ==
+               ENR_EXIT_OK;
     if (has_action(real, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
         !real_fake_clocks(real))
         return false;

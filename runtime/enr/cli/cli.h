@@ -47,7 +47,8 @@ typedef enum enr_FaultKind {
     ENR_PAUSE,
     ENR_PARTITION,
     ENR_PARTITION_IN,
-    ENR_PARTITION_OUT
+    ENR_PARTITION_OUT,
+    ENR_HOSTILE
 } enr_FaultKind;
 
 typedef struct enr_Fault {

@@ -463,7 +463,8 @@ int cmd_chaos(int argc, char **argv)
         return enr_error("out of memory");
     for (int i = optind; i < argc && !code; i++)
         code = choose(&chaos, argv[i]);
-    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count))
+    /* The last built-in scenario, Hostile Member, works only in the simulator. */
+    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count - chaos.options.real))
         code = enr_error("out of memory");
     if (!code && chaos.options.list) {
         list(&chaos);

@@ -1,5 +1,6 @@
 /* enr sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/cli/cli.h"
+#include "enr/core/authorization.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -38,6 +39,7 @@ static const char usage[] =
     "      --partition F       partition the nodes from the rest of the network\n"
     "      --partition-in F    drop only the traffic to the nodes\n"
     "      --partition-out F   drop only the traffic from the nodes\n"
+    "      --hostile F         have the nodes send arbitrary messages, then revoke them\n"
     "\n"
     "TARGET is a node name such as n07, a role (nexus, leaf or poteau-mitan), a number of nodes\n"
     "or a percentage.\n"
@@ -53,17 +55,19 @@ static const struct {
     const char *option;
     sim_FaultKind kind;
     uint64_t strength;
-    /* For a partition, the text that describes the affected nodes in the output. Otherwise NULL. */
+    /* Describes the affected nodes in the output. NULL if they are killed or paused. */
     const char *state;
-} kinds[] = {[ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
-             [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
-             [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
-             [ENR_PARTITION] = {"partition", KIND(PartitionNetwork), SIM_BOTH_WAYS,
-                                "partitioned from the others"},
-             [ENR_PARTITION_IN] = {"partition-in", KIND(PartitionNetwork), SIM_INCOMING,
-                                   "unable to receive from the others"},
-             [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
-                                    "unable to send to the others"}};
+} kinds[] = {
+    [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
+    [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
+    [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
+    [ENR_PARTITION] = {"partition", KIND(PartitionNetwork), SIM_BOTH_WAYS,
+                       "partitioned from the others"},
+    [ENR_PARTITION_IN] = {"partition-in", KIND(PartitionNetwork), SIM_INCOMING,
+                          "unable to receive from the others"},
+    [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
+                           "unable to send to the others"},
+    [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages"}};
 
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade, service;
@@ -117,6 +121,7 @@ static int read_options(int argc, char **argv, Options *o)
         PARTITION,
         PARTITION_IN,
         PARTITION_OUT,
+        HOSTILE,
         NO_CONSENSUS,
         COST,
         TRADE,
@@ -133,6 +138,7 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
                                           {"partition-in", required_argument, NULL, PARTITION_IN},
                                           {"partition-out", required_argument, NULL, PARTITION_OUT},
+                                          {"hostile", required_argument, NULL, HOSTILE},
                                           {"pause", required_argument, NULL, PAUSE},
                                           {"partition", required_argument, NULL, PARTITION},
                                           {"no-consensus", no_argument, NULL, NO_CONSENSUS},
@@ -157,6 +163,7 @@ static int read_options(int argc, char **argv, Options *o)
         case PARTITION: code = add_fault(o, ENR_PARTITION, optarg); break;
         case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
         case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
+        case HOSTILE: code = add_fault(o, ENR_HOSTILE, optarg); break;
         case NO_CONSENSUS: o->no_consensus = true; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
@@ -255,11 +262,15 @@ static void inject(Simulation *run, enr_Fault *fault, sim_Random *random, uint32
 
 static void heal(Simulation *run, const enr_Fault *fault)
 {
-    for (uint32_t i = 0; i < sim_count(run->world); i++)
-        if (sim_node(run->world, i)->faults[KIND(KillNode)] == fault->number)
-            trace(run, "%s restarts", sim_node(run->world, i)->name);
+    for (uint32_t i = 0; i < sim_count(run->world); i++) {
+        const sim_Node *node = sim_node(run->world, i);
+        if (node->faults[KIND(KillNode)] == fault->number)
+            trace(run, "%s restarts", node->name);
+        if (node->faults[KIND(SendArbitraryMessages)] == fault->number)
+            trace(run, "%s is revoked", node->name);
+    }
     sim_heal(run->world, fault->number);
-    if (kinds[fault->kind].state)
+    if (kinds[fault->kind].kind == KIND(PartitionNetwork))
         trace(run, "the partition heals");
 }
 
@@ -317,6 +328,24 @@ static uint64_t count_refutations(sim_World *world)
     return count;
 }
 
+/* Prints how many messages the live nodes have refused, if there are any. */
+static void print_refusals(sim_World *world)
+{
+    bool any = false;
+    for (unsigned k = 0; k < mesh_channel_Refusal_case_count; k++) {
+        mesh_channel_Refusal reason = (mesh_channel_Refusal)k;
+        uint64_t count = 0;
+        for (uint32_t i = 0; i < sim_count(world); i++)
+            if (sim_is_alive(sim_node(world, i)))
+                count += core_refusals(sim_node(world, i)->mesh, reason);
+        if (count)
+            printf("%s%" PRIu64 " %s", any ? ", " : "refused   ", count, core_refusal_name(reason));
+        any |= count > 0;
+    }
+    if (any)
+        putchar('\n');
+}
+
 static bool report(Simulation *run)
 {
     sim_World *world = run->world;
@@ -342,6 +371,7 @@ static bool report(Simulation *run)
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
            counts->frames, counts->lost, counts->largest);
     printf("refuted   %" PRIu64 " false suspicions\n", count_refutations(world));
+    print_refusals(world);
     if (counts->faults)
         printf("errors    %" PRIu64 "\n", counts->faults);
     printf("state     %016" PRIx64 "\n", sim_hash(world));

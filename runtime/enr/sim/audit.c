@@ -123,7 +123,8 @@ bool sim_owned(sim_World *world, const sim_Node *node, uint64_t *amount)
 
 uint64_t sim_supply(const sim_World *world)
 {
-    return world->plan.balance * world->count + world->plan.reserve * world->plan.nexuses;
+    return world->plan.balance * (world->count - world->plan.joiners) +
+           world->plan.reserve * world->plan.nexuses;
 }
 
 /* The balance may deviate from the recorded purchases and sales in two ways. It may be higher
@@ -137,8 +138,9 @@ bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance
         return true;
     sim_open_deals(world, node, &maybe_spent, &maybe_earned);
     sim_open_trades(world, node, &maybe_spent, &maybe_earned);
-    uint64_t in = world->plan.balance + node->earned, out = node->spent + maybe_spent;
+    uint64_t in = (node->has_joined ? 0 : world->plan.balance) + node->earned,
+             out = node->spent + maybe_spent;
     uint64_t tax = (out + node->earned) / 50 + 1;
-    return balance + node->spent <= in + node->surcharges + maybe_earned &&
+    return balance + node->spent <= in + node->surcharges + maybe_earned + world->hostile_credits &&
            balance + out + tax >= in;
 }

@@ -53,6 +53,11 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     case KIND(KillNode): fault->effects += crash(world, node, fault->strength); break;
     case KIND(PauseNode): node->paused_until = until; break;
     case KIND(PartitionNetwork): node->side = number; break;
+    case KIND(SendArbitraryMessages):
+        node->touched = true;
+        world->hostile_credits += world->plan.balance + node->earned;
+        sim_schedule(world, world->now, SIM_HOSTILE, node);
+        break;
     case KIND(DrainCredits):
         sim_schedule(world, world->now, SIM_DRAIN, node)->from = number;
         return;
@@ -105,6 +110,8 @@ void sim_heal(sim_World *world, uint32_t number)
             node->side = 0;
         if (kind == KIND(KillNode))
             sim_start(world, node);
+        if (kind == KIND(SendArbitraryMessages))
+            sim_revoke(world, node);
         measure(world, node);
     }
 }
@@ -181,9 +188,9 @@ void sim_drain(sim_World *world, const sim_Event *event)
         enr_commands_LedgerCommand command = {.tag = enr_commands_LedgerCommand_DrainTo};
         command.as.DrainTo._0.value = dol_str(node->name);
         command.as.DrainTo._1.amount = fault->strength;
-        static uint8_t proof[CORE_PROOF_BYTES]; /* see on_sign in world.c */
+        static uint8_t proof[CORE_PROOF_BYTES];
         ledger_messages_LedgerRequest order = {
-            .by = {dol_str("chaos")},
+            .by = {dol_str(SIM_INJECTOR)},
             .number = (uint64_t)event->from << 32 | (node->index + 1),
             .region = core_state(nexus->mesh)->mesh.record.region,
             .authority = {.tag = enr_commands_Authority_Chaos},

@@ -5,18 +5,19 @@
 #include "enr/sim/sim.h"
 
 typedef enum sim_Kind {
-    SIM_FRAME,  /* a frame arrives */
-    SIM_WAKE,   /* the timers of a node are due */
-    SIM_BUY,    /* a node makes its next purchase */
-    SIM_TRADE,  /* a node places its next market order */
-    SIM_DRAIN,  /* a wallet is emptied */
-    SIM_REBOOT, /* one step of a node's reboot: stopping it, or starting it again */
-    SIM_GROUP,  /* a message of a consensus group arrives */
-    SIM_TICK,   /* a Raft member's tick */
-    SIM_STORED, /* a disk has finished a write */
-    SIM_LEDGER, /* single-writer mode: a voter receives log entries */
-    SIM_LEADER, /* single-writer mode: a voter is notified of the current leader */
-    SIM_REVIEW  /* single-writer mode: a region checks whether its writer is alive */
+    SIM_FRAME,   /* a frame arrives */
+    SIM_WAKE,    /* the timers of a node are due */
+    SIM_BUY,     /* a node makes its next purchase */
+    SIM_TRADE,   /* a node places its next market order */
+    SIM_DRAIN,   /* a wallet is emptied */
+    SIM_HOSTILE, /* a hostile node sends its next message */
+    SIM_REBOOT,  /* one step of a node's reboot: stopping it, or starting it again */
+    SIM_GROUP,   /* a message of a consensus group arrives */
+    SIM_TICK,    /* a Raft member's tick */
+    SIM_STORED,  /* a disk has finished a write */
+    SIM_LEDGER,  /* single-writer mode: a voter receives log entries */
+    SIM_LEADER,  /* single-writer mode: a voter is notified of the current leader */
+    SIM_REVIEW   /* single-writer mode: a region checks whether its writer is alive */
 } sim_Kind;
 
 typedef struct sim_Event {
@@ -130,7 +131,10 @@ struct sim_World {
     void *kept; /* private data of the log backend */
     enr_types_NodeRecord *records;
     uint32_t count;
-    sim_Random network, customers, births, disks, traders;
+    sim_Random network, customers, births, disks, traders, hostility;
+    sim_Event *intercepted; /* if not NULL, receives the next frame instead of the network */
+    /* the credits of hostile nodes, which they may have paid to anybody */
+    uint64_t hostile_credits;
     sim_Counts counts;
     sim_Fault *faults; /* the first element is unused, since index 0 means no fault */
     uint32_t fault_count, fault_cap;
@@ -181,6 +185,22 @@ void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entr
 /* Schedules a restart of a node that ran out of memory on an input that cannot be skipped, such as
    a log entry. */
 void sim_reboot(sim_World *world, sim_Node *node);
+
+/* Sends one arbitrary message and schedules the next, as long as the node is hostile. */
+void sim_send_arbitrary(sim_World *world, sim_Node *node);
+/* Passes a frame to a running node. */
+void sim_receive(sim_World *world, sim_Node *node, dol_String frame);
+
+/* The author of the ledger requests that inject faults. Its requests need no signature. */
+#define SIM_INJECTOR "chaos"
+/* The callbacks `sign` and `verify` of core_Effects. */
+void sim_sign(void *user, core_Purpose purpose, dol_String bytes, uint8_t proof[CORE_PROOF_BYTES]);
+core_Verdict sim_verify(void *user, core_Purpose purpose, dol_String by, core_KeySet keys,
+                        dol_String bytes, const uint8_t proof[CORE_PROOF_BYTES]);
+/* Passes the admissions and revocations so far to a node that has restarted or joined. The founders
+   need no call at the start of a run, because their NodeOptions list them all. */
+void sim_load_roster(sim_World *world, sim_Node *node);
+bool sim_is_member(const sim_World *world, const sim_Node *node);
 
 /* The workload: nodes buy from each other. */
 void sim_buy(sim_World *world, sim_Node *node);

@@ -1,10 +1,13 @@
 libsim_la_SOURCES += \
+    runtime/enr/sim/arbitrary.c runtime/enr/sim/arbitrary.h \
     runtime/enr/sim/audit.c \
     runtime/enr/sim/events.c \
     runtime/enr/sim/faults.c \
+    runtime/enr/sim/hostile.c \
     runtime/enr/sim/inner.h \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \
+    runtime/enr/sim/roster.c \
     runtime/enr/sim/services.c \
     runtime/enr/sim/sim.h \
     runtime/enr/sim/trade.c \
@@ -32,6 +35,11 @@ tests_runtime_enr_sim_services_SOURCES = tests/runtime/enr/sim/services.c
 tests_runtime_enr_sim_services_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_services_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_services_OBJECTS)
+unit_programs += tests/runtime/enr/sim/members
+tests_runtime_enr_sim_members_SOURCES = tests/runtime/enr/sim/members.c
+tests_runtime_enr_sim_members_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_members_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_members_OBJECTS)
 
 if CONSENSUS
 libsim_la_SOURCES += \

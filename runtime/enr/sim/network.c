@@ -5,7 +5,7 @@
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
-    SIGNATURE = 64,                    /* signature size in bytes; only the size is simulated */
+    OVERHEAD_BYTES = 37,               /* the header and the authentication tag of a datagram */
     MAX_QUEUE_DELAY_US = 500 * SIM_MS, /* maximum queueing delay on a saturated link */
     OVERFLOW_PARTS = 50000             /* drop rate of a saturated link, in parts per million */
 };
@@ -93,11 +93,11 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
 {
     sim_Counts *counts = &world->counts;
     counts->frames++;
-    counts->bytes += bytes.len + SIGNATURE;
-    /* Track the size of the largest datagram. Raft messages are excluded, because they travel over
+    counts->bytes += bytes.len + OVERHEAD_BYTES;
+    /* Track the size of the largest frame. Raft messages are excluded, because they travel over
        streams and may be larger. */
-    if (kind == SIM_FRAME && bytes.len + SIGNATURE > counts->largest)
-        counts->largest = bytes.len + SIGNATURE;
+    if (kind == SIM_FRAME && bytes.len > counts->largest)
+        counts->largest = bytes.len;
     if (loses(world, from, to)) {
         counts->lost++;
         return;

@@ -24,7 +24,7 @@ void sim_configure_services(sim_World *world, sim_Node *node)
     if (!world->plan.service_replicas)
         return;
     dol_String program = dol_str("resolver");
-    scheduler_config_ServiceConfig service = {.name = dol_str("dns"),
+    scheduler_config_ServiceConfig service = {.name = dol_str(SIM_SERVICE),
                                               .command = {&program, 1, 0},
                                               .port = SERVICE_PORT,
                                               .replicas = world->plan.service_replicas,

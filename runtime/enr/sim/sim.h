@@ -15,6 +15,7 @@ typedef uint64_t sim_Time; /* microseconds since the start of the run */
 #define SIM_SECOND 1000000u
 #define SIM_NEVER UINT64_MAX
 #define SIM_EPOCH_MS 1798761600000u /* Unix time at the start of every run: 2027-01-01 */
+#define SIM_SERVICE "dns"           /* the service of sim_Config.service_replicas */
 
 /* Properties of the network. Probabilities are in parts per million. */
 typedef struct sim_Link {
@@ -24,6 +25,7 @@ typedef struct sim_Link {
 
 typedef struct sim_Config {
     uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
+    uint32_t joiners; /* how many of the last nodes are not members until sim_join admits them */
     uint64_t seed;
     uint64_t balance;     /* initial balance of each node */
     uint64_t reserve;     /* credits in the pool of each region */
@@ -101,9 +103,10 @@ typedef struct sim_Node {
     sim_Bid bid;
     sim_Traffic traffic;
     bool has_led; /* before a restart */
-    bool touched; /* a fault has emptied its wallet */
+    bool touched; /* a fault has emptied its wallet, or has made the node hostile */
     sim_Time died;
-    bool reboots; /* it is down and will restart by itself */
+    bool has_joined, revoked; /* see sim_join and sim_revoke */
+    bool reboots;             /* it is down and will restart by itself */
     /* whether the node runs a replica of the service; valid only while it is alive */
     bool runs_service;
     /* number of service replicas in the node's latest AddressesChanged action */
@@ -173,6 +176,15 @@ uint32_t sim_service_replicas(const sim_World *world);
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */
 void sim_start(sim_World *world, sim_Node *node);
+
+/* Admits and starts one of the nodes of sim_Config.joiners. It has no credits. */
+void sim_join(sim_World *world, sim_Node *joiner, bool may_vote);
+/* Revokes a member on all nodes, and stops it for good. */
+void sim_revoke(sim_World *world, sim_Node *member);
+/* Makes `from` sign any message of the channel, and hands the frame to `to` without delay. Both
+   nodes must be running. */
+void sim_send_now(sim_World *world, const sim_Node *from, const sim_Node *to,
+                  core_ChannelId channel, const void *message);
 
 /* Returns the leader of a region according to its group, or NULL if there is none. */
 sim_Node *sim_leader(sim_World *world, uint32_t region);

@@ -40,7 +40,11 @@ static void on_send(void *user, dol_String to, dol_String frame)
 {
     const sim_Node *from = user;
     const sim_Node *target = sim_find(from->world, to);
-    if (target)
+    sim_Event *intercepted = from->world->intercepted;
+    if (intercepted)
+        *intercepted =
+            (sim_Event){.data = sim_keep_bytes(&from->world->events, frame), .len = frame.len};
+    else if (target)
         sim_post(from->world, SIM_FRAME, from, target, frame);
 }
 
@@ -168,6 +172,14 @@ void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const vo
     sim_after(world, node, core_call(node->mesh, sim_clock(world, node), channel, bytes));
 }
 
+void sim_receive(sim_World *world, sim_Node *node, dol_String frame)
+{
+    bool good = core_frame(node->mesh, sim_clock(world, node), frame);
+    /* A hostile node may exceed the memory budget. From any other node, a frame that cannot be
+       decoded shows a bug. */
+    sim_after(world, node, good || (world->hostile_credits && core_was_malformed(world->core)));
+}
+
 /* ---- the loop ---- */
 
 /* Reboots a node after a delay of one second. The delay lets virtual time advance even if every
@@ -206,10 +218,9 @@ static void happen(sim_World *world, const sim_Event *event)
     switch (event->kind) {
     case SIM_DRAIN: sim_drain(world, event); break;
     case SIM_FRAME:
-        sim_after(world, node,
-                  core_frame(node->mesh, sim_clock(world, node),
-                             (dol_String){(const char *)event->data, event->len}));
+        sim_receive(world, node, (dol_String){(const char *)event->data, event->len});
         break;
+    case SIM_HOSTILE: sim_send_arbitrary(world, node); break;
     case SIM_WAKE:
         if (event->at != node->wake && node->wake > world->now)
             break; /* stale: this event was superseded by one with an earlier wake time */
@@ -253,7 +264,7 @@ static bool begin(sim_World *world, sim_Node *node)
 {
     node_options_NodeOptions genesis = {
         .record = world->records[node->index],
-        .known = {world->records, world->count, 0},
+        .known = {world->records, world->count - world->plan.joiners, 0},
         .balance = {world->plan.balance},
         .reserve = {world->plan.reserve},
         .seed = sim_draw(&world->births),
@@ -307,10 +318,11 @@ void sim_kill(sim_World *world, sim_Node *node)
 
 void sim_start(sim_World *world, sim_Node *node)
 {
-    if (node->mesh)
+    if (node->mesh || !sim_is_member(world, node))
         return;
     if (begin(world, node)) {
         world->consensus_mode->start(world, node);
+        sim_load_roster(world, node);
         sim_configure_services(world, node);
     } else if (core_out_of_memory(world->core)) {
         node->reboots = true;
@@ -410,6 +422,8 @@ static bool fill(sim_World *world)
                                          .notify = on_notify,
                                          .subsystem_failed = on_subsystem_failed,
                                          .tamper = on_tamper,
+                                         .sign = sim_sign,
+                                         .verify = sim_verify,
                                          .starves = starves};
     world->count = plan->leaves + plan->nexuses + plan->poteau_mitans;
     world->core = core_context_new(&effects, NULL);
@@ -427,8 +441,12 @@ static bool fill(sim_World *world)
             return false;
     if (!world->consensus_mode->begin(world))
         return false;
-    for (uint32_t i = 0; i < world->count; i++)
-        sim_configure_services(world, &world->nodes[i]);
+    for (sim_Node *node = world->nodes; node < world->nodes + world->count; node++) {
+        if (sim_is_member(world, node))
+            sim_configure_services(world, node);
+        else
+            sim_kill(world, node);
+    }
     return true;
 }
 
@@ -450,6 +468,7 @@ sim_World *sim_new(const sim_Config *plan, const sim_Listener *listener, char **
     world->births.state = sim_draw(&seeds);
     world->disks.state = sim_draw(&seeds);
     world->traders.state = sim_draw(&seeds);
+    world->hostility.state = sim_draw(&seeds);
     world->consensus_mode = &sim_writer;
 #ifdef SIM_CONSENSUS
     if (!plan->no_consensus)

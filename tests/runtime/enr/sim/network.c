@@ -312,15 +312,7 @@ static void test_pairs_survive_drift(void **state)
 static void forge(sim_World *world, uint32_t from, const sim_Node *to, core_ChannelId channel,
                   const void *message)
 {
-    static const core_Effects none;
-    core_Context *core = core_context_new(&none, NULL);
-    dol_String bytes = core_pack_frame(core, channel, dol_str(sim_node(world, from)->name),
-                                       dol_str(to->name), message);
-    assert_true(bytes.len > 0);
-    int64_t ms = (int64_t)(sim_now(world) / SIM_MS);
-    uint64_t clock = SIM_EPOCH_MS + (uint64_t)(ms + to->skew + ms * to->drift / 1000000);
-    assert_true(core_frame(to->mesh, clock, bytes));
-    core_context_free(core);
+    sim_send_now(world, sim_node(world, from), to, channel, message);
 }
 
 /* Places an order for 5 units at 10 credits in the market of a node's region. */
@@ -385,8 +377,8 @@ static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarn
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
     gossip.as.Gossip.updates = (dol_List_mesh_messages_Update){&claim, 1, 0};
     for (uint32_t i = 0; i < sim_count(world); i++)
-        if (sim_is_alive(sim_node(world, i)))
-            forge(world, 0, sim_node(world, i), CORE_CHANNEL_mesh, &gossip);
+        if (sim_is_alive(sim_node(world, i)) && i != named->index)
+            forge(world, named->index, sim_node(world, i), CORE_CHANNEL_mesh, &gossip);
 }
 
 static sim_Node *follower_in(sim_World *world, uint32_t region)
@@ -450,13 +442,14 @@ static void test_insistence(void **state)
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1), *named = follower_in(world, 1);
     uint32_t victim = named->index;
-    sim_inject_fault(world, KIND(KillNode), &victim, 1, 0, 0,
+    sim_inject_fault(world, KIND(PartitionNetwork), &victim, 1, SIM_BOTH_WAYS, 0,
                      SIM_NEVER); /* so that it cannot refute the claim */
     for (uint64_t i = 1; i <= 120; i++) {
         forge_claim(world, named, 100 * i);
         assert_true(i > 10 || !all_follow_another(world, named));
         sim_run(world, sim_now(world) + 250 * SIM_MS);
     }
+    sim_kill(world, sim_node(world, victim));
     assert_true(all_follow_another(world, named));
     for (uint32_t i = 0; i < sim_count(world); i++) {
         if (!sim_is_alive(sim_node(world, i)))
