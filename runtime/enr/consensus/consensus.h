@@ -104,17 +104,21 @@ typedef struct ConsensusOptions {
        command or one whole snapshot. */
     uint32_t message_bytes;
 
-    /* Validates an uncommitted command from the leader. May be NULL, and must not call into the
-       member. If it returns false, the member ignores that command and all later ones, so a command
-       commits only if a quorum accepts it. For the next 4 * election_ticks, the member votes only
-       for candidates that lack the command. Commands that the leader reports as committed are not
-       validated, because all members must have the same log.
+    /* Validates a command from the leader. May be NULL, and must not call into the member. If it
+       returns false, the member ignores that command and all later ones, so a command commits only
+       if a quorum accepts it. For the next 4 * election_ticks, the member votes only for candidates
+       that lack the command. `committed` is true if the leader reports the command as committed.
+       A member that keeps rejecting such a command falls behind the group.
 
        `ticks` is the time since the member first rejected a command that is still uncommitted, or
        0. A leader cannot withdraw a command, so if other voters are down, a rejection blocks the
        whole group. The callback should therefore accept a command eventually, unless no honest
        leader could have proposed it. */
-    bool (*accepts)(void *user, ConsensusBytes command, uint64_t ticks);
+    bool (*accepts)(void *user, ConsensusBytes command, uint64_t ticks, bool committed);
+    /* Whether a leader may leave joint consensus, which ends the votes of the old voters. `voters`
+       are the new voters. The leader asks again at each heartbeat. May be NULL, which means yes,
+       and must not call into the member. */
+    bool (*may_finish_change)(void *user, const uint64_t *voters, size_t count);
     void *user;
 } ConsensusOptions;
 
@@ -152,8 +156,18 @@ void consensus_tick(Consensus *member, uint64_t ticks);
    at least 1, and UINT64_MAX if the member only waits for messages. */
 uint64_t consensus_ticks_until_due(const Consensus *member);
 
-/* Processes a message from another member. The driver must have authenticated the sender. Messages
-   may be lost, duplicated, delayed and reordered. */
+typedef struct ConsensusSummary {
+    uint64_t term;
+    uint64_t snapshot_index; /* 0 if the message contains no snapshot */
+    ConsensusBytes snapshot; /* points into the message */
+} ConsensusSummary;
+
+/* Reads the parts of a message that a driver should check before it calls consensus_step. Returns
+   CONSENSUS_OK or CONSENSUS_BAD_MESSAGE. */
+ConsensusResult consensus_inspect(ConsensusBytes message, ConsensusSummary *summary);
+
+/* Processes a message from another member. The driver must have authenticated the sender and
+   checked that it belongs to the group, because the member follows any sender. Messages may be lost, duplicated, delayed and reordered. */
 ConsensusResult consensus_step(Consensus *member, uint64_t sender, const void *bytes, size_t size);
 
 /* The position of a command in the log. */
@@ -239,6 +253,15 @@ ConsensusResult consensus_compact(Consensus *member, uint64_t index, ConsensusBy
    members, which are not notified of their removal. */
 ConsensusResult consensus_members(Consensus *member, const uint64_t *voters, size_t voter_count,
                                   const uint64_t *learners, size_t learner_count);
+
+/* Makes this member the only member of a group of two voters, without the consent of the other
+   `voter`. No committed command is lost, because both voters have stored it. The caller must ensure
+   that `voter` never continues the group. Returns CONSENSUS_BAD_ARGUMENT if the group has any other
+   voters.
+
+   The eviction is not in the log. To make it durable, wait until the member leads and has applied
+   its whole log, and call consensus_compact with `keep` 0 before any other membership change. */
+ConsensusResult consensus_evict(Consensus *member, uint64_t voter);
 
 /* Starts a leadership transfer. Proposals are refused until `voter` is the leader or election_ticks
    have passed; ConsensusStatus.leader shows the outcome. Returns CONSENSUS_BUSY if `voter` lags by

@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers.
-use crate::codec::{change_of, MAX_MEMBERS};
+use crate::codec::{change_of, Members, MAX_MEMBERS};
 use crate::member::{Member, Outcome};
-use raft::eraftpb::ConfChangeType;
+use raft::eraftpb::{ConfChangeTransition, ConfChangeType};
 
 /// A learner that is at most this many entries behind may become a voter.
 const MAX_LEARNER_LAG: u64 = 64;
@@ -118,20 +118,52 @@ impl Member {
         }
     }
 
-    /// Leaves joint consensus as soon as possible. A leader that is being removed transfers
-    /// leadership instead, and its successor completes the change.
+    /// Leaves joint consensus as soon as the driver allows it. A leader that is being removed
+    /// transfers leadership instead, and its successor completes the change.
     pub fn continue_change(&mut self) {
         let ready = self.must_lead().is_ok() && !self.raft().has_pending_conf();
         if !ready || !self.group().changing() {
             return;
         }
         let voters = self.group().voters.clone();
+        if self.options.may_finish_change.as_ref().is_some_and(|may_finish| !may_finish(&voters)) {
+            return;
+        }
         if has(&voters, self.options.id) {
             let end = self.node.propose_conf_change(Vec::new(), change_of(&[]));
             debug_assert!(end.is_ok(), "entries without data are never too many");
         } else {
             self.transfer_to_best(&voters);
         }
+    }
+
+    /// Makes this member the only one of a group of two voters, without a log entry. The new
+    /// membership takes effect at the index of the entry that it appends when it is elected.
+    pub fn evict(&mut self, id: u64) -> Outcome {
+        let group = self.group().clone();
+        if id == self.options.id || group.voters != join(&[id], &[self.options.id], &[]) {
+            return Outcome::BadArgument;
+        }
+        if group.changing() {
+            // A change between two voters and the same two voters only concerns learners.
+            if group.old_voters != group.voters {
+                return Outcome::BadArgument;
+            }
+            let _ = self.node.apply_conf_change(&change_of(&[]));
+        }
+        let term = self.raft().term;
+        self.node.raft.become_follower(term, 0);
+        for other in join(&[id], &group.learners, &[]) {
+            let mut removal = change_of(&[(ConfChangeType::RemoveNode, other)]);
+            removal.transition = ConfChangeTransition::Auto; // without joint consensus
+            let _ = self.node.apply_conf_change(&removal);
+        }
+        let alone = Members { voters: vec![self.options.id], ..Default::default() };
+        self.members.push_back((self.raft().raft_log.last_index() + 1, alone));
+        self.settle();
+        self.wake();
+        self.hurry();
+        Outcome::Ok
     }
 
     /// Transfers leadership to the responsive voter with the longest log, if there is one.

@@ -364,6 +364,28 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     }
 }
 
+/// Returns the term of a message, and the index and data of its snapshot (0 and empty if it has
+/// none). Copies nothing, and does not validate the rest of the message.
+pub fn inspect(bytes: &[u8]) -> Read<(u64, u64, &[u8])> {
+    let mut reader = Reader(bytes);
+    require(reader.byte()? == VERSION)?;
+    let kind = *KINDS.get(reader.byte()? as usize).ok_or(Refused)?;
+    reader.byte()?;
+    let mut numbers = [0; 8];
+    for number in &mut numbers {
+        *number = reader.number()?;
+    }
+    let term = numbers[2];
+    if kind != MessageType::MsgSnapshot {
+        return Ok((term, 0, &[]));
+    }
+    let (index, _term) = (reader.ordinal()?, reader.ordinal()?);
+    Members::get(&mut reader)?;
+    let size = reader.number()?;
+    require(index > 0 && size == reader.0.len() as u64)?;
+    Ok((term, index, reader.0))
+}
+
 #[inline(always)] // inlined because a Message is large and would otherwise be moved several times
 pub fn get_message(
     bytes: &[u8],

@@ -39,7 +39,8 @@ pub struct COptions {
     election_ticks: u32,
     idle_factor: u32,
     message_bytes: u32,
-    accepts: Option<unsafe extern "C" fn(*mut c_void, CBytes, u64) -> bool>,
+    accepts: Option<unsafe extern "C" fn(*mut c_void, CBytes, u64, bool) -> bool>,
+    may_finish_change: Option<unsafe extern "C" fn(*mut c_void, *const u64, usize) -> bool>,
     user: *mut c_void,
 }
 
@@ -47,6 +48,13 @@ pub struct COptions {
 pub struct CPlace {
     index: u64,
     term: u64,
+}
+
+#[repr(C)]
+pub struct CSummary {
+    term: u64,
+    snapshot_index: u64,
+    snapshot_data: CBytes,
 }
 
 #[repr(C)]
@@ -152,10 +160,15 @@ fn checked(options: &COptions) -> Option<Options> {
         },
         accepts: options.accepts.map(|accepts| {
             let user = options.user;
-            let ask = move |command: &[u8], ticks: u64| unsafe {
-                accepts(user, CBytes::of(command), ticks)
+            let ask = move |command: &[u8], ticks: u64, committed: bool| unsafe {
+                accepts(user, CBytes::of(command), ticks, committed)
             };
-            Rc::new(ask) as Rc<dyn Fn(&[u8], u64) -> bool>
+            Rc::new(ask) as Rc<dyn Fn(&[u8], u64, bool) -> bool>
+        }),
+        may_finish_change: options.may_finish_change.map(|may_finish| {
+            let user = options.user;
+            let ask = move |ids: &[u64]| unsafe { may_finish(user, ids.as_ptr(), ids.len()) };
+            Rc::new(ask) as Rc<dyn Fn(&[u64]) -> bool>
         }),
     })
 }
@@ -273,6 +286,20 @@ pub unsafe extern "C" fn consensus_ticks_until_due(member: *const Consensus) -> 
     } else {
         (*member).member.quiet()
     }
+}
+
+#[no_mangle]
+pub unsafe extern "C" fn consensus_inspect(message: CBytes, summary: *mut CSummary) -> Outcome {
+    let Ok((term, snapshot_index, data)) = codec::inspect(slice(message.data, message.size)) else {
+        return Outcome::BadMessage;
+    };
+    *summary = CSummary { term, snapshot_index, snapshot_data: CBytes::of(data) };
+    Outcome::Ok
+}
+
+#[no_mangle]
+pub unsafe extern "C" fn consensus_evict(member: *mut Consensus, voter: u64) -> Outcome {
+    (*member).call(Outcome::Broken, |member| member.evict(voter))
 }
 
 #[no_mangle]

@@ -37,8 +37,10 @@ pub struct Options {
     pub election: u64,
     pub idle_factor: u64,
     pub message_bytes: u64,
-    /// Validates an uncommitted command from the leader; see ConsensusOptions.
-    pub accepts: Option<Rc<dyn Fn(&[u8], u64) -> bool>>,
+    /// Validates a command from the leader; see ConsensusOptions.
+    pub accepts: Option<Rc<dyn Fn(&[u8], u64, bool) -> bool>>,
+    /// Whether joint consensus may end with these voters; see ConsensusOptions.
+    pub may_finish_change: Option<Rc<dyn Fn(&[u64]) -> bool>>,
 }
 
 /// The work for the driver; see ConsensusReady. Its buffers are reused between rounds.
@@ -117,10 +119,10 @@ pub struct Member {
     suspicion: (u64, u64),
 
     // --- the disk
-    write: u64,                             // number of the latest write
-    confirmed: u64,                         // number of the latest confirmed write
-    awaited: u64,                           // when the wait for the next confirmation began
-    round: u64,                             // number of the engine's latest `Ready`
+    write: u64,     // number of the latest write
+    confirmed: u64, // number of the latest confirmed write
+    awaited: u64,   // when the wait for the next confirmation began
+    round: u64,     // number of the engine's latest `Ready`
     // Outgoing messages, grouped by the number of the write that must be confirmed before they are
     // sent.
     waiting: VecDeque<(u64, Vec<Message>)>,
@@ -235,7 +237,7 @@ impl Member {
     }
 
     /// Must be called after each call of the engine that may have changed its role.
-    fn settle(&mut self) {
+    pub fn settle(&mut self) {
         let raft = &mut self.node.raft;
         // Replace the engine's random election timeout with one derived from the seed, to keep the
         // member deterministic.
@@ -435,14 +437,13 @@ impl Member {
     }
 
     /// Truncates a message at the first command that the driver rejects, and returns whether there
-    /// was one. Committed commands are not validated.
+    /// was one.
     fn truncate_rejected(&mut self, message: &mut Message) -> bool {
         let Some(accepts) = &self.options.accepts else { return false };
         let log = &self.node.raft.raft_log;
         let is_new = |entry: &Entry| {
             entry.entry_type == EntryType::EntryNormal
                 && !entry.data.is_empty()
-                && entry.index > message.commit
                 && !log.match_term(entry.index, entry.term)
         };
         if message.term < self.raft().term {
@@ -454,7 +455,9 @@ impl Member {
         // whole.
         self.rejection = self.rejection.filter(|rejection| rejection.index > log.committed);
         let (now, since) = (self.now, self.rejection.map_or(self.now, |rejection| rejection.since));
-        let is_refused = |entry: &Entry| is_new(entry) && !accepts(&entry.data, now - since);
+        let is_refused = |entry: &Entry| {
+            is_new(entry) && !accepts(&entry.data, now - since, entry.index <= message.commit)
+        };
         let Some(at) = message.entries.iter().position(is_refused) else { return false };
         let Entry { term, index, .. } = message.entries[at];
         self.rejection.get_or_insert(Rejection { term, index, since, latest: now }).latest = now;

@@ -307,21 +307,21 @@ static void change_asleep(World *w)
 
 static bool strict;
 
-static bool is_fine(void *user, ConsensusBytes command, uint64_t ticks)
+static bool is_fine(void *user, ConsensusBytes command, uint64_t ticks, bool committed)
 {
     (void)user, (void)command, (void)ticks;
-    return !strict;
+    return committed || !strict;
 }
 
 /* Rejects the second and third commands for a minute. */
-static bool is_fine_at_last(void *user, ConsensusBytes command, uint64_t ticks)
+static bool is_fine_at_last(void *user, ConsensusBytes command, uint64_t ticks, bool committed)
 {
     (void)user;
-    return (command.data[0] != 2 && command.data[0] != 3) || ticks >= 600;
+    return committed || (command.data[0] != 2 && command.data[0] != 3) || ticks >= 600;
 }
 
 /* Starts three voters, of which only the third validates commands with `accepts`. */
-static void found_with_objector(World *w, bool (*accepts)(void *, ConsensusBytes, uint64_t))
+static void found_with_objector(World *w, bool (*accepts)(void *, ConsensusBytes, uint64_t, bool))
 {
     static const uint64_t voters[3] = {1, 2, 3};
     world_begin(w, 8);
