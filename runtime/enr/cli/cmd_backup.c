@@ -123,11 +123,12 @@ static bool is_alone(const node_Config *config)
     return alone;
 }
 
-/* Removes the SQLite export, which may contain requests that the restored ledger lacks. The node
-   recreates it. */
-static bool remove_sql_export(const node_Config *config)
+/* Removes the SQLite export and the certified voters, which may be ahead of the restored ledger.
+   The node recreates them. */
+static bool remove_derived_files(const node_Config *config)
 {
-    static const char *const files[] = {"ledger.sqlite", "ledger.sqlite-wal", "ledger.sqlite-shm"};
+    static const char *const files[] = {"ledger.sqlite", "ledger.sqlite-wal", "ledger.sqlite-shm",
+                                        "voters"};
     char path[NODE_PATH];
     for (size_t i = 0; i < DOL_COUNT(files); i++) {
         node_data_path(config, files[i], path);
@@ -162,7 +163,7 @@ int cmd_restore(int argc, char **argv)
         return enr_error("%s does not contain a usable ledger", from);
     if (!node_log_quarantine(config.directory))
         return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
-    if (!copy_replica(from, config.directory, &report) || !remove_sql_export(&config))
+    if (!copy_replica(from, config.directory, &report) || !remove_derived_files(&config))
         return ENR_EXIT_ERROR;
     printf("Restored the ledger up to record %" PRIu64 ". Later payments are lost.\n", report.last);
     return ENR_EXIT_OK;

@@ -23,7 +23,8 @@ typedef struct Input {
     /* the channel that handled the input, or NULL for the three built-in layers */
     const core_Channel *channel;
     const void *value;
-    uint32_t count;
+    uint32_t count, incoming;
+    bool committed;
     void *out;
     Body *body;
     /* Whether to simulate an allocation failure; see `starves` in core_Effects. The flag remains
@@ -290,13 +291,11 @@ static void validate_entry(dol_Context *ctx, void *data)
     Input *in = data;
     core_EntryVerdict *result = in->out;
     ledger_messages_Batch batch = *batch_of(ctx, in);
-    for (uint32_t i = 0; i < batch.requests.len; i++) {
-        core_Verdict verdict = core_verify_request(ctx, in->node, &batch.requests.data[i]);
-        if (verdict != CORE_SIGNED) {
-            *result = verdict == CORE_FORGED ? CORE_ENTRY_REJECTED : CORE_ENTRY_UNDECIDED;
-            return;
-        }
-    }
+    core_Verdict verdict = core_verify_batch(ctx, in->node, &batch);
+    if (verdict != CORE_SIGNED)
+        *result = verdict == CORE_FORGED ? CORE_ENTRY_REJECTED : CORE_ENTRY_UNDECIDED;
+    if (verdict != CORE_SIGNED || in->committed)
+        return;
     if (has_evidence(&batch)) {
         dol_copy(ctx, &ledger_messages_Batch_type, &batch, &batch); /* the cache is read-only */
         for (uint32_t i = 0; i < batch.requests.len; i++)
@@ -307,10 +306,15 @@ static void validate_entry(dol_Context *ctx, void *data)
 }
 
 core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubted_ms,
-                                   dol_String entry)
+                                   bool committed, dol_String entry)
 {
     core_EntryVerdict verdict = CORE_ENTRY_ACCEPTED;
-    Input input = {.node = node, .now = now, .number = doubted_ms, .bytes = entry, .out = &verdict};
+    Input input = {.node = node,
+                   .now = now,
+                   .number = doubted_ms,
+                   .committed = committed,
+                   .bytes = entry,
+                   .out = &verdict};
     dol_context_reset(node->core->ctx);
     if (dol_call(node->core->ctx, NULL, validate_entry, &input))
         return verdict;
@@ -358,13 +362,16 @@ static void change_leader(dol_Context *ctx, void *data)
     dol_Option_enr_types_NodeId leader = {.some = in->bytes.len != 0, .value = {in->bytes}};
     /* A NodeId has the layout of a dol_String. */
     dol_List_enr_types_NodeId voters = {(enr_types_NodeId *)(uintptr_t)in->value, in->count, 0};
-    node_node_Node_on_leader(ctx, dol_state(ctx), in->now, &leader, in->number, voters);
+    dol_List_enr_types_NodeId incoming = {voters.data, in->incoming, 0};
+    node_node_Node_on_leader(ctx, dol_state(ctx), in->now, &leader, in->number, voters, incoming);
 }
 
 bool core_leader(core_Node *node, uint64_t now, dol_String leader, uint64_t term,
-                 const dol_String *voters, uint32_t count)
+                 const dol_String *voters, uint32_t count, uint32_t incoming)
 {
-    Input input = {.number = term, .bytes = leader, .value = voters, .count = count};
+    assert(incoming <= count);
+    Input input = {
+        .number = term, .bytes = leader, .value = voters, .count = count, .incoming = incoming};
     return handle(node, now, change_leader, &input);
 }
 

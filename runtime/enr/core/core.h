@@ -33,7 +33,6 @@ typedef enum core_Purpose {
     CORE_PURPOSE_REPORT,
     CORE_PURPOSE_AGGREGATE,
     CORE_PURPOSE_VOTERS,
-    CORE_PURPOSE_NEXUS,
     CORE_PURPOSE_ANNOUNCEMENT,
     CORE_PURPOSE_ACCUSATION,
     CORE_PURPOSES
@@ -123,9 +122,10 @@ typedef enum core_EntryVerdict {
 
 /* Decides whether this voter may acknowledge an entry from its leader, who may be Byzantine. `now`
    is an upper bound on the current time. `doubted_ms` is how long the voter has been rejecting the
-   entry. Does not modify the node. */
+   entry. If the leader reports the entry as `committed`, only its signatures are checked. Does not
+   modify the node. */
 core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubted_ms,
-                                   dol_String entry);
+                                   bool committed, dol_String entry);
 /* Applies a committed entry without verifying its signatures, and sends the replies. Entries must
    be passed in index order.
 
@@ -133,9 +133,10 @@ core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubt
    have applied the entry and then failed to send the replies. */
 bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String entry);
 /* Tells the core that the Raft leader, the term or the set of voters has changed. `leader` is empty
-   if there is no leader. */
+   if there is no leader. The first `incoming` voters remain once the current change of voters, if
+   any, is complete; the others are being removed. */
 bool core_leader(core_Node *node, uint64_t now, dol_String leader, uint64_t term,
-                 const dol_String *voters, uint32_t count);
+                 const dol_String *voters, uint32_t count, uint32_t incoming);
 /* Runs the timers that are due. Call it at the time that core_next_deadline returns. */
 bool core_time(core_Node *node, uint64_t now);
 /* Replaces the node's replica with a snapshot from core_snapshot. */

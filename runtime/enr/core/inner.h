@@ -102,9 +102,9 @@ void core_sign_message(dol_Context *ctx, const core_Node *node, core_ChannelId c
 /* Whether all signatures in a message are valid. */
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message);
-/* Verifies a request in a log entry. System commands need no signature. */
-core_Verdict core_verify_request(dol_Context *ctx, const core_Node *node,
-                                 const ledger_messages_LedgerRequest *request);
+/* Verifies the requests and the change of voters in a log entry. System commands are unsigned. */
+core_Verdict core_verify_batch(dol_Context *ctx, const core_Node *node,
+                               const ledger_messages_Batch *batch);
 /* Removes the attestations with invalid signatures from a request, in place. */
 void core_drop_forged_evidence(dol_Context *ctx, const core_Node *node,
                                ledger_messages_LedgerRequest *request);

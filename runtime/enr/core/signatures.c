@@ -1,11 +1,13 @@
 /* Signatures on the parts of messages that a third node must be able to verify: ledger requests,
-   attestations of transfers, gradient reports and aggregates. */
+   attestations of transfers, leadership claims, gradient reports and aggregates. */
 #include "enr/core/inner.h"
 
 #include <assert.h>
 
 /* The maximum size of a packed request. A batch of 1,000 payments takes about 44 KB. */
 enum { MAX_REQUEST_BYTES = 64 << 10 };
+/* Bounds the work that one certificate can cause. A change of five voters has up to ten signers. */
+enum { MAX_CERTIFICATE_SIGNATURES = 16 };
 
 const char *core_purpose_name(core_Purpose purpose)
 {
@@ -15,8 +17,7 @@ const char *core_purpose_name(core_Purpose purpose)
         [CORE_PURPOSE_HANDOFF] = "enr: handoff attestation",
         [CORE_PURPOSE_REPORT] = "enr: gradient report",
         [CORE_PURPOSE_AGGREGATE] = "enr: gradient aggregate",
-        [CORE_PURPOSE_VOTERS] = "enr: change of voters",
-        [CORE_PURPOSE_NEXUS] = "enr: nexus endorsement",
+        [CORE_PURPOSE_VOTERS] = "enr: leadership claim",
         [CORE_PURPOSE_ANNOUNCEMENT] = "enr: member announcement",
         [CORE_PURPOSE_ACCUSATION] = "enr: member accusation",
     };
@@ -52,6 +53,11 @@ typedef struct Field {
 
 static Field field_of(core_ChannelId channel, void *message)
 {
+    if (channel == CORE_CHANNEL_mesh) {
+        mesh_messages_MeshMessage *m = message;
+        if (m->tag == mesh_messages_MeshMessage_Endorsement)
+            return (Field){&m->as.Endorsement.proof, CORE_PURPOSE_VOTERS};
+    }
     if (channel == CORE_CHANNEL_ledger) {
         ledger_messages_LedgerMessage *m = message;
         switch (m->tag) {
@@ -151,9 +157,43 @@ static bool is_economy_message_signed(dol_Context *ctx, const core_Node *node,
     return valid;
 }
 
+/* Old certificates stay valid after their signers have been revoked or have replaced their keys. */
+static core_Verdict verify_certificate(dol_Context *ctx, const core_Node *node,
+                                       const mesh_certificates_QuorumCertificate *certificate)
+{
+    mesh_messages_MeshMessage message = {.tag = mesh_messages_MeshMessage_Endorsement,
+                                         .as.Endorsement.claim = certificate->claim};
+    core_Verdict verdict =
+        certificate->signatures.len <= MAX_CERTIFICATE_SIGNATURES ? CORE_SIGNED : CORE_FORGED;
+    for (uint32_t i = 0; i < certificate->signatures.len && verdict == CORE_SIGNED; i++) {
+        const mesh_certificates_VoterSignature *signature = &certificate->signatures.data[i];
+        message.as.Endorsement.proof = signature->proof;
+        verdict = verify_message(ctx, node, signature->by.value, CORE_ANY_KEY, CORE_CHANNEL_mesh,
+                                 &message);
+    }
+    return verdict;
+}
+
+static bool is_leadership_message_signed(dol_Context *ctx, const core_Node *node, dol_String from,
+                                         const mesh_messages_MeshMessage *message)
+{
+    mesh_messages_MeshMessage copy = *message;
+    if (copy.tag == mesh_messages_MeshMessage_Endorsement)
+        return verify(ctx, node, from, CORE_CHANNEL_mesh, &copy);
+    if (copy.tag != mesh_messages_MeshMessage_Voters)
+        return true;
+    const dol_List_mesh_certificates_QuorumCertificate *chain = &copy.as.Voters.certificates;
+    bool valid = chain->len <= mesh_messages_CHANGES_PER_MESSAGE + 1;
+    for (uint32_t i = 0; i < chain->len && valid; i++)
+        valid = verify_certificate(ctx, node, &chain->data[i]) == CORE_SIGNED;
+    return valid;
+}
+
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message)
 {
+    if (channel == CORE_CHANNEL_mesh)
+        return is_leadership_message_signed(ctx, node, from, message);
     if (channel == CORE_CHANNEL_economy)
         return is_economy_message_signed(ctx, node, message);
     if (channel != CORE_CHANNEL_ledger)
@@ -166,8 +206,8 @@ bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_Channe
     return !field_of(channel, &copy).proof || verify(ctx, node, from, channel, &copy);
 }
 
-core_Verdict core_verify_request(dol_Context *ctx, const core_Node *node,
-                                 const ledger_messages_LedgerRequest *request)
+static core_Verdict verify_request(dol_Context *ctx, const core_Node *node,
+                                   const ledger_messages_LedgerRequest *request)
 {
     ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Request,
                                              .as.Request.request = *request};
@@ -176,6 +216,16 @@ core_Verdict core_verify_request(dol_Context *ctx, const core_Node *node,
     /* The author may have replaced its key, or been revoked, since the leader verified it. */
     return verify_message(ctx, node, request->by.value, CORE_ANY_KEY, CORE_CHANNEL_ledger,
                           &message);
+}
+
+core_Verdict core_verify_batch(dol_Context *ctx, const core_Node *node,
+                               const ledger_messages_Batch *batch)
+{
+    core_Verdict verdict =
+        batch->change.some ? verify_certificate(ctx, node, &batch->change.value) : CORE_SIGNED;
+    for (uint32_t i = 0; i < batch->requests.len && verdict == CORE_SIGNED; i++)
+        verdict = verify_request(ctx, node, &batch->requests.data[i]);
+    return verdict;
 }
 
 /* Reconstructs the message that the attesting voter sent, and checks its signature. */

@@ -1,5 +1,7 @@
 #include "enr/core/voter.h"
 
+#include "enr/core/group.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +25,13 @@ enum {
     /* The same delay for an entry whose signer is unknown. The signer's certificate is probably on
        its way, but a Byzantine leader must not stall the group forever with an invented signer. */
     UNKNOWN_SIGNER_TIMEOUT_MS = 30000,
+    /* How long a voter refuses an entry that it cannot verify although the leader reports it as
+       committed. By then, a majority that also refuses it has elected another leader. */
+    COMMITTED_TIMEOUT_MS = 60000,
+    /* One message may raise the term by MAX_TERM_STEP. A larger step is taken only after the group
+       has asked for it for TERM_JUMP_DELAY_MS, so that a voter can always catch up. */
+    MAX_TERM_STEP = 1 << 16,
+    TERM_JUMP_DELAY_MS = 5000,
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
     /* How long a request to change the voters stays in effect. A nexus repeats the request every
        five seconds while the change is needed. If the need goes away, for example because a dead
@@ -42,14 +51,35 @@ static ConsensusBytes bytes_of(dol_String text)
     return (ConsensusBytes){(const uint8_t *)text.data, text.len};
 }
 
+static dol_String string_of(ConsensusBytes bytes)
+{
+    return (dol_String){(const char *)bytes.data, bytes.size};
+}
+
 /* ---- starting and stopping ---- */
 
-static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks)
+static bool accepts(void *user, ConsensusBytes entry, uint64_t ticks, bool committed)
 {
     core_Voter *voter = user;
-    voter->verdict = voter->driver->check(voter->user, ticks * TICK_MS,
-                                          (dol_String){(const char *)entry.data, entry.size});
+    if (committed && ticks * TICK_MS >= COMMITTED_TIMEOUT_MS)
+        return true;
+    voter->verdict =
+        voter->driver->check(voter->user, ticks * TICK_MS, committed, string_of(entry));
     return voter->verdict == CORE_ENTRY_ACCEPTED;
+}
+
+/* Whether the latest certificate names exactly these members as voters. The old voters must keep
+   their votes until this holds for the new voters, because the certificate needs their signatures.
+ */
+static bool are_certified(void *user, const uint64_t *ids, size_t count)
+{
+    const core_Voter *voter = user;
+    dol_String names[CONSENSUS_MAX_MEMBERS];
+    if (!count || count > CONSENSUS_MAX_MEMBERS)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        names[i] = voter->driver->name_of(voter->user, ids[i]);
+    return core_are_certified_voters(voter->node, names, (uint32_t)count);
 }
 
 ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driver, void *user,
@@ -63,10 +93,12 @@ ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driv
                                       .idle_factor = IDLE_FACTOR,
                                       .message_bytes = driver->message_bytes,
                                       .accepts = accepts,
+                                      .may_finish_change = are_certified,
                                       .user = voter};
     assert(!voter->member);
     *voter = (core_Voter){.driver = driver,
                           .user = user,
+                          .node = start->node,
                           .ticked = now,
                           .heard = now,
                           .last_request = &voter->requests};
@@ -106,6 +138,7 @@ static size_t nodes_in(const mesh_messages_GroupRequest *request, const enr_type
         *nodes = &request->as.TransferLeadership;
         return 1;
     case mesh_messages_GroupRequest_Ignore: *nodes = &request->as.Ignore; return 1;
+    case mesh_messages_GroupRequest_Evict: *nodes = &request->as.Evict; return 1;
     case mesh_messages_GroupRequest_Suspect: *nodes = &request->as.Suspect; return 1;
     case mesh_messages_GroupRequest_Voters:
         *nodes = request->as.Voters.data;
@@ -139,6 +172,21 @@ static void ignore(core_Voter *voter, uint64_t now, uint64_t id)
     voter->ignored_until = now + IGNORE_MS;
 }
 
+/* The evicted node may have lost its log, so its current member id may not be the group's. */
+static void evict(core_Voter *voter, uint64_t id)
+{
+    const core_VoterDriver *driver = voter->driver;
+    ConsensusStatus status;
+    consensus_status(voter->member, &status);
+    for (size_t i = 0; id && i < status.voter_count; i++) {
+        if (driver->id_of(voter->user, driver->name_of(voter->user, status.voters[i])) == id) {
+            if (consensus_evict(voter->member, status.voters[i]) == CONSENSUS_OK)
+                voter->evicted = status.committed + 1;
+            return;
+        }
+    }
+}
+
 /* Executes a request and takes ownership of it. Errors are ignored, because the core retries. */
 static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest *request)
 {
@@ -152,6 +200,7 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
         break;
     case mesh_messages_GroupRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
     case mesh_messages_GroupRequest_Ignore: ignore(voter, now, request->payload[0]); break;
+    case mesh_messages_GroupRequest_Evict: evict(voter, request->payload[0]); break;
     case mesh_messages_GroupRequest_Leave: voter->left = true; break;
     /* handled by the driver, which starts a voter for the new group */
     case mesh_messages_GroupRequest_Found: break;
@@ -196,7 +245,7 @@ static void review_voters(core_Voter *voter, uint64_t now)
     uint64_t ids[CONSENSUS_MAX_MEMBERS];
     consensus_status(voter->member, &status);
     voter->review = now + REVIEW_INTERVAL_MS;
-    if (status.role != CONSENSUS_LEADER) {
+    if (status.role != CONSENSUS_LEADER || voter->evicted) {
         voter->changing = false;
         voter->wanted_until = 0;
         return;
@@ -220,6 +269,69 @@ static void advance_clock(core_Voter *voter, uint64_t now)
         consensus_tick(voter->member, ticks);
 }
 
+static bool is_listed(const core_Voter *voter, const uint64_t *ids, size_t count, dol_String name)
+{
+    for (size_t i = 0; i < count; i++)
+        if (dol_string_equal(voter->driver->name_of(voter->user, ids[i]), name))
+            return true;
+    return false;
+}
+
+/* Whether the Raft member's configuration includes a node. An outdated configuration does not
+   count, because it may include nodes that have been removed since. */
+static bool is_configured(core_Voter *voter, dol_String name)
+{
+    ConsensusStatus status;
+    consensus_status(voter->member, &status);
+    return (is_listed(voter, status.voters, status.voter_count, name) ||
+            is_listed(voter, status.old_voters, status.old_voter_count, name) ||
+            is_listed(voter, status.learners, status.learner_count, name)) &&
+           (are_certified(voter, status.voters, status.voter_count) ||
+            are_certified(voter, status.old_voters, status.old_voter_count));
+}
+
+bool core_voter_admits(core_Voter *voter, core_Node *node, dol_String sender)
+{
+    core_GroupAccess access = core_group_access(node, sender);
+    if (access == CORE_GROUP_CERTIFIED ||
+        (access == CORE_GROUP_UNCERTIFIED && voter->member && is_configured(voter, sender)))
+        return true;
+    core_refuse_raft_message(node, sender, mesh_channel_Refusal_Unauthorized);
+    return false;
+}
+
+/* Whether a message may have this term. A group holds less than one election per tick, so a term
+   never needs to exceed the number of ticks on the clock. That bound keeps a Byzantine voter from
+   exhausting the terms, and it rises by itself, so elections resume once that voter is revoked. */
+static bool is_plausible_term(core_Voter *voter, uint64_t now, uint64_t term)
+{
+    ConsensusStatus status;
+    consensus_status(voter->member, &status);
+    if (term <= status.term)
+        return true;
+    if (term > now / TICK_MS + 2 * (uint64_t)MAX_TERM_STEP)
+        return false;
+    if (term - status.term > MAX_TERM_STEP) {
+        if (!voter->term_jump_since)
+            voter->term_jump_since = now;
+        if (now - voter->term_jump_since < TERM_JUMP_DELAY_MS)
+            return false;
+    }
+    voter->term_jump_since = 0;
+    return true;
+}
+
+/* Raft would store a snapshot before the ledger reads it, so the snapshot is checked first. */
+static bool is_plausible(core_Voter *voter, uint64_t now, ConsensusBytes message)
+{
+    ConsensusSummary summary;
+    return consensus_inspect(message, &summary) == CONSENSUS_OK &&
+           is_plausible_term(voter, now, summary.term) &&
+           (!summary.snapshot_index ||
+            core_is_valid_snapshot(voter->node, string_of(summary.snapshot),
+                                   summary.snapshot_index));
+}
+
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
                                       ConsensusBytes message)
 {
@@ -227,9 +339,18 @@ core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t 
     if (voter->left || (sender == voter->ignored && now < voter->ignored_until))
         return MESH_HEARD;
     voter->heard = now;
-    ConsensusResult result = consensus_step(voter->member, sender, message.data, message.size);
+    ConsensusResult result = is_plausible(voter, now, message)
+                                 ? consensus_step(voter->member, sender, message.data, message.size)
+                                 : CONSENSUS_BAD_MESSAGE;
+    if (result == CONSENSUS_BROKEN)
+        voter->left = voter->failed = true;
+    if (result == CONSENSUS_BAD_MESSAGE || result == CONSENSUS_BROKEN) {
+        core_refuse_raft_message(voter->node, voter->driver->name_of(voter->user, sender),
+                                 mesh_channel_Refusal_Malformed);
+        return MESH_MALFORMED;
+    }
     if (result != CONSENSUS_OBJECTION)
-        return result == CONSENSUS_BAD_MESSAGE ? MESH_MALFORMED : MESH_HEARD;
+        return MESH_HEARD;
     if (now - voter->objected > REJECTION_TIMEOUT_MS)
         voter->objecting = now;
     voter->objected = now;
@@ -240,29 +361,22 @@ core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t 
     return MESH_OPPOSED;
 }
 
-/* Returns the union of the old and new voters, and stores its size in *number. During joint
-   consensus the old voters are still needed, so the core must not treat them as removed. The result
-   may point to the buffer `ids`. */
-static const uint64_t *all_voters(const ConsensusStatus *status,
-                                  uint64_t ids[CONSENSUS_MAX_MEMBERS], uint32_t *number)
+/* Stores the ids of the new voters, followed by the old voters that are being removed, and returns
+   their count. During joint consensus the old voters are still needed, so the core must not treat
+   them as removed. */
+static uint32_t all_voters(const ConsensusStatus *status, uint64_t ids[CONSENSUS_MAX_MEMBERS])
 {
-    const uint64_t *new_ids = status->voters, *old_ids = status->old_voters;
-    size_t new_count = status->voter_count, old_count = status->old_voter_count;
     uint32_t count = 0;
-    if (!old_count && new_count <= CONSENSUS_MAX_MEMBERS) {
-        *number = (uint32_t)new_count;
-        return new_ids;
+    for (size_t i = 0; i < status->voter_count && count < CONSENSUS_MAX_MEMBERS; i++)
+        ids[count++] = status->voters[i];
+    for (size_t i = 0; i < status->old_voter_count && count < CONSENSUS_MAX_MEMBERS; i++) {
+        size_t k = 0;
+        while (k < status->voter_count && status->voters[k] != status->old_voters[i])
+            k++;
+        if (k == status->voter_count)
+            ids[count++] = status->old_voters[i];
     }
-    while ((new_count || old_count) && count < CONSENSUS_MAX_MEMBERS) {
-        uint64_t id = ids[count++] =
-            !old_count || (new_count && *new_ids < *old_ids) ? *new_ids : *old_ids;
-        if (new_count && *new_ids == id)
-            new_ids++, new_count--;
-        if (old_count && *old_ids == id)
-            old_ids++, old_count--;
-    }
-    *number = count;
-    return ids;
+    return count;
 }
 
 /* Notifies the core if the leader, the term or the voters have changed. */
@@ -272,9 +386,10 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
     /* If the group has been silent for a long time, report that there is no leader. This member may
        have been removed from the group without being notified. */
     bool timed_out = status->role != CONSENSUS_LEADER && now - voter->heard > LEADER_TIMEOUT_MS;
-    uint64_t leader = timed_out ? 0 : status->leader, hash = 0, buffer[CONSENSUS_MAX_MEMBERS];
-    uint32_t count;
-    const uint64_t *ids = all_voters(status, buffer, &count);
+    uint64_t leader = timed_out || voter->failed ? 0 : status->leader, ids[CONSENSUS_MAX_MEMBERS];
+    uint32_t count = all_voters(status, ids);
+    uint32_t incoming = status->voter_count < count ? (uint32_t)status->voter_count : count;
+    uint64_t hash = incoming;
     for (uint32_t i = 0; i < count; i++)
         hash = (hash + ids[i]) * UINT64_C(0x9e3779b97f4a7c15);
     if (leader == voter->leader && status->term == voter->term && hash == voter->voters)
@@ -287,7 +402,7 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
     voter->leader = leader;
     voter->term = status->term;
     voter->voters = hash;
-    if (!driver->leader(voter->user, name, changed, status->term, names, count))
+    if (!driver->leader(voter->user, name, changed, status->term, names, count, incoming))
         /* forget the reported term, so that the next call retries the notification */
         voter->term = 0;
 }
@@ -297,7 +412,7 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
 
    If the log has too many entries, compaction waits until half of them have been applied. Otherwise
    a lagging voter would rewrite its whole log again and again while catching up. */
-static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *status)
+static bool compact(core_Voter *voter, const ConsensusStatus *status)
 {
     const core_VoterDriver *driver = voter->driver;
     bool many = status->entries >= driver->max_entries + driver->kept_entries &&
@@ -305,12 +420,26 @@ static bool compact(core_Voter *voter, core_Node *node, const ConsensusStatus *s
     if (!many && voter->added < driver->max_bytes)
         return false;
     voter->added = voter->commands = 0;
-    dol_String snapshot = core_snapshot(node);
+    dol_String snapshot = core_snapshot(voter->node);
     return snapshot.len && consensus_compact(voter->member, status->applied, bytes_of(snapshot),
                                              driver->kept_entries) == CONSENSUS_OK;
 }
 
-bool core_voter_work(core_Voter *voter, core_Node *node, uint64_t now)
+/* Makes an eviction durable once the remaining voter leads and has applied its whole log. Returns
+   true if the log was compacted. */
+static bool save_eviction(core_Voter *voter, const ConsensusStatus *status)
+{
+    if (!voter->evicted || status->role != CONSENSUS_LEADER || status->applied < voter->evicted)
+        return false;
+    dol_String snapshot = core_snapshot(voter->node);
+    if (!snapshot.len ||
+        consensus_compact(voter->member, status->applied, bytes_of(snapshot), 0) != CONSENSUS_OK)
+        return false;
+    voter->evicted = 0;
+    return true;
+}
+
+bool core_voter_work(core_Voter *voter, uint64_t now)
 {
     const ConsensusReady *work;
     ConsensusStatus status;
@@ -321,14 +450,18 @@ bool core_voter_work(core_Voter *voter, core_Node *node, uint64_t now)
         for (size_t i = 0; i < work->committed_count; i++)
             voter->added += work->committed[i].bytes.size;
         voter->commands += work->committed_count;
-        voter->left = !voter->driver->work(voter->user, work);
+        voter->left = voter->failed = !voter->driver->work(voter->user, work);
     }
-    if (voter->left)
+    if (voter->left && !voter->failed)
         return false;
     consensus_status(voter->member, &status);
     notify_leader(voter, now, &status);
+    if (voter->failed)
+        return false;
+    if (save_eviction(voter, &status))
+        return true;
     if (!voter->requests)
-        return compact(voter, node, &status);
+        return compact(voter, &status);
     while (voter->requests)
         execute_request(voter, now, take_request(voter));
     return true;

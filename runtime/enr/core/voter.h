@@ -19,14 +19,15 @@ typedef struct core_VoterDriver {
     dol_String (*name_of)(void *user, uint64_t id);
     /* Returns the result of core_check_entry. `rejected_for_ms` is the time since the voter first
        rejected an entry that is still uncommitted. */
-    core_EntryVerdict (*check)(void *user, uint64_t rejected_for_ms, dol_String entry);
+    core_EntryVerdict (*check)(void *user, uint64_t rejected_for_ms, bool committed,
+                               dol_String entry);
     /* Performs `work` as described in consensus.h: sends the messages, applies the committed
        commands and stores the log. Returns false if the node must stop voting. */
     bool (*work)(void *user, const ConsensusReady *work);
     /* Passes the arguments to core_leader and returns its result. `changed` is false if the leader
        is the same as in the previous call. */
     bool (*leader)(void *user, dol_String leader, bool changed, uint64_t term,
-                   const dol_String *voters, uint32_t count);
+                   const dol_String *voters, uint32_t count, uint32_t incoming);
     /* Called when the leader starts to replace a member that lost its log. May be NULL. */
     void (*renews)(void *user, dol_String name);
     uint32_t message_bytes; /* see ConsensusOptions */
@@ -35,15 +36,18 @@ typedef struct core_VoterDriver {
     uint64_t max_entries, max_bytes, kept_entries;
 } core_VoterDriver;
 
-/* Drivers may read the first three fields. A zeroed voter is stopped. A running voter must not be
+/* Drivers may read the first four fields. A zeroed voter is stopped. A running voter must not be
    moved in memory. */
 typedef struct core_Voter {
     Consensus *member; /* NULL while stopped */
     bool left;         /* the node no longer votes, so the driver should end the voter */
+    /* `left` was caused by an error, so the driver should later start the voter again */
+    bool failed;
     struct core_PendingRequest *requests; /* queued for core_voter_work, or NULL */
 
     const core_VoterDriver *driver;
     void *user;
+    core_Node *node;
     uint64_t ticked; /* the time up to which the Raft member's clock has been advanced */
     uint64_t heard;  /* the time of the latest message from the group */
     /* the number and total size of the commands applied since the last snapshot */
@@ -60,12 +64,17 @@ typedef struct core_Voter {
     struct core_PendingRequest *wanted; /* the latest request to change the voters, or NULL */
     uint64_t wanted_until;
     uint64_t review; /* when a leader next compares the actual and desired voters */
-    bool changing;   /* a membership change is in progress */
+    /* the time of the first of a series of messages with a far higher term, or 0 */
+    uint64_t term_jump_since;
+    /* After consensus_evict, the log must be compacted at this index or later; otherwise 0. */
+    uint64_t evicted;
+    bool changing; /* a membership change is in progress */
 } core_Voter;
 
 /* The initial state of a Raft member: either its stored log or, for a new member, the arguments for
    consensus_new. */
 typedef struct core_VoterStart {
+    core_Node *node;
     uint64_t group, id, seed; /* see ConsensusOptions */
     ConsensusBytes log;
     const uint64_t *founders;
@@ -84,19 +93,24 @@ void core_voter_end(core_Voter *voter); /* also accepts a stopped voter */
 void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *proposal,
                         dol_String entry);
 
+/* Whether the authenticated node `sender` belongs to the Raft group of `node`'s region. If not,
+   counts its message as refused. The driver must call this before it parses a Raft message or
+   starts a voter because of one. `voter` may be stopped. */
+bool core_voter_admits(core_Voter *voter, core_Node *node, dol_String sender);
+
 /* The remaining functions require a running voter. */
 
 typedef enum core_MessageResult {
     MESH_HEARD,
-    MESH_MALFORMED,
-    MESH_OPPOSED /* the sender keeps resending an invalid entry and is now ignored for a time */
+    MESH_MALFORMED, /* or its term or snapshot is invalid; counted as refused */
+    MESH_OPPOSED    /* the sender keeps resending an invalid entry and is now ignored for a time */
 } core_MessageResult;
 
-/* Processes a Raft message. The driver must have authenticated the sender. */
+/* Processes a Raft message. `sender` is the member id of a node that core_voter_admits. */
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
                                       ConsensusBytes message);
 /* Performs pending work. Call it after each event, repeatedly until it returns false. */
-bool core_voter_work(core_Voter *voter, core_Node *node, uint64_t now);
+bool core_voter_work(core_Voter *voter, uint64_t now);
 /* Returns the time at which core_voter_work must be called if nothing else happens. */
 uint64_t core_voter_due(const core_Voter *voter);
 

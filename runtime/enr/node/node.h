@@ -243,6 +243,8 @@ uint64_t node_raft_time(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
+/* Tells the core which node founded a region. Only the first call for a region has an effect. */
+void node_raft_founded(node_Node *node, uint64_t region, const char *founder);
 bool node_raft_work(node_Node *node); /* returns whether it must be called again */
 /* Starts a leadership transfer to a live voter. Returns false if this node is not the leader or the
    transfer cannot start. */

@@ -1,5 +1,6 @@
 /* The daemon's driver for core/voter.h: it sends Raft messages over streams and stores the Raft log
    in the write-ahead log. */
+#include "enr/core/group.h"
 #include "enr/core/voter.h"
 #include "enr/node/node.h"
 
@@ -11,7 +12,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { WRITE_RETRY_MS = 1000, GENERATION_MASK = 0xffffff /* see node_member */ };
+#define VOTERS_FILE "voters"
+
+enum {
+    WRITE_RETRY_MS = 1000,
+    REJOIN_DELAY_MS = 5000, /* after the Raft member has failed */
+    MAX_VOTERS_FILE_BYTES = 16 << 20,
+    GENERATION_MASK = 0xffffff /* see node_member */
+};
 
 /* A record that is waiting to be written to the disk. */
 typedef struct Write {
@@ -29,6 +37,9 @@ struct node_Raft {
     node_Bytes found;
     uint32_t generation;
     bool founding, opened;
+    bool started;            /* node_raft_start has read the file VOTERS_FILE */
+    uint64_t rejoin_at;      /* when a failed member is started again, or 0 */
+    uint64_t saved_revision; /* core_voters_revision of the file VOTERS_FILE */
     Write *writes, **last_write;
     /* A worker thread performs the writes, one at a time. */
     uv_work_t work;
@@ -192,20 +203,22 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
 /* Validates a proposed entry. Validation uses the node's clock or the system
    clock, whichever is later, because the node's monotonic clock stops while the machine is
    suspended. */
-static core_EntryVerdict check_entry(void *user, uint64_t rejected_for_ms, dol_String entry)
+static core_EntryVerdict check_entry(void *user, uint64_t rejected_for_ms, bool committed,
+                                     dol_String entry)
 {
     const node_Node *node = user;
     struct timespec machine;
     clock_gettime(CLOCK_REALTIME, &machine);
     uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
-    return core_check_entry(node->mesh, now > other ? now : other, rejected_for_ms, entry);
+    return core_check_entry(node->mesh, now > other ? now : other, rejected_for_ms, committed,
+                            entry);
 }
 
 static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term,
-                      const dol_String *voters, uint32_t count)
+                      const dol_String *voters, uint32_t count, uint32_t incoming)
 {
     node_Node *node = user;
-    char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_ID + 1)];
+    char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_ID + 1) + 1];
     if (changed && !leader.len)
         node_log_event(node, LOG_LEVEL_WARN, "raft.leader_lost",
                        "The region has no leader; waiting for an election.");
@@ -214,7 +227,8 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
                        "Node %.8s is the leader in term %" PRIu64 ".", leader.data, term);
     size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
     for (uint32_t i = 0; i < count; i++)
-        len += (size_t)snprintf(names + len, sizeof names - len, "\n%s", voters[i].data);
+        len += (size_t)snprintf(names + len, sizeof names - len, "\n%s%s", voters[i].data,
+                                i + 1 == incoming ? "\n" : "");
     return node_input(node, NODE_IN_LEADER, term, (dol_String){names, len});
 }
 
@@ -237,33 +251,31 @@ static bool do_work(void *user, const ConsensusReady *work)
     if (work->restored &&
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
-        /* Exit, because without the snapshot this node might acknowledge entries that contradict
-           the ledger. */
+        /* Without the snapshot, this node might acknowledge entries that contradict the ledger. */
         node_log_event(node, LOG_LEVEL_ERROR, "ledger.snapshot_invalid",
-                       "Cannot decode a ledger snapshot from %s or from the leader. Exiting "
-                       "without changing the log. Run the same version of enr as the other "
-                       "nodes.",
+                       "Cannot restore the ledger snapshot; %s is unchanged. This node stops "
+                       "voting and tries again. Check that it has enough memory and runs the same "
+                       "version of enr as the other nodes.",
                        raft->log.path);
-        exit(2);
+        return false;
     }
     for (size_t i = 0; i < work->committed_count; i++) {
         const ConsensusCommand *command = &work->committed[i];
         dol_String entry = {(const char *)command->bytes.data, command->bytes.size};
-        node_sql_export_entry(node->view, command->place.index, entry);
-        bool good = node_input(node, NODE_IN_ENTRY, command->place.index, entry);
-        if (!good && !core_out_of_memory(node->core)) {
+        if (node_input(node, NODE_IN_ENTRY, command->place.index, entry)) {
+            node_sql_export_entry(node->view, command->place.index, entry);
+        } else if (core_out_of_memory(node->core)) {
+            /* Skipping the entry would make this replica diverge from the others. */
+            node_log_event(node, LOG_LEVEL_ERROR, "ledger.out_of_memory",
+                           "Out of memory while applying a log entry. This node stops voting, and "
+                           "then rebuilds its replica from the log.");
+            return false;
+        } else {
             node_log_event(node, LOG_LEVEL_ERROR, "ledger.entry_skipped",
                            "Cannot apply log entry %" PRIu64
                            ", so every replica skips it. The leader that "
                            "proposed it is faulty or Byzantine.",
                            command->place.index);
-        }
-        if (!good && core_out_of_memory(node->core)) {
-            /* Exit, because skipping the entry would make this replica diverge from the others. A
-               restart rebuilds the replica from the log. */
-            node_log_event(node, LOG_LEVEL_ERROR, "ledger.out_of_memory",
-                           "Out of memory while applying a log entry; exiting.");
-            exit(2);
         }
     }
     if (work->write)
@@ -285,7 +297,8 @@ static bool join_group(node_Node *node)
                                             .kept_entries = 256};
     node_Raft *raft = node->raft;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
-    core_VoterStart start = {.group = node->config.record.region.value + 1,
+    core_VoterStart start = {.node = node->mesh,
+                             .group = node->config.record.region.value + 1,
                              .id = own_id(node),
                              .seed = node_load_le(node->me.key.ed25519, 8),
                              .log = {raft->found.data, raft->found.len},
@@ -337,12 +350,12 @@ bool node_raft_transfer_leader(node_Node *node)
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     core_Voter *voter = &node->raft->voter;
-    if (!voter->member && !join_group(node))
+    if (!core_voter_admits(voter, node->mesh, dol_str(from->id)) || node->raft->rejoin_at ||
+        (!voter->member && !join_group(node)))
         return;
     core_MessageResult result =
         core_voter_message(voter, node_now(node), node_member(from->id, from->generation),
                            (ConsensusBytes){data, len});
-    node->counts.verdicts[NODE_MALFORMED] += result == MESH_MALFORMED;
     if (result == MESH_OPPOSED)
         node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",
                        "Rejected an invalid entry from the leader %.8s; trying to elect another "
@@ -355,6 +368,8 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
 static void leave_group(node_Node *node)
 {
     node_Raft *raft = node->raft;
+    if (raft->voter.failed)
+        raft->rejoin_at = node_now(node) + REJOIN_DELAY_MS;
     core_voter_end(&raft->voter);
     node_log_close(&raft->log);
     raft->opened = false;
@@ -362,12 +377,53 @@ static void leave_group(node_Node *node)
     node_log_event(node, LOG_LEVEL_INFO, "raft.left_group", "This node is no longer a voter.");
 }
 
+/* Stores the certified voters if they have changed. A failed write is not retried until they change
+   again, because the node can also fetch them from its peers. */
+static void save_voters(node_Node *node)
+{
+    char path[NODE_PATH];
+    if (node->raft->saved_revision == core_voters_revision(node->mesh))
+        return;
+    node->raft->saved_revision = core_voters_revision(node->mesh);
+    node_data_path(&node->config, VOTERS_FILE, path);
+    dol_String bytes = core_save_voters(node->mesh);
+    if (bytes.len && !node_write_file(path, bytes.data, bytes.len, 0600))
+        node_log_event(node, LOG_LEVEL_ERROR, "raft.voters_not_saved", "Cannot write %s: %s", path,
+                       strerror(errno));
+}
+
+static void restore_voters(node_Node *node)
+{
+    char path[NODE_PATH];
+    node_Bytes file;
+    node_data_path(&node->config, VOTERS_FILE, path);
+    if (node_read_file(path, MAX_VOTERS_FILE_BYTES, &file)) {
+        node_input(node, NODE_IN_CALL, CORE_CHANNEL_mesh,
+                   (dol_String){(const char *)file.data, file.len});
+        node_bytes_free(&file);
+    }
+    node->raft->saved_revision = core_voters_revision(node->mesh);
+    node->raft->started = true;
+}
+
+void node_raft_founded(node_Node *node, uint64_t region, const char *founder)
+{
+    const mesh_messages_MeshCall call = {.tag = mesh_messages_MeshCall_Founded,
+                                         .as.Founded = {{region}, {dol_str(founder)}}};
+    node_input(node, NODE_IN_CALL, CORE_CHANNEL_mesh,
+               core_pack(node->core, &mesh_messages_MeshCall_type, &call));
+}
+
 bool node_raft_work(node_Node *node)
 {
     node_Raft *raft = node->raft;
+    if (raft->started)
+        save_voters(node);
+    if (raft->rejoin_at && node_now(node) >= raft->rejoin_at)
+        raft->rejoin_at = join_group(node) ? 0 : node_now(node) + REJOIN_DELAY_MS;
     if (!raft->voter.member)
         return false;
-    bool more = core_voter_work(&raft->voter, node->mesh, node_now(node));
+    bool more = core_voter_work(&raft->voter, node_now(node));
     if (raft->voter.left && !raft->writing)
         leave_group(node);
     return more;
@@ -375,7 +431,10 @@ bool node_raft_work(node_Node *node)
 
 uint64_t node_raft_due(const node_Node *node)
 {
-    return node->raft->voter.member ? core_voter_due(&node->raft->voter) : UINT64_MAX;
+    const node_Raft *raft = node->raft;
+    if (raft->rejoin_at)
+        return raft->rejoin_at;
+    return raft->voter.member && !raft->voter.left ? core_voter_due(&raft->voter) : UINT64_MAX;
 }
 
 /* ---- startup and shutdown ---- */
@@ -479,6 +538,7 @@ bool node_raft_begin(node_Node *node)
 void node_raft_start(node_Node *node)
 {
     uint64_t voters[CONSENSUS_MAX_MEMBERS];
+    restore_voters(node);
     if (node->raft->founding) {
         bool votes = false;
         for (size_t i = initial_voters(node, voters); i > 0; i--)

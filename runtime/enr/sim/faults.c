@@ -197,7 +197,8 @@ void sim_drain(sim_World *world, const sim_Event *event)
             .command = command,
             .proof = {proof, CORE_PROOF_BYTES, 0}};
         mesh_messages_GroupRequest proposal = {.tag = mesh_messages_GroupRequest_Append};
-        const ledger_messages_Batch batch = {{sim_clock(world, nexus)}, {&order, 1, 0}};
+        const ledger_messages_Batch batch = {.at = {sim_clock(world, nexus)},
+                                             .requests = {&order, 1, 0}};
         dol_String entry = core_pack(world->core, &ledger_messages_Batch_type, &batch);
         world->consensus_mode->proposal(world, nexus, &proposal, entry);
         world->consensus_mode->settle(world, nexus);

@@ -175,14 +175,15 @@ static dol_String name_of(void *user, uint64_t id)
     return dol_str(node_of(node->world, id)->name);
 }
 
-static core_EntryVerdict check_entry(void *user, uint64_t doubted, dol_String entry)
+static core_EntryVerdict check_entry(void *user, uint64_t doubted, bool committed, dol_String entry)
 {
     const sim_Node *node = user;
-    return core_check_entry(node->mesh, sim_machine_clock(node->world, node), doubted, entry);
+    return core_check_entry(node->mesh, sim_machine_clock(node->world, node), doubted, committed,
+                            entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,
-                        const dol_String *voters, uint32_t count)
+                        const dol_String *voters, uint32_t count, uint32_t incoming)
 {
     sim_Node *node = user;
     sim_World *world = node->world;
@@ -193,7 +194,8 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     raft->term = term;
     if (raft->leads && changed && world->listener.leader)
         world->listener.leader(world->listener.user, world, node->region, node->index, term);
-    bool good = core_leader(node->mesh, sim_clock(world, node), leader, term, voters, count);
+    bool good =
+        core_leader(node->mesh, sim_clock(world, node), leader, term, voters, count, incoming);
     sim_after(world, node, good);
     return good;
 }
@@ -296,7 +298,8 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
 {
     RaftMember *raft = raft_of(world, node);
     find_log(raft, node->region);
-    const core_VoterStart start = {.group = node->region + 1,
+    const core_VoterStart start = {.node = node->mesh,
+                                   .group = node->region + 1,
                                    .id = id_of(node),
                                    .seed = world->plan.seed,
                                    .log = {raft->log.data, raft->log.len},
@@ -345,7 +348,7 @@ static void settle(sim_World *world, sim_Node *node)
     if (!raft->voter.member || raft->busy)
         return;
     raft->busy = true;
-    while (core_voter_work(&raft->voter, node->mesh, world->now / SIM_MS))
+    while (core_voter_work(&raft->voter, world->now / SIM_MS))
         continue;
     raft->busy = false;
     if (raft->voter.left || raft->region != node->region)
@@ -426,6 +429,9 @@ static void happen(sim_World *world, const sim_Event *event)
     if (event->kind == SIM_GROUP &&
         raft_of(world, &world->nodes[event->from])->region != node->region)
         return; /* a group that the node has left, or does not belong to yet */
+    if (event->kind == SIM_GROUP &&
+        !core_voter_admits(&raft->voter, node->mesh, dol_str(world->nodes[event->from].name)))
+        return;
     if (!raft->voter.member) {
         /* The node has no member yet, but the leader wants to add it to the group. */
         if (event->kind != SIM_GROUP || !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))

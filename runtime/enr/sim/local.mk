@@ -69,3 +69,15 @@ tests_runtime_enr_sim_storms_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_storms_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_storms_OBJECTS)
 endif
+if CONSENSUS
+unit_programs += tests/runtime/enr/sim/voters
+tests_runtime_enr_sim_voters_SOURCES = tests/runtime/enr/sim/voters.c
+tests_runtime_enr_sim_voters_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_voters_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_voters_OBJECTS)
+endif
+unit_programs += tests/runtime/enr/core/signatures
+tests_runtime_enr_core_signatures_SOURCES = tests/runtime/enr/core/signatures.c
+tests_runtime_enr_core_signatures_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_core_signatures_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_core_signatures_OBJECTS)

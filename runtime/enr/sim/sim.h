@@ -83,6 +83,9 @@ typedef struct sim_Node {
        replica, or NULL. If the node has stopped several times, this is the core with the most
        up-to-date replica. */
     core_Node *remains;
+    /* The result of core_save_voters when the node last stopped; simulates the file `voters`. */
+    char *saved_voters;
+    size_t saved_voters_len;
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;

@@ -1,4 +1,5 @@
 /* The simulated nodes and the simulator's event loop. */
+#include "enr/core/group.h"
 #include "enr/sim/inner.h"
 
 #include <assert.h>
@@ -275,6 +276,13 @@ static bool begin(sim_World *world, sim_Node *node)
     node->mesh = core_node_new(world->core, &genesis, sim_clock(world, node), node);
     if (!node->mesh)
         return false;
+    if (node->saved_voters &&
+        !core_call(node->mesh, sim_clock(world, node), CORE_CHANNEL_mesh,
+                   (dol_String){node->saved_voters, node->saved_voters_len})) {
+        core_node_free(node->mesh);
+        node->mesh = NULL;
+        return false;
+    }
     see_to_wake(world, node);
     if (world->plan.pay_every)
         sim_schedule(world, world->now + sim_below(&world->customers, world->plan.pay_every),
@@ -297,11 +305,20 @@ static bool has_later_replica(const sim_Node *node)
             was->ledger.replica.value.applied < is->ledger.replica.value.applied);
 }
 
+static void save_voters(sim_Node *node)
+{
+    dol_String saved = core_save_voters(node->mesh);
+    assert(saved.len);
+    node->saved_voters = memcpy(sim_resize(node->saved_voters, saved.len), saved.data, saved.len);
+    node->saved_voters_len = saved.len;
+}
+
 void sim_kill(sim_World *world, sim_Node *node)
 {
     if (!node->mesh)
         return;
     world->consensus_mode->stop(world, node);
+    save_voters(node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
     if (has_later_replica(node)) {
@@ -501,6 +518,7 @@ void sim_free(sim_World *world)
     for (uint32_t i = 0; world->nodes && i < world->count; i++) {
         core_node_free(world->nodes[i].mesh);
         core_node_free(world->nodes[i].remains);
+        free(world->nodes[i].saved_voters);
     }
     world->consensus_mode->end(world);
     sim_auditor_free(world->auditor);

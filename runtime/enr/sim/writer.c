@@ -155,7 +155,7 @@ static void hear(sim_World *world, sim_Node *node)
         voters[i] = dol_str(world->nodes[region->voters[i]].name);
     sim_after(world, node,
               core_leader(node->mesh, sim_clock(world, node), voters[region->leader], region->term,
-                          voters, region->voter_count));
+                          voters, region->voter_count, region->voter_count));
 }
 
 static void review(sim_World *world, uint32_t number)

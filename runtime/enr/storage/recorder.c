@@ -12,16 +12,20 @@ enum { HEADER_BYTES = 1 + 8 + 8 + 4, MAX_NAMES = 64 };
 static bool apply_leader(core_Node *mesh, const node_Input *input)
 {
     dol_String names[MAX_NAMES] = {{0}};
-    uint32_t count = 0;
+    uint32_t count = 0, incoming = 0;
     const char *at = input->bytes.data, *end = at + input->bytes.len;
     while (count < MAX_NAMES) {
         const char *stop = memchr(at, '\n', (size_t)(end - at));
-        names[count++] = (dol_String){at, (size_t)((stop ? stop : end) - at)};
+        dol_String name = {at, (size_t)((stop ? stop : end) - at)};
+        if (name.len || !count)
+            names[count++] = name;
+        else
+            incoming = count - 1;
         if (!stop)
             break;
         at = stop + 1;
     }
-    return core_leader(mesh, input->now, names[0], input->number, names + 1, count - 1);
+    return core_leader(mesh, input->now, names[0], input->number, names + 1, count - 1, incoming);
 }
 
 /* Replays a recorded local call. The recording is untrusted, so this first checks that the channel

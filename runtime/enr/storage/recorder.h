@@ -12,7 +12,8 @@ typedef enum node_InputKind {
     NODE_IN_FRAME,       /* a frame */
     NODE_IN_ENTRY,       /* an entry of the log; `number` is its index */
     /* A leader change. The data has one node name per line: first the leader (empty if there is
-       none), then the voters. `number` is the term. */
+       none), then the incoming voters, an empty line, and the voters that are being removed.
+       `number` is the term. */
     NODE_IN_LEADER,
     NODE_IN_TIME,     /* nothing */
     NODE_IN_SNAPSHOT, /* a ledger snapshot */

@@ -246,8 +246,11 @@ static void test_forged_orders(void **state)
     habit = FORGE;
     begin(directory);
     snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.id, PRICE);
-    for (int i = 0; i < PAYMENTS; i++)
-        assert_true(answers(&members[VICTIM], "POST", "/v1/payments", body, "\"paid\""));
+    for (int i = 1; i <= PAYMENTS; i++) {
+        char path[40];
+        snprintf(path, sizeof path, "/v1/payments?id=%d", i);
+        assert_true(will_answer(&members[VICTIM], "POST", path, body, "\"paid\""));
+    }
     /* The tax is 2 %. */
     expect_credits(&members[VICTIM], BALANCE - PAYMENTS * PRICE * 102 / 100);
     expect_credits(&members[PAYEE], BALANCE + PAYMENTS * PRICE);

@@ -80,23 +80,23 @@ static bool write_later(void *user, const ConsensusReady *work)
 }
 
 static bool ignore_leader(void *user, dol_String leader, bool changed, uint64_t term,
-                          const dol_String *voters, uint32_t count)
+                          const dol_String *voters, uint32_t count, uint32_t incoming)
 {
-    (void)user, (void)leader, (void)changed, (void)term, (void)voters, (void)count;
+    (void)incoming, (void)user, (void)leader, (void)changed, (void)term, (void)voters, (void)count;
     return true;
 }
 
-static void work(core_Voter *voter, core_Node *node, uint64_t now)
+static void work(core_Voter *voter, uint64_t now)
 {
-    while (core_voter_work(voter, node, now))
+    while (core_voter_work(voter, now))
         continue;
 }
 
 /* Completes the writes in order, starting at *next. */
-static void catch_up(core_Voter *voter, core_Node *node, uint64_t now, size_t *next)
+static void catch_up(core_Voter *voter, uint64_t now, size_t *next)
 {
     const Disk *disk = voter->user;
-    for (work(voter, node, now); *next < disk->count; work(voter, node, now))
+    for (work(voter, now); *next < disk->count; work(voter, now))
         consensus_stored(voter->member, disk->writes[(*next)++]);
 }
 
@@ -122,20 +122,21 @@ static void test_backlog(void **state)
         .id = {dol_str("ada")}, .uptime = 1, .reputation = 1, .health_passing = true};
     const node_options_NodeOptions genesis = {.record = ada, .known = {&ada, 1, 0}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 0, NULL);
-    const core_VoterStart start = {.group = 1,
+    const core_VoterStart start = {.node = node,
+                                   .group = 1,
                                    .id = 1,
                                    .founders = &(uint64_t){1},
                                    .founder_count = 1,
                                    .snapshot = core_snapshot(node)};
     core_Voter voter = {0};
     assert_int_equal(core_voter_begin(&voter, &driver, &disk, &start, 0), CONSENSUS_OK);
-    catch_up(&voter, node, 0, &next);
-    catch_up(&voter, node, 1000, &next); /* it leads now */
+    catch_up(&voter, 0, &next);
+    catch_up(&voter, 1000, &next); /* it leads now */
     for (int i = 0; i < BACKLOG; i++) {
         assert_int_equal(consensus_propose(voter.member, entry, ENTRY, NULL), CONSENSUS_OK);
-        work(&voter, node, 1000);
+        work(&voter, 1000);
     }
-    catch_up(&voter, node, 1000, &next);
+    catch_up(&voter, 1000, &next);
     assert_int_equal(disk.applied, BACKLOG);
     assert_in_range(disk.bytes, BACKLOG * ENTRY, 3 * BACKLOG * ENTRY);
     core_voter_end(&voter);

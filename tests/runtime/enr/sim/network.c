@@ -433,8 +433,7 @@ static void test_forged_claim(void **state)
     sim_free(world);
 }
 
-/* A node keeps falsely claiming leadership. The region's voters deny the claim, so the other nodes
-   soon ignore it. */
+/* A node keeps falsely claiming leadership. It has no certificate, so no node ever follows it. */
 static void test_insistence(void **state)
 {
     (void)state;
@@ -446,7 +445,7 @@ static void test_insistence(void **state)
                      SIM_NEVER); /* so that it cannot refute the claim */
     for (uint64_t i = 1; i <= 120; i++) {
         forge_claim(world, named, 100 * i);
-        assert_true(i > 10 || !all_follow_another(world, named));
+        assert_true(all_follow_another(world, named));
         sim_run(world, sim_now(world) + 250 * SIM_MS);
     }
     sim_kill(world, sim_node(world, victim));
@@ -454,10 +453,12 @@ static void test_insistence(void **state)
     for (uint32_t i = 0; i < sim_count(world); i++) {
         if (!sim_is_alive(sim_node(world, i)))
             continue;
-        const dol_Map_enr_types_RegionId_enr_types_NodeId *believed =
-            &core_state(sim_node(world, i)->mesh)->mesh.members.leaders;
-        assert_int_equal(believed->len, 3);
-        assert_ptr_equal(sim_find(world, believed->entries[1].value.value), nexus);
+        const dol_Map_enr_types_RegionId_mesh_certificates_RegionVoters *regions =
+            &core_state(sim_node(world, i)->mesh)->mesh.directory.regions;
+        const dol_Map_enr_types_RegionId_mesh_certificates_RegionVoters_entry *entry =
+            dol_get((dol_List){regions->entries, regions->len, regions->cap}, 1, sizeof *entry);
+        assert_int_equal(regions->len, 3);
+        assert_ptr_equal(sim_find(world, entry->value.latest.value.claim.nexus.value), nexus);
     }
     sim_free(world);
 }

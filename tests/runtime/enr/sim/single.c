@@ -11,6 +11,22 @@
 #include "enr/core/entry_cache.h"
 #include "enr/core/authorization.h"
 
+/* Delivers a certificate of `claim` that one or two `voters` have signed, sent by the last voter.
+ */
+static void certify(core_Context *core, core_Node *node, mesh_certificates_LeadershipClaim claim,
+                    const dol_String *voters, uint32_t count)
+{
+    enr_types_NodeId ids[] = {{voters[0]}, {voters[count - 1]}};
+    mesh_certificates_VoterSignature signatures[] = {{.by = ids[0]}, {.by = ids[1]}};
+    claim.voters = (dol_Set_enr_types_NodeId){ids, count, 0};
+    mesh_certificates_QuorumCertificate certificate = {claim, {signatures, count, 0}};
+    const mesh_messages_MeshMessage message = {.tag = mesh_messages_MeshMessage_Voters,
+                                               .as.Voters.certificates = {&certificate, 1, 0}};
+    assert_true(core_frame(node, 1000,
+                           core_pack_frame(core, CORE_CHANNEL_mesh, voters[count - 1],
+                                           core_state(node)->mesh.record.id.value, &message)));
+}
+
 /* ---- an entry of the log ---- */
 
 static size_t blocks = SIZE_MAX; /* allocations left before one fails */
@@ -69,7 +85,7 @@ static void test_failed_answers(void **state)
         .record = ada, .known = {&ada, 1, 0}, .balance = {1000000}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
-    assert_true(core_leader(node, 1000, ada.id.value, 1, &ada.id.value, 1));
+    assert_true(core_leader(node, 1000, ada.id.value, 1, &ada.id.value, 1, 1));
     uint32_t applied = 0, tries = 0;
     for (bool good = false; !good; tries++) {
         uint64_t index = core_state(node)->ledger.replica.value.applied + 1;
@@ -107,7 +123,9 @@ static void test_refused_transfer(void **state)
     unsigned sent = 0;
     core_Node *node = core_node_new(core, &genesis, 1000, &sent);
     assert_non_null(node);
-    assert_true(core_leader(node, 1000, ada.value, 1, &ada.value, 1));
+    assert_true(core_leader(node, 1000, ada.value, 1, &ada.value, 1, 1));
+    certify(core, node, (mesh_certificates_LeadershipClaim){.region = {1}, .term = 1, .nexus = bo},
+            &bo.value, 1);
     mesh_messages_Update leads = {
         .tag = mesh_messages_Update_Announced,
         .as.Announced = {
@@ -159,7 +177,7 @@ static void test_invented_claim(void **state)
         .record = records[1], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     core_Node *node = core_node_new(core, &genesis, 1000, NULL);
     assert_non_null(node);
-    assert_true(core_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2));
+    assert_true(core_leader(node, 1000, ada.value, 1, (dol_String[2]){ada.value, bo.value}, 2, 2));
     static uint8_t proof[CORE_PROOF_BYTES];
     economy_messages_ReportRef source = {.node = ada, .at = {900}};
     economy_messages_EconomyMessage message = {.tag = economy_messages_EconomyMessage_Aggregate};
@@ -271,10 +289,10 @@ static void test_lost_voter_is_probed(void **state)
 {
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1));
+    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters + 1, 1, 1));
     accuse(bo, 1000, "cy", true);
     assert_int_equal(bo->receiver, 0);
-    assert_true(core_leader(bo->node, 1000, voters[0], 2, voters, 2));
+    assert_true(core_leader(bo->node, 1000, voters[0], 2, voters, 2, 2));
     assert_int_equal(bo->receiver, 'c');
 }
 
@@ -284,33 +302,31 @@ static void test_nexus_is_probed(void **state)
 {
     Single *bo = *state;
     const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2, 2));
     admit(bo, 1000, "ada");
     accuse(bo, 1000, "ada", false);
     assert_int_equal(bo->receiver, 'c');
 }
 
-/* A voter includes its nexus in the reply to a query for the voters. */
+/* The group has no leader in term 1, and then a certificate says that `nexus` leads. */
+static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
+{
+    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
+    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters, 2, 2));
+    certify(bo->core, bo->node,
+            (mesh_certificates_LeadershipClaim){.term = term, .nexus = {dol_str(nexus)}}, voters,
+            2);
+}
+
+/* Any node that has a certificate replies to a query for the voters. */
 static void test_enquiry_is_answered(void **state)
 {
     Single *bo = *state;
-    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(core_leader(bo->node, 1000, voters[1], 1, voters, 2));
+    hear_of_nexus(bo, "cy", 1);
     admit(bo, 1000, "ada");
     tell(bo, 1000, "ada",
          (mesh_messages_MeshMessage){.tag = mesh_messages_MeshMessage_QueryVoters});
     assert_int_equal(bo->receiver, 'a');
-}
-
-/* The group has no leader in term 1, and then the other voter says that `nexus` leads. */
-static void hear_of_nexus(Single *bo, const char *nexus, uint64_t term)
-{
-    const dol_String voters[] = {dol_str("bo"), dol_str("cy")};
-    assert_true(core_leader(bo->node, 1000, dol_str(""), 1, voters, 2));
-    tell(bo, 1000, "cy",
-         (mesh_messages_MeshMessage){
-             .tag = mesh_messages_MeshMessage_NotNexus,
-             .as.NotNexus = {{.some = true, .value = {dol_str(nexus)}}, term}});
 }
 
 /* A voter that is out of contact with its group also queries a nexus that was elected without
@@ -337,7 +353,7 @@ static void test_shared_entry(void **state)
 {
     Single *bo = *state;
     const enr_types_NodeId me = {dol_str("bo")}, cy = {dol_str("cy")};
-    assert_true(core_leader(bo->node, 1000, me.value, 1, &me.value, 1));
+    assert_true(core_leader(bo->node, 1000, me.value, 1, &me.value, 1, 1));
     ledger_messages_LedgerMessage ask = {.tag = ledger_messages_LedgerMessage_Request};
     for (uint64_t i = 0; i < 4; i++) {
         ask.as.Request.request = (ledger_messages_LedgerRequest){
@@ -402,7 +418,7 @@ static void test_entry_cache(void **state)
             .number = i % 40,
             .authority = {.tag = enr_commands_Authority_Writer},
             .command = {.tag = enr_commands_LedgerCommand_Release}};
-        ledger_messages_Batch batch = {{1000}, {&order, 1, 0}};
+        ledger_messages_Batch batch = {.at = {1000}, .requests = {&order, 1, 0}};
         r.bytes = core_pack(bo->core, &ledger_messages_Batch_type, &batch);
         assert_true(dol_call(ctx, NULL, read_entry, &r));
         const ledger_messages_Batch *first = r.batch;
