@@ -22,6 +22,7 @@ EXTRA_DIST =
 # --- lists that the fragments extend
 libdolc_sources =
 unit_programs =
+test_helpers =
 
 include runtime/util/local.mk
 include compiler/source/local.mk
@@ -110,6 +111,6 @@ dist-hook:
 	cp -R $(srcdir)/stdlib $(srcdir)/specs $(distdir)/
 	find $(distdir)/tests '(' -name '*.o' -o -name '*.lo' -o -name '.libs' -o -name '.deps' \
 	    -o -name '.dirstamp' ')' -prune -exec rm -rf {} +
-	cd $(distdir) && rm -f $(check_PROGRAMS)
+	cd $(distdir) && rm -f $(check_PROGRAMS) $(test_helpers)
 
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror

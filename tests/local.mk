@@ -12,8 +12,11 @@ EXTRA_DIST += tests
 # adds the tests marked LONG; SLOWEST=N lists the N tests that took longest.
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
     $(SLOWEST:%=--slowest %)
-test_programs = dolc $(check_PROGRAMS) tests/fuzz/fuzz_eval tests/bench/evaluated \
+test_programs = dolc $(check_PROGRAMS) $(test_helpers) tests/fuzz/fuzz_eval tests/bench/evaluated \
     tests/bench/counted $(smith_programs) tests/compiler/explore/explore
+
+# test_helpers are programs that scripts run. They are built with the tests, but are no tests.
+EXTRA_PROGRAMS += $(test_helpers)
 
 test-programs: $(test_programs)
 

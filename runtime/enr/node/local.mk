@@ -38,6 +38,20 @@ tests_runtime_enr_node_node_SOURCES = tests/runtime/enr/node/node.c
 tests_runtime_enr_node_node_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_node_node_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_node_node_OBJECTS)
+
+# The hostile peer is not a test itself: the scripts of tests/runtime/enr/security/ run it.
+test_helpers += tests/runtime/enr/security/peer/peer
+tests_runtime_enr_security_peer_peer_SOURCES = \
+    tests/runtime/enr/security/peer/main.c \
+    tests/runtime/enr/security/peer/member.c \
+    tests/runtime/enr/security/peer/peer.h \
+    tests/runtime/enr/security/peer/tls.c \
+    tests/runtime/enr/security/peer/values.c
+tests_runtime_enr_security_peer_peer_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_security_peer_peer_LDADD = $(node_libs)
+tests_runtime_enr_security_peer_peer_LDFLAGS = $(AM_LDFLAGS) \
+    -Wl,--wrap=node_links_new -Wl,--wrap=node_send_frame
+enr_objects += $(tests_runtime_enr_security_peer_peer_OBJECTS)
 if NATS
 libnode_la_SOURCES += \
     runtime/enr/node/nats_transport.c

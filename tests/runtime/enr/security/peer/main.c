@@ -1,0 +1,63 @@
+#include "peer.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+peer_State peer_state;
+
+void peer_write_record(const char *words, const void *body, size_t len)
+{
+    printf("%zu %s\n", len, words);
+    if (len)
+        fwrite(body, 1, len, stdout);
+    fflush(stdout);
+}
+
+static const peer_Command *find_command(const peer_Command *table, const char *name)
+{
+    for (; table->name; table++)
+        if (!strcmp(table->name, name))
+            return table;
+    return NULL;
+}
+
+bool peer_serve(peer_State *state)
+{
+    char line[4 * PEER_WORD_BYTES], name[PEER_WORD_BYTES];
+    peer_Request request = {0};
+    size_t len;
+    if (!fgets(line, sizeof line, stdin) ||
+        sscanf(line, "%zu %199s %199s %199s", &len, name, request.first, request.second) < 2)
+        return false;
+    request.body.data = node_alloc(len + 1, 1);
+    request.body.len = fread(request.body.data, 1, len, stdin);
+
+    const peer_Command *command =
+        find_command(state->node ? peer_member_commands : peer_tls_commands, name);
+    if (!command)
+        command = find_command(peer_value_commands, name);
+    node_Bytes response = {0};
+    bool ok = command && command->run(state, &request, &response);
+    peer_write_record(ok ? "ok" : "error", response.data, response.len);
+    node_bytes_free(&response);
+    free(request.body.data);
+    return true;
+}
+
+int main(int argc, char **argv)
+{
+    peer_State *state = &peer_state;
+    int status = 0;
+    if (sodium_init() < 0 || !(state->values = dol_context_new(NULL)))
+        return 2;
+    if (argc > 1)
+        status = node_run(argv[1], NULL, NULL, NULL);
+    else
+        while (peer_serve(state))
+            continue;
+    crypto_tls_free(state->tls);
+    node_identity_end(&state->key);
+    dol_context_free(state->values);
+    return status;
+}
