@@ -1,25 +1,12 @@
 # RUN
 # WAITS
-# NEEDS: ip unbound python3
+# NEEDS: unbound python3
 # Runs a real DNS resolver as a service on two machines (network namespaces). When the first replica
 # is overloaded, the scheduler starts a second one on the other machine, which keeps serving after
 # the first machine dies.
-set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-id=s$$
-ip netns add "$id-1" 2>/dev/null || { echo "no right to make network namespaces"; exit 77; }
-trap 'for i in 1 2; do
-    ip netns pids "$id-$i" 2>/dev/null | xargs -r kill 2>/dev/null
-    ip netns del "$id-$i" 2>/dev/null
-done
-wait' EXIT
+. runtime/enr/cluster/machines.inc
 verdict() { # name, whether it is so
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
-}
-on() { # machine, command...
-    machine=$1
-    shift
-    HOME=$scratch/home$machine ip netns exec "$id-$machine" "$@"
 }
 until_has() { # file, words: within 40 s
     for _ in $(seq 400); do
@@ -30,18 +17,13 @@ until_has() { # file, words: within 40 s
     return 1
 }
 
-ip netns add "$id-2"
-ip link add eth0 netns "$id-1" type veth peer name eth0 netns "$id-2"
+machines 1 2
 for i in 1 2; do
-    mkdir "$scratch/home$i"
-    ip netns exec "$id-$i" ip address add "10.78.0.$i/24" dev eth0
-    ip netns exec "$id-$i" ip link set eth0 up
-    ip netns exec "$id-$i" ip link set lo up
     cat >"$scratch/unbound$i.conf" <<END
 server:
-    interface: 10.78.0.$i
+    interface: 10.0.0.$i
     port: 535$((i + 2))
-    access-control: 10.78.0.0/24 allow
+    access-control: 10.0.0.0/24 allow
     do-daemonize: no
     username: ""
     chroot: ""
@@ -72,10 +54,10 @@ on 1 enr init >"$scratch/out"
 service 1
 on 1 enr node 2>"$scratch/journal1" &
 addresses=$scratch/home1/.enr/dns.addresses
-until_has "$addresses" '^10.78.0.1:5353$'
+until_has "$addresses" '^10.0.0.1:5353$'
 verdict "the first machine runs the server" $?
 for _ in $(seq 50); do
-    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.78.0.1:5353 && break
+    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.1:5353 && break
     sleep 0.1
 done
 verdict "it answers" $?
@@ -85,32 +67,32 @@ join=$(sed -n 's/^ *enr join/enr join/p' "$scratch/out")
 on 2 $join --no-start >"$scratch/out" 2>&1
 service 2
 on 2 enr node 2>"$scratch/journal2" &
-until_has "$scratch/home2/.enr/dns.addresses" '^10.78.0.1:5353$'
+until_has "$scratch/home2/.enr/dns.addresses" '^10.0.0.1:5353$'
 verdict "the second machine knows where it is, and runs none" $?
-on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" flood 10.78.0.1:5353 20 &
+on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" flood 10.0.0.1:5353 20 &
 flood=$!
 until_has "$scratch/journal1" 'service.overloaded'
 verdict "pressure is noticed" $?
 until_has "$scratch/journal1" 'service.searching' && until_has "$scratch/journal1" 'service.placed'
 verdict "the others are asked, and one can take it" $?
-until_has "$addresses" '^10.78.0.2:5354$' && grep -q '^10.78.0.1:5353$' "$addresses"
+until_has "$addresses" '^10.0.0.2:5354$' && grep -q '^10.0.0.1:5353$' "$addresses"
 verdict "both servers are listed" $?
 kill $flood 2>/dev/null
-until_has "$scratch/changed2" '^10.78.0.1:5353 10.78.0.2:5354$\|^10.78.0.2:5354 10.78.0.1:5353$'
+until_has "$scratch/changed2" '^10.0.0.1:5353 10.0.0.2:5354$\|^10.0.0.2:5354 10.0.0.1:5353$'
 verdict "a program is told the addresses" $?
 for _ in $(seq 50); do
-    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.78.0.2:5354 && break
+    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.2:5354 && break
     sleep 0.1
 done
 
 # Everything on the first machine dies. Who has the list gets an answer at the second try, after a second.
-ip netns pids "$id-1" | xargs kill -9
-on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.78.0.1:5353 10.78.0.2:5354
+processes 1 | xargs kill -9
+on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.1:5353 10.0.0.2:5354
 verdict "the first machine is killed, and the other one answers" $?
-until_has "$scratch/home2/.enr/dns.addresses" '^10.78.0.2:5354$'
+until_has "$scratch/home2/.enr/dns.addresses" '^10.0.0.2:5354$'
 for _ in $(seq 100); do
-    [ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.78.0.2:5354 ] && break
+    [ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5354 ] && break
     sleep 0.1
 done
-[ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.78.0.2:5354 ]
+[ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5354 ]
 verdict "the dead one is not listed any more" $?
