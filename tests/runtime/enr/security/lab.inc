@@ -2,6 +2,8 @@
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 
+export ENR_PEER="$builddir/tests/runtime/enr/security/peer/peer"
+
 run_checks() { # NAME: runs NAME.py of this directory
     python3 -B "runtime/enr/security/$1.py"
 }
