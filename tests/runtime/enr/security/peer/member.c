@@ -6,6 +6,7 @@
 #include "enr/tlog/store.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -160,6 +161,18 @@ static bool snapshot(peer_State *state, const peer_Request *request, node_Bytes 
     return bytes.len > 0;
 }
 
+/* raft_id NODE: returns the id of a connected node in its Raft group, in decimal. */
+static bool raft_id(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    const node_Peer *peer = receiver(state, request);
+    char text[PEER_WORD_BYTES];
+    if (!peer)
+        return false;
+    snprintf(text, sizeof text, "%" PRIu64, node_member(peer->id, peer->generation));
+    node_bytes_append(response, text, strlen(text));
+    return true;
+}
+
 const peer_Command peer_member_commands[] = {{"send", send_message},
                                              {"seal", seal},
                                              {"sign", sign},
@@ -168,4 +181,4 @@ const peer_Command peer_member_commands[] = {{"send", send_message},
                                              {"mute", mute},
                                              {"network", network},
                                              {"snapshot", snapshot},
-                                             {NULL, NULL}};
+                                             {"raft_id", raft_id}, {NULL, NULL}};
