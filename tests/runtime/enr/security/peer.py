@@ -100,10 +100,10 @@ class Member(Program):
         self.flushes = 0
 
     @staticmethod
-    def join(lab, nodes, settings="", inviter=None):
-        """Joins with a default invitation, and waits until `nodes` and the new member see each
-        other. The inviter is the first node by default."""
-        node = lab.join(inviter or nodes[0], settings, start=False)
+    def join(lab, nodes, settings="", inviter=None, rights=()):
+        """Joins like Lab.join, and waits until `nodes` and the new member see each other. The
+        inviter is the first node by default."""
+        node = lab.join(inviter or nodes[0], settings, start=False, rights=rights)
         expect(node.joined.returncode == 0, "enr join: " + node.joined.output)
         member = Member(node)
         expect(until(lambda: all(other.accepts(node) and node.accepts(other) for other in nodes)),
@@ -148,6 +148,11 @@ class Member(Program):
         """Returns a datagram for `to`, which the check can send from any socket."""
         return self.command(f"seal {to.id} {TYPES['NODE_' + kind]}", data)
 
+    def send_datagram(self, to, channel, message):
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as udp:
+            datagram = self.seal(to, "FRAME", self.frame(to, channel, message))
+            udp.sendto(datagram, ("127.0.0.1", to.port))
+
     def flush(self, to):
         """Waits until `to` has received all earlier stream messages of this member."""
         self.flushes += 1
@@ -175,13 +180,14 @@ class Member(Program):
 
 class Refused:
     """Fails the check unless each node refuses `count` messages during the `with` block or soon
-    after it. `reason` is a label of the node's counters. This proves that an attack has arrived."""
+    after it. `reason` is a label of the node's counters, or None for any reason. This proves that
+    an attack has arrived."""
 
     def __init__(self, nodes, reason, count=1):
         self.nodes, self.reason, self.count = nodes, reason, count
 
     def counter(self, node):
-        return sum(node.metric(name, f'"{self.reason}"')
+        return sum(node.metric(name, f'"{self.reason}"' if self.reason else "")
                    for name in ("messages_dropped_total", "messages_refused_total"))
 
     def __enter__(self):

@@ -173,12 +173,7 @@ static bool raft_id(peer_State *state, const peer_Request *request, node_Bytes *
     return true;
 }
 
-const peer_Command peer_member_commands[] = {{"send", send_message},
-                                             {"seal", seal},
-                                             {"sign", sign},
-                                             {"append", append},
-                                             {"listen", start_listening},
-                                             {"mute", mute},
-                                             {"network", network},
-                                             {"snapshot", snapshot},
-                                             {"raft_id", raft_id}, {NULL, NULL}};
+const peer_Command peer_member_commands[] = {
+    {"send", send_message},      {"seal", seal}, {"sign", sign},       {"append", append},
+    {"listen", start_listening}, {"mute", mute}, {"network", network}, {"snapshot", snapshot},
+    {"raft_id", raft_id},        {NULL, NULL}};

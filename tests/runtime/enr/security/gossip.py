@@ -1,0 +1,127 @@
+"""A member gossips about other nodes, about invented nodes, and about the time."""
+import json
+import struct
+import time
+
+from lab import check, expect, main, until
+from peer import Member, Refused
+
+
+def announcement(node_id, sign, incarnation, healthy=True):
+    """Returns an update in the name of `node_id`. sign(update) returns the signature's bytes."""
+    fields = {"node": node_id, "incarnation": incarnation, "term": 0, "region": 0, "role": "Leaf",
+              "health_passing": healthy}
+    fields["signature"] = struct.unpack("<8Q", bytes(sign({"Announced": fields})))
+    return {"Announced": fields}
+
+
+def signer(member):
+    return lambda update: member.sign("ANNOUNCEMENT", member.pack("mesh.messages.Update", update))
+
+
+def gossip(member, node, *updates):
+    member.send_frame(node, "mesh", {"Gossip": {"updates": updates}})
+
+
+def next_incarnation():
+    """Returns a number above every node's incarnation, which starts at the node's clock."""
+    return int(time.time() * 1000) + 30_000
+
+
+def purchase(buyer, seller):
+    response = buyer.post(f"/v1/pay?to={seller.id}&amount=1")
+    return response.get("reason") or response.get("status")
+
+
+@check
+def only_a_node_itself_can_announce_that_it_is_drained(lab):
+    *voters, victim = nodes = lab.network(4)
+    member = Member.join(lab, nodes)
+    expect(until(lambda: purchase(voters[0], victim) == "paid"), "the victim cannot be paid")
+    for _ in range(5):
+        forged = announcement(victim.id, signer(member), next_incarnation(), healthy=False)
+        with Refused(voters, "bad_signature"):
+            for voter in voters:
+                gossip(member, voter, forged)
+        result = purchase(voters[0], victim)
+        expect(result != "payee_draining", "a purchase from the victim is refused")
+
+    # The control: the same update is accepted from the node that it describes.
+    member.mute("mesh")
+    gossip(member, voters[0], announcement(member.id, signer(member), next_incarnation(), False))
+    member.flush(voters[0])
+    result = purchase(voters[0], member)
+    expect(result == "payee_draining", f"a purchase from the drained test peer ends with {result}")
+
+
+@check
+def a_signature_for_a_local_program_is_no_announcement(lab):
+    """The attacker can call /v1/sign on the victim, and tries to imitate the signed bytes."""
+    a = lab.found()
+    victim = lab.member(a)
+    member = Member.join(lab, [a, victim])
+    purpose = b"enr: member announcement"
+    for prefix in (b"", purpose, bytes([len(purpose)]) + purpose):
+        def sign(update):
+            data = prefix + member.network + member.pack("mesh.messages.Update", update)
+            return bytes.fromhex(json.loads(victim.request("POST", "/v1/sign", data)[1])["signature"])
+
+        with Refused([a], "bad_signature"):
+            gossip(member, a, announcement(victim.id, sign, next_incarnation(), healthy=False))
+    expect(until(lambda: purchase(a, victim) == "paid"), "the victim cannot be paid")
+
+
+@check
+def gossip_about_nodes_that_nobody_has_admitted_is_dropped(lab):
+    a = lab.found()
+    b = lab.member(a)
+    member = Member.join(lab, [a, b])
+    for invented in ("nobody\x1b[2J", "deadbeef" * 4):
+        fields = {"node": invented, "incarnation": 1, "dead": False, "by": member.id}
+        proof = member.sign("ACCUSATION", member.pack("mesh.messages.Update", {"Accused": fields}))
+        accusation = {"Accused": {**fields, "signature": struct.unpack("<8Q", bytes(proof))}}
+        for node in (a, b):
+            gossip(member, node, announcement(invented, signer(member), 1), accusation)
+            member.flush(node)
+
+    member.listen()
+    for node in (a, b):
+        shown = node.enr("gates").output + node.enr("members").output + json.dumps(node.status())
+        expect("nobody" not in shown and "deadbeef" not in shown, f"a node shows: {shown[:500]}")
+        member.send_frame(node, "mesh", {"Ping": {"nonce": 424242, "updates": []}})
+        frames = []
+        expect(until(lambda: frames.extend(member.take_frames("mesh")) or "424242" in str(frames)),
+               "a ping is not acknowledged")
+        expect("nobody" not in str(frames) and "deadbeef" not in str(frames), "the gossip spreads")
+
+
+@check
+def a_frame_with_40000_updates_is_refused(lab):
+    a = lab.found()
+    member = Member.join(lab, [a])
+    updates = [announcement(f"{i:032x}", lambda _: bytes(64), 1) for i in range(40_000)]
+    with Refused([a], "too_large", 2):
+        gossip(member, a, *updates)
+        gossip(member, a, *updates[:10_000])
+    expect(until(lambda: a.pay(member.id) == "paid"), "the node does not pay")
+
+
+@check
+def the_invitees_of_one_member_cannot_outvote_the_clocks(lab):
+    """Four of the six peers of each honest node send a wrong time."""
+    honest = lab.network()
+    liars = [Member.join(lab, honest)]
+    liars += [Member.join(lab, honest, inviter=liars[0].node) for _ in range(3)]
+    for _ in range(3):  # a node compares the clocks once per second
+        started = [node.status()["up_ms"] for node in honest]
+        for liar in liars:
+            for node in honest:
+                liar.send(node, "CLOCK", struct.pack("<Q", 1) + CLOCK_REST)
+                liar.flush(node)
+        expect(until(lambda: all(node.status()["up_ms"] > at + 1000
+                                 for node, at in zip(honest, started))), "a node has stopped")
+    expect(not any("clock.skewed" in node.log() for node in honest), "a node doubts its clock")
+    expect(until(lambda: purchase(honest[0], honest[1]) == "paid"), "a purchase is refused")
+
+
+main()

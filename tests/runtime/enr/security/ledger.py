@@ -1,0 +1,130 @@
+"""A member that is no voter claims to lead the region, or abuses the ledger's requests."""
+import concurrent.futures
+
+from lab import SANITIZED, check, expect, leader, main, until
+from peer import Member, Refused, sized, varint
+
+
+def request(member, number, payments):
+    """Returns an unsigned Request message that pays the (node, credits) pairs."""
+    entries = [{"to": node_id, "amount": {"amount": credits}} for node_id, credits in payments]
+    return {"Request": {"request": {"by": member.id, "number": number, "settled": 0, "region": 0,
+                                    "authority": {"Owner": member.id},
+                                    "command": {"PayAll": [member.id, entries]}}}}
+
+
+def claim_leadership(member, node, voters):
+    """Sends certificates that name the member as the nexus: as the only voter of the next epoch,
+    and with its own signature in the name of the real voters."""
+    ids = sorted(voter.id for voter in voters)
+    for epoch in range(1, 5):
+        for claimed, signers in (([member.id], [member.id]), (sorted(ids + [member.id]), ids)):
+            claim = {"region": 0, "epoch": epoch, "voters": claimed, "term": 2**62,
+                     "nexus": member.id}
+            proof = member.sign("VOTERS", member.pack("mesh.certificates.LeadershipClaim", claim))
+            certificate = {"claim": claim,
+                           "signatures": [{"by": signer, "proof": proof} for signer in signers]}
+            member.send_frame(node, "mesh", {"Voters": {"founders": [member.id],
+                                                        "certificates": [certificate]}})
+    member.flush(node)
+
+
+@check
+def the_legitimate_messages_of_the_test_peer_are_accepted(lab):
+    """The control for all checks with the test peer."""
+    a = lab.found()
+    member = Member.join(lab, [a], rights=["--guest"])
+    expect(until(lambda: a.pay(member.id, 1000) == "paid"), "the test peer cannot be paid")
+    member.listen()
+    before = a.metric("messages_refused_total")
+
+    message = request(member, 2**63 + 1, [(a.id, 500)])
+    message["Request"]["request"]["proof"] = member.sign("REQUEST",
+                                                         member.pack_message("ledger", message))
+    member.send_frame(a, "ledger", message)
+    expect(until(lambda: a.balances()[member.id] <= 500), "a signed request has no effect")
+    expect(until(lambda: any("Reply" in reply for _, reply in member.take_frames("ledger"))),
+           "the test peer receives no reply")
+
+    member.send_datagram(a, "mesh", {"Ping": {"nonce": 424242, "updates": []}})
+    expect(until(lambda: any(reply.get("Ack", {}).get("nonce") == 424242
+                             for _, reply in member.take_frames("mesh"))),
+           "a ping in a datagram is not acknowledged")
+    expect(a.metric("messages_refused_total") == before, "a legitimate message was refused")
+
+
+@check
+def a_leaf_cannot_name_the_voters(lab):
+    voters = lab.network()
+    member = Member.join(lab, voters)
+    with Refused(voters, "bad_signature"):
+        for voter in voters * 2:
+            claim_leadership(member, voter, voters)
+    for voter in voters:
+        status = voter.status()
+        expect(status["is_voter"] and member.id not in status["node"]["voters"],
+               f"a voter now has the voters {status['node']['voters']}")
+    expect(until(lambda: voters[0].pay(voters[1].id) == "paid"), "the region does not pay")
+
+
+@check
+def a_leaf_cannot_confirm_a_payment(lab):
+    """The voters are down, so any confirmation is false. The payment has an idempotency key, which
+    lets the test peer forge a reply without having seen the request."""
+    *voters, payer = lab.network(4)
+    member = Member.join(lab, voters + [payer])
+    for voter in voters:
+        voter.kill()
+    with Refused([payer], "bad_signature"):
+        claim_leadership(member, payer, voters)
+    expect(payer.state()["nexus"] != member.id, "the payer takes the test peer for the nexus")
+
+    reply = {"Reply": {"number": 2**63 + 7, "outcome": {"Done": "Nothing"}}}
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        payment = pool.submit(payer.post, "/v1/payments?id=7", f"{voters[1].id} 500\n")
+        while not concurrent.futures.wait([payment], 0.2).done:
+            member.send_frame(payer, "ledger", reply)
+    member.flush(payer)
+    expect(payment.result().get("status") != "paid", "the payer reports the payment as paid")
+
+
+@check
+def requests_without_a_signature_are_not_written(lab):
+    voters = lab.network()
+    member, nexus = Member.join(lab, voters), leader(voters)
+    before = [voter.status()["log"]["bytes"] for voter in voters]
+    for reason, count in (("too_large", 26_000), ("bad_signature", 900)):
+        with Refused([nexus], reason, 10):
+            for number in range(1, 11):
+                member.send_frame(nexus, "ledger", request(member, number, [(nexus.id, 1)] * count))
+    expect(until(lambda: voters[0].pay(voters[1].id) == "paid"), "the region does not pay")
+    growth = [voter.status()["log"]["bytes"] - size for voter, size in zip(voters, before)]
+    expect(max(growth) < 30_000, f"the logs have grown by {growth} bytes")
+
+
+@check
+def a_member_cannot_make_local_calls_on_another_node(lab):
+    a = lab.found()
+    member = Member.join(lab, [a])
+    call = member.pack("economy.calls.EconomyCall", {"PayOut": {
+        "request": 1, "id": 0, "payments": [{"to": member.id, "amount": {"amount": 500}}]}})
+    for sender in (member.id, a.id):
+        with Refused([a], None):
+            member.send_frame(a, "economy", call, sender)
+    expect(until(lambda: a.pay(member.id, 100) == "paid"), "the node does not pay")
+    expect(until(lambda: 0 < a.balances()[member.id] <= 100), f"balances: {a.balances()}")
+
+
+@check
+def a_huge_frame_is_refused_before_it_is_unpacked(lab):
+    """Unpacked, the 16 MB of this message would take hundreds of megabytes."""
+    a = lab.found()
+    member = Member.join(lab, [a])
+    tag = member.pack_message("mesh", {"Voters": {"founders": [], "certificates": []}})[:1]
+    before = a.megabytes()
+    with Refused([a], "too_large"):
+        member.send_frame(a, "mesh", tag + varint(8_000_000) + sized(b"x") * 8_000_000 + varint(0))
+    expect(SANITIZED or a.megabytes() - before < 64, f"{a.megabytes() - before} MB more memory")
+
+
+main()
