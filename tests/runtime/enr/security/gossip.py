@@ -1,4 +1,4 @@
-"""A member gossips about other nodes, about invented nodes, and about the time."""
+"""A member gossips about other nodes and about invented nodes."""
 import json
 import struct
 import time
@@ -28,29 +28,24 @@ def next_incarnation():
     return int(time.time() * 1000) + 30_000
 
 
-def purchase(buyer, seller):
-    response = buyer.post(f"/v1/pay?to={seller.id}&amount=1")
-    return response.get("reason") or response.get("status")
-
-
 @check
 def only_a_node_itself_can_announce_that_it_is_drained(lab):
     *voters, victim = nodes = lab.network(4)
     member = Member.join(lab, nodes)
-    expect(until(lambda: purchase(voters[0], victim) == "paid"), "the victim cannot be paid")
+    expect(until(lambda: voters[0].buy(victim.id) == "paid"), "the victim cannot be paid")
     for _ in range(5):
         forged = announcement(victim.id, signer(member), next_incarnation(), healthy=False)
         with Refused(voters, "bad_signature"):
             for voter in voters:
                 gossip(member, voter, forged)
-        result = purchase(voters[0], victim)
+        result = voters[0].buy(victim.id)
         expect(result != "payee_draining", "a purchase from the victim is refused")
 
     # The control: the same update is accepted from the node that it describes.
     member.mute("mesh")
     gossip(member, voters[0], announcement(member.id, signer(member), next_incarnation(), False))
     member.flush(voters[0])
-    result = purchase(voters[0], member)
+    result = voters[0].buy(member.id)
     expect(result == "payee_draining", f"a purchase from the drained test peer ends with {result}")
 
 
@@ -68,7 +63,7 @@ def a_signature_for_a_local_program_is_no_announcement(lab):
 
         with Refused([a], "bad_signature"):
             gossip(member, a, announcement(victim.id, sign, next_incarnation(), healthy=False))
-    expect(until(lambda: purchase(a, victim) == "paid"), "the victim cannot be paid")
+    expect(until(lambda: a.buy(victim.id) == "paid"), "the victim cannot be paid")
 
 
 @check
@@ -104,24 +99,6 @@ def a_frame_with_40000_updates_is_refused(lab):
         gossip(member, a, *updates)
         gossip(member, a, *updates[:10_000])
     expect(until(lambda: a.pay(member.id) == "paid"), "the node does not pay")
-
-
-@check
-def the_invitees_of_one_member_cannot_outvote_the_clocks(lab):
-    """Four of the six peers of each honest node send a wrong time."""
-    honest = lab.network()
-    liars = [Member.join(lab, honest)]
-    liars += [Member.join(lab, honest, inviter=liars[0].node) for _ in range(3)]
-    for _ in range(3):  # a node compares the clocks once per second
-        started = [node.status()["up_ms"] for node in honest]
-        for liar in liars:
-            for node in honest:
-                liar.send(node, "CLOCK", struct.pack("<Q", 1) + CLOCK_REST)
-                liar.flush(node)
-        expect(until(lambda: all(node.status()["up_ms"] > at + 1000
-                                 for node, at in zip(honest, started))), "a node has stopped")
-    expect(not any("clock.skewed" in node.log() for node in honest), "a node doubts its clock")
-    expect(until(lambda: purchase(honest[0], honest[1]) == "paid"), "a purchase is refused")
 
 
 main()

@@ -176,6 +176,17 @@ class Node:
         response = self.post("/v1/payments", f"{payee_id} {amount}\n")
         return response.get("status") or response["error"]["code"]
 
+    def buy(self, seller_id):
+        """Pays for work, as `enr pay` does. Returns the status, or the reason of a refusal."""
+        response = self.post(f"/v1/pay?to={seller_id}&amount=1")
+        return response.get("reason") or response.get("status")
+
+    def let_run(self, seconds):
+        """Waits until the node's own clock has advanced, so that its timers have run. Use it only
+        to show that something does not happen."""
+        end_ms = self.status()["up_ms"] + 1000 * seconds
+        expect(until(lambda: self.status()["up_ms"] > end_ms), "a node has stopped responding")
+
     def balances(self):
         return {owner: credits["amount"] for owner, credits in self.state()["balances"].items()}
 

@@ -79,7 +79,7 @@ def a_leaf_cannot_confirm_a_payment(lab):
         claim_leadership(member, payer, voters)
     expect(payer.state()["nexus"] != member.id, "the payer takes the test peer for the nexus")
 
-    reply = {"Reply": {"number": 2**63 + 7, "outcome": {"Done": "Nothing"}}}
+    reply = {"Reply": {"number": 2**63 + 7, "outcome": {"Done": "Done"}}}
     with concurrent.futures.ThreadPoolExecutor() as pool:
         payment = pool.submit(payer.post, "/v1/payments?id=7", f"{voters[1].id} 500\n")
         while not concurrent.futures.wait([payment], 0.2).done:
