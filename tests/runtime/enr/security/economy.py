@@ -18,17 +18,14 @@ def signed_report(member, free, at):
 
 @check
 def two_reports_with_the_same_time_do_not_frame_the_nexus(lab):
-    """The member sends one report to the nexus, and accuses the nexus with the other. It is a
-    voter, because voters receive the aggregate."""
-    honest = lab.network(2)
-    member = Member.join(lab, honest)
-    expect(until(lambda: member.node.status()["is_voter"]), "the test peer does not become a voter")
+    """The member sends one report to the nexus, and accuses the nexus with the other. It declares
+    itself a poteau-mitan, because leaves do not receive the aggregate."""
+    honest = lab.network()
+    node = lab.join(honest[0], "\n[nexus]\n", start=False)
+    node.write("enr.toml", node.read("enr.toml").decode().replace('"Leaf"', '"PoteauMitan"'))
+    member = Member(node)
     member.mute("economy")
     member.listen()
-    if leader(honest + [member.node]) is member.node:
-        member.node.enr("drain")
-        leader(honest)
-        member.node.enr("drain", "off")
     sent = []
 
     def aggregate_of_own_report():

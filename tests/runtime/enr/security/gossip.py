@@ -4,7 +4,7 @@ import struct
 import time
 
 from lab import check, expect, main, until
-from peer import Member, Refused
+from peer import Member, Refused, varint
 
 
 def announcement(node_id, sign, incarnation, healthy=True):
@@ -94,10 +94,12 @@ def gossip_about_nodes_that_nobody_has_admitted_is_dropped(lab):
 def a_frame_with_40000_updates_is_refused(lab):
     a = lab.found()
     member = Member.join(lab, [a])
-    updates = [announcement(f"{i:032x}", lambda _: bytes(64), 1) for i in range(40_000)]
+    tag = member.pack_message("mesh", {"Gossip": {"updates": []}})[:1]
+    template = member.pack("mesh.messages.Update", announcement("?" * 32, lambda _: bytes(64), 1))
+    updates = [template.replace(b"?" * 32, b"%032x" % i) for i in range(40_000)]
     with Refused([a], "too_large", 2):
-        gossip(member, a, *updates)
-        gossip(member, a, *updates[:10_000])
+        for count in (40_000, 10_000):
+            member.send_frame(a, "mesh", tag + varint(count) + b"".join(updates[:count]))
     expect(until(lambda: a.pay(member.id) == "paid"), "the node does not pay")
 
 

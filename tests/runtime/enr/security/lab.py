@@ -4,6 +4,7 @@ A script marks its checks with @check and calls main(). Each check receives its 
 checks of a script run concurrently. The script's arguments select checks by a part of their name.
 
 $ENR is the program under test. The nodes use the 100 ports that start at $DOLC_TEST_PORT.
+$ENR_TEST_TIMEOUT_S limits each wait for a condition.
 """
 import concurrent.futures
 import http.client
@@ -24,7 +25,7 @@ import unix_http
 
 ENR = os.environ.get("ENR", "enr")
 SANITIZED = bool(os.environ.get("DOLC_TEST_SANITIZED"))
-TIMEOUT_S = 60
+TIMEOUT_S = int(os.environ.get("ENR_TEST_TIMEOUT_S", "60"))
 FIRST_PORT = int(os.environ.get("DOLC_TEST_PORT", "24000"))
 free_ports = list(range(FIRST_PORT, FIRST_PORT + 100))
 checks = []

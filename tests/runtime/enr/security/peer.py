@@ -133,9 +133,10 @@ class Member(Program):
 
     def frame(self, to, channel, message, sender=None):
         number, version, _ = self.channels[channel]
-        priority = 0
+        payload = self.pack_message(channel, message)
+        priority = b"\0" if payload is message else self.command(f"priority {number}", payload)
         return (sized((sender or self.id).encode()) + sized(to.id.encode()) +
-                bytes([number, version, priority]) + sized(self.pack_message(channel, message)))
+                bytes([number, version]) + priority + sized(payload))
 
     def send(self, to, kind, data):
         """Sends a stream message. `kind` is an enumerator of net/messages.h without its prefix."""

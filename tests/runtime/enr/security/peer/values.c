@@ -89,6 +89,31 @@ static bool unpack(peer_State *state, const peer_Request *request, node_Bytes *r
     return convert(state, request, response, false);
 }
 
+typedef struct Classification {
+    const core_Channel *channel;
+    dol_String message;
+    uint8_t priority;
+} Classification;
+
+static void classify(dol_Context *ctx, void *data)
+{
+    Classification *c = data;
+    void *message = dol_alloc(ctx, c->channel->message_type->size);
+    dol_unpack(ctx, c->channel->message_type, c->message, message);
+    c->priority = (uint8_t)c->channel->priority(ctx, message);
+}
+
+/* priority CHANNEL: returns the priority byte that a frame with the packed message must have. */
+static bool priority(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    Classification c = {.channel = core_channel((unsigned)atoi(request->first)),
+                        .message = {(const char *)request->body.data, request->body.len}};
+    bool ok = c.channel && dol_call(state->values, NULL, classify, &c);
+    node_bytes_append(response, &c.priority, 1);
+    dol_context_reset(state->values);
+    return ok;
+}
+
 /* channels: returns the line "NAME NUMBER VERSION MESSAGE_TYPE" for each channel. */
 static bool channels(peer_State *state, const peer_Request *request, node_Bytes *response)
 {
@@ -103,5 +128,8 @@ static bool channels(peer_State *state, const peer_Request *request, node_Bytes 
     return true;
 }
 
-const peer_Command peer_value_commands[] = {
-    {"pack", pack}, {"unpack", unpack}, {"channels", channels}, {NULL, NULL}};
+const peer_Command peer_value_commands[] = {{"pack", pack},
+                                            {"unpack", unpack},
+                                            {"priority", priority},
+                                            {"channels", channels},
+                                            {NULL, NULL}};
