@@ -135,8 +135,10 @@ class Member(Program):
         number, version, _ = self.channels[channel]
         payload = self.pack_message(channel, message)
         priority = b"\0" if payload is message else self.command(f"priority {number}", payload)
+        # dol_pack encodes each element of a List<UInt8> as a varint.
+        elements = re.sub(rb"[\x80-\xff]", lambda byte: byte.group() + b"\1", payload)
         return (sized((sender or self.id).encode()) + sized(to.id.encode()) +
-                bytes([number, version]) + priority + sized(payload))
+                bytes([number, version]) + priority + varint(len(payload)) + elements)
 
     def send(self, to, kind, data):
         """Sends a stream message. `kind` is an enumerator of net/messages.h without its prefix."""
