@@ -13,7 +13,8 @@ EXTRA_DIST += tests
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
     $(SLOWEST:%=--slowest %)
 test_programs = dolc $(check_PROGRAMS) $(test_helpers) tests/fuzz/fuzz_eval tests/bench/evaluated \
-    tests/bench/counted $(smith_programs) tests/compiler/explore/explore
+    tests/bench/counted $(smith_programs) tests/compiler/explore/explore \
+    $(network_fuzz_programs)
 
 # test_helpers are programs that scripts run. They are built with the tests, but are no tests.
 EXTRA_PROGRAMS += $(test_helpers)
@@ -82,7 +83,13 @@ tests_fuzz_fuzz_unpack_SOURCES = tests/fuzz/fuzz_unpack.c $(fuzz_main)
 tests_fuzz_fuzz_unpack_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_unpack_LDADD = libdol.la
 if NODE
-fuzz_programs += tests/fuzz/fuzz_live tests/fuzz/fuzz_node
+network_fuzz_programs = tests/fuzz/fuzz_link tests/fuzz/fuzz_live tests/fuzz/fuzz_node
+fuzz_programs += $(network_fuzz_programs)
+tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(test_hosts) $(fuzz_main)
+tests_fuzz_fuzz_link_CPPFLAGS = $(enr_cppflags)
+tests_fuzz_fuzz_link_LDFLAGS = $(fuzz_ldflags)
+tests_fuzz_fuzz_link_LDADD = $(node_libs)
+$(tests_fuzz_fuzz_link_OBJECTS): enr.gen/node/node.h
 tests_fuzz_fuzz_live_SOURCES = tests/fuzz/fuzz_live.c $(fuzz_main)
 tests_fuzz_fuzz_live_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_live_LDFLAGS = $(fuzz_ldflags)
