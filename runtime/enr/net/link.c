@@ -32,7 +32,7 @@ static void new_session(Link *link)
 
 Link *link_of(node_Links *links, node_Peer *peer)
 {
-    if (links->is_closing)
+    if (!links || links->is_closing)
         return NULL;
     if (!peer->link) {
         Link *link = node_alloc(1, sizeof *link);
@@ -184,7 +184,7 @@ static void dial(Link *link, LaneId lane, const node_Route *route)
 
 void node_link_dial(node_Links *links, node_Peer *peer, const node_Route *route)
 {
-    if (links->is_closing)
+    if (!links || links->is_closing)
         return;
     if (peer)
         dial(link_of(links, peer), LANE_CONTROL, route);

@@ -58,7 +58,8 @@ typedef struct node_LinkHandler {
 node_Links *node_links_new(uv_loop_t *loop, const node_Identity *me, const uint8_t *network,
                            const node_LinkHandler *handler);
 /* Closes all connections without calling `changed` or `failed`. The memory is released when the
-   loop runs next. Until then, sending fails. The peers must still exist. Accepts NULL. */
+   loop runs next. The peers must still exist. This function and those that dial or send accept NULL
+   for `links`, and then do nothing. */
 void node_links_close(node_Links *links);
 /* Returns the listener, for accepting connections and for opening stranger streams. */
 node_Listener *node_links_listener(node_Links *links);

@@ -209,4 +209,6 @@ void node_links_end(node_Node *node)
 {
     node_bytestreams_close(node->bytestreams);
     node_links_close(node->links);
+    /* Background work that completes during shutdown may still try to send. */
+    node->links = NULL;
 }
