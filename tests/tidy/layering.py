@@ -28,6 +28,7 @@ C_LAYERS = {
     "gateway": "util dol common core config identity http client",
     "node": DAEMON,
     "payments": DAEMON + " node",
+    "paths": DAEMON + " node",
     "scheduler": DAEMON + " node",
     "api": DAEMON + " node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
@@ -42,6 +43,7 @@ DOL_LAYERS = {
     "mesh": "enr",
     "ledger": "enr mesh",
     "economy": "enr mesh ledger",
+    "paths": "enr mesh",
     "scheduler": "enr mesh",
     "gateway": "enr mesh scheduler",
 }

@@ -87,6 +87,7 @@ static void get_openapi(http_Request *request, void *user)
 static const http_Route web_routes[] = {{"GET", "/", false, get_page},
                                         {"GET", "/v1/openapi.json", false, get_openapi},
                                         {"GET", "/v1/status", true, api_get_status},
+                                        {"GET", "/v1/health", false, api_get_health},
                                         {"GET", "/metrics", false, api_get_metrics}};
 
 void node_api_rotate_token(node_Node *node)
@@ -127,6 +128,7 @@ static bool start_socket_server(node_Api *api)
     http_add_routes(api->server, web_routes, DOL_COUNT(web_routes), api);
     api_add_payment_routes(api);
     api_add_message_routes(api);
+    api_add_path_routes(api);
     api_add_admin_routes(api);
     return true;
 }

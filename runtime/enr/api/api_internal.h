@@ -17,9 +17,16 @@ struct node_Api {
 
 void api_add_admin_routes(node_Api *api);
 void api_add_message_routes(node_Api *api);
+void api_add_path_routes(node_Api *api);
 void api_add_payment_routes(node_Api *api);
 void api_get_status(http_Request *request, void *user);
 void api_get_metrics(http_Request *request, void *user);
+void api_get_health(http_Request *request, void *user);
+
+/* Asks the peers for their rows of the reachability matrix. The core limits the rate. */
+void api_request_matrix(node_Node *node);
+/* Returns the matrix as it is known now. It must run inside a DOL call on `ctx`. */
+dol_List_paths_matrix_ReachabilityRow api_matrix(dol_Context *ctx, const node_Node *node);
 
 /* ---- responses ---- */
 

@@ -6,6 +6,7 @@ libnode_la_SOURCES += \
     runtime/enr/api/message_routes.c \
     runtime/enr/api/metrics.c \
     runtime/enr/api/parameters.c \
+    runtime/enr/api/path_routes.c \
     runtime/enr/api/payment_routes.c \
     runtime/enr/api/status.c
 # A rule that named the one object would replace the rule that Automake generates for it.

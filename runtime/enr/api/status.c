@@ -2,6 +2,8 @@
    can change them. */
 #include "enr/api/api_internal.h"
 
+#include "enr/node/paths.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,14 +17,16 @@ typedef struct StatusCall {
 
 static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node)
 {
-    enum { MAX_ADDRESS_BYTES = 80 };
     uint32_t count = (uint32_t)node->peers.count;
     node_api_Peer *peers = dol_alloc(ctx, count * sizeof *peers);
     for (uint32_t i = 0; i < count; i++) {
         const node_Peer *peer = node->peers.list[i];
         enr_types_NodeId id = {dol_str(peer->id)};
-        char *address = dol_alloc(ctx, MAX_ADDRESS_BYTES);
-        node_show_address(&peer->address, address, MAX_ADDRESS_BYTES);
+        char *address = dol_alloc(ctx, NODE_ADDRESS_BYTES);
+        struct sockaddr_in6 known;
+        *address = 0;
+        if (node_peer_address(node, peer, &known))
+            node_show_address(&known, address, NODE_ADDRESS_BYTES);
         peers[i] = (node_api_Peer){
             .id = id.value,
             .address = dol_str(address),
@@ -90,6 +94,7 @@ static void build_response(dol_Context *ctx, void *data)
     response->payments =
         (node_api_PaymentCounts){.paid = node->counts.paid, .failed = node->counts.unpaid};
     response->peers = list_peers(ctx, node);
+    response->reachability = api_matrix(ctx, node);
     response->events = list_events(ctx, node);
     response->broadcasts = list_broadcasts(ctx, node);
     /* The gateway runs on another thread, and publishes its status as JSON. */
@@ -105,6 +110,7 @@ void api_get_status(http_Request *request, void *user)
     node_Api *api = user;
     node_Node *node = api->node;
     StatusCall call = {.node = node};
+    api_request_matrix(node);
     if (node->companion && node->companion->show)
         node->companion->show(node->companion->user, &call.gateway_json);
     if (core_status(node->mesh, &call.response.node) &&

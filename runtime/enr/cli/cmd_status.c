@@ -79,6 +79,7 @@ static int print_status(const JsonValue *status)
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         log_print_line("  - %s", client_string(&events->items[i], "text"));
     print_gateway(status);
+    enr_print_matrix(status);
     return ENR_EXIT_OK;
 }
 

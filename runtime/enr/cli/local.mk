@@ -12,6 +12,7 @@ enr_SOURCES += \
 if NODE
 enr_SOURCES += \
     runtime/enr/cli/cmd_backup.c \
+    runtime/enr/cli/cmd_doctor.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
     runtime/enr/cli/cmd_status.c \

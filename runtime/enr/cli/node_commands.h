@@ -24,6 +24,9 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
    returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
 
+/* Prints the reachability matrix of a /v1/status response, unless the node has no peers. */
+void enr_print_matrix(const JsonValue *status);
+
 enum { ENR_LINK_BYTES = 160 };
 /* Stores the URL of a running node's status page, with the token from the node's data directory. */
 void enr_page_link(const char *directory, const struct sockaddr_in6 *http,

@@ -49,6 +49,7 @@ typedef struct node_Peer {
     uint32_t generation;         /* generation of its Raft log: see node_member */
     uint64_t stamp;              /* timestamp of the record in Unix ms; 0 if there is none */
     void *link;                  /* owned by net/link.h */
+    void *paths;                 /* owned by runtime/enr/paths/ */
     bool has_clock;              /* whether the peer has sent its time */
     int64_t ahead;               /* the peer's clock minus this node's clock, in ms */
     bool revoked;                /* the key is revoked, and its messages are dropped */

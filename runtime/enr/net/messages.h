@@ -15,7 +15,9 @@ typedef enum node_StreamMessageType {
     NODE_PRICED,    /* the response to NODE_PRICE */
     NODE_CLOCK,     /* the sender's time in ms since the Unix epoch (8 bytes) */
     NODE_BROADCAST, /* a broadcast from a local client of the sender */
-    NODE_LOG        /* a message of tlog/sync.h */
+    NODE_LOG,       /* a message of tlog/sync.h */
+    NODE_PROBE,     /* a datagram that tests a path; see paths/probes.c */
+    NODE_RELAY      /* a message or datagram to forward; see paths/relay.c */
 } node_StreamMessageType;
 
 #endif

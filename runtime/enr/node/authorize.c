@@ -19,6 +19,8 @@ const char *node_message_name(unsigned type)
         ROW(CLOCK);
         ROW(BROADCAST);
         ROW(LOG);
+        ROW(PROBE);
+        ROW(RELAY);
     case NODE_JOIN:
     case NODE_WELCOME:
     case NODE_REFUSED: break;

@@ -4,33 +4,25 @@
 #include "enr/node/admission.h"
 #include "enr/node/audit.h"
 #include "enr/node/authorize.h"
+#include "enr/node/paths.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
 
 #include <string.h>
 
 enum { RESPONSE_TIMEOUT_MS = 60000 /* for sending the response to a stranger */ };
+enum { FRAME_CHANNEL_OFFSET = 2 * (1 + NODE_ID) /* after the two ids, each with its length */ };
 
 _Static_assert((int)CORE_FRAME_MAX_BYTES <= (int)NODE_PAYLOAD_MAX_BYTES,
                "a frame fits in a datagram");
 
 /* ---- routes ---- */
 
-static node_Route route_to(node_Node *node, const node_Peer *peer)
-{
-    return (node_Route){node->transport.send ? &node->transport : NULL, peer->address};
-}
-
-void node_connect_peer(node_Node *node, node_Peer *peer)
-{
-    node_Route route = route_to(node, peer);
-    if (!node_is_connected(peer) && !peer->revoked && peer->address.sin6_port)
-        node_link_dial(node->links, peer, &route);
-}
-
+/* Path selection dials a disconnected peer on its own schedule. Waiting traffic only makes it check
+   the path. */
 static void on_dial(void *user, node_Peer *peer)
 {
-    node_connect_peer(user, peer);
+    node_paths_use(user, peer);
 }
 
 static void on_send_udp(void *user, const struct sockaddr_in6 *to, const uint8_t *data, size_t len)
@@ -43,8 +35,11 @@ static void on_send_udp(void *user, const struct sockaddr_in6 *to, const uint8_t
 void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
                       const void *data, size_t len)
 {
-    if (!peer->revoked)
-        node_link_send(node->links, peer, (uint8_t)type, data, len);
+    if (peer->revoked)
+        return;
+    if (type == NODE_RAFT || type == NODE_PRICE)
+        node_paths_use(node, peer);
+    node_link_send(node->links, peer, (uint8_t)type, data, len);
 }
 
 void node_send_frame(void *user, dol_String to, dol_String frame)
@@ -62,11 +57,12 @@ void node_send_frame(void *user, dol_String to, dol_String frame)
         return;
     node->counts.frames_out++;
     node->counts.bytes_out += frame.len;
-    node_Route route = route_to(node, peer);
+    if (frame.data[FRAME_CHANNEL_OFFSET] == CORE_CHANNEL_ledger)
+        node_paths_use(node, peer);
     if (frame.len > CORE_FRAME_MAX_BYTES)
         node_send_stream(node, peer, NODE_FRAME, frame.data, frame.len);
     else
-        node_link_send_datagram(node->links, peer, &route, NODE_FRAME, frame.data, frame.len);
+        node_paths_send(node, peer, NODE_FRAME, frame.data, frame.len);
 }
 
 void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
@@ -104,6 +100,8 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_LOG: node_replication_message(node, peer, data, len); break;
     case NODE_CLOCK: node_on_clock(node, peer, data, len); break;
     case NODE_BROADCAST: node_on_broadcast(node, peer, data, len); break;
+    case NODE_RELAY: node_paths_on_relay(node, peer, data, len); break;
+    case NODE_PROBE: /* only valid as a datagram */
     case NODE_JOIN:
     case NODE_WELCOME:
     case NODE_REFUSED: break;
@@ -122,6 +120,7 @@ static node_Peer *find_member(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
 static void on_changed(void *user, node_Peer *peer, bool is_new_session)
 {
     node_Node *node = user;
+    node_paths_on_link(node, peer);
     node_replication_link_changed(node, peer);
     if (!is_new_session)
         return;
@@ -133,7 +132,8 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
                       node_StreamEnd end, const char *why)
 {
     node_Node *node = user;
-    (void)why;
+    if (peer && dialed)
+        node_paths_on_dial_failed(node, peer, route, end, why);
     node->counts.connections_failed[end]++;
     if (end >= NODE_END_OTHER_NETWORK && end != NODE_END_REJECTED) {
         char address[80];

@@ -8,8 +8,6 @@
 void node_links_begin(node_Node *node);
 void node_links_end(node_Node *node); /* call it before the loop ends */
 
-/* Dials a peer, unless it is connected. */
-void node_connect_peer(node_Node *node, node_Peer *peer);
 /* Implements core_Effects.send: sends a frame to the node with the id `to`. `user` is the node. */
 void node_send_frame(void *user, dol_String to, dol_String frame);
 /* The callback of the listening TCP socket, whose `data` is the node. */

@@ -10,6 +10,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
     runtime/enr/node/raft.c \
+    runtime/enr/node/paths.h \
     runtime/enr/node/receive.c \
     runtime/enr/node/roster_calls.c runtime/enr/node/roster_calls.h \
     runtime/enr/node/signatures.c runtime/enr/node/signatures.h \

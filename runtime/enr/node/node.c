@@ -191,16 +191,6 @@ static bool open_sql_export(node_Node *node)
 static void on_second(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
-    bool alone = true;
-    for (size_t i = 0; i < node->peers.count; i++) {
-        if (memcmp(node->peers.list[i]->key.ed25519, node->me.key.ed25519, NODE_KEY) != 0)
-            node_connect_peer(node, node->peers.list[i]);
-        alone &= !node_is_connected(node->peers.list[i]);
-    }
-    struct sockaddr_in6 seed;
-    for (size_t i = 0; alone && i < node->config.seed_count; i++)
-        if (node_read_numeric_endpoint(node->config.seeds[i], &seed))
-            node_link_dial(node->links, NULL, &(node_Route){.address = seed});
     if (node_self(&node->peers)->revoked && !node->leaving) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
                        "This node's key was revoked; shutting down.");

@@ -107,7 +107,8 @@ typedef struct node_Node {
     uint64_t base, started; /* the clock: see node_now */
     core_Context *core;
     core_Node *mesh;
-    FILE *record; /* recording of the core's inputs, or NULL */
+    FILE *record;             /* recording of the core's inputs, or NULL */
+    struct node_Paths *paths; /* see node/paths.h; NULL unless its driver is running */
     node_Raft *raft;
     node_Api *api;
     tlog_Store *logs;

@@ -2,7 +2,9 @@
    genuine ones. Their frames are queued, and processed in priority order after each poll of the
    event loop: see net/inbox.h. */
 #include "enr/node/audit.h"
+#include "enr/node/authorize.h"
 #include "enr/node/node.h"
+#include "enr/node/paths.h"
 
 #include <stdlib.h>
 
@@ -33,11 +35,17 @@ void node_on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8
                       const uint8_t *data, size_t len)
 {
     node_Node *node = user;
-    (void)from;
-    if (type == NODE_FRAME && node_frame_matches(peer->id, node->me.id, data, len))
-        node_inbox_push(&node->inbox, node_now(node), data, len);
-    else
+    if (type == NODE_FRAME ? !node_frame_matches(peer->id, node->me.id, data, len)
+                           : type != NODE_PROBE && type != NODE_RELAY) {
         node->counts.verdicts[NODE_MALFORMED]++;
+        return;
+    }
+    /* Frames are authorized by the core. Probes skip the inbox, which would distort their times. */
+    if (type == NODE_FRAME)
+        node_inbox_push(&node->inbox, node_now(node), data, len);
+    else if (!node_authorize(node, peer, type, len))
+        return;
+    node_paths_on_datagram(node, peer, from, type, data, len);
 }
 
 void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *data, size_t len)

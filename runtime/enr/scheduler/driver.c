@@ -1,6 +1,7 @@
 /* The daemon's driver for specs/scheduler/subsystem.dol, which decides where services run. The
    driver starts and measures their processes, and publishes their addresses. */
 #include "enr/node/node.h"
+#include "enr/node/paths.h"
 #include "enr/scheduler/process.h"
 #include "util/out.h"
 
@@ -214,11 +215,12 @@ static void supervise(Scheduler *scheduler, Service *service)
 
 /* Writes the address at which this node reaches a member, without the port. Returns false if there
    is none. */
-static bool host_of(const node_Peer *peer, char host[HOST_BYTES])
+static bool host_of(const node_Node *node, const node_Peer *peer, char host[HOST_BYTES])
 {
-    if (peer->revoked || !peer->address.sin6_port)
+    struct sockaddr_in6 address;
+    if (peer->revoked || !node_peer_address(node, peer, &address))
         return false;
-    node_show_address(&peer->address, host, HOST_BYTES);
+    node_show_address(&address, host, HOST_BYTES);
     *strrchr(host, ':') = 0;
     return true;
 }
@@ -232,7 +234,7 @@ static void locate_members(Scheduler *scheduler)
     uint32_t count = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
-        if (host_of(peer, addresses[i]))
+        if (host_of(node, peer, addresses[i]))
             hosts[count++] = (scheduler_subsystem_Host){{dol_str(peer->id)}, dol_str(addresses[i])};
     }
     const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Located,

@@ -12,6 +12,7 @@ typedef enum sim_Kind {
     SIM_DRAIN,   /* a wallet is emptied */
     SIM_HOSTILE, /* a hostile node sends its next message */
     SIM_REBOOT,  /* one step of a node's reboot: stopping it, or starting it again */
+    SIM_PATH,    /* an event of path selection, such as the arrival of a probe */
     SIM_GROUP,   /* a message of a consensus group arrives */
     SIM_TICK,    /* a Raft member's tick */
     SIM_STORED,  /* a disk has finished a write */
@@ -120,6 +121,8 @@ typedef struct sim_Log {
     uint64_t len;
 } sim_Log;
 
+typedef struct sim_Pair sim_Pair;
+
 struct sim_World {
     sim_Config plan;
     sim_Listener listener;
@@ -127,6 +130,7 @@ struct sim_World {
     sim_Time now;
     sim_Events events;
     sim_Node *nodes;
+    sim_Pair *pairs; /* the paths of each ordered pair of nodes; NULL if plan.networks is 0 */
     const sim_ConsensusMode *consensus_mode;
     void *kept; /* private data of the log backend */
     enr_types_NodeRecord *records;
@@ -225,6 +229,16 @@ bool sim_has_led(const sim_Node *node);
 /* The scheduler's driver. sim_configure_services must be called whenever a node has started. */
 void sim_configure_services(sim_World *world, sim_Node *node);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
+
+/* The driver of path selection. sim_start_paths must be called whenever a node has started. */
+void sim_start_paths(sim_World *world, sim_Node *node);
+void sim_stop_paths(sim_World *world, const sim_Node *node);
+void sim_on_paths_action(sim_Node *node, const paths_subsystem_Action *action);
+void sim_on_path_event(sim_World *world, sim_Node *node, const sim_Event *event);
+/* Notes that a message is being sent, and returns whether the sender's path delivers it. Requires
+   world->pairs. */
+bool sim_route(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_Node *to,
+               dol_String bytes);
 
 typedef struct sim_Auditor sim_Auditor;
 void sim_auditor_free(sim_Auditor *auditor); /* accepts NULL */

@@ -7,6 +7,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/inner.h \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \
+    runtime/enr/sim/paths.c \
     runtime/enr/sim/roster.c \
     runtime/enr/sim/services.c \
     runtime/enr/sim/sim.h \
@@ -56,6 +57,11 @@ tests_runtime_enr_sim_partition_SOURCES = tests/runtime/enr/sim/partition.c \
 tests_runtime_enr_sim_partition_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_partition_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_partition_OBJECTS)
+unit_programs += tests/runtime/enr/sim/paths
+tests_runtime_enr_sim_paths_SOURCES = tests/runtime/enr/sim/paths.c
+tests_runtime_enr_sim_paths_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_paths_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_paths_OBJECTS)
 unit_programs += tests/runtime/enr/sim/regions
 tests_runtime_enr_sim_regions_SOURCES = tests/runtime/enr/sim/regions.c \
     tests/runtime/enr/sim/settings.h

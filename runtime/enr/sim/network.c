@@ -98,7 +98,7 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
        streams and may be larger. */
     if (kind == SIM_FRAME && bytes.len > counts->largest)
         counts->largest = bytes.len;
-    if (loses(world, from, to)) {
+    if ((world->pairs && !sim_route(world, kind, from, to, bytes)) || loses(world, from, to)) {
         counts->lost++;
         return;
     }

@@ -23,6 +23,8 @@ typedef struct sim_Link {
     uint32_t loss, twice;
 } sim_Link;
 
+enum { SIM_MAX_NETWORKS = 4 };
+
 typedef struct sim_Config {
     uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
     uint32_t joiners; /* how many of the last nodes are not members until sim_join admits them */
@@ -37,6 +39,9 @@ typedef struct sim_Config {
     /* Use a single writer per region instead of Raft, even if the build includes Raft. */
     bool no_consensus;
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
+    /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
+       each pair has one implicit path, and path selection does not run. */
+    uint32_t networks;
 } sim_Config;
 
 /* Returns the default configuration of `enr sim` for a network of this size. Each region needs at
@@ -124,6 +129,7 @@ typedef struct sim_Counts {
     /* market totals: orders placed, trades made, credits traded and fees paid */
     uint64_t offers, fills, traded, fees;
     uint64_t service_starts;
+    uint64_t path_probes, handshakes; /* 0 unless sim_Config.networks is set */
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;
 
@@ -175,6 +181,15 @@ void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Audi
 void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call);
 /* Returns the number of live nodes that run the service of sim_Config.service_replicas. */
 uint32_t sim_service_replicas(const sim_World *world);
+
+/* The protocols that a network drops. */
+typedef enum sim_Cut { SIM_CUT_NONE, SIM_CUT_UDP, SIM_CUT_TCP, SIM_CUT_ALL } sim_Cut;
+/* Sets what one of the sim_Config.networks drops in the direction from `from` to `to`. */
+void sim_cut_network(sim_World *world, const sim_Node *from, const sim_Node *to, uint32_t network,
+                     sim_Cut cut);
+/* Returns the path on which `from` sends frames to `to`. Network K has the address "netK:1". */
+paths_candidate_Path sim_active_path(const sim_World *world, const sim_Node *from,
+                                     const sim_Node *to);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */

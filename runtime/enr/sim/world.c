@@ -72,6 +72,8 @@ static void on_notify(void *user, core_ChannelId channel, const void *action)
 {
     if (channel == CORE_CHANNEL_scheduler)
         sim_on_scheduler_action(user, action);
+    else if (channel == CORE_CHANNEL_paths)
+        sim_on_paths_action(user, action);
 }
 
 static void report_fault(sim_World *world, const sim_Node *node, dol_String error)
@@ -231,6 +233,7 @@ static void happen(sim_World *world, const sim_Event *event)
         else
             see_to_wake(world, node);
         break;
+    case SIM_PATH: sim_on_path_event(world, node, event); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
     default: world->consensus_mode->happen(world, event); break;
@@ -319,6 +322,7 @@ void sim_kill(sim_World *world, sim_Node *node)
         return;
     world->consensus_mode->stop(world, node);
     save_voters(node);
+    sim_stop_paths(world, node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
     if (has_later_replica(node)) {
@@ -340,6 +344,7 @@ void sim_start(sim_World *world, sim_Node *node)
     if (begin(world, node)) {
         world->consensus_mode->start(world, node);
         sim_load_roster(world, node);
+        sim_start_paths(world, node);
         sim_configure_services(world, node);
     } else if (core_out_of_memory(world->core)) {
         node->reboots = true;
@@ -459,10 +464,12 @@ static bool fill(sim_World *world)
     if (!world->consensus_mode->begin(world))
         return false;
     for (sim_Node *node = world->nodes; node < world->nodes + world->count; node++) {
-        if (sim_is_member(world, node))
+        if (sim_is_member(world, node)) {
+            sim_start_paths(world, node);
             sim_configure_services(world, node);
-        else
+        } else {
             sim_kill(world, node);
+        }
     }
     return true;
 }
@@ -522,6 +529,7 @@ void sim_free(sim_World *world)
     }
     world->consensus_mode->end(world);
     sim_auditor_free(world->auditor);
+    free(world->pairs);
     free(world->nodes);
     free(world->records);
     core_context_free(world->core);

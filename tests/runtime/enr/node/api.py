@@ -136,6 +136,11 @@ fails(404, "unknown_node", '"zzzz"', "POST", "/v1/revoke?node=zzzz")
 call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")
+expect("probe", post("/v1/probe"), ok=True)
+until(lambda: len(call("GET", "/v1/health")[1]["reachability"]) == 3)
+until(lambda: call("GET", "/v1/health")[1]["status"] == "ok")
+diagnoses = call("GET", f"/v1/doctor?node={other}")[1]["peers"]
+check("doctor", [one["reachability"]["to"] for one in diagnoses] == [other], diagnoses)
 served = set(re.findall(r"^# TYPE (\w+) (\w+)$", call("GET", "/metrics")[1], re.M))
 listed = set(re.findall(r"^\| `(enr_\w+)` \| (\w+) ", open(f"{reference}/metrics.md").read(), re.M))
 listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")}

@@ -1,0 +1,290 @@
+/* The sources of addresses: this machine's interfaces, the peers' announcements in their shared
+   logs, the seeds, and DNS. */
+#include "enr/paths/inner.h"
+
+#include "enr/tlog/store.h"
+#include "util/json.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    /* How often host names are resolved again, while their node is reachable and while it is not.
+     */
+    RESOLVE_INTERVAL_MS = 300000,
+    RESOLVE_RETRY_MS = 5000,
+    /* How often the seeds are dialed, while no peer is connected and while only some are not. */
+    SEED_RETRY_MS = 900,
+    SEED_INTERVAL_MS = 10000,
+    /* The time between announcements doubles within these bounds, so that a flapping interface
+       cannot fill the shared log. It is reset after an announcement has lasted twice the maximum.
+     */
+    MIN_ANNOUNCE_INTERVAL_MS = 1000,
+    MAX_ANNOUNCE_INTERVAL_MS = 3600000,
+    MAX_JSON_DEPTH = 4
+};
+
+/* An entry of this kind is a JSON object whose member "addresses" is an array of endpoints. */
+static const char entry_kind[] = "addresses";
+
+/* ---- host names ---- */
+
+typedef struct Lookup {
+    uv_getaddrinfo_t request;
+    node_Paths *paths;
+    paths_Names *names;
+    paths_Peer *peer; /* NULL for a seed */
+    char endpoint[NODE_ENDPOINT_BYTES];
+    uint16_t port;
+} Lookup;
+
+static bool are_same_set(const node_Addresses *a, const node_Addresses *b)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (!node_addresses_contain(b, &a->list[i]))
+            return false;
+    return a->count == b->count;
+}
+
+/* A failed lookup leaves the previous result in place, so a DNS outage disconnects no peer. */
+static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *results)
+{
+    Lookup *lookup = request->data;
+    node_Addresses found = {0};
+    if (status == 0)
+        node_addresses_add_results(&found, results, lookup->port);
+    uv_freeaddrinfo(results);
+    lookup->names->lookups--;
+    for (size_t i = 0; found.count && i < lookup->names->count; i++) {
+        struct paths_Name *name = &lookup->names->list[i];
+        if (strcmp(name->endpoint, lookup->endpoint) != 0 || are_same_set(&name->addresses, &found))
+            continue;
+        name->addresses = found;
+        if (lookup->peer)
+            paths_report((paths_Event){lookup->peer, .tag = paths_subsystem_PeerEvent_Announced});
+    }
+    paths_release(lookup->paths);
+    free(lookup);
+}
+
+/* Resolves the host names of a list on the thread pool, unless that was done within `max_age_ms`.
+ */
+static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uint64_t max_age_ms)
+{
+    static const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    uint64_t now = node_now(paths->node);
+    if (names->lookups || now < names->resolved_at + max_age_ms)
+        return;
+    names->resolved_at = now;
+    for (size_t i = 0; i < names->count; i++) {
+        char host[NODE_ENDPOINT_BYTES];
+        struct sockaddr_in6 numeric;
+        if (node_read_numeric_endpoint(names->list[i].endpoint, &numeric))
+            continue;
+        Lookup *lookup = node_alloc(1, sizeof *lookup);
+        *lookup = (Lookup){.request.data = lookup, .paths = paths, .names = names, .peer = peer};
+        strcpy(lookup->endpoint, names->list[i].endpoint);
+        node_split_endpoint(lookup->endpoint, host, &lookup->port);
+        if (uv_getaddrinfo(&paths->node->loop, &lookup->request, on_resolved, host, NULL, &hints)) {
+            free(lookup);
+            continue;
+        }
+        names->lookups++;
+        paths->references++;
+    }
+}
+
+static void reset_names(paths_Names *names, size_t capacity)
+{
+    free(names->list);
+    names->list = node_alloc(capacity + 1, sizeof *names->list);
+    names->count = 0;
+    names->resolved_at = 0;
+}
+
+/* Appends an untrusted string to a list with enough capacity, if it is a valid endpoint. */
+static void add_name(paths_Names *names, const char *text, size_t len)
+{
+    struct paths_Name *name = &names->list[names->count];
+    struct sockaddr_in6 address;
+    if (len >= sizeof name->endpoint)
+        return;
+    memcpy(name->endpoint, text, len);
+    name->endpoint[len] = 0;
+    if (node_read_numeric_endpoint(name->endpoint, &address))
+        node_addresses_add(&name->addresses, &address);
+    names->count += node_is_endpoint(name->endpoint);
+}
+
+/* ---- the peers' announcements ---- */
+
+node_Addresses paths_addresses_of(const paths_Peer *peer)
+{
+    const node_Paths *paths = peer->paths;
+    node_Addresses usable = {0};
+    for (size_t i = 0; i < peer->names.count; i++) {
+        const node_Addresses *addresses = &peer->names.list[i].addresses;
+        for (size_t k = 0; k < addresses->count; k++) {
+            /* Two machines can have the same private address, such as that of a Docker bridge. */
+            const struct sockaddr_in6 *address = &addresses->list[k];
+            if (node_is_unicast(address) && !node_addresses_contain(&paths->local, address) &&
+                (!node_is_loopback(address) || paths->local.count == 0 ||
+                 node_uses_loopback(&paths->node->config)))
+                node_addresses_add(&usable, address);
+        }
+    }
+    if (!usable.count && peer->peer->address.sin6_port)
+        node_addresses_add(&usable, &peer->peer->address);
+    return usable;
+}
+
+static void on_entry(void *user, const tlog_Entry *entry)
+{
+    node_Node *node = user;
+    node_Peer *author = node_peer_by_id(&node->peers, entry->author, strlen(entry->author));
+    if (!node->paths || !author)
+        return;
+    paths_Peer *peer = paths_peer(node->paths, author);
+    if (entry->life < peer->life || (entry->life == peer->life && entry->index < peer->index))
+        return;
+    peer->life = entry->life;
+    peer->index = entry->index;
+    JsonError error;
+    Arena *arena = arena_new(0, NULL, NULL);
+    const JsonValue *root =
+        arena ? json_parse(arena, entry->json, entry->json_len, MAX_JSON_DEPTH, &error) : NULL;
+    const JsonValue *list = root && root->kind == JSON_OBJECT ? json_get(root, "addresses") : NULL;
+    size_t count = list && list->kind == JSON_ARRAY ? list->len : 0;
+    count = count < NODE_MAX_ADDRESSES ? count : NODE_MAX_ADDRESSES;
+    reset_names(&peer->names, count);
+    for (size_t i = 0; i < count; i++)
+        if (list->items[i].kind == JSON_STRING)
+            add_name(&peer->names, list->items[i].text, list->items[i].len);
+    arena_free(arena);
+    paths_report((paths_Event){peer, .tag = paths_subsystem_PeerEvent_Announced});
+}
+
+/* ---- this node's announcement ---- */
+
+static bool is_announced(const paths_Names *names, const node_Endpoints *endpoints)
+{
+    bool is_same = names->count == endpoints->count;
+    for (size_t i = 0; is_same && i < names->count; i++)
+        is_same = !strcmp(names->list[i].endpoint, endpoints->list[i]);
+    return is_same;
+}
+
+static void append_announcement(node_Node *node, const node_Endpoints *endpoints)
+{
+    /* An endpoint contains no character that JSON escapes. */
+    char list[NODE_MAX_ADDRESSES * (NODE_ENDPOINT_BYTES + 3)], json[sizeof list + 20];
+    size_t len = 0;
+    for (size_t i = 0; i < endpoints->count; i++)
+        len += (size_t)snprintf(list + len, sizeof list - len, "%s\"%s\"", i ? "," : "",
+                                endpoints->list[i]);
+    len = (size_t)snprintf(json, sizeof json, "{\"addresses\":[%s]}", list);
+    if (tlog_append(node->logs, entry_kind, json, len))
+        node_log_event(node, LOG_LEVEL_INFO, "path.announced", "Announced the addresses %s.", list);
+    else
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed",
+                       "Cannot announce this node's addresses: %s", tlog_error(node->logs));
+}
+
+static void announce(node_Paths *paths)
+{
+    node_Node *node = paths->node;
+    node_Endpoints endpoints;
+    uint64_t now = node_now(node), age_ms = now - paths->announced_at;
+    node_own_endpoints(&node->config, &paths->local, &endpoints);
+    if (!endpoints.count || age_ms < paths->announce_interval_ms ||
+        is_announced(&paths_peer(paths, node_self(&node->peers))->names, &endpoints))
+        return;
+    if (age_ms > 2 * MAX_ANNOUNCE_INTERVAL_MS)
+        paths->announce_interval_ms = MIN_ANNOUNCE_INTERVAL_MS;
+    else if (paths->announce_interval_ms < MAX_ANNOUNCE_INTERVAL_MS / 2)
+        paths->announce_interval_ms *= 2;
+    else
+        paths->announce_interval_ms = MAX_ANNOUNCE_INTERVAL_MS;
+    paths->announced_at = now;
+    append_announcement(node, &endpoints);
+}
+
+static void follow_interfaces(node_Paths *paths)
+{
+    static const paths_subsystem_Call call = {.tag = paths_subsystem_Call_LocalAddressesChanged};
+    node_Addresses local = node_local_addresses(&paths->node->config.address);
+    bool has_changed = !are_same_set(&local, &paths->local);
+    paths->local = local;
+    if (has_changed)
+        node_submit(paths->node, CORE_CHANNEL_paths, &call);
+    announce(paths);
+}
+
+/* ---- seeds ---- */
+
+/* Whether a connected peer is known to be at this address. Dialing it would needlessly replace that
+   peer's connection. */
+static bool is_in_use(const node_Node *node, const struct sockaddr_in6 *address)
+{
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const paths_Peer *peer = node->peers.list[i]->paths;
+        const node_Stream *stream = node_link_stream(node->peers.list[i]);
+        if (!peer || !stream || !peer->is_selected)
+            continue;
+        node_Addresses announced = paths_addresses_of(peer);
+        if (node_addresses_contain(&announced, address) ||
+            node_is_same_address(&peer->active.address, address) ||
+            node_is_same_address(&node_stream_route(stream)->address, address))
+            return true;
+    }
+    return false;
+}
+
+static void dial_seeds(node_Paths *paths, uint64_t interval_ms)
+{
+    node_Node *node = paths->node;
+    resolve(paths, &paths->seeds, NULL, RESOLVE_RETRY_MS);
+    if (node_now(node) < paths->seeds_dialed_at + interval_ms)
+        return;
+    paths->seeds_dialed_at = node_now(node);
+    for (size_t i = 0; i < paths->seeds.count; i++) {
+        const node_Addresses *addresses = &paths->seeds.list[i].addresses;
+        for (size_t k = 0; k < addresses->count; k++)
+            if (!node_addresses_contain(&paths->local, &addresses->list[k]) &&
+                !is_in_use(node, &addresses->list[k]))
+                node_link_dial(node->links, NULL, &(node_Route){.address = addresses->list[k]});
+    }
+}
+
+void paths_addresses_every_second(node_Paths *paths)
+{
+    node_Node *node = paths->node;
+    size_t reached = 0, missing = 0;
+    follow_interfaces(paths);
+    if (*node->config.bus)
+        return;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        paths_Peer *peer = node->peers.list[i]->paths;
+        if (!peer || !peer->is_added)
+            continue;
+        bool is_reached = peer->is_selected && node_is_connected(peer->peer);
+        reached += is_reached;
+        missing += !is_reached;
+        resolve(paths, &peer->names, peer, is_reached ? RESOLVE_INTERVAL_MS : RESOLVE_RETRY_MS);
+    }
+    if (missing || !reached)
+        dial_seeds(paths, reached ? SEED_INTERVAL_MS : SEED_RETRY_MS);
+}
+
+void paths_addresses_begin(node_Paths *paths)
+{
+    node_Node *node = paths->node;
+    const node_Config *config = &node->config;
+    paths->local = node_local_addresses(&config->address);
+    reset_names(&paths->seeds, config->seed_count);
+    for (size_t i = 0; i < config->seed_count; i++)
+        add_name(&paths->seeds, config->seeds[i], strlen(config->seeds[i]));
+    tlog_subscribe(node->logs, entry_kind, on_entry, node);
+    announce(paths);
+}

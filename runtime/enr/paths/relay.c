@@ -1,0 +1,303 @@
+/* Relaying through a member. The two ends run their own TLS connection and encrypt their own
+   datagrams, so the relay forwards only ciphertext. All messages have the type NODE_RELAY:
+
+       datagram:  kind (1) · node id (16) · the inner datagram
+       message:   kind (1) · node id (16) · stream id (8) · position (8) · stream data
+
+   The node id names the destination on the way to the relay. The relay replaces it with the source,
+   and sets FORWARDED in the kind.
+
+   The relay limits each sender with a token bucket. Datagrams above the limit are dropped. Messages
+   cannot be dropped without breaking their stream, so they are flow-controlled: `position` counts
+   the sender's bytes, the relay returns it in a CREDIT after forwarding them, and the sender stays
+   within WINDOW_BYTES of the latest credit. */
+#include "enr/paths/inner.h"
+
+#include <string.h>
+
+enum { DATAGRAM, FROM_INITIATOR, FROM_RESPONDER, END, CREDIT, FORWARDED = 0x80 };
+
+enum {
+    ID = 1,
+    DATAGRAM_HEADER_BYTES = ID + PATHS_ID_BYTES,
+    STREAM_ID = DATAGRAM_HEADER_BYTES,
+    POSITION = STREAM_ID + 8,
+    HEADER_BYTES = POSITION + 8,
+    MAX_DATA_BYTES = 16 << 10,
+    LENGTH_BYTES = 2, /* precedes each message in a queue */
+    WINDOW_BYTES = 256 << 10,
+    /* Forwarding pauses while this much is unacknowledged on the link to the destination, so that
+       relayed data cannot crowd out the relay's own messages. */
+    MAX_BACKLOG_BYTES = 512 << 10,
+    MAX_OUTGOING_BYTES = NODE_STREAM_MAX_BYTES + (8 << 20),
+    /* Credits are lost when a link drops its messages. The window reopens after this time. */
+    CREDIT_TIMEOUT_MS = 10000,
+    RETRY_MS = 20
+};
+
+static void on_timer(uv_timer_t *timer);
+
+static void retry_later(node_Paths *paths)
+{
+    if (!uv_is_active((uv_handle_t *)&paths->relay_timer))
+        uv_timer_start(&paths->relay_timer, on_timer, RETRY_MS, 0);
+}
+
+/* Whether the peer has a connection that is not itself relayed. Relays are never chained. */
+static bool is_adjacent(const paths_Peer *peer)
+{
+    const node_Stream *stream = node_link_stream(peer->peer);
+    return stream && paths_path_of(peer->paths, node_stream_route(stream)).kind != PATHS_RELAY;
+}
+
+static void store_id(uint8_t *message, const char *id)
+{
+    node_from_hex(id, NODE_ID, message + ID, PATHS_ID_BYTES);
+}
+
+static void send_message(const paths_Peer *to, const uint8_t *message, size_t len)
+{
+    node_link_send(to->paths->node->links, to->peer, NODE_RELAY, message, len);
+}
+
+static void send_datagram(paths_Peer *to, uint8_t kind, const char *id, const void *inner,
+                          size_t len)
+{
+    static const paths_Path stream = {.kind = PATHS_STREAM};
+    uint8_t datagram[NODE_PAYLOAD_MAX_BYTES] = {kind};
+    if (len > sizeof datagram - DATAGRAM_HEADER_BYTES || !is_adjacent(to))
+        return;
+    store_id(datagram, id);
+    memcpy(datagram + DATAGRAM_HEADER_BYTES, inner, len);
+    node_paths_use(to->paths->node, to->peer);
+    paths_send_on(to, to->active.kind == PATHS_RELAY ? &stream : &to->active, NODE_RELAY, datagram,
+                  DATAGRAM_HEADER_BYTES + len);
+}
+
+static void append_length(node_Bytes *queue, size_t len)
+{
+    uint8_t length[LENGTH_BYTES];
+    node_store_le(length, len, LENGTH_BYTES);
+    node_bytes_append(queue, length, LENGTH_BYTES);
+}
+
+/* ---- sending through a relay ---- */
+
+static void send_outgoing(paths_Peer *via)
+{
+    paths_Relay *relay = &via->relay;
+    uint64_t now = node_now(via->paths->node);
+    if (now >= relay->progress_at + CREDIT_TIMEOUT_MS)
+        relay->credited = relay->sent;
+    while (is_adjacent(via) && relay->outgoing_start < relay->outgoing.len) {
+        uint8_t *message = relay->outgoing.data + relay->outgoing_start + LENGTH_BYTES;
+        size_t len = node_load_le(message - LENGTH_BYTES, LENGTH_BYTES);
+        if (relay->sent - relay->credited + len > WINDOW_BYTES) {
+            /* Compacting only after half the queue was sent keeps the total cost linear. */
+            if (relay->outgoing_start > relay->outgoing.len / 2) {
+                node_bytes_consume(&relay->outgoing, relay->outgoing_start);
+                relay->outgoing_start = 0;
+            }
+            retry_later(via->paths);
+            return;
+        }
+        relay->outgoing_start += LENGTH_BYTES + len;
+        relay->sent += len;
+        relay->progress_at = now;
+        node_store_le(message + POSITION, relay->sent, 8);
+        send_message(via, message, len);
+    }
+    node_bytes_free(&relay->outgoing);
+    relay->outgoing_start = 0;
+}
+
+static void enqueue(paths_Peer *via, uint8_t kind, const char *to, uint64_t stream_id,
+                    const uint8_t *data, size_t len)
+{
+    node_Bytes *queue = &via->relay.outgoing;
+    uint8_t header[HEADER_BYTES] = {kind};
+    if (via->paths->is_stopped || queue->len + len > MAX_OUTGOING_BYTES)
+        return;
+    store_id(header, to);
+    node_store_le(header + STREAM_ID, stream_id, 8);
+    do {
+        size_t part = len < MAX_DATA_BYTES ? len : MAX_DATA_BYTES;
+        append_length(queue, HEADER_BYTES + part);
+        node_bytes_append(queue, header, HEADER_BYTES);
+        node_bytes_append(queue, data, part);
+        data += part;
+        len -= part;
+    } while (len);
+    node_paths_use(via->paths->node, via->peer);
+    send_outgoing(via);
+}
+
+static void transport_send(void *via, const char *to, uint64_t stream_id, bool initiator,
+                           const void *data, size_t len)
+{
+    enqueue(via, initiator ? FROM_INITIATOR : FROM_RESPONDER, to, stream_id, data, len);
+}
+
+static void transport_end(void *via, const char *to, uint64_t stream_id)
+{
+    enqueue(via, END, to, stream_id, (const uint8_t *)"", 0);
+}
+
+static void transport_datagram(void *user, const char *to, const void *data, size_t len)
+{
+    paths_Peer *via = user;
+    if (!via->paths->is_stopped)
+        send_datagram(via, DATAGRAM, to, data, len);
+}
+
+static void on_credit(paths_Peer *via, uint64_t position)
+{
+    if (position > via->relay.credited && position <= via->relay.sent) {
+        via->relay.credited = position;
+        send_outgoing(via);
+    }
+}
+
+/* ---- acting as a relay ---- */
+
+/* Charges `len` bytes to the sender's token bucket, unless the bucket is empty. The bucket contains
+   at most one second of traffic, and can go into debt by one message. */
+static bool take_tokens(paths_Peer *from, size_t len)
+{
+    paths_Relay *relay = &from->relay;
+    uint64_t now = node_now(from->paths->node), rate = from->paths->relay_bytes_per_s;
+    uint64_t elapsed_ms = now - relay->refilled_at < 1000 ? now - relay->refilled_at : 1000;
+    relay->refilled_at = now;
+    relay->tokens += (int64_t)(elapsed_ms * rate / 1000);
+    if (relay->tokens > (int64_t)rate)
+        relay->tokens = (int64_t)rate;
+    if (relay->tokens <= 0)
+        return false;
+    relay->tokens -= (int64_t)len;
+    from->paths->relayed_bytes += len;
+    return true;
+}
+
+/* Returns the peer to which a sender wants something forwarded, or NULL if that is impossible. */
+static paths_Peer *destination(const paths_Peer *from, const uint8_t *message)
+{
+    paths_Peer *to = paths_find(from->paths, message + ID);
+    return from->paths->relay_bytes_per_s && to && to != from && is_adjacent(to) ? to : NULL;
+}
+
+/* Forwards a message, or ends its stream if the destination is unreachable. Returns false if the
+   message must wait. */
+static bool forward(paths_Peer *from, uint8_t *message, size_t len)
+{
+    paths_Peer *to = destination(from, message);
+    uint64_t position = node_load_le(message + POSITION, 8);
+    if (to && (node_link_backlog(to->peer) > MAX_BACKLOG_BYTES || !take_tokens(from, len)))
+        return false;
+    if (to) {
+        message[0] |= FORWARDED;
+        store_id(message, from->peer->id);
+        node_paths_use(to->paths->node, to->peer);
+        send_message(to, message, len);
+    } else if (message[0] != END) {
+        message[0] = END | FORWARDED;
+        send_message(from, message, HEADER_BYTES);
+    }
+    if (position - from->relay.granted >= WINDOW_BYTES / 4) {
+        message[0] = CREDIT;
+        from->relay.granted = position;
+        send_message(from, message, HEADER_BYTES);
+    }
+    return true;
+}
+
+static void forward_incoming(paths_Peer *from)
+{
+    node_Bytes *queue = &from->relay.incoming;
+    size_t at = 0;
+    while (at < queue->len) {
+        size_t len = node_load_le(queue->data + at, LENGTH_BYTES);
+        if (!forward(from, queue->data + at + LENGTH_BYTES, len)) {
+            node_bytes_consume(queue, at);
+            retry_later(from->paths);
+            return;
+        }
+        at += LENGTH_BYTES + len;
+    }
+    node_bytes_free(queue);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    const node_Peers *peers = &((node_Paths *)timer->data)->node->peers;
+    for (size_t i = 0; i < peers->count; i++) {
+        paths_Peer *peer = peers->list[i]->paths;
+        if (peer && peer->relay.outgoing.len)
+            send_outgoing(peer);
+        if (peer && peer->relay.incoming.len)
+            forward_incoming(peer);
+    }
+}
+
+/* ---- receiving ---- */
+
+/* Passes forwarded stream data to the links, which authenticate its source. */
+static void deliver(paths_Peer *via, const uint8_t *message, size_t len)
+{
+    node_Listener *listener = node_links_listener(via->paths->node->links);
+    const node_Transport *transport = &via->relay.transport;
+    uint64_t stream_id = node_load_le(message + STREAM_ID, 8);
+    unsigned kind = message[0] ^ (unsigned)FORWARDED;
+    char from[NODE_ID + 1];
+    sodium_bin2hex(from, sizeof from, message + ID, PATHS_ID_BYTES);
+    if (kind == END)
+        node_transport_closed(listener, transport, from, stream_id);
+    else if (kind == FROM_INITIATOR || kind == FROM_RESPONDER)
+        node_transport_received(listener, transport, from, stream_id, kind == FROM_INITIATOR,
+                                message + HEADER_BYTES, len - HEADER_BYTES);
+}
+
+void node_paths_on_relay(node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
+{
+    if (!node->paths || len < HEADER_BYTES || len > HEADER_BYTES + MAX_DATA_BYTES)
+        return;
+    paths_Peer *from = paths_peer(node->paths, peer);
+    node_Bytes *queue = &from->relay.incoming;
+    if (!is_adjacent(from))
+        return;
+    if (data[0] & FORWARDED) {
+        deliver(from, data, len);
+    } else if (data[0] == CREDIT) {
+        on_credit(from, node_load_le(data + POSITION, 8));
+    } else if (data[0] != DATAGRAM && data[0] <= END && queue->len <= 2 * WINDOW_BYTES) {
+        bool is_waiting = queue->len > 0;
+        append_length(queue, len);
+        node_bytes_append(queue, data, len);
+        if (!is_waiting)
+            forward_incoming(from);
+    }
+}
+
+void paths_on_relay_datagram(paths_Peer *from, const uint8_t *data, size_t len)
+{
+    if (len <= DATAGRAM_HEADER_BYTES || !is_adjacent(from))
+        return;
+    const uint8_t *inner = data + DATAGRAM_HEADER_BYTES;
+    paths_Peer *to = data[0] == DATAGRAM ? destination(from, data) : NULL;
+    if (to && take_tokens(from, len))
+        send_datagram(to, DATAGRAM | FORWARDED, from->peer->id, inner, len - DATAGRAM_HEADER_BYTES);
+    else if (data[0] == (DATAGRAM | FORWARDED))
+        node_take_datagram(from->paths->node, &(node_Route){.transport = &from->relay.transport},
+                           inner, len - DATAGRAM_HEADER_BYTES);
+}
+
+void paths_relay_begin(paths_Peer *via)
+{
+    via->relay.transport = (node_Transport){
+        .user = via, .send = transport_send, .end = transport_end, .datagram = transport_datagram};
+}
+
+void paths_relay_end(paths_Peer *via)
+{
+    node_bytes_free(&via->relay.outgoing);
+    node_bytes_free(&via->relay.incoming);
+}
