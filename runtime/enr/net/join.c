@@ -4,6 +4,7 @@
 #include "enr/identity/setup.h"
 #include "enr/net/messages.h"
 #include "enr/net/stream.h"
+#include "util/out.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -68,7 +69,10 @@ static void on_message(void *user, node_Stream *stream, const uint8_t *data, siz
 {
     Joining *joining = user;
     if (len && data[0] == NODE_REFUSED) {
-        fprintf(stderr, "enr: %.*s\n", (int)(len - 1), data + 1);
+        Out reason = {0};
+        out_escaped(&reason, (const char *)data + 1, len - 1, OUT_ESCAPE_LINE);
+        fprintf(stderr, "enr: %s\n", reason.data);
+        out_free(&reason);
         joining->reported = true;
     }
     if (len && data[0] == NODE_WELCOME)
