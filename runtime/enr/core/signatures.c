@@ -157,14 +157,25 @@ static bool is_economy_message_signed(dol_Context *ctx, const core_Node *node,
     return valid;
 }
 
+static bool has_distinct_signers(const dol_List_mesh_certificates_VoterSignature *signatures)
+{
+    for (uint32_t i = 0; i < signatures->len; i++)
+        for (uint32_t k = 0; k < i; k++)
+            if (dol_string_equal(signatures->data[i].by.value, signatures->data[k].by.value))
+                return false;
+    return true;
+}
+
 /* Old certificates stay valid after their signers have been revoked or have replaced their keys. */
 static core_Verdict verify_certificate(dol_Context *ctx, const core_Node *node,
                                        const mesh_certificates_QuorumCertificate *certificate)
 {
     mesh_messages_MeshMessage message = {.tag = mesh_messages_MeshMessage_Endorsement,
                                          .as.Endorsement.claim = certificate->claim};
-    core_Verdict verdict =
-        certificate->signatures.len <= MAX_CERTIFICATE_SIGNATURES ? CORE_SIGNED : CORE_FORGED;
+    if (certificate->signatures.len > MAX_CERTIFICATE_SIGNATURES ||
+        !has_distinct_signers(&certificate->signatures))
+        return CORE_FORGED;
+    core_Verdict verdict = CORE_SIGNED;
     for (uint32_t i = 0; i < certificate->signatures.len && verdict == CORE_SIGNED; i++) {
         const mesh_certificates_VoterSignature *signature = &certificate->signatures.data[i];
         message.as.Endorsement.proof = signature->proof;

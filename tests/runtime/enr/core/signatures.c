@@ -222,15 +222,16 @@ static void forge_certificates(Fixture *f)
     const uint64_t term = UINT64_C(1) << 62;
     uint64_t before = core_hash(f->node);
     certify(f, 0, "abc", term, 'd', "AB");
+    certify(f, 0, "abc", term, 'd', "aa");
     assert_int_equal(core_hash(f->node), before);
     certify(f, 0, "abc", term, 'd', "");
     certify(f, 0, "abc", term, 'd', "de");
-    certify(f, 0, "abc", term, 'd', "aad"); /* one voter colludes */
+    certify(f, 0, "abc", term, 'd', "ad"); /* one voter colludes */
     certify(f, 0, "d", term, 'd', "d");
     certify(f, 1, "d", term, 'd', "ad");
     certify(f, 1, "", term, 'd', "");
     certify(f, 2, "d", term, 'd', "d");
-    assert_int_equal(core_refusals(f->node, mesh_channel_Refusal_BadSignature), 1);
+    assert_int_equal(core_refusals(f->node, mesh_channel_Refusal_BadSignature), 2);
     assert_int_equal(core_refusals(f->node, mesh_channel_Refusal_Invalid), 6);
 }
 
