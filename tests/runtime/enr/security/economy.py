@@ -30,7 +30,8 @@ def two_reports_with_the_same_time_do_not_frame_the_nexus(lab):
 
     def aggregate_of_own_report():
         sent.append({"ms": int(time.time() * 1000)})
-        member.send_frame(leader(honest), "economy", {"Report": signed_report(member, 0.0, sent[-1])})
+        report = signed_report(member, 0.0, sent[-1])
+        member.send_frame(leader(honest), "economy", {"Report": report})
         time.sleep(1)  # the rate limit of reports
         for _, message in member.take_frames("economy"):
             for source in message.get("Aggregate", {}).get("sources", []):

@@ -59,7 +59,7 @@ def a_signature_for_a_local_program_is_no_announcement(lab):
     for prefix in (b"", purpose, bytes([len(purpose)]) + purpose):
         def sign(update):
             data = prefix + member.network + member.pack("mesh.messages.Update", update)
-            return bytes.fromhex(json.loads(victim.request("POST", "/v1/sign", data)[1])["signature"])
+            return bytes.fromhex(victim.post("/v1/sign", data)["signature"])
 
         with Refused([a], "bad_signature"):
             gossip(member, a, announcement(victim.id, sign, next_incarnation(), healthy=False))

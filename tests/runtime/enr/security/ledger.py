@@ -21,7 +21,8 @@ def claim_leadership(member, node, voters):
         for claimed, signers in (([member.id], [member.id]), (sorted(ids + [member.id]), ids)):
             claim = {"region": 0, "epoch": epoch, "voters": claimed, "term": 2**62,
                      "nexus": member.id}
-            proof = member.sign("VOTERS", member.pack("mesh.certificates.LeadershipClaim", claim))
+            endorsement = {"Endorsement": {"claim": claim, "proof": []}}
+            proof = member.sign("VOTERS", member.pack_message("mesh", endorsement))
             certificate = {"claim": claim,
                            "signatures": [{"by": signer, "proof": proof} for signer in signers]}
             member.send_frame(node, "mesh", {"Voters": {"founders": [member.id],
@@ -31,7 +32,8 @@ def claim_leadership(member, node, voters):
 
 @check
 def the_legitimate_messages_of_the_test_peer_are_accepted(lab):
-    """The control for all checks with the test peer."""
+    """The control for all checks with the test peer. It joins as a guest, so that the founder
+    remains the nexus."""
     a = lab.found()
     member = Member.join(lab, [a], rights=["--guest"])
     expect(until(lambda: a.pay(member.id, 1000) == "paid"), "the test peer cannot be paid")

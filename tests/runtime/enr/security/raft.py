@@ -47,7 +47,7 @@ def a_leaf_cannot_replace_the_ledger(lab):
     voters = lab.network()
     member = Member.join(lab, voters)
     ledger = ledger_owned_by(lab, member)
-    with Refused(voters, "not_in_group"):
+    with Refused(voters, "unauthorized"):
         for voter in voters:
             send_snapshot(member, voter, voters, ledger)
     restart(voters)
@@ -62,7 +62,7 @@ def a_leaf_cannot_replace_the_ledger(lab):
 def a_malformed_snapshot_from_a_leaf_ends_no_node(lab):
     voters = lab.network()
     member = Member.join(lab, voters)
-    with Refused(voters, "not_in_group"):
+    with Refused(voters, "unauthorized"):
         for voter in voters:
             send_snapshot(member, voter, voters, b"x")
     expect_payment(voters[0], voters[1])
@@ -73,7 +73,7 @@ def a_malformed_snapshot_from_a_leaf_ends_no_node(lab):
 def the_maximum_term_from_a_leaf_does_not_stop_the_region(lab):
     voters = lab.network()
     member = Member.join(lab, voters)
-    with Refused(voters, "not_in_group"):
+    with Refused(voters, "unauthorized"):
         for voter in voters:
             send_raft(member, voter, HEARTBEAT, MAX_TERM)
     expect_payment(voters[0], voters[1])
