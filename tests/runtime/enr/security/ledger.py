@@ -82,12 +82,11 @@ def a_leaf_cannot_confirm_a_payment(lab):
     expect(payer.state()["nexus"] != member.id, "the payer takes the test peer for the nexus")
 
     reply = {"Reply": {"number": 2**63 + 7, "outcome": {"Done": "Done"}}}
-    with concurrent.futures.ThreadPoolExecutor() as pool:
+    with Refused([payer], "invalid"), concurrent.futures.ThreadPoolExecutor() as pool:
         payment = pool.submit(payer.post, "/v1/payments?id=7", f"{voters[1].id} 500\n")
         while not concurrent.futures.wait([payment], 0.2).done:
             member.send_frame(payer, "ledger", reply)
-    member.flush(payer)
-    expect(payment.result().get("status") != "paid", "the payer reports the payment as paid")
+        expect(payment.result().get("status") != "paid", "the payer reports the payment as paid")
 
 
 @check
