@@ -89,6 +89,7 @@ tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(test_hosts) $(fuzz_main)
 tests_fuzz_fuzz_link_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_link_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_link_LDADD = $(node_libs)
+fuzz fuzz-corpus fuzz-coverage: enr
 $(tests_fuzz_fuzz_link_OBJECTS): enr.gen/node/node.h
 tests_fuzz_fuzz_live_SOURCES = tests/fuzz/fuzz_live.c $(fuzz_main)
 tests_fuzz_fuzz_live_CPPFLAGS = $(enr_cppflags)

@@ -1,36 +1,45 @@
 /* Fuzzes a running node. If the first byte is even, the input is an HTTP request from a local
    client: the second byte selects the path, and the rest is the body. If it is odd, the input is a
-   stream message from a Byzantine member. */
+   message from a Byzantine member: its type, then its payload. The program `enr` must be in the
+   current directory or on the PATH. */
 #include "fuzz.h"
 
 #include "enr/client/http.h"
 #include "enr/node/node.h"
-#include "enr/identity/setup.h"
 
 #include <errno.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 enum {
-    TIMEOUT_S = 30,    /* s */
+    TIMEOUT_S = 60,
+    RETRY_MS = 20,
     RAW_REQUEST = 200, /* selectors from here on send the input as the raw request */
     PRICE_REQUEST_BYTES = 16 + NODE_ID /* size of a price request */
 };
 
 typedef struct Live {
-    char directory[40], config[60];
-    struct sockaddr_in6 address;
+    char root[40], directory[60], config[80]; /* `directory` and `config` are the host's */
     unsigned port;
-    node_Identity host, guest;
-    uint8_t record[1 + NODE_RECORD]; /* the message that introduces the guest */
+    pthread_t thread; /* runs the host, which is the node under test */
+    uv_sem_t started;
+    uint8_t network[NODE_NETWORK];
+    node_Peer host;
+    node_Identity guest;
     uv_loop_t loop;
-    uv_timer_t timer; /* aborts if the node does not respond */
-    node_Listener listener;
-    node_Stream *stream; /* to the node, or NULL */
+    uv_timer_t timer;
+    node_Links *links; /* the guest's */
     uint64_t asked, answered;
 } Live;
+
+static Live *the_live(void)
+{
+    static Live live;
+    return &live;
+}
 
 static void expect(bool good, const char *what)
 {
@@ -42,66 +51,59 @@ static void expect(bool good, const char *what)
 
 /* ---- the network ---- */
 
-static void *run_node(void *config)
+static void on_started(void *user, node_Node *node)
 {
-    node_run(config, NULL, NULL, NULL);
+    Live *live = user;
+    memcpy(live->network, node->network.id, NODE_NETWORK);
+    memcpy(live->host.id, node->me.id, NODE_ID);
+    live->host.key = node->me.key;
+    uv_sem_post(&live->started);
+}
+
+static void *run_host(void *user)
+{
+    const node_Plugin plugin = {.started = on_started, .user = user};
+    expect(node_run(((Live *)user)->config, NULL, &plugin, NULL) == 0, "the node has failed");
     return NULL;
 }
 
-static void remove_directory(void)
+/* Runs a shell script in the temporary directory. $1 to $4 are free addresses. */
+static void run_script(const Live *live, const char *script)
 {
-    char command[60];
-    snprintf(command, sizeof command, "rm -rf /tmp/enr-live-%d", (int)getpid());
-    expect(system(command) == 0, command);
+    char command[1000];
+    snprintf(command, sizeof command,
+             "set -e; PATH=$PWD:$PATH; cd %s; for i in 0 1 2 3; do "
+             "set -- \"$@\" 127.0.0.1:$((%u + i)); done; %s",
+             live->root, live->port, script);
+    expect(system(command) == 0, script);
 }
 
 static void found_network(Live *live)
 {
-    static const char service[] = "\n[[services]]\nname = \"a\"\n"
-                                  "command = [\"sleep\", \"9999\"]\nport = 1\n";
-    char address[40], http[40];
-    pthread_t thread;
-    snprintf(live->directory, sizeof live->directory, "/tmp/enr-live-%d", (int)getpid());
-    snprintf(live->config, sizeof live->config, "/tmp/enr-live-%d/enr.toml", (int)getpid());
-    snprintf(address, sizeof address, "127.0.0.1:%u", live->port);
-    snprintf(http, sizeof http, "127.0.0.1:%u", live->port + 1);
-    expect(node_write_directory(live->directory, address, http, 0, &live->host),
-           "the data directory of the node");
-    node_read_address(address, &live->address);
-    node_Founder founder = {.address = live->address};
-    founder.key = live->host.key;
-    node_Network network = {.balance = 1000000, .founders = &founder, .count = 1};
-    expect(node_write_founding(live->directory, &network, true), "the network");
-    FILE *config = fopen(live->config, "a");
-    expect(config && fputs(service, config) >= 0 && fclose(config) == 0, "enr.toml");
-    expect(pthread_create(&thread, NULL, run_node, live->config) == 0, "a thread");
+    snprintf(live->root, sizeof live->root, "/tmp/enr-live-XXXXXX");
+    expect(mkdtemp(live->root) != NULL, "a temporary directory");
+    snprintf(live->directory, sizeof live->directory, "%s/host", live->root);
+    snprintf(live->config, sizeof live->config, "%s/enr.toml", live->directory);
+    run_script(live, "enr init -d host -a $1 --http $2 >/dev/null; printf '%s\\n' '[[services]]' "
+                     "'name = \"a\"' 'command = [\"sleep\", \"9999\"]' 'port = 1' >>host/enr.toml");
+    expect(uv_sem_init(&live->started, 0) == 0 &&
+               pthread_create(&live->thread, NULL, run_host, live) == 0,
+           "a thread");
+    uv_sem_wait(&live->started);
 }
 
-/* Admits the guest as if it had been invited, and signs its record. */
+/* Joins a second node, runs it until it is connected, and then takes over its key. */
 static void invite_guest(Live *live)
 {
     char path[100];
-    node_Bytes text, admission;
-    node_Network network;
-    node_Peers peers;
-    unsigned line;
-    snprintf(path, sizeof path, "%s/network", live->directory);
-    expect(node_read_file(path, 10000, &text) &&
-               node_read_network((char *)text.data, &network, &line),
-           path);
-    crypto_sign_keypair(live->guest.key.ed25519, live->guest.secret);
-    node_id_of(&live->guest.key, live->guest.id);
-    admission = (node_Bytes){0};
-    node_bytes_append(&admission, (uint8_t[NODE_SIGNATURE]){0}, NODE_SIGNATURE);
-    node_admit(&live->host, &network, live->guest.key.ed25519, admission.data);
-    node_peers_begin(&peers, &network, &live->guest);
-    node_sign_own_record(&peers, live->host.key.ed25519, admission.data, &live->address, 1, 1);
-    live->record[0] = NODE_PEERS;
-    memcpy(live->record + 1, node_peer_with(&peers, live->guest.key.ed25519)->record, NODE_RECORD);
-    node_peers_end(&peers);
-    free(network.founders);
-    node_bytes_free(&admission);
-    node_bytes_free(&text);
+    run_script(live,
+               "enr $(enr invite -c host/enr.toml | grep -o 'join .*' | head -n 1) "
+               "-d guest -a $3 --http $4 --no-start >/dev/null; "
+               "enr node -c guest/enr.toml >log 2>&1 & "
+               "for i in $(seq 600); do grep -qs leader_elected log && break; sleep 0.1; done; "
+               "kill $!; wait");
+    snprintf(path, sizeof path, "%s/guest/node.key", live->root);
+    expect(node_read_key(path, &live->guest), path);
 }
 
 /* ---- a local client ---- */
@@ -119,7 +121,7 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
 {
     static const char *const paths[] = {"payments",
                                         "payments?id=7",
-                                        "tell",
+                                        "broadcast",
                                         "sign",
                                         "verify?node=0000&signature=00",
                                         "reserve?to=0&amount=1"};
@@ -145,81 +147,105 @@ static void ask(const Live *live, unsigned path, const uint8_t *body, size_t siz
 
 /* ---- a member ---- */
 
-static bool on_ready(void *user, node_Stream *stream)
+static node_Peer *find_member(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
 {
-    (void)user;
-    node_stream_set_member(stream);
-    return true;
+    (void)mldsa;
+    return &((Live *)user)->host;
 }
 
-static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
+static void on_dial(void *user, node_Peer *peer)
 {
     Live *live = user;
-    (void)stream;
-    if (len > 9 && data[0] == NODE_PRICED)
-        live->answered = node_load_le(data + 1, 8);
+    node_Route route = {0};
+    char address[40];
+    snprintf(address, sizeof address, "127.0.0.1:%u", live->port);
+    node_read_address(address, &route.address);
+    node_link_dial(live->links, peer, &route);
 }
 
-static void on_closed(void *user, node_Stream *stream)
+static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t *data, size_t len)
 {
-    Live *live = user;
-    if (live->stream == stream)
-        live->stream = NULL;
+    (void)peer;
+    if (type == NODE_PRICED && len >= 8 && node_load_le(data, 8) == ((Live *)user)->asked)
+        ((Live *)user)->answered = ((Live *)user)->asked;
 }
 
-static void on_silence(uv_timer_t *timer)
+static void on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8_t type,
+                        const uint8_t *data, size_t len)
 {
-    (void)timer;
-    expect(false, "the node does not answer a member");
+    (void)user, (void)peer, (void)from, (void)type, (void)data, (void)len;
+}
+
+/* The request is repeated because the host limits the rate of price requests. */
+static void ask_price(uv_timer_t *timer)
+{
+    Live *live = timer->data;
+    uint8_t request[PRICE_REQUEST_BYTES] = {0};
+    node_store_le(request, live->asked, 8);
+    node_link_send(live->links, &live->host, NODE_PRICE, request, sizeof request);
 }
 
 /* Sends a message followed by a price request. Messages are processed in order, so the price
    response proves that the message was processed. */
-static void send_message(Live *live, const uint8_t *data, size_t size)
+static void send_message(Live *live, uint8_t type, const uint8_t *data, size_t size)
 {
-    uint8_t question[1 + PRICE_REQUEST_BYTES] = {NODE_PRICE};
-    if (!live->stream) {
-        live->stream = node_stream_connect(&live->listener, &live->address);
-        expect(live->stream && node_stream_send(live->stream, live->record, sizeof live->record),
-               "a stream to the node");
+    node_Bytes message = {0};
+    /* A frame starts with the ids of its sender and receiver, which no corpus can contain. */
+    for (int i = 0; type == NODE_FRAME && i < 2; i++) {
+        node_bytes_append(&message, &(uint8_t){NODE_ID}, 1);
+        node_bytes_append(&message, i ? live->host.id : live->guest.id, NODE_ID);
     }
-    node_store_le(question + 1, ++live->asked, 8);
-    node_stream_send(live->stream, data, size);
-    node_stream_send(live->stream, question, sizeof question);
+    node_bytes_append(&message, data, size);
     uv_update_time(&live->loop);
-    uv_timer_start(&live->timer, on_silence, TIMEOUT_S * 1000, 0);
-    while (live->stream && live->answered != live->asked)
+    node_link_send(live->links, &live->host, type, message.data, message.len);
+    node_bytes_free(&message);
+    live->asked++;
+    ask_price(&live->timer);
+    uv_timer_start(&live->timer, ask_price, RETRY_MS, RETRY_MS);
+    for (uint64_t deadline = uv_now(&live->loop) + TIMEOUT_S * 1000;
+         live->answered != live->asked;) {
+        expect(uv_now(&live->loop) < deadline, "the node does not respond to a member");
         uv_run(&live->loop, UV_RUN_ONCE);
+    }
     uv_timer_stop(&live->timer);
+}
+
+/* ---- startup and shutdown ---- */
+
+static void end(void)
+{
+    Live *live = the_live();
+    kill(getpid(), SIGTERM); /* the host handles it, and stops its service */
+    pthread_join(live->thread, NULL);
+    run_script(live, "rm -rf \"$PWD\"");
 }
 
 static void begin(Live *live)
 {
-    int node = -1;
+    const char *port = getenv("DOLC_TEST_PORT");
     expect(sodium_init() >= 0 && uv_loop_init(&live->loop) == 0, "the libraries");
-    live->port = 27000 + (unsigned)getpid() % 2500 * 2;
-    atexit(remove_directory);
+    live->port = port ? (unsigned)atoi(port) : 27000 + (unsigned)getpid() % 1250 * 4;
     found_network(live);
-    for (int i = 0; node < 0 && i < TIMEOUT_S * 10; i++) {
-        usleep(100000);
-        node = call(live);
-    }
-    expect(node >= 0, "the node does not start");
-    close(node);
     invite_guest(live);
-    live->listener = (node_Listener){live,      &live->loop, &live->guest, on_ready, on_message,
-                                     on_closed, 0,           NULL,         NULL};
+    atexit(end);
+    live->links = node_links_new(&live->loop, &live->guest, live->network,
+                                 &(node_LinkHandler){.user = live,
+                                                     .find_member = find_member,
+                                                     .dial = on_dial,
+                                                     .message = on_message,
+                                                     .datagram = on_datagram});
     uv_timer_init(&live->loop, &live->timer);
+    live->timer.data = live;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static Live live;
-    if (!live.port)
-        begin(&live);
+    Live *live = the_live();
+    if (!live->port)
+        begin(live);
     if (size > 1 && data[0] % 2)
-        send_message(&live, data + 1, size - 1);
+        send_message(live, data[1], data + 2, size - 2);
     else if (size > 1)
-        ask(&live, data[1], data + 2, size - 2);
+        ask(live, data[1], data + 2, size - 2);
     return 0;
 }
