@@ -402,30 +402,17 @@ static void run_steps(Real *real, uint64_t seconds)
             real_heal(real, &real->effects[i]);
 }
 
-static bool has_action(const Real *real, chaos_scenarios_ChaosAction_action_type kind)
-{
-    const chaos_runner_ScenarioRun *state = dol_system_state(real->system);
-    const dol_List_chaos_scenarios_ChaosAction *list = &state->scenario.chaos_actions;
-    const dol_List actions = {list->data, list->len, list->cap};
-    for (uint32_t i = 0; i < actions.len; i++) {
-        const chaos_scenarios_ChaosAction *action = dol_get(actions, i, sizeof *action);
-        if (action->action_type == kind)
-            return true;
-    }
-    return false;
-}
-
 /* Configures the nodes for the scenario's actions. If the scenario adds latency, the last node gets
    a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
-    if (has_action(real, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
+    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
         return enr_error("SendArbitraryMessages works only in the simulator; omit --real") ==
                ENR_EXIT_OK;
-    if (has_action(real, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
+    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
         !real_fake_clocks(real))
         return false;
-    return !has_action(real, chaos_scenarios_ChaosAction_action_type_AddLatency) ||
+    return !scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_AddLatency) ||
            real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", LOW_BUDGET,
                     real->up.nodes[real->up.count - 1].config);
 }

@@ -301,6 +301,19 @@ dol_System *scenario_new_system(dol_Context *ctx, const scenario_Info *scenario,
     return dol_system_new(ctx, scenario->checker->type, &setup.state);
 }
 
+bool scenario_has_action(const dol_System *run, chaos_scenarios_ChaosAction_action_type kind)
+{
+    const chaos_runner_ScenarioRun *state = dol_system_state(run);
+    const dol_List_chaos_scenarios_ChaosAction *list = &state->scenario.chaos_actions;
+    const dol_List actions = {list->data, list->len, list->cap};
+    for (uint32_t i = 0; i < actions.len; i++) {
+        const chaos_scenarios_ChaosAction *action = dol_get(actions, i, sizeof *action);
+        if (action->action_type == kind)
+            return true;
+    }
+    return false;
+}
+
 static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
                     const scenario_Options *options)
 {
@@ -324,7 +337,8 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
         .skew = 200,
         .drift = 50,
-        .no_consensus = options->no_consensus};
+        .no_consensus = options->no_consensus,
+.fixed_regions = scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages)};
     sim_Listener listener = {run, on_leader, on_fault};
     char *why;
     sim_World *world = sim_new(&config, &listener, &why);

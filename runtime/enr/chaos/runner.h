@@ -54,6 +54,9 @@ typedef struct scenario_Options {
 
 extern const scenario_Checker scenario_builtin_checker; /* runs specs/chaos/scenarios.dol */
 
+/* Whether the scenario of `run`, an instance of chaos.runner.ScenarioRun, has such an action. */
+bool scenario_has_action(const dol_System *run, chaos_scenarios_ChaosAction_action_type kind);
+
 /* Compiles a user's DOL file, which must define the constant SCENARIOS, and loads the resulting
    library. The library is never unloaded. Returns false after reporting an error. */
 bool scenario_load(const char *path, scenario_Checker *checker);

@@ -456,6 +456,8 @@ int cmd_sim(int argc, char **argv)
     config.service_replicas = (uint32_t)o->service;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.no_consensus = o->no_consensus;
+    for (uint32_t i = 0; i < o->fault_count; i++)
+        config.fixed_regions |= o->faults[i].kind == ENR_HOSTILE;
     sim_Listener listener = {&run, on_leader, on_fault};
     struct rusage before = {0};
     char *why;

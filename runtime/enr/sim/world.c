@@ -272,7 +272,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .balance = {world->plan.balance},
         .reserve = {world->plan.reserve},
         .seed = sim_draw(&world->births),
-        .flexible = world->consensus_mode != &sim_writer,
+        .flexible = world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
     };
     node->wake = SIM_NEVER;
     node->starts++;

@@ -14,6 +14,7 @@ static sim_World *start(uint32_t nodes, uint32_t joiners)
     char *why;
     sim_Config config = sim_default_config(nodes, 1);
     config.joiners = joiners;
+    config.fixed_regions = true;
     config.service_replicas = 1;
     sim_World *world = sim_new(&config, NULL, &why);
     assert_non_null(world);
