@@ -406,7 +406,8 @@ static void run_steps(Real *real, uint64_t seconds)
    a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
-    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
+    if (scenario_has_action(real->system,
+                            chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
         return enr_error("SendArbitraryMessages works only in the simulator; omit --real") ==
                ENR_EXIT_OK;
     if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
