@@ -46,8 +46,8 @@ static bool measure(uint32_t nodes)
     double spread_s = (double)(sim_now(world) - joined) / SIM_SECOND;
     sim_run(world, end);
     const sim_Counts *after = sim_counts(world);
-    printf("%5u nodes, a join %8.1f frames   and %6.0f bytes   per node; gossip takes %.2f s\n",
-           nodes, ((double)(after->frames - idle.frames) - frames) / nodes,
+    printf("%5u nodes, a join %8.1f frames   and %6.0f bytes   per node, in %.2f s\n", nodes,
+           ((double)(after->frames - idle.frames) - frames) / nodes,
            ((double)(after->bytes - idle.bytes) - bytes) / nodes, spread_s);
     sim_free(world);
     return true;
@@ -55,8 +55,7 @@ static bool measure(uint32_t nodes)
 
 int main(void)
 {
-    puts(
-        "Traffic of the core and Raft. Simulated ids are about 28 bytes shorter than real ones, and\n"
-        "TLS handshakes, path probes and the shared logs are not simulated.");
+    puts("Traffic of the core and Raft. Simulated ids are 28 bytes shorter than real ones.\n"
+         "TLS handshakes, path probes and the shared logs are not simulated.");
     return measure(10) && measure(1000) ? 0 : 1;
 }

@@ -122,6 +122,72 @@ static void test_assignment_needs_an_offer(void **state)
     sim_free(world);
 }
 
+static const dol_Map_enr_types_ReservationId_enr_accounts_Reservation *reservations(sim_World *world)
+{
+    return &core_state(sim_leader(world, 0)->mesh)->ledger.replica.value.machine.ledger.reservations;
+}
+
+static void send_job(sim_World *world, uint32_t from, const sim_Node *payee)
+{
+    const economy_messages_EconomyMessage job = {.tag = economy_messages_EconomyMessage_Job,
+        .as.Job = {.reservation = reservations(world)->entries[0].key, .amount = {1}}};
+    sim_send_now(world, sim_node(world, from), payee, CORE_CHANNEL_economy, &job);
+    run_for(world, 1);
+}
+
+/* A third node knows the id of a reservation, and asks the payee to settle it for one credit. */
+static void test_job_needs_the_buyers_reservation(void **state)
+{
+    (void)state;
+    char *why;
+    sim_Config config = sim_default_config(5, 1);
+    config.pay_every = 0;
+    config.link.loss = 0;
+    sim_World *world = sim_new(&config, NULL, &why);
+    assert_non_null(world);
+    run_for(world, 10);
+    const sim_Node *payee = sim_node(world, 2);
+    sim_call(world, sim_node(world, 1), CORE_CHANNEL_economy,
+             &(economy_calls_EconomyCall){.tag = economy_calls_EconomyCall_Buy,
+                                          .as.Buy = {.from = {dol_str(payee->name)},
+                                                     .amount = {100},
+                                                     .max_multiplier = 10,
+                                                     .hold = true}});
+    run_for(world, 1);
+    assert_int_equal(reservations(world)->len, 1);
+    send_job(world, 3, payee);
+    assert_int_equal(reservations(world)->len, 1);
+    send_job(world, 1, payee);
+    assert_int_equal(reservations(world)->len, 0);
+    sim_free(world);
+}
+
+/* The nexus of region 1 acknowledges every transfer, although it is paused and imports none. */
+static void test_false_acknowledgements_destroy_no_credits(void **state)
+{
+    (void)state;
+    char *why;
+    sim_Config config = sim_default_config(9, 2);
+    config.pay_every = SIM_SECOND;
+    sim_World *world = sim_new(&config, NULL, &why);
+    assert_non_null(world);
+    run_for(world, 10);
+    uint32_t liar = sim_leader(world, 1)->index;
+    sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_PauseNode, &liar, 1, 0, 0,
+                     SIM_NEVER - 1);
+    for (int i = 0; i < 20; i++) {
+        sim_run(world, sim_now(world) + 100 * SIM_MS);
+        for (uint64_t number = 0; number < 100; number++)
+            sim_send_now(
+                world, sim_node(world, liar), sim_leader(world, 0), CORE_CHANNEL_ledger,
+                &(ledger_messages_LedgerMessage){.tag = ledger_messages_LedgerMessage_TransferAck,
+                                                 .as.TransferAck = {{1}, number}});
+    }
+    run_for(world, 20);
+    assert_int_equal(sim_circulating(world), sim_supply(world));
+    sim_free(world);
+}
+
 /* The hostile member is the nexus, and then a node without the vote right. */
 static void test_network_recovers_from_a_hostile_member(void **state)
 {
@@ -162,6 +228,8 @@ int main(void)
         cmocka_unit_test(test_only_the_vote_right_makes_a_voter),
         cmocka_unit_test(test_gossip_needs_the_signature_of_its_author),
         cmocka_unit_test(test_assignment_needs_an_offer),
+        cmocka_unit_test(test_job_needs_the_buyers_reservation),
+        cmocka_unit_test(test_false_acknowledgements_destroy_no_credits),
         cmocka_unit_test(test_network_recovers_from_a_hostile_member)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

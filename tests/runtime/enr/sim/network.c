@@ -441,8 +441,8 @@ static void test_insistence(void **state)
     sim_run(world, 30 * SIM_SECOND);
     const sim_Node *nexus = nexus_of(world, 1), *named = follower_in(world, 1);
     uint32_t victim = named->index;
-    sim_inject_fault(world, KIND(PartitionNetwork), &victim, 1, SIM_BOTH_WAYS, 0,
-                     SIM_NEVER); /* so that it cannot refute the claim */
+    sim_inject_fault(world, KIND(PauseNode), &victim, 1, 0, 0,
+                     100 * SIM_SECOND); /* so that it cannot refute the claim */
     for (uint64_t i = 1; i <= 120; i++) {
         forge_claim(world, named, 100 * i);
         assert_true(all_follow_another(world, named));
