@@ -122,14 +122,17 @@ static void test_assignment_needs_an_offer(void **state)
     sim_free(world);
 }
 
-static const dol_Map_enr_types_ReservationId_enr_accounts_Reservation *reservations(sim_World *world)
+static const dol_Map_enr_types_ReservationId_enr_accounts_Reservation *
+reservations(sim_World *world)
 {
-    return &core_state(sim_leader(world, 0)->mesh)->ledger.replica.value.machine.ledger.reservations;
+    return &core_state(sim_leader(world, 0)->mesh)
+                ->ledger.replica.value.machine.ledger.reservations;
 }
 
 static void send_job(sim_World *world, uint32_t from, const sim_Node *payee)
 {
-    const economy_messages_EconomyMessage job = {.tag = economy_messages_EconomyMessage_Job,
+    const economy_messages_EconomyMessage job = {
+        .tag = economy_messages_EconomyMessage_Job,
         .as.Job = {.reservation = reservations(world)->entries[0].key, .amount = {1}}};
     sim_send_now(world, sim_node(world, from), payee, CORE_CHANNEL_economy, &job);
     run_for(world, 1);

@@ -49,30 +49,30 @@ static void ignore(void *user, dol_String to, dol_String frame)
     (void)user, (void)to, (void)frame;
 }
 
+enum { MAX_ORDERS = 800 };
+
 /* Encodes an entry with many requests, each of which needs a reply from the nexus. */
-static dol_String entry_with_orders(core_Context *core, uint64_t index)
+static dol_String entry_with_orders(core_Context *core, uint64_t index, uint32_t count)
 {
-    enum { ORDERS = 200 };
-    static ledger_messages_LedgerRequest orders[ORDERS];
+    static ledger_messages_LedgerRequest orders[MAX_ORDERS];
     const enr_types_NodeId ada = {dol_str("ada")};
-    for (uint64_t i = 0; i < ORDERS; i++) {
+    for (uint64_t i = 0; i < count; i++) {
         orders[i] = (ledger_messages_LedgerRequest){
             .by = ada,
-            .number = index * ORDERS + i,
+            .number = index * count + i,
             .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = ada},
             .command = {.tag = enr_commands_LedgerCommand_Deposit}};
         orders[i].command.as.Deposit._0 = ada;
         orders[i].command.as.Deposit._1.amount = 1;
     }
-    const ledger_messages_Batch batch = {.at = {1000}, .requests = {orders, ORDERS, 0}};
+    const ledger_messages_Batch batch = {.at = {1000}, .requests = {orders, count, 0}};
     return core_pack(core, &ledger_messages_Batch_type, &batch);
 }
 
-/* If a nexus runs out of memory while it sends replies, its replica still contains the entry, and
-   so agrees with the other replicas. */
-static void test_failed_answers(void **state)
+/* Commits entries of `count` requests with more and more memory, until one succeeds. Returns how
+   many attempts failed after the entry was applied. */
+static uint32_t failures_after_applying(uint32_t count)
 {
-    (void)state;
     const dol_Allocator memory = {scarce, release, NULL};
     const core_Effects effects = {.send = ignore};
     core_Context *core = core_context_new(&effects, &memory);
@@ -89,15 +89,28 @@ static void test_failed_answers(void **state)
     uint32_t applied = 0, tries = 0;
     for (bool good = false; !good; tries++) {
         uint64_t index = core_state(node)->ledger.replica.value.applied + 1;
-        dol_String entry = entry_with_orders(core, index);
+        dol_String entry = entry_with_orders(core, index, count);
         blocks = tries;
         good = core_committed(node, 1000, index, entry);
         blocks = SIZE_MAX;
         applied += !good && core_state(node)->ledger.replica.value.applied == index;
     }
-    assert_in_range(applied, 1, tries - 2); /* some attempts fail before the entry is applied */
+    assert_true(applied + 2 <= tries); /* some attempts fail before the entry is applied */
     core_node_free(node);
     core_context_free(core);
+    return applied;
+}
+
+/* If a nexus runs out of memory while it sends replies, its replica still contains the entry, and
+   so agrees with the other replicas. Whether the replies need a new block of memory depends on the
+   size of the entry, so several sizes are tried. */
+static void test_failed_answers(void **state)
+{
+    (void)state;
+    uint32_t failures = 0;
+    for (uint32_t count = 100; count <= MAX_ORDERS && !failures; count += 100)
+        failures = failures_after_applying(count);
+    assert_true(failures > 0);
 }
 
 static void count_frame(void *user, dol_String to, dol_String frame)
@@ -117,7 +130,7 @@ static void test_refused_transfer(void **state)
     const enr_types_NodeId ada = {dol_str("ada")}, bo = {dol_str("bo")};
     enr_types_NodeRecord records[2] = {
         {.id = ada, .uptime = 1, .reputation = 1, .health_passing = true},
-        {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}}};
+        {.id = bo, .role = enr_types_NodeRole_Nexus, .region = {1}, .health_passing = true}};
     const node_options_NodeOptions genesis = {
         .record = records[0], .known = {records, 2, 0}, .balance = {1000}, .seed = 1};
     unsigned sent = 0;
