@@ -1,6 +1,8 @@
 /* Tests the flow control of byte streams, and how they end. */
 #include "test.h"
 
+#include <signal.h>
+
 /* A client that writes `total` bytes of a pattern, and collects the response. */
 typedef struct Client {
     node_ByteStream *stream; /* NULL once closed */
@@ -77,6 +79,23 @@ static void test_echo_and_sink(void **state)
     assert_int_equal(sink.response.len, 8);
     assert_int_equal(node_load_le(sink.response.data, 8), 1500000);
     node_bytes_free(&sink.response);
+}
+
+static void test_echo_over_tcp(void **state)
+{
+    World *world = *state;
+    Host *a = world->hosts, *b = a + 1;
+    Client client = {0};
+    uv_tcp_t server;
+    node_Route route = host_listen(b, &server);
+    node_link_dial(a->links, host_peer(a, b), &route);
+    open_client(&client, a, b, "echo", 8000000);
+    while (client.stream)
+        uv_run(&world->loop, UV_RUN_ONCE);
+    uv_close((uv_handle_t *)&server, NULL);
+    world_settle(world);
+    assert_echoed(&client);
+    assert_int_equal(world->capture.len, 0); /* the bulk lane has followed the control lane */
 }
 
 static void test_stalled_stream_delays_nothing_else(void **state)
@@ -249,6 +268,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         WORLD_TEST(test_echo_and_sink),
+        WORLD_TEST(test_echo_over_tcp),
         WORLD_TEST(test_stalled_stream_delays_nothing_else),
         WORLD_TEST(test_messages_do_not_wait_for_bulk_data),
         WORLD_TEST(test_streams_take_turns),
@@ -257,5 +277,6 @@ int main(void)
         WORLD_TEST(test_early_close_is_a_reset),
         WORLD_TEST(test_restart_and_revocation),
         WORLD_TEST(test_exceeding_the_window_resets_the_link)};
+    signal(SIGPIPE, SIG_IGN);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -230,6 +230,26 @@ void host_dial(Host *host, const Host *other, unsigned route)
     node_link_dial(host->links, host_peer(host, other), &host->ports[route].route);
 }
 
+static void on_connection(uv_stream_t *server, int status)
+{
+    if (status == 0)
+        node_stream_accept(((Host *)server->data)->listener, server);
+}
+
+node_Route host_listen(Host *host, uv_tcp_t *server)
+{
+    struct sockaddr_in address;
+    int size = sizeof address;
+    uv_ip4_addr("127.0.0.1", 0, &address);
+    uv_tcp_init(&host->world->loop, server);
+    server->data = host;
+    if (uv_tcp_bind(server, (struct sockaddr *)&address, 0) < 0 ||
+        uv_listen((uv_stream_t *)server, 128, on_connection) < 0 ||
+        uv_tcp_getsockname(server, (struct sockaddr *)&address, &size) < 0)
+        abort();
+    return (node_Route){.address = node_address_of((struct sockaddr *)&address)};
+}
+
 size_t host_connections(Host *host, const Host *other)
 {
     const Link *link = host_peer(host, other)->link;

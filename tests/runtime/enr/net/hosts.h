@@ -62,6 +62,8 @@ void world_advance(World *world, unsigned ms);
 void host_restart(Host *host);
 node_Peer *host_peer(Host *host, const Host *other);
 void host_dial(Host *host, const Host *other, unsigned route);
+/* Accepts TCP connections on a free loopback port. The caller closes `server`. */
+node_Route host_listen(Host *host, uv_tcp_t *server);
 size_t host_connections(Host *host, const Host *other);
 /* Whether the bytes contain a string. */
 bool contains(const node_Bytes *bytes, const char *text);

@@ -176,33 +176,23 @@ static void test_handshake_rate(void **state)
     assert_false(node_strangers_may_handshake(&table, source, 5 + NODE_HANDSHAKE_INTERVAL_MS));
 }
 
-static void on_connection(uv_stream_t *server, int status)
-{
-    assert_int_equal(status, 0);
-    node_stream_accept(((Host *)server->data)->listener, server);
-}
-
 static void test_silent_connections_do_not_block_a_member(void **state)
 {
     enum { SILENT = 140 };
     World *world = *state;
     Host *a = world->hosts, *b = a + 1;
-    uv_tcp_t server = {.data = b};
+    uv_tcp_t server;
     struct sockaddr_storage address;
-    int size = sizeof address, sockets[SILENT];
-    uv_ip4_addr("127.0.0.1", 0, (struct sockaddr_in *)&address);
-    uv_tcp_init(&world->loop, &server);
-    assert_int_equal(uv_tcp_bind(&server, (struct sockaddr *)&address, 0), 0);
-    assert_int_equal(uv_listen((uv_stream_t *)&server, 128, on_connection), 0);
-    uv_tcp_getsockname(&server, (struct sockaddr *)&address, &size);
+    int sockets[SILENT];
+    node_Route route = host_listen(b, &server);
+    socklen_t size = node_socket_address(&route.address, &address);
     for (int i = 0; i < SILENT; i++) {
         sockets[i] = socket(AF_INET, SOCK_STREAM, 0);
-        assert_int_equal(connect(sockets[i], (struct sockaddr *)&address, (socklen_t)size), 0);
+        assert_int_equal(connect(sockets[i], (struct sockaddr *)&address, size), 0);
         uv_run(&world->loop, UV_RUN_NOWAIT);
         assert_true(b->listener->strangers.count <= NODE_MAX_STRANGERS_PER_SOURCE);
     }
-    node_link_dial(a->links, host_peer(a, b),
-                   &(node_Route){.address = node_address_of((struct sockaddr *)&address)});
+    node_link_dial(a->links, host_peer(a, b), &route);
     send_text(a, b, "hello");
     while (!b->messages.len && host_connections(a, b))
         uv_run(&world->loop, UV_RUN_ONCE);
