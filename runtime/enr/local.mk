@@ -81,7 +81,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     mesh/authorization mesh/clocks node/streams \
     node/api node/status node/settings chaos/audit chaos/runner \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
-    gateway/status logs/audit logs/policy trust/actions trust/roster trust/statements
+    gateway/status logs/audit logs/policy trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)

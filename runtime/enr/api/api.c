@@ -130,6 +130,7 @@ static bool start_socket_server(node_Api *api)
     api_add_message_routes(api);
     api_add_path_routes(api);
     api_add_admin_routes(api);
+    api_add_identity_routes(api);
     return true;
 }
 

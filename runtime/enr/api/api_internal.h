@@ -16,6 +16,7 @@ struct node_Api {
 /* ---- routes: each handler receives the node_Api ---- */
 
 void api_add_admin_routes(node_Api *api);
+void api_add_identity_routes(node_Api *api);
 void api_add_message_routes(node_Api *api);
 void api_add_path_routes(node_Api *api);
 void api_add_payment_routes(node_Api *api);
@@ -44,7 +45,9 @@ const char *api_required(http_Request *request, const char *name);
 /* Reads a required query parameter as a decimal integer in [min, max]. */
 bool api_integer(http_Request *request, const char *name, uint64_t min, uint64_t max,
                  uint64_t *value);
-/* Reads a required query parameter as a node's name or a unique prefix of it. */
+/* Reads an optional query parameter that is "true" or "false". */
+bool api_flag(http_Request *request, const char *name, bool fallback, bool *value);
+/* Reads a required query parameter as a member's name, id or id prefix. */
 node_Peer *api_node(const node_Api *api, http_Request *request, const char *name);
 /* Like api_integer and api_node, but parse text from another part of the request, such as its body.
  * Error messages begin with `place`. */
@@ -52,5 +55,8 @@ bool api_parse_integer(http_Request *request, const char *place, const char *tex
                        uint64_t max, uint64_t *value);
 node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char *place,
                           const char *text);
+/* Like api_parse_node, but also accepts a former member. */
+node_Peer *api_parse_known_node(const node_Api *api, http_Request *request, const char *place,
+                                const char *text);
 
 #endif

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MIN_PREFIX_CHARS = 4, MAX_PLACE_BYTES = 64 };
+enum { MAX_PLACE_BYTES = 64 };
 
 const char *api_required(http_Request *request, const char *name)
 {
@@ -35,38 +35,44 @@ bool api_parse_integer(http_Request *request, const char *place, const char *tex
     return false;
 }
 
+bool api_flag(http_Request *request, const char *name, bool fallback, bool *value)
+{
+    const char *text = http_query(request, name);
+    if (text && strcmp(text, "true") != 0 && strcmp(text, "false") != 0) {
+        http_fail(request, 400, "invalid_parameter",
+                  "parameter \"%s\" must be true or false, not \"%s\"", name, text);
+        return false;
+    }
+    *value = text ? !strcmp(text, "true") : fallback;
+    return true;
+}
+
+node_Peer *api_parse_known_node(const node_Api *api, http_Request *request, const char *place,
+                                const char *text)
+{
+    node_Peer *other, *found = node_peer_find(&api->node->peers, text, &other);
+    if (other)
+        http_fail(request, 400, "ambiguous_node",
+                  "%s: \"%s\" is ambiguous: it matches %s (%s) and %s (%s); give the id", place,
+                  text, found->name, found->id, other->name, other->id);
+    else if (!found)
+        http_fail(
+            request, 404, "unknown_node",
+            "%s: unknown node \"%s\"; give a name or at least 4 digits of an id, as listed by 'enr members'",
+            place, text);
+    return other ? NULL : found;
+}
+
 node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char *place,
                           const char *text)
 {
-    const node_Peers *peers = &api->node->peers;
-    size_t len = strlen(text);
-    node_Peer *found = NULL, *revoked = NULL;
-    if (len < MIN_PREFIX_CHARS) {
-        http_fail(request, 400, "invalid_parameter",
-                  "%s: \"%s\" is too short; give at least %d characters of a node's name", place,
-                  text, MIN_PREFIX_CHARS);
-        return NULL;
-    }
-    for (size_t i = 0; i < peers->count; i++) {
-        node_Peer *peer = peers->list[i];
-        if (strncmp(peer->id, text, len) != 0)
-            continue;
-        if (found && !peer->revoked) {
-            http_fail(request, 400, "ambiguous_node",
-                      "%s: \"%s\" is ambiguous: it matches %s and %s; give more characters", place,
-                      text, found->id, peer->id);
-            return NULL;
-        }
-        *(peer->revoked ? &revoked : &found) = peer;
-    }
-    if (!found && revoked)
-        http_fail(request, 404, "revoked_node",
-                  "%s: the key of node %s has been revoked; 'enr members' lists the current nodes",
-                  place, revoked->id);
-    else if (!found)
-        http_fail(request, 404, "unknown_node",
-                  "%s: unknown node \"%s\"; 'enr members' lists the nodes", place, text);
-    return found;
+    node_Peer *found = api_parse_known_node(api, request, place, text);
+    if (!found || !found->revoked)
+        return found;
+    http_fail(request, 404, "revoked_node",
+              "%s: node %s has been revoked or has left; 'enr members' lists the current nodes",
+              place, found->name);
+    return NULL;
 }
 
 bool api_integer(http_Request *request, const char *name, uint64_t min, uint64_t max,

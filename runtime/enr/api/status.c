@@ -1,6 +1,7 @@
 /* GET /v1/status. The response borrows strings from the node, and is serialised before the node
    can change them. */
 #include "enr/api/api_internal.h"
+#include "enr/node/membership.h"
 
 #include "enr/node/paths.h"
 
@@ -14,6 +15,25 @@ typedef struct StatusCall {
     char accounts_hash[17];
     node_api_StatusResponse response;
 } StatusCall;
+
+static void add_certificate(dol_Context *ctx, const node_Peer *peer, node_api_Peer *entry)
+{
+    static const char *const names[] = {"admin", "invite", "vote"}; /* as in NODE_RIGHT_ */
+    const trust_roster_Member *member = peer->member;
+    entry->name = dol_str(peer->name);
+    entry->membership = dol_str(node_membership_of(peer));
+    entry->rights.data = dol_alloc(ctx, DOL_COUNT(names) * sizeof(dol_String));
+    for (unsigned i = 0; i < DOL_COUNT(names); i++)
+        if (peer->rights >> i & 1)
+            entry->rights.data[entry->rights.len++] = dol_str(names[i]);
+    if (!member)
+        return;
+    entry->expires_at = member->expires_at;
+    entry->inviter.some = member->ancestors.len > 0;
+    if (entry->inviter.some)
+        entry->inviter.value =
+            *(const dol_String *)NODE_ITEM(member->ancestors, member->ancestors.len - 1);
+}
 
 static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node)
 {
@@ -35,6 +55,7 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
                          !memcmp(peer->key.ed25519, node->me.key.ed25519, NODE_KEY),
             .state = node->reported[i].state,
             .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
+        add_certificate(ctx, peer, &peers[i]);
     }
     return (dol_List_node_api_Peer){peers, count, 0};
 }
@@ -82,6 +103,7 @@ static void build_response(dol_Context *ctx, void *data)
     node_raft_status(node, &raft);
     snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
     response->id = dol_str(node->me.id);
+    response->name = dol_str(node_self(&node->peers)->name);
     response->now = node_now(node);
     response->up_ms = response->now - node->base;
     response->is_leader = raft.leads;

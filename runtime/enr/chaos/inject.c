@@ -449,8 +449,8 @@ static bool drain(Real *real, const real_Effect *effect, uint32_t node)
         empty = excess <= EMPTY_CREDITS;
         /* Transfer 80% of the excess at a time, which leaves enough for the tax and for pending
            purchases. */
-        paid =
-            !empty && !payer->paused && up_transfer(payer->node, payee, excess / 10 * 8) == UP_PAID;
+        paid = !empty && !payer->paused &&
+               up_transfer(payer->node, payee, excess / 10 * 8, 0) == UP_PAID;
     }
     return empty;
 }

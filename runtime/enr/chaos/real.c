@@ -69,6 +69,21 @@ bool real_enter(const Real *real, const real_Machine *machine)
 
 /* ---- processes ---- */
 
+static bool enter_machine(void *user, uint64_t index)
+{
+    const Real *real = user;
+    return real_enter(real, &real->machines[index]) ||
+           enr_error("cannot enter a network namespace: %s", strerror(errno)) == ENR_EXIT_OK;
+}
+
+/* Builds the network with ordinary nodes, and stops them so that they can restart with faults. */
+static bool build_network(Real *real)
+{
+    bool ok = up_build_network(&real->up, enter_machine, real);
+    up_stop_nodes(&real->up);
+    return real_enter(real, NULL) && ok;
+}
+
 static bool start_nodes(Real *real)
 {
     for (uint32_t i = 0; i < real->up.count; i++) {
@@ -296,7 +311,7 @@ static bool step(Real *real)
     fetch_statuses(real, &observation);
     observation.truth.at.ms = real_now(real);
     observation.truth.epoch.ms = real->epoch;
-    observation.truth.supply.amount = real->up.balance * (real->up.count + 1);
+    observation.truth.supply.amount = up_supply(&real->up);
     bool ok = dol_call(real->ctx, real->system, observe, &observation);
     if (ok) {
         for (uint32_t i = 0; i < observation.injections.len; i++)
@@ -434,8 +449,7 @@ static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
         if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
                       real->up.directory, i + 1, DISK_MIB, real->up.directory, i + 1))
             return enr_error("cannot mount a tmpfs for a node") == ENR_EXIT_OK;
-    if (!up_write_nodes(&real->up) || !prepare_nodes(real) || !start_nodes(real) ||
-        !await_nexus(real))
+    if (!build_network(real) || !prepare_nodes(real) || !start_nodes(real) || !await_nexus(real))
         return false;
     clock_gettime(CLOCK_MONOTONIC, &real->start);
     clock_gettime(CLOCK_REALTIME, &now);

@@ -2,7 +2,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/storage/wal.h"
-#include "enr/identity/peers.h"
+#include "enr/identity/setup.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -16,7 +16,7 @@
 static const char backup_usage[] =
     "usage: enr backup DIR [--config FILE]\n"
     "\n"
-    "Copies the node's key, its peer addresses and its ledger to the new directory DIR. The node\n"
+    "Copies the node's key, its shared logs and its ledger to the new directory DIR. The node\n"
     "may be running. The backup contains the private key, so protect it like the node itself.\n";
 
 static const char restore_usage[] =
@@ -78,10 +78,27 @@ static bool parse_arguments(int argc, char **argv, const char *usage, node_Confi
     return sodium_init() >= 0 && node_read_config(path, config);
 }
 
+/* Writes the shared logs as a single export, which the node imports when it starts. The export is
+   consistent even while the node is appending. */
+static bool copy_shared_logs(const char *from, const char *to)
+{
+    char path[NODE_PATH];
+    node_RosterCopy copy;
+    node_Bytes logs = {0};
+    snprintf(path, sizeof path, "%s/logs.import", to);
+    bool ok = node_read_roster(from, &copy);
+    if (ok && !(ok = tlog_export(copy.roster.logs, NULL, &logs)))
+        enr_error("%s/logs: %s", from, tlog_error(copy.roster.logs));
+    if (ok && !(ok = node_write_file(path, logs.data, logs.len, 0600)))
+        enr_error("%s: %s", path, strerror(errno));
+    node_bytes_free(&logs);
+    node_close_roster(&copy);
+    return ok;
+}
+
 int cmd_backup(int argc, char **argv)
 {
-    static const char *const files[] = {"admission", "enr.toml",     "peers",
-                                        "revoked",   "node.key.new", "node.key.change"};
+    static const char *const files[] = {"enr.toml", "node.id", "node.key.new"};
     node_Config config;
     node_LogReport report;
     const char *to;
@@ -96,7 +113,8 @@ int cmd_backup(int argc, char **argv)
               copy_file(config.directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config.directory, to, files[i], false);
-    if (!ok || !copy_replica(config.directory, to, &report))
+    if (!ok || !copy_shared_logs(config.directory, to) ||
+        !copy_replica(config.directory, to, &report))
         return ENR_EXIT_ERROR;
     printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
            report.last);
@@ -106,20 +124,11 @@ int cmd_backup(int argc, char **argv)
 /* Whether this is the network's only node, so that no other replica of the ledger can exist. */
 static bool is_alone(const node_Config *config)
 {
-    char path[NODE_PATH];
-    node_Bytes text;
-    node_Network network;
-    unsigned line;
-    node_data_path(config, "network", path);
-    if (!node_read_file(path, MAX_FILE_BYTES, &text))
-        return false;
-    bool alone = node_read_network((char *)text.data, &network, &line) && network.count == 1;
-    free(network.founders);
-    node_bytes_free(&text);
-    node_data_path(config, "peers", path);
-    if (node_read_file(path, MAX_FILE_BYTES, &text))
-        alone &= text.len <= NODE_RECORD;
-    node_bytes_free(&text);
+    node_RosterCopy copy;
+    bool alone = node_read_roster(config->directory, &copy);
+    for (size_t i = 0; alone && i < copy.peers.count; i++)
+        alone = copy.peers.list[i]->revoked || copy.peers.list[i] == node_self(&copy.peers);
+    node_close_roster(&copy);
     return alone;
 }
 

@@ -1,4 +1,4 @@
-/* enr pay, reserve, price, drain, rekey and revoke: clients of the local node's HTTP API. */
+/* enr pay, reserve, price and drain: clients of the local node's HTTP API. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
@@ -9,10 +9,10 @@
 
 enum { DRAIN_TIMEOUT_S = 60 };
 
-static bool is_name(const char *text)
+bool enr_is_node(const char *text)
 {
     size_t len = strlen(text);
-    return len >= 4 && len <= NODE_ID && strspn(text, "0123456789abcdef") == len;
+    return len && len <= NODE_NAME_MAX && strspn(text, ENR_NODE_CHARS) == len;
 }
 
 /* ---- enr pay, enr reserve ---- */
@@ -24,7 +24,7 @@ static const char pay_usage[] =
     "\n"
     "'enr pay' pays another node for work. 'enr reserve' reserves the credits at the current\n"
     "price; the reservation expires after five minutes unless it is spent with 'enr pay'.\n"
-    "NODE is a node name or a prefix of at least four characters.\n"
+    "NODE is a node's name, its id, or at least four leading digits of its id.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -58,7 +58,7 @@ static int print_result(const enr_Request *request)
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
 {
-    char path[200];
+    char path[300];
     enr_Request request;
     uint64_t number = 0;
     int code;
@@ -69,8 +69,8 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     if (request.arg_count == 1)
         snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, number);
     else
-        snprintf(path, sizeof path, "/v1/%s?to=%.40s&amount=%" PRIu64, argv[0], args[0], number);
-    if (!ok || (request.arg_count == 2 && !is_name(args[0])))
+        snprintf(path, sizeof path, "/v1/%s?to=%.63s&amount=%" PRIu64, argv[0], args[0], number);
+    if (!ok || (request.arg_count == 2 && !enr_is_node(args[0])))
         code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
         code = enr_request(&request, "POST", path);
@@ -103,16 +103,16 @@ static const char price_usage[] =
 
 int cmd_price(int argc, char **argv)
 {
-    char path[200];
+    char path[300];
     enr_Request request;
     uint64_t amount = 100;
     int code;
     if (!enr_begin(argc, argv, price_usage, 2, 3, &request, &code))
         return code;
     char **args = argv + optind;
-    snprintf(path, sizeof path, "/v1/price?from=%.40s&to=%.40s&amount=%s", args[0], args[1],
+    snprintf(path, sizeof path, "/v1/price?from=%.63s&to=%.63s&amount=%s", args[0], args[1],
              request.arg_count == 3 ? args[2] : "100");
-    if (!is_name(args[0]) || !is_name(args[1]) ||
+    if (!enr_is_node(args[0]) || !enr_is_node(args[1]) ||
         (request.arg_count == 3 && !enr_read_number(args[2], UINT64_MAX / 100, &amount)))
         code = enr_error(
             "'enr price' expects two node names and, optionally, an integer number of credits");
@@ -161,17 +161,26 @@ static const char *drain_blocker(const JsonValue *status)
                : NULL;
 }
 
-static int wait_until_drained(enr_Request *request)
+int enr_await_drain(enr_Request *request, const char **blocker)
 {
-    const char *blocker = "has not drained";
-    for (int i = 0; blocker && i < 2 * DRAIN_TIMEOUT_S; i++) {
+    *blocker = "has not drained";
+    for (int i = 0; *blocker && i < 2 * DRAIN_TIMEOUT_S; i++) {
         if (i)
             usleep(500000);
         int code = enr_request(request, "GET", "/v1/status");
         if (code)
             return code;
-        blocker = drain_blocker(request->response.json);
+        *blocker = drain_blocker(request->response.json);
     }
+    return ENR_EXIT_OK;
+}
+
+static int wait_until_drained(enr_Request *request)
+{
+    const char *blocker;
+    int code = enr_await_drain(request, &blocker);
+    if (code)
+        return code;
     if (request->json)
         fputs(request->response.body, stdout);
     else if (blocker)
@@ -196,89 +205,6 @@ int cmd_drain(int argc, char **argv)
         code = enr_request(&request, "POST", off ? "/v1/drain?on=false" : "/v1/drain");
     if (!code && !off)
         code = wait_until_drained(&request);
-    client_response_free(&request.response);
-    return code;
-}
-
-/* ---- enr rekey ---- */
-
-static const char rekey_usage[] =
-    "usage: enr rekey [CREDITS] [--config FILE]\n"
-    "\n"
-    "Replaces the local node's key after a leak. The node gets a new name, transfers its credits\n"
-    "to that name, revokes the old key and exits; restart it afterwards. CREDITS is the amount to\n"
-    "transfer, and is required if the node has no ledger replica.\n"
-    "\n"
-    "If the result of the transfer is unknown, run the command again. Pass 0 for CREDITS if the\n"
-    "new key has already received them.\n"
-    "\n"
-    "Exit status: 0 on success, 1 if the transfer failed and nothing has changed, 2 on a usage\n"
-    "error or if the node is not running, 3 on a timeout (the transfer may have been made).\n";
-
-/* Computes the largest amount that the node can transfer while still covering the 2% tax. Returns
-   false if the node has no ledger replica and so does not know its balance. */
-static bool transferable_credits(const JsonValue *status, uint64_t *credits)
-{
-    const JsonValue *balances = client_member(client_member(status, "node"), "balances");
-    const JsonValue *account = client_member(balances, client_string(status, "id"));
-    uint64_t balance = account ? client_u64(account, "amount") : 0;
-    *credits = balance ? (balance - 1) / 51 * 50 + (balance - 1) % 51 * 50 / 51 : 0;
-    return balances && balances->len;
-}
-
-int cmd_rekey(int argc, char **argv)
-{
-    char path[100];
-    enr_Request request;
-    uint64_t credits = 0;
-    int code;
-    if (!enr_begin(argc, argv, rekey_usage, 0, 1, &request, &code))
-        return code;
-    if (request.arg_count == 1 && !enr_read_number(argv[optind], UINT64_MAX, &credits)) {
-        code = enr_error("'%s' is not a number of credits", argv[optind]);
-    } else if (request.arg_count) {
-        code = ENR_EXIT_OK;
-    } else {
-        code = enr_request(&request, "GET", "/v1/status");
-        if (!code && !transferable_credits(request.response.json, &credits))
-            code =
-                enr_error("this node does not know its balance; look it up with 'enr balance' on "
-                          "a voter, then run 'enr rekey CREDITS'");
-    }
-    snprintf(path, sizeof path, "/v1/rekey?credits=%" PRIu64, credits);
-    if (!code)
-        code = enr_request(&request, "POST", path);
-    if (!code && !strcmp(client_string(request.response.json, "status"), "paid"))
-        puts("The node has a new key and has transferred its credits. It now exits; restart it.");
-    else if (!code)
-        code = print_result(&request);
-    client_response_free(&request.response);
-    return code;
-}
-
-/* ---- enr revoke ---- */
-
-static const char revoke_usage[] =
-    "usage: enr revoke NODE [--config FILE]\n"
-    "\n"
-    "Permanently revokes the key of NODE, so that no node accepts it any more. Run the command on\n"
-    "NODE itself or on the node that admitted it.\n";
-
-int cmd_revoke(int argc, char **argv)
-{
-    char path[100];
-    enr_Request request;
-    int code;
-    if (!enr_begin(argc, argv, revoke_usage, 1, 1, &request, &code))
-        return code;
-    snprintf(path, sizeof path, "/v1/revoke?node=%.40s", argv[optind]);
-    if (!is_name(argv[optind]))
-        code = enr_error("'enr revoke' expects a node name");
-    else
-        code = enr_request(&request, "POST", path);
-    if (!code)
-        puts("The key is revoked. Running nodes are notified now, and stopped nodes "
-             "when they return.");
     client_response_free(&request.response);
     return code;
 }

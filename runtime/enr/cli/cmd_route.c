@@ -81,8 +81,7 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
 static void check_signature(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
 {
 #ifdef ENR_NODE
-    char id[NODE_ID + 1];
-    switch (gateway_sealed(ctx, record, id)) {
+    switch (gateway_sealed(ctx, record)) {
     case SEAL_MISSING: break;
     case SEAL_GOOD: replay->sealed++; break;
     case SEAL_WRONG:

@@ -5,6 +5,7 @@
 #include "util/out.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
@@ -34,6 +35,15 @@ static const char *credits_of(const JsonValue *status, const char *name)
     return credits ? client_string(credits, "amount") : NULL;
 }
 
+const char *enr_name_of(const JsonValue *status, const char *id)
+{
+    const JsonValue *peers = client_array(status, "peers");
+    for (uint32_t i = 0; i < peers->len; i++)
+        if (!strcmp(client_string(&peers->items[i], "id"), id))
+            return client_string(&peers->items[i], "name");
+    return id;
+}
+
 /* Prints the gateway's providers and queued requests, if the node runs a gateway. */
 static void print_gateway(const JsonValue *status)
 {
@@ -60,14 +70,14 @@ static int print_status(const JsonValue *status)
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
     const char *name = client_string(status, "id"), *credits = credits_of(status, name);
-    printf("%s\n", name);
+    printf("%s (%s)\n", client_string(status, "name"), name);
     if (client_is_true(node_status, "draining"))
         puts("  It is draining ('enr drain').");
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
                          : client_is_true(status, "is_voter") ? "is a voter"
                                                               : "is not a voter");
     if (nexus && nexus->kind == JSON_STRING)
-        printf("  The region's leader is %.8s, in term %s.\n", nexus->text,
+        printf("  The region's leader is %s, in term %s.\n", enr_name_of(status, nexus->text),
                client_string(node_status, "term"));
     else
         puts("  The region has no leader.");
@@ -85,24 +95,42 @@ static int print_status(const JsonValue *status)
 
 static bool is_narrow_terminal(void)
 {
-    enum { MIN_WIDE_COLUMNS = 88 }; /* columns needed for the full member table */
+    enum { MIN_WIDE_COLUMNS = 110 }; /* columns needed for the full member table */
     struct winsize size;
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col &&
            size.ws_col < MIN_WIDE_COLUMNS;
 }
 
-/* A `narrow` table abbreviates names to 8 characters and omits addresses. */
+/* Returns the strongest of a peer's rights, which implies the weaker ones. */
+static const char *role_of(const JsonValue *peer)
+{
+    const JsonValue *rights = client_array(peer, "rights");
+    const char *role = "guest";
+    for (uint32_t i = 0; i < rights->len && strcmp(role, "admin") != 0; i++)
+        role = rights->items[i].kind == JSON_STRING ? rights->items[i].text : role;
+    return role;
+}
+
+/* A `narrow` table abbreviates ids to 8 digits and omits addresses. */
 static void print_member_table(const JsonValue *status, bool narrow)
 {
     const JsonValue *peers = client_array(status, "peers");
-    int name_width = narrow ? 8 : 32, address = narrow ? 0 : 24;
-    printf("%-*s  %-10s%-*s%-8s%s\n", name_width, "NAME", "STATE", address, narrow ? "" : "ADDRESS",
-           "REGION", "CREDITS");
+    int name_width = 4, id_width = narrow ? 8 : 32, address = narrow ? 0 : 24;
+    for (uint32_t i = 0; i < peers->len; i++) {
+        int len = (int)strlen(client_string(&peers->items[i], "name"));
+        name_width = len > name_width ? len : name_width;
+    }
+    printf("%-*s  %-*s  %-10s%-8s%-*s%-8s%s\n", id_width, "ID", name_width, "NAME", "STATE",
+           "RIGHTS", address, narrow ? "" : "ADDRESS", "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
-        const char *name = client_string(peer, "id"), *credits = credits_of(status, name);
-        printf("%.*s  %-10s%-*s%-8s%s\n", name_width, name,
-               client_is_true(peer, "revoked") ? "Revoked" : client_string(peer, "state"), address,
+        const char *id = client_string(peer, "id"), *credits = credits_of(status, id);
+        char state[16];
+        snprintf(state, sizeof state, "%s",
+                 client_string(peer, client_is_true(peer, "revoked") ? "membership" : "state"));
+        state[0] = (char)toupper((unsigned char)state[0]);
+        printf("%.*s  %-*s  %-10s%-8s%-*s%-8s%s\n", id_width, id, name_width,
+               client_string(peer, "name"), state, role_of(peer), address,
                narrow ? "" : client_string(peer, "address"),
                *client_string(peer, "region") ? client_string(peer, "region") : "-",
                credits ? credits : "-");
@@ -122,8 +150,9 @@ static int print_balance(const JsonValue *status)
         return enr_error(
             "this node has no ledger replica; run the command on a voter (see 'enr status')");
     for (uint32_t i = 0; i < owned->len; i++)
-        printf("%-34s%s\n", owned->items[2 * i].text,
-               client_string(&owned->items[2 * i + 1], "amount"));
+        printf("%-34s%-12s %s\n", owned->items[2 * i].text,
+               client_string(&owned->items[2 * i + 1], "amount"),
+               enr_name_of(status, owned->items[2 * i].text));
     return ENR_EXIT_OK;
 }
 
@@ -133,9 +162,11 @@ static int print_gates(const JsonValue *status)
     const JsonValue *closed = client_array(node_status, "closed_gates"),
                     *isolated = client_array(node_status, "isolated");
     for (uint32_t i = 0; i < closed->len; i++)
-        printf("%-34sgate closed: this node does not trade with it\n", closed->items[i].text);
+        printf("%-33s gate closed: this node does not trade with it\n",
+               enr_name_of(status, closed->items[i].text));
     for (uint32_t i = 0; i < isolated->len; i++)
-        printf("%-34sisolated: its credits are in escrow\n", isolated->items[i].text);
+        printf("%-33s isolated: its credits are in escrow\n",
+               enr_name_of(status, isolated->items[i].text));
     if (!closed->len && !isolated->len)
         puts("All gates are open.");
     return ENR_EXIT_OK;
@@ -206,12 +237,20 @@ static void escape_response(client_Response *response)
 
 int enr_request(enr_Request *request, const char *method, const char *path)
 {
+    return enr_request_with_body(request, method, path, NULL, 0);
+}
+
+int enr_request_with_body(enr_Request *request, const char *method, const char *path,
+                          const void *body, size_t len)
+{
     bool post = !strcmp(method, "POST");
     client_Response *response = &request->response;
     client_response_free(response);
     *response = client_send(&(client_Request){.directory = request->config.directory,
                                               .method = method,
                                               .path = path,
+                                              .body = body,
+                                              .body_len = len,
                                               .timeout_s = REQUEST_TIMEOUT_S});
     if (response->connect_error == EACCES)
         return enr_error("no permission to use %s/" CLIENT_SOCKET_NAME

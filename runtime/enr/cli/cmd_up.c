@@ -3,9 +3,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/common/log.h"
-#include "enr/identity/setup.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <ftw.h>
 #include <getopt.h>
@@ -68,40 +66,6 @@ static void sleep_ms(unsigned ms)
 
 /* ---- the nodes ---- */
 
-bool up_write_nodes(up_Network *up)
-{
-    assert(up->count <= UP_MAX_NODES && up->regions >= 1 && up->regions <= up->count);
-    node_Founder founders[UP_MAX_NODES];
-    node_Network network = {
-        .balance = up->balance, .reserve = up->balance, .founders = founders, .count = up->count};
-    for (uint64_t i = 0; i < up->count; i++) {
-        up_Process *node = &up->nodes[i];
-        node_Identity me;
-        char address[40], http[40];
-        if (up->use_netns) {
-            snprintf(address, sizeof address, "10.77.0.%" PRIu64 ":7946", i + 1);
-            snprintf(http, sizeof http, "127.0.0.1:7947");
-        } else {
-            snprintf(address, sizeof address, "127.0.0.1:%" PRIu64, up->port + 2 * i);
-            snprintf(http, sizeof http, "127.0.0.1:%" PRIu64, up->port + 2 * i + 1);
-        }
-        snprintf(node->directory, sizeof node->directory, "%s/node%" PRIu64, up->directory, i + 1);
-        snprintf(node->config, sizeof node->config, "%s/node%" PRIu64 "/enr.toml", up->directory,
-                 i + 1);
-        founders[i].region = i * up->regions / up->count;
-        if (!node_write_directory(node->directory, address, http, founders[i].region, &me))
-            return false;
-        memcpy(node->id, me.id, sizeof node->id);
-        founders[i].key = me.key;
-        node_read_address(address, &founders[i].address);
-        node_read_address(http, &node->http);
-    }
-    for (uint64_t i = 0; i < up->count; i++)
-        if (!node_write_founding(up->nodes[i].directory, &network, true))
-            return false;
-    return true;
-}
-
 bool up_fork(up_Process *node)
 {
     pid_t parent = getpid();
@@ -140,6 +104,13 @@ bool up_start(up_Process *node)
     _exit(2);
 }
 
+bool up_is_running(up_Process *node)
+{
+    if (node->pid > 0 && waitpid(node->pid, NULL, WNOHANG) != 0)
+        node->pid = 0;
+    return node->pid > 0;
+}
+
 void up_stop_nodes(up_Network *up)
 {
     for (uint64_t i = 0; i < up->count; i++)
@@ -156,6 +127,7 @@ void up_stop_nodes(up_Network *up)
                 kill(pid, SIGKILL);
             sleep_ms(10);
         }
+        up->nodes[i].pid = 0;
     }
 }
 
@@ -248,18 +220,20 @@ static up_Payment post_payment(up_Process *payer, const char *path, const char *
     return result;
 }
 
-up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds)
+up_Payment up_pay(up_Process *payer, const up_Process *payee, uint64_t amount, unsigned seconds)
 {
     char path[100];
-    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%u", payee->id, amount);
+    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%" PRIu64, payee->id, amount);
     return post_payment(payer, path, "", seconds);
 }
 
-up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount)
+up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount, uint64_t key)
 {
-    char line[100];
+    char line[100], path[100] = "/v1/payments";
+    if (key)
+        snprintf(path, sizeof path, "/v1/payments?id=%" PRIu64, key);
     snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->id, amount);
-    return post_payment(payer, "/v1/payments", line, UP_TIMEOUT_S);
+    return post_payment(payer, path, line, UP_TIMEOUT_S);
 }
 
 static void pay_random_node(up_Network *up)
@@ -291,16 +265,14 @@ static void run_workload(up_Network *up, const struct timespec *start)
 
 static int run(up_Network *up)
 {
-    struct timespec start;
+    struct timespec start, built;
     const up_Process *leader = NULL;
     char link[ENR_LINK_BYTES];
     clock_gettime(CLOCK_MONOTONIC, &start);
-    if (!up_write_nodes(up))
-        return ENR_EXIT_ERROR;
-    for (uint64_t i = 0; i < up->count; i++)
-        if (!up_start(&up->nodes[i]))
-            return enr_error("cannot start a node: %s", strerror(errno));
-    while (!up_interrupted && !leader && seconds_since(&start) < START_TIMEOUT_S) {
+    if (!up_build_network(up, NULL, NULL))
+        return up_interrupted ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    clock_gettime(CLOCK_MONOTONIC, &built);
+    while (!up_interrupted && !leader && seconds_since(&built) < START_TIMEOUT_S) {
         sleep_ms(PAUSE_MS);
         leader = find_leader(up);
     }
@@ -317,7 +289,7 @@ static int run(up_Network *up)
            "stop. Data directory: %s\n",
            up->count, seconds_since(&start), link, up->directory);
     fflush(stdout);
-    run_workload(up, &start);
+    run_workload(up, &built);
     printf("%" PRIu64 " payments succeeded, %" PRIu64 " failed.\n", up->paid, up->unpaid);
     return ENR_EXIT_OK;
 }

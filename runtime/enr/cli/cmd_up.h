@@ -35,24 +35,29 @@ void up_catch_interrupts(void);
 
 bool up_make_directory(up_Network *up); /* returns false after reporting an error */
 void up_remove_directory(const up_Network *up);
-/* Writes the data directories of all nodes; the directories may already exist. Returns false after
-   reporting an error. */
-bool up_write_nodes(up_Network *up);
+/* Creates and starts all nodes, waits for the voters, and pays each node up->balance credits. The
+   data directories may already exist. `enter` may be NULL; otherwise it is called before each node
+   is created, to enter that node's network namespace. Returns false after an interrupt or after
+   reporting an error. The caller stops the nodes in either case. */
+bool up_build_network(up_Network *up, bool (*enter)(void *user, uint64_t index), void *user);
+uint64_t up_supply(const up_Network *up); /* returns the total credits of the network */
 /* Forks a process for a node. The child receives SIGTERM when the parent exits. Returns true in the
    child and false in the parent, where node->pid is -1 if fork failed. */
 bool up_fork(up_Process *node);
 /* Runs 'enr node' in a child process. Returns false if fork fails. */
 bool up_start(up_Process *node);
-void up_stop_nodes(up_Network *up); /* terminates all nodes and waits for them */
+bool up_is_running(up_Process *node); /* reaps the process if it has exited */
+void up_stop_nodes(up_Network *up);   /* terminates all nodes and waits for them */
 /* Fetches /v1/status from a node. The result's `json` is NULL if the request fails. The caller
    frees the result with client_response_free. */
 client_Response up_status(const up_Process *node);
 
 typedef enum up_Payment { UP_PAID, UP_NOT_PAID, UP_UNKNOWN } up_Payment;
 /* Buys work from `payee`, and waits up to `seconds` for the result. */
-up_Payment up_pay(up_Process *payer, const up_Process *payee, unsigned amount, unsigned seconds);
-/* Transfers credits directly, so that neither prices nor the payee's health affect the result. */
-up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount);
+up_Payment up_pay(up_Process *payer, const up_Process *payee, uint64_t amount, unsigned seconds);
+/* Transfers credits directly, so that neither prices nor the payee's health affect the result.
+   `key` is an idempotency key, or 0. */
+up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount, uint64_t key);
 /* How long to wait for a node's response. A running node always responds sooner. */
 enum { UP_TIMEOUT_S = 10 };
 

@@ -17,6 +17,9 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_pay.c \
     runtime/enr/cli/cmd_status.c \
     runtime/enr/cli/cmd_trade.c \
+    runtime/enr/cli/cmd_identity.c \
+    runtime/enr/cli/cmd_init.c \
+    runtime/enr/cli/up_network.c \
     runtime/enr/cli/cmd_up.c runtime/enr/cli/cmd_up.h \
     runtime/enr/cli/node_commands.h
 endif

@@ -23,6 +23,17 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
    request->response.json, with all strings escaped for printing. Otherwise reports the error and
    returns the exit status. */
 int enr_request(enr_Request *request, const char *method, const char *path);
+int enr_request_with_body(enr_Request *request, const char *method, const char *path,
+                          const void *body, size_t len);
+/* Polls the node for up to a minute until it has drained, and returns an exit status. *blocker
+   becomes NULL, or a phrase such as "is still a voter". */
+int enr_await_drain(enr_Request *request, const char **blocker);
+
+#define ENR_NODE_CHARS "abcdefghijklmnopqrstuvwxyz0123456789-."
+/* Whether a string can be a node's name, id or id prefix. Such a string needs no URL encoding. */
+bool enr_is_node(const char *text);
+/* Returns the name of the node `id` according to a /v1/status response, or else `id`. */
+const char *enr_name_of(const JsonValue *status, const char *id);
 
 /* Prints the reachability matrix of a /v1/status response, unless the node has no peers. */
 void enr_print_matrix(const JsonValue *status);

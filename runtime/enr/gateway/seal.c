@@ -21,8 +21,7 @@ void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digit
     record->seal.value = (gateway_balancer_Seal){dol_str(digits->key), dol_str(digits->signature)};
 }
 
-gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record,
-                              char id[NODE_ID + 1])
+gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record)
 {
     uint8_t key[NODE_KEY], signature[NODE_SIGNATURE];
     const gateway_balancer_Seal *seal = &record->seal.value;
@@ -33,6 +32,5 @@ gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *r
         !node_from_hex(seal->signature.data, seal->signature.len, signature, NODE_SIGNATURE) ||
         !node_signed(key, purpose, (const uint8_t *)part.data, part.len, signature))
         return SEAL_WRONG;
-    node_id_of(key, id);
     return SEAL_GOOD;
 }

@@ -20,8 +20,7 @@ typedef struct gateway_Digits {
 void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digits *digits,
                   gateway_balancer_Record *record);
 
-/* Verifies a record's signature. On SEAL_GOOD, `name` receives the name of the signing node. */
-gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record,
-                              char id[NODE_ID + 1]);
+/* Verifies a record's signature. */
+gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record);
 
 #endif

@@ -14,8 +14,13 @@ enum { SEED_DIGITS = 2 * NODE_SEED };
 void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1])
 {
     uint8_t hash[NODE_ID / 2];
-    crypto_generichash(hash, sizeof hash, key->ed25519, NODE_KEY, NULL, 0);
+    crypto_generichash(hash, sizeof hash, (const uint8_t *)key, sizeof *key, NULL, 0);
     sodium_bin2hex(id, NODE_ID + 1, hash, sizeof hash);
+}
+
+char *node_to_hex(const void *data, size_t size)
+{
+    return sodium_bin2hex(node_alloc(2 * size + 1, 1), 2 * size + 1, data, size);
 }
 
 bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size)
@@ -131,4 +136,25 @@ bool node_signed(const uint8_t key[NODE_KEY], const char *purpose, const uint8_t
     uint8_t hash[64];
     digest(purpose, data, len, hash);
     return crypto_sign_verify_detached(signature, hash, sizeof hash, key) == 0;
+}
+
+void node_sign_hybrid(const node_Identity *identity, const char *purpose, const uint8_t *data,
+                      size_t len, uint8_t signature[NODE_HYBRID_SIGNATURE])
+{
+    uint8_t hash[64];
+    digest(purpose, data, len, hash);
+    crypto_sign_detached(signature, NULL, hash, sizeof hash, identity->secret);
+    if (!crypto_mldsa_sign(identity->mldsa, hash, sizeof hash, signature + NODE_SIGNATURE)) {
+        fputs("enr: cannot create an ML-DSA signature\n", stderr);
+        exit(2);
+    }
+}
+
+bool node_signed_hybrid(const node_PublicKey *key, const char *purpose, const uint8_t *data,
+                        size_t len, const uint8_t signature[NODE_HYBRID_SIGNATURE])
+{
+    uint8_t hash[64];
+    digest(purpose, data, len, hash);
+    return crypto_sign_verify_detached(signature, hash, sizeof hash, key->ed25519) == 0 &&
+           crypto_mldsa_verify(key->mldsa, hash, sizeof hash, signature + NODE_SIGNATURE);
 }

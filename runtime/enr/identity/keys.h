@@ -24,13 +24,15 @@ typedef struct node_Identity {
     uint8_t secret[crypto_sign_SECRETKEYBYTES];
     CryptoKey *mldsa;
     uint8_t slhdsa_seed[CRYPTO_SLHDSA_SEED];
-    char id[NODE_ID + 1];
+    char id[NODE_ID + 1]; /* the fingerprint of `key`, unless node_own_key has replaced it */
 } node_Identity;
 
 /* Derives the keys from a seed, which takes about 40 ms. Exits if memory runs out. */
 void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED]);
 void node_identity_end(node_Identity *identity); /* erases the secrets; accepts all zeros */
 
+/* Computes the fingerprint of a key: BLAKE2b-128 of all three public keys, in hexadecimal. A
+   node's id is the fingerprint of its first key. */
 void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1]);
 
 /* Generates a key and writes it to a new file with mode 0600. On failure, returns false and sets
@@ -46,6 +48,16 @@ void node_sign(const node_Identity *identity, const char *purpose, const uint8_t
 bool node_signed(const uint8_t key[NODE_KEY], const char *purpose, const uint8_t *data, size_t len,
                  const uint8_t signature[NODE_SIGNATURE]);
 
+/* A hybrid signature is an Ed25519 signature followed by an ML-DSA signature of the same digest.
+   Both must be valid. */
+enum { NODE_HYBRID_SIGNATURE = NODE_SIGNATURE + CRYPTO_MLDSA_SIGNATURE };
+void node_sign_hybrid(const node_Identity *identity, const char *purpose, const uint8_t *data,
+                      size_t len, uint8_t signature[NODE_HYBRID_SIGNATURE]);
+bool node_signed_hybrid(const node_PublicKey *key, const char *purpose, const uint8_t *data,
+                        size_t len, const uint8_t signature[NODE_HYBRID_SIGNATURE]);
+
+/* Returns the bytes as a hexadecimal string, which the caller frees. */
+char *node_to_hex(const void *data, size_t size);
 /* Decodes hexadecimal digits. Returns false unless they encode exactly `size` bytes. */
 bool node_from_hex(const char *text, size_t len, uint8_t *bytes, size_t size);
 

@@ -1,5 +1,11 @@
 if NODE
 libnode_la_SOURCES += \
+    runtime/enr/identity/actions.c runtime/enr/identity/actions.h \
+    runtime/enr/identity/invitations.c runtime/enr/identity/invitations.h \
+    runtime/enr/identity/network.c runtime/enr/identity/network.h \
+    runtime/enr/identity/records.c runtime/enr/identity/records.h \
+    runtime/enr/identity/roster.c runtime/enr/identity/roster.h \
+    runtime/enr/identity/statements.c runtime/enr/identity/statements.h \
     runtime/enr/identity/keys.c runtime/enr/identity/keys.h \
     runtime/enr/identity/peers.c runtime/enr/identity/peers.h \
     runtime/enr/identity/rekey.c runtime/enr/identity/rekey.h \

@@ -1,24 +1,24 @@
-/* Crash-safe key rotation: after a crash at any point, the node still has the key that owns its
-   credits.
+/* The node's own key and id, and crash-safe key rotation.
 
-   The new key is written to KEY.new before any credits are transferred to it. After the transfer,
-   writing KEY.change commits the rotation. node_own_key completes a committed rotation the next
-   time that the key is read. */
+   The new key is first written to KEY.new. Appending the key change to the shared log then commits
+   the rotation. The next start of the node finds that the roster has the new key, and renames
+   KEY.new to KEY. The id is stored in the file `node.id`, because it outlives the first key. */
 #ifndef ENR_IDENTITY_REKEY_H
 #define ENR_IDENTITY_REKEY_H
 
 #include "enr/config/config.h"
+#include "enr/identity/roster.h"
 
-/* Completes a committed rotation, if any, and reads the node's key. Fails like node_read_key. */
+/* Reads the node's id. On failure, returns false and sets errno. */
+bool node_own_id(const char *directory, char id[NODE_ID + 1]);
+/* Reads the node's key and id. Fails like node_read_key. */
 bool node_own_key(const node_Config *config, node_Identity *identity);
 
-/* Reads KEY.new. On failure, returns false and sets errno. */
-bool node_find_new_key(const node_Config *config, node_Identity *new);
-/* Reads KEY.new, and generates it first if it does not exist. */
-bool node_make_new_key(const node_Config *config, node_Identity *new);
-/* Commits the rotation from the key of `me` to `new_key` by writing KEY.change. On failure, returns
-   false and sets errno. */
-bool node_decide_change(const node_Config *config, const node_Network *network,
-                        const node_Identity *me, const uint8_t new_key[NODE_KEY]);
+/* Generates a key and commits the rotation to it. Returns NULL or an error message. On success, the
+   node must restart before it appends anything else to its shared log. */
+const char *node_commit_new_key(const node_Config *config, node_Roster *roster);
+/* Replaces the key file with KEY.new, and deletes the invitations of the old key. Returns false if
+   KEY.new does not contain `expected` or cannot be renamed. */
+bool node_install_new_key(const node_Config *config, const node_PublicKey *expected);
 
 #endif

@@ -1,106 +1,177 @@
 #include "enr/identity/setup.h"
 
 #include "enr/common/private.h"
-#include "enr/config/config.h"
+#include "enr/identity/actions.h"
+#include "enr/identity/invitations.h"
+#include "enr/identity/rekey.h"
 
-#include <arpa/inet.h>
+#include <ctype.h>
 #include <errno.h>
-#include <ifaddrs.h>
 #include <inttypes.h>
-#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <time.h>
+#include <unistd.h>
 
 static const char template[] =
     "# The configuration of an enr node. All other settings have defaults, which are listed in\n"
     "# docs/enr/reference/settings.md.\n"
     "\n"
     "[node]\n"
-    "# The key is the node's identity and owns its wallet. Keep it secret and back it up.\n"
+    "# The key authenticates the node and controls its wallet. Keep it secret and back it up.\n"
     "key_file = \"node.key\"\n"
     "role = \"Leaf\"\n"
-    "# Each region has its own ledger. Put nodes that are close together in the same region.\n"
+    "# Each region has its own ledger. The region must match the node's certificate.\n"
     "region = %" PRIu64 "\n"
     "# The address of the status page and the metrics. It must be a loopback address.\n"
     "http_address = \"%s\"\n"
     "# The maximum size of ledger.sqlite in megabytes. The oldest requests are deleted first.\n"
     "history_mb = 500\n"
     "\n"
-    "[gossip]\n"
-    "# The UDP and TCP address for traffic from other nodes.\n"
-    "listen_address = \"%s\"\n";
+    "[gossip]\n";
 
-static bool failed(const char *path)
+static bool failed(const char *directory, const char *file, const char *why)
 {
-    fprintf(stderr, "enr: %s: %s\n", path, strerror(errno));
+    fprintf(stderr, "enr: %s/%s: %s\n", directory, file, why);
     return false;
 }
 
-bool node_write_directory(const char *directory, const char *address, const char *http,
-                          uint64_t region, node_Identity *identity)
-{
-    char path[NODE_PATH], text[2000];
-    struct stat info;
-    if (!node_make_private_directory(directory))
-        return false;
-    snprintf(path, sizeof path, "%s/enr.toml", directory);
-    if (stat(path, &info) == 0) {
-        errno = EEXIST;
-        return failed(path);
-    }
-    int len = snprintf(text, sizeof text, template, region, http, address);
-    if (!node_write_file(path, text, (size_t)len, 0644))
-        return failed(path);
-    snprintf(path, sizeof path, "%s/node.key", directory);
-    if (!node_new_key(path, identity))
-        return failed(path);
-    snprintf(path, sizeof path, "%s/invitations", directory);
-    return mkdir(path, 0700) == 0 || errno == EEXIST || failed(path);
-}
-
-bool node_write_founding(const char *directory, const node_Network *network, bool founding)
+static bool write_file(const char *directory, const char *file, const void *data, size_t len)
 {
     char path[NODE_PATH];
-    node_Bytes text = {0};
-    node_write_network(network, &text);
-    snprintf(path, sizeof path, "%s/network", directory);
-    bool good = node_write_file(path, text.data, text.len, 0644);
-    node_bytes_free(&text);
-    snprintf(path, sizeof path, "%s/founding", directory);
-    return (good && (!founding || node_write_file(path, "", 0, 0600))) || failed(path);
+    snprintf(path, sizeof path, "%s/%s", directory, file);
+    return node_write_file(path, data, len, 0600) || failed(directory, file, strerror(errno));
 }
 
-char *node_invite(const char *directory, const node_Identity *me, uint64_t seconds)
+/* Reads a key, or generates it if the file does not exist. */
+static bool provide_key(const char *directory, const char *file, node_Identity *identity)
 {
-    uint8_t token[NODE_TOKEN_BYTES], hash[16];
-    char name[2 * sizeof hash + 1], path[NODE_PATH], until[32];
-    randombytes_buf(token, NODE_INVITATION);
-    crypto_generichash(hash, sizeof hash, token, NODE_INVITATION, NULL, 0);
-    node_from_hex(me->id, NODE_ID, token + NODE_INVITATION, NODE_ID / 2);
-    sodium_bin2hex(name, sizeof name, hash, sizeof hash);
-    snprintf(path, sizeof path, "%s/invitations/%s", directory, name);
-    int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + seconds);
-    if (!node_write_file(path, until, (size_t)len, 0600))
-        return NULL;
-    char *text = node_alloc(2 * NODE_TOKEN_BYTES + 1, 1);
-    return sodium_bin2hex(text, 2 * NODE_TOKEN_BYTES + 1, token, NODE_TOKEN_BYTES);
+    char path[NODE_PATH];
+    snprintf(path, sizeof path, "%s/%s", directory, file);
+    return node_check_private(path) &&
+           (node_read_key(path, identity) || (errno == ENOENT && node_new_key(path, identity)) ||
+            failed(directory, file, errno == EINVAL ? "not an enr key file" : strerror(errno)));
 }
 
-void node_own_host(char host[80])
+/* Converts a string to a DNS label: keeps the part before the first dot, in lower case, with
+   hyphens in place of other characters. */
+static void to_label(const char *text, char label[NODE_NAME_MAX + 1])
 {
-    struct ifaddrs *all = NULL;
-    strcpy(host, "127.0.0.1");
-    if (getifaddrs(&all) != 0)
-        return;
-    for (const struct ifaddrs *one = all; one; one = one->ifa_next)
-        if (one->ifa_addr && one->ifa_addr->sa_family == AF_INET &&
-            !(one->ifa_flags & IFF_LOOPBACK)) {
-            const struct sockaddr_in *address = (const void *)one->ifa_addr;
-            inet_ntop(AF_INET, &address->sin_addr, host, 80);
-            break;
-        }
-    freeifaddrs(all);
+    size_t len = 0;
+    for (; *text && *text != '.' && len < NODE_NAME_MAX; text++)
+        if (isalnum((unsigned char)*text))
+            label[len++] = (char)tolower((unsigned char)*text);
+        else if (len)
+            label[len++] = '-';
+    while (len && label[len - 1] == '-')
+        len--;
+    label[len] = 0;
+}
+
+bool node_choose_name(const node_Setup *setup, char name[NODE_NAME_MAX + 1])
+{
+    char host[256] = "";
+    if (!setup->name)
+        gethostname(host, sizeof host - 1);
+    to_label(setup->name ? setup->name : host, name);
+    if (setup->name && (!*name || strcmp(name, setup->name) != 0)) {
+        fputs("enr: invalid --name: expected up to 63 lower-case letters, digits and inner "
+              "hyphens\n",
+              stderr);
+        return false;
+    }
+    if (!*name)
+        strcpy(name, "node");
+    return true;
+}
+
+bool node_begin_setup(const node_Setup *setup, node_Identity *identity)
+{
+    char path[NODE_PATH];
+    *identity = (node_Identity){0};
+    if (!node_make_private_directory(setup->directory))
+        return false;
+    snprintf(path, sizeof path, "%s/enr.toml", setup->directory);
+    if (access(path, F_OK) == 0)
+        return failed(setup->directory, "enr.toml",
+                      "File exists. Start that node with 'enr node', or pass another --data-dir");
+    snprintf(path, sizeof path, "%s/ledger.wal", setup->directory);
+    if (access(path, F_OK) == 0)
+        return failed(setup->directory, "ledger.wal",
+                      "another node has used this directory; pass another --data-dir");
+    return provide_key(setup->directory, "node.key", identity);
+}
+
+bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id)
+{
+    char head[sizeof template + 200];
+    node_Bytes genesis = {0}, config = {0};
+    node_write_network(network, &genesis);
+    snprintf(head, sizeof head, template, setup->region, setup->http);
+    node_bytes_append(&config, head, strlen(head));
+    node_bytes_append(&config, setup->address_settings, strlen(setup->address_settings));
+    /* The marker `founding` makes the node bootstrap its region's ledger. */
+    bool good = write_file(setup->directory, "network", genesis.data, genesis.len) &&
+                write_file(setup->directory, "node.id", id, NODE_ID) &&
+                (!setup->founds_region || write_file(setup->directory, "founding", "", 0)) &&
+                write_file(setup->directory, "enr.toml", config.data, config.len);
+    node_bytes_free(&genesis);
+    node_bytes_free(&config);
+    return good;
+}
+
+bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t reserve)
+{
+    node_Identity me = {0}, root = {0};
+    node_Network network = {.region = setup->region,
+                            .created_ms = node_system_time_ms(),
+                            .balance = balance,
+                            .reserve = reserve};
+    node_Setup founder = *setup;
+    founder.founds_region = true;
+    bool good = node_choose_name(setup, network.founder_name) && node_begin_setup(setup, &me) &&
+                provide_key(setup->directory, "root.key", &root);
+    if (good) {
+        network.founder = me.key;
+        node_sign_network(&network, &root);
+        good = node_finish_setup(&founder, &network, me.id);
+    }
+    node_identity_end(&me);
+    node_identity_end(&root);
+    return good;
+}
+
+bool node_read_roster(const char *directory, node_RosterCopy *copy)
+{
+    char error[TLOG_ERROR_BYTES];
+    memset(copy, 0, sizeof *copy);
+    const char *why = node_load_network(directory, &copy->network);
+    if (why)
+        return failed(directory, "network", why);
+    if (!node_own_id(directory, copy->me.id))
+        return failed(directory, "node.id", strerror(errno));
+    node_peers_begin(&copy->peers, &copy->network, &copy->me);
+    return node_roster_open(&copy->roster, directory, &copy->peers, false, error) ||
+           failed(directory, "logs", error);
+}
+
+void node_close_roster(node_RosterCopy *copy)
+{
+    node_roster_close(&copy->roster);
+    node_peers_end(&copy->peers);
+}
+
+char *node_issue_invitation(const char *directory, trust_actions_InvitationKind kind)
+{
+    node_RosterCopy copy;
+    char *token = NULL;
+    if (node_read_roster(directory, &copy)) {
+        const char *refusal = node_check_invitation(&copy.roster, kind);
+        if (refusal)
+            fprintf(stderr, "enr: %s\n", refusal);
+        else if (!(token = node_invite(directory, &copy.peers, kind)))
+            failed(directory, "invitations", strerror(errno));
+    }
+    node_close_roster(&copy);
+    return token;
 }

@@ -1,27 +1,46 @@
-/* Creates the data directory of a node, and invitations for other nodes. */
+/* Creates the data directory of a node. The file enr.toml is written last, so a directory without
+   it belongs to an unfinished attempt, which can be repeated. The functions that return false print
+   an error first. */
 #ifndef ENR_IDENTITY_SETUP_H
 #define ENR_IDENTITY_SETUP_H
 
-#include "enr/identity/peers.h"
+#include "enr/identity/roster.h"
 
-enum {
-    NODE_INVITATION = 16, /* size of an invitation secret in bytes */
-    /* A token is the secret, followed by the inviting node's name in binary. */
-    NODE_TOKEN_BYTES = NODE_INVITATION + NODE_ID / 2
-};
+typedef struct node_Setup {
+    const char *directory;
+    const char *address_settings; /* the result of node_address_settings */
+    const char *http;             /* the setting node.http_address */
+    const char *name;             /* NULL selects the host name */
+    uint64_t region;
+    bool founds_region; /* implied for the founder of a network */
+} node_Setup;
 
-/* Writes a commented enr.toml and a new key to `directory`, which is created if necessary. Returns
-   false after printing an error, for example if enr.toml already exists. */
-bool node_write_directory(const char *directory, const char *address, const char *http,
-                          uint64_t region, node_Identity *identity);
-/* Writes the file `network`. With `founding`, also creates the marker file that makes the node
-   bootstrap its region's ledger. Returns false after printing an error. */
-bool node_write_founding(const char *directory, const node_Network *network, bool founding);
-/* Returns a hexadecimal token with which one node can join within `seconds`. The caller frees it.
-   On failure, returns NULL and sets errno. */
-char *node_invite(const char *directory, const node_Identity *me, uint64_t seconds);
+/* Stores the name that the node requests. Fails if setup->name is invalid. */
+bool node_choose_name(const node_Setup *setup, char name[NODE_NAME_MAX + 1]);
+/* Creates the directory and the node's key. The key of an unfinished attempt is reused. Fails if
+   enr.toml exists. The caller ends the identity in either case. */
+bool node_begin_setup(const node_Setup *setup, node_Identity *identity);
+/* Writes the files `network`, `node.id` and enr.toml. */
+bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id);
 
-/* Stores the machine's first non-loopback IPv4 address in `host`, or 127.0.0.1 if there is none. */
-void node_own_host(char host[80]);
+/* Creates a network, its root key and its first node, which gets `balance` credits. The region's
+   revival pool gets `reserve` credits. */
+bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t reserve);
+
+/* The roster of a data directory, opened read-only. It must not be moved. */
+typedef struct node_RosterCopy {
+    node_Network network;
+    node_Identity me; /* only the id is set */
+    node_Peers peers;
+    node_Roster roster;
+} node_RosterCopy;
+
+/* Reads the roster, also while the node is running. Close it even if the function fails. */
+bool node_read_roster(const char *directory, node_RosterCopy *copy);
+void node_close_roster(node_RosterCopy *copy);
+
+/* Checks the node's rights and issues an invitation, also while the node is stopped. Returns the
+   token, which the caller frees, or NULL after printing an error. */
+char *node_issue_invitation(const char *directory, trust_actions_InvitationKind kind);
 
 #endif

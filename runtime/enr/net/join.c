@@ -1,116 +1,204 @@
 #include "enr/net/join.h"
 
-#include "enr/config/config.h"
-#include "enr/identity/setup.h"
+#include "enr/common/log.h"
+#include "enr/identity/invitations.h"
 #include "enr/net/messages.h"
 #include "enr/net/stream.h"
 #include "util/out.h"
 
-#include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+enum { RESPONSE_TIMEOUT_MS = 60000 };
+
 typedef struct Joining {
-    const char *directory;
-    const node_Identity *me;
-    uint8_t token[NODE_TOKEN_BYTES];
+    node_Token token;
+    node_Bytes request, response;
     uv_loop_t loop;
     node_Listener listener;
-    bool founding, joined, reported;
-    uint64_t region;
+    node_Stream *chosen; /* the stream that carries the request */
+    bool is_sent, met_other_node;
+    char failure[200]; /* why the last stream failed */
 } Joining;
+
+static bool fail(const char *why)
+{
+    fprintf(stderr, "enr: %s\n", why);
+    return false;
+}
+
+/* ---- the exchange ---- */
 
 static bool on_ready(void *user, node_Stream *stream)
 {
-    const Joining *joining = user;
-    char id[NODE_ID + 1];
-    uint8_t message[1 + NODE_INVITATION + 8] = {NODE_JOIN}, inviting[NODE_ID / 2];
-    node_id_of(node_stream_peer_key(stream), id);
-    node_from_hex(id, NODE_ID, inviting, sizeof inviting);
-    if (memcmp(inviting, joining->token + NODE_INVITATION, sizeof inviting) != 0) {
-        fputs("enr: the token was not issued by the node at this address\n", stderr);
-        ((Joining *)user)->reported = true;
+    Joining *joining = user;
+    char fingerprint[NODE_ID + 1];
+    uint8_t key[NODE_ID / 2];
+    node_id_of(node_stream_peer_key(stream), fingerprint);
+    node_from_hex(fingerprint, NODE_ID, key, sizeof key);
+    bool is_inviter = !memcmp(key, joining->token.inviter_key, sizeof key);
+    joining->met_other_node |= !is_inviter;
+    if (!is_inviter || joining->is_sent)
         return false;
-    }
-    node_stream_allow(stream, NODE_STREAM_MAX_BYTES, NODE_STRANGER_TIMEOUT_MS);
-    memcpy(message + 1, joining->token, NODE_INVITATION);
-    node_store_le(message + 1 + NODE_INVITATION, joining->region, 8);
-    return node_stream_send(stream, message, sizeof message - (joining->founding ? 0 : 8));
-}
-
-static bool write_admission(const Joining *joining, const node_Stream *stream, const uint8_t *data,
-                            size_t len)
-{
-    uint8_t admission[NODE_KEY + NODE_SIGNATURE];
-    char path[NODE_PATH];
-    node_Network network;
-    node_Bytes text = {0};
-    unsigned line;
-    if (len <= NODE_SIGNATURE)
-        return false;
-    node_bytes_append(&text, data + NODE_SIGNATURE, len - NODE_SIGNATURE);
-    node_bytes_append(&text, "", 1);
-    bool good = node_read_network((char *)text.data, &network, &line) &&
-                node_write_founding(joining->directory, &network, joining->founding);
-    memcpy(admission, node_stream_peer_key(stream)->ed25519, NODE_KEY);
-    memcpy(admission + NODE_KEY, data, NODE_SIGNATURE);
-    snprintf(path, sizeof path, "%s/admission", joining->directory);
-    if (good && !node_write_file(path, admission, sizeof admission, 0600)) {
-        fprintf(stderr, "enr: %s: %s\n", path, strerror(errno));
-        good = false;
-    }
-    node_bytes_free(&text);
-    free(network.founders);
-    return good;
+    joining->is_sent = true;
+    joining->chosen = stream;
+    node_stream_allow(stream, NODE_STREAM_MAX_BYTES, RESPONSE_TIMEOUT_MS);
+    return node_stream_send(stream, joining->request.data, joining->request.len);
 }
 
 static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
 {
     Joining *joining = user;
-    if (len && data[0] == NODE_REFUSED) {
-        Out reason = {0};
-        out_escaped(&reason, (const char *)data + 1, len - 1, OUT_ESCAPE_LINE);
-        fprintf(stderr, "enr: %s\n", reason.data);
-        out_free(&reason);
-        joining->reported = true;
-    }
-    if (len && data[0] == NODE_WELCOME)
-        joining->joined = write_admission(joining, stream, data + 1, len - 1);
-    if (len && (data[0] == NODE_REFUSED || data[0] == NODE_WELCOME))
-        node_stream_close(stream);
+    node_bytes_append(&joining->response, data, len);
+    node_stream_close(stream);
 }
 
 static void on_closed(void *user, node_Stream *stream)
 {
-    (void)user;
-    (void)stream;
+    Joining *joining = user;
+    const char *why;
+    if (node_stream_end(stream, &why) != NODE_END_LOCAL)
+        snprintf(joining->failure, sizeof joining->failure, "%s", why);
+    if (stream == joining->chosen)
+        uv_stop(&joining->loop);
 }
 
-bool node_join(const char *directory, const node_Identity *me, const char *address,
-               const char *token, bool founding, uint64_t region)
+/* Dials all addresses at once. The first stream that reaches the inviter carries the request. */
+static bool exchange(Joining *joining, const node_Identity *me, const node_Addresses *addresses)
 {
-    Joining joining = {.directory = directory, .me = me, .founding = founding, .region = region};
-    struct sockaddr_in6 where;
-    if (!node_read_address(address, &where) ||
-        !node_from_hex(token, strlen(token), joining.token, NODE_TOKEN_BYTES)) {
-        fputs("enr: invalid address or token; copy both from the output of 'enr invite'\n", stderr);
+    if (uv_loop_init(&joining->loop) < 0)
+        return fail("cannot create an event loop");
+    joining->listener = (node_Listener){.user = joining,
+                                        .loop = &joining->loop,
+                                        .me = me,
+                                        .ready = on_ready,
+                                        .message = on_message,
+                                        .closed = on_closed};
+    for (size_t i = 0; i < addresses->count; i++)
+        node_stream_connect(&joining->listener, &(node_Route){.address = addresses->list[i]}, NULL,
+                            true);
+    uv_run(&joining->loop, UV_RUN_DEFAULT);
+    joining->chosen = NULL;
+    node_stream_close_all(&joining->listener);
+    uv_run(&joining->loop, UV_RUN_DEFAULT);
+    uv_loop_close(&joining->loop);
+    return true;
+}
+
+/* Builds NODE_JOIN with the JSON of a JoinRequest. None of its strings needs escaping. */
+static void build_request(Joining *joining, const node_Setup *setup, const node_Identity *me,
+                          const char *name)
+{
+    char head[400];
+    char *secret = node_to_hex(joining->token.secret, sizeof joining->token.secret);
+    char *inviter = node_to_hex(joining->token.inviter_id, sizeof joining->token.inviter_id);
+    char *proof = node_prove_possession(me, joining->token.network, inviter);
+    int len = snprintf(head, sizeof head,
+                       "%c{\"secret\":\"%s\",\"name\":\"%s\",\"is_name_required\":%s,\"region\":"
+                       "%" PRIu64 ",\"founds_region\":%s,\"possession\":\"",
+                       NODE_JOIN, secret, name, setup->name ? "true" : "false", setup->region,
+                       setup->founds_region ? "true" : "false");
+    node_bytes_append(&joining->request, head, (size_t)len);
+    node_bytes_append(&joining->request, proof, strlen(proof));
+    node_bytes_append(&joining->request, "\"}", 2);
+    free(secret);
+    free(inviter);
+    free(proof);
+}
+
+/* ---- the response ---- */
+
+/* Stores the network's logs, and completes the data directory if they admit this node. */
+static bool install(const node_Setup *requested, const node_Identity *me,
+                    const node_Network *network, const uint8_t *logs, size_t len)
+{
+    char error[TLOG_ERROR_BYTES];
+    node_Peers peers;
+    node_Roster roster;
+    node_peers_begin(&peers, network, me);
+    bool good =
+        (node_roster_open(&roster, requested->directory, &peers, true, error) || fail(error)) &&
+        (tlog_import(roster.logs, logs, len) || fail(tlog_error(roster.logs))) &&
+        (!node_self(&peers)->revoked ||
+         fail("the inviter's logs do not admit this node; use another inviter"));
+    node_Setup setup = *requested;
+    if (good) {
+        /* The certificate may stem from an earlier attempt with other options. */
+        setup.region = node_self(&peers)->region;
+        setup.founds_region = node_self(&peers)->member->founds_region;
+    }
+    node_roster_close(&roster);
+    node_peers_end(&peers);
+    return good && node_finish_setup(&setup, network, me->id);
+}
+
+static bool accept_response(const Joining *joining, const node_Setup *setup,
+                            const node_Identity *me)
+{
+    const uint8_t *body = joining->response.data + 1;
+    size_t len = joining->response.len - 1;
+    if (joining->response.data[0] == NODE_REFUSED) {
+        Arena *arena = arena_new(0, NULL, NULL);
+        Out text = {.arena = arena};
+        out_escaped(&text, (const char *)body, len < 500 ? len : 500, OUT_ESCAPE_LINE);
+        fprintf(stderr, "enr: %.*s\n", (int)text.len, text.len ? text.data : "");
+        arena_free(arena);
         return false;
     }
-    if (uv_loop_init(&joining.loop) < 0)
+    node_Network network;
+    const uint8_t *end = memchr(body, 0, len);
+    if (joining->response.data[0] != NODE_WELCOME || !end ||
+        node_read_network((const char *)body, &network))
+        return fail("the inviter's response is malformed");
+    if (memcmp(network.id, joining->token.network, NODE_NETWORK) != 0)
+        return fail("the inviter belongs to another network than the token");
+    return install(setup, me, &network, end + 1, len - (size_t)(end + 1 - body));
+}
+
+static bool join_with_key(Joining *joining, const node_Setup *setup, const node_Identity *me,
+                          const node_Addresses *resolved, const char *addresses)
+{
+    if (!exchange(joining, me, resolved))
         return false;
-    joining.listener = (node_Listener){.user = &joining,
-                                       .loop = &joining.loop,
-                                       .me = me,
-                                       .ready = on_ready,
-                                       .message = on_message,
-                                       .closed = on_closed};
-    node_stream_connect(&joining.listener, &(node_Route){.address = where}, NULL, true);
-    uv_run(&joining.loop, UV_RUN_DEFAULT);
-    uv_loop_close(&joining.loop);
-    if (!joining.joined && !joining.reported)
-        fprintf(stderr,
-                "enr: no response from %s; check that a node of the same version runs there\n",
-                address);
-    return joining.joined;
+    if (joining->response.len)
+        return accept_response(joining, setup, me);
+    if (joining->met_other_node && !joining->is_sent)
+        return fail("the token was not issued by the node at this address, or that node has a new "
+                    "key");
+    fprintf(stderr,
+            "enr: no response from %s (%s); check that a node of the same version runs there, and "
+            "repeat the command\n",
+            addresses, joining->failure);
+    return false;
+}
+
+bool node_join(const node_Setup *setup, const char *addresses, const char *token)
+{
+    char name[NODE_NAME_MAX + 1];
+    node_Token parsed;
+    node_Addresses resolved = {0};
+    if (!node_from_hex(token, strlen(token), (uint8_t *)&parsed, sizeof parsed))
+        return fail("invalid token; copy it from the output of 'enr invite'");
+    if (!node_choose_name(setup, name))
+        return false;
+    const char *why = node_resolve(addresses, &resolved);
+    if (why) {
+        fprintf(stderr, "enr: cannot use the address '%s': %s\n", addresses, why);
+        return false;
+    }
+    node_Identity me;
+    Joining *joining = node_alloc(1, sizeof *joining);
+    joining->token = parsed;
+    bool good = node_begin_setup(setup, &me);
+    if (good) {
+        build_request(joining, setup, &me, name);
+        good = join_with_key(joining, setup, &me, &resolved, addresses);
+    }
+    node_bytes_free(&joining->request);
+    node_bytes_free(&joining->response);
+    free(joining);
+    node_identity_end(&me);
+    return good;
 }

@@ -2,13 +2,11 @@
 #ifndef ENR_NET_JOIN_H
 #define ENR_NET_JOIN_H
 
-#include "enr/identity/keys.h"
+#include "enr/identity/setup.h"
 
-/* Joins a network by presenting the invitation `token` to the node at `address`. Writes the files
-   `network` and `admission` to `directory`. If `founding` is set, this node will create the new
-   region `region`, whose ledger starts without credits. Blocks until the peer responds. Returns
-   false after printing an error. */
-bool node_join(const char *directory, const node_Identity *me, const char *address,
-               const char *token, bool founding, uint64_t region);
+/* Presents `token` to the inviter, and creates the data directory from its response. `addresses` is
+   a comma-separated list of the inviter's endpoints. The function blocks. It returns false after
+   printing an error, and can then be called again. */
+bool node_join(const node_Setup *setup, const char *addresses, const char *token);
 
 #endif

@@ -1,188 +1,236 @@
 #include "enr/node/admission.h"
 
-#include "enr/node/roster_calls.h"
+#include "enr/identity/actions.h"
+#include "enr/identity/invitations.h"
+#include "enr/node/audit.h"
+#include "enr/node/links.h"
+#include "enr/node/membership.h"
+#include "enr/node/paths.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
-static void add_records(const node_Node *node, node_Bytes *bytes)
+enum {
+    WELCOME_TIMEOUT_MS = 60000,
+    /* Anybody can start a presentation, so their number, size and duration are limited. */
+    MAX_PRESENTATIONS = 4,
+    PRESENTATION_MAX_BYTES = 10 << 20,
+    PRESENTATION_TIMEOUT_MS = 10000,
+    PRESENTATION_INTERVAL_MS = 1000,
+    REFUSED_INTERVAL_MS = 15000, /* replaces the interval after a peer has refused the logs */
+    FRAMING_BYTES = 64 << 10     /* an allowance for message headers and TLS records */
+};
+
+static void send_message(node_Stream *stream, node_StreamMessageType type, const void *data,
+                         size_t len)
 {
-    for (size_t i = 0; i < node->peers.count; i++)
-        if (node->peers.list[i]->stamp)
-            node_bytes_append(bytes, node->peers.list[i]->record, NODE_RECORD);
+    node_Bytes message = {0};
+    node_bytes_append(&message, &(uint8_t){(uint8_t)type}, 1);
+    node_bytes_append(&message, data, len);
+    node_stream_send(stream, message.data, message.len);
+    node_bytes_free(&message);
 }
 
-static void add_revocations(const node_Node *node, node_Bytes *bytes)
+static void refuse(node_Node *node, node_Stream *stream, const char *reason, const char *why)
 {
-    for (size_t i = 0; i < node->peers.count; i++)
-        if (node->peers.list[i]->revoked)
-            node_bytes_append(bytes, node->peers.list[i]->revocation, NODE_REVOCATION);
+    char key[NODE_ID + 1];
+    node_id_of(node_stream_peer_key(stream), key);
+    node_audit_refusal(node, reason, key);
+    send_message(stream, NODE_REFUSED, why, strlen(why));
 }
 
-/* Sends all known peer records, followed by all revocations. The order matters because the receiver
-   needs the records to verify the revocations. */
-void node_send_peers(node_Node *node, node_Peer *peer)
+/* Returns the member or former member at the other end of a stream, or NULL. */
+static node_Peer *peer_of(const node_Node *node, const node_Stream *stream)
 {
-    node_Bytes records = {0}, revocations = {0};
-    add_records(node, &records);
-    node_send_stream(node, peer, NODE_PEERS, records.data, records.len);
-    add_revocations(node, &revocations);
-    if (revocations.len)
-        node_send_stream(node, peer, NODE_REVOKED, revocations.data, revocations.len);
-    node_bytes_free(&records);
-    node_bytes_free(&revocations);
+    const node_PublicKey *key = node_stream_peer_key(stream);
+    node_Peer *peer = node_peer_by_mldsa(&node->peers, key->mldsa);
+    return peer && !memcmp(&peer->key, key, sizeof *key) ? peer : NULL;
 }
 
-static void save(node_Node *node, const char *name, node_Bytes *bytes)
+/* ---- joining ---- */
+
+/* Returns NULL, or why the node is not admitted. A refusal does not use up the invitation. */
+static const char *admit(node_Node *node, const node_PublicKey *key, dol_String json)
 {
-    char path[NODE_PATH];
-    node_data_path(&node->config, name, path);
-    if (!node_write_file(path, bytes->data, bytes->len, 0600))
-        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
-                       strerror(errno));
-    node_bytes_free(bytes);
+    trust_actions_JoinRequest request;
+    trust_actions_InvitationKind kind;
+    trust_statements_Statement certificate;
+    const char *error = node_parse_join(&node->roster, key, json, &request);
+    if (!error)
+        error = node_find_invitation(node->config.directory, request.secret, &kind);
+    if (!error)
+        error = node_draft_certificate(&node->roster, key, kind, &request, &certificate);
+    if (error)
+        return error;
+    if (!node_use_invitation(node->config.directory, request.secret))
+        return "the inviter cannot write to its data directory";
+    return node_append_statement(&node->roster, &certificate, key, request.possession.data);
 }
 
-void node_save_peers(node_Node *node)
+static void handle_join(node_Node *node, node_Stream *stream, dol_String json)
 {
-    node_Bytes records = {0};
-    add_records(node, &records);
-    save(node, "peers", &records);
-}
-
-/* Stores peer records, and floods the new ones to all connected peers. */
-void node_learn_peers(node_Node *node, const uint8_t *data, size_t len)
-{
-    bool updated = false;
-    for (; len >= NODE_RECORD; data += NODE_RECORD, len -= NODE_RECORD) {
-        size_t count = node->peers.count;
-        node_UpdateResult what = node_peers_update(&node->peers, data);
-        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
-        if (what != NODE_UPDATED)
-            continue;
-        updated = true;
-        if (node->peers.count > count) {
-            node->reported[count].state = mesh_messages_MemberState_Dead; /* until it responds */
-            node_log_event(node, LOG_LEVEL_INFO, "member.joined", "Node %.8s joined the network.",
-                           node->peers.list[count]->id);
-            node_admit_member(node, node->peers.list[count]->id, node->peers.list[count]->region,
-                              true, 0);
-        }
-        for (size_t i = 0; i < node->peers.count; i++)
-            if (node_is_connected(node->peers.list[i]))
-                node_send_stream(node, node->peers.list[i], NODE_PEERS, data, NODE_RECORD);
+    const node_Peer *peer = peer_of(node, stream);
+    node_Bytes welcome = {0};
+    node_write_due_statements(node);
+    /* A member is repeating a join whose response was lost. */
+    const char *error =
+        peer && !peer->revoked ? NULL : admit(node, node_stream_peer_key(stream), json);
+    if (!error) {
+        node_write_network(&node->network, &welcome);
+        node_bytes_append(&welcome, "", 1);
+        if (!tlog_export(node->logs, NULL, &welcome))
+            error = "the inviter cannot read its logs";
     }
-    if (updated)
-        node_save_peers(node);
-}
-
-void node_learn_revoked(node_Node *node, const uint8_t *data, size_t len)
-{
-    for (; len >= NODE_REVOCATION; data += NODE_REVOCATION, len -= NODE_REVOCATION) {
-        node_UpdateResult what = node_learn_revocation(&node->peers, data);
-        node->counts.verdicts[NODE_BAD_SIGNATURE] += what == NODE_FORGED;
-        if (what != NODE_UPDATED)
-            continue;
-        node_Peer *revoked = node_peer_with(&node->peers, data);
-        node_log_event(node, LOG_LEVEL_WARN, "member.revoked",
-                       "The key of node %.8s was revoked; the node is no longer a member.",
-                       revoked->id);
-        node_revoke_member(node, revoked->id);
-        for (size_t i = 0; i < node->peers.count; i++)
-            if (node_is_connected(node->peers.list[i]))
-                node_send_stream(node, node->peers.list[i], NODE_REVOKED, data, NODE_REVOCATION);
-        node_links_recheck(node->links);
-        node_Bytes revocations = {0};
-        add_revocations(node, &revocations);
-        save(node, "revoked", &revocations);
+    if (error) {
+        refuse(node, stream, "join", error);
+    } else {
+        node_stream_allow(stream, welcome.len + welcome.len / 8 + FRAMING_BYTES,
+                          WELCOME_TIMEOUT_MS);
+        send_message(stream, NODE_WELCOME, welcome.data, welcome.len);
     }
+    node_bytes_free(&welcome);
+    dol_context_reset(node->roster.scratch);
 }
 
-bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor)
+/* ---- receiving a presentation ---- */
+
+static bool allow_presentation(node_Node *node, node_Stream *stream)
 {
-    uint8_t revocation[NODE_REVOCATION];
-    if (!node_may_revoke(peer, node->me.key.ed25519))
+    const node_Peer *peer = peer_of(node, stream);
+    /* An expired key could backdate its entries, and a final cutoff excludes all new ones. */
+    if (peer && peer->member &&
+        (peer->member->status == trust_roster_MemberStatus_Expired ||
+         peer->member->final_cutoff.some)) {
+        refuse(node, stream, "presentation", node_membership_of(peer));
         return false;
-    node_sign_revocation(&node->me, &node->network, peer->key.ed25519, successor, revocation);
-    node_learn_revoked(node, revocation, sizeof revocation);
+    }
+    if (node_stream_user(stream) || node->presentations == MAX_PRESENTATIONS)
+        return false;
+    node->presentations++;
+    node_stream_set_user(stream, &node->presentations);
+    node_stream_allow(stream, PRESENTATION_MAX_BYTES + PRESENTATION_MAX_BYTES / 8,
+                      PRESENTATION_TIMEOUT_MS);
+    send_message(stream, NODE_PROCEED, "", 0);
     return true;
 }
 
-static void refuse(node_Bytes *response, const char *why)
+static void import_logs(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
-    node_bytes_append(response, &(uint8_t){NODE_REFUSED}, 1);
-    node_bytes_append(response, why, strlen(why));
+    tlog_import(node->logs, data, len);
+    const node_Peer *peer = peer_of(node, stream);
+    if (!peer || peer->revoked)
+        refuse(node, stream, "presentation", peer ? node_membership_of(peer) : "unknown key");
 }
 
-/* Reserves a region id for a joining node that wants to create that region. Returns false if the
-   region already exists or is reserved. The reservation lasts an hour, which gives the new node
-   time to start and to announce the region by gossip. */
-static bool grant_region(node_Node *node, uint64_t region)
+/* ---- sending a presentation ---- */
+
+/* Appends the logs of `author`, unless they would exceed the size limit. */
+static void export_logs(node_Node *node, dol_String author, node_Bytes *logs)
 {
-    char name[60], path[NODE_PATH], until[32];
-    node_Bytes text;
-    snprintf(name, sizeof name, "invitations/region-%" PRIu64, region);
-    node_data_path(&node->config, name, path);
-    bool granted = false;
-    if (node_read_file(path, 100, &text)) {
-        granted = strtoull((char *)text.data, NULL, 10) >= (uint64_t)time(NULL);
-        node_bytes_free(&text);
-    }
-    int len = snprintf(until, sizeof until, "%" PRIu64 "\n", (uint64_t)time(NULL) + 3600);
-    return !granted && !core_has_region(node->mesh, region) &&
-           node_write_file(path, until, (size_t)len, 0600);
+    const node_Peer *peer = node_peer_by_id(&node->peers, author.data, author.len);
+    size_t len = logs->len;
+    if (peer && (!tlog_export(node->logs, peer->id, logs) || logs->len > PRESENTATION_MAX_BYTES))
+        logs->len = len;
 }
 
-/* Handles a join request. Each invitation is stored as a file whose name is the hash of the secret
-   and whose content is the expiry time. The file is removed on use, so a token works only once. */
-static void handle_join(node_Node *node, const node_PublicKey *key, const uint8_t *data, size_t len,
-                        node_Bytes *response)
+static void send_logs(node_Node *node, node_Stream *stream)
 {
-    char name[100] = "invitations/", path[NODE_PATH];
-    uint8_t hash[16], admission[NODE_SIGNATURE], type = NODE_WELCOME;
-    node_Bytes text;
-    if (len != NODE_INVITATION && len != NODE_INVITATION + 8)
-        return;
-    crypto_generichash(hash, sizeof hash, data, NODE_INVITATION, NULL, 0);
-    sodium_bin2hex(name + strlen(name), sizeof name - strlen(name), hash, sizeof hash);
-    node_data_path(&node->config, name, path);
-    if (!node_read_file(path, 100, &text)) {
-        refuse(response, "the token is invalid or was used already");
-        return;
-    }
-    uint64_t until = strtoull((char *)text.data, NULL, 10);
-    node_bytes_free(&text);
-    if (len > NODE_INVITATION && !grant_region(node, node_load_le(data + NODE_INVITATION, 8))) {
-        refuse(response,
-               "another node has founded this region; without --new-region, yours joins it");
-        return;
-    }
-    if (unlink(path) != 0 || until < (uint64_t)time(NULL)) {
-        refuse(response, "the token has expired; create another with 'enr invite'");
-        return;
-    }
-    node_admit(&node->me, &node->network, key->ed25519, admission);
-    node_bytes_append(response, &type, 1);
-    node_bytes_append(response, admission, sizeof admission);
-    node_write_network(&node->network, response);
+    node_Bytes logs = {0};
+    dol_List_String authors;
+    if (!node_list_deciding_authors(&node->roster, &authors))
+        for (uint32_t i = 0; i < authors.len; i++)
+            export_logs(node, *(const dol_String *)NODE_ITEM(authors, i), &logs);
+    dol_context_reset(node->roster.scratch);
+    node_stream_allow(stream, logs.len + logs.len / 8 + FRAMING_BYTES, PRESENTATION_TIMEOUT_MS);
+    send_message(stream, NODE_LOG, logs.len ? logs.data : (const uint8_t *)"", logs.len);
+    node_bytes_free(&logs);
 }
 
-void node_present_request(node_Node *node, node_Bytes *request)
+static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, size_t len)
 {
-    node_bytes_append(request, &(uint8_t){NODE_PEERS}, 1);
-    add_records(node, request);
+    peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
+    if (peer->revoked || node->is_refusal_logged)
+        return;
+    node->is_refusal_logged = true;
+    node_log_event(node, LOG_LEVEL_ERROR, "node.refused",
+                   "Node %s does not accept this node as a member (%.*s). Run 'enr members' there.",
+                   peer->name, len < 20 ? (int)len : 20, (const char *)why);
 }
 
-void node_on_stranger_request(node_Node *node, const node_PublicKey *key, const uint8_t *data,
-                              size_t len, node_Bytes *response)
+void node_present(node_Node *node, node_Peer *peer, const node_Route *route)
 {
-    if (len && data[0] == NODE_JOIN)
-        handle_join(node, key, data + 1, len - 1, response);
-    else if (len && data[0] == NODE_PEERS)
-        node_learn_peers(node, data + 1, len - 1);
+    uint64_t *next_ms = &(peer ? peer : node_self(&node->peers))->next_presentation_ms;
+    if (node_now(node) < *next_ms)
+        return;
+    *next_ms = node_now(node) + PRESENTATION_INTERVAL_MS;
+    node_stream_connect(node_links_listener(node->links), route, peer ? peer->id : NULL, true);
+}
+
+void node_present_to_former_members(node_Node *node)
+{
+    const node_Peer *me = node_self(&node->peers);
+    for (size_t i = 0; me->revoked && i < node->peers.count; i++) {
+        node_Peer *peer = node->peers.list[i];
+        node_Route route = {.transport = node->transport.send ? &node->transport : NULL};
+        if (peer != me && peer->revoked && peer->rights & NODE_RIGHT_VOTE && peer->member &&
+            !peer->member->final_cutoff.some && node_now(node) >= peer->next_presentation_ms &&
+            (route.transport || node_peer_address(node, peer, &route.address))) {
+            node_present(node, peer, &route);
+            peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
+        }
+    }
+}
+
+/* ---- the streams ---- */
+
+bool node_on_stranger_ready(void *user, node_Stream *stream)
+{
+    const node_Node *node = user;
+    if (!node_stream_is_initiator(stream))
+        return true;
+    /* The logs are private. A former member gets them only to resolve this node's revocation. */
+    const node_Peer *peer = peer_of(node, stream);
+    if (!peer || (peer->revoked && !node_self(&node->peers)->revoked))
+        return false;
+    send_message(stream, NODE_PRESENT, "", 0);
+    return true;
+}
+
+/* Returns whether the stream stays open. */
+static bool handle_message(node_Node *node, node_Stream *stream, uint8_t type, const uint8_t *data,
+                           size_t len)
+{
+    if (node_stream_is_initiator(stream)) {
+        node_Peer *peer = peer_of(node, stream);
+        if (type == NODE_PROCEED && !node_stream_user(stream)) {
+            node_stream_set_user(stream, node); /* so that the logs are sent only once */
+            send_logs(node, stream);
+            return true;
+        }
+        if (type == NODE_REFUSED && peer)
+            on_refusal(node, peer, data, len);
+    } else if (type == NODE_PRESENT) {
+        return allow_presentation(node, stream);
+    } else if (type == NODE_LOG && node_stream_user(stream)) {
+        import_logs(node, stream, data, len);
+    } else if (type == NODE_JOIN && !node_stream_user(stream)) {
+        handle_join(node, stream, (dol_String){(const char *)data, len});
+    }
+    return false;
+}
+
+void node_on_stranger_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
+{
+    node_Node *node = user;
+    if (!len || !handle_message(node, stream, data[0], data + 1, len - 1))
+        node_stream_finish(stream);
+    node_process_pending(node);
+}
+
+void node_on_stranger_closed(void *user, node_Stream *stream)
+{
+    node_Node *node = user;
+    if (node_stream_user(stream) == &node->presentations)
+        node->presentations--;
 }

@@ -10,10 +10,8 @@ const char *node_message_name(unsigned type)
 #define ROW(name) \
     case NODE_##name: return #name
     switch ((node_StreamMessageType)type) {
-        ROW(PEERS);
         ROW(FRAME);
         ROW(RAFT);
-        ROW(REVOKED);
         ROW(PRICE);
         ROW(PRICED);
         ROW(CLOCK);
@@ -21,6 +19,8 @@ const char *node_message_name(unsigned type)
         ROW(LOG);
         ROW(PROBE);
         ROW(RELAY);
+    case NODE_PRESENT:
+    case NODE_PROCEED:
     case NODE_JOIN:
     case NODE_WELCOME:
     case NODE_REFUSED: break;

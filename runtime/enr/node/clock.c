@@ -1,8 +1,11 @@
 /* The node's clock: the system time at startup plus the monotonic time since then. */
 #include "enr/node/node.h"
 
+#include <errno.h>
 #include <stdlib.h>
-#include <time.h>
+#include <string.h>
+
+enum { CLOCK_MESSAGE_BYTES = 12 };
 
 uint64_t node_now(const node_Node *node)
 {
@@ -11,30 +14,39 @@ uint64_t node_now(const node_Node *node)
 
 void node_start_clock(node_Node *node)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    uint64_t ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-    const node_Peer *me = node_self(&node->peers);
-    uint64_t last = node_raft_time(node);
-    if (me && me->stamp > last)
-        last = me->stamp;
+    char path[NODE_PATH];
+    uint8_t base[8];
+    node_Bytes previous;
+    uint64_t ms = node_system_time_ms(), last = node_raft_time(node);
+    node_data_path(&node->config, "started", path);
+    if (node_read_file(path, sizeof base, &previous)) {
+        if (previous.len == sizeof base && node_load_le(previous.data, sizeof base) > last)
+            last = node_load_le(previous.data, sizeof base);
+        node_bytes_free(&previous);
+    }
     node->base = ms > last ? ms : last + 1;
     node->started = uv_hrtime() / 1000000;
+    node_store_le(base, node->base, sizeof base);
+    if (!node_write_file(path, base, sizeof base, 0600))
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
+                       strerror(errno));
 }
 
 /* ---- clock skew ---- */
 
 void node_send_clock(node_Node *node, node_Peer *peer)
 {
-    uint8_t now[8];
-    node_store_le(now, node_now(node), sizeof now);
-    node_send_stream(node, peer, NODE_CLOCK, now, sizeof now);
+    uint8_t message[CLOCK_MESSAGE_BYTES];
+    node_store_le(message, node_now(node), 8);
+    node_store_le(message + 8, node_raft_generation(node), 4);
+    node_send_stream(node, peer, NODE_CLOCK, message, sizeof message);
 }
 
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
 {
-    if (len != 8)
+    if (len != CLOCK_MESSAGE_BYTES || node_load_le(data + 8, 4) >> NODE_GENERATION_BITS)
         return;
+    peer->generation = (uint32_t)node_load_le(data + 8, 4);
     peer->has_clock = true;
     peer->ahead = (int64_t)(node_load_le(data, 8) - node_now(node));
 }

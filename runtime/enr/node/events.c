@@ -9,13 +9,13 @@ enum { MAX_EVENT_AGE_MS = 60000 };
 static void log_member_state(node_Node *node, const char *name, mesh_messages_MemberState state)
 {
     if (state == mesh_messages_MemberState_Alive)
-        node_log_event(node, LOG_LEVEL_INFO, "member.alive", "Node %.8s is alive.", name);
+        node_log_event(node, LOG_LEVEL_INFO, "member.alive", "Node %s is alive.", name);
     else if (state == mesh_messages_MemberState_Suspect)
         node_log_event(node, LOG_LEVEL_WARN, "member.suspect",
-                       "Node %.8s is suspect: it does not respond to probes.", name);
+                       "Node %s is suspect: it does not respond to probes.", name);
     else
         node_log_event(node, LOG_LEVEL_WARN, "member.dead",
-                       "Node %.8s is dead: it did not refute the suspicion in time.", name);
+                       "Node %s is dead: it did not refute the suspicion in time.", name);
 }
 
 void node_watch_peers(node_Node *node)
@@ -30,7 +30,7 @@ void node_watch_peers(node_Node *node)
         /* Skip peers that the membership protocol has never heard of. core_member_state reports
            them as dead even though they have not failed. */
         if (core_knows_member(node->mesh, dol_str(peer->id)))
-            log_member_state(node, peer->id, state);
+            log_member_state(node, peer->name, state);
     }
 }
 
@@ -48,20 +48,20 @@ static void log_gate(node_Node *node, const char *name, bool closed)
 {
     if (closed)
         node_log_event(node, LOG_LEVEL_WARN, "gate.closed",
-                       "The gate towards %.8s is closed: trade with that node is blocked.", name);
+                       "The gate towards %s is closed: trade with that node is blocked.", name);
     else
         node_log_event(node, LOG_LEVEL_INFO, "gate.reopened",
-                       "The gate towards %.8s is no longer closed.", name);
+                       "The gate towards %s is no longer closed.", name);
 }
 
 static void log_isolation(node_Node *node, const char *name, bool isolated)
 {
     if (isolated)
         node_log_event(node, LOG_LEVEL_WARN, "ledger.node_isolated",
-                       "Node %.8s is isolated; its credits are in escrow.", name);
+                       "Node %s is isolated; its credits are in escrow.", name);
     else
         node_log_event(node, LOG_LEVEL_INFO, "ledger.isolation_ended",
-                       "Node %.8s is no longer isolated.", name);
+                       "Node %s is no longer isolated.", name);
 }
 
 void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_status)
@@ -70,10 +70,10 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
         const node_Peer *peer = node->peers.list[i];
         node_ReportedState *reported = &node->reported[i];
         if (update_listed(&reported->shut, &node_status->closed_gates, peer))
-            log_gate(node, peer->id, reported->shut);
+            log_gate(node, peer->name, reported->shut);
         if (node_status->holdings.some &&
             update_listed(&reported->isolated, &node_status->isolated, peer))
-            log_isolation(node, peer->id, reported->isolated);
+            log_isolation(node, peer->name, reported->isolated);
     }
     uint64_t latest =
         node_status->last_redistribution.some ? node_status->last_redistribution.value.ms : 0;

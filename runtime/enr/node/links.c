@@ -10,9 +10,7 @@
 
 #include <string.h>
 
-enum { RESPONSE_TIMEOUT_MS = 60000 /* for sending the response to a stranger */ };
 enum { FRAME_CHANNEL_OFFSET = 2 * (1 + NODE_ID) /* after the two ids, each with its length */ };
-
 _Static_assert((int)CORE_FRAME_MAX_BYTES <= (int)NODE_PAYLOAD_MAX_BYTES,
                "a frame fits in a datagram");
 
@@ -86,7 +84,6 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     if (!node_authorize(node, peer, type, len))
         return;
     switch ((node_StreamMessageType)type) {
-    case NODE_PEERS: node_learn_peers(node, data, len); break;
     case NODE_FRAME:
         if (node_frame_matches(peer->id, node->me.id, data, len))
             node_take_frame(node, data, len);
@@ -94,7 +91,6 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
             node->counts.verdicts[NODE_MALFORMED]++;
         break;
     case NODE_RAFT: node_raft_message(node, peer, data, len); break;
-    case NODE_REVOKED: node_learn_revoked(node, data, len); break;
     case NODE_PRICE: node_on_price_request(node, peer, data, len); break;
     case NODE_PRICED: node_on_price_response(node, peer, data, len); break;
     case NODE_LOG: node_replication_message(node, peer, data, len); break;
@@ -102,6 +98,8 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_BROADCAST: node_on_broadcast(node, peer, data, len); break;
     case NODE_RELAY: node_paths_on_relay(node, peer, data, len); break;
     case NODE_PROBE: /* only valid as a datagram */
+    case NODE_PRESENT:
+    case NODE_PROCEED:
     case NODE_JOIN:
     case NODE_WELCOME:
     case NODE_REFUSED: break;
@@ -124,8 +122,8 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
     node_replication_link_changed(node, peer);
     if (!is_new_session)
         return;
+    peer->has_clock = false; /* the peer may have restarted with a new Raft log */
     node_send_clock(node, peer);
-    node_send_peers(node, peer);
 }
 
 static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool dialed,
@@ -142,7 +140,7 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
     }
     /* The peer may not have heard of this node's admission yet. */
     if (dialed && end == NODE_END_REJECTED)
-        node_stream_connect(node_links_listener(node->links), route, peer ? peer->id : NULL, true);
+        node_present(node, peer, route);
 }
 
 void node_on_connection(uv_stream_t *server, int status)
@@ -150,39 +148,6 @@ void node_on_connection(uv_stream_t *server, int status)
     node_Node *node = server->data;
     if (status == 0)
         node_stream_accept(node_links_listener(node->links), server);
-}
-
-/* ---- stranger streams, which carry one request and at most one response ---- */
-
-static bool on_stranger_ready(void *user, node_Stream *stream)
-{
-    node_Node *node = user;
-    node_Bytes request = {0};
-    if (!node_stream_is_initiator(stream))
-        return true;
-    if (!find_member(node, node_stream_peer_key(stream)->mldsa))
-        return false;
-    node_present_request(node, &request);
-    node_stream_allow(stream, NODE_STREAM_MAX_BYTES, NODE_STRANGER_TIMEOUT_MS);
-    node_stream_send(stream, request.data, request.len);
-    node_bytes_free(&request);
-    return true;
-}
-
-static void on_stranger_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
-{
-    node_Node *node = user;
-    node_Bytes response = {0};
-    if (!node_stream_is_initiator(stream))
-        node_on_stranger_request(node, node_stream_peer_key(stream), data, len, &response);
-    /* Only an admitted node gets a response that is too large for a stranger's limits. */
-    if (response.len > NODE_STRANGER_MAX_BYTES / 2)
-        node_stream_allow(stream, response.len + NODE_STRANGER_MAX_BYTES / 2, RESPONSE_TIMEOUT_MS);
-    if (response.len)
-        node_stream_send(stream, response.data, response.len);
-    node_stream_finish(stream);
-    node_bytes_free(&response);
-    node_process_pending(node);
 }
 
 /* ---- startup and shutdown ---- */
@@ -198,8 +163,9 @@ void node_links_begin(node_Node *node)
                                       .accepts_large = accepts_large,
                                       .changed = on_changed,
                                       .failed = on_failed,
-                                      .stranger_ready = on_stranger_ready,
-                                      .stranger_message = on_stranger_message};
+                                      .stranger_ready = node_on_stranger_ready,
+                                      .stranger_message = node_on_stranger_message,
+                                      .stranger_closed = node_on_stranger_closed};
     node->links = node_links_new(&node->loop, &node->me, node->network.id, &handler);
     node->bytestreams = node_bytestreams_new(&node->loop, node->links);
     node_serve_echo_and_sink(node->bytestreams);

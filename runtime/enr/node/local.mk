@@ -1,6 +1,7 @@
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/node/authorize.c runtime/enr/node/authorize.h \
+    runtime/enr/node/membership.c runtime/enr/node/membership.h \
     runtime/enr/node/admission.c runtime/enr/node/admission.h \
     runtime/enr/node/audit.c runtime/enr/node/audit.h \
     runtime/enr/node/replication.c runtime/enr/node/replication.h \

@@ -2,16 +2,13 @@
 #include "enr/common/private.h"
 #include "enr/node/node.h"
 #include "enr/node/authorize.h"
-#include "enr/node/admission.h"
+#include "enr/node/membership.h"
 #include "enr/node/audit.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
 #include "enr/node/resources.h"
 #include "enr/node/sockets.h"
-#include "enr/node/roster_calls.h"
 #include "enr/node/signatures.h"
-#include "enr/identity/rekey.h"
-#include "enr/identity/setup.h"
 
 #include <assert.h>
 #include <arpa/inet.h>
@@ -27,8 +24,7 @@
 
 enum {
     MEASURE_INTERVAL_S = 5,
-    TRANSFER_TIMEOUT_MS = 2000, /* how long a stopping leader waits for its successor */
-    MAX_FORMER_NAMES = 8
+    TRANSFER_TIMEOUT_MS = 2000 /* how long a stopping leader waits for its successor */
 };
 
 /* ---- events ---- */
@@ -135,6 +131,10 @@ void node_process_pending(node_Node *node)
     if (node->settling || node->ending)
         return;
     node->settling = true;
+    if (node->must_recheck_links) {
+        node->must_recheck_links = false;
+        node_links_recheck(node->links);
+    }
     for (bool more = true; more;) {
         more = node_raft_work(node);
         more |= take_echoes(node);
@@ -191,11 +191,7 @@ static bool open_sql_export(node_Node *node)
 static void on_second(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
-    if (node_self(&node->peers)->revoked && !node->leaving) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.revoked",
-                       "This node's key was revoked; shutting down.");
-        uv_stop(&node->loop);
-    }
+    node_membership_tick(node);
     node_expire_requests(node);
     node_check_clock(node);
     measure(node);
@@ -216,6 +212,12 @@ static void on_signal(uv_signal_t *signal, int number)
     node_process_pending(node);
 }
 
+void node_restart(node_Node *node)
+{
+    node->must_restart = true;
+    uv_stop(&node->loop);
+}
+
 static void leave(node_Node *node)
 {
     node_RaftStatus status;
@@ -233,23 +235,6 @@ static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
     return record;
 }
 
-/* Stores the names that this node had before its key rotations in `names`, most recent first.
-   Returns the number of names. */
-static uint32_t former_names(const node_Node *node, enr_types_NodeId names[MAX_FORMER_NAMES])
-{
-    const uint8_t *key = node->me.key.ed25519;
-    uint32_t count = 0;
-    for (size_t i = 0; i < node->peers.count && count < MAX_FORMER_NAMES;) {
-        const node_Peer *peer = node->peers.list[i++];
-        if (!node_is_successor(peer, key))
-            continue;
-        names[count++].value = dol_str(peer->id);
-        key = peer->key.ed25519;
-        i = 0;
-    }
-    return count;
-}
-
 static bool start_core(node_Node *node)
 {
     bool tampers = node->companion && node->companion->tamper;
@@ -262,22 +247,15 @@ static bool start_core(node_Node *node)
                                   .tamper = tampers ? on_tamper : NULL,
                                   .sign = node_core_sign,
                                   .verify = node_core_verify};
-    size_t count = node->network.count;
-    enr_types_NodeRecord *known = node_alloc(count + 1, sizeof *known);
-    for (size_t i = 0; i < count; i++) {
-        known[i] = record_of(node, node->peers.list[i]->id); /* founders are first in the list */
-        known[i].region.value = node->network.founders[i].region;
-    }
+    char founder[NODE_ID + 1];
+    node_id_of(&node->network.founder, founder);
+    enr_types_NodeRecord known[] = {record_of(node, founder), record_of(node, node->me.id)};
+    known[0].region.value = node->network.region;
     /* A region that is created after the network was founded starts without credits. It receives
        credits only through transfers from other regions. */
-    bool late =
-        node_raft_is_bootstrapping(node) && !node_is_founder(&node->network, node->me.key.ed25519);
-    if (late)
-        known[count++] = record_of(node, node->me.id);
-    enr_types_NodeId former[MAX_FORMER_NAMES];
-    node_options_NodeOptions genesis = {.formerly = {former, former_names(node, former), 0},
-                                        .record = record_of(node, node->me.id),
-                                        .known = {known, (uint32_t)count, 0},
+    bool late = node_raft_is_bootstrapping(node) && strcmp(founder, node->me.id) != 0;
+    node_options_NodeOptions genesis = {.record = known[1],
+                                        .known = {known, late ? 2 : 1, 0},
                                         .balance = {node->network.balance},
                                         .reserve = {node->network.reserve},
                                         .late = late,
@@ -291,114 +269,11 @@ static bool start_core(node_Node *node)
     }
     if (node->core)
         node->mesh = core_node_new(node->core, &genesis, now, node);
-    free(known);
     if (node->mesh)
         return true;
     dol_String why = node->core ? core_error(node->core) : dol_str("out of memory");
     node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot initialize the core: %.*s",
                    (int)why.len, why.data);
-    return false;
-}
-
-/* Checks that a founder is configured with the region that the file `network` assigns to it. */
-static bool check_region(node_Node *node)
-{
-    uint64_t region = node->config.record.region.value;
-    for (size_t i = 0; i < node->network.count; i++) {
-        const node_Founder *founder = &node->network.founders[i];
-        if (memcmp(founder->key.ed25519, node->me.key.ed25519, NODE_KEY) != 0 ||
-            founder->region == region)
-            continue;
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "enr.toml sets node.region to %" PRIu64
-                       ", but this node founded region %" PRIu64 ". A "
-                       "founder cannot change its region.",
-                       region, founder->region);
-        return false;
-    }
-    return true;
-}
-
-static bool read_files(node_Node *node)
-{
-    char path[NODE_PATH];
-    node_Bytes text;
-    unsigned line;
-    if (!node_own_key(&node->config, &node->me)) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read the key %s: %s",
-                       node->config.key_file,
-                       errno == EINVAL ? "not an enr key file" : strerror(errno));
-        return false;
-    }
-    node_data_path(&node->config, "network", path);
-    if (!node_read_file(path, 1 << 20, &text)) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "Cannot read %s: %s. 'enr init' or 'enr join' creates this file.", path,
-                       strerror(errno));
-        return false;
-    }
-    bool good = node_read_network((char *)text.data, &node->network, &line);
-    node_bytes_free(&text);
-    if (!good) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "%s:%u: malformed line. Copy the file from another node.", path, line);
-        return false;
-    }
-    node_peers_begin(&node->peers, &node->network, &node->me);
-    node_data_path(&node->config, "peers", path);
-    if (node_read_file(path, NODE_MAX_PEERS * NODE_RECORD, &text)) {
-        for (size_t at = 0; at + NODE_RECORD <= text.len; at += NODE_RECORD)
-            node_peers_update(&node->peers, text.data + at);
-        node_bytes_free(&text);
-    }
-    node_data_path(&node->config, "revoked", path);
-    if (node_read_file(path, NODE_MAX_PEERS * NODE_REVOCATION, &text)) {
-        for (size_t at = 0; at + NODE_REVOCATION <= text.len; at += NODE_REVOCATION)
-            node_learn_revocation(&node->peers, text.data + at);
-        node_bytes_free(&text);
-    }
-    if (!check_region(node))
-        return false;
-    const node_Peer *me = node_self(&node->peers);
-    if (!me || !me->revoked)
-        return true;
-    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                   "This node's key was revoked. Run 'enr join' with a new data directory "
-                   "to get a new key.");
-    return false;
-}
-
-/* Returns the address to advertise. A wildcard listen address is replaced with an address of this
-   machine. */
-static struct sockaddr_in6 own_address(const node_Node *node)
-{
-    struct sockaddr_in6 address = node->config.address;
-    char text[100], host[80];
-    if (!node_is_wildcard(&address))
-        return address;
-    node_own_host(host);
-    snprintf(text, sizeof text, "%s:%u", host, ntohs(address.sin6_port));
-    node_read_address(text, &address);
-    return address;
-}
-
-static bool sign_own_record(node_Node *node)
-{
-    char path[NODE_PATH];
-    node_Bytes admission = {0};
-    struct sockaddr_in6 address = own_address(node);
-    node_data_path(&node->config, "admission", path);
-    bool invited = node_read_file(path, NODE_KEY + NODE_SIGNATURE, &admission) &&
-                   admission.len == NODE_KEY + NODE_SIGNATURE;
-    node_sign_own_record(&node->peers, invited ? admission.data : NULL,
-                         invited ? admission.data + NODE_KEY : NULL, &address,
-                         node_raft_generation(node), node_now(node));
-    node_bytes_free(&admission);
-    if (node_self(&node->peers))
-        return true;
-    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                   "This node is not a member of the network: it is not a founder, and the "
-                   "file 'admission' is missing or invalid.");
     return false;
 }
 
@@ -431,42 +306,23 @@ static void start_timers(node_Node *node)
     }
 }
 
-static bool open_logs(node_Node *node)
-{
-    char error[TLOG_ERROR_BYTES];
-    tlog_Options options = {
-        .directory = node->config.directory, .me = &node->me, .id = node->me.id};
-    memcpy(options.network, node->network.id, sizeof options.network);
-    if (!(node->logs = tlog_open(&options, error)))
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot open the logs: %s",
-                       error);
-    return node->logs != NULL;
-}
-
 static bool begin(node_Node *node, const char *path)
 {
     if (!node_read_config(path, &node->config) ||
         (node->lock = node_lock_directory(node->config.directory)) < 0)
         return false;
-    if (!read_files(node) || !open_logs(node) || !node_audit_begin(node) || !node_raft_begin(node))
+    if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
     node_start_clock(node);
     node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
-    if (!sign_own_record(node) || !start_core(node) || !node_open_sockets(node) ||
-        !open_bus(node) || !node_api_begin(node) || !open_sql_export(node))
+    if (!start_core(node) || !node_open_sockets(node) || !open_bus(node) || !node_api_begin(node) ||
+        !open_sql_export(node))
         return false;
-    for (size_t i = 0; i < node->peers.count; i++) {
-        const node_Peer *peer = node->peers.list[i];
-        uint64_t region = i < node->network.count ? node->network.founders[i].region : peer->region;
-        node_admit_member(node, peer->id, region, peer->rights & NODE_RIGHT_VOTE, 0);
-        if (peer->revoked)
-            node_revoke_member(node, peer->id);
-    }
+    node_membership_start(node);
     node_replication_begin(node);
     node_raft_start(node);
     start_timers(node);
-    node_save_peers(node);
     return node_subsystems_start(&node->subsystems, node, path);
 }
 
@@ -497,7 +353,7 @@ static void end(node_Node *node)
     node_sql_export_close(node->view);
     node_replication_end(node);
     node_audit_end(node);
-    tlog_close(node->logs);
+    node_roster_close(&node->roster);
     if (node->record && node->mesh)
         node_write_input(node->record,
                          &(node_Input){NODE_IN_END, 0, core_hash(node->mesh), {NULL, 0}});
@@ -511,7 +367,6 @@ static void end(node_Node *node)
         node->payments = next;
     }
     node_peers_end(&node->peers);
-    free(node->network.founders);
     free(node->reported);
     node_bytes_free(&node->loopback);
     node_inbox_clear(&node->inbox);
@@ -520,8 +375,9 @@ static void end(node_Node *node)
         close(node->lock);
 }
 
-int node_run(const char *config_path, const char *record, const node_Plugin *companion,
-             const log_Logger *logger)
+/* Returns the exit status, or -1 if the node must be started again. */
+static int run_once(const char *config_path, const char *record, const node_Plugin *companion,
+                    const log_Logger *logger)
 {
     node_Node *node = node_alloc(1, sizeof *node);
     if (logger)
@@ -555,7 +411,18 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
         uv_run(&node->loop, UV_RUN_DEFAULT);
         node_log_event(node, LOG_LEVEL_INFO, "node.stopped", "Shutting down.");
     }
+    int code = !good ? 2 : node->must_restart && !node->leaving ? -1 : 0;
     end(node);
     free(node);
-    return good ? 0 : 2;
+    return code;
+}
+
+int node_run(const char *config_path, const char *record, const node_Plugin *companion,
+             const log_Logger *logger)
+{
+    int code;
+    do
+        code = run_once(config_path, record, companion, logger);
+    while (code == -1);
+    return code;
 }

@@ -7,7 +7,7 @@
 #include "enr/consensus/consensus.h"
 #include "enr/core/core.h"
 #include "enr/config/config.h"
-#include "enr/identity/setup.h"
+#include "enr/identity/roster.h"
 #include "enr/net/datagram.h"
 #include "enr/net/inbox.h"
 #include "enr/net/messages.h"
@@ -55,7 +55,6 @@ typedef struct node_Payment {
     const node_Peer *asked; /* the peer that was asked for a price; NULL for a payment */
     uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
     void *user;             /* NULL once the client has disconnected */
-    bool last;              /* whether this is the final payment of a key rotation */
     struct node_Payment *next;
 } node_Payment;
 
@@ -90,6 +89,14 @@ typedef struct node_Node {
     node_Identity me;
     node_Network network;
     node_Peers peers;
+    node_Roster roster;
+    uint64_t checked_version; /* of the roster, when the due statements were last written */
+    uint64_t next_renewal_s;  /* compared with `seconds` */
+    unsigned seconds_since_leaving;
+    unsigned presentations;  /* number of strangers that are sending their logs */
+    bool is_refusal_logged;  /* a peer has refused this node's logs */
+    bool must_recheck_links; /* a peer has lost its membership or replaced its key */
+    bool must_restart;
     node_Links *links;
     node_ByteStreams *bytestreams;
     node_Transport transport; /* used if gossip.bus is set */
@@ -151,7 +158,7 @@ bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_Strin
 
 /* Initializes the node's clock. Even if the system clock was set back, the node's clock starts
    after the last log write and after the node's previous start. This is required because request
-   ids and the timestamp of the node's peer record are derived from the clock. */
+   ids are derived from the clock. */
 void node_start_clock(node_Node *node);
 /* Returns the Unix time in ms. It is monotonic, and unaffected by changes to the system clock. */
 uint64_t node_now(const node_Node *node);
@@ -194,9 +201,8 @@ void node_process_pending(node_Node *node);
 void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType type,
                       const void *data, size_t len);
 
-/* Revokes a peer's key and notifies all connected peers. Returns false if node_may_revoke forbids
-   it. `successor` is the peer's new key, or NULL. */
-bool node_revoke(node_Node *node, const node_Peer *peer, const uint8_t *successor);
+/* Stops the node after the current callback, and starts it again in the same process. */
+void node_restart(node_Node *node);
 
 /* ---- payments, market orders and prices: payments/payments.c ---- */
 
@@ -215,11 +221,6 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
 void node_cancel_order(node_Node *node, uint64_t order, void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
-/* Rotates the node's key: transfers `credits` to a new key, revokes the old key and stops the node.
-   The node uses the new key when it restarts. If `credits` is 0, resumes an interrupted rotation
-   that has already transferred the credits. Returns NULL on success, or an error message if the
-   rotation could not start. */
-const char *node_rotate_key(node_Node *node, uint64_t credits, void *user);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
 void node_quote(node_Node *node, node_Peer *buyer, const node_Peer *seller, uint64_t amount,

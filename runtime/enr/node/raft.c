@@ -163,9 +163,9 @@ static uint64_t id_of(void *user, dol_String name)
     if (!peer)
         return 0;
     uint64_t id = node_member(peer->id, peer->generation);
-    if (peer->stamp)
+    if (peer->has_clock)
         return id;
-    /* Without the peer's record, its log generation is unknown, so `id` may be wrong. If the Raft
+    /* Until the peer has sent its log generation, `id` may be wrong. If the Raft
        configuration lists the peer as a voter, use the id from there. */
     consensus_status(node->raft->voter.member, &status);
     for (size_t i = 0; i < status.voter_count; i++)
@@ -350,8 +350,8 @@ bool node_raft_transfer_leader(node_Node *node)
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
 {
     core_Voter *voter = &node->raft->voter;
-    if (!core_voter_admits(voter, node->mesh, dol_str(from->id)) || node->raft->rejoin_at ||
-        (!voter->member && !join_group(node)))
+    if (!core_voter_admits(voter, node->mesh, dol_str(from->id)) || !from->has_clock ||
+        node->raft->rejoin_at || (!voter->member && !join_group(node)))
         return;
     core_MessageResult result =
         core_voter_message(voter, node_now(node), node_member(from->id, from->generation),

@@ -134,8 +134,6 @@ node_Addresses paths_addresses_of(const paths_Peer *peer)
                 node_addresses_add(&usable, address);
         }
     }
-    if (!usable.count && peer->peer->address.sin6_port)
-        node_addresses_add(&usable, &peer->peer->address);
     return usable;
 }
 

@@ -1,10 +1,8 @@
 /* Passes the API's payments, reservations and market orders to the core, asks other nodes for
    prices, and tracks each request until its result arrives. */
 #include "enr/node/node.h"
-#include "enr/identity/rekey.h"
 
 #include <assert.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,77 +97,9 @@ static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
     const node_Peer *with =
         node_peer_by_id(&node->peers, fill->with.value.data, fill->with.value.len);
     node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
-                   "%.8s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64
-                   ".",
-                   with ? with->id : "A node", fill->bought ? "sold" : "bought", fill->quantity,
+                   "%s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64 ".",
+                   with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
                    fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
-}
-
-/* ---- key rotation ---- */
-
-/* Commits the key rotation to disk and revokes the old key. The new key takes effect when the node
-   restarts. */
-static bool commit_new_key(node_Node *node)
-{
-    node_Identity new = {0};
-    bool good = node_find_new_key(&node->config, &new) &&
-                node_decide_change(&node->config, &node->network, &node->me, new.key.ed25519);
-    if (good) {
-        node_log_event(node, LOG_LEVEL_INFO, "key.rotated",
-                       "Rotated the key; the new name of this node is %.8s.", new.id);
-        node_revoke(node, node_self(&node->peers), new.key.ed25519);
-    } else {
-        node_log_event(node, LOG_LEVEL_ERROR, "key.rotation_failed",
-                       "Cannot write the new key: %s. Run 'enr rekey' again.", strerror(errno));
-    }
-    node_identity_end(&new);
-    return good;
-}
-
-/* Returns whether the account `name` may have credits. A node without a replica of the ledger
-   cannot tell, and returns true. */
-static bool may_have_credits(const node_Node *node, const char *name)
-{
-    node_status_NodeStatus node_status;
-    if (!core_status(node->mesh, &node_status))
-        return false;
-    const dol_List owned = {node_status.balances.entries, node_status.balances.len,
-                            node_status.balances.cap};
-    for (uint32_t i = 0; i < owned.len; i++) {
-        const dol_Map_enr_types_NodeId_enr_core_Credits_entry *entry =
-            dol_get(owned, i, sizeof *entry);
-        if (entry->key.value.len == NODE_ID && !memcmp(entry->key.value.data, name, NODE_ID))
-            return entry->value.amount > 0;
-    }
-    return !owned.len;
-}
-
-const char *node_rotate_key(node_Node *node, uint64_t credits, void *user)
-{
-    node_Identity new = {0};
-    bool found =
-        credits ? node_make_new_key(&node->config, &new) : node_find_new_key(&node->config, &new);
-    sodium_memzero(new.secret, sizeof new.secret);
-    if (!found)
-        return credits ? "cannot write the new key; check the data directory"
-                       : "no earlier attempt has created a new key; pass the credits to transfer";
-    if (!credits && !may_have_credits(node, new.id))
-        return "the new key has no credits yet; pass the credits to transfer";
-    node_Payment *last = add_payment(node, user);
-    last->last = true;
-    if (!credits) {
-        node_on_payment_result(
-            node, last->request,
-            (economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Paid});
-        return NULL;
-    }
-    enr_accounts_Payment payment = {.to = {dol_str(new.id)}, .amount = {credits}};
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_PayOut};
-    message.as.PayOut.request = last->request;
-    message.as.PayOut.payments.data = &payment;
-    message.as.PayOut.payments.len = 1;
-    ask_core(node, last->request, message);
-    return NULL;
 }
 
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult result)
@@ -183,8 +113,6 @@ void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_Pay
     bool reserved = result.tag == economy_calls_PaymentResult_Reserved;
     node->counts.paid += result.tag == economy_calls_PaymentResult_Paid;
     node->counts.unpaid += result.tag != economy_calls_PaymentResult_Paid && !reserved && !traded;
-    if (payment->last && result.tag == economy_calls_PaymentResult_Paid && !commit_new_key(node))
-        result.tag = economy_calls_PaymentResult_Unknown;
     if (payment->user)
         node_api_paid(node, payment->user, result);
     free(payment);

@@ -7,9 +7,9 @@
 #include <cmocka.h>
 
 #include "enr/node/node.h"
+#include "enr/identity/actions.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
-#include "port.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -58,41 +58,26 @@ static void test_price_answers(void **state)
     free(node);
 }
 
-/* ---- a network of two founders ---- */
+/* ---- a network of one node ---- */
 
 typedef struct Place {
     char directory[100], config_path[120];
-    node_Identity us, them;
-    node_Founder founders[2];
+    node_Identity us;
     node_Network network;
     node_Config config;
 } Place;
 
-/* Creates the data directory of the node `us`. The other founder has none. */
-static void make_place(Place *place, unsigned port)
+static void make_place(Place *place)
 {
-    char address[40], http[40];
-    node_Bytes text = {0};
-    unsigned line;
     *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
     assert_non_null(mkdtemp(place->directory));
-    snprintf(address, sizeof address, "127.0.0.1:%u", port);
-    snprintf(http, sizeof http, "127.0.0.1:%u", port + 1);
-    assert_true(node_write_directory(place->directory, address, http, 0, &place->us));
-    crypto_sign_keypair(place->them.key.ed25519, place->them.secret);
-    node_id_of(&place->them.key, place->them.id);
-    place->founders[0].key = place->us.key;
-    place->founders[1].key = place->them.key;
-    node_read_address(address, &place->founders[0].address);
-    node_read_address("127.0.0.1:1", &place->founders[1].address);
-    node_Network network = {.balance = 5, .founders = place->founders, .count = 2};
-    node_write_network(&network, &text);
-    node_bytes_append(&text, "", 1);
-    assert_true(node_read_network((char *)text.data, &place->network, &line));
-    node_bytes_free(&text);
-    assert_true(node_write_founding(place->directory, &place->network, true));
+    const node_Setup setup = {
+        .directory = place->directory, .address_settings = "", .http = "127.0.0.1:1001"};
+    assert_true(node_found_network(&setup, 5, 0));
+    assert_null(node_load_network(place->directory, &place->network));
     snprintf(place->config_path, sizeof place->config_path, "%s/enr.toml", place->directory);
     assert_true(node_read_config(place->config_path, &place->config));
+    assert_true(node_own_key(&place->config, &place->us));
 }
 
 static void remove_place(Place *place)
@@ -100,7 +85,7 @@ static void remove_place(Place *place)
     char command[120];
     snprintf(command, sizeof command, "rm -r %s", place->directory);
     assert_int_equal(system(command), 0);
-    free(place->network.founders);
+    node_identity_end(&place->us);
 }
 
 /* ---- a core that fails ---- */
@@ -132,7 +117,7 @@ static void test_failed_payment(void **state)
     static Place place;
     node_Node *node = node_alloc(1, sizeof *node);
     (void)state;
-    make_place(&place, 1000);
+    make_place(&place);
     enr_types_NodeRecord record = place.config.record;
     record.id.value = dol_str(place.us.id);
     const node_options_NodeOptions genesis = {.record = record,
@@ -155,62 +140,102 @@ static void test_failed_payment(void **state)
     remove_place(&place);
 }
 
-/* ---- a new key ---- */
+/* ---- the roster ---- */
 
+static void open_roster(Place *place, node_Peers *peers, node_Roster *roster)
+{
+    char error[TLOG_ERROR_BYTES];
+    node_peers_begin(peers, &place->network, &place->us);
+    assert_true(node_roster_open(roster, place->directory, peers, true, error));
+}
+
+static void close_roster(node_Peers *peers, node_Roster *roster)
+{
+    node_roster_close(roster);
+    node_peers_end(peers);
+}
+
+/* The log entry commits a rotation. A crash before it leaves the old key in use, and after it the
+   next start installs the new key. */
 static void test_new_key(void **state)
 {
     static Place place;
-    node_Identity new, found;
-    char name[150], old[150], change[150];
-    node_Bytes kept, admission;
-    (void)state;
-    make_place(&place, 1000);
-    snprintf(name, sizeof name, "%s/node.key", place.directory);
-    snprintf(old, sizeof old, "%s/node.key.revoked", place.directory);
-    snprintf(change, sizeof change, "%s/node.key.change", place.directory);
-    assert_false(node_find_new_key(&place.config, &new));
-    assert_true(node_make_new_key(&place.config, &new));
-    assert_true(node_make_new_key(&place.config, &found)); /* a retry reuses the key */
-    assert_string_equal(found.id, new.id);
-    /* The rotation is not committed yet, so the old key is still in use. */
-    assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.id, place.us.id);
-    assert_true(node_decide_change(&place.config, &place.network, &place.us, new.key.ed25519));
-    assert_true(node_read_file(change, 1000, &kept));
-    /* Simulate a crash after the old key was renamed. */
-    assert_int_equal(rename(name, old), 0);
-    assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.id, new.id);
-    assert_int_not_equal(access(change, F_OK), 0);
-    /* Simulate a crash before KEY.change was removed. The rotation must not run again. */
-    assert_true(node_write_file(change, kept.data, kept.len, 0600));
-    assert_true(node_own_key(&place.config, &found));
-    assert_string_equal(found.id, new.id);
-    assert_true(node_read_key(old, &found));
-    assert_string_equal(found.id, place.us.id);
-    /* Peers accept the new key and reject the old key. */
     node_Peers peers;
-    struct sockaddr_in6 address = place.founders[0].address;
-    node_peers_begin(&peers, &place.network, &new);
-    snprintf(name, sizeof name, "%s/revoked", place.directory);
-    node_bytes_free(&kept);
-    assert_true(node_read_file(name, 1000, &kept));
-    assert_int_equal(kept.len, NODE_REVOCATION);
-    assert_int_equal(node_learn_revocation(&peers, kept.data), NODE_UPDATED);
-    snprintf(name, sizeof name, "%s/admission", place.directory);
-    assert_true(node_read_file(name, 1000, &admission));
-    node_sign_own_record(&peers, admission.data, admission.data + NODE_KEY, &address, 1, 50);
-    assert_non_null(node_peer_with(&peers, new.key.ed25519));
-    node_peers_end(&peers);
-    node_bytes_free(&kept);
-    node_bytes_free(&admission);
+    node_Roster roster;
+    node_Identity uncommitted, installed;
+    char path[150];
+    uint8_t signature[NODE_SIGNATURE];
+    (void)state;
+    make_place(&place);
+    snprintf(path, sizeof path, "%s/node.key.new", place.directory);
+    assert_true(node_new_key(path, &uncommitted));
+    open_roster(&place, &peers, &roster);
+    assert_memory_equal(&node_self(&peers)->key, &place.us.key, sizeof place.us.key);
+    assert_false(node_install_new_key(&place.config, &node_self(&peers)->key));
+    assert_null(node_commit_new_key(&place.config, &roster));
+    close_roster(&peers, &roster);
+
+    open_roster(&place, &peers, &roster);
+    const node_Peer *me = node_self(&peers);
+    assert_true(node_install_new_key(&place.config, &me->key));
+    assert_true(node_own_key(&place.config, &installed));
+    assert_string_equal(installed.id, place.us.id);
+    assert_memory_equal(&installed.key, &uncommitted.key, sizeof installed.key);
+    assert_null(node_peer_by_mldsa(&peers, place.us.key.mldsa));
+    node_sign(&place.us, "test", (const uint8_t *)"x", 1, signature);
+    assert_false(node_peer_signed(me, false, "test", (const uint8_t *)"x", 1, signature));
+    assert_true(node_peer_signed(me, true, "test", (const uint8_t *)"x", 1, signature));
+    /* The store is still open with the old key, which can no longer make the node leave. */
+    node_append_departure(&roster);
+    assert_false(me->revoked);
+    close_roster(&peers, &roster);
+    node_identity_end(&uncommitted);
+    node_identity_end(&installed);
+    remove_place(&place);
+}
+
+/* A certificate needs the consent of its key, and a root statement needs the root's signature. */
+static void test_forged_statements(void **state)
+{
+    static Place place;
+    node_Peers peers;
+    node_Roster roster;
+    node_Identity guest;
+    node_Peer *subject;
+    dol_String json;
+    (void)state;
+    make_place(&place);
+    node_identity_begin(&guest, (const uint8_t[NODE_SEED]){1});
+    open_roster(&place, &peers, &roster);
+    trust_statements_Statement statement = {
+        .tag = trust_statements_Statement_Certify,
+        .as.Certify = {.id = dol_str(guest.id), .name = dol_str("guest")}};
+    char *wrong = node_prove_possession(&guest, place.network.id, guest.id);
+    char *right = node_prove_possession(&guest, place.network.id, place.us.id);
+    assert_null(node_append_statement(&roster, &statement, &guest.key, wrong));
+    assert_int_equal(peers.count, 1);
+    assert_null(node_append_statement(&roster, &statement, &guest.key, right));
+    assert_int_equal(peers.count, 2);
+
+    assert_null(node_draft_promotion(&roster, peers.list[1], &statement));
+    assert_non_null(node_sign_as_root(&roster, &place.us, &statement, &json));
+    node_Identity impostor = place.us;
+    impostor.key = place.network.root;
+    assert_null(node_sign_as_root(&roster, &impostor, &statement, &json));
+    assert_non_null(node_append_root_statement(&roster, json, &subject));
+    assert_true(tlog_append(roster.logs, NODE_ROOT_KIND, json.data, json.len));
+    assert_int_equal(peers.list[1]->rights, 0);
+    free(wrong);
+    free(right);
+    close_roster(&peers, &roster);
+    node_identity_end(&guest);
     remove_place(&place);
 }
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_price_answers),
-                                              cmocka_unit_test(test_failed_payment),
-                                              cmocka_unit_test(test_new_key)};
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_price_answers), cmocka_unit_test(test_failed_payment),
+        cmocka_unit_test(test_new_key), cmocka_unit_test(test_forged_statements)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -237,46 +237,6 @@ static void test_torn_mark(void **state)
     remove_log(&place);
 }
 
-/* ---- messages from the network ---- */
-
-typedef struct Pair {
-    node_Identity us, them, outsider;
-    node_Founder founders[2];
-    node_Network network;
-    node_Peers peers;
-} Pair;
-
-static void draw(node_Identity *identity)
-{
-    crypto_sign_keypair(identity->key.ed25519, identity->secret);
-    node_id_of(&identity->key, identity->id);
-}
-
-static void make_pair(Pair *pair)
-{
-    node_Bytes text = {0};
-    unsigned line;
-    draw(&pair->us);
-    draw(&pair->them);
-    draw(&pair->outsider);
-    pair->founders[0].key = pair->us.key;
-    pair->founders[1].key = pair->them.key;
-    node_read_address("10.0.0.1:7946", &pair->founders[0].address);
-    node_read_address("[::1]:7946", &pair->founders[1].address);
-    node_Network network = {.balance = 5, .founders = pair->founders, .count = 2};
-    node_write_network(&network, &text);
-    node_bytes_append(&text, "", 1);
-    assert_true(node_read_network((char *)text.data, &pair->network, &line));
-    node_bytes_free(&text);
-    node_peers_begin(&pair->peers, &pair->network, &pair->us);
-}
-
-static void end_pair(Pair *pair)
-{
-    node_peers_end(&pair->peers);
-    free(pair->network.founders);
-}
-
 /* ---- more datagrams than the node can process ---- */
 
 enum { TTL_MS = 5000 /* of the critical class; the other classes get 2x and 3x */ };
@@ -364,89 +324,6 @@ static void test_stale_datagrams(void **state)
     free(inbox);
 }
 
-static void test_records(void **state)
-{
-    Pair pair;
-    node_Peers theirs;
-    struct sockaddr_in6 address;
-    uint8_t record[NODE_RECORD], admission[NODE_SIGNATURE];
-    (void)state;
-    make_pair(&pair);
-    node_read_address("10.0.0.9:7000", &address);
-    /* The outsider is not a founder, so admitting itself has no effect. */
-    node_peers_begin(&theirs, &pair.network, &pair.outsider);
-    node_admit(&pair.outsider, &pair.network, pair.outsider.key.ed25519, admission);
-    node_sign_own_record(&theirs, pair.outsider.key.ed25519, admission, &address, 3, 50);
-    assert_null(node_peer_with(&theirs, pair.outsider.key.ed25519));
-    /* A member admits it. */
-    node_admit(&pair.them, &pair.network, pair.outsider.key.ed25519, admission);
-    node_sign_own_record(&theirs, pair.them.key.ed25519, admission, &address, 3, 50);
-    const node_Peer *peer = node_peer_with(&theirs, pair.outsider.key.ed25519);
-    assert_non_null(peer);
-    memcpy(record, peer->record, sizeof record);
-    for (size_t byte = 0; byte < sizeof record; byte++) {
-        record[byte] ^= 0x10;
-        assert_int_not_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
-        record[byte] ^= 0x10;
-    }
-    assert_int_equal(node_peers_update(&pair.peers, record), NODE_UPDATED);
-    assert_int_equal(node_peers_update(&pair.peers, record), NODE_OLD);
-    node_peers_end(&theirs);
-    end_pair(&pair);
-}
-
-/* Signs the record of `who`, admitted by `by`, and returns the result of storing that record. */
-static node_UpdateResult introduce_to(Pair *pair, const node_Identity *who, const node_Identity *by,
-                                      uint64_t now)
-{
-    node_Peers theirs;
-    struct sockaddr_in6 address;
-    uint8_t admission[NODE_SIGNATURE];
-    node_read_address("10.0.0.9:7000", &address);
-    node_peers_begin(&theirs, &pair->network, who);
-    node_admit(by, &pair->network, who->key.ed25519, admission);
-    node_sign_own_record(&theirs, by->key.ed25519, admission, &address, 3, now);
-    node_UpdateResult updated =
-        node_peers_update(&pair->peers, node_peer_with(&theirs, who->key.ed25519)->record);
-    node_peers_end(&theirs);
-    return updated;
-}
-
-static void test_revocations(void **state)
-{
-    Pair pair;
-    node_Identity new, other;
-    uint8_t revocation[NODE_REVOCATION];
-    (void)state;
-    make_pair(&pair);
-    draw(&new);
-    draw(&other);
-    const node_Peer *them = node_peer_with(&pair.peers, pair.them.key.ed25519);
-    /* The outsider was admitted by `them`, so `us` cannot revoke it. */
-    assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 50), NODE_UPDATED);
-    node_sign_revocation(&pair.us, &pair.network, pair.outsider.key.ed25519, NULL, revocation);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_FORGED);
-    node_sign_revocation(&pair.them, &pair.network, pair.outsider.key.ed25519, NULL, revocation);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_OLD);
-    assert_int_equal(introduce_to(&pair, &pair.outsider, &pair.them, 60), NODE_OLD);
-    /* A founder revokes itself, and names its new key. */
-    node_sign_revocation(&pair.them, &pair.network, pair.them.key.ed25519, new.key.ed25519,
-                         revocation);
-    for (size_t byte = 0; byte < sizeof revocation; byte++) {
-        revocation[byte] ^= 0x10;
-        assert_int_not_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
-        revocation[byte] ^= 0x10;
-    }
-    assert_false(them->revoked);
-    assert_int_equal(node_learn_revocation(&pair.peers, revocation), NODE_UPDATED);
-    assert_true(them->revoked);
-    /* The old key can admit nobody but the new one. */
-    assert_int_equal(introduce_to(&pair, &other, &pair.them, 70), NODE_FORGED);
-    assert_int_equal(introduce_to(&pair, &new, &pair.them, 70), NODE_UPDATED);
-    end_pair(&pair);
-}
-
 int main(void)
 {
     static const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
@@ -455,8 +332,6 @@ int main(void)
                                               cmocka_unit_test(test_torn_mark),
                                               cmocka_unit_test(test_zeros),
                                               cmocka_unit_test(test_open_log),
-                                              cmocka_unit_test(test_records),
-                                              cmocka_unit_test(test_revocations),
                                               cmocka_unit_test(test_no_class_starves),
                                               cmocka_unit_test(test_stale_datagrams)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);

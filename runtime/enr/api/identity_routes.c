@@ -1,0 +1,93 @@
+/* Routes that change the membership: see docs/enr/design/identity.md. */
+#include "enr/api/api_internal.h"
+#include "enr/identity/actions.h"
+#include "enr/identity/rekey.h"
+#include "enr/node/membership.h"
+
+#include <string.h>
+
+static void respond_with_member(http_Request *request, node_Node *node, const node_Peer *peer)
+{
+    node_api_MemberResponse response = {.id = dol_str(peer->id),
+                                        .name = dol_str(peer->name),
+                                        .membership = dol_str(node_membership_of(peer))};
+    if (node_list_revoked_by(&node->roster, peer, &response.has_revoked))
+        response.has_revoked = dol_str("");
+    http_respond_json(request, 200, &node_api_MemberResponse_type, &response);
+}
+
+/* Finishes a request that may have appended a statement about `peer`. */
+static void finish(http_Request *request, node_Node *node, const node_Peer *peer, const char *error)
+{
+    if (error)
+        http_fail(request, 409, "membership_unchanged", "%s", error);
+    else
+        respond_with_member(request, node, peer);
+    dol_context_reset(node->roster.scratch);
+    for (size_t i = 0; i < node->peers.count; i++)
+        node->peers.list[i]->next_presentation_ms = 0;
+    node_process_pending(node);
+}
+
+static void post_rekey(http_Request *request, void *user)
+{
+    node_Node *node = ((node_Api *)user)->node;
+    const char *error = node_commit_new_key(&node->config, &node->roster);
+    finish(request, node, node_self(&node->peers), error);
+    if (!error)
+        node_restart(node);
+}
+
+static void post_revoke(http_Request *request, void *user)
+{
+    const node_Api *api = user;
+    node_Node *node = api->node;
+    const char *text = api_required(request, "node");
+    node_RevokeOptions options = {.undo = http_query(request, "undo")};
+    if (!text || !api_flag(request, "with_invitees", false, &options.with_invitees) ||
+        !(options.target = api_parse_known_node(api, request, "parameter \"node\"", text)))
+        return;
+    trust_statements_Statement statement;
+    const char *error = node_draft_revocation(&node->roster, &options, &statement);
+    if (error) {
+        http_fail(request, 403, "not_permitted", "%s", error);
+        dol_context_reset(node->roster.scratch);
+        return;
+    }
+    finish(request, node, options.target,
+           node_append_statement(&node->roster, &statement, NULL, NULL));
+}
+
+static void post_root_statement(http_Request *request, void *user)
+{
+    node_Node *node = ((node_Api *)user)->node;
+    const node_Bytes *body = http_body(request);
+    node_Peer *subject = NULL;
+    const char *error = node_append_root_statement(
+        &node->roster, (dol_String){(const char *)body->data, body->len}, &subject);
+    finish(request, node, subject, error);
+}
+
+static void post_leave(http_Request *request, void *user)
+{
+    node_Node *node = ((node_Api *)user)->node;
+    node_RaftStatus raft;
+    bool is_connected = false;
+    for (size_t i = 0; i < node->peers.count; i++)
+        is_connected |= node_is_connected(node->peers.list[i]);
+    node_raft_status(node, &raft);
+    finish(request, node, node_self(&node->peers),
+           !is_connected ? "no other node is connected, so none would learn that this node has "
+                           "left; stop this node and run 'enr revoke' on an admin"
+           : raft.votes  ? "this node is still a voter; drain it first"
+                         : node_append_departure(&node->roster));
+}
+
+void api_add_identity_routes(node_Api *api)
+{
+    static const http_Route routes[] = {{"POST", "/v1/rekey", true, post_rekey},
+                                        {"POST", "/v1/revoke", true, post_revoke},
+                                        {"POST", "/v1/root-statements", true, post_root_statement},
+                                        {"POST", "/v1/leave", true, post_leave}};
+    http_add_routes(api->server, routes, DOL_COUNT(routes), api);
+}

@@ -1,0 +1,253 @@
+/* enr revoke, promote, rekey and leave: the commands that change a node's membership. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+#include "enr/common/private.h"
+#include "enr/identity/actions.h"
+#include "enr/identity/setup.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { RESTART_TIMEOUT_S = 60, MAX_UNDO_BYTES = 1000 };
+
+static const char revoke_usage[] =
+    "usage: enr revoke NODE [OPTION]...\n"
+    "\n"
+    "Removes NODE from the network. Its unused invitations and everything that it signs later are\n"
+    "void. An admin can revoke any node, and any node can revoke its own invitees. On a voter, the\n"
+    "command also casts a vote: a majority of the voters can revoke any node.\n"
+    "\n"
+    "options:\n"
+    "      --with-invitees  also remove the nodes that NODE admitted, directly or indirectly\n"
+    "      --undo NODES     also void NODE's latest statement about each of these comma-separated\n"
+    "                       nodes, and all its later statements; use it after a theft\n"
+    "      --root-key FILE  sign with the network's root key, which overrules all nodes\n"
+    "  -c, --config FILE    configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json           print the node's response as JSON\n"
+    "  -h, --help           show this help\n"
+    "\n"
+    "Exit status: 0 if NODE is revoked or the vote is recorded, 2 on a usage error, if this node\n"
+    "lacks the right, or if it does not respond.\n";
+
+static const char promote_usage[] =
+    "usage: enr promote NODE --root-key FILE [--config FILE] [--json]\n"
+    "\n"
+    "Makes NODE an admin and renews its certificate. Use it when the network has lost its last\n"
+    "admin. FILE is the root key that 'enr init' wrote.\n";
+
+static const char rekey_usage[] =
+    "usage: enr rekey [--config FILE] [--json]\n"
+    "\n"
+    "Replaces the local node's key, for example after a leak. The node keeps its id, name, rights\n"
+    "and credits, and restarts by itself. The old key and its unused invitations become void.\n"
+    "Earlier backups contain the old key, so make a new backup afterwards.\n";
+
+static const char leave_usage[] =
+    "usage: enr leave [--config FILE] [--json]\n"
+    "\n"
+    "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
+    "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
+    "\n"
+    "Exit status: 0 on success, 1 if no other node can take over its roles, 2 on a usage error or\n"
+    "if the node does not respond.\n";
+
+/* ---- enr revoke, enr promote ---- */
+
+typedef struct Options {
+    const char *node, *root_key, *undo;
+    bool with_invitees, promotes;
+} Options;
+
+/* Returns an exit status, or -1 after printing the help. */
+static int parse_options(int argc, char **argv, Options *options, enr_Request *request)
+{
+    enum { WITH_INVITEES = 256, UNDO, ROOT_KEY };
+    static const struct option names[] = {{"with-invitees", no_argument, NULL, WITH_INVITEES},
+                                          {"undo", required_argument, NULL, UNDO},
+                                          {"root-key", required_argument, NULL, ROOT_KEY},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"json", no_argument, NULL, 'j'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    const struct option *accepted = options->promotes ? names + 2 : names;
+    char path[NODE_PATH];
+    enr_default_config(path);
+    for (int c; (c = getopt_long(argc, argv, "c:jh", accepted, NULL)) != -1;) {
+        switch (c) {
+        case WITH_INVITEES: options->with_invitees = true; break;
+        case UNDO: options->undo = optarg; break;
+        case ROOT_KEY: options->root_key = optarg; break;
+        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
+        case 'j': request->json = true; break;
+        case 'h': fputs(options->promotes ? promote_usage : revoke_usage, stdout); return -1;
+        default: return ENR_EXIT_ERROR;
+        }
+    }
+    options->node = argv[optind];
+    if (argc - optind != 1 || !enr_is_node(options->node))
+        return enr_error("'enr %s' expects the name or id of one node", argv[0]);
+    if (options->undo && (strlen(options->undo) > MAX_UNDO_BYTES ||
+                          options->undo[strspn(options->undo, ENR_NODE_CHARS ",")]))
+        return enr_error("--undo expects names or ids of nodes, separated by commas");
+    if (options->promotes && !options->root_key)
+        return enr_error("'enr promote' needs --root-key FILE");
+    return sodium_init() >= 0 && node_read_config(path, &request->config) ? ENR_EXIT_OK
+                                                                          : ENR_EXIT_ERROR;
+}
+
+static const char *sign_statement(const Options *options, node_Roster *roster,
+                                  const node_Identity *root, dol_String *json)
+{
+    node_Peer *other;
+    trust_statements_Statement statement;
+    node_RevokeOptions revoke = {.target = node_peer_find(roster->peers, options->node, &other),
+                                 .with_invitees = options->with_invitees,
+                                 .by_root = true,
+                                 .undo = options->undo};
+    if (!revoke.target || other)
+        return "the node is unknown or ambiguous; 'enr members' lists the nodes";
+    const char *error = options->promotes ? node_draft_promotion(roster, revoke.target, &statement)
+                                          : node_draft_revocation(roster, &revoke, &statement);
+    return error ? error : node_sign_as_root(roster, root, &statement, json);
+}
+
+/* Signs the statement in this process, so that the node never sees the root key. */
+static int request_as_root(const Options *options, enr_Request *request)
+{
+    node_Identity root = {0};
+    node_RosterCopy copy;
+    dol_String json;
+    if (!node_read_key(options->root_key, &root))
+        return enr_error("%s: %s", options->root_key,
+                         errno == EINVAL ? "not an enr key file" : strerror(errno));
+    int code = ENR_EXIT_ERROR;
+    if (node_read_roster(request->config.directory, &copy)) {
+        const char *error = sign_statement(options, &copy.roster, &root, &json);
+        code = error ? enr_error("%s", error)
+                     : enr_request_with_body(request, "POST", "/v1/root-statements", json.data,
+                                             json.len);
+    }
+    node_close_roster(&copy);
+    node_identity_end(&root);
+    return code;
+}
+
+static void print_outcome(const Options *options, const JsonValue *response)
+{
+    const char *name = client_string(response, "name"),
+               *victims = client_string(response, "has_revoked");
+    if (options->promotes)
+        printf("%s is now an admin.\n", name);
+    else if (strcmp(client_string(response, "membership"), "active") != 0)
+        printf("%s is revoked. Running nodes are notified now, and stopped nodes when they "
+               "return.\n",
+               name);
+    else if (options->root_key)
+        printf("The revocation is recorded, but %s is still a member.\n", name);
+    else
+        printf("This node has voted to revoke %s, which is still a member. Run the same command\n"
+               "on a majority of the voters.\n",
+               name);
+    if (*victims && !options->promotes)
+        printf("It has revoked these nodes: %s. If a thief did that, repeat the command with\n"
+               "--undo and their names.\n",
+               victims);
+}
+
+static int change_membership(int argc, char **argv, bool promotes)
+{
+    Options options = {.promotes = promotes};
+    enr_Request request = {0};
+    char path[MAX_UNDO_BYTES + 200];
+    int code = parse_options(argc, argv, &options, &request);
+    if (code)
+        return code == -1 ? ENR_EXIT_OK : code;
+    snprintf(path, sizeof path, "/v1/revoke?node=%s&with_invitees=%s&undo=%s", options.node,
+             options.with_invitees ? "true" : "false", options.undo ? options.undo : "");
+    code = options.root_key ? request_as_root(&options, &request)
+                            : enr_request(&request, "POST", path);
+    if (!code && request.json)
+        fputs(request.response.body, stdout);
+    else if (!code)
+        print_outcome(&options, request.response.json);
+    client_response_free(&request.response);
+    return code;
+}
+
+int cmd_revoke(int argc, char **argv)
+{
+    return change_membership(argc, argv, false);
+}
+
+int cmd_promote(int argc, char **argv)
+{
+    return change_membership(argc, argv, true);
+}
+
+/* ---- enr rekey ---- */
+
+/* The restarted node has installed KEY.new by the time that it serves requests again. */
+static bool await_restart(const node_Config *config)
+{
+    char path[NODE_PATH + 10];
+    snprintf(path, sizeof path, "%s.new", config->key_file);
+    for (int i = 0; i < 10 * RESTART_TIMEOUT_S; i++, usleep(100000)) {
+        if (access(path, F_OK) == 0)
+            continue;
+        client_Response response = client_send(&(client_Request){
+            .directory = config->directory, .method = "GET", .path = "/v1/status", .timeout_s = 5});
+        bool is_running = response.status == 200;
+        client_response_free(&response);
+        if (is_running)
+            return true;
+    }
+    return false;
+}
+
+int cmd_rekey(int argc, char **argv)
+{
+    enr_Request request;
+    int code;
+    if (!enr_begin(argc, argv, rekey_usage, 0, 0, &request, &code))
+        return code;
+    code = enr_request(&request, "POST", "/v1/rekey");
+    if (!code && !await_restart(&request.config))
+        code = enr_error("the new key is committed, but the node has not restarted; see its log");
+    if (!code && request.json)
+        fputs(request.response.body, stdout);
+    else if (!code)
+        puts("The node runs with a new key. Earlier backups contain the old key; make a new one.");
+    client_response_free(&request.response);
+    return code;
+}
+
+/* ---- enr leave ---- */
+
+int cmd_leave(int argc, char **argv)
+{
+    enr_Request request;
+    const char *blocker = NULL;
+    int code;
+    if (!enr_begin(argc, argv, leave_usage, 0, 0, &request, &code))
+        return code;
+    code = enr_request(&request, "POST", "/v1/drain");
+    bool is_draining = !code;
+    if (!code)
+        code = enr_await_drain(&request, &blocker);
+    if (!code && blocker) {
+        enr_error("the node %s, and no other node can take over now; it has not left", blocker);
+        code = ENR_EXIT_VIOLATION;
+    }
+    if (!code)
+        code = enr_request(&request, "POST", "/v1/leave");
+    if (!code && request.json)
+        fputs(request.response.body, stdout);
+    else if (!code)
+        puts("The node has left the network and now stops. You can delete its data directory.");
+    else if (is_draining && code != ENR_EXIT_UNKNOWN)
+        enr_request(&request, "POST", "/v1/drain?on=false");
+    client_response_free(&request.response);
+    return code;
+}

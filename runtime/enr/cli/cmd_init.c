@@ -1,0 +1,211 @@
+/* enr init, invite and join: the commands that create a network and add nodes to it. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+#include "enr/net/interfaces.h"
+#include "enr/net/join.h"
+
+#include <getopt.h>
+#include <signal.h>
+#include <stdlib.h>
+
+#define SETUP_OPTIONS                                                                   \
+    "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"                      \
+    "  -n, --name NAME         name of the node (default: the host name)\n"             \
+    "  -a, --address HOST:PORT address for peers (default: all addresses, port 7946)\n" \
+    "      --http HOST:PORT    status page and metrics (default: 127.0.0.1:7947)\n"
+
+static const char init_usage[] =
+    "usage: enr init [OPTION]...\n"
+    "\n"
+    "Creates a network: writes its root key, and enr.toml and a key for its first node, which is\n"
+    "an admin. Prints the command that joins another machine to the network.\n"
+    "\n"
+    "options:\n" SETUP_OPTIONS "      --region N          id of the first region (default: 0)\n"
+    "      --balance N         initial credits of the first node (default: 1000000)\n"
+    "  -h, --help              show this help\n";
+
+static const char join_usage[] =
+    "usage: enr join ADDRESS TOKEN [OPTION]...\n"
+    "\n"
+    "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
+    "get the address and a token. If the command fails, it can be repeated.\n"
+    "\n"
+    "options:\n" SETUP_OPTIONS "      --region N          region to join (default: 0)\n"
+    "      --new-region        create that region and its ledger; it must not exist yet\n"
+    "      --no-start          write the data directory, but do not run the node\n"
+    "  -h, --help              show this help\n";
+
+static const char invite_usage[] =
+    "usage: enr invite [--guest | --admin] [--config FILE]\n"
+    "\n"
+    "Prints the command that joins another machine to the network. Its token is single-use and\n"
+    "expires after an hour. By default, the new node may invite others within a quota. If this\n"
+    "node is an admin, the new node may also vote.\n"
+    "\n"
+    "options:\n"
+    "      --guest         the new node may neither invite nor vote\n"
+    "      --admin         the new node may invite, vote and revoke any node\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -h, --help          show this help\n";
+
+typedef struct SetupOptions {
+    node_Setup setup; /* points to the following arrays */
+    char directory[NODE_PATH - 100], config[NODE_PATH], settings[NODE_ADDRESS_SETTINGS_BYTES];
+    const char *address;
+    uint64_t balance;
+    bool no_start;
+} SetupOptions;
+
+/* Returns an exit status, or -1 after printing the help. */
+static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *options)
+{
+    enum { HTTP = 256, BALANCE, NO_START, REGION, NEW_REGION };
+    static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
+                                          {"name", required_argument, NULL, 'n'},
+                                          {"address", required_argument, NULL, 'a'},
+                                          {"http", required_argument, NULL, HTTP},
+                                          {"balance", required_argument, NULL, BALANCE},
+                                          {"no-start", no_argument, NULL, NO_START},
+                                          {"region", required_argument, NULL, REGION},
+                                          {"new-region", no_argument, NULL, NEW_REGION},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    const char *home = getenv("HOME");
+    node_Setup *setup = &options->setup;
+    *options = (SetupOptions){.balance = 1000000};
+    *setup = (node_Setup){.directory = options->directory,
+                          .address_settings = options->settings,
+                          .http = "127.0.0.1:7947"};
+    snprintf(options->directory, sizeof options->directory, "%s/.enr", home ? home : ".");
+    for (int c; (c = getopt_long(argc, argv, "d:n:a:h", names, NULL)) != -1;) {
+        switch (c) {
+        case 'd': snprintf(options->directory, sizeof options->directory, "%s", optarg); break;
+        case 'n': setup->name = optarg; break;
+        case 'a': options->address = optarg; break;
+        case HTTP: setup->http = optarg; break;
+        case BALANCE:
+            if (joins || !enr_read_number(optarg, UINT64_C(1) << 53, &options->balance))
+                return enr_error("invalid --balance '%s': expected an integer up to 2^53, and only "
+                                 "with 'enr init'",
+                                 optarg);
+            break;
+        case REGION:
+            if (!enr_read_number(optarg, UINT32_MAX, &setup->region))
+                return enr_error("invalid --region '%s': expected a region number", optarg);
+            break;
+        case NEW_REGION: setup->founds_region = true; break;
+        case NO_START: options->no_start = true; break;
+        case 'h': fputs(joins ? join_usage : init_usage, stdout); return -1;
+        default: return ENR_EXIT_ERROR;
+        }
+    }
+    snprintf(options->config, sizeof options->config, "%s/enr.toml", options->directory);
+    return ENR_EXIT_OK;
+}
+
+/* Checks the addresses, and generates the settings for them. `seeds` may be NULL. */
+static int prepare_addresses(SetupOptions *options, const char *seeds)
+{
+    struct sockaddr_in6 http;
+    if (!node_read_address(options->setup.http, &http) || !node_is_loopback(&http))
+        return enr_error("invalid --http '%s': expected a loopback address such as 127.0.0.1:7947",
+                         options->setup.http);
+    const char *error = node_address_settings(options->address, seeds, options->settings);
+    if (error)
+        return enr_error("%s", error);
+    return sodium_init() < 0 ? ENR_EXIT_ERROR : ENR_EXIT_OK;
+}
+
+static int print_invitation(const char *config_path, trust_actions_InvitationKind kind)
+{
+    char addresses[NODE_INVITE_BYTES];
+    node_Config config;
+    char *token = node_read_config(config_path, &config)
+                      ? node_issue_invitation(config.directory, kind)
+                      : NULL;
+    if (!token)
+        return ENR_EXIT_ERROR;
+    node_invite_endpoints(&config, addresses);
+    printf("To add a machine, run this command on it. The token is single-use and "
+           "expires in an hour:\n\n    enr join %s %s\n\n",
+           addresses, token);
+    free(token);
+    return ENR_EXIT_OK;
+}
+
+/* Prints the name and id of a new node, and the command that starts it. */
+static int print_node(const SetupOptions *options, const char *verb)
+{
+    node_RosterCopy copy;
+    bool good = node_read_roster(options->directory, &copy);
+    if (good)
+        printf("%s node %s (%s). Start it with:\n\n    enr node --config %s\n\n", verb,
+               node_self(&copy.peers)->name, copy.me.id, options->config);
+    node_close_roster(&copy);
+    return good ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+}
+
+int cmd_init(int argc, char **argv)
+{
+    SetupOptions options;
+    int code = parse_setup_options(argc, argv, false, &options);
+    if (code)
+        return code == -1 ? ENR_EXIT_OK : code;
+    if (optind < argc)
+        return enr_error("unexpected argument '%s'; see 'enr init --help'", argv[optind]);
+    if (prepare_addresses(&options, NULL) ||
+        !node_found_network(&options.setup, options.balance, options.balance) ||
+        print_node(&options, "Created"))
+        return ENR_EXIT_ERROR;
+    printf("Move %s/root.key to a safe place off this machine. No node needs it, but it\n"
+           "can revoke any node, including this one.\n\n",
+           options.directory);
+    return print_invitation(options.config, trust_actions_InvitationKind_Default);
+}
+
+int cmd_invite(int argc, char **argv)
+{
+    enum { GUEST = 256, ADMIN };
+    static const struct option names[] = {{"guest", no_argument, NULL, GUEST},
+                                          {"admin", no_argument, NULL, ADMIN},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    char path[NODE_PATH];
+    bool guest = false, admin = false;
+    enr_default_config(path);
+    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
+        switch (c) {
+        case GUEST: guest = true; break;
+        case ADMIN: admin = true; break;
+        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
+        case 'h': fputs(invite_usage, stdout); return ENR_EXIT_OK;
+        default: return ENR_EXIT_ERROR;
+        }
+    }
+    if (optind < argc)
+        return enr_error("unexpected argument '%s'; see 'enr invite --help'", argv[optind]);
+    if (guest && admin)
+        return enr_error("--guest and --admin exclude each other");
+    if (sodium_init() < 0)
+        return ENR_EXIT_ERROR;
+    return print_invitation(path, guest   ? trust_actions_InvitationKind_Guest
+                                  : admin ? trust_actions_InvitationKind_Admin
+                                          : trust_actions_InvitationKind_Default);
+}
+
+int cmd_join(int argc, char **argv)
+{
+    SetupOptions options;
+    int code = parse_setup_options(argc, argv, true, &options);
+    if (code)
+        return code == -1 ? ENR_EXIT_OK : code;
+    if (argc - optind != 2)
+        return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'");
+    signal(SIGPIPE, SIG_IGN);
+    if (prepare_addresses(&options, argv[optind]) ||
+        !node_join(&options.setup, argv[optind], argv[optind + 1]))
+        return ENR_EXIT_ERROR;
+    return options.no_start ? print_node(&options, "Joined the network as")
+                            : enr_run_node(options.config, getenv("ENR_RECORD"), &(log_Logger){0});
+}

@@ -1,0 +1,424 @@
+#include "enr/identity/actions.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const char not_listed[] = "this node's certificate is missing from the roster";
+
+/* The arguments and results of the functions that run inside dol_call. Each uses only some. */
+typedef struct Call {
+    node_Roster *roster;
+    const trust_roster_Member *me;
+    const node_Peer *peer;
+    const node_Identity *identity;
+    const node_PublicKey *key;
+    const char *possession;
+    const node_RevokeOptions *options;
+    trust_actions_InvitationKind kind;
+    trust_actions_JoinRequest request;
+    trust_statements_Statement statement;
+    dol_List_trust_statements_Statement statements;
+    dol_List_String ids;
+    dol_String text;
+    const char *error;
+} Call;
+
+static const char *run(node_Roster *roster, void (*body)(dol_Context *, void *), Call *call)
+{
+    call->roster = roster;
+    call->me = node_self(roster->peers)->member;
+    return dol_call(roster->scratch, NULL, body, call) ? call->error
+                                                       : "the input is malformed or too large";
+}
+
+static const char *c_string(dol_Context *ctx, dol_String string)
+{
+    char *copy = memcpy(dol_alloc(ctx, string.len + 1), string.data, string.len);
+    copy[string.len] = 0;
+    return copy;
+}
+
+/* ---- admission ---- */
+
+static void check_invitation(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    if (!call->me) {
+        call->error = not_listed;
+        return;
+    }
+    dol_Result_trust_statements_Rights_String rights =
+        trust_actions_invitation_rights(ctx, call->me, call->kind);
+    call->error = rights.ok ? NULL : c_string(ctx, rights.as.error);
+}
+
+const char *node_check_invitation(node_Roster *roster, trust_actions_InvitationKind kind)
+{
+    return run(roster, check_invitation, &(Call){.kind = kind});
+}
+
+static void parse_join(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    const node_Peers *peers = call->roster->peers;
+    dol_json_read(ctx, &trust_actions_JoinRequest_type, call->text, &call->request);
+    if (!dol_valid(ctx, &trust_actions_JoinRequest_type, &call->request))
+        call->error = "the name is invalid";
+    else if (!node_is_possession(call->key, peers->network->id, peers->me->id,
+                                 call->request.possession))
+        call->error = "the token belongs to another network, or is damaged";
+    else
+        call->request.possession.data = c_string(ctx, call->request.possession);
+}
+
+const char *node_parse_join(node_Roster *roster, const node_PublicKey *key, dol_String json,
+                            trust_actions_JoinRequest *request)
+{
+    Call call = {.key = key, .text = json};
+    const char *error = run(roster, parse_join, &call);
+    *request = call.request;
+    return error;
+}
+
+static void draft_certificate(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    char *id = dol_alloc(ctx, NODE_ID + 1);
+    node_id_of(call->key, id);
+    if (!call->me) {
+        call->error = not_listed;
+        return;
+    }
+    dol_Result_trust_statements_Certificate_String result = trust_actions_certificate_for(
+        ctx, &call->roster->value, call->me, call->kind, dol_str(id), &call->request);
+    call->statement.tag = trust_statements_Statement_Certify;
+    if (result.ok)
+        call->statement.as.Certify = result.as.value;
+    else
+        call->error = c_string(ctx, result.as.error);
+}
+
+const char *node_draft_certificate(node_Roster *roster, const node_PublicKey *key,
+                                   trust_actions_InvitationKind kind,
+                                   const trust_actions_JoinRequest *request,
+                                   trust_statements_Statement *statement)
+{
+    Call call = {.key = key, .kind = kind, .request = *request};
+    const char *error = run(roster, draft_certificate, &call);
+    *statement = call.statement;
+    return error;
+}
+
+/* ---- cutoffs ---- */
+
+static int compare_lives(const void *a, const void *b)
+{
+    const dol_Map_UInt64_trust_statements_LogHead_entry *first = a, *second = b;
+    return (first->key > second->key) - (first->key < second->key);
+}
+
+/* Returns the cutoff that covers the stored entries of `author`. With `with_next`, the author is
+   the local node, and the cutoff also covers the next entry that it appends. */
+static trust_statements_Cutoff stored_cutoff(dol_Context *ctx, tlog_Store *logs, const char *author,
+                                             bool with_next)
+{
+    tlog_Head next = with_next ? tlog_own_head(logs) : (tlog_Head){0};
+    size_t count = tlog_heads(logs, author, NULL, 0);
+    tlog_Head *heads = dol_alloc(ctx, (count + 1) * sizeof *heads);
+    dol_Map_UInt64_trust_statements_LogHead_entry *entries =
+        dol_alloc(ctx, (count + 1) * sizeof *entries);
+    uint32_t len = 0;
+    tlog_heads(logs, author, heads, count);
+    for (size_t i = 0; i < count; i++) {
+        if (with_next && heads[i].life == next.life)
+            continue;
+        char *root = dol_alloc(ctx, 2 * TLOG_HASH_BYTES + 1);
+        sodium_bin2hex(root, 2 * TLOG_HASH_BYTES + 1, heads[i].root.bytes, TLOG_HASH_BYTES);
+        entries[len].key = heads[i].life;
+        entries[len++].value = (trust_statements_LogHead){heads[i].size, dol_str(root)};
+    }
+    if (with_next) {
+        entries[len].key = next.life;
+        entries[len++].value = (trust_statements_LogHead){next.size + 1, dol_str("")};
+    }
+    qsort(entries, len, sizeof *entries, compare_lives);
+    return (trust_statements_Cutoff){{entries, len, 0}};
+}
+
+/* ---- revocation ---- */
+
+/* Resolves a comma-separated list of nodes. Returns false if an element is unknown or ambiguous. */
+static bool resolve_nodes(dol_Context *ctx, const node_Peers *peers, const char *list,
+                          dol_List_String *ids)
+{
+    *ids = (dol_List_String){dol_alloc(ctx, (strlen(list) + 1) * sizeof(dol_String)), 0, 0};
+    while (*list) {
+        size_t len = strcspn(list, ",");
+        node_Peer *other;
+        const node_Peer *peer =
+            node_peer_find(peers, c_string(ctx, (dol_String){list, len}), &other);
+        if (!peer || other)
+            return false;
+        ids->data[ids->len++] = dol_str(peer->id);
+        list += len + (list[len] == ',');
+    }
+    return true;
+}
+
+static const char *check_revocation(dol_Context *ctx, const Call *call)
+{
+    const node_RevokeOptions *options = call->options;
+    const trust_roster_Member *target = options->target->member;
+    if (!target)
+        return "the roster no longer lists that node";
+    if (!call->me)
+        return options->by_root ? NULL : not_listed;
+    dol_Option_String refusal = trust_actions_revocation_refusal(
+        ctx, call->me, target, options->with_invitees, options->by_root);
+    return refusal.some ? c_string(ctx, refusal.value) : NULL;
+}
+
+static void draft_revocation(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    const node_RevokeOptions *options = call->options;
+    node_Roster *roster = call->roster;
+    dol_String target = dol_str(options->target->id);
+    dol_List_String undo;
+    if ((call->error = check_revocation(ctx, call)))
+        return;
+    if (!resolve_nodes(ctx, roster->peers, options->undo ? options->undo : "", &undo)) {
+        call->error = "--undo names an unknown or ambiguous node; 'enr members' lists the nodes";
+        return;
+    }
+    trust_statements_Cutoff heads = stored_cutoff(ctx, roster->logs, options->target->id, false);
+    dol_Result_trust_statements_Cutoff_String cutoff =
+        trust_actions_cutoff_for(ctx, node_records_list(roster->records),
+                                 dol_str(roster->peers->me->id), target, &heads, undo);
+    call->statement.tag = trust_statements_Statement_Revoke;
+    if (cutoff.ok)
+        call->statement.as.Revoke =
+            (trust_statements_Revocation){target, cutoff.as.value, options->with_invitees};
+    else
+        call->error = c_string(ctx, cutoff.as.error);
+}
+
+const char *node_draft_revocation(node_Roster *roster, const node_RevokeOptions *options,
+                                  trust_statements_Statement *statement)
+{
+    Call call = {.options = options};
+    const char *error = run(roster, draft_revocation, &call);
+    *statement = call.statement;
+    return error;
+}
+
+static void list_revoked_by(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    call->text =
+        trust_actions_revoked_by(ctx, &call->roster->value,
+                                 node_records_list(call->roster->records), dol_str(call->peer->id));
+}
+
+const char *node_list_revoked_by(node_Roster *roster, const node_Peer *author, dol_String *names)
+{
+    Call call = {.peer = author};
+    const char *error = run(roster, list_revoked_by, &call);
+    *names = call.text;
+    return error;
+}
+
+static void list_deciding_authors(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    if (call->me)
+        call->ids =
+            trust_actions_deciding_authors(ctx, call->me, node_records_list(call->roster->records));
+    else
+        call->error = not_listed;
+}
+
+const char *node_list_deciding_authors(node_Roster *roster, dol_List_String *ids)
+{
+    Call call = {0};
+    const char *error = run(roster, list_deciding_authors, &call);
+    *ids = call.ids;
+    return error;
+}
+
+/* ---- the root ---- */
+
+static void draft_promotion(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    call->statement.tag = trust_statements_Statement_Promote;
+    call->statement.as.Promote.id = dol_str(call->peer->id);
+    call->statement.as.Promote.cutoff =
+        stored_cutoff(ctx, call->roster->logs, call->peer->id, false);
+}
+
+const char *node_draft_promotion(node_Roster *roster, const node_Peer *target,
+                                 trust_statements_Statement *statement)
+{
+    if (!target->member || target->member->verdict.some)
+        return "that node has been revoked or has left";
+    Call call = {.peer = target};
+    const char *error = run(roster, draft_promotion, &call);
+    *statement = call.statement;
+    return error;
+}
+
+static void sign_as_root(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    trust_statements_RootStatement statement = {node_system_time_ms(), call->statement};
+    /* A statement must supersede the earlier ones even if this machine's clock is behind. */
+    dol_List_trust_statements_Record records = node_records_list(call->roster->records);
+    for (uint32_t i = 0; i < records.len; i++)
+        if (records.data[i].by_root && records.data[i].at >= statement.at)
+            statement.at = records.data[i].at + 1;
+    call->text =
+        node_encode_root_statement(ctx, call->roster->peers->network, call->identity, &statement);
+}
+
+const char *node_sign_as_root(node_Roster *roster, const node_Identity *root,
+                              const trust_statements_Statement *statement, dol_String *json)
+{
+    if (memcmp(&root->key, &roster->peers->network->root, sizeof root->key) != 0)
+        return "the key is not the root key of this network";
+    Call call = {.identity = root, .statement = *statement};
+    const char *error = run(roster, sign_as_root, &call);
+    *json = call.text;
+    return error;
+}
+
+static void verify_root_statement(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    trust_statements_RootStatement root;
+    if (node_decode_root_statement(ctx, call->roster->peers->network, call->text, &root))
+        call->statement = root.statement;
+    else
+        call->error = "the root key of this network has not signed the statement";
+}
+
+/* ---- appending ---- */
+
+static const char *append(node_Roster *roster, const char *kind, dol_String json)
+{
+    return tlog_append(roster->logs, kind, json.data, json.len) ? NULL : tlog_error(roster->logs);
+}
+
+const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer **subject)
+{
+    Call call = {.text = json};
+    const char *error = run(roster, verify_root_statement, &call);
+    if (error)
+        return error;
+    dol_String id = call.statement.tag == trust_statements_Statement_Revoke
+                        ? call.statement.as.Revoke.id
+                        : call.statement.as.Promote.id;
+    *subject = node_peer_by_id(roster->peers, id.data, id.len);
+    return *subject ? append(roster, NODE_ROOT_KIND, json) : "the statement names an unknown node";
+}
+
+static void encode(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    call->text = node_encode_statement(ctx, &call->statement, call->key, call->possession);
+}
+
+const char *node_append_statement(node_Roster *roster, const trust_statements_Statement *statement,
+                                  const node_PublicKey *key, const char *possession)
+{
+    Call call = {.statement = *statement, .key = key, .possession = possession};
+    const char *error = run(roster, encode, &call);
+    return error ? error : append(roster, node_statement_kind(statement), call.text);
+}
+
+/* Drafts a key change if call->identity is set, and otherwise the node's own revocation. */
+static void draft_last_statement(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    const char *id = call->roster->peers->me->id;
+    if (node_self(call->roster->peers)->revoked) {
+        call->error = "this node is no longer a member of the network";
+        return;
+    }
+    trust_statements_Cutoff cutoff = stored_cutoff(ctx, call->roster->logs, id, true);
+    if (!call->identity) {
+        call->statement.tag = trust_statements_Statement_Revoke;
+        call->statement.as.Revoke = (trust_statements_Revocation){dol_str(id), cutoff, false};
+    } else if (call->me->keys.len < trust_delegation_MAX_KEYS) {
+        call->statement.tag = trust_statements_Statement_Rekey;
+        call->statement.as.Rekey.key = dol_str(call->identity->id);
+        call->statement.as.Rekey.cutoff = cutoff;
+    } else {
+        call->error = "this node has had the maximum number of keys; join as a new node";
+    }
+}
+
+const char *node_append_key_change(node_Roster *roster, const node_Identity *successor)
+{
+    Call call = {.identity = successor};
+    const char *error = run(roster, draft_last_statement, &call);
+    if (error)
+        return error;
+    char *proof =
+        node_prove_possession(successor, roster->peers->network->id, roster->peers->me->id);
+    error = node_append_statement(roster, &call.statement, &successor->key, proof);
+    free(proof);
+    return error;
+}
+
+const char *node_append_departure(node_Roster *roster)
+{
+    Call call = {0};
+    const char *error = run(roster, draft_last_statement, &call);
+    return error ? error : node_append_statement(roster, &call.statement, NULL, NULL);
+}
+
+static void find_due(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    if (!call->me)
+        return;
+    dol_List_trust_statements_Statement due = trust_actions_due_statements(
+        ctx, &call->roster->value, call->me, node_records_list(call->roster->records));
+    /* The statements must not borrow from the roster, which the first append replaces. */
+    call->statements.data = dol_alloc(ctx, (due.len + 1) * sizeof *due.data);
+    for (call->statements.len = 0; call->statements.len < due.len; call->statements.len++)
+        dol_copy(ctx, &trust_statements_Statement_type, NODE_ITEM(due, call->statements.len),
+                 &call->statements.data[call->statements.len]);
+}
+
+const char *node_append_due(node_Roster *roster)
+{
+    Call call = {0};
+    const char *error = run(roster, find_due, &call);
+    for (uint32_t i = 0; !error && i < call.statements.len; i++)
+        error = node_append_statement(roster, &call.statements.data[i], NULL, NULL);
+    return error;
+}
+
+static void find_renewal(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    if (!call->me)
+        return;
+    dol_Option_trust_statements_Statement due = trust_actions_due_renewal(
+        ctx, &call->roster->value, call->me, node_records_list(call->roster->records), call->ids,
+        node_system_time_ms());
+    if (due.some)
+        call->statement = due.value;
+}
+
+const char *node_append_renewal(node_Roster *roster, dol_List_String connected)
+{
+    Call call = {.ids = connected};
+    const char *error = run(roster, find_renewal, &call);
+    if (error || call.statement.tag != trust_statements_Statement_Renew)
+        return error;
+    return node_append_statement(roster, &call.statement, NULL, NULL);
+}

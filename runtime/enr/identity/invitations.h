@@ -1,0 +1,29 @@
+/* Invitations. Each is a file in the inviter's directory `invitations`, named after the hash of its
+   secret. An invitation is valid only at that node, so revoking the node voids it. */
+#ifndef ENR_IDENTITY_INVITATIONS_H
+#define ENR_IDENTITY_INVITATIONS_H
+
+#include "enr/identity/peers.h"
+#include "node/node.h"
+
+/* The contents of a token. The struct has no padding, and a token is its bytes in hexadecimal. */
+typedef struct node_Token {
+    uint8_t secret[16];
+    uint8_t inviter_id[NODE_ID / 2];
+    uint8_t inviter_key[NODE_ID / 2]; /* the fingerprint of the inviter's current key */
+    uint8_t network[NODE_NETWORK];
+} node_Token;
+
+/* Stores a single-use invitation that is valid for an hour, and returns its token, which the caller
+   frees. On failure, returns NULL and sets errno. */
+char *node_invite(const char *directory, const node_Peers *peers,
+                  trust_actions_InvitationKind kind);
+/* Looks up an invitation by its secret in hexadecimal. Returns NULL if the invitation is valid, and
+   otherwise a static message. */
+const char *node_find_invitation(const char *directory, dol_String secret,
+                                 trust_actions_InvitationKind *kind);
+/* Deletes an invitation durably. On failure, returns false and sets errno. */
+bool node_use_invitation(const char *directory, dol_String secret);
+void node_delete_invitations(const char *directory);
+
+#endif

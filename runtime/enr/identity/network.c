@@ -1,0 +1,111 @@
+#include "enr/identity/network.h"
+
+#include "enr/config/config.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MAX_FILE_BYTES = 1 << 16 };
+
+static const char header[] = "enr network 2\n", purpose[] = "enr: network";
+
+static void write_hex(node_Bytes *text, const char *name, const void *data, size_t size)
+{
+    char *hex = node_to_hex(data, size);
+    node_bytes_append(text, name, strlen(name));
+    node_bytes_append(text, hex, 2 * size);
+    node_bytes_append(text, "\n", 1);
+    free(hex);
+}
+
+static void write_signed_part(const node_Network *network, node_Bytes *text)
+{
+    char lines[300];
+    int len = snprintf(lines, sizeof lines,
+                       "%sname %s\nregion %" PRIu64 "\ncreated %" PRIu64 "\nbalance %" PRIu64
+                       "\nreserve %" PRIu64 "\n",
+                       header, network->founder_name, network->region, network->created_ms,
+                       network->balance, network->reserve);
+    node_bytes_append(text, lines, (size_t)len);
+    write_hex(text, "root ", &network->root, sizeof network->root);
+    write_hex(text, "founder ", &network->founder, sizeof network->founder);
+}
+
+void node_write_network(const node_Network *network, node_Bytes *text)
+{
+    write_signed_part(network, text);
+    write_hex(text, "signature ", network->signature, sizeof network->signature);
+}
+
+static void compute_id(node_Network *network)
+{
+    node_Bytes text = {0};
+    node_write_network(network, &text);
+    crypto_generichash(network->id, sizeof network->id, text.data, text.len, NULL, 0);
+    node_bytes_free(&text);
+}
+
+void node_sign_network(node_Network *network, const node_Identity *root)
+{
+    node_Bytes text = {0};
+    network->root = root->key;
+    write_signed_part(network, &text);
+    node_sign_hybrid(root, purpose, text.data, text.len, network->signature);
+    node_bytes_free(&text);
+    compute_id(network);
+}
+
+/* Reads a line that consists of `name` and hexadecimal digits, and advances *text past it. */
+static bool read_hex(const char **text, const char *name, void *data, size_t size)
+{
+    if (strncmp(*text, name, strlen(name)) != 0)
+        return false;
+    const char *hex = *text + strlen(name);
+    size_t len = strcspn(hex, "\n");
+    *text = hex + len + (hex[len] == '\n');
+    return node_from_hex(hex, len, data, size);
+}
+
+const char *node_read_network(const char *text, node_Network *network)
+{
+    const uint64_t max_credits = UINT64_C(4000000000000000000); /* as in specs/enr/core.dol */
+    int len = 0;
+    *network = (node_Network){0};
+    if (strncmp(text, header, strlen(header)) != 0)
+        return "not a network file of this version of enr";
+    text += strlen(header);
+    sscanf(text,
+           "name %63[a-z0-9-] region %" SCNu64 " created %" SCNu64 " balance %" SCNu64
+           " reserve %" SCNu64 " %n",
+           network->founder_name, &network->region, &network->created_ms, &network->balance,
+           &network->reserve, &len);
+    text += len;
+    if (!len || !read_hex(&text, "root ", &network->root, sizeof network->root) ||
+        !read_hex(&text, "founder ", &network->founder, sizeof network->founder) ||
+        !read_hex(&text, "signature ", network->signature, sizeof network->signature) || *text)
+        return "a line is missing or malformed";
+    if (network->reserve > max_credits || network->balance > max_credits - network->reserve)
+        return "the initial credits exceed the maximum supply";
+    node_Bytes part = {0};
+    write_signed_part(network, &part);
+    bool valid =
+        node_signed_hybrid(&network->root, purpose, part.data, part.len, network->signature);
+    node_bytes_free(&part);
+    compute_id(network);
+    return valid ? NULL : "the root's signature is invalid";
+}
+
+const char *node_load_network(const char *directory, node_Network *network)
+{
+    char path[NODE_PATH];
+    node_Bytes text;
+    snprintf(path, sizeof path, "%s/network", directory);
+    if (!node_read_file(path, MAX_FILE_BYTES, &text))
+        return strerror(errno);
+    const char *error = node_read_network((char *)text.data, network);
+    node_bytes_free(&text);
+    return error;
+}

@@ -1,0 +1,241 @@
+#include "enr/identity/roster.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+uint64_t node_system_time_ms(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+/* ---- the table of peers ---- */
+
+static unsigned rights_of(const trust_statements_Rights *rights)
+{
+    return (rights->admin ? NODE_RIGHT_ADMIN : 0u) | (rights->invite ? NODE_RIGHT_INVITE : 0u) |
+           (rights->vote ? NODE_RIGHT_VOTE : 0u);
+}
+
+/* Returns whether the peer's current key has changed. */
+static bool copy_keys(const node_Roster *roster, node_Peer *peer)
+{
+    const trust_roster_Member *member = peer->member;
+    const trust_delegation_CertifiedKey *last = NODE_ITEM(member->keys, member->keys.len - 1);
+    char current[NODE_ID + 1];
+    node_id_of(&peer->key, current);
+    if (dol_string_equal(last->fingerprint, dol_str(current)))
+        return false;
+    peer->old_keys.len = 0;
+    for (uint32_t i = 0; i < member->keys.len; i++) {
+        const trust_delegation_CertifiedKey *certified = NODE_ITEM(member->keys, i);
+        const node_PublicKey *key = node_records_key(roster->records, certified->fingerprint);
+        assert(key);
+        if (certified == last)
+            peer->key = *key;
+        else
+            node_bytes_append(&peer->old_keys, key->ed25519, NODE_KEY);
+    }
+    return true;
+}
+
+/* Sets `member` of every peer, and adds the missing peers. A former member is added only while that
+   leaves room for all members. One slot is reserved for the local node. */
+static void link_members(node_Roster *roster)
+{
+    node_Peers *peers = roster->peers;
+    for (size_t i = 0; i < peers->count; i++)
+        peers->list[i]->member = NULL;
+    for (uint32_t i = 0; i < roster->value.members.len; i++) {
+        const trust_roster_Member *member = NODE_ITEM(roster->value.members, i);
+        node_Peer *peer = node_peer_by_id(peers, member->id.data, member->id.len);
+        bool is_active = member->status == trust_roster_MemberStatus_Active;
+        if (!peer && peers->count + (is_active ? 1 : NODE_MAX_PEERS) < NODE_MAX_KNOWN)
+            peer = node_peers_add(peers, member->id.data);
+        if (peer)
+            peer->member = member;
+    }
+}
+
+static void update_peers(node_Roster *roster)
+{
+    node_Peers *peers = roster->peers;
+    size_t known = peers->count;
+    link_members(roster);
+    struct {
+        node_PeerChange how;
+        bool is_changed;
+    } *changes = node_alloc(peers->count, sizeof *changes);
+    for (size_t i = 0; i < peers->count; i++) {
+        node_Peer *peer = peers->list[i];
+        const trust_roster_Member *member = peer->member;
+        node_PeerChange how = {.was_revoked = peer->revoked, .is_new = i >= known};
+        unsigned rights = peer->rights;
+        peer->revoked = !member || member->status != trust_roster_MemberStatus_Active ||
+                        tlog_is_exposed(roster->logs, peer->id);
+        if (member) {
+            snprintf(peer->name, sizeof peer->name, "%.*s", (int)member->name.len,
+                     member->name.data);
+            peer->rights = rights_of(&member->rights);
+            peer->region = member->region;
+            how.has_new_key = copy_keys(roster, peer) && !how.is_new;
+        }
+        changes[i].how = how;
+        changes[i].is_changed = how.is_new || how.has_new_key || how.was_revoked != peer->revoked ||
+                                rights != peer->rights;
+    }
+    for (size_t i = 0; roster->on_change && i < peers->count; i++)
+        if (changes[i].is_changed)
+            roster->on_change(roster->user, peers->list[i], changes[i].how);
+    free(changes);
+}
+
+/* ---- evaluation ---- */
+
+typedef struct Evaluation {
+    node_Roster *roster;
+    trust_roster_Roster result;
+} Evaluation;
+
+static void run_rules(dol_Context *ctx, void *data)
+{
+    Evaluation *call = data;
+    const node_Network *network = call->roster->peers->network;
+    char *founder = dol_alloc(ctx, NODE_ID + 1);
+    node_id_of(&network->founder, founder);
+    trust_statements_Genesis genesis = {.founder = {.id = dol_str(founder),
+                                                    .name = dol_str(network->founder_name),
+                                                    .region = network->region,
+                                                    .rights = {true, true, true},
+                                                    .founds_region = true},
+                                        .at = network->created_ms};
+    call->result = trust_roster_evaluate(ctx, &genesis, node_records_list(call->roster->records),
+                                         node_system_time_ms());
+}
+
+/* The rules trap only if memory runs out. The previous roster then stays in force, and the next
+   batch of entries causes another attempt. */
+static void evaluate(node_Roster *roster)
+{
+    Evaluation call = {.roster = roster};
+    dol_Context *memory = node_new_context();
+    roster->is_stale = !dol_call(memory, NULL, run_rules, &call);
+    if (roster->is_stale) {
+        dol_context_free(memory);
+        return;
+    }
+    dol_context_free(roster->memory);
+    roster->memory = memory;
+    roster->value = call.result;
+    roster->version++;
+}
+
+void node_roster_refresh(node_Roster *roster)
+{
+    evaluate(roster);
+    update_peers(roster);
+    tlog_refresh(roster->logs);
+}
+
+/* ---- the callbacks of the logs ---- */
+
+static void on_entry(void *user, const tlog_Entry *entry)
+{
+    node_Roster *roster = user;
+    roster->is_stale |= node_records_add(roster->records, entry);
+}
+
+static void on_delivered(void *user)
+{
+    node_Roster *roster = user;
+    if (roster->is_stale)
+        evaluate(roster);
+    update_peers(roster); /* a peer may also have been exposed */
+}
+
+static tlog_Limit limit_of(const trust_statements_Cutoff *cutoff, uint64_t life)
+{
+    const dol_List logs = {cutoff->logs.entries, cutoff->logs.len, cutoff->logs.cap};
+    tlog_Limit limit = {0};
+    for (uint32_t i = 0; i < logs.len; i++) {
+        const dol_Map_UInt64_trust_statements_LogHead_entry *log = dol_get(logs, i, sizeof *log);
+        if (log->key != life)
+            continue;
+        limit.size = log->value.size;
+        if (!node_from_hex(log->value.root.data, log->value.root.len, limit.root.bytes,
+                           sizeof limit.root.bytes))
+            limit.root = (tlog_Hash){{0}};
+    }
+    return limit;
+}
+
+/* The log of a node that a single node has revoked stays unlimited, because it may contain the
+   votes or the root statement that annul the revocation. */
+static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const node_PublicKey *key)
+{
+    const node_Roster *roster = user;
+    const node_Peer *peer = node_peer_by_id(roster->peers, author, NODE_ID);
+    tlog_Limit limit = {0};
+    if (!peer || !peer->member)
+        return limit;
+    const trust_roster_Member *member = peer->member;
+    if (!memcmp(key, &peer->key, sizeof *key)) {
+        limit.size = TLOG_UNLIMITED;
+    } else {
+        char fingerprint[NODE_ID + 1];
+        node_id_of(key, fingerprint);
+        for (uint32_t i = 0; i + 1 < member->keys.len; i++) {
+            const trust_delegation_CertifiedKey *old = NODE_ITEM(member->keys, i);
+            if (dol_string_equal(old->fingerprint, dol_str(fingerprint)))
+                limit = limit_of(&old->cutoff.value, life);
+        }
+    }
+    if (!member->final_cutoff.some)
+        return limit;
+    tlog_Limit final = limit_of(&member->final_cutoff.value, life);
+    return final.size < limit.size ? final : limit;
+}
+
+/* ---- opening and closing ---- */
+
+bool node_roster_open(node_Roster *roster, const char *directory, node_Peers *peers, bool writable,
+                      char error[TLOG_ERROR_BYTES])
+{
+    assert(!peers->count);
+    *roster = (node_Roster){
+        .peers = peers, .records = node_records_new(peers->network), .scratch = node_new_context()};
+    tlog_Options options = {.directory = directory,
+                            .me = writable ? peers->me : NULL,
+                            .id = peers->me->id,
+                            .limit = on_limit,
+                            .delivered = on_delivered,
+                            .user = roster};
+    memcpy(options.network, peers->network->id, NODE_NETWORK);
+    roster->logs = tlog_open(&options, error);
+    if (!roster->logs)
+        return false;
+    evaluate(roster);
+    if (roster->is_stale) {
+        snprintf(error, TLOG_ERROR_BYTES, "the founder's certificate is invalid");
+        return false;
+    }
+    update_peers(roster);
+    tlog_subscribe(roster->logs, NULL, on_entry, roster);
+    node_roster_refresh(roster);
+    if (!node_self(peers))
+        node_peers_add(peers, peers->me->id)->key = peers->me->key;
+    return true;
+}
+
+void node_roster_close(node_Roster *roster)
+{
+    tlog_close(roster->logs);
+    node_records_free(roster->records);
+    dol_context_free(roster->memory);
+    dol_context_free(roster->scratch);
+    *roster = (node_Roster){0};
+}

@@ -1,0 +1,189 @@
+"""Admission, revocation and key rotation, through the commands that a user runs."""
+import json
+import os
+import shutil
+
+from lab import Node, check, enr, expect, main, until
+
+
+def succeeds(result):
+    expect(result.returncode == 0, result.output)
+    return result.output
+
+
+def await_revoked(victim, *observers):
+    expect(until(lambda: all(node.peer(victim.id)["revoked"] for node in observers)),
+           "the revocation does not spread")
+
+
+def await_links(*nodes):
+    expect(until(lambda: all(a.accepts(b) for a in nodes for b in nodes)),
+           "the nodes do not all connect")
+
+
+def await_payment(payer, payee):
+    expect(until(lambda: payer.pay(payee.id) == "paid"), "a payment fails")
+
+
+@check
+def a_new_key_keeps_the_id_the_rights_and_the_credits(lab):
+    a, b, c = lab.network()
+    unused, old_key, balances = a.invite(), a.read("node.key"), a.balances()
+    c.rekey()
+    a.rekey()
+    expect(a.read("node.key") != old_key and a.status()["id"] == a.id, "the key or id is wrong")
+    await_links(a, b, c)
+    expect(until(lambda: a.balances() == balances), "the credits have moved")
+    await_payment(c, b)
+    expect(lab.join(a, invitation=unused).joined.returncode, "an invitation outlives its key")
+    d = lab.member(a)
+    await_links(b, d)
+    d.rekey()  # it has no credits
+    await_links(b, d)
+    succeeds(a.enr("revoke", c.id))
+    await_revoked(c, a, b, d)
+    await_payment(a, b)
+
+
+@check
+def a_replaced_key_revokes_nobody(lab):
+    a, b, c = lab.network()
+    thief = Node(lab)
+    a.stop()
+    shutil.copytree(a.directory, thief.directory, ignore=shutil.ignore_patterns("enr.sock"))
+    settings = a.read("enr.toml").decode()
+    thief.write("enr.toml", settings.replace(f":{a.port}", f":{thief.port}")
+                .replace(f":{a.http}", f":{thief.http}"))
+    a.start()
+    a.rekey()
+    await_links(a, b, c)
+    expect(thief.start(), "the copy does not start")
+    succeeds(thief.enr("revoke", c.id))
+    expect(until(lambda: "does not accept this node" in thief.log()), "the copy is not refused")
+    expect(not any(peer["revoked"] for node in (a, b, c) for peer in node.status()["peers"]),
+           "the old key has revoked a node")
+    await_payment(b, c)
+
+
+@check
+def members_invite_within_their_rights(lab):
+    a = lab.found(options=("--name", "laptop"))
+    b = lab.member(a, options=("--name", "nas"))
+    c = lab.member(b)
+    guest = lab.member(c, rights=("--guest",))
+    await_links(a, b, c, guest)
+    rights = [a.peer(node.id)["rights"] for node in (a, b, c, guest)]
+    expect(rights == [["admin", "invite", "vote"], ["invite", "vote"], ["invite"], []], rights)
+    expect(guest.enr("invite").returncode and b.enr("invite", "--admin").returncode,
+           "a node grants more than it may")
+    expect(guest.enr("revoke", c.id).returncode and c.enr("revoke", "nas").returncode,
+           "a node revokes more than it may")
+    names = {peer["name"] for peer in a.status()["peers"]}
+    expect(len(names) == 4 and "nas" in succeeds(a.enr("members")), names)
+    expect(until(lambda: a.pay("nas") == "paid"), "a name is not accepted")
+    invitation = a.invite()
+    failed = lab.join(a, invitation=invitation, options=("--name", "nas"))
+    expect("another node is named" in failed.joined.output, failed.joined.output)
+    succeeds(enr("join", *invitation, *failed.options(), "--no-start"))
+    expect("was used already" in lab.join(a, invitation=invitation).joined.output,
+           "a token works twice")
+
+
+@check
+def invitees_stay_unless_they_are_revoked_too(lab):
+    a = lab.found()
+    b = lab.member(a)
+    c = lab.member(b)
+    d = lab.member(c)
+    await_links(a, b, c, d)
+    unused = b.invite()
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, a, c, d)
+    late = lab.join(b, invitation=unused)
+    expect(not late.runs() or until(lambda: "does not accept this node" in late.log()),
+           "the late invitee is not refused")
+    for node in (a, c, d):  # one after the other, as for an upgrade
+        node.stop()
+        node.start()
+    await_links(a, c, d)
+    members = sorted(peer["id"] for peer in a.status()["peers"] if not peer["revoked"])
+    expect(members == sorted([a.id, c.id, d.id]), members)
+    succeeds(a.enr("revoke", c.id, "--with-invitees"))
+    await_revoked(d, a)
+
+
+@check
+def the_quota_limits_a_member(lab):
+    a = lab.found()
+    b = lab.member(a)
+    scratch, joined = Node(lab), 0
+    while joined <= 20 and not b.enr("invite").returncode:
+        succeeds(enr("join", *b.invite(), *scratch.options(), "--no-start"))
+        shutil.rmtree(scratch.directory)
+        joined += 1
+    expect(joined == 20, f"the member has admitted {joined} nodes")
+    expect(until(lambda: len(a.status()["peers"]) == 22), "the certificates do not spread")
+    succeeds(a.enr("revoke", b.id, "--with-invitees"))
+    await_links(a, lab.member(a))
+
+
+@check
+def a_node_presents_a_certificate_that_its_peers_have_not_seen(lab):
+    a = lab.found()
+    b = lab.member(a)
+    await_links(a, b)
+    a.stop()
+    c = lab.join(b, start=False)
+    b.stop()
+    a.start()
+    c.start()
+    await_links(a, c)
+
+
+def steal_founder(lab):
+    """Returns three voters, of which the founder has revoked the other two and then stopped."""
+    a, b, c = lab.network()
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    succeeds(a.enr("revoke", c.id))
+    a.stop()
+    return a, b, c
+
+
+@check
+def the_voters_undo_a_theft(lab):
+    a, b, c = steal_founder(lab)
+    for node in (b, c):
+        succeeds(node.enr("revoke", a.id, *(("--undo", b.id) if node is c else ())))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    await_payment(b, c)
+
+
+@check
+def the_root_undoes_a_theft_and_appoints_an_admin(lab):
+    a, b, c = steal_founder(lab)
+    root = os.path.join(a.directory, "root.key")
+    expect(c.enr("revoke", a.id, "--root-key", os.path.join(c.directory, "node.key")).returncode,
+           "a node key is accepted as the root key")
+    succeeds(c.enr("revoke", a.id, "--root-key", root, "--undo", b.id))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    await_payment(b, c)
+    succeeds(c.enr("promote", b.id, "--root-key", root))
+    expect(until(lambda: "admin" in b.peer(b.id)["rights"]), "the promotion does not spread")
+    d = lab.member(b)
+    expect("vote" in d.peer(d.id)["rights"], "the new admin cannot grant vote")
+
+
+@check
+def a_voter_leaves(lab):
+    a, b, c = lab.network()
+    expect(json.loads(succeeds(c.enr("leave", "--json")))["membership"] == "left", "wrong response")
+    expect(until(lambda: not c.runs()), "the node keeps running")
+    await_revoked(c, a, b)
+    await_payment(a, b)
+    expect(not c.start(), "the node starts again")
+
+
+main()
