@@ -32,11 +32,9 @@ static void read_network(const uint8_t *data, size_t size)
 {
     node_Bytes text = {0};
     node_Network network;
-    unsigned line;
     node_bytes_append(&text, data, size);
     node_bytes_append(&text, "", 1);
-    node_read_network((char *)text.data, &network, &line);
-    free(network.founders);
+    node_read_network((char *)text.data, &network);
     node_bytes_free(&text);
 }
 
