@@ -3,6 +3,7 @@
 #include "enr/cli/node_commands.h"
 #include "enr/storage/wal.h"
 #include "enr/identity/setup.h"
+#include "enr/tlog/backup.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -16,7 +17,7 @@
 static const char backup_usage[] =
     "usage: enr backup DIR [--config FILE]\n"
     "\n"
-    "Copies the node's key, its shared logs and its ledger to the new directory DIR. The node\n"
+    "Copies the node's key, its signed logs and its ledger to the new directory DIR. The node\n"
     "may be running. The backup contains the private key, so protect it like the node itself.\n";
 
 static const char restore_usage[] =
@@ -78,20 +79,12 @@ static bool parse_arguments(int argc, char **argv, const char *usage, node_Confi
     return sodium_init() >= 0 && node_read_config(path, config);
 }
 
-/* Writes the shared logs as a single export, which the node imports when it starts. The export is
-   consistent even while the node is appending. */
-static bool copy_shared_logs(const char *from, const char *to)
+static bool copy_signed_logs(const char *from, const char *to)
 {
-    char path[NODE_PATH];
     node_RosterCopy copy;
-    node_Bytes logs = {0};
-    snprintf(path, sizeof path, "%s/logs.import", to);
     bool ok = node_read_roster(from, &copy);
-    if (ok && !(ok = tlog_export(copy.roster.logs, NULL, &logs)))
-        enr_error("%s/logs: %s", from, tlog_error(copy.roster.logs));
-    if (ok && !(ok = node_write_file(path, logs.data, logs.len, 0600)))
-        enr_error("%s: %s", path, strerror(errno));
-    node_bytes_free(&logs);
+    if (ok && !(ok = tlog_backup(copy.roster.logs, to)))
+        enr_error("%s", tlog_error(copy.roster.logs));
     node_close_roster(&copy);
     return ok;
 }
@@ -113,7 +106,7 @@ int cmd_backup(int argc, char **argv)
               copy_file(config.directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config.directory, to, files[i], false);
-    if (!ok || !copy_shared_logs(config.directory, to) ||
+    if (!ok || !copy_signed_logs(config.directory, to) ||
         !copy_replica(config.directory, to, &report))
         return ENR_EXIT_ERROR;
     printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,

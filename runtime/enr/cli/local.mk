@@ -11,6 +11,7 @@ enr_SOURCES += \
     runtime/enr/cli/user_module.c
 if NODE
 enr_SOURCES += \
+    runtime/enr/cli/cmd_audit.c \
     runtime/enr/cli/cmd_backup.c \
     runtime/enr/cli/cmd_doctor.c \
     runtime/enr/cli/cmd_node.c \

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define EM_DASH "\xe2\x80\x94" /* starts a signature line */
+
 enum {
     KEY_ID_BYTES = 4,
     TIME_BYTES = 8,
@@ -230,7 +232,7 @@ static bool sign_line(const Line *line, const node_Identity *signer, uint64_t ti
     if (line->algorithm != ED25519)
         append_big_endian(&blob, time_s);
     node_bytes_append(&blob, signature, signature_bytes(line));
-    tlog_printf(note, "\u2014 %s ", line->signer);
+    tlog_printf(note, EM_DASH " %s ", line->signer);
     tlog_append_base64(note, blob.data, blob.len);
     tlog_printf(note, "\n");
     node_bytes_free(&message);
@@ -243,7 +245,7 @@ static bool verify_line(const Line *line, const char *text, size_t len)
 {
     char prefix[TLOG_ORIGIN_BYTES + 8];
     uint8_t blob[MAX_SIGNATURE_BYTES];
-    size_t skip = (size_t)snprintf(prefix, sizeof prefix, "\u2014 %s ", line->signer), size;
+    size_t skip = (size_t)snprintf(prefix, sizeof prefix, EM_DASH " %s ", line->signer), size;
     size_t header = KEY_ID_BYTES + (line->algorithm == ED25519 ? 0 : TIME_BYTES);
     tlog_Hash id = key_hash(line);
     if (len < skip || memcmp(text, prefix, skip) != 0 ||

@@ -65,7 +65,7 @@ bool tlog_load_evidence(tlog_Store *store)
             verify(store, file.data, file.len, &evidence)) {
             insert(store, &evidence, file.data, file.len);
         } else {
-            tlog_printf(&store->damaged, "evidence/%s", name);
+            tlog_printf(&store->damaged, "evidence/%.255s", name);
             node_bytes_append(&store->damaged, "", 1);
         }
         node_bytes_free(&file);

@@ -16,29 +16,53 @@ char *tlog_path(char path[TLOG_PATH_BYTES], const char *directory, const char *n
     return path;
 }
 
-static bool make_parents(const char *path, bool is_durable)
+/* Cuts the last component off a path. Returns false if there is no directory left. */
+static bool to_parent(char *path)
+{
+    char *slash = strrchr(path, '/');
+    if (!slash || slash == path)
+        return false;
+    *slash = '\0';
+    return true;
+}
+
+/* Creates the missing directories above `path`, and counts them in *created. */
+static bool make_parents(const char *path, unsigned *created)
 {
     char parent[TLOG_PATH_BYTES];
-    const char *slash = strrchr(path, '/');
-    if (!slash || slash == path)
+    snprintf(parent, sizeof parent, "%s", path);
+    if (!to_parent(parent))
         return true;
-    snprintf(parent, sizeof parent, "%.*s", (int)(slash - path), path);
     if (mkdir(parent, 0700) != 0) {
         if (errno != ENOENT)
             return errno == EEXIST;
-        if (!make_parents(parent, is_durable) || mkdir(parent, 0700) != 0)
+        if (!make_parents(parent, created) || mkdir(parent, 0700) != 0)
             return false;
     }
-    return !is_durable || node_sync_directory(parent);
+    ++*created;
+    return true;
+}
+
+/* The new directories are synced after the file. A journaling file system has then committed them
+   already, so that these calls do not wait for the disk again. */
+static bool write_durably(const char *path, const void *data, size_t len, unsigned created)
+{
+    char directory[TLOG_PATH_BYTES];
+    snprintf(directory, sizeof directory, "%s", path);
+    bool ok = node_write_file(path, data, len, 0600);
+    for (; ok && created && to_parent(directory); created--)
+        ok = node_sync_directory(directory);
+    return ok;
 }
 
 bool tlog_write(const char *path, const void *data, size_t len, bool is_durable)
 {
     char temporary[TLOG_PATH_BYTES + 4];
-    if (!make_parents(path, is_durable))
+    unsigned created = 0;
+    if (!make_parents(path, &created))
         return false;
     if (is_durable)
-        return node_write_file(path, data, len, 0600);
+        return write_durably(path, data, len, created);
     snprintf(temporary, sizeof temporary, "%s.new", path);
     FILE *file = fopen(temporary, "wbe");
     if (!file)

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { TLOG_PATH_BYTES = 4096 };
+enum { TLOG_PATH_BYTES = 4096, TLOG_MAX_DIRECTORY_BYTES = 3500 /* of a data directory */ };
 
 /* Formats DIRECTORY/NAME, and returns `path`. */
 char *tlog_path(char path[TLOG_PATH_BYTES], const char *directory, const char *name);

@@ -1,5 +1,6 @@
 if NODE
 libnode_la_SOURCES += \
+    runtime/enr/tlog/backup.c runtime/enr/tlog/backup.h \
     runtime/enr/tlog/chain.c runtime/enr/tlog/chain.h \
     runtime/enr/tlog/checkpoint.c runtime/enr/tlog/checkpoint.h \
     runtime/enr/tlog/daily.c runtime/enr/tlog/daily.h \
@@ -12,6 +13,27 @@ libnode_la_SOURCES += \
     runtime/enr/tlog/store.c runtime/enr/tlog/store.h \
     runtime/enr/tlog/sync.c runtime/enr/tlog/sync.h \
     runtime/enr/tlog/tiles.c runtime/enr/tlog/tiles.h \
+    runtime/enr/tlog/verify.c runtime/enr/tlog/verify.h \
     runtime/enr/tlog/wire.c runtime/enr/tlog/wire.h \
     runtime/enr/tlog/witness.c runtime/enr/tlog/witness.h
+
+unit_programs += tests/runtime/enr/tlog/test_store
+tests_runtime_enr_tlog_test_store_SOURCES = tests/runtime/enr/tlog/test_store.c \
+    tests/runtime/enr/tlog/cluster.c tests/runtime/enr/tlog/cluster.h
+tests_runtime_enr_tlog_test_store_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_tlog_test_store_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_tlog_test_store_OBJECTS)
+
+unit_programs += tests/runtime/enr/tlog/test_sync
+tests_runtime_enr_tlog_test_sync_SOURCES = tests/runtime/enr/tlog/test_sync.c \
+    tests/runtime/enr/tlog/cluster.c tests/runtime/enr/tlog/cluster.h
+tests_runtime_enr_tlog_test_sync_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_tlog_test_sync_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_tlog_test_sync_OBJECTS)
+
+test_helpers += tests/runtime/enr/tlog/write_example
+tests_runtime_enr_tlog_write_example_SOURCES = tests/runtime/enr/tlog/write_example.c
+tests_runtime_enr_tlog_write_example_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_tlog_write_example_LDADD = $(node_libs)
+enr_objects += $(tests_runtime_enr_tlog_write_example_OBJECTS)
 endif

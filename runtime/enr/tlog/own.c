@@ -7,23 +7,25 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-static bool read_number(const char *directory, const char *name, uint64_t *number)
+static bool read_published(const tlog_Log *log, uint64_t *number)
 {
     char path[TLOG_PATH_BYTES];
     node_Bytes file;
-    bool ok = node_read_file(tlog_path(path, directory, name), 8, &file) && file.len == 8;
+    bool ok =
+        node_read_file(tlog_path(path, log->directory, "published"), 8, &file) && file.len == 8;
     if (ok)
         *number = node_load_le(file.data, 8);
     node_bytes_free(&file);
     return ok;
 }
 
-static bool write_number(const char *directory, const char *name, uint64_t number, bool is_durable)
+/* The number need not be durable: if it is too low, tlog_abandon_life only repeats entries. */
+static bool write_published(const tlog_Log *log)
 {
     char path[TLOG_PATH_BYTES];
     uint8_t bytes[8];
-    node_store_le(bytes, number, sizeof bytes);
-    return tlog_write(tlog_path(path, directory, name), bytes, sizeof bytes, is_durable);
+    node_store_le(bytes, log->published, sizeof bytes);
+    return tlog_write(tlog_path(path, log->directory, "published"), bytes, sizeof bytes, false);
 }
 
 bool tlog_is_own(const tlog_Store *store, const tlog_Name *name)
@@ -86,7 +88,7 @@ static bool create_files(const tlog_Log *log)
     node_Bytes keys = {0};
     tlog_verifier_keys(&log->checkpoint, &log->key, &keys);
     bool ok = tlog_write(tlog_path(path, log->directory, "vkeys"), keys.data, keys.len, true) &&
-              write_number(log->directory, "published", 0, true);
+              write_published(log);
     node_bytes_free(&keys);
     return ok;
 }
@@ -176,13 +178,12 @@ void tlog_change_key(tlog_Store *store, const node_Identity *me)
     store->life = 0;
 }
 
-/* The number need not be durable: if it is too low, tlog_abandon_life only repeats entries. */
 void tlog_publish(tlog_Store *store, tlog_Log *log)
 {
     if (!tlog_is_own(store, &log->checkpoint.name) || log->published == log->checkpoint.size)
         return;
     log->published = log->checkpoint.size;
-    write_number(log->directory, "published", log->published, false);
+    write_published(log);
 }
 
 static bool collect(void *bundle, uint64_t index, const uint8_t *entry, size_t len)
@@ -200,7 +201,7 @@ static bool move_unpublished(tlog_Store *store, tlog_Log *log)
     char path[TLOG_PATH_BYTES];
     node_Bytes bundle = {0}, note = {0};
     uint64_t size = log->checkpoint.size, published;
-    if (!read_number(log->directory, "published", &published))
+    if (!read_published(log, &published))
         return true;
     bool ok = true;
     if (published < size) {
@@ -289,7 +290,7 @@ bool tlog_resume_life(tlog_Store *store)
             continue;
         if (!tlog_log_read(log, size - 1, size, observe, store))
             return tlog_fail_io(store, "read", log->directory);
-        if (!read_number(log->directory, "published", &log->published))
+        if (!read_published(log, &log->published))
             log->published = size;
     }
     return close_former_lives(store);

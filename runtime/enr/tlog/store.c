@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_JSON_DEPTH = 64, MAX_SUBPATH_BYTES = 256 };
+enum { MAX_JSON_DEPTH = 64 };
 
 bool tlog_fail(tlog_Store *store, const char *format, ...)
 {
@@ -341,7 +341,8 @@ static bool load_log(tlog_Store *store, const char *label)
     if (tlog_log_load_checkpoint(log) && tlog_log_load_entries(log)) {
         log->announced = log->checkpoint.size;
         insert(store, log);
-        return true;
+        return !store->options.me || tlog_log_repair(log) ||
+               tlog_fail_io(store, "repair", log->directory);
     }
     bool ok = errno == EBADMSG || tlog_fail_io(store, "read", log->directory);
     node_bytes_append(&store->damaged, label, strlen(label) + 1);
@@ -369,7 +370,7 @@ static bool lock(tlog_Store *store)
 static bool load(tlog_Store *store)
 {
     node_Bytes labels;
-    if (strlen(store->options.directory) > TLOG_PATH_BYTES - MAX_SUBPATH_BYTES)
+    if (strlen(store->options.directory) > TLOG_MAX_DIRECTORY_BYTES)
         return tlog_fail(store, "the path of the data directory is too long");
     tlog_path(store->directory, store->options.directory, "logs");
     store->options.directory = NULL; /* the caller's string need not outlive the store */

@@ -8,7 +8,13 @@
 enum {
     BUCKETS = 64,
     BUCKET_HASH_BYTES = 8,
-    MAX_WANTS = 4096,     /* per peer; also the maximum number of positions in one message */
+    MAX_HEADS = 1024, /* in one message */
+    MAX_WANTS = 2048, /* per peer */
+    /* Each peer may cause this much work per tick, measured in bytes received and sent. Its further
+       messages are dropped, so that it cannot occupy the event loop. */
+    MAX_WORK_BYTES = 4 << 20,
+    WORK_PER_MESSAGE_BYTES = 2048,
+    WORK_PER_HEAD_BYTES = 1024,
     MAX_REQUESTS = 8,     /* unanswered requests per peer */
     REQUEST_TICKS = 20,   /* an unanswered request is dropped after this time */
     WANT_TICKS = 240,     /* a log is no longer requested from a peer after this time */
@@ -38,6 +44,7 @@ typedef struct Peer {
     bool is_connected;
     Want *wants;
     size_t want_count;
+    size_t work_bytes; /* in this tick */
     struct Peer *next;
 } Peer;
 
@@ -52,12 +59,13 @@ struct tlog_Sync {
     node_Bytes requested; /* the tlog_Name of each unanswered request; rebuilt by request_wants */
 };
 
-static void send_message(tlog_Sync *sync, const Peer *peer, MessageType type, const void *data,
+static void send_message(tlog_Sync *sync, Peer *peer, MessageType type, const void *data,
                          size_t len)
 {
     node_Bytes message = {0};
     tlog_put_number(&message, type, 1);
     node_bytes_append(&message, data, len);
+    peer->work_bytes += len;
     sync->hooks.send(sync->hooks.user, peer->id, message.data, message.len);
     node_bytes_free(&message);
 }
@@ -136,13 +144,13 @@ static void update_digest(tlog_Sync *sync)
     sync->digest_version = store->version;
 }
 
-static void send_digest(tlog_Sync *sync, const Peer *peer)
+static void send_digest(tlog_Sync *sync, Peer *peer)
 {
     update_digest(sync);
     send_message(sync, peer, DIGEST, &sync->digest, sizeof sync->digest);
 }
 
-static bool on_digest(tlog_Sync *sync, const Peer *peer, tlog_Reader reader)
+static bool on_digest(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 {
     tlog_Hash digest;
     tlog_get_bytes(&reader, &digest, sizeof digest);
@@ -157,7 +165,7 @@ static bool on_digest(tlog_Sync *sync, const Peer *peer, tlog_Reader reader)
 /* Positions that are being collected for HEADS messages to one peer. */
 typedef struct Heads {
     tlog_Sync *sync;
-    const Peer *peer;
+    Peer *peer;
     node_Bytes bytes;
     size_t count;
 } Heads;
@@ -176,11 +184,11 @@ static void add_head(Heads *heads, const tlog_Log *log)
         return;
     tlog_Position head = position_at(log, tlog_valid_size(log));
     tlog_put_position(&heads->bytes, &head);
-    if (++heads->count == MAX_WANTS)
+    if (++heads->count == MAX_HEADS)
         send_heads(heads);
 }
 
-static bool on_bucket_hashes(tlog_Sync *sync, const Peer *peer, tlog_Reader reader)
+static bool on_bucket_hashes(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 {
     const tlog_Store *store = sync->store;
     bool differs[BUCKETS];
@@ -205,7 +213,7 @@ static bool on_bucket_hashes(tlog_Sync *sync, const Peer *peer, tlog_Reader read
 
 /* Sends the heads of the logs that the digest omits or that a witness cosigns: the local node's
    logs if the peer is its witness, and the peer's own audit logs. */
-static void send_witnessed_heads(tlog_Sync *sync, const Peer *peer)
+static void send_witnessed_heads(tlog_Sync *sync, Peer *peer)
 {
     const tlog_Store *store = sync->store;
     bool is_my_witness = tlog_has_id(&sync->witnesses.mine, peer->id);
@@ -261,7 +269,7 @@ static void add_want(tlog_Sync *sync, Peer *peer, const tlog_Position *position)
         (*at)->position = *position;
 }
 
-static void send_fetch(tlog_Sync *sync, const Peer *peer, const tlog_Name *name)
+static void send_fetch(tlog_Sync *sync, Peer *peer, const tlog_Name *name)
 {
     const tlog_Log *log = tlog_find(sync->store, name);
     tlog_Position have = log ? position_at(log, log->tree.size) : (tlog_Position){.name = *name};
@@ -311,7 +319,7 @@ static void request_from(tlog_Sync *sync, Peer *peer)
 static void request_wants(tlog_Sync *sync)
 {
     sync->requested.len = 0;
-    for (const Peer *peer = sync->peers; peer; peer = peer->next)
+    for (Peer *peer = sync->peers; peer; peer = peer->next)
         for (const Want *want = peer->wants; want; want = want->next)
             if (want->requested)
                 node_bytes_append(&sync->requested, &want->position.name, sizeof(tlog_Name));
@@ -320,7 +328,7 @@ static void request_wants(tlog_Sync *sync)
             request_from(sync, peer);
 }
 
-static void cosign(tlog_Sync *sync, const Peer *author, const tlog_Log *log)
+static void cosign(tlog_Sync *sync, Peer *author, const tlog_Log *log)
 {
     node_Bytes note = {0};
     if (author && author->is_connected && tlog_has_id(&sync->witnesses.witnessed, author->id) &&
@@ -333,8 +341,10 @@ static bool on_heads(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 {
     for (size_t count = 0; reader.len; count++) {
         tlog_Position head = tlog_get_position(&reader);
-        if (reader.has_failed || count == MAX_WANTS)
+        if (reader.has_failed || count == MAX_HEADS)
             return false;
+        if ((peer->work_bytes += WORK_PER_HEAD_BYTES) > MAX_WORK_BYTES)
+            break;
         if (!may_accept(sync, &head.name, peer))
             continue;
         const tlog_Log *log = tlog_find(sync->store, &head.name);
@@ -353,7 +363,7 @@ static bool on_heads(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 
 /* ---- serving and storing segments ---- */
 
-static void send_segment(tlog_Sync *sync, const Peer *peer, tlog_Log *log, uint64_t first)
+static void send_segment(tlog_Sync *sync, Peer *peer, tlog_Log *log, uint64_t first)
 {
     node_Bytes bytes = {0};
     uint64_t end;
@@ -367,7 +377,7 @@ static void send_segment(tlog_Sync *sync, const Peer *peer, tlog_Log *log, uint6
 /* Shows the local checkpoint to a peer whose copy does not match, so that the node with the larger
    copy can detect a fork. An author instead asks for the peer's checkpoint: if it has lost entries,
    its own checkpoint would be the second half of the evidence against it. */
-static void compare_checkpoints(tlog_Sync *sync, const Peer *peer, tlog_Log *log)
+static void compare_checkpoints(tlog_Sync *sync, Peer *peer, tlog_Log *log)
 {
     const tlog_Name *name = &log->checkpoint.name;
     if (!tlog_is_own(sync->store, name))
@@ -376,7 +386,7 @@ static void compare_checkpoints(tlog_Sync *sync, const Peer *peer, tlog_Log *log
         send_fetch(sync, peer, name);
 }
 
-static bool on_fetch(tlog_Sync *sync, const Peer *peer, tlog_Reader reader)
+static bool on_fetch(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 {
     tlog_Position have = tlog_get_position(&reader);
     if (!tlog_is_complete(&reader))
@@ -393,7 +403,7 @@ static bool on_fetch(tlog_Sync *sync, const Peer *peer, tlog_Reader reader)
 
 /* Handles a checkpoint that is ahead of the local copy, without entries that extend the copy.
    Returns whether to request the log again. */
-static bool on_unconnected(tlog_Sync *sync, const Peer *peer, const tlog_Segment *segment)
+static bool on_unconnected(tlog_Sync *sync, Peer *peer, const tlog_Segment *segment)
 {
     tlog_Log *log = tlog_find(sync->store, &segment->checkpoint.name);
     if (!log)
@@ -438,8 +448,7 @@ static bool on_segment(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
     return outcome != TLOG_FORGED;
 }
 
-static bool on_cosignature(tlog_Sync *sync, const Peer *peer, const node_PublicKey *key,
-                           tlog_Reader note)
+static bool on_cosignature(tlog_Sync *sync, Peer *peer, const node_PublicKey *key, tlog_Reader note)
 {
     if (!tlog_has_id(&sync->witnesses.mine, peer->id))
         return true; /* the two nodes may have different rosters for a moment */
@@ -462,7 +471,7 @@ static Peer *find_peer(const tlog_Sync *sync, const char *id)
 static uint32_t connected_count(const tlog_Sync *sync)
 {
     uint32_t count = 0;
-    for (const Peer *peer = sync->peers; peer; peer = peer->next)
+    for (Peer *peer = sync->peers; peer; peer = peer->next)
         count += peer->is_connected;
     return count;
 }
@@ -472,7 +481,7 @@ static void send_to_sample(tlog_Sync *sync, uint64_t count, MessageType type, co
                            size_t len)
 {
     uint32_t left = connected_count(sync);
-    for (const Peer *peer = sync->peers; peer && count && left; peer = peer->next) {
+    for (Peer *peer = sync->peers; peer && count && left; peer = peer->next) {
         if (!peer->is_connected || (count < left-- && randombytes_uniform(left + 1) >= count))
             continue;
         send_message(sync, peer, type, data, len);
@@ -490,8 +499,7 @@ static void announce(tlog_Sync *sync, tlog_Log *log)
     if (name->type == TLOG_SHARED)
         send_to_sample(sync, is_mine ? UINT64_MAX : logs_policy_FANOUT, HEADS, bytes.data,
                        bytes.len);
-    for (const Peer *peer = sync->peers; peer && is_mine && name->type == TLOG_AUDIT;
-         peer = peer->next)
+    for (Peer *peer = sync->peers; peer && is_mine && name->type == TLOG_AUDIT; peer = peer->next)
         if (peer->is_connected && is_kept_by(sync, name, peer->id))
             send_message(sync, peer, HEADS, bytes.data, bytes.len);
     node_bytes_free(&bytes);
@@ -521,7 +529,7 @@ void tlog_sync_flush(tlog_Sync *sync)
 
 /* Repeats the heads that a witness has not cosigned yet. The digest does not cover audit logs, and
    a witness ignores them until its roster agrees with the author's. */
-static void remind_witness(tlog_Sync *sync, const Peer *witness)
+static void remind_witness(tlog_Sync *sync, Peer *witness)
 {
     Heads heads = {.sync = sync, .peer = witness};
     tlog_Name name = {.life = sync->store->life};
@@ -546,6 +554,7 @@ void tlog_sync_tick(tlog_Sync *sync)
             else
                 at = &(*at)->next;
         has_wants |= peer->wants != NULL;
+        peer->work_bytes = 0;
     }
     if (has_wants)
         request_wants(sync);
@@ -553,7 +562,7 @@ void tlog_sync_tick(tlog_Sync *sync)
         return;
     update_digest(sync);
     send_to_sample(sync, 1, DIGEST, &sync->digest, sizeof sync->digest);
-    for (const Peer *peer = sync->peers; peer; peer = peer->next)
+    for (Peer *peer = sync->peers; peer; peer = peer->next)
         if (peer->is_connected && tlog_has_id(&sync->witnesses.mine, peer->id))
             remind_witness(sync, peer);
     if (sync->store->has_read_error)
@@ -596,8 +605,10 @@ void tlog_sync_receive(tlog_Sync *sync, const char *id, const node_PublicKey *ke
         tlog_sync_connect(sync, id);
         peer = find_peer(sync, id);
     }
+    if (peer->work_bytes > MAX_WORK_BYTES)
+        return;
     bool ok = false;
-    uint64_t type = tlog_get_number(&reader, 1);
+    uint64_t version = sync->store->version, type = tlog_get_number(&reader, 1);
     switch (type) {
     case DIGEST: ok = on_digest(sync, peer, reader); break;
     case BUCKET_HASHES: ok = on_bucket_hashes(sync, peer, reader); break;
@@ -608,6 +619,8 @@ void tlog_sync_receive(tlog_Sync *sync, const char *id, const node_PublicKey *ke
     case EVIDENCE: ok = tlog_add_evidence(sync->store, reader.data, reader.len); break;
     default: break;
     }
+    if (version == sync->store->version) /* storing entries is limited by the quotas instead */
+        peer->work_bytes += WORK_PER_MESSAGE_BYTES + len;
     if (!ok)
         report(sync, TLOG_FOUND_INVALID, peer, NULL);
     if (type == HEADS || type == SEGMENT)
@@ -618,7 +631,7 @@ void tlog_sync_set_members(tlog_Sync *sync, const char *const *ids, size_t count
 {
     tlog_Witnesses old = sync->witnesses;
     tlog_choose_witnesses(sync->store, ids, count, &sync->witnesses);
-    for (const Peer *peer = sync->peers; peer; peer = peer->next)
+    for (Peer *peer = sync->peers; peer; peer = peer->next)
         if (peer->is_connected && tlog_has_id(&sync->witnesses.mine, peer->id) &&
             !tlog_has_id(&old.mine, peer->id))
             send_witnessed_heads(sync, peer);

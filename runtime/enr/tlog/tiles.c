@@ -139,7 +139,8 @@ static bool write_tile(const tlog_Log *log, int level, uint64_t index, const voi
 {
     char path[TLOG_PATH_BYTES];
     tile_path(path, log, level, index, tile_width(level, index, log->tree.size));
-    return tlog_write(path, data, len, !log->skips_fsync);
+    /* Hash tiles need not be durable, because tlog_log_repair derives them from the entries. */
+    return tlog_write(path, data, len, level == TLOG_ENTRIES && !log->skips_fsync);
 }
 
 /* Writes the hash tiles that differ between a tree of `old_size` leaves and the current tree. */
@@ -243,7 +244,33 @@ bool tlog_log_read(const tlog_Log *log, uint64_t first, uint64_t end, tlog_Visit
     return is_intact || damaged();
 }
 
+bool tlog_log_check_hash_tiles(const tlog_Log *log, int *level, uint64_t *index)
+{
+    uint64_t size = log->checkpoint.size;
+    for (*level = 0; level_size(*level, size); ++*level) {
+        for (*index = 0; *index * TLOG_TILE_WIDTH < level_size(*level, size); ++*index) {
+            node_Bytes tile = {0};
+            const tlog_Hash *hashes = tlog_tree_node(
+                &log->tree, (unsigned)*level * TLOG_TILE_HEIGHT, *index * TLOG_TILE_WIDTH);
+            bool is_intact = tlog_log_read_tile(log, *level, *index, &tile) &&
+                             tile.len == tile_width(*level, *index, size) * sizeof *hashes &&
+                             !memcmp(tile.data, hashes, tile.len);
+            node_bytes_free(&tile);
+            if (!is_intact)
+                return false;
+        }
+    }
+    return true;
+}
+
 /* ---- writing ---- */
+
+bool tlog_log_repair(const tlog_Log *log)
+{
+    int level;
+    uint64_t index;
+    return tlog_log_check_hash_tiles(log, &level, &index) || write_hash_tiles(log, 0);
+}
 
 void tlog_log_extend(tlog_Log *log, const uint8_t *bundle, size_t len)
 {

@@ -40,6 +40,12 @@ bool tlog_log_load_checkpoint(tlog_Log *log);
 /* Builds the tree from the entries on disk, and compares it with the checkpoint. */
 bool tlog_log_load_entries(tlog_Log *log);
 
+/* Compares the hash tiles with the tree. Returns false and the position of the first tile that is
+   wrong or missing. */
+bool tlog_log_check_hash_tiles(const tlog_Log *log, int *level, uint64_t *index);
+/* Rewrites the hash tiles if any is wrong or missing. */
+bool tlog_log_repair(const tlog_Log *log);
+
 /* A bundle is a sequence of entries, each prefixed with its big-endian 16-bit length. */
 void tlog_bundle_append(node_Bytes *bundle, const void *entry, size_t len);
 /* Reads the entry at offset *at and advances *at. Returns false at the end of the bundle, and if

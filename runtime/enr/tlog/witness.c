@@ -99,11 +99,10 @@ tlog_Outcome tlog_accept_cosignature(tlog_Store *store, const char *witness,
         node_read_file(cosignature_path(path, log, witness, ".key"), sizeof *key, &known) &&
         known.len == sizeof *key && !memcmp(known.data, key, sizeof *key);
     node_bytes_free(&known);
-    if (!has_key) /* so that no crash leaves a cosignature beside the wrong key */
-        remove(cosignature_path(path, log, witness, ""));
+    /* The note need not be durable: the author asks again for a cosignature that it lacks. */
     if ((has_key ||
          tlog_write(cosignature_path(path, log, witness, ".key"), key, sizeof *key, true)) &&
-        tlog_write(cosignature_path(path, log, witness, ""), note, len, true))
+        tlog_write(cosignature_path(path, log, witness, ""), note, len, false))
         return TLOG_STORED;
     tlog_fail_io(store, "write", path);
     return TLOG_IO_ERROR;

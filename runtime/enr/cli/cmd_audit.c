@@ -1,0 +1,362 @@
+/* enr audit: lists and verifies the signed logs. It reads the data directory, so the node need not
+   be running. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+#include "enr/identity/setup.h"
+#include "enr/tlog/inner.h"
+#include "enr/tlog/verify.h"
+
+#include <getopt.h>
+#include <stdlib.h>
+#include <time.h>
+
+static const char usage[] =
+    "usage: enr audit [OPTION]...\n"
+    "       enr audit verify [--json] [--config FILE]\n"
+    "\n"
+    "Lists the entries of the signed logs that this node stores, oldest first: the shared log of\n"
+    "every node, its own audit log, and the audit logs that it witnesses. 'enr audit verify' checks\n"
+    "their trees, signatures, cosignatures and daily roots. The node need not be running.\n"
+    "\n"
+    "options:\n"
+    "      --log TYPE     only entries of the 'shared' or of the 'audit' logs\n"
+    "      --author NODE  only entries of this node: a name, an id or the start of an id\n"
+    "      --kind KIND    only entries of this kind; 'member' also selects 'member.joined'\n"
+    "      --since TIME   only entries from this time on: a UTC date (2027-01-05), a timestamp\n"
+    "                     (2027-01-05T09:30:00Z) or a duration before now (90m, 2d)\n"
+    "      --until TIME   only entries before this time\n"
+    "      --json         print one JSON object per line\n"
+    "  -c, --config FILE  the node's configuration\n"
+    "  -h, --help         show this help\n"
+    "\n"
+    "Exit status: 0 on success, 1 if a log is damaged or fails verification, 2 on any other error.\n";
+
+enum { TIME_BYTES = 40 };
+
+typedef struct Options {
+    char config[NODE_PATH];
+    const char *log, *author, *kind;
+    uint64_t since_ms, until_ms;
+    bool is_json, has_filter;
+} Options;
+
+typedef struct Row {
+    const tlog_Log *log;
+    uint64_t index, time_ms, counter;
+    char kind[TLOG_MAX_KIND_BYTES + 1];
+    char *json;
+} Row;
+
+typedef struct Listing {
+    const Options *options;
+    const tlog_Log *log;
+    node_Bytes rows;
+} Listing;
+
+/* ---- options ---- */
+
+typedef struct Reading {
+    const dol_Type *type;
+    const char *json;
+    uint64_t *ms;
+} Reading;
+
+static void read_json(dol_Context *ctx, void *data)
+{
+    const Reading *reading = data;
+    union {
+        prelude_Timestamp timestamp;
+        prelude_Duration duration;
+    } value;
+    dol_json_read(ctx, reading->type, dol_str(reading->json), &value);
+    *reading->ms = value.timestamp.ms;
+}
+
+/* Parses the concatenation of `text` and `suffix` as a Timestamp or a Duration. */
+static bool parse_as(const dol_Type *type, const char *text, const char *suffix, uint64_t *ms)
+{
+    char json[2 * TIME_BYTES];
+    snprintf(json, sizeof json, "\"%.40s%s\"", text, suffix);
+    dol_Context *ctx = dol_context_new(NULL);
+    bool ok = ctx && dol_call(ctx, NULL, read_json, &(Reading){type, json, ms});
+    dol_context_free(ctx);
+    return ok;
+}
+
+static bool parse_time(const char *text, uint64_t *ms)
+{
+    uint64_t now = tlog_now_ms();
+    if (parse_as(&prelude_Timestamp_type, text, "", ms) ||
+        parse_as(&prelude_Timestamp_type, text, "T00:00:00Z", ms))
+        return true;
+    if (parse_as(&prelude_Duration_type, text, "", ms)) {
+        *ms = *ms < now ? now - *ms : 0;
+        return true;
+    }
+    enr_error(
+        "invalid time '%s': expected 2027-01-05, 2027-01-05T09:30:00Z or a duration such as 90m",
+        text);
+    return false;
+}
+
+/* Returns false if the command must exit at once, with the exit status in *code. */
+static bool parse_options(int argc, char **argv, Options *options, int *code)
+{
+    enum { LOG = 256, AUTHOR, KIND, SINCE, UNTIL };
+    static const struct option names[] = {{"log", required_argument, NULL, LOG},
+                                          {"author", required_argument, NULL, AUTHOR},
+                                          {"kind", required_argument, NULL, KIND},
+                                          {"since", required_argument, NULL, SINCE},
+                                          {"until", required_argument, NULL, UNTIL},
+                                          {"json", no_argument, NULL, 'j'},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    bool ok = true;
+    *code = ENR_EXIT_ERROR;
+    enr_default_config(options->config);
+    for (int c; ok && (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
+        options->has_filter |= c >= LOG;
+        switch (c) {
+        case LOG: options->log = optarg; break;
+        case AUTHOR: options->author = optarg; break;
+        case KIND: options->kind = optarg; break;
+        case SINCE: ok = parse_time(optarg, &options->since_ms); break;
+        case UNTIL: ok = parse_time(optarg, &options->until_ms); break;
+        case 'j': options->is_json = true; break;
+        case 'c': snprintf(options->config, NODE_PATH, "%s", optarg); break;
+        case 'h':
+            fputs(usage, stdout);
+            *code = ENR_EXIT_OK;
+            return false;
+        default: return false;
+        }
+    }
+    if (ok && options->log && strcmp(options->log, "shared") != 0 &&
+        strcmp(options->log, "audit") != 0) {
+        enr_error("invalid --log '%s': expected shared or audit", options->log);
+        return false;
+    }
+    return ok;
+}
+
+/* ---- listing ---- */
+
+/* Copies well-formed JSON to one line of ASCII with the same meaning, so that no character in it
+   can control a terminal. Outside of strings, the only control characters are white space. */
+static char *to_ascii(const char *json, size_t len)
+{
+    node_Bytes text = {0};
+    for (size_t at = 0; at < len;) {
+        uint32_t c = (uint8_t)json[at++];
+        if (c >= 0xc0) { /* json_parse has validated the UTF-8 */
+            unsigned more = c >= 0xf0 ? 3 : c >= 0xe0 ? 2 : 1;
+            for (c &= 0x3fu >> more; more && at < len; more--)
+                c = c << 6 | ((uint8_t)json[at++] & 0x3fu);
+        }
+        if (c > 0xffff)
+            tlog_printf(&text, "\\u%04x\\u%04x", 0xd7c0 + (c >> 10), 0xdc00 + (c & 0x3ff));
+        else if (c >= 0x7f)
+            tlog_printf(&text, "\\u%04x", c);
+        else if (c >= ' ')
+            node_bytes_append(&text, &(char){(char)c}, 1);
+    }
+    node_bytes_append(&text, "", 1);
+    return (char *)text.data;
+}
+
+static bool has_kind(const char *kind, const char *wanted)
+{
+    size_t len = wanted ? strlen(wanted) : 0;
+    return !wanted || (!strncmp(kind, wanted, len) && (!kind[len] || kind[len] == '.'));
+}
+
+static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
+{
+    Listing *listing = user;
+    const Options *options = listing->options;
+    Row row = {.log = listing->log, .index = index};
+    tlog_Entry entry;
+    if (!tlog_parse_entry(data, len, row.kind, &entry)) {
+        entry = (tlog_Entry){.json = "null", .json_len = strlen("null")};
+        strcpy(row.kind, "malformed");
+    }
+    if (!has_kind(row.kind, options->kind) || entry.time_ms < options->since_ms ||
+        entry.time_ms >= options->until_ms)
+        return true;
+    row.time_ms = entry.time_ms;
+    row.counter = entry.counter;
+    row.json = to_ascii(entry.json, entry.json_len);
+    node_bytes_append(&listing->rows, &row, sizeof row);
+    return true;
+}
+
+static int compare_numbers(uint64_t a, uint64_t b)
+{
+    return (a > b) - (a < b);
+}
+
+static int compare_rows(const void *left, const void *right)
+{
+    const Row *a = left, *b = right;
+    int order = compare_numbers(a->time_ms, b->time_ms);
+    order = order ? order : compare_numbers(a->counter, b->counter);
+    order = order ? order : tlog_name_compare(&a->log->checkpoint.name, &b->log->checkpoint.name);
+    return order ? order : compare_numbers(a->index, b->index);
+}
+
+static void print_row(const Row *row, bool is_json)
+{
+    const tlog_Name *name = &row->log->checkpoint.name;
+    bool is_void = name->type == TLOG_SHARED && row->index >= row->log->limit.size;
+    char time[TIME_BYTES] = "";
+    struct tm utc;
+    if (gmtime_r(&(time_t){(time_t)(row->time_ms / 1000)}, &utc))
+        strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", &utc);
+    unsigned ms = (unsigned)(row->time_ms % 1000);
+    if (is_json)
+        printf("{\"time\":\"%s.%03uZ\",\"counter\":%" PRIu64
+               ",\"author\":\"%s\",\"life\":\"%016" PRIx64 "\",\"log\":\"%s\",\"index\":%" PRIu64
+               ",\"void\":%s,\"kind\":\"%s\",\"body\":%s}\n",
+               time, ms, row->counter, name->author, name->life, tlog_type_name(name->type),
+               row->index, is_void ? "true" : "false", row->kind, row->json);
+    else
+        printf("%s.%03uZ %.8s %-6s %4" PRIu64 " %s%s %s\n", time, ms, name->author,
+               tlog_type_name(name->type), row->index, is_void ? "(void) " : "", row->kind,
+               row->json);
+}
+
+/* Returns the id of the node that `text` denotes, or NULL after reporting an error. */
+static const char *find_author(const node_Peers *peers, const char *text)
+{
+    node_Peer *other, *peer = node_peer_find(peers, text, &other);
+    if (peer && !other)
+        return peer->id;
+    if (peer)
+        enr_error("'%s' matches both %s and %s; give more of the id", text, peer->id, other->id);
+    else
+        enr_error("no node has the name or id '%s'; 'enr members' lists the nodes", text);
+    return NULL;
+}
+
+static int list(const node_Roster *roster, const Options *options)
+{
+    tlog_Store *store = roster->logs;
+    Listing listing = {.options = options};
+    const char *author = options->author ? find_author(roster->peers, options->author) : NULL;
+    if (options->author && !author)
+        return ENR_EXIT_ERROR;
+    int code = store->damaged.len ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+    for (size_t i = 0; i < store->count; i++) {
+        const tlog_Log *log = listing.log = store->logs[i];
+        const tlog_Name *name = &log->checkpoint.name;
+        if ((author && strcmp(author, name->author) != 0) ||
+            (options->log && strcmp(options->log, tlog_type_name(name->type)) != 0) ||
+            tlog_log_read(log, 0, log->checkpoint.size, add_row, &listing))
+            continue;
+        tlog_fail_io(store, "read", log->directory);
+        code = enr_error("%s", tlog_error(store));
+    }
+    Row *rows = (Row *)listing.rows.data;
+    size_t count = listing.rows.len / sizeof *rows;
+    if (count)
+        qsort(rows, count, sizeof *rows, compare_rows);
+    for (size_t i = 0; i < count; i++) {
+        print_row(&rows[i], options->is_json);
+        free(rows[i].json);
+    }
+    node_bytes_free(&listing.rows);
+    TLOG_EACH_NAME(label, store->damaged)
+    enr_error("logs/%s is damaged and is not listed; run 'enr audit verify'", label);
+    return code;
+}
+
+/* ---- verifying ---- */
+
+typedef struct Report {
+    const node_Peers *peers;
+    bool is_json;
+} Report;
+
+static const trust_roster_Member *member_of(const Report *report, const char *id)
+{
+    const node_Peer *peer = node_peer_by_id(report->peers, id, strlen(id));
+    return peer ? peer->member : NULL;
+}
+
+static bool is_key_of(void *user, const char *id, const node_PublicKey *key)
+{
+    const trust_roster_Member *member = member_of(user, id);
+    char fingerprint[NODE_ID + 1];
+    node_id_of(key, fingerprint);
+    for (uint32_t i = 0; member && i < member->keys.len; i++) {
+        const trust_delegation_CertifiedKey *certified = NODE_ITEM(member->keys, i);
+        if (dol_string_equal(certified->fingerprint, dol_str(fingerprint)))
+            return true;
+    }
+    return !strcmp(fingerprint, id); /* the first key of a node whose certificate became void */
+}
+
+static bool is_revoked(void *user, const char *id)
+{
+    const trust_roster_Member *member = member_of(user, id);
+    return !member || member->status != trust_roster_MemberStatus_Active;
+}
+
+static void print_json_string(const char *text)
+{
+    putchar('"');
+    for (const unsigned char *c = (const unsigned char *)text; *c; c++)
+        printf(*c < ' ' || *c >= 0x7f || *c == '"' || *c == '\\' ? "\\u%04x" : "%c", *c);
+    putchar('"');
+}
+
+static void print_problem(void *user, const char *place, const char *message)
+{
+    if (!((Report *)user)->is_json) {
+        log_print_line("logs/%s: %s", place, message);
+        return;
+    }
+    fputs("{\"place\":", stdout);
+    print_json_string(place);
+    fputs(",\"problem\":", stdout);
+    print_json_string(message);
+    puts("}");
+}
+
+static int verify(const node_Roster *roster, bool is_json)
+{
+    tlog_Verification result = {.is_key_of = is_key_of,
+                                .is_revoked = is_revoked,
+                                .problem = print_problem,
+                                .user = &(Report){roster->peers, is_json}};
+    tlog_verify(roster->logs, &result);
+    printf(is_json ? "{\"logs\":%" PRIu64 ",\"entries\":%" PRIu64 ",\"cosignatures\":%" PRIu64
+                     ",\"daily_roots\":%" PRIu64 ",\"problems\":%" PRIu64 "}\n"
+                   : "Intact logs: %" PRIu64 ", entries: %" PRIu64 ", cosignatures: %" PRIu64
+                     ", daily roots: %" PRIu64 ". Problems: %" PRIu64 ".\n",
+           result.logs, result.entries, result.cosignatures, result.roots, result.problems);
+    return result.problems ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+}
+
+int cmd_audit(int argc, char **argv)
+{
+    Options options = {.until_ms = UINT64_MAX};
+    node_Config config;
+    node_RosterCopy copy;
+    int code;
+    if (!parse_options(argc, argv, &options, &code))
+        return code;
+    bool verifies = optind < argc && !strcmp(argv[optind], "verify");
+    if (optind + verifies < argc)
+        return enr_error("unexpected argument '%s'; see 'enr audit --help'",
+                         argv[optind + verifies]);
+    if (verifies && options.has_filter)
+        return enr_error("'enr audit verify' checks all logs and takes no filter");
+    if (sodium_init() < 0 || !node_read_config(options.config, &config))
+        return ENR_EXIT_ERROR;
+    if (node_read_roster(config.directory, &copy))
+        code = verifies ? verify(&copy.roster, options.is_json) : list(&copy.roster, &options);
+    node_close_roster(&copy);
+    return code;
+}

@@ -1,0 +1,12 @@
+/* Copies a store, which a running node may be writing to. */
+#ifndef ENR_TLOG_BACKUP_H
+#define ENR_TLOG_BACKUP_H
+
+#include "enr/tlog/store.h"
+
+/* Writes the logs, cosignatures, daily roots and evidence to `directory`/logs. The copy omits the
+   chain key and the file `life`, so a node that starts from it begins a new life and cannot fork
+   its logs. Fails if a log is damaged; see tlog_error. */
+bool tlog_backup(tlog_Store *store, const char *directory);
+
+#endif

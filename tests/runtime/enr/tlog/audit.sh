@@ -1,0 +1,7 @@
+# RUN
+# WAITS
+# LONG
+# NEEDS: python3
+# Tests the signed logs of real nodes, and the commands enr audit and enr backup.
+. runtime/enr/security/lab.inc
+PYTHONPATH=runtime/enr/security python3 -B runtime/enr/tlog/audit.py

@@ -1,0 +1,343 @@
+/* Tests replication between stores: partitions, forks, rollbacks, limits and hostile messages. */
+#include "cluster.h"
+#include "enr/tlog/witness.h"
+
+/* Starts the four machines, and links each to the next. */
+static Machine *start_line(Cluster *cluster)
+{
+    for (int i = 0; i < KEYS; i++) {
+        Machine *machine = start(cluster, i);
+        if (i)
+            link_machines(machine - 1, machine);
+    }
+    settle(cluster);
+    return cluster->machines;
+}
+
+static void expect_everywhere(const Machine *m, const char *json)
+{
+    for (int i = 0; i < KEYS; i++)
+        assert_int_equal(times_seen(&m[i], json), 1);
+}
+
+static void expect_no_fork(const Machine *m)
+{
+    for (int i = 0; i < MACHINES; i++)
+        assert_false(m[i].store && m[i].store->evidence);
+}
+
+static void test_an_entry_spreads_without_a_timer(void **state)
+{
+    Machine *m = start_line(*state);
+    append(&m[0], "1");
+    settle(*state);
+    expect_everywhere(m, "1");
+}
+
+static void test_logs_merge_after_a_partition(void **state)
+{
+    Cluster *cluster = *state;
+    Machine *m = start_line(cluster);
+    append(&m[0], "1");
+    settle(cluster);
+    unlink_machines(&m[1], &m[2]);
+    append_many(&m[0], TLOG_SHARED, 700, 1000); /* several segments and tiles */
+    append(&m[0], "2");
+    append(&m[3], "3");
+    settle(cluster);
+    assert_int_equal(times_seen(&m[2], "2") + times_seen(&m[1], "3"), 0);
+    link_machines(&m[1], &m[2]);
+    settle(cluster);
+    stop(&m[3]);
+    link_machines(start(cluster, 3), &m[2]);
+    expect_everywhere(m, "2");
+    expect_everywhere(m, "3");
+
+    wait_for_digests(cluster);
+    cluster->sent_bytes = 0;
+    wait_for_digests(cluster);
+    assert_int_equal(cluster->sent_bytes, KEYS * 5 * (1 + TLOG_HASH_BYTES)); /* only digests */
+}
+
+static void test_a_digest_repairs_a_lost_announcement(void **state)
+{
+    Machine *a = start(*state, 0), *b = start(*state, 1);
+    link_machines(a, b);
+    settle(*state);
+    a->cluster->is_linked[0][1] = false;
+    append(a, "1");
+    settle(*state);
+    a->cluster->is_linked[0][1] = true;
+    settle(*state);
+    assert_int_equal(times_seen(b, "1"), 0);
+    wait_for_digests(*state);
+    assert_int_equal(times_seen(b, "1"), 1);
+}
+
+static void test_a_log_is_fetched_once_its_author_is_known(void **state)
+{
+    Machine *m = start_line(*state);
+    m[2].knows[0] = false;
+    append(&m[0], "7");
+    settle(*state);
+    assert_null(copy_of(&m[2], &m[0], TLOG_SHARED));
+    assert_true(tlog_append(m[3].store, "admit", "0", 1));
+    settle(*state);
+    expect_everywhere(m, "7");
+}
+
+static void test_a_revoked_log_is_cut_off(void **state)
+{
+    Cluster *cluster = *state;
+    Machine *m = cluster->machines, *thief = start(cluster, 0);
+    append(thief, "1");
+    tlog_Head head = tlog_own_head(thief->store);
+    append(thief, "2");
+    for (int i = 1; i < 3; i++)
+        start(cluster, i)->limits[0] = (tlog_Limit){head.size, head.root};
+    link_machines(thief, &m[1]);
+    link_machines(&m[1], &m[2]);
+    settle(cluster);
+    append(thief, "3");
+    wait_for_digests(cluster);
+    for (int i = 1; i < 3; i++) {
+        assert_int_equal(times_seen(&m[i], "1"), 1);
+        assert_int_equal(times_seen(&m[i], "2"), 0);
+        assert_int_equal(copy_of(&m[i], thief, TLOG_SHARED)->checkpoint.size, 2);
+    }
+}
+
+/* Machine 0 publishes "2" to machine 1, while its clone publishes `extra` + 1 other entries to
+   machine 2. Machines 2 and 3 are linked. */
+static Machine *fork_log(Cluster *cluster, unsigned extra)
+{
+    Machine *m = start_line(cluster);
+    append(&m[0], "1");
+    settle(cluster);
+    unlink_machines(&m[1], &m[2]);
+    clone_machine(&m[0], &m[4]);
+    link_machines(start(cluster, 4), &m[2]);
+    append(&m[0], "2");
+    append(&m[4], "3");
+    if (extra)
+        append_many(&m[4], TLOG_SHARED, extra, 3);
+    settle(cluster);
+    expect_no_fork(m);
+    return m;
+}
+
+static void expect_exposed(Cluster *cluster, unsigned extra)
+{
+    Machine *m = fork_log(cluster, extra);
+    stop(&m[0]);
+    stop(&m[4]);
+    link_machines(&m[1], &m[2]);
+    settle(cluster);
+    for (int i = 1; i < KEYS; i++) {
+        assert_true(tlog_is_exposed(m[i].store, m[0].id));
+        assert_false(tlog_is_exposed(m[i].store, m[1].id));
+        assert_int_equal(m[i].findings[TLOG_FOUND_FORK], 1);
+    }
+    stop(&m[3]);
+    assert_true(tlog_is_exposed(start(cluster, 3)->store, m[0].id));
+    cluster->sent_bytes = 0;
+    wait_for_digests(cluster);
+    assert_int_equal(cluster->sent_bytes, 2 * 5 * (1 + TLOG_HASH_BYTES));
+
+    stop(&m[3]);
+    shell("rm -r '%s/logs'", m[3].directory);
+    link_machines(start(cluster, 3), &m[1]);
+    settle(cluster);
+    assert_true(tlog_is_exposed(m[3].store, m[0].id));
+    assert_int_equal(times_seen(&m[3], "1"), 1);
+}
+
+static void test_a_clone_is_exposed(void **state)
+{
+    expect_exposed(*state, 0);
+}
+
+static void test_a_clone_with_a_longer_log_is_exposed(void **state)
+{
+    expect_exposed(*state, 5);
+}
+
+static void test_a_cut_off_selects_one_branch_and_isolates_nobody(void **state)
+{
+    Machine *m = fork_log(*state, 5);
+    tlog_Head head = tlog_own_head(m[0].store);
+    stop(&m[0]);
+    stop(&m[4]);
+    for (int i = 1; i < KEYS; i++)
+        m[i].limits[0] = (tlog_Limit){head.size, head.root};
+    settle(*state);
+    link_machines(&m[1], &m[2]);
+    settle(*state);
+    expect_no_fork(m);
+    assert_int_equal(times_seen(&m[3], "2"), 1);
+}
+
+/* Machine 0 publishes `lost` entries, is rolled back, and appends `added` before it reconnects. */
+static void roll_back(Cluster *cluster, unsigned lost, unsigned added)
+{
+    Machine *m = start_line(cluster);
+    append(&m[0], "1");
+    settle(cluster);
+    clone_machine(&m[0], &m[4]);
+    append_many(&m[0], TLOG_SHARED, lost, 3);
+    settle(cluster);
+    stop(&m[0]);
+    start(cluster, 4);
+    if (added)
+        append_many(&m[4], TLOG_SHARED, added, 4);
+    link_machines(&m[4], &m[1]);
+    wait_for_digests(cluster);
+    append(&m[4], "2");
+    settle(cluster);
+    expect_no_fork(m);
+    assert_int_equal(m[4].findings[TLOG_FOUND_ROLLBACK], 1);
+    stop(&m[4]);
+    start(cluster, 4);
+    for (int i = 1; i <= 4; i++) {
+        assert_int_equal(times_seen(&m[i], "\"x\""), lost);
+        assert_int_equal(times_seen(&m[i], "\"xx\""), added);
+        assert_int_equal(times_seen(&m[i], "1") + times_seen(&m[i], "2"), 2);
+    }
+}
+
+static void test_a_rolled_back_node_recovers_its_entries(void **state)
+{
+    roll_back(*state, 2, 0);
+}
+
+static void test_a_rolled_back_node_that_has_appended_does_not_fork(void **state)
+{
+    roll_back(*state, 2, 1);
+}
+
+static void test_a_rolled_back_node_with_a_longer_log_does_not_fork(void **state)
+{
+    roll_back(*state, 2, 300);
+}
+
+static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
+{
+    Cluster *cluster = *state;
+    Machine *m = cluster->machines, *a = start(cluster, 0);
+    unsigned copies = 0, findings = 0;
+    append_many(a, TLOG_AUDIT, 1, 3);
+    for (int i = 1; i < KEYS; i++)
+        link_machines(a, start(cluster, i));
+    settle(cluster);
+    clone_machine(a, &m[4]);
+    append_many(a, TLOG_AUDIT, 2, 3);
+    settle(cluster);
+    for (int i = 1; i < KEYS; i++) {
+        const tlog_Log *copy = copy_of(&m[i], a, TLOG_AUDIT);
+        copies += copy != NULL;
+        assert_int_equal(tlog_cosigned_size(copy_of(a, a, TLOG_AUDIT), m[i].id), copy ? 3 : 0);
+        assert_int_equal(m[i].seen.len, 0);
+    }
+    assert_int_equal(copies, 2);
+    tlog_Name name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
+    stop(a);
+    start(cluster, 4);
+    for (int i = 1; i < KEYS; i++)
+        link_machines(&m[4], &m[i]);
+    settle(cluster);
+    for (int i = 1; i < KEYS; i++)
+        findings += m[i].findings[TLOG_FOUND_TRUNCATED] > 0;
+    assert_int_equal(findings, 2);
+    assert_int_equal(tlog_find(m[4].store, &name)->checkpoint.size, 3);
+}
+
+static void test_an_author_cannot_exceed_its_quota(void **state)
+{
+    Machine *a = start(*state, 0), *b = start(*state, 1);
+    link_machines(a, b);
+    append(a, "1");
+    settle(*state);
+    copy_of(b, a, TLOG_SHARED)->bytes = logs_policy_SHARED_QUOTA_BYTES;
+    append(a, "2");
+    settle(*state);
+    assert_int_equal(times_seen(b, "2"), 0);
+    assert_int_equal(b->findings[TLOG_FOUND_QUOTA], 1);
+    copy_of(a, a, TLOG_SHARED)->bytes = logs_policy_SHARED_QUOTA_BYTES;
+    assert_false(tlog_append(a->store, "note", "3", 1));
+}
+
+static void test_a_peer_cannot_request_without_limit(void **state)
+{
+    enum { FETCH = 4 };
+    Cluster *cluster = *state;
+    Machine *a = start(cluster, 0), *b = start(cluster, 1);
+    node_Bytes request = {0};
+    append_many(a, TLOG_SHARED, 4, 60000);
+    link_machines(a, b);
+    tlog_put_number(&request, FETCH, 1);
+    tlog_put_position(&request,
+                      &(tlog_Position){.name = copy_of(a, a, TLOG_SHARED)->checkpoint.name});
+    for (int i = 0; i < 100; i++)
+        tlog_sync_receive(a->sync, b->id, &b->me->key, request.data, request.len);
+    assert_in_range(cluster->sent_bytes, 1 << 20, 5 << 20);
+    node_bytes_free(&request);
+}
+
+/* Sends `to` many truncations and single-bit changes of a valid message. */
+static void send_damaged(Machine *from, Machine *to, uint8_t type, const node_Bytes *valid)
+{
+    node_Bytes message = {0};
+    node_bytes_append(&message, &type, 1);
+    node_bytes_append(&message, valid->data, valid->len);
+    for (size_t i = 1; i<message.len; i += i + 100> message.len ? 1 : 23) {
+        tlog_sync_receive(to->sync, from->id, &from->me->key, message.data, i);
+        message.data[i] ^= 2;
+        tlog_sync_receive(to->sync, from->id, &from->me->key, message.data, message.len);
+        message.data[i] ^= 2;
+        tlog_sync_tick(to->sync); /* renews the sender's budget of work */
+    }
+    node_bytes_free(&message);
+}
+
+static void test_damaged_messages_change_nothing(void **state)
+{
+    enum { MESSAGE_TYPES = 8 };
+    Machine *m = fork_log(*state, 2), *victim = &m[5];
+    node_Bytes segment = {0};
+    uint64_t end;
+    link_machines(&m[1], &m[2]);
+    settle(*state);
+    victim->me = m[3].me;
+    victim->id = m[3].id;
+    start(*state, 5);
+    assert_true(tlog_encode_segment(m[1].store, m[1].store->logs[0], 0, &segment, &end));
+    for (uint8_t type = 0; type <= MESSAGE_TYPES; type++) {
+        send_damaged(&m[1], victim, type, &segment);
+        send_damaged(&m[1], victim, type, &m[1].store->evidence->encoded);
+    }
+    assert_int_equal(victim->seen.len, 0);
+    assert_null(victim->store->evidence);
+    assert_true(victim->findings[TLOG_FOUND_INVALID] > 0);
+    node_bytes_free(&segment);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CLUSTER_TEST(test_an_entry_spreads_without_a_timer),
+        CLUSTER_TEST(test_logs_merge_after_a_partition),
+        CLUSTER_TEST(test_a_digest_repairs_a_lost_announcement),
+        CLUSTER_TEST(test_a_log_is_fetched_once_its_author_is_known),
+        CLUSTER_TEST(test_a_revoked_log_is_cut_off),
+        CLUSTER_TEST(test_a_clone_is_exposed),
+        CLUSTER_TEST(test_a_clone_with_a_longer_log_is_exposed),
+        CLUSTER_TEST(test_a_cut_off_selects_one_branch_and_isolates_nobody),
+        CLUSTER_TEST(test_a_rolled_back_node_recovers_its_entries),
+        CLUSTER_TEST(test_a_rolled_back_node_that_has_appended_does_not_fork),
+        CLUSTER_TEST(test_a_rolled_back_node_with_a_longer_log_does_not_fork),
+        CLUSTER_TEST(test_two_witnesses_keep_the_audit_log_and_notice_a_cut),
+        CLUSTER_TEST(test_an_author_cannot_exceed_its_quota),
+        CLUSTER_TEST(test_a_peer_cannot_request_without_limit),
+        CLUSTER_TEST(test_damaged_messages_change_nothing)};
+    return cmocka_run_group_tests(tests, derive_keys, free_keys);
+}
