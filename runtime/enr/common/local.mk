@@ -5,6 +5,11 @@ libnode_la_SOURCES += \
     runtime/enr/common/private.c runtime/enr/common/private.h \
     runtime/enr/common/log.c runtime/enr/common/log.h
 
+unit_programs += tests/runtime/enr/common/address
+tests_runtime_enr_common_address_SOURCES = tests/runtime/enr/common/address.c
+tests_runtime_enr_common_address_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_common_address_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_common_address_OBJECTS)
 unit_programs += tests/runtime/enr/common/log
 tests_runtime_enr_common_log_SOURCES = tests/runtime/enr/common/log.c
 tests_runtime_enr_common_log_CPPFLAGS = $(enr_cppflags)

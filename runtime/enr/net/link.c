@@ -522,6 +522,8 @@ void node_bulk_send(node_Links *links, node_Peer *peer, uint8_t type, const void
     link->must_reset |= link->lanes[LANE_BULK].backlog > MAX_BULK_BACKLOG_BYTES;
     if (!link->must_reset)
         lane_send(&link->lanes[LANE_BULK], links->tick, type, data, len);
+    if (links->handler.bulk_used)
+        links->handler.bulk_used(links->handler.user, peer);
 }
 
 /* ---- the timer ---- */

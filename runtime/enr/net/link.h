@@ -22,8 +22,8 @@ enum {
 
 typedef struct node_Links node_Links;
 
-/* No callback except `dial` and `send_udp` is called from a function that sends. The callbacks from
-   `accepts_large` on may be NULL. */
+/* No callback except `dial`, `send_udp` and `bulk_used` is called from a function that sends. The
+   callbacks from `accepts_large` on may be NULL. */
 typedef struct node_LinkHandler {
     void *user;
     /* Returns the member that may connect with this key, or NULL. */
@@ -48,6 +48,8 @@ typedef struct node_LinkHandler {
        a member's. `dialed` is true if this node opened the connection. */
     void (*failed)(void *user, node_Peer *peer, const node_Route *route, bool dialed,
                    node_StreamEnd end, const char *why);
+    /* A message was queued on the bulk lane. */
+    void (*bulk_used)(void *user, node_Peer *peer);
     /* The events of stranger streams, both inbound and outbound: see node_Listener. */
     bool (*stranger_ready)(void *user, node_Stream *stream);
     void (*stranger_message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);

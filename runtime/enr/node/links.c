@@ -16,9 +16,8 @@ _Static_assert((int)CORE_FRAME_MAX_BYTES <= (int)NODE_PAYLOAD_MAX_BYTES,
 
 /* ---- routes ---- */
 
-/* Path selection dials a disconnected peer on its own schedule. Waiting traffic only makes it check
-   the path. */
-static void on_dial(void *user, node_Peer *peer)
+/* Traffic only makes path selection probe the path. It dials peers on its own schedule. */
+static void on_traffic(void *user, node_Peer *peer)
 {
     node_paths_use(user, peer);
 }
@@ -156,7 +155,8 @@ void node_links_begin(node_Node *node)
 {
     const node_LinkHandler handler = {.user = node,
                                       .find_member = find_member,
-                                      .dial = on_dial,
+                                      .dial = on_traffic,
+                                      .bulk_used = on_traffic,
                                       .send_udp = on_send_udp,
                                       .message = on_message,
                                       .datagram = node_on_datagram,

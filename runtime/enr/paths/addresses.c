@@ -123,14 +123,15 @@ node_Addresses paths_addresses_of(const paths_Peer *peer)
 {
     const node_Paths *paths = peer->paths;
     node_Addresses usable = {0};
+    /* On a machine without a network, all reachable peers are local. */
+    bool allows_loopback = !paths->local.count || node_uses_loopback(&paths->node->config);
     for (size_t i = 0; i < peer->names.count; i++) {
         const node_Addresses *addresses = &peer->names.list[i].addresses;
         for (size_t k = 0; k < addresses->count; k++) {
             /* Two machines can have the same private address, such as that of a Docker bridge. */
             const struct sockaddr_in6 *address = &addresses->list[k];
             if (node_is_unicast(address) && !node_addresses_contain(&paths->local, address) &&
-                (!node_is_loopback(address) || paths->local.count == 0 ||
-                 node_uses_loopback(&paths->node->config)))
+                (!node_is_loopback(address) || allows_loopback))
                 node_addresses_add(&usable, address);
         }
     }
