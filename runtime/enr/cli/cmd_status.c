@@ -70,7 +70,7 @@ static int print_status(const JsonValue *status)
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
     const char *name = client_string(status, "id"), *credits = credits_of(status, name);
-    printf("%s (%s)\n", client_string(status, "name"), name);
+    printf("%s\n  Its name is %s.\n", name, client_string(status, "name"));
     if (client_is_true(node_status, "draining"))
         puts("  It is draining ('enr drain').");
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"

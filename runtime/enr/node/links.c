@@ -11,6 +11,7 @@
 #include <string.h>
 
 enum { FRAME_CHANNEL_OFFSET = 2 * (1 + NODE_ID) /* after the two ids, each with its length */ };
+
 _Static_assert((int)CORE_FRAME_MAX_BYTES <= (int)NODE_PAYLOAD_MAX_BYTES,
                "a frame fits in a datagram");
 

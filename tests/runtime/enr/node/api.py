@@ -130,7 +130,8 @@ fails(400, "invalid_body", "line 3", "POST", "/v1/payments", f"{other} 1\n\n{oth
 fails(400, "invalid_body", "NUL", "POST", "/v1/payments", f"{other} 1\0{third} 1")
 fails(400, "invalid_body", "line 1001", "POST", "/v1/payments", f"{other} 1\n" * 1001)
 fails(400, "invalid_body", "got 1001", "POST", "/v1/broadcast", b"x" * 1001)
-fails(409, "rekey_failed", "new key", "POST", "/v1/rekey?credits=0")
+fails(409, "membership_unchanged", "malformed", "POST", "/v1/root-statements", "{}")
+fails(409, "membership_unchanged", "voter", "POST", "/v1/leave")
 fails(404, "unknown_node", '"zzzz"', "POST", "/v1/revoke?node=zzzz")
 
 call("GET", "/")
@@ -147,6 +148,7 @@ listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_"
 check("metrics.md lists the metrics", served == listed, served ^ listed)
 missing = [name for name in [*spec["paths"], *status()] if name + "`" not in api_doc]
 check("http-api.md lists the paths and status fields", not missing, missing)
-# operations.sh covers the success of the two routes that exclude a key.
-untested = set(spec["paths"]) - called - {"/v1/rekey", "/v1/revoke"}
+# operations.sh covers the success of the routes that change the membership.
+untested = set(spec["paths"]) - called - {"/v1/rekey", "/v1/revoke", "/v1/root-statements",
+                                          "/v1/leave"}
 check("every path has succeeded", not untested, untested)

@@ -13,7 +13,9 @@
 
 #include "enr/client/http.h"
 #include "enr/node/node.h"
-#include "enr/identity/setup.h"
+#include "enr/identity/rekey.h"
+#include "enr/net/interfaces.h"
+#include "enr/net/join.h"
 #include "port.h"
 
 #include <signal.h>
@@ -27,7 +29,7 @@
 #include <unistd.h>
 
 enum { NODES = 3, BALANCE = 1000, PRICE = 10, PAYMENTS = 5, TIMEOUT_S = 40 /* s */ };
-enum { VICTIM, PAYEE, THIEF };
+enum { THIEF, VICTIM, PAYEE };
 #define MONTH (UINT64_C(30) * 24 * 3600 * 1000) /* ms */
 
 static enum { FORGE, HURRY, FREEZE, INVENT } habit;
@@ -39,7 +41,7 @@ typedef struct Member {
 } Member;
 
 static Member members[NODES];
-static node_Network network;
+static bool is_honest; /* set while the network is being built */
 
 /* ---- Byzantine behaviour ---- */
 
@@ -134,6 +136,8 @@ ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, s
     static dol_Context *ctx;
     static Lie told;
     static unsigned count;
+    if (is_honest)
+        return __real_consensus_propose(member, bytes, size, place);
     if (!ctx)
         ctx = dol_context_new(NULL);
     dol_context_reset(ctx);
@@ -145,31 +149,28 @@ ConsensusResult __wrap_consensus_propose(Consensus *member, const void *bytes, s
 
 /* ---- the network ---- */
 
-static void write_members(const char *directory)
+/* The first node founds the network, and the others join it while it is running. */
+static void create(const char *directory, unsigned index)
 {
-    static node_Founder founders[NODES];
-    unsigned port = first_port();
-    network = (node_Network){.balance = BALANCE, .founders = founders, .count = NODES};
-    for (unsigned i = 0; i < NODES; i++) {
-        Member *one = &members[i];
-        char address[40], http[40];
-        snprintf(one->directory, sizeof one->directory, "%s/%u", directory, i);
-        snprintf(one->config, sizeof one->config, "%s/%u/enr.toml", directory, i);
-        snprintf(address, sizeof address, "127.0.0.1:%u", port + 2 * i);
-        snprintf(http, sizeof http, "127.0.0.1:%u", port + 2 * i + 1);
-        assert_true(node_write_directory(one->directory, address, http, 0, &one->me));
-        founders[i].key = one->me.key;
-        node_read_address(address, &founders[i].address);
+    Member *one = &members[index];
+    char address[40], founder[40], http[40], settings[NODE_ADDRESS_SETTINGS_BYTES];
+    node_Config config;
+    snprintf(one->directory, sizeof one->directory, "%s/%u", directory, index);
+    snprintf(one->config, sizeof one->config, "%s/%u/enr.toml", directory, index);
+    snprintf(founder, sizeof founder, "127.0.0.1:%u", first_port());
+    snprintf(address, sizeof address, "127.0.0.1:%u", first_port() + 2 * index);
+    snprintf(http, sizeof http, "127.0.0.1:%u", first_port() + 2 * index + 1);
+    assert_null(node_address_settings(address, index ? founder : NULL, settings));
+    const node_Setup setup = {one->directory, settings, http, NULL, 0, false};
+    if (index) {
+        char *token =
+            node_issue_invitation(members[0].directory, trust_actions_InvitationKind_Default);
+        assert_true(token && node_join(&setup, founder, token));
+        free(token);
+    } else { /* it pays the other nodes, with a tax of 2 % */
+        assert_true(node_found_network(&setup, BALANCE + (NODES - 1) * BALANCE * 102 / 100, 0));
     }
-    node_Bytes text = {0};
-    unsigned line;
-    node_write_network(&network, &text);
-    node_bytes_append(&text, "", 1);
-    /* computes the network id */
-    assert_true(node_read_network((char *)text.data, &network, &line));
-    node_bytes_free(&text);
-    for (unsigned i = 0; i < NODES; i++)
-        assert_true(node_write_founding(members[i].directory, &network, true));
+    assert_true(node_read_config(one->config, &config) && node_own_key(&config, &one->me));
 }
 
 static void start(Member *member)
@@ -218,10 +219,34 @@ static void expect_credits(const Member *owner, unsigned credits)
         assert_true(will_answer(&members[i], "GET", "/v1/status", "", text));
 }
 
+static void stop_all(void)
+{
+    for (int i = 0; i < NODES; i++)
+        kill(members[i].pid, SIGTERM);
+    for (int i = 0; i < NODES; i++)
+        waitpid(members[i].pid, NULL, 0);
+}
+
+/* Builds and funds the network with honest nodes, and restarts them as Byzantine nodes. */
 static void begin(char *directory)
 {
+    char path[40], body[60];
     assert_non_null(mkdtemp(directory));
-    write_members(directory);
+    is_honest = true;
+    for (unsigned i = 0; i < NODES; i++) {
+        create(directory, i);
+        start(&members[i]);
+        assert_true(will_answer(&members[i], "GET", "/v1/status", "", "\"is_voter\":true"));
+    }
+    for (int i = 1; i < NODES; i++) {
+        snprintf(path, sizeof path, "/v1/payments?id=%d", i);
+        snprintf(body, sizeof body, "%s %d\n", members[i].me.id, BALANCE);
+        assert_true(will_answer(&members[0], "POST", path, body, "\"paid\""));
+    }
+    for (int i = 0; i < NODES; i++)
+        expect_credits(&members[i], BALANCE);
+    stop_all();
+    is_honest = false;
     for (int i = 0; i < NODES; i++)
         start(&members[i]);
     assert_true(will_answer(&members[VICTIM], "GET", "/v1/status", "", "\"nexus\":\""));
@@ -230,11 +255,9 @@ static void begin(char *directory)
 static void end(const char *directory)
 {
     char command[60];
+    stop_all();
     for (int i = 0; i < NODES; i++)
-        kill(members[i].pid, SIGTERM);
-    for (int i = 0; i < NODES; i++)
-        waitpid(members[i].pid, NULL, 0);
-    free(network.founders);
+        node_identity_end(&members[i].me);
     snprintf(command, sizeof command, "rm -r %s", directory);
     assert_int_equal(system(command), 0);
 }

@@ -222,7 +222,7 @@ for amount in 18446744073709551615 9223372036854775808 400000000000000000; do
 done
 verdict "absurd amounts are refused at once" $refused
 negative=0
-for command in "pay $name -5" "reserve $name -5" "pay -5" "price $name $name -5" "rekey -5"; do
+for command in "pay $name -5" "reserve $name -5" "pay -5" "price $name $name -5"; do
     # shellcheck disable=SC2086
     enr $command --config "$first/enr.toml" >"$scratch/out" 2>&1
     [ $? = 2 ] && grep -q "^enr: '-5': an amount cannot be negative" "$scratch/out" || negative=1

@@ -51,7 +51,7 @@ halt() { # machine
 }
 
 grep -qxF 'enr up' "$scratch/commands" && echo 'enr up' >>"$scratch/done"
-shell 4 'timeout -s INT 5 enr up' >"$scratch/out" 2>&1
+shell 4 'enr up --seconds 1' >"$scratch/out" 2>&1
 grep -q '5 nodes run' "$scratch/out"
 verdict 'enr up' $?
 
@@ -72,8 +72,8 @@ SELLER=$NODE
 
 # --- every day
 check 1 'enr status' 'is a voter'
-check 1 'enr members' "^$NODE  *Alive"
-check 1 'enr balance' "^$BUYER  *1000000$"
+check 1 'enr members' "^$NODE  *[a-z0-9-]*  *Alive"
+check 1 'enr balance' "^$BUYER  *1000000 "
 check 1 'enr gates' 'All gates are open'
 check 1 'enr price BUYER SELLER' '100 for the seller'
 check 3 'enr price BUYER SELLER' '100 for the seller' # by another node
@@ -87,7 +87,7 @@ sleep 1 # a follower learns of the order with the next heartbeat
 check 1 'enr market' 'bid  *5 units for  *12 credits'
 check 1 'enr log verify' 'records are valid'
 echo 'enr top' >>"$scratch/done"
-shell 1 'timeout 3 enr top' | grep -q "^$NODE  *Alive"
+shell 1 'timeout 3 enr top' | grep -q "^$NODE  *[a-z0-9-]*  *Alive"
 verdict 'enr top' $?
 sleep 2 # the SQL export lags by up to 1 s
 check 1 "$(grep '^sqlite3' "$scratch/commands")" "^$NODE|50$"
@@ -112,45 +112,58 @@ until_says 1 '"is_voter":true'
 verdict "it takes part again when it starts" $?
 
 # --- a key leaked
-before=$(shell 2 'enr balance' | sed -n "s/^$NODE  *//p")
-# The credits reach the new key, but KEY.change cannot be written. A retry must not pay again.
-shell 2 'enr rekey 999999999' >"$scratch/out" 2>&1
-[ $? = 1 ] && ! shell 2 'enr rekey 0' >"$scratch/out" 2>&1 && grep -q 'has no credits yet' "$scratch/out"
-verdict "no key is replaced before its credits have moved" $?
-mkdir "$scratch/home2/.enr/node.key.change.new"
-shell 2 'enr rekey' >"$scratch/out" 2>&1
-[ $? = 3 ] && shell 2 'enr status' | grep -q "^$NODE"
+credits() { # MACHINE: prints the balance of $NODE
+    shell "$1" 'enr balance' | awk -v id="$NODE" '$1 == id { print $2 }'
+}
+before=$(credits 2)
+cp "$scratch/home2/.enr/node.key" "$scratch/old.key"
+shell 2 "enr backup $scratch/thief" >/dev/null
+mkdir "$scratch/home2/.enr/node.key.new"
+! shell 2 'enr rekey' >"$scratch/out" 2>&1 && cmp -s "$scratch/home2/.enr/node.key" "$scratch/old.key"
 verdict "a node keeps its key while the new one cannot be written" $?
-rmdir "$scratch/home2/.enr/node.key.change.new"
-for _ in $(seq 50); do # its replica lags behind the leader's
-    shell 2 'enr balance' | grep -q "^$NODE  *$before$" || break
-    sleep 0.2
-done
-check 2 'enr rekey' 'has a new key'
-ends 2
-start 2
-until_says 2 '"is_voter":true'
+rmdir "$scratch/home2/.enr/node.key.new"
+check 2 'enr rekey' 'runs with a new key'
+until_says 2 '"is_voter":true' && until_says 2 '"nexus":"'
 verdict "the node takes part with its new key" $?
-renewed=$(shell 2 'enr status' | head -n 1)
-after=$(shell 1 'enr balance' | sed -n "s/^$renewed  *//p")
-[ "$renewed" != "$NODE" ] && [ $((after * 100 / before)) -ge 96 ]
-verdict "it has its credits, without the tax" $?
+! cmp -s "$scratch/home2/.enr/node.key" "$scratch/old.key" && [ "$(credits 2)" = "$before" ]
+verdict "it keeps its id and its credits" $?
 # An attacker runs a node with the old key.
-cp -r "$scratch/home2/.enr" "$scratch/thief"
-mv "$scratch/thief/node.key.revoked" "$scratch/thief/node.key"
-rm -f "$scratch/thief/revoked" "$scratch/thief"/ledger.* "$scratch/thief/admission"
-cp "$scratch/home3/.enr/peers" "$scratch/thief/peers"
+rm "$scratch/thief"/ledger.*
 sed -i 's/10.0.0.2/10.0.0.4/' "$scratch/thief/enr.toml"
 shell 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
-sleep 3
+for _ in $(seq 300); do
+    grep -q 'does not accept this node' "$scratch/out" && break
+    sleep 0.2
+done
 shell 4 "enr pay $BUYER 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1
 [ $? != 0 ] && shell 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'has no leader'
 verdict "nobody can pay with the old key" $?
 halt 4
 NODE=$(shell 3 'enr status' | head -n 1)
 check 1 'enr revoke NODE' 'is revoked'
-ends 3 && shell 1 'enr members' | grep -q "^$NODE  *Revoked"
-verdict "a node whose key is revoked ends" $?
+until_says 3 '"node.re[fv]' && shell 1 'enr members' | grep -q "^$NODE  *[a-z0-9-]*  *Revoked"
+verdict "a revoked node reports that it is no longer a member" $?
+halt 3
+
+# --- rights, and the root key
+check 1 'enr invite' 'enr join'
+check 1 'enr invite --admin' 'enr join'
+for command in 'enr leave' 'enr revoke NODE --root-key FILE'; do
+    check 1 'enr invite --guest' 'enr join'
+    rm -rf "$scratch/home3/.enr"
+    shell 3 "$(grep 'enr join' "$scratch/out")" 2>>"$scratch/journal3" &
+    until_says 3 '"nexus":"'
+    NODE=$(shell 3 'enr status' | head -n 1) FILE=$scratch/home1/.enr/root.key
+    if [ "$command" = 'enr leave' ]; then
+        check 3 "$command" 'has left'
+        ends 3
+    else
+        check 1 'enr promote NODE --root-key FILE' 'is now an admin'
+        check 1 "$command" 'is revoked'
+        halt 3
+    fi
+done
+FILE=$scratch/record
 
 # --- another region
 TOKEN=$(shell 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')

@@ -89,8 +89,6 @@ try:
     # The payer rotates its key without its client knowing.
     change = ["enr", "rekey", "--config", f"{root_dir}/node{payer + 1}/enr.toml"]
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
-    nodes[payer].wait()
-    nodes[payer] = start(payer)
     until(lambda: ask(payer, "POST", path, body).get("status") == "paid" or None)
     same = balances(until(leader))[payee] == expected[payee]
     print("ok" if same else "not ok", "a payment is made once although its payer has a new key")
