@@ -15,8 +15,8 @@ static const char usage[] =
     "       enr audit verify [--json] [--config FILE]\n"
     "\n"
     "Lists the entries of the signed logs that this node stores, oldest first: the shared log of\n"
-    "every node, its own audit log, and the audit logs that it witnesses. 'enr audit verify' checks\n"
-    "their trees, signatures, cosignatures and daily roots. The node need not be running.\n"
+    "every node, its own audit log, and the audit logs that it witnesses. 'enr audit verify'\n"
+    "checks their trees, signatures, cosignatures and daily roots. The node may be stopped.\n"
     "\n"
     "options:\n"
     "      --log TYPE     only entries of the 'shared' or of the 'audit' logs\n"
@@ -29,7 +29,7 @@ static const char usage[] =
     "  -c, --config FILE  the node's configuration\n"
     "  -h, --help         show this help\n"
     "\n"
-    "Exit status: 0 on success, 1 if a log is damaged or fails verification, 2 on any other error.\n";
+    "Exit status: 0 on success, 1 if a log fails verification, 2 on any other error.\n";
 
 enum { TIME_BYTES = 40 };
 

@@ -4,7 +4,7 @@
 #define ENR_IDENTITY_INVITATIONS_H
 
 #include "enr/identity/peers.h"
-#include "node/node.h"
+#include "enr/core/core.h"
 
 /* The contents of a token. The struct has no padding, and a token is its bytes in hexadecimal. */
 typedef struct node_Token {

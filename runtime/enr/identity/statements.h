@@ -8,7 +8,7 @@
 
 #include "enr/identity/network.h"
 #include "enr/tlog/store.h"
-#include "node/node.h"
+#include "enr/core/core.h"
 
 /* The kind of a log entry that contains a RootEntry. */
 #define NODE_ROOT_KIND "root"

@@ -11,7 +11,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum {
     FIRST_RENEWAL_S = 10, /* leaves time to connect to the peers */
@@ -20,24 +19,6 @@ enum {
 };
 
 /* ---- startup ---- */
-
-/* Imports the logs that 'enr backup' wrote, if the data directory is a backup. */
-static bool import_backup(node_Node *node)
-{
-    char path[NODE_PATH];
-    node_Bytes logs;
-    node_data_path(&node->config, "logs.import", path);
-    if (!node_read_file(path, UINT32_MAX, &logs))
-        return true;
-    bool good = !logs.len || tlog_import(node->logs, logs.data, logs.len);
-    node_bytes_free(&logs);
-    if (good)
-        unlink(path);
-    else
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot import %s: %s", path,
-                       tlog_error(node->logs));
-    return good;
-}
 
 static bool open_roster(node_Node *node)
 {
@@ -58,7 +39,7 @@ static bool open_roster(node_Node *node)
         return false;
     }
     node->logs = node->roster.logs;
-    return import_backup(node);
+    return true;
 }
 
 static bool has_current_key(const node_Node *node)

@@ -123,6 +123,18 @@ def the_chain_matches_a_recording(lab):
     expect(not frames, f"{len(frames)} frames are in no entry")
 
 
+@check
+def the_logs_verify_after_a_key_change(lab):
+    a, b = pair(lab)
+    expect(until(lambda: summary(a)["cosignatures"] and summary(b)["cosignatures"]), "no witness")
+    b.rekey()
+    expect(until(lambda: len(entries(a, "--author", b.id, "--kind", "node.started")) == 2),
+           "the audit log of the new key is not replicated")
+    for node in a, b:
+        result = node.enr("audit", "verify")
+        expect(result.returncode == 0, result.output)
+
+
 def replace_logs(node, source):
     shutil.rmtree(pathlib.Path(node.directory, "logs"))
     shutil.copytree(source, pathlib.Path(node.directory, "logs"))
