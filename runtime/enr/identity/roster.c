@@ -194,6 +194,9 @@ static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const 
                 limit = limit_of(&old->cutoff.value, life);
         }
     }
+    /* Nodes have different branches of a forked log. Any revocation selects one by its root. */
+    if (member->verdict.some && tlog_has_forked(roster->logs, author, key))
+        return limit.size == TLOG_UNLIMITED ? limit_of(&member->verdict.value.cutoff, life) : limit;
     if (!member->final_cutoff.some)
         return limit;
     tlog_Limit final = limit_of(&member->final_cutoff.value, life);

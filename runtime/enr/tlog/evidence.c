@@ -113,3 +113,11 @@ bool tlog_is_exposed(const tlog_Store *store, const char *author)
             return true;
     return false;
 }
+
+bool tlog_has_forked(const tlog_Store *store, const char *author, const node_PublicKey *key)
+{
+    for (const tlog_Evidence *evidence = store->evidence; evidence; evidence = evidence->next)
+        if (!strcmp(evidence->name.author, author) && !memcmp(&evidence->key, key, sizeof *key))
+            return true;
+    return false;
+}

@@ -60,8 +60,8 @@ typedef struct tlog_Options {
        read-only, and may be opened while the node is running. */
     const node_Identity *me;
     const char *id;
-    /* Decides which logs are stored and delivered. It is called often, and must not use the store.
-       If it is NULL, every log is unlimited. */
+    /* Decides which logs are stored and delivered. It is called often, and must not modify the
+       store. If it is NULL, every log is unlimited. */
     tlog_Limit (*limit)(void *user, const char *author, uint64_t life, const node_PublicKey *key);
     /* Called after the handlers have received a batch of entries. The store then calls `limit`
        again, and delivers the entries that have become acceptable. May be NULL. */
@@ -102,6 +102,8 @@ tlog_Head tlog_own_head(tlog_Store *store);
 
 /* Whether a key that is still unlimited has signed two conflicting checkpoints for this author. */
 bool tlog_is_exposed(const tlog_Store *store, const char *author);
+/* Whether this key has signed two conflicting checkpoints, whatever its limit is now. */
+bool tlog_has_forked(const tlog_Store *store, const char *author, const node_PublicKey *key);
 
 /* Appends the shared logs of one author, or of all authors if `author` is NULL, to `bytes`. Exports
    can be concatenated. Fails if a log cannot be read. */

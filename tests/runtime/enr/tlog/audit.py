@@ -189,6 +189,11 @@ def a_cloned_node_is_exposed_and_isolated(lab):
     expect(until(lambda: all("log.forked" in n.log() and n.peer(clone.id)["revoked"]
                              for n in (a, c))), "the clone is not exposed")
     expect("conflicting checkpoints" in a.enr("audit", "verify").stdout, "verify is silent")
+    expect(written(a) != written(c), "the nodes have the same branch")
+    result = a.enr("revoke", clone.id)
+    expect(result.returncode == 0, result.output)
+    expect(until(lambda: written(a) == written(c)), "the revocation does not select a branch")
+    expect("conflicting" not in c.enr("audit", "verify").stdout, "the fork is still a problem")
 
 
 main()
