@@ -221,10 +221,16 @@ static sim_Node *leader(sim_World *world, uint32_t number)
     return &world->nodes[region->voters[region->leader]];
 }
 
+/* Nodes follow a writer only once a majority of the voters has certified it. */
 static bool has_writer(sim_World *world, const sim_Node *node)
 {
+    const Region *region = region_at(world, node->region);
     const sim_Node *writer = leader(world, node->region);
-    return sim_is_alive(writer) && writer->paused_until <= world->now && sim_reaches(writer, node);
+    uint32_t alive = 0;
+    for (uint32_t i = 0; i < region->voter_count; i++)
+        alive += sim_is_alive(&world->nodes[region->voters[i]]);
+    return 2 * alive > region->voter_count && sim_is_alive(writer) &&
+           writer->paused_until <= world->now && sim_reaches(writer, node);
 }
 
 static void end(sim_World *world)
