@@ -13,7 +13,7 @@ for i in 1 2; do
     eventually peer_is $i 3 '.address == "10.0.0.103:7946" and .connected and .state == "Alive"'
     verdict "node $i follows the change of address" $?
 done
-pay_each_other 3 1
+pay_each_other 1 3
 verdict "the node pays and is paid" $?
 invitation 3 | grep -q '^10\.0\.0\.103:'
 verdict "a new invitation has the new address" $?

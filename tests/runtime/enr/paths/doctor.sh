@@ -4,9 +4,14 @@
 # NEEDS: jq nft curl
 # The reachability matrix and enr doctor show what is wrong with the network.
 . runtime/enr/paths/paths.inc
-network 3
+# Node 3 also announces a host name, which leads to an address that no machine has.
+echo '10.0.0.77 pi.example' >"$scratch/hosts"
+mount --bind "$scratch/hosts" /etc/hosts || { echo "cannot replace /etc/hosts"; exit 77; }
+network 2
+admit 3 1 --address pi.example && start 3 && pay_each_other 1 3 || setup_failed "node 3 joins"
 
-eventually path_is 1 2 3 '.path == "Udp" and .rtt_us > 0' && run 1 status &&
+eventually path_is 1 2 3 '.path == "Udp" and .rtt_us > 0' &&
+    eventually path_is 1 1 3 '.path == "Udp"' && run 1 status &&
     grep -q 'udp [0-9.]*ms  *udp [0-9.]*ms' "$scratch/out"
 verdict "the matrix shows the paths between other nodes" $?
 run 1 doctor && [ "$(grep -c 'direct at 10.0.0.[23]:7946' "$scratch/out")" = 2 ] &&
@@ -33,3 +38,5 @@ stop 3
 eventually doctor_says 1 3 1 '10.0.0.3:7946 refuses TCP connections' &&
     api 1 /v1/health | jq -e '.status == "degraded"' >/dev/null
 verdict "enr doctor explains that a node is not running" $?
+eventually doctor_says 1 3 1 '10.0.0.77:7946'
+verdict "an announced host name is resolved and tried" $?
