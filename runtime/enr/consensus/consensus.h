@@ -167,7 +167,8 @@ typedef struct ConsensusSummary {
 ConsensusResult consensus_inspect(ConsensusBytes message, ConsensusSummary *summary);
 
 /* Processes a message from another member. The driver must have authenticated the sender and
-   checked that it belongs to the group, because the member follows any sender. Messages may be lost, duplicated, delayed and reordered. */
+   checked that it belongs to the group, because the member follows any sender. Messages may be
+   lost, duplicated, delayed and reordered. */
 ConsensusResult consensus_step(Consensus *member, uint64_t sender, const void *bytes, size_t size);
 
 /* The position of a command in the log. */
