@@ -1,4 +1,4 @@
-"""A member that is no voter sends Raft messages to the voters."""
+"""Hostile Raft messages, and the revocation of a voter."""
 from lab import check, expect, leader, main, until
 from peer import Member, Refused, sized, varint
 
@@ -102,6 +102,22 @@ def a_voter_is_heard_but_can_neither_end_nor_stop_the_others(lab):
     expect(honest[0].enr("revoke", member.id).returncode == 0, "enr revoke fails")
     expect_payment(honest[0], honest[1])
     expect(all(node.runs() for node in honest), "a voter has exited")
+
+
+@check
+def one_of_two_voters_continues_when_the_other_is_revoked(lab):
+    """A node that joins afterwards must be able to verify that change of voters."""
+    a, b = lab.network(2)
+    expect(until(lambda: len(b.state()["voters"]) == 2), "the second node does not become a voter")
+    expect_payment(a, b)
+    b.kill()
+    expect(a.enr("revoke", b.id).returncode == 0, "enr revoke fails")
+    expect(until(lambda: a.state()["voters"] == [a.id] and a.state()["nexus"] == a.id),
+           "the remaining voter does not continue")
+    restart([a])
+    c = lab.join(a)
+    expect(until(lambda: c.status()["is_voter"]), "a new node does not become a voter")
+    expect_payment(a, c)
 
 
 main()
