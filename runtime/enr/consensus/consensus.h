@@ -256,9 +256,9 @@ ConsensusResult consensus_members(Consensus *member, const uint64_t *voters, siz
                                   const uint64_t *learners, size_t learner_count);
 
 /* Makes this member the only member of a group of two voters, without the consent of the other
-   `voter`. No committed command is lost, because both voters have stored it. The caller must ensure
-   that `voter` never continues the group. Returns CONSENSUS_BAD_ARGUMENT if the group has any other
-   voters.
+   `voter`. A membership change from or to these two voters is abandoned. No committed command is
+   lost, because every quorum included this member; if that is not certain, returns
+   CONSENSUS_BAD_ARGUMENT. The caller must ensure that `voter` never continues the group.
 
    The eviction is not in the log. To make it durable, wait until the member leads and has applied
    its whole log, and call consensus_compact with `keep` 0 before any other membership change. */

@@ -178,9 +178,11 @@ static void evict(core_Voter *voter, uint64_t id)
     const core_VoterDriver *driver = voter->driver;
     ConsensusStatus status;
     consensus_status(voter->member, &status);
-    for (size_t i = 0; id && i < status.voter_count; i++) {
-        if (driver->id_of(voter->user, driver->name_of(voter->user, status.voters[i])) == id) {
-            if (consensus_evict(voter->member, status.voters[i]) == CONSENSUS_OK)
+    for (size_t i = 0; id && i < status.voter_count + status.old_voter_count; i++) {
+        uint64_t member =
+            i < status.voter_count ? status.voters[i] : status.old_voters[i - status.voter_count];
+        if (driver->id_of(voter->user, driver->name_of(voter->user, member)) == id) {
+            if (consensus_evict(voter->member, member) == CONSENSUS_OK)
                 voter->evicted = status.committed + 1;
             return;
         }

@@ -117,11 +117,12 @@ static void update_core(node_Node *node, const node_Peer *peer)
 {
     if (peer->member && peer->member->founds_region)
         node_raft_founded(node, peer->region, peer->id);
-    if (peer->revoked)
-        node_revoke_member(node, peer->id);
-    else
+    /* The core ignores the revocation of a node that it does not know. */
+    if (!peer->revoked || (peer->member && !core_knows_member(node->mesh, dol_str(peer->id))))
         node_admit_member(node, peer->id, peer->region, peer->rights & NODE_RIGHT_VOTE,
                           peer->member->admitted_at);
+    if (peer->revoked)
+        node_revoke_member(node, peer->id);
 }
 
 static void log_own_removal(node_Node *node, const node_Peer *me)

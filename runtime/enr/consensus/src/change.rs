@@ -1,7 +1,7 @@
 //! Membership changes and leadership transfers.
 use crate::codec::{change_of, Members, MAX_MEMBERS};
 use crate::member::{Member, Outcome};
-use raft::eraftpb::{ConfChangeTransition, ConfChangeType};
+use raft::eraftpb::{ConfChangeTransition, ConfChangeType, EntryType};
 
 /// A learner that is at most this many entries behind may become a voter.
 const MAX_LEARNER_LAG: u64 = 64;
@@ -137,23 +137,33 @@ impl Member {
         }
     }
 
-    /// Makes this member the only one of a group of two voters, without a log entry. The new
-    /// membership takes effect at the index of the entry that it appends when it is elected.
+    /// Whether every quorum needs both this member and `id`, also in any later configuration that
+    /// the group may already have entered.
+    fn is_paired_with(&self, id: u64) -> bool {
+        let (group, pair) = (self.group(), join(&[id], &[self.options.id], &[]));
+        let may_have_left_joint =
+            self.node.store().entries().iter().any(|entry| {
+                entry.index > self.applied && entry.entry_type != EntryType::EntryNormal
+            });
+        pair.len() == 2
+            && has(&group.voters, self.options.id)
+            && (group.voters == pair || (group.old_voters == pair && !may_have_left_joint))
+    }
+
+    /// Makes this member the only one of its group, without a log entry. The new membership takes
+    /// effect at the index of the entry that the member appends when it is elected.
     pub fn evict(&mut self, id: u64) -> Outcome {
-        let group = self.group().clone();
-        if id == self.options.id || group.voters != join(&[id], &[self.options.id], &[]) {
+        if !self.is_paired_with(id) {
             return Outcome::BadArgument;
         }
+        let group = self.group().clone();
         if group.changing() {
-            // A change between two voters and the same two voters only concerns learners.
-            if group.old_voters != group.voters {
-                return Outcome::BadArgument;
-            }
             let _ = self.node.apply_conf_change(&change_of(&[]));
         }
         let term = self.raft().term;
         self.node.raft.become_follower(term, 0);
-        for other in join(&[id], &group.learners, &[]) {
+        let learners = join(&group.learners, &group.next_learners, &[]);
+        for other in join(&group.voters, &learners, &[self.options.id]) {
             let mut removal = change_of(&[(ConfChangeType::RemoveNode, other)]);
             removal.transition = ConfChangeTransition::Auto; // without joint consensus
             let _ = self.node.apply_conf_change(&removal);

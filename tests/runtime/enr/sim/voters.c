@@ -354,6 +354,27 @@ static void test_eviction(void **state)
     }
 }
 
+/* One of two voters falls silent while a third is being added, which blocks the change. */
+static void test_eviction_during_a_change(void **state)
+{
+    (void)state;
+    sim_World *world = begin(3);
+    sim_Node *third = find(world, true);
+    replace(world, third);
+    sim_Node *leader = sim_leader(world, 0), *silent = find(world, true);
+    drain(world, third, false);
+    while (!is_voter(world, third) && sim_now(world) < 60 * SIM_SECOND)
+        sim_run(world, sim_now(world) + SIM_MS);
+    sim_kill(world, silent);
+    run_for(world, 15);
+    assert_null(sim_leader(world, 0));
+    revoke_everywhere(world, silent);
+    run_for(world, 20);
+    assert_true(has_replica(leader) && is_voter(world, third) && !is_voter(world, silent));
+    expect_payments(world);
+    sim_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -366,6 +387,7 @@ int main(void)
         cmocka_unit_test(test_revoked_leader),
         cmocka_unit_test(test_revoked_node_leaves),
         cmocka_unit_test(test_eviction),
+        cmocka_unit_test(test_eviction_during_a_change),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
