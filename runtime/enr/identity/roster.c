@@ -61,6 +61,12 @@ static void link_members(node_Roster *roster)
     }
 }
 
+static bool is_excluded(const node_Roster *roster, const node_Peer *peer)
+{
+    return !peer->member || peer->member->status != trust_roster_MemberStatus_Active ||
+           tlog_is_exposed(roster->logs, peer->id);
+}
+
 static void update_peers(node_Roster *roster)
 {
     node_Peers *peers = roster->peers;
@@ -75,8 +81,7 @@ static void update_peers(node_Roster *roster)
         const trust_roster_Member *member = peer->member;
         node_PeerChange how = {.was_revoked = peer->revoked, .is_new = i >= known};
         unsigned rights = peer->rights;
-        peer->revoked = !member || member->status != trust_roster_MemberStatus_Active ||
-                        tlog_is_exposed(roster->logs, peer->id);
+        peer->revoked = is_excluded(roster, peer);
         if (member) {
             snprintf(peer->name, sizeof peer->name, "%.*s", (int)member->name.len,
                      member->name.data);
@@ -152,9 +157,15 @@ static void on_entry(void *user, const tlog_Entry *entry)
 static void on_delivered(void *user)
 {
     node_Roster *roster = user;
+    bool must_update = roster->is_stale;
     if (roster->is_stale)
         evaluate(roster);
-    update_peers(roster); /* a peer may also have been exposed */
+    /* The store also calls this function when it has exposed an author. */
+    for (size_t i = 0; !must_update && i < roster->peers->count; i++)
+        must_update =
+            is_excluded(roster, roster->peers->list[i]) != roster->peers->list[i]->revoked;
+    if (must_update)
+        update_peers(roster);
 }
 
 static tlog_Limit limit_of(const trust_statements_Cutoff *cutoff, uint64_t life)

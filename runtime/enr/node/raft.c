@@ -450,7 +450,10 @@ static bool quarantine_corrupt_log(node_Node *node)
                    ": %s. Records up to %" PRIu64 " had "
                    "been acknowledged.",
                    NODE_WAL_FILE, report->bytes, report->last, report->why, report->promised);
-    if (node->peers.count < 2) {
+    size_t members = 0;
+    for (size_t i = 0; i < node->peers.count; i++)
+        members += !node->peers.list[i]->revoked;
+    if (members < 2) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "This is the only node, so there is no replica to recover the ledger "
                        "from. Restore a backup with 'enr restore DIRECTORY'.");

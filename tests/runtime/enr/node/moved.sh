@@ -13,6 +13,7 @@ enr up --nodes 2 --port $port --seconds 2 --idle --quiet --keep >"$scratch/out" 
 root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
 sed -i "s/\"127.0.0.1:$port\"/\"127.0.0.1:$((port + 4))\"/" "$root_dir/node1/enr.toml"
 sed -i "s/\"127.0.0.1:$((port + 2))\"/\"127.0.0.1:$((port + 5))\"/" "$root_dir/node2/enr.toml"
+sed -i /^seed_addresses/d "$root_dir/node2/enr.toml"
 run() { # node
     enr node --config "$root_dir/node$1/enr.toml" 2>>"$root_dir/node$1/journal" &
     pids="$pids $!"

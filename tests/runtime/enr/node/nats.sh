@@ -26,11 +26,10 @@ until_says() { # DIRECTORY PATTERN: waits up to 40 s for the node's status to ma
     return 1
 }
 
-# Create nodes that have keys but no ledger.
+# Create a network, and copy it so that both runs start with the same ledger.
 enr up --nodes 3 --port $port --seconds 1 --idle --quiet --keep >"$scratch/out" 2>&1
 root_dir=$(sed -n 's/^Data directories kept in //p' "$scratch/out")
-rm -f "$root_dir"/node*/ledger.* "$root_dir"/node*/journal
-for i in 1 2 3; do : >"$root_dir/node$i/founding"; done
+rm -f "$root_dir"/node*/journal
 mv "$root_dir" "$scratch/direct"
 cp -r "$scratch/direct" "$scratch/bus"
 for i in 1 2 3; do

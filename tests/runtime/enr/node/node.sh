@@ -280,7 +280,7 @@ enr replay "$second/record" >"$scratch/out"
 verdict "replaying the recorded inputs reproduces the state" $?
 
 # --- a single node has no replica to recover from
-rm -rf "$first/peers"
+rm -rf "$first/logs" # with the other nodes' certificates
 flip "$first/ledger.wal"
 enr node --config "$first/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'node.start_failed: This is the only node' "$scratch/out"

@@ -9,7 +9,7 @@ def send_wrong_time(liars, nodes):
     """Returns after each node has compared the clocks, which it does once per second."""
     for liar in liars:
         for node in nodes:
-            liar.send(node, "CLOCK", struct.pack("<Q", 1))
+            liar.send(node, "CLOCK", struct.pack("<QI", 1, 0))
             liar.flush(node)
     for node in nodes:
         node.let_run(1.5)
