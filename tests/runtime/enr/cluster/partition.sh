@@ -7,6 +7,9 @@ machines 1 2 3
 verdict() { # NAME STATUS
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
+id_of() { # MACHINE
+    on "$1" enr status --json | sed -n 's/^{"id":"\([0-9a-f]*\)".*/\1/p'
+}
 until_says() { # MACHINE PATTERN: waits up to 60 s for the node's status to match
     for _ in $(seq 300); do
         on "$1" enr status --json 2>/dev/null | grep -q "$2" && return 0
@@ -31,7 +34,7 @@ until_says 1 '"voters":\["[0-9a-f]*","[0-9a-f]*","[0-9a-f]*"\]'
 verdict "all three are voters" $?
 
 pays() { # PAYER PAYEE CREDITS: retries for up to 20 s
-    payee=$(on "$2" enr status | head -n 1)
+    payee=$(id_of "$2")
     for _ in $(seq 100); do
         on "$1" enr pay "$payee" "$3" >"$scratch/out" 2>&1 && return 0
         sleep 0.2
@@ -44,7 +47,7 @@ verdict "the first machine pays the others" $?
 # --- the leader is partitioned
 leader=0
 for i in 1 2 3; do on $i enr status --json | grep -q '"is_leader":true' && leader=$i; done
-old=$(on $leader enr status | head -n 1)
+old=$(id_of $leader)
 other=$((leader % 3 + 1))
 ip link set "port$leader" down
 replaced=1
@@ -56,7 +59,7 @@ verdict "the others have a leader without it" $replaced
 third=$((6 - leader - other))
 pays $other $third 7
 verdict "the others go on paying" $?
-payee=$(on $other enr status | head -n 1)
+payee=$(id_of $other)
 on $leader enr pay "$payee" 5 >"$scratch/out"
 code=$?
 [ $code = 1 ] || [ $code = 3 ] # status 3: the outcome is unknown

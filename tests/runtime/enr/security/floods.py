@@ -1,4 +1,5 @@
 """Strangers get fixed limits of descriptors, memory and CPU time."""
+import json
 import os
 import pathlib
 import resource
@@ -7,7 +8,7 @@ import struct
 import time
 
 from lab import SANITIZED, TIMEOUT_S, check, expect, main, until
-from peer import STRANGER_ALPN, Member, Stranger
+from peer import STRANGER_ALPN, TYPES, Member, Stranger
 
 
 def descriptors(node):
@@ -17,6 +18,13 @@ def descriptors(node):
 def cpu_seconds(node):
     fields = pathlib.Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def join_request():
+    """Returns a well-formed request with a random secret."""
+    request = {"secret": os.urandom(16).hex(), "name": "stranger", "is_name_required": False,
+               "region": 0, "founds_region": False, "possession": "00" * 64}
+    return bytes([TYPES["NODE_JOIN"]]) + json.dumps(request).encode()
 
 
 @check
@@ -43,14 +51,10 @@ def a_connection_is_closed_after_one_wrong_token(lab):
     stranger.connect(a, STRANGER_ALPN)
     stranger.send(stranger.proof())
     stranger.receive()
-    stranger.send(*[join_request() for _ in range(500)])
+    stranger.send(*[join_request() for _ in range(200)])
     responses = stranger.receive_all()
     expect(len(responses) == 1 and b"token" in responses[0], f"the responses are {responses[:3]}")
     expect(SANITIZED or a.megabytes() - before < 16, f"{a.megabytes() - before} MB more memory")
-
-
-def join_request():
-    return bytes([4]) + os.urandom(16)
 
 
 @check

@@ -220,9 +220,14 @@ class Stranger(Program):
         self.key = self.command("tls_key")
 
     def connect(self, node, alpn, source="127.0.0.1"):
-        """Completes the client's part of the TLS handshake. Raises OSError if that fails."""
-        connection = socket.create_connection(("127.0.0.1", node.port), TIMEOUT_S, (source, 0))
-        self.handshake(connection, "client", alpn)
+        """Completes the client's part of the TLS handshake, which ends before the node checks the
+        client's key. It retries, because a busy machine can miss the node's deadline."""
+        def attempt():
+            connection = socket.create_connection(("127.0.0.1", node.port), TIMEOUT_S, (source, 0))
+            self.handshake(connection, "client", alpn)
+            return True
+
+        expect(until(attempt), "the node does not complete a handshake")
 
     def accept(self, server):
         """Completes a TLS handshake with the next client, in whichever protocol the client offers.

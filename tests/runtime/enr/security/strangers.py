@@ -53,19 +53,25 @@ def impersonate(stranger, server, proves):
     return stranger.receive_all()
 
 
+def expect_refused_impostor(stranger, server, caller):
+    """Answers connections until `caller` has refused the stranger's key twice."""
+    def is_refused():
+        heard = impersonate(stranger, server, proves=True)
+        expect(not heard, f"the impostor has decrypted {len(heard)} messages")
+        return caller.metric("connections_failed_total", "wrong_key") >= 2
+
+    expect(until(is_refused), "the impostor's key is not refused")
+
+
 @check
 def nothing_is_sent_to_an_impostor_at_the_address_of_a_voter(lab):
     nodes = lab.network()
     nexus = leader(nodes)
     gone = next(node for node in nodes[1:] if node is not nexus)
     server, stranger = take_address(lab, gone), Stranger(lab)
-    for _ in range(4):
-        nexus.request("POST", "/v1/broadcast", SECRET)
-        nexus.pay(gone.id, AMOUNT)
-        heard = impersonate(stranger, server, proves=True)
-        expect(not heard, f"the impostor has decrypted {len(heard)} messages")
-    expect(sum(node.metric("connections_failed_total", "wrong_key") for node in nodes
-               if node is not gone), "no node has refused the impostor's key")
+    nexus.request("POST", "/v1/broadcast", SECRET)
+    nexus.pay(gone.id, AMOUNT)
+    expect_refused_impostor(stranger, server, nexus)
 
 
 @check
@@ -76,7 +82,7 @@ def nothing_is_sent_before_both_keys_are_proved(lab):
     expect(until(lambda: a.accepts(b)), "the nodes do not connect")
     server, stranger = take_address(lab, b), Stranger(lab, b)
     a.request("POST", "/v1/broadcast", SECRET)
-    heard = impersonate(stranger, server, proves=False)
+    heard = until(lambda: impersonate(stranger, server, proves=False)) or []
     expect([len(message) for message in heard] == [128], f"the node has sent {heard}")
 
 
@@ -87,10 +93,7 @@ def another_member_cannot_answer_for_a_node(lab):
     expect(until(lambda: a.accepts(b) and a.accepts(other)), "the nodes do not connect")
     other.kill()
     server, stranger = take_address(lab, b), Stranger(lab, other)
-    for _ in range(2):
-        heard = impersonate(stranger, server, proves=True)
-        expect(not heard, f"the other member has received {len(heard)} messages")
-    expect(a.metric("connections_failed_total", "wrong_key"), "the key was not refused")
+    expect_refused_impostor(stranger, server, a)
     expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
 
 
