@@ -184,7 +184,7 @@ static tlog_Limit limit_of(const trust_statements_Cutoff *cutoff, uint64_t life)
     return limit;
 }
 
-/* The log of a node that a single node has revoked stays unlimited, because it may contain the
+/* Without a final cutoff, the log of a revoked node stays unlimited, because it may contain the
    votes or the root statement that annul the revocation. */
 static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const node_PublicKey *key)
 {
