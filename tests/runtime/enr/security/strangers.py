@@ -31,8 +31,10 @@ def drain(connection):
     return pieces
 
 
-def take_address(lab, node):
-    """Kills a node, and listens on its TCP port."""
+def take_address(lab, node, caller):
+    """Kills a node once `caller` knows its address, and listens on its TCP port."""
+    expect(until(lambda: caller.peer(node.id)["address"] == f"127.0.0.1:{node.port}"),
+           "the address of a node does not spread")
     node.kill()
     server = socket.create_server(("127.0.0.1", node.port))
     server.settimeout(TIMEOUT_S)
@@ -68,7 +70,7 @@ def nothing_is_sent_to_an_impostor_at_the_address_of_a_voter(lab):
     nodes = lab.network()
     nexus = leader(nodes)
     gone = next(node for node in nodes[1:] if node is not nexus)
-    server, stranger = take_address(lab, gone), Stranger(lab)
+    server, stranger = take_address(lab, gone, nexus), Stranger(lab)
     nexus.request("POST", "/v1/broadcast", SECRET)
     nexus.pay(gone.id, AMOUNT)
     expect_refused_impostor(stranger, server, nexus)
@@ -80,7 +82,7 @@ def nothing_is_sent_before_both_keys_are_proved(lab):
     a = lab.found()
     b = lab.member(a)
     expect(until(lambda: a.accepts(b)), "the nodes do not connect")
-    server, stranger = take_address(lab, b), Stranger(lab, b)
+    server, stranger = take_address(lab, b, a), Stranger(lab, b)
     a.request("POST", "/v1/broadcast", SECRET)
     heard = until(lambda: impersonate(stranger, server, proves=False)) or []
     expect([len(message) for message in heard] == [128], f"the node has sent {heard}")
@@ -92,7 +94,7 @@ def another_member_cannot_answer_for_a_node(lab):
     b, other = lab.member(a), lab.member(a)
     expect(until(lambda: a.accepts(b) and a.accepts(other)), "the nodes do not connect")
     other.kill()
-    server, stranger = take_address(lab, b), Stranger(lab, other)
+    server, stranger = take_address(lab, b, a), Stranger(lab, other)
     expect_refused_impostor(stranger, server, a)
     expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
 

@@ -2,6 +2,8 @@
    --wrap=node_links_new and --wrap=node_send_frame, so the node itself needs no test hooks. */
 #include "peer.h"
 
+#include "enr/identity/actions.h"
+#include "enr/identity/statements.h"
 #include "enr/node/signatures.h"
 #include "enr/tlog/store.h"
 
@@ -127,6 +129,28 @@ static bool append(peer_State *state, const peer_Request *request, node_Bytes *r
                        request->body.len);
 }
 
+/* certify NAME: appends a certificate with all rights for a new key, regardless of the node's own
+   rights and quota. Returns the new node id. */
+static bool certify(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    node_Node *node = state->node;
+    node_Identity invented;
+    uint8_t seed[NODE_SEED];
+    randombytes_buf(seed, sizeof seed);
+    node_identity_begin(&invented, seed);
+    const trust_statements_Statement statement = {
+        .tag = trust_statements_Statement_Certify,
+        .as.Certify = {.id = dol_str(invented.id),
+                       .name = dol_str(request->first),
+                       .rights = {.admin = true, .invite = true, .vote = true}}};
+    char *possession = node_prove_possession(&invented, node->network.id, node->me.id);
+    bool ok = !node_append_statement(&node->roster, &statement, &invented.key, possession);
+    node_bytes_append(response, invented.id, NODE_ID);
+    free(possession);
+    node_identity_end(&invented);
+    return ok;
+}
+
 /* listen: starts to report all messages and datagrams that the node receives. */
 static bool start_listening(peer_State *state, const peer_Request *request, node_Bytes *response)
 {
@@ -174,6 +198,6 @@ static bool raft_id(peer_State *state, const peer_Request *request, node_Bytes *
 }
 
 const peer_Command peer_member_commands[] = {
-    {"send", send_message},      {"seal", seal}, {"sign", sign},       {"append", append},
-    {"listen", start_listening}, {"mute", mute}, {"network", network}, {"snapshot", snapshot},
-    {"raft_id", raft_id},        {NULL, NULL}};
+    {"send", send_message},      {"seal", seal},       {"sign", sign},       {"append", append},
+    {"listen", start_listening}, {"mute", mute},       {"network", network}, {"snapshot", snapshot},
+    {"raft_id", raft_id},        {"certify", certify}, {NULL, NULL}};

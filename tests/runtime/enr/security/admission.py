@@ -1,0 +1,71 @@
+"""A member writes statements to its shared log that `enr` would never write."""
+from lab import check, expect, main, until
+from peer import Member
+
+QUOTA = 20
+
+
+def members(node):
+    return {peer["id"] for peer in node.status()["peers"] if not peer["revoked"]}
+
+
+def certify(member, name):
+    return member.command(f"certify {name}").decode()
+
+
+def revoke(by, member, *options):
+    result = by.enr("revoke", member.id, *options)
+    expect(result.returncode == 0, "enr revoke: " + result.output)
+
+
+@check
+def a_member_cannot_fill_the_roster(lab):
+    a = lab.found()
+    member = Member.join(lab, [a])
+    invented = [certify(member, f"invented-{i}") for i in range(QUOTA + 10)]
+    # The log arrives in order, so this entry takes effect after all the certificates.
+    member.append("revocation", {"statement": {"Revoke": {"id": invented[0], "cutoff": {}}}})
+    expect(until(lambda: a.peer(invented[0])["revoked"]), "the member's log does not arrive")
+    admitted = 1 + len(members(a) & set(invented))
+    expect(admitted == QUOTA, f"the member has admitted {admitted} nodes")
+    revoke(a, member, "--with-invitees")
+    a.stop()
+    a.start()
+    b = lab.member(a)
+    expect(until(lambda: a.accepts(b)), "a new node is not accepted")
+    expect(members(a) == {a.id, b.id}, f"{len(members(a))} nodes are members")
+
+
+@check
+def a_member_cannot_escape_revocation_by_rewriting_its_admission(lab):
+    """The member names another inviter and damages its own records. Its inviter, which is no admin,
+    must still be able to revoke it, and the revocation must survive a rolling restart."""
+    a = lab.found()
+    inviter = lab.member(a)
+    member = Member.join(lab, [a, inviter], inviter=inviter)
+    friend = certify(member, "friend")
+    rights = {"admin": True, "invite": True, "vote": True}
+    member.append("acceptance", {"statement": {"Accept": {"inviter": friend}}})
+    member.append("certificate", {"statement": {"Certify": {"id": member.id, "name": "again",
+                                                            "rights": rights}},
+                                  "public_key": "00" * 1376, "possession": "00" * 64})
+    for kind in ("acceptance", "certificate", "key-change", "revocation"):
+        member.append(kind, {"statement": "damaged"})
+    member.append("revocation", {"statement": {"Revoke": {"id": a.id, "cutoff": {}}}})
+    last = certify(member, "last")
+    expect(until(lambda: all(last in members(node) for node in (a, inviter))),
+           "the member's log does not arrive")
+    expect(a.id in members(inviter), "the member has revoked the founder")
+
+    revoke(inviter, member)
+    expect(until(lambda: member.id not in members(a)), "the revocation does not spread")
+    for node in (a, inviter):
+        node.stop()
+        expect(node.start(), "a node does not restart")
+    expect(until(lambda: a.accepts(inviter)), "the nodes do not reconnect")
+    for node in (a, inviter):
+        peer = node.peer(member.id)
+        expect(peer["revoked"] and not peer["connected"], f"after the restart: {peer}")
+
+
+main()
