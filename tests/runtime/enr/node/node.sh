@@ -230,7 +230,7 @@ done
 verdict "an amount cannot be negative" $negative
 enr gates --config "$first/enr.toml" | grep -q 'All gates are open'
 verdict "all gates are open" $?
-timeout 3 enr top --config "$first/enr.toml" | grep -q "^$name  *Alive"
+timeout 3 enr top --config "$first/enr.toml" | grep -q "^$name  *[a-z0-9-]*  *Alive"
 verdict "enr top shows who is there" $?
 
 # --- a full disk, and traffic from unknown peers

@@ -148,18 +148,18 @@ halt 3
 # --- rights, and the root key
 check 1 'enr invite' 'enr join'
 check 1 'enr invite --admin' 'enr join'
-for command in 'enr leave' 'enr revoke NODE --root-key FILE'; do
+for removal in 'enr leave' 'enr revoke NODE --root-key FILE'; do
     check 1 'enr invite --guest' 'enr join'
     rm -rf "$scratch/home3/.enr"
     shell 3 "$(grep 'enr join' "$scratch/out")" 2>>"$scratch/journal3" &
     until_says 3 '"nexus":"'
     NODE=$(shell 3 'enr status' | head -n 1) FILE=$scratch/home1/.enr/root.key
-    if [ "$command" = 'enr leave' ]; then
-        check 3 "$command" 'has left'
+    if [ "$removal" = 'enr leave' ]; then
+        check 3 "$removal" 'has left'
         ends 3
     else
         check 1 'enr promote NODE --root-key FILE' 'is now an admin'
-        check 1 "$command" 'is revoked'
+        check 1 "$removal" 'is revoked'
         halt 3
     fi
 done

@@ -71,11 +71,13 @@ try:
     names = [ask(i, "GET", "/v1/status")["id"] for i in range(NODES)]
     expect("each region has its own ledger",
            lambda: ledger(NORTH)["region"] == 0 and ledger(SOUTH)["region"] == 1)
+    expect("the founder has paid the other region's nodes", lambda: credits_of(4) == BALANCE)
+    before = credits_of(0)
     paid = sum(pay(0, 4) == "paid" for _ in range(PAYMENTS))
     expect("payments cross between the regions", lambda: paid == PAYMENTS)
     spent = PAYMENTS * PRICE
     expect("the payee has the credits", lambda: credits_of(4) == BALANCE + spent)
-    expect("the payer has paid them and the tax", lambda: credits_of(0) == BALANCE - spent * (100 + TAX) // 100)
+    expect("the payer has paid them and the tax", lambda: credits_of(0) == before - spent * (100 + TAX) // 100)
 
     for i in SOUTH:
         nodes[i].kill()
@@ -92,7 +94,8 @@ try:
     least = spent + (ends.count("paid") + 1) * PRICE
     most = least + (len(ends) - ends.count("paid") - ends.count("refused")) * PRICE
     expect("payments that were under way have arrived", lambda: least <= (credits_of(4) or 0) - BALANCE <= most)
-    supply = BALANCE * (NODES + 2)  # each region has a pool with the same amount
+    # The founder gets its own share and three for each other node, and the pool gets one.
+    supply = BALANCE * (1 + 3 * (NODES - 1) + 1)
     expect("no credit was lost or made", lambda: credits_of(4) and sum(
         copy["credits"]["amount"] for copy in (ledger(NORTH), ledger(SOUTH))) == supply)
 
