@@ -171,22 +171,23 @@ static void test_false_acknowledgements_destroy_no_credits(void **state)
     (void)state;
     char *why;
     sim_Config config = sim_default_config(9, 2);
-    config.pay_every = SIM_SECOND;
+    config.pay_every = 200 * SIM_MS;
+    config.balance = 100000;
     sim_World *world = sim_new(&config, NULL, &why);
     assert_non_null(world);
     run_for(world, 10);
     uint32_t liar = sim_leader(world, 1)->index;
     sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_PauseNode, &liar, 1, 0, 0,
                      SIM_NEVER - 1);
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 10; i++) {
         sim_run(world, sim_now(world) + 100 * SIM_MS);
-        for (uint64_t number = 0; number < 100; number++)
+        for (uint64_t number = 0; number < 300; number++)
             sim_send_now(
                 world, sim_node(world, liar), sim_leader(world, 0), CORE_CHANNEL_ledger,
                 &(ledger_messages_LedgerMessage){.tag = ledger_messages_LedgerMessage_TransferAck,
                                                  .as.TransferAck = {{1}, number}});
     }
-    run_for(world, 20);
+    run_for(world, 5);
     assert_int_equal(sim_circulating(world), sim_supply(world));
     sim_free(world);
 }
