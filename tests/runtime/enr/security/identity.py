@@ -145,6 +145,9 @@ def steal_founder(lab):
     a, b, c = lab.network()
     succeeds(a.enr("revoke", b.id))
     await_revoked(b, c)
+    # A change of the Raft group that is interrupted halfway would need the founder to complete it.
+    expect(until(lambda: sorted(c.state()["voters"]) == sorted([a.id, c.id])), "a voter stays")
+    await_payment(c, a)
     succeeds(a.enr("revoke", c.id))
     a.stop()
     return a, b, c
