@@ -95,7 +95,7 @@ static void out_head(Out *o, const Graph *g, const char *p, const char *end)
         at = after;
     }
     out_printf(o, "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" aria-label=\"");
-    out_escaped(o, g->title, strlen(g->title));
+    out_html(o, g->title, strlen(g->title));
     out_char(o, '"');
     if (n[2] > 0)
         out_printf(o, " width=\"%.0f\" height=\"%.0f\" viewBox=\"%s\"", n[2], n[3], numbers.data);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 /* HTML cannot contain control characters, so all but newline and tab are replaced by U+FFFD. */
-void out_escaped(Out *o, const char *text, size_t len)
+void out_html(Out *o, const char *text, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
         unsigned char c = (unsigned char)text[i];
@@ -26,7 +26,7 @@ void out_escaped(Out *o, const char *text, size_t len)
 
 static void escaped(Out *o, const char *text)
 {
-    out_escaped(o, text, strlen(text));
+    out_html(o, text, strlen(text));
 }
 
 static void attribute(Out *o, const char *name, const char *value)
@@ -44,10 +44,10 @@ static void put_inline(Out *o, const Inline *n)
 {
     static const char *const tags[] = {[IN_CODE] = "code", [IN_EM] = "em", [IN_STRONG] = "strong"};
     switch (n->kind) {
-    case IN_TEXT: out_escaped(o, n->text, n->len); break;
+    case IN_TEXT: out_html(o, n->text, n->len); break;
     case IN_TOKEN:
         out_printf(o, "<span class=\"%s\">", n->cls);
-        out_escaped(o, n->text, n->len);
+        out_html(o, n->text, n->len);
         out_str(o, "</span>");
         break;
     case IN_CODE:

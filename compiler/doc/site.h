@@ -174,7 +174,7 @@ Block *entry_heading(Site *s, const Entry *e, uint32_t level, const char *badge,
 Blocks index_page(Site *s);
 
 /* --- html.c, markdown.c, search.c: from trees to text */
-void out_escaped(Out *o, const char *text, size_t len); /* escapes for HTML text and attributes */
+void out_html(Out *o, const char *text, size_t len); /* escapes for HTML text and attributes */
 void html_page(Site *s, const Page *p /* NULL: the index */, const Blocks *blocks, Out *o);
 void markdown_page(Site *s, const Page *p, const Blocks *blocks, Out *o);
 void search_index(Site *s, Out *o);
