@@ -75,5 +75,5 @@ for _ in $(seq 200); do
     sleep 0.2
 done
 verdict "after the partition heals, all replicas agree" $same
-[ "$(grep -c " $paid\$" "$scratch/balance$leader")" -ge 1 ]
+[ "$(grep -c " $paid " "$scratch/balance$leader")" -ge 1 ]
 verdict "it has the payments that it missed" $?

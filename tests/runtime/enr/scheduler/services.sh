@@ -22,7 +22,7 @@ for i in 1 2; do
     cat >"$scratch/unbound$i.conf" <<END
 server:
     interface: 10.0.0.$i
-    port: 535$((i + 2))
+    port: 5353
     access-control: 10.0.0.0/24 allow
     do-daemonize: no
     username: ""
@@ -43,7 +43,7 @@ service() { # machine: the server may use a fiftieth of a processor, so that lit
 [[services]]
 name = "dns"
 command = ["unbound", "-d", "-c", "$scratch/unbound$1.conf"]
-port = 535$(($1 + 2))
+port = 5353
 cpu_millicores = 20
 isolate = false # writes to the scratch directory
 on_change = ["sh", "-c", 'echo "\$@" >>$scratch/changed$1', "sh"]
@@ -75,24 +75,24 @@ until_has "$scratch/journal1" 'service.overloaded'
 verdict "pressure is noticed" $?
 until_has "$scratch/journal1" 'service.searching' && until_has "$scratch/journal1" 'service.placed'
 verdict "the others are asked, and one can take it" $?
-until_has "$addresses" '^10.0.0.2:5354$' && grep -q '^10.0.0.1:5353$' "$addresses"
+until_has "$addresses" '^10.0.0.2:5353$' && grep -q '^10.0.0.1:5353$' "$addresses"
 verdict "both servers are listed" $?
 kill $flood 2>/dev/null
-until_has "$scratch/changed2" '^10.0.0.1:5353 10.0.0.2:5354$\|^10.0.0.2:5354 10.0.0.1:5353$'
+until_has "$scratch/changed2" '^10.0.0.1:5353 10.0.0.2:5353$\|^10.0.0.2:5353 10.0.0.1:5353$'
 verdict "a program is told the addresses" $?
 for _ in $(seq 50); do
-    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.2:5354 && break
+    on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.2:5353 && break
     sleep 0.1
 done
 
 # Everything on the first machine dies. Who has the list gets an answer at the second try, after a second.
 processes 1 | xargs kill -9
-on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.1:5353 10.0.0.2:5354
+on 2 python3 "$srcdir/tests/runtime/enr/scheduler/dns.py" ask 10.0.0.1:5353 10.0.0.2:5353
 verdict "the first machine is killed, and the other one answers" $?
-until_has "$scratch/home2/.enr/dns.addresses" '^10.0.0.2:5354$'
+until_has "$scratch/home2/.enr/dns.addresses" '^10.0.0.2:5353$'
 for _ in $(seq 100); do
-    [ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5354 ] && break
+    [ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5353 ] && break
     sleep 0.1
 done
-[ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5354 ]
+[ "$(cat "$scratch/home2/.enr/dns.addresses")" = 10.0.0.2:5353 ]
 verdict "the dead one is not listed any more" $?
