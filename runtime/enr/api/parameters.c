@@ -56,10 +56,10 @@ node_Peer *api_parse_known_node(const node_Api *api, http_Request *request, cons
                   "%s: \"%s\" is ambiguous: it matches %s (%s) and %s (%s); give the id", place,
                   text, found->name, found->id, other->name, other->id);
     else if (!found)
-        http_fail(
-            request, 404, "unknown_node",
-            "%s: unknown node \"%s\"; give a name or at least 4 digits of an id, as listed by 'enr members'",
-            place, text);
+        http_fail(request, 404, "unknown_node",
+                  "%s: unknown node \"%s\"; give a name or at least 4 digits of an id, as "
+                  "listed by 'enr members'",
+                  place, text);
     return other ? NULL : found;
 }
 
