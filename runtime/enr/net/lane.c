@@ -14,7 +14,11 @@ enum { ACK = 1, NUMBER = ACK + 8, TYPE = NUMBER + 8 };
 
 enum {
     MAX_OWED_BYTES = 64 << 10, /* received bytes are acknowledged at once beyond this amount */
-    STALL_TIMEOUT_MS = 5000
+    STALL_TIMEOUT_MS = 5000,
+    /* A peer that keeps sending must acknowledge within this time, plus the time that the data
+       ahead of the acknowledgment takes at the minimum rate. */
+    ACK_TIMEOUT_MS = 30000,
+    MIN_BYTES_PER_MS = 8
 };
 
 struct LaneMessage {
@@ -67,6 +71,7 @@ void lane_connect(Lane *lane, Connection *connection)
     lane->generation = connection->generation;
     lane->seen_bytes = 0;
     lane->silent_ticks = 0;
+    lane->unacknowledged_ticks = lane->bytes_meanwhile = 0;
     for (LaneMessage *message = lane->first; message; message = message->next)
         transmit(lane, message);
 }
@@ -77,6 +82,7 @@ void lane_drop(Lane *lane, uint64_t number)
         LaneMessage *message = lane->first;
         lane->first = message->next;
         lane->backlog -= sizeof *message + message->len;
+        lane->unacknowledged_ticks = lane->bytes_meanwhile = 0;
         free(message);
     }
 }
@@ -113,17 +119,32 @@ LaneResult lane_receive(Lane *lane, const uint8_t *record, size_t len)
     return is_new ? LANE_MESSAGE : LANE_NOTHING;
 }
 
+/* The acknowledgment of the oldest message follows that message and the peer's own backlog, which
+   is at most NODE_STREAM_MAX_BYTES. */
+static bool is_ack_overdue(const Lane *lane)
+{
+    uint64_t ahead = lane->bytes_meanwhile;
+    if (ahead > NODE_STREAM_MAX_BYTES)
+        ahead = NODE_STREAM_MAX_BYTES;
+    return lane->first && lane->unacknowledged_ticks * LINK_TICK_MS >
+                              ACK_TIMEOUT_MS + (lane->first->len + ahead) / MIN_BYTES_PER_MS;
+}
+
 bool lane_tick(Lane *lane)
 {
     if (!lane->current)
         return true;
     const node_Stream *stream = lane->current->stream;
     bool has_received = node_stream_received(stream) != lane->seen_bytes;
+    if (lane->first) {
+        lane->unacknowledged_ticks++;
+        lane->bytes_meanwhile += node_stream_received(stream) - lane->seen_bytes;
+    }
     lane->seen_bytes = node_stream_received(stream);
     /* A large message can take longer than the stall timeout to arrive. Repeating the last
        acknowledgment shows the sender that the connection is making progress. */
     if (lane->owed_bytes || (has_received && node_stream_is_receiving(stream)))
         acknowledge(lane);
     lane->silent_ticks = has_received || !lane->first ? 0 : lane->silent_ticks + 1;
-    return lane->silent_ticks <= STALL_TIMEOUT_MS / LINK_TICK_MS;
+    return lane->silent_ticks <= STALL_TIMEOUT_MS / LINK_TICK_MS && !is_ack_overdue(lane);
 }

@@ -57,6 +57,9 @@ typedef struct Lane {
     size_t owed_bytes;         /* bytes received since the last acknowledgment was sent */
     uint64_t seen_bytes;       /* node_stream_received at the last tick */
     unsigned silent_ticks;     /* how long this node has waited without receiving anything */
+    /* How long the oldest message has been the oldest on this connection, and the bytes received
+       in that time. */
+    uint64_t unacknowledged_ticks, bytes_meanwhile;
 } Lane;
 
 struct Link {

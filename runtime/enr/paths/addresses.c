@@ -14,6 +14,10 @@ enum {
      */
     RESOLVE_INTERVAL_MS = 300000,
     RESOLVE_RETRY_MS = 5000,
+    /* A member can announce any name, so the names of a peer are resolved at most once per
+       RESOLVE_COST_MS after a burst. Half of the burst is reserved for new announcements. */
+    RESOLVE_COST_MS = 120000,
+    RESOLVE_BURST = 24,
     /* How often the seeds are dialed, while no peer is connected and while only some are not. */
     SEED_RETRY_MS = 900,
     SEED_INTERVAL_MS = 10000,
@@ -68,6 +72,17 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
     free(lookup);
 }
 
+/* Counts a lookup of a peer's names against its rate limit. Returns false if it must wait. */
+static bool count_lookup(paths_Names *names, uint64_t now)
+{
+    uint64_t burst = names->resolved_at ? RESOLVE_BURST / 2 : RESOLVE_BURST;
+    uint64_t debt_ms = names->burst_restored_at > now ? names->burst_restored_at - now : 0;
+    if (debt_ms + RESOLVE_COST_MS > burst * RESOLVE_COST_MS)
+        return false;
+    names->burst_restored_at = now + debt_ms + RESOLVE_COST_MS;
+    return true;
+}
+
 /* Resolves the host names of a list on the thread pool, unless that was done within `max_age_ms`.
  */
 static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uint64_t max_age_ms)
@@ -75,6 +90,8 @@ static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uin
     static const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     uint64_t now = node_now(paths->node);
     if (names->lookups || now < names->resolved_at + max_age_ms)
+        return;
+    if (peer && !count_lookup(names, now))
         return;
     names->resolved_at = now;
     for (size_t i = 0; i < names->count; i++) {

@@ -26,19 +26,32 @@ typedef struct paths_Names {
     size_t count;
     size_t lookups;       /* number of lookups in progress */
     uint64_t resolved_at; /* when the latest lookups began, or 0 if the list has changed since */
+    uint64_t burst_restored_at; /* when a full burst of lookups is allowed again */
 } paths_Names;
+
+/* Relay messages, each prefixed with its length. The first one is at the offset `start`. */
+typedef struct paths_Queue {
+    node_Bytes bytes;
+    size_t start;
+} paths_Queue;
+
+/* The relayed messages that this node exchanges with one peer for one destination. */
+typedef struct paths_Flow {
+    struct paths_Flow *next;
+    const paths_Peer *to; /* NULL for all destinations that are not known as members */
+    paths_Queue outgoing; /* this node's messages that wait for credit from the peer */
+    /* Positions in the sequence of bytes sent through the peer. `credited` bytes were forwarded. */
+    uint64_t sent, credited;
+    uint64_t progress_at; /* when a message was last sent through the peer */
+    paths_Queue incoming; /* the peer's messages that this node has yet to forward */
+} paths_Flow;
 
 /* The state of relaying between this node and one peer, in both roles. See relay.c. */
 typedef struct paths_Relay {
     node_Transport transport; /* reaches other nodes through the peer */
-    node_Bytes outgoing;      /* messages that wait for credit from the peer */
-    size_t outgoing_start;    /* offset of the first of those messages */
-    /* Positions in the sequence of bytes sent through the peer. `credited` bytes were forwarded. */
-    uint64_t sent, credited;
-    uint64_t progress_at; /* when a message was last sent through the peer */
-    node_Bytes incoming;  /* the peer's messages that this node has yet to forward */
-    uint64_t granted;     /* the position in the latest credit sent to the peer */
-    int64_t tokens;       /* the bytes that the peer may have forwarded now */
+    paths_Flow *flows;        /* owned; in the order in which they get to forward a message */
+    size_t incoming_bytes;    /* the total size of the messages in the flows' `incoming` queues */
+    int64_t tokens;           /* the bytes that the peer may have forwarded now */
     uint64_t refilled_at;
 } paths_Relay;
 

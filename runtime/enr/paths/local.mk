@@ -5,4 +5,9 @@ libnode_la_SOURCES += \
     runtime/enr/paths/inner.h \
     runtime/enr/paths/probes.c \
     runtime/enr/paths/relay.c
+unit_programs += tests/runtime/enr/paths/relay
+tests_runtime_enr_paths_relay_SOURCES = tests/runtime/enr/paths/relay.c
+tests_runtime_enr_paths_relay_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_paths_relay_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_paths_relay_OBJECTS)
 endif

@@ -10,9 +10,12 @@
    The relay limits each sender with a token bucket. Datagrams above the limit are dropped. Messages
    cannot be dropped without breaking their stream, so they are flow-controlled: `position` counts
    the sender's bytes, the relay returns it in a CREDIT after forwarding them, and the sender stays
-   within WINDOW_BYTES of the latest credit. */
+   within WINDOW_BYTES of the latest credit. Each destination has its own positions, window and
+   queues, so a destination that does not read delays no other. */
 #include "enr/paths/inner.h"
 
+#include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { DATAGRAM, FROM_INITIATOR, FROM_RESPONDER, END, CREDIT, FORWARDED = 0x80 };
@@ -29,6 +32,8 @@ enum {
     /* Forwarding pauses while this much is unacknowledged on the link to the destination, so that
        relayed data cannot crowd out the relay's own messages. */
     MAX_BACKLOG_BYTES = 512 << 10,
+    MAX_INCOMING_BYTES = 32 * WINDOW_BYTES, /* from one sender, for all destinations */
+    CREDIT_STEP_BYTES = WINDOW_BYTES / 4,
     MAX_OUTGOING_BYTES = NODE_STREAM_MAX_BYTES + (8 << 20),
     /* Credits are lost when a link drops its messages. The window reopens after this time. */
     CREDIT_TIMEOUT_MS = 10000,
@@ -74,62 +79,102 @@ static void send_datagram(paths_Peer *to, uint8_t kind, const char *id, const vo
                   DATAGRAM_HEADER_BYTES + len);
 }
 
-static void append_length(node_Bytes *queue, size_t len)
+/* ---- queues and flows ---- */
+
+static size_t queue_size(const paths_Queue *queue)
+{
+    return queue->bytes.len - queue->start;
+}
+
+static void queue_append(paths_Queue *queue, const uint8_t header[HEADER_BYTES],
+                         const uint8_t *data, size_t len)
 {
     uint8_t length[LENGTH_BYTES];
-    node_store_le(length, len, LENGTH_BYTES);
-    node_bytes_append(queue, length, LENGTH_BYTES);
+    node_store_le(length, HEADER_BYTES + len, LENGTH_BYTES);
+    node_bytes_append(&queue->bytes, length, LENGTH_BYTES);
+    node_bytes_append(&queue->bytes, header, HEADER_BYTES);
+    node_bytes_append(&queue->bytes, data, len);
+}
+
+/* Returns the first message, which is valid until the queue is appended to or compacted. */
+static uint8_t *queue_first(const paths_Queue *queue, size_t *len)
+{
+    assert(queue_size(queue));
+    *len = node_load_le(queue->bytes.data + queue->start, LENGTH_BYTES);
+    return queue->bytes.data + queue->start + LENGTH_BYTES;
+}
+
+/* Compacting only after half the queue was sent keeps the total cost linear. */
+static void queue_compact(paths_Queue *queue)
+{
+    if (!queue_size(queue))
+        node_bytes_free(&queue->bytes);
+    else if (queue->start > queue->bytes.len / 2)
+        node_bytes_consume(&queue->bytes, queue->start);
+    else
+        return;
+    queue->start = 0;
+}
+
+/* Returns the flow for the node that a message names, and creates the flow if necessary. */
+static paths_Flow *flow_of(paths_Peer *peer, const uint8_t *message)
+{
+    const paths_Peer *to = paths_find(peer->paths, message + ID);
+    paths_Flow **at = &peer->relay.flows;
+    while (*at && (*at)->to != to)
+        at = &(*at)->next;
+    if (!*at) {
+        *at = node_alloc(1, sizeof **at);
+        (*at)->to = to;
+    }
+    return *at;
 }
 
 /* ---- sending through a relay ---- */
 
-static void send_outgoing(paths_Peer *via)
+static void send_outgoing(paths_Peer *via, paths_Flow *flow)
 {
-    paths_Relay *relay = &via->relay;
+    paths_Queue *queue = &flow->outgoing;
     uint64_t now = node_now(via->paths->node);
-    if (now >= relay->progress_at + CREDIT_TIMEOUT_MS)
-        relay->credited = relay->sent;
-    while (is_adjacent(via) && relay->outgoing_start < relay->outgoing.len) {
-        uint8_t *message = relay->outgoing.data + relay->outgoing_start + LENGTH_BYTES;
-        size_t len = node_load_le(message - LENGTH_BYTES, LENGTH_BYTES);
-        if (relay->sent - relay->credited + len > WINDOW_BYTES) {
-            /* Compacting only after half the queue was sent keeps the total cost linear. */
-            if (relay->outgoing_start > relay->outgoing.len / 2) {
-                node_bytes_consume(&relay->outgoing, relay->outgoing_start);
-                relay->outgoing_start = 0;
-            }
+    if (now >= flow->progress_at + CREDIT_TIMEOUT_MS)
+        flow->credited = flow->sent;
+    while (is_adjacent(via) && queue_size(queue)) {
+        size_t len;
+        uint8_t *message = queue_first(queue, &len);
+        if (flow->sent - flow->credited + len > WINDOW_BYTES) {
+            queue_compact(queue);
             retry_later(via->paths);
             return;
         }
-        relay->outgoing_start += LENGTH_BYTES + len;
-        relay->sent += len;
-        relay->progress_at = now;
-        node_store_le(message + POSITION, relay->sent, 8);
+        queue->start += LENGTH_BYTES + len;
+        flow->sent += len;
+        flow->progress_at = now;
+        node_store_le(message + POSITION, flow->sent, 8);
         send_message(via, message, len);
     }
-    node_bytes_free(&relay->outgoing);
-    relay->outgoing_start = 0;
+    node_bytes_free(&queue->bytes);
+    queue->start = 0;
 }
 
 static void enqueue(paths_Peer *via, uint8_t kind, const char *to, uint64_t stream_id,
                     const uint8_t *data, size_t len)
 {
-    node_Bytes *queue = &via->relay.outgoing;
     uint8_t header[HEADER_BYTES] = {kind};
-    if (via->paths->is_stopped || queue->len + len > MAX_OUTGOING_BYTES)
+    if (via->paths->is_stopped)
         return;
     store_id(header, to);
     node_store_le(header + STREAM_ID, stream_id, 8);
+    paths_Flow *flow = flow_of(via, header);
+    if (flow->outgoing.bytes.len + len > MAX_OUTGOING_BYTES)
+        return;
     do {
         size_t part = len < MAX_DATA_BYTES ? len : MAX_DATA_BYTES;
-        append_length(queue, HEADER_BYTES + part);
-        node_bytes_append(queue, header, HEADER_BYTES);
-        node_bytes_append(queue, data, part);
+        queue_append(&flow->outgoing, header, data, part);
         data += part;
         len -= part;
     } while (len);
     node_paths_use(via->paths->node, via->peer);
-    send_outgoing(via);
+    send_outgoing(via, flow);
 }
 
 static void transport_send(void *via, const char *to, uint64_t stream_id, bool initiator,
@@ -150,11 +195,11 @@ static void transport_datagram(void *user, const char *to, const void *data, siz
         send_datagram(via, DATAGRAM, to, data, len);
 }
 
-static void on_credit(paths_Peer *via, uint64_t position)
+static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 {
-    if (position > via->relay.credited && position <= via->relay.sent) {
-        via->relay.credited = position;
-        send_outgoing(via);
+    if (position > flow->credited && position <= flow->sent) {
+        flow->credited = position;
+        send_outgoing(via, flow);
     }
 }
 
@@ -190,7 +235,9 @@ static paths_Peer *destination(const paths_Peer *from, const uint8_t *message)
 static bool forward(paths_Peer *from, uint8_t *message, size_t len)
 {
     paths_Peer *to = destination(from, message);
-    uint64_t position = node_load_le(message + POSITION, 8);
+    uint8_t credit[HEADER_BYTES];
+    memcpy(credit, message, sizeof credit);
+    credit[0] = CREDIT;
     if (to && (node_link_backlog(to->peer) > MAX_BACKLOG_BYTES || !take_tokens(from, len)))
         return false;
     if (to) {
@@ -202,28 +249,44 @@ static bool forward(paths_Peer *from, uint8_t *message, size_t len)
         message[0] = END | FORWARDED;
         send_message(from, message, HEADER_BYTES);
     }
-    if (position - from->relay.granted >= WINDOW_BYTES / 4) {
-        message[0] = CREDIT;
-        from->relay.granted = position;
-        send_message(from, message, HEADER_BYTES);
-    }
+    /* A credit is due whenever the position passes a multiple of the step. */
+    if (node_load_le(credit + POSITION, 8) % CREDIT_STEP_BYTES < len)
+        send_message(from, credit, sizeof credit);
     return true;
 }
 
+/* Returns false if the flow has no message, or if its first message must wait. */
+static bool forward_first(paths_Peer *from, paths_Flow *flow)
+{
+    size_t len;
+    if (!queue_size(&flow->incoming))
+        return false;
+    uint8_t *message = queue_first(&flow->incoming, &len);
+    if (!forward(from, message, len)) {
+        retry_later(from->paths);
+        return false;
+    }
+    flow->incoming.start += LENGTH_BYTES + len;
+    from->relay.incoming_bytes -= len;
+    queue_compact(&flow->incoming);
+    return true;
+}
+
+/* Serves the flows round-robin, so that one destination cannot use up the sender's tokens. */
 static void forward_incoming(paths_Peer *from)
 {
-    node_Bytes *queue = &from->relay.incoming;
-    size_t at = 0;
-    while (at < queue->len) {
-        size_t len = node_load_le(queue->data + at, LENGTH_BYTES);
-        if (!forward(from, queue->data + at + LENGTH_BYTES, len)) {
-            node_bytes_consume(queue, at);
-            retry_later(from->paths);
-            return;
+    for (paths_Flow **at = &from->relay.flows; *at;) {
+        paths_Flow *flow = *at, **end = at;
+        if (!forward_first(from, flow)) {
+            at = &flow->next;
+            continue;
         }
-        at += LENGTH_BYTES + len;
+        *at = flow->next;
+        while (*end)
+            end = &(*end)->next;
+        *end = flow;
+        flow->next = NULL;
     }
-    node_bytes_free(queue);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -231,9 +294,10 @@ static void on_timer(uv_timer_t *timer)
     const node_Peers *peers = &((node_Paths *)timer->data)->node->peers;
     for (size_t i = 0; i < peers->count; i++) {
         paths_Peer *peer = peers->list[i]->paths;
-        if (peer && peer->relay.outgoing.len)
-            send_outgoing(peer);
-        if (peer && peer->relay.incoming.len)
+        for (paths_Flow *flow = peer ? peer->relay.flows : NULL; flow; flow = flow->next)
+            if (queue_size(&flow->outgoing))
+                send_outgoing(peer, flow);
+        if (peer && peer->relay.incoming_bytes)
             forward_incoming(peer);
     }
 }
@@ -261,19 +325,19 @@ void node_paths_on_relay(node_Node *node, node_Peer *peer, const uint8_t *data, 
     if (!node->paths || len < HEADER_BYTES || len > HEADER_BYTES + MAX_DATA_BYTES)
         return;
     paths_Peer *from = paths_peer(node->paths, peer);
-    node_Bytes *queue = &from->relay.incoming;
     if (!is_adjacent(from))
         return;
     if (data[0] & FORWARDED) {
         deliver(from, data, len);
     } else if (data[0] == CREDIT) {
-        on_credit(from, node_load_le(data + POSITION, 8));
-    } else if (data[0] != DATAGRAM && data[0] <= END && queue->len <= 2 * WINDOW_BYTES) {
-        bool is_waiting = queue->len > 0;
-        append_length(queue, len);
-        node_bytes_append(queue, data, len);
-        if (!is_waiting)
-            forward_incoming(from);
+        on_credit(from, flow_of(from, data), node_load_le(data + POSITION, 8));
+    } else if (data[0] != DATAGRAM && data[0] <= END) {
+        paths_Queue *queue = &flow_of(from, data)->incoming;
+        if (queue_size(queue) > 2 * WINDOW_BYTES || from->relay.incoming_bytes > MAX_INCOMING_BYTES)
+            return;
+        queue_append(queue, data, data + HEADER_BYTES, len - HEADER_BYTES);
+        from->relay.incoming_bytes += len;
+        forward_incoming(from);
     }
 }
 
@@ -298,6 +362,11 @@ void paths_relay_begin(paths_Peer *via)
 
 void paths_relay_end(paths_Peer *via)
 {
-    node_bytes_free(&via->relay.outgoing);
-    node_bytes_free(&via->relay.incoming);
+    while (via->relay.flows) {
+        paths_Flow *flow = via->relay.flows;
+        via->relay.flows = flow->next;
+        node_bytes_free(&flow->outgoing.bytes);
+        node_bytes_free(&flow->incoming.bytes);
+        free(flow);
+    }
 }

@@ -1,6 +1,8 @@
 /* Tests that a link delivers each message once and in order while its connections change. */
 #include "test.h"
 
+#include "enr/net/link_internal.h"
+
 /* Returns a value that identifies a host's control connection at both ends. */
 static uint64_t connection_id(Host *host, const Host *other)
 {
@@ -75,6 +77,22 @@ static void test_stalled_connection_is_replaced(void **state)
     world_advance(world, 6000);
     assert_int_equal(a->failures[NODE_END_TIMEOUT], 1);
     assert_bytes(&b->messages, "xy");
+}
+
+static void test_peer_that_never_acknowledges_is_stalled(void **state)
+{
+    World *world = *state;
+    Host *a = world->hosts, *b = a + 1;
+    send_text(a, b, "x");
+    world_settle(world);
+    ((Link *)host_peer(b, a)->link)->lanes[LANE_CONTROL].delivered = 0;
+    for (int second = 0; second < 35; second++) {
+        if (second <= 25)
+            assert_int_equal(a->failures[NODE_END_TIMEOUT], 0);
+        send_text(b, a, "y");
+        world_advance(world, 1000);
+    }
+    assert_int_equal(a->failures[NODE_END_TIMEOUT], 1);
 }
 
 static void assert_sequence(const node_Bytes *messages, uint64_t count)
@@ -195,13 +213,15 @@ static void test_connections_of_a_member_are_bounded(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_simultaneous_dials),
-                                              WORLD_TEST(test_move_after_a_route_fails),
-                                              WORLD_TEST(test_stalled_connection_is_replaced),
-                                              cmocka_unit_test(test_turbulence),
-                                              WORLD_TEST(test_restart_starts_a_new_session),
-                                              WORLD_TEST(test_queue_is_bounded),
-                                              WORLD_TEST(test_large_messages),
-                                              WORLD_TEST(test_connections_of_a_member_are_bounded)};
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_simultaneous_dials),
+        WORLD_TEST(test_move_after_a_route_fails),
+        WORLD_TEST(test_stalled_connection_is_replaced),
+        WORLD_TEST(test_peer_that_never_acknowledges_is_stalled),
+        cmocka_unit_test(test_turbulence),
+        WORLD_TEST(test_restart_starts_a_new_session),
+        WORLD_TEST(test_queue_is_bounded),
+        WORLD_TEST(test_large_messages),
+        WORLD_TEST(test_connections_of_a_member_are_bounded)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,108 @@
+/* Tests the flow control of relay.c. The links are stubs that count the messages sent on them. */
+#include "enr/paths/inner.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+enum { SENDER, RELAY, GUEST, OTHER, PEERS };
+
+typedef struct Peer {
+    node_Peer peer; /* must be first */
+    paths_Peer state;
+    size_t backlog, messages;
+} Peer;
+
+typedef struct Fixture {
+    node_Paths paths; /* must be first */
+    node_Node node;
+    Peer peers[PEERS];
+} Fixture;
+
+#define node_now(node) ((void)(node), (uint64_t)1000)
+#define node_paths_use(node, peer) ((void)0)
+#define node_link_stream(peer) ((const node_Stream *)(const void *)(peer))
+#define node_link_backlog(peer) (((const Peer *)(peer))->backlog)
+#define node_link_send(links, peer, type, data, len) \
+    ((void)(data), (void)(len), ((Peer *)(peer))->messages++)
+#define paths_path_of(paths, route) ((paths_Path){.kind = PATHS_DIRECT})
+#define paths_peer(paths, peer) (&((Peer *)(peer))->state)
+#define paths_find(paths, id) (&((Fixture *)(paths))->peers[(id)[0]].state)
+#define paths_send_on(to, path, type, data, len) ((void)(path))
+#define node_take_datagram(node, route, data, len) ((void)0)
+#define uv_is_active(handle) true
+
+#include "enr/paths/relay.c"
+
+#include <stdio.h>
+
+static int set_up(void **state)
+{
+    Fixture *f = *state = node_alloc(1, sizeof *f);
+    f->node.paths = &f->paths;
+    f->paths.node = &f->node;
+    f->paths.relay_bytes_per_s = 100 << 20;
+    for (unsigned i = 0; i < PEERS; i++) {
+        Peer *peer = &f->peers[i];
+        snprintf(peer->peer.id, sizeof peer->peer.id, "%02x%030d", i, 0);
+        peer->state = (paths_Peer){.paths = &f->paths, .peer = &peer->peer};
+        paths_relay_begin(&peer->state);
+    }
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    Fixture *f = *state;
+    for (unsigned i = 0; i < PEERS; i++)
+        paths_relay_end(&f->peers[i].state);
+    free(f);
+    return 0;
+}
+
+static void receive(Fixture *f, unsigned from, uint8_t kind, uint8_t to, uint64_t position)
+{
+    uint8_t message[HEADER_BYTES] = {kind, to};
+    node_store_le(message + POSITION, position, 8);
+    node_paths_on_relay(&f->node, &f->peers[from].peer, message, sizeof message);
+}
+
+static void test_congested_destination_delays_no_other(void **state)
+{
+    Fixture *f = *state;
+    f->peers[GUEST].backlog = MAX_BACKLOG_BYTES + 1;
+    receive(f, SENDER, FROM_RESPONDER, GUEST, CREDIT_STEP_BYTES);
+    receive(f, SENDER, FROM_RESPONDER, OTHER, HEADER_BYTES);
+    assert_int_equal(f->peers[OTHER].messages, 1);
+    assert_int_equal(f->peers[GUEST].messages + f->peers[SENDER].messages, 0);
+    f->peers[GUEST].backlog = 0;
+    forward_incoming(&f->peers[SENDER].state);
+    assert_int_equal(f->peers[GUEST].messages, 1);
+    assert_int_equal(f->peers[SENDER].messages, 1); /* the credit */
+    assert_int_equal(f->peers[SENDER].state.relay.incoming_bytes, 0);
+}
+
+static void test_each_destination_has_a_window(void **state)
+{
+    enum { PER_WINDOW = WINDOW_BYTES / (HEADER_BYTES + MAX_DATA_BYTES) };
+    static const uint8_t data[4 * WINDOW_BYTES];
+    Fixture *f = *state;
+    Peer *relay = &f->peers[RELAY];
+    transport_send(&relay->state, f->peers[GUEST].peer.id, 1, false, data, sizeof data);
+    assert_int_equal(relay->messages, PER_WINDOW);
+    transport_send(&relay->state, f->peers[OTHER].peer.id, 2, false, data, sizeof data);
+    assert_int_equal(relay->messages, 2 * PER_WINDOW);
+    receive(f, RELAY, CREDIT, OTHER, PER_WINDOW * (HEADER_BYTES + MAX_DATA_BYTES));
+    assert_int_equal(relay->messages, 3 * PER_WINDOW);
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_congested_destination_delays_no_other, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(test_each_destination_has_a_window, set_up, tear_down)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
