@@ -485,6 +485,19 @@ static bool quarantine_previous_log(node_Node *node)
     return true;
 }
 
+/* Whether the roster names this node as the founder of its region. If it names several nodes, the
+   first counts, as in node_raft_founded. */
+static bool is_region_founder(const node_Node *node)
+{
+    const node_Peer *me = node_self(&node->peers);
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        if (peer->member && peer->member->founds_region && peer->region == me->region)
+            return peer == me;
+    }
+    return false;
+}
+
 bool node_raft_begin(node_Node *node)
 {
     node_Raft *raft = node->raft = node_alloc(1, sizeof *raft);
@@ -502,6 +515,13 @@ bool node_raft_begin(node_Node *node)
     node_log_check(node->config.directory, &raft->report, &raft->found);
     node_data_path(&node->config, "founding", path);
     raft->founding = access(path, F_OK) == 0;
+    if (raft->founding && !is_region_founder(node)) {
+        node_log_event(node, LOG_LEVEL_WARN, "raft.not_founder",
+                       "Removing %s, because the roster does not name this node as the founder of "
+                       "its region.",
+                       path);
+        end_founding(node);
+    }
     if (raft->founding && raft->report.state != NODE_LOG_NEW)
         end_founding(node);
     if (raft->report.member && !node_is_member(node->me.id, raft->report.member) &&

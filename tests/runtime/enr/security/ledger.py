@@ -128,4 +128,23 @@ def a_huge_frame_is_refused_before_it_is_unpacked(lab):
     expect(SANITIZED or a.megabytes() - before < 64, f"{a.megabytes() - before} MB more memory")
 
 
+@check
+def a_payee_id_of_more_than_32_bytes_is_refused(lab):
+    a = lab.found()
+    member = Member.join(lab, [a], rights=["--guest"])
+    packed = member.pack_message("ledger", request(member, 1, [("x" * 32, 1)]))
+    with Refused([a], "malformed"):
+        member.send_frame(a, "ledger", packed.replace(sized(b"x" * 32), sized(b"x" * 33)))
+
+
+@check
+def a_marker_file_does_not_make_a_founder(lab):
+    a = lab.found()
+    b = lab.join(a, start=False)
+    b.write("founding", "")
+    expect(b.start(), "the node does not start")
+    expect("raft.not_founder" in b.log(), "the node does not report the marker")
+    expect(until(lambda: a.pay(b.id, 100) == "paid"), "the node does not use the founder's ledger")
+
+
 main()
