@@ -4,6 +4,7 @@
    current directory or on the PATH. */
 #include "fuzz.h"
 
+#include "enr/identity/rekey.h"
 #include "enr/client/http.h"
 #include "enr/node/node.h"
 
@@ -104,6 +105,8 @@ static void invite_guest(Live *live)
                "kill $!; wait");
     snprintf(path, sizeof path, "%s/guest/node.key", live->root);
     expect(node_read_key(path, &live->guest), path);
+    snprintf(path, sizeof path, "%s/guest", live->root);
+    expect(node_own_id(path, live->guest.id), path);
 }
 
 /* ---- a local client ---- */

@@ -44,8 +44,13 @@ static void post_revoke(http_Request *request, void *user)
     node_Node *node = api->node;
     const char *text = api_required(request, "node");
     node_RevokeOptions options = {.undo = http_query(request, "undo")};
-    if (!text || !api_flag(request, "with_invitees", false, &options.with_invitees) ||
-        !(options.target = api_parse_known_node(api, request, "parameter \"node\"", text)))
+    node_Peer unlisted, *other;
+    if (!text || !api_flag(request, "with_invitees", false, &options.with_invitees))
+        return;
+    if (!node_peer_find(&node->peers, text, &other) &&
+        node_unlisted_peer(text, strlen(text), &unlisted))
+        options.target = &unlisted;
+    else if (!(options.target = api_parse_known_node(api, request, "parameter \"node\"", text)))
         return;
     trust_statements_Statement statement;
     const char *error = node_draft_revocation(&node->roster, &options, &statement);
@@ -62,10 +67,10 @@ static void post_root_statement(http_Request *request, void *user)
 {
     node_Node *node = ((node_Api *)user)->node;
     const node_Bytes *body = http_body(request);
-    node_Peer *subject = NULL;
+    node_Peer subject;
     const char *error = node_append_root_statement(
         &node->roster, (dol_String){(const char *)body->data, body->len}, &subject);
-    finish(request, node, subject, error);
+    finish(request, node, &subject, error);
 }
 
 static void post_leave(http_Request *request, void *user)

@@ -294,7 +294,7 @@ static bool is_key_of(void *user, const char *id, const node_PublicKey *key)
         if (dol_string_equal(certified->fingerprint, dol_str(fingerprint)))
             return true;
     }
-    return !strcmp(fingerprint, id); /* the first key of a node whose certificate became void */
+    return !member; /* a node whose certificate became void has no known key, and no rights */
 }
 
 static bool is_revoked(void *user, const char *id)

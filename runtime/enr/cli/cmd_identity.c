@@ -100,12 +100,15 @@ static int parse_options(int argc, char **argv, Options *options, enr_Request *r
 static const char *sign_statement(const Options *options, node_Roster *roster,
                                   const node_Identity *root, dol_String *json)
 {
-    node_Peer *other;
+    node_Peer unlisted, *other;
     trust_statements_Statement statement;
     node_RevokeOptions revoke = {.target = node_peer_find(roster->peers, options->node, &other),
                                  .with_invitees = options->with_invitees,
                                  .by_root = true,
                                  .undo = options->undo};
+    if (!revoke.target && !options->promotes &&
+        node_unlisted_peer(options->node, strlen(options->node), &unlisted))
+        revoke.target = &unlisted;
     if (!revoke.target || other)
         return "the node is unknown or ambiguous; 'enr members' lists the nodes";
     const char *error = options->promotes ? node_draft_promotion(roster, revoke.target, &statement)

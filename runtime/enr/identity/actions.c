@@ -84,14 +84,15 @@ const char *node_parse_join(node_Roster *roster, const node_PublicKey *key, dol_
 static void draft_certificate(dol_Context *ctx, void *data)
 {
     Call *call = data;
-    char *id = dol_alloc(ctx, NODE_ID + 1);
-    node_id_of(call->key, id);
+    char *id = dol_alloc(ctx, NODE_ID + 1), *key = dol_alloc(ctx, NODE_ID + 1);
+    node_invitee_id(call->roster->peers->me->id, call->key, id);
+    node_id_of(call->key, key);
     if (!call->me) {
         call->error = not_listed;
         return;
     }
     dol_Result_trust_statements_Certificate_String result = trust_actions_certificate_for(
-        ctx, &call->roster->value, call->me, call->kind, dol_str(id), &call->request);
+        ctx, &call->roster->value, call->me, call->kind, dol_str(id), dol_str(key), &call->request);
     call->statement.tag = trust_statements_Statement_Certify;
     if (result.ok)
         call->statement.as.Certify = result.as.value;
@@ -170,10 +171,13 @@ static const char *check_revocation(dol_Context *ctx, const Call *call)
 {
     const node_RevokeOptions *options = call->options;
     const trust_roster_Member *target = options->target->member;
-    if (!target)
-        return "the roster no longer lists that node";
     if (!call->me)
         return options->by_root ? NULL : not_listed;
+    if (!target)
+        return options->by_root ||
+                       (call->me->rights.admin && !node_self(call->roster->peers)->revoked)
+                   ? NULL
+                   : "the roster does not list that node; run the command on an admin, or pass --root-key";
     dol_Option_String refusal = trust_actions_revocation_refusal(
         ctx, call->me, target, options->with_invitees, options->by_root);
     return refusal.some ? c_string(ctx, refusal.value) : NULL;
@@ -196,6 +200,9 @@ static void draft_revocation(dol_Context *ctx, void *data)
     dol_Result_trust_statements_Cutoff_String cutoff =
         trust_actions_cutoff_for(ctx, node_records_list(roster->records),
                                  dol_str(roster->peers->me->id), target, &heads, undo);
+    if (cutoff.ok && options->by_root && options->target->member)
+        cutoff.as.value =
+            trust_actions_ratifying_cutoff(ctx, options->target->member, &cutoff.as.value);
     call->statement.tag = trust_statements_Statement_Revoke;
     if (cutoff.ok)
         call->statement.as.Revoke =
@@ -310,7 +317,7 @@ static const char *append(node_Roster *roster, const char *kind, dol_String json
     return tlog_append(roster->logs, kind, json.data, json.len) ? NULL : tlog_error(roster->logs);
 }
 
-const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer **subject)
+const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer *subject)
 {
     Call call = {.text = json};
     const char *error = run(roster, verify_root_statement, &call);
@@ -319,8 +326,13 @@ const char *node_append_root_statement(node_Roster *roster, dol_String json, nod
     dol_String id = call.statement.tag == trust_statements_Statement_Revoke
                         ? call.statement.as.Revoke.id
                         : call.statement.as.Promote.id;
-    *subject = node_peer_by_id(roster->peers, id.data, id.len);
-    return *subject ? append(roster, NODE_ROOT_KIND, json) : "the statement names an unknown node";
+    if (!node_unlisted_peer(id.data, id.len, subject))
+        return "the statement names an invalid id";
+    error = append(roster, NODE_ROOT_KIND, json);
+    const node_Peer *listed = node_peer_by_id(roster->peers, id.data, id.len);
+    if (listed)
+        *subject = *listed;
+    return error;
 }
 
 static void encode(dol_Context *ctx, void *data)

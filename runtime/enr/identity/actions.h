@@ -45,8 +45,9 @@ const char *node_list_deciding_authors(node_Roster *roster, dol_List_String *ids
 /* `key` and `possession` are NULL unless the statement is a certificate or a key change. */
 const char *node_append_statement(node_Roster *roster, const trust_statements_Statement *statement,
                                   const node_PublicKey *key, const char *possession);
-/* Verifies and appends the result of node_sign_as_root. Stores the node that it is about. */
-const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer **subject);
+/* Verifies and appends the result of node_sign_as_root. On success, stores a shallow copy of the
+   node that it is about in *subject. */
+const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer *subject);
 const char *node_append_key_change(node_Roster *roster, const node_Identity *successor);
 const char *node_append_departure(node_Roster *roster);
 /* Appends the statements that the node owes after a change of the roster, if any. */

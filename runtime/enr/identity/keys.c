@@ -18,6 +18,16 @@ void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1])
     sodium_bin2hex(id, NODE_ID + 1, hash, sizeof hash);
 }
 
+void node_invitee_id(const char inviter[NODE_ID], const node_PublicKey *key, char id[NODE_ID + 1])
+{
+    char input[2 * NODE_ID + 1];
+    uint8_t hash[NODE_ID / 2];
+    memcpy(input, inviter, NODE_ID);
+    node_id_of(key, input + NODE_ID);
+    crypto_generichash(hash, sizeof hash, (const uint8_t *)input, sizeof input - 1, NULL, 0);
+    sodium_bin2hex(id, NODE_ID + 1, hash, sizeof hash);
+}
+
 char *node_to_hex(const void *data, size_t size)
 {
     return sodium_bin2hex(node_alloc(2 * size + 1, 1), 2 * size + 1, data, size);

@@ -31,9 +31,12 @@ typedef struct node_Identity {
 void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED]);
 void node_identity_end(node_Identity *identity); /* erases the secrets; accepts all zeros */
 
-/* Computes the fingerprint of a key: BLAKE2b-128 of all three public keys, in hexadecimal. A
-   node's id is the fingerprint of its first key. */
+/* Computes the fingerprint of a key: BLAKE2b-128 of all three public keys, in hexadecimal. The
+   founder's id is the fingerprint of its first key. */
 void node_id_of(const node_PublicKey *key, char id[NODE_ID + 1]);
+/* Computes the id of a node that joins with `key`: BLAKE2b-128 of the inviter's id and the key's
+   fingerprint, in hexadecimal. A node therefore cannot change its inviter. */
+void node_invitee_id(const char inviter[NODE_ID], const node_PublicKey *key, char id[NODE_ID + 1]);
 
 /* Generates a key and writes it to a new file with mode 0600. On failure, returns false and sets
    errno. An existing file is never overwritten (EEXIST). */

@@ -85,6 +85,16 @@ node_Peer *node_peer_find(const node_Peers *peers, const char *text, node_Peer *
     return found;
 }
 
+bool node_unlisted_peer(const char *text, size_t len, node_Peer *peer)
+{
+    *peer = (node_Peer){.revoked = true};
+    if (len != NODE_ID)
+        return false;
+    memcpy(peer->id, text, NODE_ID);
+    memcpy(peer->name, text, NODE_ID);
+    return strspn(peer->id, "0123456789abcdef") == NODE_ID;
+}
+
 bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, const uint8_t *data,
                       size_t len, const uint8_t signature[NODE_SIGNATURE])
 {

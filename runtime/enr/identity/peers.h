@@ -59,6 +59,9 @@ node_Peer *node_self(const node_Peers *peers);
    Former members are considered only if no member matches. If a second node matches, it is stored
    in *other and the string is ambiguous. Otherwise *other is NULL. */
 node_Peer *node_peer_find(const node_Peers *peers, const char *text, node_Peer **other);
+/* Initializes a placeholder, named by its id, for a node that is not in the table. Returns false
+   unless `text` is a complete id. */
+bool node_unlisted_peer(const char *text, size_t len, node_Peer *peer);
 
 /* Verifies an Ed25519 signature under the peer's current key. With `any_key`, the keys that the
    peer has replaced are also accepted. */

@@ -12,8 +12,9 @@ dol_Context *node_new_context(void);
 node_Records *node_records_new(const node_Network *network); /* `network` must outlive the result */
 void node_records_free(node_Records *records);               /* accepts NULL */
 
-/* Stores the statement of a log entry, if it has a valid one. The entry replaces any earlier entry
-   at its position. Returns whether the set of statements has changed. */
+/* Stores the statement of a log entry, if it has a valid one. The entry replaces a node's earlier
+   statement at its position. A statement of the root is stored once and never replaced. Returns
+   whether the set of statements has changed. */
 bool node_records_add(node_Records *records, const tlog_Entry *entry);
 /* Returns all statements. The list is valid until the next call of node_records_add, and the
    strings in it until node_records_free. */

@@ -27,7 +27,8 @@ bool node_own_id(const char *directory, char id[NODE_ID + 1])
 
 bool node_own_key(const node_Config *config, node_Identity *identity)
 {
-    /* Without the file, the id is that of the key, which is correct before the first rotation. */
+    /* Without the file, the id is that of the key, which is correct only for a founder that has
+       its first key. */
     return node_read_key(config->key_file, identity) &&
            (node_own_id(config->directory, identity->id) || errno == ENOENT);
 }

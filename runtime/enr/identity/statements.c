@@ -9,7 +9,6 @@ static const char possession_purpose[] = "enr: key possession", root_purpose[] =
 
 static const char *const kinds[trust_statements_Statement_case_count] = {
     [trust_statements_Statement_Certify] = "certificate",
-    [trust_statements_Statement_Accept] = "acceptance",
     [trust_statements_Statement_Rekey] = "key-change",
     [trust_statements_Statement_Revoke] = "revocation",
     [trust_statements_Statement_Promote] = "promotion",
@@ -120,15 +119,16 @@ dol_String node_encode_statement(dol_Context *ctx, const trust_statements_Statem
 
 dol_String node_introduced_key(const trust_statements_Statement *statement)
 {
-    return statement->tag == trust_statements_Statement_Certify ? statement->as.Certify.id
-           : statement->tag == trust_statements_Statement_Rekey ? statement->as.Rekey.key
-                                                                : dol_str("");
+    if (statement->tag == trust_statements_Statement_Certify && statement->as.Certify.key.some)
+        return statement->as.Certify.key.value;
+    return statement->tag == trust_statements_Statement_Rekey ? statement->as.Rekey.key
+                                                              : dol_str("");
 }
 
 static bool decode_own(dol_Context *ctx, const node_Network *network, const tlog_Entry *entry,
                        trust_statements_Statement *statement, node_PublicKey *key)
 {
-    char fingerprint[NODE_ID + 1];
+    char fingerprint[NODE_ID + 1], id[NODE_ID + 1];
     trust_statements_StatementEntry parsed;
     dol_json_read(ctx, &trust_statements_StatementEntry_type,
                   (dol_String){entry->json, entry->json_len}, &parsed);
@@ -143,6 +143,10 @@ static bool decode_own(dol_Context *ctx, const node_Network *network, const tlog
     if (!node_from_hex(parsed.public_key.data, parsed.public_key.len, (uint8_t *)key, sizeof *key))
         return false;
     node_id_of(key, fingerprint);
+    node_invitee_id(entry->author, key, id);
+    if (statement->tag == trust_statements_Statement_Certify &&
+        !dol_string_equal(statement->as.Certify.id, dol_str(id)))
+        return false;
     return dol_string_equal(node_introduced_key(statement), dol_str(fingerprint)) &&
            node_is_possession(key, network->id, entry->author, parsed.possession);
 }

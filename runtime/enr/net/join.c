@@ -120,18 +120,22 @@ static bool install(const node_Setup *requested, const node_Identity *me,
     node_peers_begin(&peers, network, me);
     bool good =
         (node_roster_open(&roster, requested->directory, &peers, true, error) || fail(error)) &&
-        (tlog_import(roster.logs, logs, len) || fail(tlog_error(roster.logs))) &&
-        (!node_self(&peers)->revoked ||
-         fail("the inviter's logs do not admit this node; use another inviter"));
+        (tlog_import(roster.logs, logs, len) || fail(tlog_error(roster.logs)));
+    /* The certificate determines the id. It may stem from an earlier attempt with another inviter
+       or other options. */
+    const node_Peer *self = good ? node_peer_by_mldsa(&peers, me->key.mldsa) : NULL;
+    good = good && ((self && !self->revoked) ||
+                    fail("the inviter's logs do not admit this node; use another inviter"));
+    char id[NODE_ID + 1];
     node_Setup setup = *requested;
     if (good) {
-        /* The certificate may stem from an earlier attempt with other options. */
-        setup.region = node_self(&peers)->region;
-        setup.founds_region = node_self(&peers)->member->founds_region;
+        memcpy(id, self->id, sizeof id);
+        setup.region = self->region;
+        setup.founds_region = self->member->founds_region;
     }
     node_roster_close(&roster);
     node_peers_end(&peers);
-    return good && node_finish_setup(&setup, network, me->id);
+    return good && node_finish_setup(&setup, network, id);
 }
 
 static bool accept_response(const Joining *joining, const node_Setup *setup,

@@ -201,19 +201,27 @@ static void test_forged_statements(void **state)
     node_Peers peers;
     node_Roster roster;
     node_Identity guest;
-    node_Peer *subject;
+    node_Peer subject;
     dol_String json;
     (void)state;
     make_place(&place);
     node_identity_begin(&guest, (const uint8_t[NODE_SEED]){1});
     open_roster(&place, &peers, &roster);
+    char id[NODE_ID + 1];
+    node_invitee_id(place.us.id, &guest.key, id);
     trust_statements_Statement statement = {
         .tag = trust_statements_Statement_Certify,
-        .as.Certify = {.id = dol_str(guest.id), .name = dol_str("guest")}};
+        .as.Certify = {.id = dol_str(id),
+                       .key = {.some = true, .value = dol_str(guest.id)},
+                       .name = dol_str("guest")}};
     char *wrong = node_prove_possession(&guest, place.network.id, guest.id);
     char *right = node_prove_possession(&guest, place.network.id, place.us.id);
     assert_null(node_append_statement(&roster, &statement, &guest.key, wrong));
+    /* A node cannot certify the id that the key has under another inviter. */
+    node_invitee_id(guest.id, &guest.key, id);
+    assert_null(node_append_statement(&roster, &statement, &guest.key, right));
     assert_int_equal(peers.count, 1);
+    node_invitee_id(place.us.id, &guest.key, id);
     assert_null(node_append_statement(&roster, &statement, &guest.key, right));
     assert_int_equal(peers.count, 2);
 

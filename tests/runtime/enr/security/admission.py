@@ -38,18 +38,16 @@ def a_member_cannot_fill_the_roster(lab):
 
 @check
 def a_member_cannot_escape_revocation_by_rewriting_its_admission(lab):
-    """The member names another inviter and damages its own records. Its inviter, which is no admin,
+    """The member certifies itself and damages its own records. Its inviter, which is no admin,
     must still be able to revoke it, and the revocation must survive a rolling restart."""
     a = lab.found()
     inviter = lab.member(a)
     member = Member.join(lab, [a, inviter], inviter=inviter)
-    friend = certify(member, "friend")
     rights = {"admin": True, "invite": True, "vote": True}
-    member.append("acceptance", {"statement": {"Accept": {"inviter": friend}}})
     member.append("certificate", {"statement": {"Certify": {"id": member.id, "name": "again",
                                                             "rights": rights}},
                                   "public_key": "00" * 1376, "possession": "00" * 64})
-    for kind in ("acceptance", "certificate", "key-change", "revocation"):
+    for kind in ("certificate", "key-change", "revocation"):
         member.append(kind, {"statement": "damaged"})
     member.append("revocation", {"statement": {"Revoke": {"id": a.id, "cutoff": {}}}})
     last = certify(member, "last")

@@ -180,6 +180,15 @@ def the_root_undoes_a_theft_and_appoints_an_admin(lab):
 
 
 @check
+def an_unlisted_id_can_be_revoked(lab):
+    a = lab.found()
+    b = lab.member(a)
+    expect("does not list" in b.enr("revoke", "1" * 32).output, "a voter revokes an unlisted id")
+    succeeds(a.enr("revoke", "1" * 32))
+    succeeds(b.enr("revoke", "2" * 32, "--root-key", os.path.join(a.directory, "root.key")))
+
+
+@check
 def a_voter_leaves(lab):
     a, b, c = lab.network()
     expect(json.loads(succeeds(c.enr("leave", "--json")))["membership"] == "left", "wrong response")

@@ -138,14 +138,17 @@ static bool certify(peer_State *state, const peer_Request *request, node_Bytes *
     uint8_t seed[NODE_SEED];
     randombytes_buf(seed, sizeof seed);
     node_identity_begin(&invented, seed);
+    char id[NODE_ID + 1];
+    node_invitee_id(node->me.id, &invented.key, id);
     const trust_statements_Statement statement = {
         .tag = trust_statements_Statement_Certify,
-        .as.Certify = {.id = dol_str(invented.id),
+        .as.Certify = {.id = dol_str(id),
+                       .key = {.some = true, .value = dol_str(invented.id)},
                        .name = dol_str(request->first),
                        .rights = {.admin = true, .invite = true, .vote = true}}};
     char *possession = node_prove_possession(&invented, node->network.id, node->me.id);
     bool ok = !node_append_statement(&node->roster, &statement, &invented.key, possession);
-    node_bytes_append(response, invented.id, NODE_ID);
+    node_bytes_append(response, id, NODE_ID);
     free(possession);
     node_identity_end(&invented);
     return ok;
