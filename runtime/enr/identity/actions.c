@@ -177,7 +177,8 @@ static const char *check_revocation(dol_Context *ctx, const Call *call)
         return options->by_root ||
                        (call->me->rights.admin && !node_self(call->roster->peers)->revoked)
                    ? NULL
-                   : "the roster does not list that node; run the command on an admin, or pass --root-key";
+                   : "the roster does not list that node; run the command on an admin, or "
+                     "pass --root-key";
     dol_Option_String refusal = trust_actions_revocation_refusal(
         ctx, call->me, target, options->with_invitees, options->by_root);
     return refusal.some ? c_string(ctx, refusal.value) : NULL;
