@@ -5,6 +5,7 @@
 #include "enr/identity/setup.h"
 #include "enr/tlog/inner.h"
 #include "enr/tlog/verify.h"
+#include "util/out.h"
 
 #include <getopt.h>
 #include <stdlib.h>
@@ -142,27 +143,19 @@ static bool parse_options(int argc, char **argv, Options *options, int *code)
 
 /* ---- listing ---- */
 
-/* Copies well-formed JSON to one line of ASCII with the same meaning, so that no character in it
-   can control a terminal. Outside of strings, the only control characters are white space. */
-static char *to_ascii(const char *json, size_t len)
+/* Copies well-formed JSON to one line with the same meaning, in which no character can control a
+   terminal. The caller frees the result. */
+static char *to_safe_line(const char *json, size_t len)
 {
-    node_Bytes text = {0};
-    for (size_t at = 0; at < len;) {
-        uint32_t c = (uint8_t)json[at++];
-        if (c >= 0xc0) { /* json_parse has validated the UTF-8 */
-            unsigned more = c >= 0xf0 ? 3 : c >= 0xe0 ? 2 : 1;
-            for (c &= 0x3fu >> more; more && at < len; more--)
-                c = c << 6 | ((uint8_t)json[at++] & 0x3fu);
-        }
-        if (c > 0xffff)
-            tlog_printf(&text, "\\u%04x\\u%04x", 0xd7c0 + (c >> 10), 0xdc00 + (c & 0x3ff));
-        else if (c >= 0x7f)
-            tlog_printf(&text, "\\u%04x", c);
-        else if (c >= ' ')
-            node_bytes_append(&text, &(char){(char)c}, 1);
-    }
-    node_bytes_append(&text, "", 1);
-    return (char *)text.data;
+    Arena *arena = arena_new(0, NULL, NULL);
+    Out line = {.arena = arena}, escaped = {.arena = arena};
+    for (size_t i = 0; i < len; i++)
+        if ((uint8_t)json[i] >= ' ') /* the others are white space outside of strings */
+            out_bytes(&line, &json[i], 1);
+    out_escaped(&escaped, line.data, line.len, OUT_ESCAPE_JSON);
+    char *copy = memcpy(node_alloc(escaped.len + 1, 1), escaped.data, escaped.len);
+    arena_free(arena);
+    return copy;
 }
 
 static bool has_kind(const char *kind, const char *wanted)
@@ -186,7 +179,7 @@ static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
         return true;
     row.time_ms = entry.time_ms;
     row.counter = entry.counter;
-    row.json = to_ascii(entry.json, entry.json_len);
+    row.json = to_safe_line(entry.json, entry.json_len);
     node_bytes_append(&listing->rows, &row, sizeof row);
     return true;
 }
@@ -305,10 +298,12 @@ static bool is_revoked(void *user, const char *id)
 
 static void print_json_string(const char *text)
 {
-    putchar('"');
-    for (const unsigned char *c = (const unsigned char *)text; *c; c++)
-        printf(*c < ' ' || *c >= 0x7f || *c == '"' || *c == '\\' ? "\\u%04x" : "%c", *c);
-    putchar('"');
+    Arena *arena = arena_new(0, NULL, NULL);
+    Out json = {.arena = arena}, escaped = {.arena = arena};
+    out_json_string(&json, text, strlen(text));
+    out_escaped(&escaped, json.data, json.len, OUT_ESCAPE_JSON);
+    fwrite(escaped.data, 1, escaped.len, stdout);
+    arena_free(arena);
 }
 
 static void print_problem(void *user, const char *place, const char *message)

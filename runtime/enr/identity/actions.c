@@ -184,6 +184,26 @@ static const char *check_revocation(dol_Context *ctx, const Call *call)
     return refusal.some ? c_string(ctx, refusal.value) : NULL;
 }
 
+/* Removes the logs without a statement from a revocation's cutoff, so that new nodes need not fetch
+   whatever else the revoked node has written to them. */
+static void omit_logs_without_statements(node_Roster *roster, dol_String author,
+                                         trust_statements_Cutoff *cutoff)
+{
+    dol_List_trust_statements_Record records = node_records_list(roster->records);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < cutoff->logs.len; i++) {
+        bool is_needed = false;
+        for (uint32_t k = 0; !is_needed && k < records.len; k++) {
+            const trust_statements_Record *record = &records.data[k];
+            is_needed = record->position.life == cutoff->logs.entries[i].key &&
+                        dol_string_equal(record->position.author, author);
+        }
+        if (is_needed)
+            cutoff->logs.entries[kept++] = cutoff->logs.entries[i];
+    }
+    cutoff->logs.len = kept;
+}
+
 static void draft_revocation(dol_Context *ctx, void *data)
 {
     Call *call = data;
@@ -198,6 +218,7 @@ static void draft_revocation(dol_Context *ctx, void *data)
         return;
     }
     trust_statements_Cutoff heads = stored_cutoff(ctx, roster->logs, options->target->id, false);
+    omit_logs_without_statements(roster, target, &heads);
     dol_Result_trust_statements_Cutoff_String cutoff =
         trust_actions_cutoff_for(ctx, node_records_list(roster->records),
                                  dol_str(roster->peers->me->id), target, &heads, undo);
@@ -313,9 +334,11 @@ static void verify_root_statement(dol_Context *ctx, void *data)
 
 /* ---- appending ---- */
 
-static const char *append(node_Roster *roster, const char *kind, dol_String json)
+static const char *append(node_Roster *roster, const char *kind, dol_String json, bool uses_reserve)
 {
-    return tlog_append(roster->logs, kind, json.data, json.len) ? NULL : tlog_error(roster->logs);
+    bool ok = uses_reserve ? tlog_append_reserved(roster->logs, kind, json.data, json.len)
+                           : tlog_append(roster->logs, kind, json.data, json.len);
+    return ok ? NULL : tlog_error(roster->logs);
 }
 
 const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer *subject)
@@ -329,7 +352,7 @@ const char *node_append_root_statement(node_Roster *roster, dol_String json, nod
                         : call.statement.as.Promote.id;
     if (!node_unlisted_peer(id.data, id.len, subject))
         return "the statement names an invalid id";
-    error = append(roster, NODE_ROOT_KIND, json);
+    error = append(roster, NODE_ROOT_KIND, json, true);
     const node_Peer *listed = node_peer_by_id(roster->peers, id.data, id.len);
     if (listed)
         *subject = *listed;
@@ -347,7 +370,9 @@ const char *node_append_statement(node_Roster *roster, const trust_statements_St
 {
     Call call = {.statement = *statement, .key = key, .possession = possession};
     const char *error = run(roster, encode, &call);
-    return error ? error : append(roster, node_statement_kind(statement), call.text);
+    bool uses_reserve = statement->tag == trust_statements_Statement_Rekey ||
+                        statement->tag == trust_statements_Statement_Revoke;
+    return error ? error : append(roster, node_statement_kind(statement), call.text, uses_reserve);
 }
 
 /* Drafts a key change if call->identity is set, and otherwise the node's own revocation. */
@@ -409,6 +434,8 @@ static void find_due(dol_Context *ctx, void *data)
 const char *node_append_due(node_Roster *roster)
 {
     Call call = {0};
+    if (!node_carriers_republish(&roster->carriers, roster->logs))
+        return tlog_error(roster->logs);
     const char *error = run(roster, find_due, &call);
     for (uint32_t i = 0; !error && i < call.statements.len; i++)
         error = node_append_statement(roster, &call.statements.data[i], NULL, NULL);

@@ -1,6 +1,7 @@
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/identity/actions.c runtime/enr/identity/actions.h \
+    runtime/enr/identity/carriers.c runtime/enr/identity/carriers.h \
     runtime/enr/identity/invitations.c runtime/enr/identity/invitations.h \
     runtime/enr/identity/network.c runtime/enr/identity/network.h \
     runtime/enr/identity/records.c runtime/enr/identity/records.h \

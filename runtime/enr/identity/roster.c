@@ -64,7 +64,7 @@ static void link_members(node_Roster *roster)
 static bool is_excluded(const node_Roster *roster, const node_Peer *peer)
 {
     return !peer->member || peer->member->status != trust_roster_MemberStatus_Active ||
-           tlog_is_exposed(roster->logs, peer->id);
+           tlog_is_exposed(roster->logs, peer->id) || tlog_exceeds_limit(roster->logs, peer->id);
 }
 
 static void update_peers(node_Roster *roster)
@@ -151,6 +151,7 @@ void node_roster_refresh(node_Roster *roster)
 static void on_entry(void *user, const tlog_Entry *entry)
 {
     node_Roster *roster = user;
+    node_carriers_add(&roster->carriers, roster->peers->network, entry);
     roster->is_stale |= node_records_add(roster->records, entry);
 }
 
@@ -160,7 +161,7 @@ static void on_delivered(void *user)
     bool must_update = roster->is_stale;
     if (roster->is_stale)
         evaluate(roster);
-    /* The store also calls this function when it has exposed an author. */
+    /* The store also calls this function when an author is exposed or exceeds its limit. */
     for (size_t i = 0; !must_update && i < roster->peers->count; i++)
         must_update =
             is_excluded(roster, roster->peers->list[i]) != roster->peers->list[i]->revoked;
@@ -184,6 +185,18 @@ static tlog_Limit limit_of(const trust_statements_Cutoff *cutoff, uint64_t life)
     return limit;
 }
 
+/* Whether the roots in the member's revocation may replace stored logs. The member must not be able
+   to choose the roots, because it could name a branch without the certificates that it has issued.
+   An admin could choose them through another admin, or a majority, that it has admitted itself. */
+static bool selects_branch(const trust_roster_Member *member)
+{
+    if (!member->verdict.some)
+        return false;
+    trust_revocations_Authority by = member->verdict.value.by;
+    return by == trust_revocations_Authority_Root ||
+           (by != trust_revocations_Authority_Itself && !member->rights.admin);
+}
+
 /* Without a final cutoff, the log of a revoked node stays unlimited, because it may contain the
    votes or the root statement that annul the revocation. */
 static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const node_PublicKey *key)
@@ -202,16 +215,22 @@ static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const 
         for (uint32_t i = 0; i + 1 < member->keys.len; i++) {
             const trust_delegation_CertifiedKey *old = NODE_ITEM(member->keys, i);
             if (dol_string_equal(old->fingerprint, dol_str(fingerprint)))
-                limit = limit_of(&old->cutoff.value, life);
+                limit.size = limit_of(&old->cutoff.value, life).size;
         }
     }
-    /* Nodes have different branches of a forked log. Any revocation selects one by its root. */
-    if (member->verdict.some && tlog_has_forked(roster->logs, author, key))
-        return limit.size == TLOG_UNLIMITED ? limit_of(&member->verdict.value.cutoff, life) : limit;
-    if (!member->final_cutoff.some)
+    limit.settles_forks = selects_branch(member);
+    if (!member->final_cutoff.some &&
+        !(limit.settles_forks && tlog_has_forked(roster->logs, author, key)))
         return limit;
-    tlog_Limit final = limit_of(&member->final_cutoff.value, life);
-    return final.size < limit.size ? final : limit;
+    tlog_Limit revoked = limit_of(member->final_cutoff.some ? &member->final_cutoff.value
+                                                            : &member->verdict.value.cutoff,
+                                  life);
+    if (revoked.size <= limit.size) {
+        limit.size = revoked.size;
+        if (limit.settles_forks)
+            limit.root = revoked.root;
+    }
+    return limit;
 }
 
 /* ---- opening and closing ---- */
@@ -248,6 +267,7 @@ bool node_roster_open(node_Roster *roster, const char *directory, node_Peers *pe
 void node_roster_close(node_Roster *roster)
 {
     tlog_close(roster->logs);
+    node_carriers_free(&roster->carriers);
     node_records_free(roster->records);
     dol_context_free(roster->memory);
     dol_context_free(roster->scratch);

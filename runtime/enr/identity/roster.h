@@ -3,6 +3,7 @@
 #ifndef ENR_IDENTITY_ROSTER_H
 #define ENR_IDENTITY_ROSTER_H
 
+#include "enr/identity/carriers.h"
 #include "enr/identity/peers.h"
 #include "enr/identity/records.h"
 
@@ -20,6 +21,7 @@ typedef struct node_Roster {
     node_Peers *peers;
     tlog_Store *logs;
     node_Records *records;
+    node_Carriers carriers;
     trust_roster_Roster value; /* valid until the roster is next evaluated */
     uint64_t version;          /* number of evaluations so far */
     /* For the results of actions.h. The caller resets it when it no longer needs them. */

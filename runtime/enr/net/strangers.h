@@ -13,6 +13,7 @@
 enum {
     NODE_MAX_STRANGERS = 128,
     NODE_MAX_STRANGERS_PER_SOURCE = 32,
+    NODE_MAX_PRESENTATIONS = 4,      /* strangers that may send their logs at the same time */
     NODE_HANDSHAKE_BURST = 256,      /* handshakes that one source may start at once */
     NODE_HANDSHAKE_INTERVAL_MS = 10, /* average time between its further handshakes */
     NODE_SOURCE_BUCKETS = 256

@@ -509,6 +509,11 @@ static node_Stream *stream_new(node_Listener *listener, bool initiator)
     return stream;
 }
 
+node_Source node_stream_source(const node_Stream *stream)
+{
+    return source_of(&stream->route);
+}
+
 static void add_stranger(node_Stream *stream)
 {
     node_Stream *evicted =

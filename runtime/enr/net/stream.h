@@ -138,6 +138,7 @@ bool node_stream_is_initiator(const node_Stream *stream); /* whether this node o
 bool node_stream_is_stranger(const node_Stream *stream);
 /* Returns the stream's route. For an inbound TCP stream, the address is the connection's source. */
 const node_Route *node_stream_route(const node_Stream *stream);
+node_Source node_stream_source(const node_Stream *stream);
 /* A pointer for the stream's owner, which is initially NULL. */
 void *node_stream_user(const node_Stream *stream);
 void node_stream_set_user(node_Stream *stream, void *user);

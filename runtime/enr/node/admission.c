@@ -7,14 +7,17 @@
 #include "enr/node/membership.h"
 #include "enr/node/paths.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
     WELCOME_TIMEOUT_MS = 60000,
-    /* Anybody can start a presentation, so their number, size and duration are limited. */
-    MAX_PRESENTATIONS = 4,
+    WELCOME_TARGET_BYTES = 16 << 20, /* only the logs that admit the new node may exceed it */
+    WELCOME_MAX_BYTES = NODE_STREAM_MAX_BYTES - (1 << 20),
+    /* Anybody can start a presentation, so its size and duration are limited. */
     PRESENTATION_MAX_BYTES = 10 << 20,
     PRESENTATION_TIMEOUT_MS = 10000,
     PRESENTATION_INTERVAL_MS = 1000,
@@ -48,6 +51,71 @@ static node_Peer *peer_of(const node_Node *node, const node_Stream *stream)
     return peer && !memcmp(&peer->key, key, sizeof *key) ? peer : NULL;
 }
 
+/* ---- selecting logs ---- */
+
+typedef struct Author {
+    const char *id;
+    uint64_t bytes;
+} Author;
+
+static int compare_sizes(const void *a, const void *b)
+{
+    const Author *first = a, *second = b;
+    return (first->bytes > second->bytes) - (first->bytes < second->bytes);
+}
+
+static bool has_id(dol_List_String ids, const char *id)
+{
+    for (uint32_t i = 0; i < ids.len; i++)
+        if (dol_string_equal(*(const dol_String *)NODE_ITEM(ids, i), dol_str(id)))
+            return true;
+    return false;
+}
+
+/* Whether a peer is the local node or one of its direct or indirect inviters. */
+static bool is_in_lineage(const node_Node *node, const node_Peer *peer)
+{
+    const node_Peer *me = node_self(&node->peers);
+    return peer == me || (me->member && has_id(me->member->ancestors, peer->id));
+}
+
+static uint64_t lineage_bytes(const node_Node *node)
+{
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < node->peers.count; i++)
+        if (is_in_lineage(node, node->peers.list[i]))
+            bytes += tlog_export_bytes(node->logs, node->peers.list[i]->id);
+    return bytes;
+}
+
+/* The groups of authors, in the order in which their logs are exported. */
+typedef enum Group { LINEAGE, DECIDING, OTHERS } Group;
+
+/* Appends the logs of a group while `logs` stays within `max_bytes`. The smallest logs come first,
+   so that an author cannot displace others by filling its log. Returns false on a read error. */
+static bool export_group(node_Node *node, Group group, uint64_t max_bytes, node_Bytes *logs)
+{
+    dol_List_String deciding;
+    if (node_list_deciding_authors(&node->roster, &deciding))
+        deciding = (dol_List_String){0};
+    Author *authors = node_alloc(node->peers.count, sizeof *authors);
+    size_t count = 0;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        Group own = is_in_lineage(node, peer)    ? LINEAGE
+                    : has_id(deciding, peer->id) ? DECIDING
+                                                 : OTHERS;
+        if (own == group)
+            authors[count++] = (Author){peer->id, tlog_export_bytes(node->logs, peer->id)};
+    }
+    qsort(authors, count, sizeof *authors, compare_sizes);
+    bool ok = true;
+    for (size_t i = 0; ok && i < count && logs->len + authors[i].bytes <= max_bytes; i++)
+        ok = tlog_export(node->logs, authors[i].id, logs);
+    free(authors);
+    return ok;
+}
+
 /* ---- joining ---- */
 
 /* Returns NULL, or why the node is not admitted. A refusal does not use up the invitation. */
@@ -63,6 +131,8 @@ static const char *admit(node_Node *node, const node_PublicKey *key, dol_String 
         error = node_draft_certificate(&node->roster, key, kind, &request, &certificate);
     if (error)
         return error;
+    if (lineage_bytes(node) + FRAMING_BYTES > WELCOME_MAX_BYTES)
+        return "the logs of the inviter and its own inviters are too large; use another inviter";
     if (!node_use_invitation(node->config.directory, request.secret))
         return "the inviter cannot write to its data directory";
     return node_append_statement(&node->roster, &certificate, key, request.possession.data);
@@ -79,7 +149,9 @@ static void handle_join(node_Node *node, node_Stream *stream, dol_String json)
     if (!error) {
         node_write_network(&node->network, &welcome);
         node_bytes_append(&welcome, "", 1);
-        if (!tlog_export(node->logs, NULL, &welcome))
+        if (!export_group(node, LINEAGE, WELCOME_MAX_BYTES, &welcome) ||
+            !export_group(node, DECIDING, WELCOME_TARGET_BYTES, &welcome) ||
+            !export_group(node, OTHERS, WELCOME_TARGET_BYTES, &welcome))
             error = "the inviter cannot read its logs";
     }
     if (error) {
@@ -95,20 +167,64 @@ static void handle_join(node_Node *node, node_Stream *stream, dol_String json)
 
 /* ---- receiving a presentation ---- */
 
+static size_t presentations_from(const node_Node *node, const node_Stream *stream)
+{
+    node_Source source = node_stream_source(stream);
+    size_t count = 0;
+    for (size_t i = 0; i < node->presentation_count; i++) {
+        node_Source other = node_stream_source(node->presentations[i]);
+        count += !memcmp(&source, &other, sizeof source);
+    }
+    return count;
+}
+
+/* Returns the presentation that must yield its slot to `stream`, or NULL. It belongs to a source
+   with the most slots, so a stranger that reconnects displaces only itself. A presentation that is
+   receiving data yields only to a source with at least two fewer slots. */
+static node_Stream *choose_evicted(const node_Node *node, const node_Stream *stream)
+{
+    node_Stream *evicted = NULL;
+    size_t own = presentations_from(node, stream), best_rank = 0;
+    for (size_t i = 0; i < node->presentation_count; i++) {
+        node_Stream *other = node->presentations[i];
+        size_t slots = presentations_from(node, other);
+        bool is_idle = !node_stream_is_receiving(other);
+        size_t rank = 2 * slots + is_idle;
+        if (slots >= own + (is_idle ? 0 : 2) && rank > best_rank) {
+            evicted = other;
+            best_rank = rank;
+        }
+    }
+    return evicted;
+}
+
+static bool take_slot(node_Node *node, node_Stream *stream)
+{
+    if (node->presentation_count == NODE_MAX_PRESENTATIONS) {
+        node_Stream *evicted = choose_evicted(node, stream);
+        if (!evicted)
+            return false;
+        node_stream_fail(evicted, NODE_END_LIMIT, "too many presentations");
+    }
+    assert(node->presentation_count < NODE_MAX_PRESENTATIONS);
+    node->presentations[node->presentation_count++] = stream;
+    node_stream_set_user(stream, node->presentations);
+    return true;
+}
+
 static bool allow_presentation(node_Node *node, node_Stream *stream)
 {
     const node_Peer *peer = peer_of(node, stream);
-    /* An expired key could backdate its entries, and a final cutoff excludes all new ones. */
+    /* An expired key could backdate its entries, and a final cutoff or a fork excludes all new
+     * ones. */
     if (peer && peer->member &&
         (peer->member->status == trust_roster_MemberStatus_Expired ||
-         peer->member->final_cutoff.some)) {
+         peer->member->final_cutoff.some || tlog_is_exposed(node->logs, peer->id))) {
         refuse(node, stream, "presentation", node_membership_of(peer));
         return false;
     }
-    if (node_stream_user(stream) || node->presentations == MAX_PRESENTATIONS)
+    if (node_stream_user(stream) || !take_slot(node, stream))
         return false;
-    node->presentations++;
-    node_stream_set_user(stream, &node->presentations);
     node_stream_allow(stream, PRESENTATION_MAX_BYTES + PRESENTATION_MAX_BYTES / 8,
                       PRESENTATION_TIMEOUT_MS);
     send_message(stream, NODE_PROCEED, "", 0);
@@ -125,22 +241,11 @@ static void import_logs(node_Node *node, node_Stream *stream, const uint8_t *dat
 
 /* ---- sending a presentation ---- */
 
-/* Appends the logs of `author`, unless they would exceed the size limit. */
-static void export_logs(node_Node *node, dol_String author, node_Bytes *logs)
-{
-    const node_Peer *peer = node_peer_by_id(&node->peers, author.data, author.len);
-    size_t len = logs->len;
-    if (peer && (!tlog_export(node->logs, peer->id, logs) || logs->len > PRESENTATION_MAX_BYTES))
-        logs->len = len;
-}
-
 static void send_logs(node_Node *node, node_Stream *stream)
 {
     node_Bytes logs = {0};
-    dol_List_String authors;
-    if (!node_list_deciding_authors(&node->roster, &authors))
-        for (uint32_t i = 0; i < authors.len; i++)
-            export_logs(node, *(const dol_String *)NODE_ITEM(authors, i), &logs);
+    if (export_group(node, LINEAGE, PRESENTATION_MAX_BYTES, &logs))
+        export_group(node, DECIDING, PRESENTATION_MAX_BYTES, &logs);
     dol_context_reset(node->roster.scratch);
     node_stream_allow(stream, logs.len + logs.len / 8 + FRAMING_BYTES, PRESENTATION_TIMEOUT_MS);
     send_message(stream, NODE_LOG, logs.len ? logs.data : (const uint8_t *)"", logs.len);
@@ -231,6 +336,9 @@ void node_on_stranger_message(void *user, node_Stream *stream, const uint8_t *da
 void node_on_stranger_closed(void *user, node_Stream *stream)
 {
     node_Node *node = user;
-    if (node_stream_user(stream) == &node->presentations)
-        node->presentations--;
+    size_t kept = 0;
+    for (size_t i = 0; i < node->presentation_count; i++)
+        if (node->presentations[i] != stream)
+            node->presentations[kept++] = node->presentations[i];
+    node->presentation_count = kept;
 }

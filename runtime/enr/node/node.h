@@ -93,7 +93,9 @@ typedef struct node_Node {
     uint64_t checked_version; /* of the roster, when the due statements were last written */
     uint64_t next_renewal_s;  /* compared with `seconds` */
     unsigned seconds_since_leaving;
-    unsigned presentations;  /* number of strangers that are sending their logs */
+    /* The streams of the strangers that may send their logs, oldest first. */
+    node_Stream *presentations[NODE_MAX_PRESENTATIONS];
+    size_t presentation_count;
     bool is_refusal_logged;  /* a peer has refused this node's logs */
     bool must_recheck_links; /* a peer has lost its membership or replaced its key */
     bool must_restart;

@@ -53,8 +53,9 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
         break;
     case TLOG_FOUND_QUOTA:
         node_log_event(node, LOG_LEVEL_WARN, "log.quota_exceeded",
-                       "The %s log of node %.8s exceeds its quota; further entries are refused.",
-                       tlog_type_name(name->type), name->author);
+                       "The %s log of node %.8s exceeds its quota; further entries are refused. "
+                       "Run 'enr revoke %.8s'.",
+                       tlog_type_name(name->type), name->author, name->author);
         break;
     case TLOG_FOUND_IO_ERROR:
         node_log_event(node, LOG_LEVEL_ERROR, "storage.log_failed", "Log replication failed: %s",

@@ -121,3 +121,15 @@ bool tlog_has_forked(const tlog_Store *store, const char *author, const node_Pub
             return true;
     return false;
 }
+
+bool tlog_is_frozen(const tlog_Store *store, const tlog_Name *name)
+{
+    for (const tlog_Evidence *evidence = store->evidence; evidence; evidence = evidence->next) {
+        if (!evidence->is_active || strcmp(evidence->name.author, name->author) != 0)
+            continue;
+        const tlog_Log *forked = tlog_find(store, &evidence->name), *log = tlog_find(store, name);
+        if ((forked && forked->checkpoint.size) || (log && log->checkpoint.size))
+            return true;
+    }
+    return false;
+}

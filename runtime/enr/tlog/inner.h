@@ -23,7 +23,7 @@ typedef struct tlog_Evidence {
     tlog_Name name;
     node_PublicKey key;
     node_Bytes encoded;
-    bool is_active; /* the key is still the current key of a member */
+    bool is_active; /* no limit has settled the fork */
     bool is_announced;
     struct tlog_Evidence *next; /* the list is sorted by author */
 } tlog_Evidence;
@@ -63,6 +63,8 @@ uint64_t tlog_now_ms(void); /* the system clock */
 size_t tlog_lower_bound(const tlog_Store *store, const tlog_Name *name);
 tlog_Log *tlog_find(const tlog_Store *store, const tlog_Name *name); /* or NULL; may be empty */
 tlog_Log *tlog_find_or_add(tlog_Store *store, const tlog_Name *name);
+/* Returns the index of the author's first log, and stores the index after its last log in *end. */
+size_t tlog_logs_of(const tlog_Store *store, const char *author, size_t *end);
 tlog_Limit tlog_limit_of(const tlog_Store *store, const tlog_Name *name, const node_PublicKey *key);
 /* Returns the number of committed entries within the log's limit. */
 uint64_t tlog_valid_size(const tlog_Log *log);
@@ -70,14 +72,32 @@ uint64_t tlog_valid_size(const tlog_Log *log);
 bool tlog_is_wrong_branch(const tlog_Log *log);
 /* Empties a copy, on disk and in memory. */
 void tlog_discard(tlog_Store *store, tlog_Log *log);
-/* Whether the author's quota has space for the entries of a bundle in the named log. */
-bool tlog_has_space(tlog_Store *store, const tlog_Name *name, const uint8_t *bundle, size_t len);
 
 /* Parses a stored entry into the time, kind and JSON of `entry`. `kind` is the buffer for the kind.
    Returns false if the entry is malformed. */
 bool tlog_parse_entry(const uint8_t *data, size_t len, char kind[TLOG_MAX_KIND_BYTES + 1],
                       tlog_Entry *entry);
 void tlog_observe_clock(tlog_Store *store, const tlog_Entry *entry);
+
+/* ---- quotas: quota.c ---- */
+
+/* Whether the node may append a bundle to `log`, which is one of its own logs. */
+bool tlog_may_append(const tlog_Store *store, const tlog_Log *log, const node_Bytes *bundle,
+                     bool uses_reserve);
+/* Whether the node may add a received bundle to the named log. */
+bool tlog_may_store(const tlog_Store *store, const tlog_Name *name, const uint8_t *bundle,
+                    size_t len);
+/* Like tlog_may_store, for the replacement of a log, which has a quota of its own. */
+bool tlog_may_store_replacement(const tlog_Store *store, const tlog_Log *replacement,
+                                const uint8_t *bundle, size_t len);
+
+/* ---- replacing a copy by another branch: replacement.c ---- */
+
+/* Creates an empty log->replacement, unless the log has one. */
+void tlog_begin_replacement(tlog_Store *store, tlog_Log *log);
+void tlog_drop_replacement(tlog_Log *log); /* does nothing if the log has none */
+/* Makes the committed replacement the log's copy, and moves the former copy to logs/replaced. */
+bool tlog_install_replacement(tlog_Store *store, tlog_Log *log);
 
 /* ---- the node's own logs: own.c ---- */
 
@@ -102,5 +122,9 @@ void tlog_expose(tlog_Store *store, tlog_Log *log, const uint8_t *note, size_t l
 /* Verifies and stores untrusted evidence. Evidence that is known, or whose key is not a member's
    current key, is ignored. Returns false if the evidence is invalid. */
 bool tlog_add_evidence(tlog_Store *store, const uint8_t *data, size_t len);
+/* Whether the store refuses all further entries of a log because its author is exposed. A node that
+   lacks the forked log accepts one branch of each log, because the entries before the fork may have
+   admitted other members. */
+bool tlog_is_frozen(const tlog_Store *store, const tlog_Name *name);
 
 #endif

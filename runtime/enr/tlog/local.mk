@@ -9,6 +9,8 @@ libnode_la_SOURCES += \
     runtime/enr/tlog/inner.h \
     runtime/enr/tlog/merkle.c runtime/enr/tlog/merkle.h \
     runtime/enr/tlog/own.c \
+    runtime/enr/tlog/quota.c \
+    runtime/enr/tlog/replacement.c \
     runtime/enr/tlog/segment.c runtime/enr/tlog/segment.h \
     runtime/enr/tlog/store.c runtime/enr/tlog/store.h \
     runtime/enr/tlog/sync.c runtime/enr/tlog/sync.h \

@@ -40,23 +40,39 @@ static tlog_Name own_name(const tlog_Store *store, uint64_t life, tlog_Type type
     return name;
 }
 
-/* Returns the log that the node writes. Chooses a life if there is none, which is later than all
-   of the node's known lives. */
+/* Returns the latest start, in Unix seconds, among the node's known lives that start no later than
+   `max_s`. The file `life` counts too, because its logs may have been damaged or deleted. */
+static uint64_t latest_start_s(const tlog_Store *store, uint64_t max_s)
+{
+    uint64_t latest_s = store->saved_life >> 32 <= max_s ? store->saved_life >> 32 : 0;
+    size_t end;
+    for (size_t i = tlog_logs_of(store, store->id, &end); i < end; i++) {
+        uint64_t start_s = store->logs[i]->checkpoint.name.life >> 32;
+        if (latest_s < start_s && start_s <= max_s)
+            latest_s = start_s;
+    }
+    return latest_s;
+}
+
+/* Returns an unused life, which is later than all known lives if that is possible. A thief of the
+   key can take the last possible start. The life then gets the first unused start from now on. */
+static uint64_t choose_life(const tlog_Store *store)
+{
+    uint64_t start_s = (uint32_t)(tlog_now_ms() / 1000),
+             latest_s = latest_start_s(store, UINT32_MAX);
+    if (start_s <= latest_s && latest_s < UINT32_MAX)
+        start_s = latest_s + 1;
+    while (latest_start_s(store, start_s) == start_s)
+        start_s = (uint32_t)(start_s + 1);
+    return start_s << 32 | tlog_key_tag(&store->options.me->key);
+}
+
+/* Returns the log that the node writes. Starts a life if there is none. */
 static tlog_Log *own_log(tlog_Store *store, tlog_Type type)
 {
     assert(store->options.me);
-    if (!store->life) {
-        uint64_t start_s = tlog_now_ms() / 1000;
-        for (size_t i = 0; i < store->count; i++) {
-            const tlog_Name *name = &store->logs[i]->checkpoint.name;
-            if (!strcmp(name->author, store->id) && name->life >> 32 >= start_s)
-                start_s = (name->life >> 32) + 1;
-        }
-        /* A damaged or deleted log may have started in the same second. */
-        if (store->saved_life >> 32 >= start_s)
-            start_s = (store->saved_life >> 32) + 1;
-        store->life = start_s << 32 | tlog_key_tag(&store->options.me->key);
-    }
+    if (!store->life)
+        store->life = choose_life(store);
     tlog_Name name = own_name(store, store->life, type);
     tlog_Log *log = tlog_find_or_add(store, &name);
     log->key = store->options.me->key;
@@ -110,12 +126,13 @@ static bool save_life(tlog_Store *store)
     return tlog_write(tlog_path(path, store->directory, "life"), bytes, sizeof bytes, true);
 }
 
-bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle)
+static bool append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle,
+                          bool uses_reserve)
 {
     tlog_Log *log = own_log(store, type);
     uint64_t first = log->checkpoint.size;
     node_Bytes note = {0};
-    if (!tlog_has_space(store, &log->checkpoint.name, bundle->data, bundle->len))
+    if (!tlog_may_append(store, log, bundle, uses_reserve))
         return tlog_fail(store, "this node's shared log has reached its quota; use another node");
     tlog_log_extend(log, bundle->data, bundle->len);
     bool is_signed = (first || create_files(log)) &&
@@ -132,6 +149,11 @@ bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bun
     if (is_signed)
         store->life = 0; /* the checkpoint may be on disk, so its size must not be signed again */
     return false;
+}
+
+bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle)
+{
+    return append_bundle(store, type, bundle, false);
 }
 
 bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_t json_len,
@@ -161,15 +183,26 @@ bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_
     return ok;
 }
 
-bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len)
+static bool append(tlog_Store *store, const char *kind, const char *json, size_t json_len,
+                   bool uses_reserve)
 {
     node_Bytes bundle = {0};
     bool ok = tlog_add_entry(store, kind, json, json_len, &bundle) &&
-              tlog_append_bundle(store, TLOG_SHARED, &bundle);
+              append_bundle(store, TLOG_SHARED, &bundle, uses_reserve);
     node_bytes_free(&bundle);
     if (ok)
         tlog_refresh(store);
     return ok;
+}
+
+bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len)
+{
+    return append(store, kind, json, json_len, false);
+}
+
+bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json, size_t json_len)
+{
+    return append(store, kind, json, json_len, true);
 }
 
 void tlog_change_key(tlog_Store *store, const node_Identity *me)
@@ -230,7 +263,7 @@ static bool is_signed_by_me(const tlog_Store *store, const tlog_Log *log)
            !memcmp(&log->key, &store->options.me->key, sizeof log->key);
 }
 
-/* Moving only inserts logs after the current index, because a new life sorts last. */
+/* Moving may insert a log, so that another log is visited twice. The second visit does nothing. */
 static bool close_former_lives(tlog_Store *store)
 {
     for (size_t i = 0; i < store->count; i++) {

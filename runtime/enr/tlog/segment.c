@@ -97,8 +97,7 @@ static tlog_Outcome extend(tlog_Store *store, tlog_Log *log, const tlog_Segment 
     uint64_t first = log->tree.size, end = segment->first + segment->count;
     tlog_log_extend(log, entries.data, entries.len);
     if (!tlog_is_consistent(end, tlog_tree_root(&log->tree, end), checkpoint->size,
-                            checkpoint->root, &segment->proof) ||
-        tlog_is_wrong_branch(log)) {
+                            checkpoint->root, &segment->proof)) {
         tlog_log_drop_staged(log);
         return TLOG_UNCONNECTED;
     }
@@ -121,9 +120,7 @@ static tlog_Outcome accept_ahead(tlog_Store *store, const tlog_Segment *segment,
     const tlog_Name *name = &segment->checkpoint.name;
     tlog_Log *log = tlog_find(store, name);
     uint64_t committed = log ? log->checkpoint.size : 0, end = segment->first + segment->count;
-    /* A node without a copy accepts one branch of an exposed author's log, because the entries
-       before the fork may have admitted other members. */
-    if (committed >= limit.size || (committed && tlog_is_exposed(store, name->author)))
+    if (committed >= limit.size || tlog_is_frozen(store, name))
         return TLOG_NOTHING_NEW;
     /* Staged entries may belong to a checkpoint that no peer can complete. */
     if (log && segment->first <= committed && end <= log->tree.size)
@@ -134,12 +131,44 @@ static tlog_Outcome accept_ahead(tlog_Store *store, const tlog_Segment *segment,
     if (end <= size)
         return TLOG_NOTHING_NEW;
     tlog_Reader entries = new_entries(segment, size);
-    if (!tlog_has_space(store, name, entries.data, entries.len))
+    if (!tlog_may_store(store, name, entries.data, entries.len))
         return TLOG_OVER_QUOTA;
     log = tlog_find_or_add(store, name);
     log->key = segment->key;
     log->limit = limit;
-    return extend(store, log, segment, entries);
+    tlog_Outcome outcome = extend(store, log, segment, entries);
+    if (outcome != TLOG_STORED || !tlog_exceeds_limit(store, name->author))
+        return outcome;
+    store->must_notify = true;
+    return name->type == TLOG_SHARED ? TLOG_OVER_QUOTA : outcome;
+}
+
+/* Adds a segment to the log's replacement. A complete replacement is installed if it has the root
+   that the limit names, and is dropped otherwise. */
+static tlog_Outcome accept_replacement(tlog_Store *store, tlog_Log *log,
+                                       const tlog_Segment *segment)
+{
+    tlog_begin_replacement(store, log);
+    tlog_Log *replacement = log->replacement;
+    uint64_t size = replacement->tree.size;
+    tlog_Outcome outcome = TLOG_NOTHING_NEW;
+    if (segment->first <= size && size < segment->first + segment->count &&
+        segment->checkpoint.size >= log->limit.size) {
+        tlog_Reader entries = new_entries(segment, size);
+        outcome = tlog_may_store_replacement(store, replacement, entries.data, entries.len)
+                      ? extend(store, replacement, segment, entries)
+                      : TLOG_OVER_QUOTA;
+    } else if (segment->first < size && segment->checkpoint.size > size) {
+        return TLOG_NOTHING_NEW; /* a second peer has answered the same request */
+    }
+    if (outcome == TLOG_STORED && tlog_is_wrong_branch(replacement))
+        outcome = TLOG_NOTHING_NEW;
+    if (outcome == TLOG_STORED && replacement->checkpoint.size &&
+        !tlog_install_replacement(store, log))
+        outcome = TLOG_IO_ERROR;
+    if (outcome != TLOG_STORED)
+        tlog_drop_replacement(log);
+    return outcome == TLOG_UNCONNECTED ? TLOG_NOTHING_NEW : outcome;
 }
 
 /* Handles a checkpoint of the node's current life that the node's own log does not contain. Either
@@ -162,6 +191,8 @@ tlog_Outcome tlog_accept_segment(tlog_Store *store, const tlog_Segment *segment)
         (log && log->tree.size && memcmp(&log->key, &segment->key, sizeof log->key) != 0) ||
         !tlog_open_note(segment->note.data, segment->note.len, &segment->key, NULL, &checkpoint))
         return TLOG_FORGED;
+    if (log && log->checkpoint.size && (log->replacement || tlog_is_wrong_branch(log)))
+        return accept_replacement(store, log, segment);
     switch (relation(store, log, &checkpoint, limit)) {
     case logs_policy_Relation_Ahead:
         return tlog_is_own(store, name) ? start_new_life(store)
@@ -179,14 +210,33 @@ tlog_Outcome tlog_accept_segment(tlog_Store *store, const tlog_Segment *segment)
 
 /* ---- export and import: a sequence of segments, each prefixed with its length ---- */
 
+static bool is_exported(const tlog_Log *log)
+{
+    return log->checkpoint.name.type == TLOG_SHARED && tlog_valid_size(log);
+}
+
+uint64_t tlog_export_bytes(const tlog_Store *store, const char *author)
+{
+    uint64_t total = 0;
+    size_t end;
+    for (size_t i = tlog_logs_of(store, author, &end); i < end; i++) {
+        const tlog_Log *log = store->logs[i];
+        uint64_t bundles = log->committed_bytes + sizeof(uint16_t) * log->checkpoint.size;
+        uint64_t header = sizeof log->key + log->note.len + sizeof(tlog_Proof) + 32 /* lengths */;
+        if (is_exported(log))
+            total += bundles + (bundles / BUNDLE_TARGET_BYTES + 1) * header;
+    }
+    return total;
+}
+
 bool tlog_export(tlog_Store *store, const char *author, node_Bytes *bytes)
 {
     node_Bytes segment = {0};
     bool ok = true;
-    for (size_t i = 0; i < store->count; i++) {
+    size_t end;
+    for (size_t i = tlog_logs_of(store, author, &end); i < end; i++) {
         tlog_Log *log = store->logs[i];
-        const tlog_Name *name = &log->checkpoint.name;
-        if (name->type != TLOG_SHARED || (author && strcmp(author, name->author) != 0))
+        if (!is_exported(log))
             continue;
         for (uint64_t next = 0; ok && next < log->checkpoint.size; segment.len = 0)
             if ((ok = tlog_encode_segment(store, log, next, &segment, &next)))

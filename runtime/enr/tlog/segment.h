@@ -25,7 +25,7 @@ typedef enum tlog_Outcome {
     TLOG_UNAUTHORIZED, /* the limit of the log is 0 */
     TLOG_UNCONNECTED,  /* the checkpoint is ahead, but the entries do not extend the local copy */
     TLOG_ROLLED_BACK,  /* this node has lost entries of its own log, and has started a new life */
-    TLOG_OVER_QUOTA,
+    TLOG_OVER_QUOTA,   /* the entries were refused, or have made their author exceed its limit */
     TLOG_FORGED,
     TLOG_IO_ERROR /* see tlog_error */
 } tlog_Outcome;

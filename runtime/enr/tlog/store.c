@@ -94,8 +94,7 @@ tlog_Log *tlog_find_or_add(tlog_Store *store, const tlog_Name *name)
     return log;
 }
 
-/* Returns the range of the logs of an author in store->logs. */
-static size_t logs_of(const tlog_Store *store, const char *author, size_t *end)
+size_t tlog_logs_of(const tlog_Store *store, const char *author, size_t *end)
 {
     tlog_Name name = {0};
     snprintf(name.author, sizeof name.author, "%s", author);
@@ -109,7 +108,7 @@ static size_t logs_of(const tlog_Store *store, const char *author, size_t *end)
 size_t tlog_heads(const tlog_Store *store, const char *author, tlog_Head *heads, size_t max)
 {
     size_t count = 0, end;
-    for (size_t i = logs_of(store, author, &end); i < end; i++) {
+    for (size_t i = tlog_logs_of(store, author, &end); i < end; i++) {
         const tlog_Checkpoint *checkpoint = &store->logs[i]->checkpoint;
         if (checkpoint->name.type == TLOG_SHARED && checkpoint->size && count++ < max)
             heads[count - 1] = (tlog_Head){checkpoint->name.life, checkpoint->size,
@@ -118,25 +117,14 @@ size_t tlog_heads(const tlog_Store *store, const char *author, tlog_Head *heads,
     return count;
 }
 
-bool tlog_has_space(tlog_Store *store, const tlog_Name *name, const uint8_t *bundle, size_t len)
+bool tlog_has_valid_entry(const tlog_Store *store, const char *author, uint64_t life,
+                          uint64_t index, tlog_Hash hash)
 {
-    logs_policy_Usage usage = {.logs = 1};
-    const uint8_t *entry;
-    size_t end;
-    for (size_t at = 0, size; tlog_bundle_next(bundle, len, &at, &entry, &size); usage.entries++)
-        usage.bytes += size;
-    for (size_t i = logs_of(store, name->author, &end); i < end; i++) {
-        const tlog_Log *log = store->logs[i];
-        if (log->checkpoint.name.type != name->type)
-            continue;
-        usage.logs += log->checkpoint.name.life != name->life;
-        usage.entries += log->tree.size;
-        usage.bytes += log->bytes;
-    }
-    logs_policy_LogType type =
-        name->type == TLOG_SHARED ? logs_policy_LogType_Shared : logs_policy_LogType_Audit;
-    return logs_policy_is_within_quota(store->policy, type, &usage,
-                                       !strcmp(name->author, store->id));
+    tlog_Name name = {.life = life, .type = TLOG_SHARED};
+    snprintf(name.author, sizeof name.author, "%s", author);
+    const tlog_Log *log = tlog_find(store, &name);
+    return log && index < tlog_valid_size(log) &&
+           tlog_hash_equal(*tlog_tree_node(&log->tree, 0, index), hash);
 }
 
 /* ---- limits ---- */
@@ -149,7 +137,8 @@ tlog_Limit tlog_limit_of(const tlog_Store *store, const tlog_Name *name, const n
     tlog_Limit limit = options->limit(options->user, name->author, name->life, key);
     if (name->type == TLOG_SHARED || limit.size == TLOG_UNLIMITED)
         return limit;
-    return (tlog_Limit){0}; /* a cut-off names only the shared log */
+    return (tlog_Limit){.settles_forks =
+                            limit.settles_forks}; /* a cut-off names only the shared log */
 }
 
 uint64_t tlog_valid_size(const tlog_Log *log)
@@ -191,13 +180,11 @@ static void update_limits(tlog_Store *store)
         log->limit = tlog_limit_of(store, &log->checkpoint.name, &log->key);
         if (old.size == log->limit.size && tlog_hash_equal(old.root, log->limit.root))
             continue;
-        if (tlog_is_wrong_branch(log))
-            tlog_discard(store, log);
+        tlog_drop_replacement(log);
         tlog_changed(store);
     }
     for (tlog_Evidence *evidence = store->evidence; evidence; evidence = evidence->next) {
-        bool is_active =
-            tlog_limit_of(store, &evidence->name, &evidence->key).size == TLOG_UNLIMITED;
+        bool is_active = !tlog_limit_of(store, &evidence->name, &evidence->key).settles_forks;
         if (is_active == evidence->is_active)
             continue;
         evidence->is_active = is_active;
@@ -260,6 +247,7 @@ static bool deliver_entry(void *user, uint64_t index, const uint8_t *data, size_
         delivery->log->delivered = index + 1;
     if (!tlog_parse_entry(data, len, kind, &entry))
         return true;
+    entry.hash = *tlog_tree_node(&delivery->log->tree, 0, index);
     tlog_observe_clock(store, &entry);
     for (size_t i = delivery->first_subscription; i < store->subscription_count; i++) {
         const tlog_Subscription *subscription = &store->subscriptions[i];

@@ -28,6 +28,7 @@ typedef struct tlog_Hash {
 typedef struct tlog_Entry {
     const char *author;        /* a node id */
     uint64_t life, index;      /* together with `author`, the position of the entry */
+    tlog_Hash hash;            /* the entry's leaf hash */
     const node_PublicKey *key; /* the key that signed the entry */
     /* The author's hybrid logical clock: Unix time in ms, and a counter. The author can lie. */
     uint64_t time_ms, counter;
@@ -48,9 +49,10 @@ typedef struct tlog_Limit {
     /* TLOG_UNLIMITED for the current key of a member, and 0 for an unknown author or key. For a
        revoked or replaced key, the size at which the log was cut off. */
     uint64_t size;
-    /* The root hash at `size`, or all zeros if it is unknown. A copy with another root is replaced,
-       and the handlers are called again for its positions. */
+    /* The root hash at `size`, or all zeros. A copy with another root stays in effect until a copy
+       with this root has been received. The handlers are then called again for its positions. */
     tlog_Hash root;
+    bool settles_forks; /* ends the author's exposure, because `root` selects the valid branch */
 } tlog_Limit;
 
 typedef struct tlog_Options {
@@ -90,6 +92,8 @@ void tlog_refresh(tlog_Store *store);
    durable when the function returns true. `kind` consists of a-z, 0-9, '.', '_' and '-'. Fails if
    the entry is too large, the node's quota is exhausted, or a write fails. */
 bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len);
+/* Like tlog_append, but may use the space that is reserved for key changes and revocations. */
+bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json, size_t json_len);
 /* Signs all later entries with another key, in a new life. `me` must outlive the store. Opening the
    store with a new key has the same effect. */
 void tlog_change_key(tlog_Store *store, const node_Identity *me);
@@ -100,13 +104,22 @@ size_t tlog_heads(const tlog_Store *store, const char *author, tlog_Head *heads,
 /* Returns the position that the node's next shared entry will have. */
 tlog_Head tlog_own_head(tlog_Store *store);
 
-/* Whether a key that is still unlimited has signed two conflicting checkpoints for this author. */
+/* Whether the author's shared log has an entry with this hash at this position, within its limit.
+ */
+bool tlog_has_valid_entry(const tlog_Store *store, const char *author, uint64_t life,
+                          uint64_t index, tlog_Hash hash);
+
+/* Whether the author's stored shared logs exceed SHARED_LIMIT_BYTES of specs/logs/policy.dol. */
+bool tlog_exceeds_limit(const tlog_Store *store, const char *author);
+/* Whether the store has accepted evidence of a fork by this author that no limit has settled. */
 bool tlog_is_exposed(const tlog_Store *store, const char *author);
 /* Whether this key has signed two conflicting checkpoints, whatever its limit is now. */
 bool tlog_has_forked(const tlog_Store *store, const char *author, const node_PublicKey *key);
 
-/* Appends the shared logs of one author, or of all authors if `author` is NULL, to `bytes`. Exports
-   can be concatenated. Fails if a log cannot be read. */
+/* Returns an upper bound of the size of an author's export, without reading the logs. */
+uint64_t tlog_export_bytes(const tlog_Store *store, const char *author);
+/* Appends those shared logs of an author that have valid entries to `bytes`. Exports can be
+   concatenated. Fails if a log cannot be read. */
 bool tlog_export(tlog_Store *store, const char *author, node_Bytes *bytes);
 /* Verifies an untrusted export, stores its new entries durably and delivers them. The order of the
    logs does not matter, and logs that `limit` never accepts are skipped. Fails if the export is

@@ -250,10 +250,12 @@ static void remove_want(Peer *peer, Want **at)
 static bool is_missing(const tlog_Sync *sync, const tlog_Position *position)
 {
     const tlog_Log *log = tlog_find(sync->store, &position->name);
+    if (tlog_is_frozen(sync->store, &position->name) || contains(log, position))
+        return false;
     if (!log || !log->checkpoint.size)
         return position->size > 0;
-    if (contains(log, position) || tlog_is_exposed(sync->store, position->name.author))
-        return false;
+    if (tlog_is_wrong_branch(log))
+        return position->size > log->limit.size || tlog_hash_equal(position->root, log->limit.root);
     return log->checkpoint.size < log->limit.size;
 }
 
@@ -272,6 +274,8 @@ static void add_want(tlog_Sync *sync, Peer *peer, const tlog_Position *position)
 static void send_fetch(tlog_Sync *sync, Peer *peer, const tlog_Name *name)
 {
     const tlog_Log *log = tlog_find(sync->store, name);
+    if (log && (log->replacement || tlog_is_wrong_branch(log)))
+        log = log->replacement;
     tlog_Position have = log ? position_at(log, log->tree.size) : (tlog_Position){.name = *name};
     node_Bytes bytes = {0};
     tlog_put_position(&bytes, &have);
@@ -415,7 +419,7 @@ static bool on_unconnected(tlog_Sync *sync, Peer *peer, const tlog_Segment *segm
         compare_checkpoints(sync, peer, log);
         return false;
     }
-    tlog_discard(sync->store, log); /* it may be on another branch than the cut-off */
+    tlog_begin_replacement(sync->store, log); /* the copy may be on the wrong branch */
     return true;
 }
 
@@ -443,7 +447,7 @@ static bool on_segment(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
         report(sync, TLOG_FOUND_QUOTA, peer, name);
     else if (outcome == TLOG_IO_ERROR)
         report(sync, TLOG_FOUND_IO_ERROR, peer, name);
-    if (continues)
+    if (continues || outcome == TLOG_OVER_QUOTA)
         tlog_refresh(sync->store);
     return outcome != TLOG_FORGED;
 }

@@ -32,6 +32,7 @@ void tlog_log_free(tlog_Log *log)
 {
     if (!log)
         return;
+    tlog_log_free(log->replacement);
     free(log->directory);
     node_bytes_free(&log->note);
     tlog_tree_free(&log->tree);

@@ -23,8 +23,9 @@ typedef struct tlog_Log {
 
     /* The remaining fields belong to the store. */
     tlog_Limit limit;
-    uint64_t delivered; /* number of entries that the handlers have received */
-    uint64_t announced; /* the size that was last announced to peers */
+    struct tlog_Log *replacement; /* another branch that is being received, or NULL; owned */
+    uint64_t delivered;           /* number of entries that the handlers have received */
+    uint64_t announced;           /* the size that was last announced to peers */
     /* For a log that this node writes, the size of the largest checkpoint that has left it. */
     uint64_t published;
 } tlog_Log;

@@ -1,6 +1,6 @@
 """A member writes statements to its shared log that `enr` would never write."""
 from lab import check, expect, main, until
-from peer import Member
+from peer import STRANGER_ALPN, TYPES, Member, Stranger
 
 QUOTA = 20
 
@@ -64,6 +64,47 @@ def a_member_cannot_escape_revocation_by_rewriting_its_admission(lab):
     for node in (a, inviter):
         peer = node.peer(member.id)
         expect(peer["revoked"] and not peer["connected"], f"after the restart: {peer}")
+
+
+@check
+def a_root_statement_outlives_its_carrier(lab):
+    a = lab.found()
+    inviter = lab.member(a)
+    carrier = lab.member(inviter)
+    guest = lab.join(a, start=False, rights=("--guest",))
+    expect(until(lambda: len(members(carrier)) == len(members(a)) == 4), "the logs do not spread")
+    guest.id, = members(a) - {a.id, inviter.id, carrier.id}
+    revoke(carrier, guest, "--root-key", a.directory + "/root.key")
+    expect(until(lambda: guest.id not in members(a)), "the root's revocation does not spread")
+    carrier.stop()
+    inviter.stop()
+    revoke(a, inviter, "--undo", carrier.id)
+    expect(until(lambda: " root " in a.enr("audit", "--author", a.id, "--kind", "root").output),
+           "the node does not append the root's statement")
+    a.stop()
+    a.start()
+    expect(members(a) == {a.id}, "the restart has annulled the root's revocation")
+
+
+@check
+def idle_strangers_cannot_block_presentations(lab):
+    a = lab.found()
+
+    def present(source):
+        stranger = Stranger(lab)
+        stranger.connect(a, STRANGER_ALPN, source)
+        stranger.send(stranger.proof(), bytes([TYPES["NODE_PRESENT"]]))
+        stranger.receive()  # the node's proof
+        expect(stranger.receive()[0] == TYPES["NODE_PROCEED"], "a presentation is refused")
+        return stranger
+
+    for _ in range(4):
+        present("127.0.0.2")
+    honest = present("127.0.0.1")
+    for _ in range(4):
+        present("127.0.0.2")
+    honest.send(bytes([TYPES["NODE_LOG"]]))
+    expect(honest.receive()[0] == TYPES["NODE_REFUSED"], "the node does not read the logs")
 
 
 main()

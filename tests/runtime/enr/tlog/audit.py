@@ -88,7 +88,7 @@ def the_text_of_a_hostile_entry_is_escaped(lab):
     found = expect(until(lambda: entries(a, "--kind", "note")), "the entry is not replicated")
     expect(found[0]["body"] == [text], str(found))
     line = a.enr("audit", "--kind", "note").stdout.rstrip("\n")
-    expect(line.isascii() and line.isprintable() and "[2J" in line, ascii(line))
+    expect(line.isprintable() and "[2J \\u007f \\u009b \\u202e" in line, ascii(line))
 
 
 def recorded_frames(path, own_id):

@@ -162,6 +162,34 @@ static void test_a_lost_log_or_a_new_key_starts_a_new_life(void **state)
     assert_int_equal(times_seen(a, "3"), 0); /* `limit` does not know that key for this author */
 }
 
+static void test_the_last_possible_life_does_not_make_lives_repeat(void **state)
+{
+    Machine *a = start(*state, 0);
+    a->store->life = (uint64_t)UINT32_MAX << 32 | tlog_key_tag(&a->me->key);
+    append(a, "1");
+    for (int i = 0; i < 3; i++) {
+        assert_true(tlog_abandon_life(a->store));
+        assert_int_equal(tlog_own_head(a->store).size, 0);
+        append(a, "2");
+        tlog_publish(a->store, copy_of(a, a, TLOG_SHARED));
+    }
+}
+
+static void test_the_size_of_an_export_is_known_in_advance(void **state)
+{
+    node_Bytes bytes = {0};
+    Machine *a = start(*state, 0);
+    append_many(a, TLOG_SHARED, 600, 1000);
+    assert_true(tlog_export(a->store, a->id, &bytes));
+    assert_in_range(tlog_export_bytes(a->store, a->id), bytes.len, bytes.len + bytes.len / 8);
+    a->limits[0].size = 0;
+    tlog_refresh(a->store);
+    bytes.len = 0;
+    assert_true(tlog_export(a->store, a->id, &bytes));
+    assert_int_equal(bytes.len + tlog_export_bytes(a->store, a->id), 0);
+    node_bytes_free(&bytes);
+}
+
 static void test_an_import_follows_a_chain_of_admissions(void **state)
 {
     node_Bytes bytes = {0};
@@ -298,6 +326,8 @@ int main(void)
         CLUSTER_TEST(test_entries_survive_a_restart_in_the_same_life),
         CLUSTER_TEST(test_a_failed_append_loses_nothing),
         CLUSTER_TEST(test_a_lost_log_or_a_new_key_starts_a_new_life),
+        CLUSTER_TEST(test_the_last_possible_life_does_not_make_lives_repeat),
+        CLUSTER_TEST(test_the_size_of_an_export_is_known_in_advance),
         CLUSTER_TEST(test_an_import_follows_a_chain_of_admissions),
         CLUSTER_TEST(test_verify_names_the_damage),
         CLUSTER_TEST(test_a_cosignature_shows_a_cut_off_end),

@@ -94,7 +94,7 @@ static void test_a_revoked_log_is_cut_off(void **state)
     tlog_Head head = tlog_own_head(thief->store);
     append(thief, "2");
     for (int i = 1; i < 3; i++)
-        start(cluster, i)->limits[0] = (tlog_Limit){head.size, head.root};
+        start(cluster, i)->limits[0] = (tlog_Limit){head.size, head.root, true};
     link_machines(thief, &m[1]);
     link_machines(&m[1], &m[2]);
     settle(cluster);
@@ -169,12 +169,86 @@ static void test_a_cut_off_selects_one_branch_and_isolates_nobody(void **state)
     stop(&m[0]);
     stop(&m[4]);
     for (int i = 1; i < KEYS; i++)
-        m[i].limits[0] = (tlog_Limit){head.size, head.root};
+        m[i].limits[0] = (tlog_Limit){head.size, head.root, true};
     settle(*state);
     link_machines(&m[1], &m[2]);
     settle(*state);
     expect_no_fork(m);
     assert_int_equal(times_seen(&m[3], "2"), 1);
+}
+
+static void test_a_root_that_matches_no_branch_destroys_nothing(void **state)
+{
+    Machine *m = start_line(*state);
+    unlink_machines(&m[2], &m[3]);
+    append(&m[0], "1");
+    append(&m[0], "2");
+    settle(*state);
+    for (int i = 1; i < KEYS; i++)
+        m[i].limits[0] = (tlog_Limit){2, {{1}}, true};
+    link_machines(&m[2], &m[3]);
+    wait_for_digests(*state);
+    stop(&m[1]);
+    start(*state, 1);
+    expect_everywhere(m, "1");
+}
+
+/* The selected branch takes several segments. Machines 2 and 3 have a branch that is shorter than
+   the cut-off if `extra` is small, and longer otherwise. */
+static void replace_branch(Cluster *cluster, unsigned extra)
+{
+    Machine *m = fork_log(cluster, extra);
+    append_many(&m[0], TLOG_SHARED, 9, 60000);
+    settle(cluster);
+    tlog_Head head = tlog_own_head(m[0].store);
+    stop(&m[0]);
+    stop(&m[4]);
+    for (int i = 1; i < KEYS; i++)
+        m[i].limits[0] = (tlog_Limit){head.size, head.root, true};
+    wait_for_digests(cluster);
+    stop(&m[3]);
+    assert_int_equal(times_seen(start(cluster, 3), "3"), 1); /* no replacement was available */
+    link_machines(&m[1], &m[2]);
+    link_machines(&m[2], &m[3]);
+    wait_for_digests(cluster);
+    assert_int_equal(times_seen(&m[3], "2"), 1);
+    stop(&m[3]);
+    assert_int_equal(times_seen(start(cluster, 3), "3"), 0);
+    assert_int_equal(times_seen(&m[3], "2"), 1);
+    shell("test -f '%s'/logs/replaced/*.shared/checkpoint", m[3].directory);
+}
+
+static void test_a_shorter_branch_stays_until_it_is_replaced(void **state)
+{
+    replace_branch(*state, 0);
+}
+
+static void test_a_longer_branch_stays_until_it_is_replaced(void **state)
+{
+    replace_branch(*state, 20);
+}
+
+static void test_an_exposed_author_cannot_free_itself(void **state)
+{
+    node_Bytes logs = {0};
+    Machine *m = fork_log(*state, 0);
+    unlink_machines(&m[0], &m[1]);
+    stop(&m[4]);
+    link_machines(&m[1], &m[2]);
+    settle(*state);
+    assert_true(tlog_abandon_life(m[0].store));
+    append(&m[0], "4");
+    assert_true(tlog_export(m[0].store, m[0].id, &logs));
+    assert_true(tlog_import(m[1].store, logs.data, logs.len));
+    node_bytes_free(&logs);
+    assert_int_equal(times_seen(&m[1], "4"), 0);
+
+    m[1].limits[0].size = 2; /* as after a key change */
+    stop(&m[1]);
+    assert_true(tlog_is_exposed(start(*state, 1)->store, m[0].id));
+    m[1].limits[0].settles_forks = true;
+    tlog_refresh(m[1].store);
+    assert_false(tlog_is_exposed(m[1].store, m[0].id));
 }
 
 /* Machine 0 publishes `lost` entries, is rolled back, and appends `added` before it reconnects. */
@@ -251,19 +325,46 @@ static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
     assert_int_equal(tlog_find(m[4].store, &name)->checkpoint.size, 3);
 }
 
-static void test_an_author_cannot_exceed_its_quota(void **state)
+static void pretend_size(tlog_Log *log, uint64_t bytes)
+{
+    log->bytes = log->committed_bytes = bytes;
+}
+
+static void test_an_author_that_exceeds_the_limit_is_noticed_by_every_node(void **state)
+{
+    Machine *m = start_line(*state);
+    append(&m[0], "1");
+    settle(*state);
+    for (int i = 1; i < KEYS; i++) {
+        pretend_size(copy_of(&m[i], &m[0], TLOG_SHARED),
+                     logs_policy_SHARED_LIMIT_BYTES - logs_policy_LOG_OVERHEAD_BYTES - 1000);
+        assert_false(tlog_exceeds_limit(m[i].store, m[0].id));
+    }
+    append_many(&m[0], TLOG_SHARED, 1, 2000);
+    settle(*state);
+    for (int i = 1; i < KEYS; i++) {
+        assert_true(tlog_exceeds_limit(m[i].store, m[0].id));
+        assert_int_equal(m[i].findings[TLOG_FOUND_QUOTA], 1);
+    }
+    append(&m[0], "2");
+    settle(*state);
+    assert_int_equal(times_seen(&m[1], "2"), 0);
+}
+
+static void test_a_full_log_has_space_for_a_key_change(void **state)
 {
     Machine *a = start(*state, 0), *b = start(*state, 1);
     link_machines(a, b);
     append(a, "1");
     settle(*state);
-    copy_of(b, a, TLOG_SHARED)->bytes = logs_policy_SHARED_QUOTA_BYTES;
-    append(a, "2");
+    pretend_size(copy_of(a, a, TLOG_SHARED), logs_policy_SHARED_QUOTA_BYTES);
+    pretend_size(copy_of(b, a, TLOG_SHARED), logs_policy_SHARED_QUOTA_BYTES);
+    assert_false(tlog_append(a->store, "note", "2", 1));
+    assert_true(tlog_append_reserved(a->store, "note", "3", 1));
     settle(*state);
-    assert_int_equal(times_seen(b, "2"), 0);
-    assert_int_equal(b->findings[TLOG_FOUND_QUOTA], 1);
-    copy_of(a, a, TLOG_SHARED)->bytes = logs_policy_SHARED_QUOTA_BYTES;
-    assert_false(tlog_append(a->store, "note", "3", 1));
+    assert_int_equal(times_seen(b, "3"), 1);
+    tlog_change_key(a->store, &a->cluster->keys[2]);
+    append(a, "4");
 }
 
 static void test_a_peer_cannot_request_without_limit(void **state)
@@ -336,7 +437,12 @@ int main(void)
         CLUSTER_TEST(test_a_rolled_back_node_that_has_appended_does_not_fork),
         CLUSTER_TEST(test_a_rolled_back_node_with_a_longer_log_does_not_fork),
         CLUSTER_TEST(test_two_witnesses_keep_the_audit_log_and_notice_a_cut),
-        CLUSTER_TEST(test_an_author_cannot_exceed_its_quota),
+        CLUSTER_TEST(test_a_root_that_matches_no_branch_destroys_nothing),
+        CLUSTER_TEST(test_a_shorter_branch_stays_until_it_is_replaced),
+        CLUSTER_TEST(test_a_longer_branch_stays_until_it_is_replaced),
+        CLUSTER_TEST(test_an_exposed_author_cannot_free_itself),
+        CLUSTER_TEST(test_an_author_that_exceeds_the_limit_is_noticed_by_every_node),
+        CLUSTER_TEST(test_a_full_log_has_space_for_a_key_change),
         CLUSTER_TEST(test_a_peer_cannot_request_without_limit),
         CLUSTER_TEST(test_damaged_messages_change_nothing)};
     return cmocka_run_group_tests(tests, derive_keys, free_keys);
