@@ -168,10 +168,10 @@ static void test_the_last_possible_life_does_not_make_lives_repeat(void **state)
     a->store->life = (uint64_t)UINT32_MAX << 32 | tlog_key_tag(&a->me->key);
     append(a, "1");
     for (int i = 0; i < 3; i++) {
+        tlog_publish(a->store, copy_of(a, a, TLOG_SHARED));
         assert_true(tlog_abandon_life(a->store));
         assert_int_equal(tlog_own_head(a->store).size, 0);
         append(a, "2");
-        tlog_publish(a->store, copy_of(a, a, TLOG_SHARED));
     }
 }
 
