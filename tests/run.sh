@@ -99,11 +99,16 @@ if grep -q '^DOLC_CFLAGS = .*--coverage' "$build_dir/Makefile" 2>/dev/null; then
     export CC="$(sed -n 's/^CC = //p' "$build_dir/Makefile") --coverage"
 fi
 
-# Programs and scripts take longest, so they start first.
+# The tests that take longest start first, so that no core is idle at the end: those marked FIRST,
+# then programs, then scripts.
+(cd "$tests_dir" && xargs grep -lE '^(//|#) FIRST' /dev/null <"$work/list" 2>/dev/null) \
+    >"$work/first"
+grep -vxF -f "$work/first" "$work/list" >"$work/rest"
 {
+    sed 's/^/file /' "$work/first"
     sed 's/^/unit /' "$work/programs"
-    grep '\.sh$' "$work/list" | sed 's/^/file /'
-    grep -v '\.sh$' "$work/list" | sed 's/^/file /'
+    grep '\.sh$' "$work/rest" | sed 's/^/file /'
+    grep -v '\.sh$' "$work/rest" | sed 's/^/file /'
 } >"$work/jobs"
 (cd "$tests_dir" && xargs grep -lE '^(//|#) WAITS' /dev/null <"$work/list" 2>/dev/null) |
     sed 's/^/file /' >"$work/waiting"

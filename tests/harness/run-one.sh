@@ -10,6 +10,7 @@
 #   // WAITS                     the test mostly waits, so it runs beside the others
 #   // LONG                      the test is run only with --long (.ci/run) or --slow
 #   // SLOW                      the test is run only with --slow (make check-all)
+#   // FIRST                     the test takes minutes, so it starts before the others
 #   // SOURCE-ONLY               the test runs no code of the build, so sanitized builds omit it
 #
 # A .sh file has # instead of //. If it contains just "# RUN", the file itself is the command.

@@ -1,5 +1,6 @@
 # RUN
 # LONG
+# FIRST
 # NEEDS: z3
 # Proves all of specs/, and fails if a proved obligation is lost. unproved.txt has the number of
 # proved obligations, and then each obligation that is not proved. If the result has improved, copy

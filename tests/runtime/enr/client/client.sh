@@ -16,17 +16,16 @@ if [ -f "$builddir/.libs/libenr.so" ]; then
         echo "ok libenr exports only enr_* symbols"
     fi
 fi
-enr up --nodes 3 --port $port --seconds 60 --idle --quiet >"$scratch/out" 2>&1 &
+enr up --nodes 3 --port $port --seconds 300 --idle --quiet >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT
-for _ in $(seq 100); do
-    grep -q 'Data directory:' "$scratch/out" && break
+while kill -0 $up 2>/dev/null && ! grep -q 'Data directory:' "$scratch/out"; do
     sleep 0.1
 done
 leader=$(sed -n 's|.*http://127.0.0.1:\([0-9]*\)/.*|\1|p' "$scratch/out" | head -n 1)
 data=$(sed -n 's/.*Data directory: //p' "$scratch/out")
 # All nodes must know each other before one can buy from another.
-for _ in $(seq 50); do
+for _ in $(seq 600); do
     [ "$(enr members --config "$data/node1/enr.toml" | grep -c Alive)" = 3 ] && break
     sleep 0.1
 done

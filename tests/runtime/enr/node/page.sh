@@ -11,8 +11,7 @@ port=$DOLC_TEST_PORT
 enr up --nodes 3 --port $port --seconds 300 >"$scratch/out" 2>&1 &
 up=$!
 trap 'kill $up 2>/dev/null; wait' EXIT
-for _ in $(seq 100); do
-    grep -q 'http://' "$scratch/out" && break
+while kill -0 $up 2>/dev/null && ! grep -q 'http://' "$scratch/out"; do
     sleep 0.1
 done
 page=$(sed -n 's|.*\(http://[0-9.:]*/#token=[0-9a-f]*\).*|\1|p' "$scratch/out" | head -n 1)
