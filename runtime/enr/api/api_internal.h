@@ -28,6 +28,8 @@ void api_get_health(http_Request *request, void *user);
 void api_request_matrix(node_Node *node);
 /* Returns the matrix as it is known now. It must run inside a DOL call on `ctx`. */
 dol_List_paths_matrix_ReachabilityRow api_matrix(dol_Context *ctx, const node_Node *node);
+/* Returns the problems of membership and clocks. Call it inside dol_call. */
+dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node);
 
 /* ---- responses ---- */
 

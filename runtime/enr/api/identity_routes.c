@@ -13,6 +13,8 @@ static void respond_with_member(http_Request *request, node_Node *node, const no
                                         .membership = dol_str(node_membership_of(peer))};
     if (node_list_revoked_by(&node->roster, peer, &response.has_revoked))
         response.has_revoked = dol_str("");
+    if (node_list_also_removed(&node->roster, peer, &response.also_removes))
+        response.also_removes = dol_str("");
     http_respond_json(request, 200, &node_api_MemberResponse_type, &response);
 }
 

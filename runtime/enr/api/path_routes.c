@@ -52,6 +52,7 @@ static void build_doctor(dol_Context *ctx, void *data)
     for (size_t i = 0; i < call->endpoints.count; i++)
         addresses[i] = dol_str(call->endpoints.list[i]);
     call->doctor.addresses = (dol_List_String){addresses, (uint32_t)call->endpoints.count, 0};
+    call->doctor.findings = api_findings(ctx, node);
     call->doctor.peers = paths_subsystem_State_diagnoses(
         ctx, &core_state(node->mesh)->subsystems.paths, node_now(node));
 }

@@ -92,6 +92,20 @@ static dol_List_node_api_Broadcast list_broadcasts(dol_Context *ctx, const node_
     return (dol_List_node_api_Broadcast){broadcasts, count, 0};
 }
 
+dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node)
+{
+    const int64_t max_ms = (int64_t)mesh_clocks_MAX_SKEW_MS;
+    dol_List_String skewed = {dol_alloc(ctx, node->peers.count * sizeof(dol_String)), 0, 0};
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        if (node_is_connected(peer) && peer->has_clock &&
+            (peer->ahead > max_ms || peer->ahead < -max_ms))
+            skewed.data[skewed.len++] = dol_str(peer->name);
+    }
+    return node_api_node_findings(ctx, dol_str(node_membership_of(node_self(&node->peers))),
+                                  node_is_refused(node), node->wrong_clock, skewed);
+}
+
 /* Fills in everything except response.node. */
 static void build_response(dol_Context *ctx, void *data)
 {
@@ -108,6 +122,7 @@ static void build_response(dol_Context *ctx, void *data)
     response->up_ms = response->now - node->base;
     response->is_leader = raft.leads;
     response->is_voter = raft.votes;
+    response->findings = api_findings(ctx, node);
     response->log = (node_api_LogStatus){.records = raft.records,
                                          .bytes = raft.log_bytes,
                                          .committed = raft.committed,

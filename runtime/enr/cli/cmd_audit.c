@@ -10,6 +10,7 @@
 #include <getopt.h>
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
 static const char usage[] =
     "usage: enr audit [OPTION]...\n"
@@ -319,13 +320,39 @@ static void print_problem(void *user, const char *place, const char *message)
     puts("}");
 }
 
-static int verify(const node_Roster *roster, bool is_json)
+/* A node writes the file `started` and an entry of its audit log whenever it starts. */
+static bool is_own_audit_log_missing(const node_Config *config, const node_Roster *roster)
+{
+    char path[NODE_PATH];
+    const char *id = roster->peers->me->id;
+    tlog_Name name;
+    for (size_t i = 0; i < roster->logs->count; i++) {
+        name = roster->logs->logs[i]->checkpoint.name;
+        if (name.type == TLOG_AUDIT && !strcmp(name.author, id))
+            return false;
+    }
+    TLOG_EACH_NAME(label, roster->logs->damaged)
+    if (tlog_parse_label(label, &name) && name.type == TLOG_AUDIT && !strcmp(name.author, id))
+        return false;
+    node_data_path(config, "started", path);
+    return access(path, F_OK) == 0;
+}
+
+static int verify(const node_Config *config, const node_Roster *roster, bool is_json)
 {
     tlog_Verification result = {.is_key_of = is_key_of,
                                 .is_revoked = is_revoked,
                                 .problem = print_problem,
                                 .user = &(Report){roster->peers, is_json}};
     tlog_verify(roster->logs, &result);
+    if (is_own_audit_log_missing(config, roster)) {
+        char place[NODE_ID + sizeof ".*.audit"];
+        snprintf(place, sizeof place, "%s.*.audit", roster->peers->me->id);
+        print_problem(
+            result.user, place,
+            "this node's own audit log is missing; restart the node to fetch it from a witness");
+        result.problems++;
+    }
     printf(is_json ? "{\"logs\":%" PRIu64 ",\"entries\":%" PRIu64 ",\"cosignatures\":%" PRIu64
                      ",\"daily_roots\":%" PRIu64 ",\"problems\":%" PRIu64 "}\n"
                    : "Intact logs: %" PRIu64 ", entries: %" PRIu64 ", cosignatures: %" PRIu64
@@ -351,7 +378,8 @@ int cmd_audit(int argc, char **argv)
     if (sodium_init() < 0 || !node_read_config(options.config, &config))
         return ENR_EXIT_ERROR;
     if (node_read_roster(config.directory, &copy))
-        code = verifies ? verify(&copy.roster, options.is_json) : list(&copy.roster, &options);
+        code = verifies ? verify(&config, &copy.roster, options.is_json)
+                        : list(&copy.roster, &options);
     node_close_roster(&copy);
     return code;
 }

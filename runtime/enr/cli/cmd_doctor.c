@@ -19,8 +19,8 @@ static const char usage[] =
     "  -j, --json          print the node's response as JSON\n"
     "  -h, --help          show this help\n"
     "\n"
-    "Exit status: 0 if the peers are reachable, 1 if a peer is unreachable, 2 on a usage error or\n"
-    "if the node does not respond.\n";
+    "Exit status: 0 if the peers are reachable, 1 if a peer is unreachable, a clock is wrong or\n"
+    "this node is no longer a member, 2 on a usage error or if the node does not respond.\n";
 
 enum {
     /* Long enough for a round of connection attempts, and for a silent path to be given up. */
@@ -152,6 +152,20 @@ void enr_print_matrix(const JsonValue *status)
 
 /* ---- enr doctor ---- */
 
+const JsonValue *enr_finding(const JsonValue *status, const char *code)
+{
+    return find(client_array(status, "findings"), "code", code);
+}
+
+void enr_print_findings(const JsonValue *response)
+{
+    const JsonValue *findings = client_array(response, "findings");
+    for (uint32_t i = 0; i < findings->len; i++) {
+        log_print_line("WARNING: %s", client_string(&findings->items[i], "problem"));
+        log_print_line("         %s", client_string(&findings->items[i], "remedy"));
+    }
+}
+
 static void print_diagnosis(const JsonValue *status, const JsonValue *diagnosis)
 {
     char name[LABEL_BYTES], via[LABEL_BYTES], rtt[40] = "";
@@ -179,6 +193,9 @@ static void print_report(const JsonValue *status, const JsonValue *report)
 {
     const JsonValue *addresses = client_array(report, "addresses");
     const JsonValue *peers = client_array(report, "peers");
+    enr_print_findings(report);
+    if (enr_finding(report, "not_a_member"))
+        return; /* advice about paths would mislead */
     for (uint32_t i = 0; i < addresses->len; i++)
         log_print_line("%-20s%s", i ? "" : "This node announces", addresses->items[i].text);
     if (!addresses->len)
@@ -231,7 +248,7 @@ int cmd_doctor(int argc, char **argv)
         fputs(report.body, stdout);
     else if (!code && !(code = enr_request(&request, "GET", "/v1/status")))
         print_report(request.response.json, report.json);
-    if (!code && has_unreachable_peer(report.json))
+    if (!code && (has_unreachable_peer(report.json) || client_array(report.json, "findings")->len))
         code = ENR_EXIT_VIOLATION;
     client_response_free(&report);
     client_response_free(&request.response);

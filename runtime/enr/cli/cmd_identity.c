@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -21,8 +22,8 @@ static const char revoke_usage[] =
     "\n"
     "options:\n"
     "      --with-invitees  also remove the nodes that NODE admitted, directly or indirectly\n"
-    "      --undo NODES     also void NODE's latest statement about each of these comma-separated\n"
-    "                       nodes, and all its later statements; use it after a theft\n"
+    "      --undo NODES     also void NODE's revocation (or else its admission) of each of these\n"
+    "                       comma-separated nodes, and all its later statements; for a theft\n"
     "      --root-key FILE  sign with the network's root key, which overrules all nodes\n"
     "  -c, --config FILE    configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "  -j, --json           print the node's response as JSON\n"
@@ -45,13 +46,15 @@ static const char rekey_usage[] =
     "Earlier backups contain the old key, so make a new backup afterwards.\n";
 
 static const char leave_usage[] =
-    "usage: enr leave [--config FILE] [--json]\n"
+    "usage: enr leave [--force] [--config FILE] [--json]\n"
     "\n"
     "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
     "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
+    "Without --force, the command refuses if the node has credits, cannot see its balance, or is\n"
+    "the last admin.\n"
     "\n"
-    "Exit status: 0 on success, 1 if no other node can take over its roles, 2 on a usage error or\n"
-    "if the node does not respond.\n";
+    "Exit status: 0 on success, 1 if it refuses or no other node can take over the node's roles,\n"
+    "2 on a usage error or if the node does not respond.\n";
 
 /* ---- enr revoke, enr promote ---- */
 
@@ -140,7 +143,8 @@ static int request_as_root(const Options *options, enr_Request *request)
 static void print_outcome(const Options *options, const JsonValue *response)
 {
     const char *name = client_string(response, "name"),
-               *victims = client_string(response, "has_revoked");
+               *victims = client_string(response, "has_revoked"),
+               *invitees = client_string(response, "also_removes");
     if (options->promotes)
         printf("%s is now an admin.\n", name);
     else if (strcmp(client_string(response, "membership"), "active") != 0)
@@ -153,10 +157,14 @@ static void print_outcome(const Options *options, const JsonValue *response)
         printf("This node has voted to revoke %s, which is still a member. Run the same command\n"
                "on a majority of the voters.\n",
                name);
+    if (*invitees && !options->promotes)
+        printf("The revocation also removes these nodes, which it admitted: %s.\n", invitees);
     if (*victims && !options->promotes)
-        printf("It has revoked these nodes: %s. If a thief did that, repeat the command with\n"
-               "--undo and their names.\n",
-               victims);
+        printf("It has revoked these nodes, whose votes count only if that is undone: %s.\n"
+               "If a thief did that, run this here%s:\n\n    enr revoke %s --undo %s%s%s%s\n",
+               victims, options->root_key ? "" : " and on the other voters that are still members",
+               options->node, victims, options->with_invitees ? " --with-invitees" : "",
+               options->root_key ? " --root-key " : "", options->root_key ? options->root_key : "");
 }
 
 static int change_membership(int argc, char **argv, bool promotes)
@@ -228,14 +236,80 @@ int cmd_rekey(int argc, char **argv)
 
 /* ---- enr leave ---- */
 
+static bool is_admin(const JsonValue *peer)
+{
+    const JsonValue *rights = client_array(peer, "rights");
+    for (uint32_t i = 0; i < rights->len; i++)
+        if (!strcmp(rights->items[i].text, "admin"))
+            return true;
+    return false;
+}
+
+/* Reports every reason why the node should not leave, and returns whether there is none. */
+static bool may_leave(const JsonValue *status, bool is_forced)
+{
+    const char *id = client_string(status, "id");
+    const JsonValue *peers = client_array(status, "peers");
+    const JsonValue *balances = client_member(client_member(status, "node"), "balances");
+    uint64_t credits = client_u64(client_member(balances, id), "amount");
+    bool has_balances = balances && balances->len, has_admin_right = false;
+    unsigned others = 0, connected = 0, admins = 0;
+    for (const JsonValue *peer = peers->items; peer < peers->items + peers->len; peer++) {
+        if (!strcmp(client_string(peer, "id"), id)) {
+            has_admin_right = is_admin(peer);
+        } else if (!client_is_true(peer, "revoked")) {
+            others++;
+            connected += client_is_true(peer, "connected");
+            admins += is_admin(peer);
+        }
+    }
+    if (!connected) {
+        enr_error("%s", others ? "no other node is connected, so none would learn that this node "
+                                 "has left; stop this node and run 'enr revoke' on an admin"
+                               : "this is the network's only node; to end the network, stop the "
+                                 "node and delete its data directory");
+        return false;
+    }
+    bool is_last_admin = has_admin_right && !admins;
+    if (is_forced)
+        return true;
+    if (credits)
+        enr_error("the node's %" PRIu64 " credits would be lost; pay them to another node with "
+                  "'enr pay', or pass --force",
+                  credits);
+    if (!has_balances)
+        enr_error("the node cannot see its balance, and its credits would be lost; check 'enr "
+                  "balance' on a voter, pay them to another node, and then pass --force");
+    if (is_last_admin)
+        enr_error("the node is the last admin; appoint another with 'enr promote NODE --root-key "
+                  "FILE', or pass --force");
+    return !credits && has_balances && !is_last_admin;
+}
+
+/* Removes every occurrence of `flag` from the arguments, and returns whether there was one. */
+static bool take_flag(int *argc, char **argv, const char *flag)
+{
+    int count = *argc;
+    *argc = 0;
+    for (int i = 0; i < count; i++)
+        if (strcmp(argv[i], flag) != 0)
+            argv[(*argc)++] = argv[i];
+    return *argc < count;
+}
+
 int cmd_leave(int argc, char **argv)
 {
     enr_Request request;
     const char *blocker = NULL;
     int code;
+    bool is_forced = take_flag(&argc, argv, "--force");
     if (!enr_begin(argc, argv, leave_usage, 0, 0, &request, &code))
         return code;
-    code = enr_request(&request, "POST", "/v1/drain");
+    code = enr_request(&request, "GET", "/v1/status");
+    if (!code && !may_leave(request.response.json, is_forced))
+        code = ENR_EXIT_VIOLATION;
+    if (!code)
+        code = enr_request(&request, "POST", "/v1/drain");
     bool is_draining = !code;
     if (!code)
         code = enr_await_drain(&request, &blocker);

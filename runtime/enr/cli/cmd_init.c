@@ -116,11 +116,23 @@ static int prepare_addresses(SetupOptions *options, const char *seeds)
     return sodium_init() < 0 ? ENR_EXIT_ERROR : ENR_EXIT_OK;
 }
 
+/* Only a running node knows that its peers refuse it. Reports an error in that case. */
+static bool is_refused(const node_Config *config)
+{
+    client_Response response = client_send(&(client_Request){
+        .directory = config->directory, .method = "GET", .path = "/v1/status", .timeout_s = 5});
+    bool refused = response.status == 200 && enr_finding(response.json, "not_a_member");
+    client_response_free(&response);
+    if (refused)
+        enr_error("this node is no longer a member of the network; run 'enr invite' on a member");
+    return refused;
+}
+
 static int print_invitation(const char *config_path, trust_actions_InvitationKind kind)
 {
     char addresses[NODE_INVITE_BYTES];
     node_Config config;
-    char *token = node_read_config(config_path, &config)
+    char *token = node_read_config(config_path, &config) && !is_refused(&config)
                       ? node_issue_invitation(config.directory, kind)
                       : NULL;
     if (!token)

@@ -4,10 +4,12 @@
 
 #include <getopt.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
+#include <uv.h>
 
-enum { DRAIN_TIMEOUT_S = 60 };
+enum { DRAIN_TIMEOUT_S = 60, NOTICE_DELAY_MS = 5000 };
 
 bool enr_is_node(const char *text)
 {
@@ -32,7 +34,7 @@ static const char pay_usage[] =
     "  -h, --help          show this help\n"
     "\n"
     "Exit status: 0 on success, 1 if the request was refused or expired, 2 on a usage error or\n"
-    "if the node is not running, 3 on a timeout (the payment may have been made).\n";
+    "if the node is not running, 3 after 60 s without a result (the payment may have been made).\n";
 
 static int print_result(const enr_Request *request)
 {
@@ -56,6 +58,35 @@ static int print_result(const enr_Request *request)
     return ok ? ENR_EXIT_OK : !strcmp(outcome, "unknown") ? ENR_EXIT_UNKNOWN : ENR_EXIT_VIOLATION;
 }
 
+/* Runs on its own thread. Prints nothing if the pipe is closed in time. */
+static void explain_wait(void *read_fd)
+{
+    if (poll(&(struct pollfd){.fd = *(int *)read_fd, .events = POLLIN}, 1, NOTICE_DELAY_MS) == 0)
+        fprintf(stderr,
+                "enr: waiting up to %d s for the ledger to commit the request, and for the "
+                "payee to accept a payment\n",
+                ENR_REQUEST_TIMEOUT_S);
+}
+
+/* Like enr_request, but says what a slow request is waiting for. */
+static int request_payment(enr_Request *request, const char *path)
+{
+    int fds[2];
+    uv_thread_t thread;
+    if (pipe(fds) != 0)
+        return enr_request(request, "POST", path);
+    bool has_thread = uv_thread_create(&thread, explain_wait, &fds[0]) == 0;
+    int code = enr_request(request, "POST", path);
+    close(fds[1]);
+    if (has_thread)
+        uv_thread_join(&thread);
+    close(fds[0]);
+    if (code == ENR_EXIT_UNKNOWN)
+        enr_error("check 'enr balance' before you pay again; credits that the payee has not "
+                  "accepted are released after five minutes");
+    return code;
+}
+
 static int pay_or_reserve(int argc, char **argv, bool pays)
 {
     char path[300];
@@ -73,7 +104,7 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     if (!ok || (request.arg_count == 2 && !enr_is_node(args[0])))
         code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
-        code = enr_request(&request, "POST", path);
+        code = request_payment(&request, path);
     if (!code)
         code = print_result(&request);
     client_response_free(&request.response);
@@ -171,6 +202,8 @@ int enr_await_drain(enr_Request *request, const char **blocker)
         if (code)
             return code;
         *blocker = drain_blocker(request->response.json);
+        if (*blocker && i == NOTICE_DELAY_MS / 500)
+            fprintf(stderr, "enr: the node %s; waiting up to %d s\n", *blocker, DRAIN_TIMEOUT_S);
     }
     return ENR_EXIT_OK;
 }

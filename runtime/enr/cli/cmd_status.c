@@ -24,8 +24,6 @@ static const char usage[] =
     "\n"
     "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n";
 
-enum { REQUEST_TIMEOUT_S = 60 };
-
 /* Returns the balance of node `name` in the queried node's ledger replica, or NULL if the queried
    node has no replica or no such account. */
 static const char *credits_of(const JsonValue *status, const char *name)
@@ -70,8 +68,10 @@ static int print_status(const JsonValue *status)
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
     const char *name = client_string(status, "id"), *credits = credits_of(status, name);
-    printf("%s\n  Its name is %s.\n", name, client_string(status, "name"));
-    if (client_is_true(node_status, "draining"))
+    puts(name);
+    enr_print_findings(status);
+    printf("  Its name is %s.\n", client_string(status, "name"));
+    if (client_is_true(node_status, "draining") && !enr_finding(status, "clock_skewed"))
         puts("  It is draining ('enr drain').");
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
                          : client_is_true(status, "is_voter") ? "is a voter"
@@ -128,6 +128,9 @@ static void print_member_table(const JsonValue *status, bool narrow)
         char state[16];
         snprintf(state, sizeof state, "%s",
                  client_string(peer, client_is_true(peer, "revoked") ? "membership" : "state"));
+        if (!client_is_true(peer, "revoked") && !strcmp(id, client_string(status, "id")) &&
+            enr_finding(status, "not_a_member"))
+            strcpy(state, "refused");
         state[0] = (char)toupper((unsigned char)state[0]);
         printf("%.*s  %-*s  %-10s%-8s%-*s%-8s%s\n", id_width, id, name_width,
                client_string(peer, "name"), state, role_of(peer), address,
@@ -156,18 +159,33 @@ static int print_balance(const JsonValue *status)
     return ENR_EXIT_OK;
 }
 
+static bool contains_string(const JsonValue *array, const char *text)
+{
+    for (uint32_t i = 0; i < array->len; i++)
+        if (!strcmp(array->items[i].text, text))
+            return true;
+    return false;
+}
+
+/* Omits former members, whose gates never open again. */
 static int print_gates(const JsonValue *status)
 {
-    const JsonValue *node_status = client_member(status, "node");
-    const JsonValue *closed = client_array(node_status, "closed_gates"),
-                    *isolated = client_array(node_status, "isolated");
-    for (uint32_t i = 0; i < closed->len; i++)
-        printf("%-33s gate closed: this node does not trade with it\n",
-               enr_name_of(status, closed->items[i].text));
-    for (uint32_t i = 0; i < isolated->len; i++)
-        printf("%-33s isolated: its credits are in escrow\n",
-               enr_name_of(status, isolated->items[i].text));
-    if (!closed->len && !isolated->len)
+    const JsonValue *node_status = client_member(status, "node"),
+                    *peers = client_array(status, "peers");
+    bool all_open = true;
+    for (const JsonValue *peer = peers->items; peer < peers->items + peers->len; peer++) {
+        const char *id = client_string(peer, "id");
+        bool is_closed = contains_string(client_array(node_status, "closed_gates"), id),
+             is_isolated = contains_string(client_array(node_status, "isolated"), id);
+        if (client_is_true(peer, "revoked") || !(is_closed || is_isolated))
+            continue;
+        all_open = false;
+        printf("%.8s  %-20s %s%s%s\n", id, client_string(peer, "name"),
+               is_closed ? "gate closed: this node does not trade with it" : "",
+               is_closed && is_isolated ? "; " : "",
+               is_isolated ? "isolated: its credits are in escrow" : "");
+    }
+    if (all_open)
         puts("All gates are open.");
     return ENR_EXIT_OK;
 }
@@ -251,7 +269,7 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
                                               .path = path,
                                               .body = body,
                                               .body_len = len,
-                                              .timeout_s = REQUEST_TIMEOUT_S});
+                                              .timeout_s = ENR_REQUEST_TIMEOUT_S});
     if (response->connect_error == EACCES)
         return enr_error("no permission to use %s/" CLIENT_SOCKET_NAME
                          "; run the command as the node's user or as root",

@@ -6,6 +6,8 @@
 #include "enr/client/http.h"
 #include "enr/config/config.h"
 
+enum { ENR_REQUEST_TIMEOUT_S = 60 };
+
 /* The state of a command that sends requests to the local node. */
 typedef struct enr_Request {
     node_Config config;
@@ -35,6 +37,10 @@ bool enr_is_node(const char *text);
 /* Returns the name of the node `id` according to a /v1/status response, or else `id`. */
 const char *enr_name_of(const JsonValue *status, const char *id);
 
+/* Returns the finding with this code in a /v1/status response, or NULL. */
+const JsonValue *enr_finding(const JsonValue *status, const char *code);
+/* Prints the `findings` of a /v1/status or /v1/doctor response as warnings. */
+void enr_print_findings(const JsonValue *response);
 /* Prints the reachability matrix of a /v1/status response, unless the node has no peers. */
 void enr_print_matrix(const JsonValue *status);
 

@@ -258,6 +258,23 @@ const char *node_list_revoked_by(node_Roster *roster, const node_Peer *author, d
     return error;
 }
 
+static void list_also_removed(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    node_Roster *roster = call->roster;
+    call->text =
+        trust_actions_also_removed(ctx, &roster->value, node_records_list(roster->records),
+                                   dol_str(roster->peers->me->id), dol_str(call->peer->id));
+}
+
+const char *node_list_also_removed(node_Roster *roster, const node_Peer *target, dol_String *names)
+{
+    Call call = {.peer = target};
+    const char *error = run(roster, list_also_removed, &call);
+    *names = call.text;
+    return error;
+}
+
 static void list_deciding_authors(dol_Context *ctx, void *data)
 {
     Call *call = data;

@@ -21,8 +21,8 @@ const char *node_draft_certificate(node_Roster *roster, const node_PublicKey *ke
 typedef struct node_RevokeOptions {
     const node_Peer *target;
     bool with_invitees, by_root;
-    /* A comma-separated list of nodes, or NULL. The target's latest statement about each of them is
-       voided, together with the rest of that log. */
+    /* A comma-separated list of nodes, or NULL. The target's revocation, or else admission, of
+       each of them is voided, together with the rest of that log. */
     const char *undo;
 } node_RevokeOptions;
 
@@ -37,6 +37,9 @@ const char *node_sign_as_root(node_Roster *roster, const node_Identity *root,
                               const trust_statements_Statement *statement, dol_String *json);
 /* Stores the names of the former members that `author` has revoked, separated by commas. */
 const char *node_list_revoked_by(node_Roster *roster, const node_Peer *author, dol_String *names);
+/* Stores the names of the nodes whose certificates the local node's latest revocation of `target`
+   voids, separated by commas. */
+const char *node_list_also_removed(node_Roster *roster, const node_Peer *target, dol_String *names);
 /* Stores the ids of the nodes whose logs can decide whether the local node is a member. */
 const char *node_list_deciding_authors(node_Roster *roster, dol_List_String *ids);
 

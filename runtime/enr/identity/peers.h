@@ -27,6 +27,7 @@ typedef struct node_Peer {
        the roster no longer lists the peer. */
     const struct trust_roster_Member *member;
     uint64_t next_presentation_ms; /* see node_present */
+    bool refuses_us; /* it has refused the local node as a former member since its last link */
 
     uint32_t generation; /* of its Raft log: see node_member */
     bool has_clock;      /* whether the peer has sent its time and `generation` */

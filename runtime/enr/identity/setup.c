@@ -85,6 +85,14 @@ bool node_choose_name(const node_Setup *setup, char name[NODE_NAME_MAX + 1])
     return true;
 }
 
+static bool is_former_member(const char *directory)
+{
+    node_RosterCopy copy;
+    bool is_former = node_read_roster(directory, &copy) && node_self(&copy.peers)->revoked;
+    node_close_roster(&copy);
+    return is_former;
+}
+
 bool node_begin_setup(const node_Setup *setup, node_Identity *identity)
 {
     char path[NODE_PATH];
@@ -93,8 +101,12 @@ bool node_begin_setup(const node_Setup *setup, node_Identity *identity)
         return false;
     snprintf(path, sizeof path, "%s/enr.toml", setup->directory);
     if (access(path, F_OK) == 0)
-        return failed(setup->directory, "enr.toml",
-                      "File exists. Start that node with 'enr node', or pass another --data-dir");
+        return failed(
+            setup->directory, "enr.toml",
+            is_former_member(setup->directory)
+                ? "File exists. That node is no longer a member of its network. "
+                  "Delete the directory, or pass another --data-dir"
+                : "File exists. Start that node with 'enr node', or pass another --data-dir");
     snprintf(path, sizeof path, "%s/ledger.wal", setup->directory);
     if (access(path, F_OK) == 0)
         return failed(setup->directory, "ledger.wal",

@@ -124,6 +124,8 @@ static const char *admit(node_Node *node, const node_PublicKey *key, dol_String 
     trust_actions_JoinRequest request;
     trust_actions_InvitationKind kind;
     trust_statements_Statement certificate;
+    if (node_is_refused(node))
+        return "the inviting node is no longer a member of the network";
     const char *error = node_parse_join(&node->roster, key, json, &request);
     if (!error)
         error = node_find_invitation(node->config.directory, request.secret, &kind);
@@ -255,6 +257,8 @@ static void send_logs(node_Node *node, node_Stream *stream)
 static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, size_t len)
 {
     peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
+    peer->refuses_us =
+        !dol_string_equal((dol_String){(const char *)why, len}, dol_str("unknown key"));
     if (peer->revoked || node->is_refusal_logged)
         return;
     node->is_refusal_logged = true;

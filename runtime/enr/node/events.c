@@ -28,8 +28,8 @@ void node_watch_peers(node_Node *node)
             continue;
         node->reported[i].state = state;
         /* Skip peers that the membership protocol has never heard of. core_member_state reports
-           them as dead even though they have not failed. */
-        if (core_knows_member(node->mesh, dol_str(peer->id)))
+           them as dead even though they have not failed. The same applies to former members. */
+        if (!peer->revoked && core_knows_member(node->mesh, dol_str(peer->id)))
             log_member_state(node, peer->name, state);
     }
 }
@@ -69,6 +69,8 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         node_ReportedState *reported = &node->reported[i];
+        if (peer->revoked)
+            continue;
         if (update_listed(&reported->shut, &node_status->closed_gates, peer))
             log_gate(node, peer->name, reported->shut);
         if (node_status->holdings.some &&

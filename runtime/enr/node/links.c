@@ -120,6 +120,8 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
     node_Node *node = user;
     node_paths_on_link(node, peer);
     node_replication_link_changed(node, peer);
+    if (node_is_connected(peer))
+        peer->refuses_us = false;
     if (!is_new_session)
         return;
     peer->has_clock = false; /* the peer may have restarted with a new Raft log */

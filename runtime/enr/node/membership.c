@@ -113,6 +113,17 @@ const char *node_membership_of(const node_Peer *peer)
     return "revoked";
 }
 
+bool node_is_refused(const node_Node *node)
+{
+    size_t refusing = 0, accepting = 0;
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        refusing += !peer->revoked && peer->refuses_us;
+        accepting += node_is_connected(peer);
+    }
+    return refusing > accepting;
+}
+
 static void update_core(node_Node *node, const node_Peer *peer)
 {
     if (peer->member && peer->member->founds_region)

@@ -48,6 +48,12 @@ until_says 4 '"draining":true'
 verdict "a node with a wrong clock drains itself" $?
 grep -q ' clock.skewed: ' "$root_dir/node4/journal"
 verdict "it logs the reason" $?
+enr status --config "$root_dir/node4/enr.toml" >"$scratch/out"
+grep -q "WARNING: This node's clock" "$scratch/out" && ! grep -q 'enr drain' "$scratch/out"
+verdict "enr status names the clock as the cause" $?
+enr doctor --config "$root_dir/node4/enr.toml" | grep -q "This node's clock" &&
+    until_says 1 peer_clock_skewed
+verdict "enr doctor and the other nodes report the clock" $?
 enr drain off --config "$root_dir/node4/enr.toml"
 sleep 1
 until_says 4 '"draining":true'

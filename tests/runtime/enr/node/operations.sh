@@ -155,7 +155,10 @@ for removal in 'enr leave' 'enr revoke NODE --root-key FILE'; do
     until_says 3 '"nexus":"'
     NODE=$(shell 3 'enr status' | head -n 1) FILE=$scratch/home1/.enr/root.key
     if [ "$removal" = 'enr leave' ]; then
-        check 3 "$removal" 'has left'
+        # A guest has no replica of the ledger, so it cannot see whether it has credits.
+        ! run 3 "$removal" >"$scratch/out" 2>&1 && grep -q 'cannot see' "$scratch/out" &&
+            shell 3 'enr leave --force' | grep -q 'has left'
+        verdict "$removal" $?
         ends 3
     else
         check 1 'enr promote NODE --root-key FILE' 'is now an admin'

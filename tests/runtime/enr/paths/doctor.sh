@@ -26,6 +26,8 @@ eventually path_is 1 2 3 '.path == "Tcp" and .one_way' && path_is 1 1 3 '.path =
 verdict "a third node sees a one-way cut" $?
 eventually doctor_says 2 3 0 'those sent to it are lost'
 verdict "enr doctor explains the one-way cut" $?
+eventually doctor_says 3 2 0 "incoming UDP on this machine"
+verdict "enr doctor on the blocking machine names that machine" $?
 
 drop 3 input 'ip saddr 10.0.0.2'
 eventually path_is 2 2 3 '.path == "Relay"' && pay_each_other 2 3
@@ -36,6 +38,7 @@ verdict "the pair returns to the direct path" $?
 
 stop 3
 eventually doctor_says 1 3 1 '10.0.0.3:7946 refuses TCP connections' &&
+    ! grep -q UDP "$scratch/out" &&
     api 1 /v1/health | jq -e '.status == "degraded"' >/dev/null
 verdict "enr doctor explains that a node is not running" $?
 eventually doctor_says 1 3 1 '10.0.0.77:7946'

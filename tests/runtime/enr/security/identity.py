@@ -11,6 +11,10 @@ def succeeds(result):
     return result.output
 
 
+def fails(result, message):
+    expect(result.returncode != 0 and message in result.output, result.output)
+
+
 def await_revoked(victim, *observers):
     expect(until(lambda: all(node.peer(victim.id)["revoked"] for node in observers)),
            "the revocation does not spread")
@@ -164,6 +168,40 @@ def the_voters_undo_a_theft(lab):
 
 
 @check
+def a_revoked_voter_knows_it_and_helps_to_undo_the_theft(lab):
+    a, b, c = lab.network()
+    invitation = b.invite()
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    a.stop()
+    expect(until(lambda: "no longer a member" in b.enr("status").stdout), "enr status is silent")
+    fails(b.enr("doctor"), "no longer a member")
+    fails(b.enr("invite"), "no longer a member")
+    fails(lab.join(b, invitation=invitation).joined, "no longer a member")
+    succeeds(b.enr("revoke", a.id))
+    advice = succeeds(c.enr("revoke", a.id)).splitlines()[-1].split()
+    expect(advice[:2] == ["enr", "revoke"], "the vote does not say how to undo the revocation")
+    succeeds(c.enr(*advice[1:]))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    expect(not b.status()["findings"], "the warning stays")
+
+
+@check
+def the_root_repairs_a_cutoff_that_was_too_early(lab):
+    a, b, c = lab.network()
+    revoke = ("revoke", a.id, "--root-key", os.path.join(a.directory, "root.key"))
+    a.stop()
+    fails(b.enr(*revoke, "--undo", b.id), "without --undo")
+    fails(c.enr(*revoke, "--undo", b.id), "own admission")
+    output = succeeds(b.enr(*revoke, "--undo", c.id))
+    expect("which it admitted: " + b.peer(c.id)["name"] in output, output)
+    await_revoked(c, b)
+    succeeds(b.enr(*revoke))
+    await_links(b, c)
+
+
+@check
 def the_root_undoes_a_theft_and_appoints_an_admin(lab):
     a, b, c = steal_founder(lab)
     root = os.path.join(a.directory, "root.key")
@@ -191,11 +229,24 @@ def an_unlisted_id_can_be_revoked(lab):
 @check
 def a_voter_leaves(lab):
     a, b, c = lab.network()
-    expect(json.loads(succeeds(c.enr("leave", "--json")))["membership"] == "left", "wrong response")
+    fails(a.enr("leave"), "last admin")
+    fails(c.enr("leave"), "credits would be lost")
+    response = json.loads(succeeds(c.enr("leave", "--force", "--json")))
+    expect(response["membership"] == "left", "wrong response")
     expect(until(lambda: not c.runs()), "the node keeps running")
     await_revoked(c, a, b)
     await_payment(a, b)
     expect(not c.start(), "the node starts again")
+    fails(enr("join", *a.invite(), "--data-dir", c.directory), "no longer a member")
+    d = lab.member(a)
+    await_payment(a, d)
+    expect(c.id[:8] not in succeeds(d.enr("gates")), "a former member has a gate")
+    expect(f"{d.peer(c.id)['name']} is dead" not in d.log(), "a former member is logged as dead")
+
+
+@check
+def the_only_node_cannot_leave(lab):
+    fails(lab.found().enr("leave", "--force"), "only node")
 
 
 main()

@@ -66,6 +66,16 @@ def entries_are_filtered_and_an_edit_is_located(lab):
 
 
 @check
+def a_deleted_audit_log_is_a_problem(lab):
+    a = lab.found()
+    a.stop()
+    expect(summary(a)["problems"] == 0, "an intact store has problems")
+    shutil.rmtree(audit_directory(a, a))
+    result = a.enr("audit", "verify")
+    expect(result.returncode == 1 and "own audit log is missing" in result.stdout, result.output)
+
+
+@check
 def a_flood_of_refusals_takes_few_entries(lab):
     a = lab.found()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
