@@ -53,8 +53,9 @@ static void build_doctor(dol_Context *ctx, void *data)
         addresses[i] = dol_str(call->endpoints.list[i]);
     call->doctor.addresses = (dol_List_String){addresses, (uint32_t)call->endpoints.count, 0};
     call->doctor.findings = api_findings(ctx, node);
-    call->doctor.peers = paths_subsystem_State_diagnoses(
-        ctx, &core_state(node->mesh)->subsystems.paths, node_now(node));
+    call->doctor.peers =
+        paths_subsystem_State_diagnoses(ctx, &core_state(node->mesh)->subsystems.paths,
+                                        node_now(node), (enr_types_NodeId){dol_str(node->me.id)});
 }
 
 /* Reduces the diagnoses to the one about `peer`. The list becomes empty if there is none. */

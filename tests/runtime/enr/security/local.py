@@ -5,11 +5,13 @@ import http.server
 import json
 import os
 import re
+import signal
 import socket
 import stat
+import subprocess
 import threading
 
-from lab import Node, check, enr, expect, main, request, until
+from lab import ENR, Node, check, enr, expect, main, request, until
 
 # ESC, the C1 control CSI, a right-to-left override, a right-to-left mark and a line separator.
 CONTROLS = "\x1b\x9b\u202e\u200f\u2028"
@@ -236,4 +238,16 @@ def error_messages_are_escaped(lab):
 
 
 os.umask(0o022)
+@check
+def a_slow_payment_says_what_it_waits_for(lab):
+    node = lab.found()
+    node.process.send_signal(signal.SIGSTOP)
+    with subprocess.Popen([ENR, "pay", node.id, "5", "--config", node.config], text=True,
+                          stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
+        notice = command.stderr.readline()
+        node.process.send_signal(signal.SIGCONT)
+        command.kill()
+    expect("waiting up to" in notice, notice)
+
+
 main()
