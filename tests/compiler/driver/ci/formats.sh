@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: node npm xmllint python3
 # Checks the output of `--format` against the schema of SARIF 2.1.0, against the XML schema that
 # Jenkins publishes for JUnit, and across formats. The reports come from every failing example of

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: ip nft dolc vde_switch wirefilter
 # Injects the faults of faults.dol into real processes, with the same checker as in the simulator.

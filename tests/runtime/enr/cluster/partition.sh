@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # Tests three machines in network namespaces. Each joins with one command; then the leader is
 # partitioned from the others and reconnected.

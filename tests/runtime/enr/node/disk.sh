@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: python3 sqlite3
 # The write-ahead log and the SQL export stay bounded, however many payments a node writes.

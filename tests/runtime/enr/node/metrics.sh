@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: prometheus promtool python3
 # Checks the alert rules with promtool, then lets Prometheus scrape three nodes and checks that every

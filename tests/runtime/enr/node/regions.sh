@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: python3
 # Runs two regions of three nodes each. Payments cross between the regions, and one region keeps

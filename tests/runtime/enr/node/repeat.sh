@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: python3
 # Payments with an idempotency id are retried until their result is known, while the leader and the

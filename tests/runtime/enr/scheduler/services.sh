@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: unbound python3
 # Runs a real DNS resolver as a service on two machines (network namespaces). When the first replica
