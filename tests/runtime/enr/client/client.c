@@ -157,7 +157,7 @@ int main(int argc, char **argv)
     expect("placement", enr_placement_cost(client, seen.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);
     expect("entropy",
-           enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0 && entropy <= 1);
+           enr_network_entropy(client, &entropy) == ENR_OK && entropy >= 0.1 && entropy <= 10);
     expect("a signature", enr_sign(client, "a\0b", 3, signature) == ENR_OK &&
                               enr_verify(client, me, "a\0b", 3, signature) == ENR_OK);
     expect("a signature of other data is refused",

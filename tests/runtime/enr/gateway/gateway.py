@@ -477,7 +477,8 @@ def a_node_runs_its_gateway():
         for thread in threads:
             thread.start()
         assert until(lambda: "studio              Working hard: m\n" in status()), status()
-        assert "A request for m is queued. All providers of the model are busy." in status()
+        queued = "A request for m is queued. All providers of the model are busy."
+        assert until(lambda: queued in status()), status()
         for thread in threads:
             thread.join()
         assert gateway.stop() == 0

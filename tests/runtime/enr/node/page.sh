@@ -20,13 +20,19 @@ render() { # width
         --window-size=$1,900 --virtual-time-budget=5000 --dump-dom "$page" \
         >"$scratch/page" 2>"$scratch/err"
 }
-for width in 1100 500; do
-    render $width
-    if grep -q '3 of 3 nodes are alive. The leader is [0-9a-f]*.' "$scratch/page" &&
+# The pool has its reserve of 100,000 credits, and the 2 % tax on the funding of two nodes.
+shows_healthy_network() { # width
+    render $1
+    grep -q '3 of 3 nodes are alive. The leader is node[123]\.' "$scratch/page" &&
         grep -q 'Leader of the region' "$scratch/page" &&
-        grep -q 'In the pool</td><td><svg.*<td>100,[0-9]*</td>' "$scratch/page" &&
+        grep -q 'In the pool</td><td><svg.*<td>104,[0-9]*</td>' "$scratch/page" &&
         grep -q 'Network entropy' "$scratch/page" &&
-        grep -q 'data-fits="yes"' "$scratch/page"; then
+        grep -q 'data-fits="yes"' "$scratch/page"
+}
+for width in 1100 500; do
+    # Try again, because the founder may be handing over to the first elected leader.
+    if shows_healthy_network $width || shows_healthy_network $width ||
+        shows_healthy_network $width; then
         echo "ok the page at $width pixels"
     else
         echo "not ok the page at $width pixels"
@@ -46,7 +52,7 @@ render 1100
 pkill -CONT -f "$stopped"
 if grep -q '<line [^>]*class="gate"' "$scratch/page" &&
     grep -q 'Gate closed.</td>' "$scratch/page" &&
-    grep -q 'The gate towards [0-9a-f]* is closed' "$scratch/page"; then
+    grep -q 'The gate towards node[123] is closed' "$scratch/page"; then
     echo "ok a closed gate"
 else
     echo "not ok a closed gate"

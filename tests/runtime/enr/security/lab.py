@@ -263,6 +263,9 @@ class Lab:
             expect(until(lambda: nodes[0].pay(node.id, 1000) == "paid"), "the founder cannot pay")
         expect(until(lambda: all(len(node.balances()) == count for node in nodes[:3])),
                "the payments do not reach all voters")
+        # The founder hands over to the best voter, which among equals has the lowest id. A check
+        # must not begin before that, or it would address the former leader.
+        until(lambda: all(node.state()["nexus"] == voters[0] for node in nodes), 15)
         return nodes
 
     def close(self):
