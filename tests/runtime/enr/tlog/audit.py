@@ -153,6 +153,12 @@ def replace_logs(node, source):
 @check
 def a_rolled_back_node_is_noticed_and_stays_a_member(lab):
     a, b = pair(lab)
+
+    def starts(count):
+        return lambda: all(len(entries(node, "--author", a.id, "--kind", "node.started")) == count
+                           for node in (a, b))
+    # A rollback repeats the entries that the copy had not yet sent, which would change the count.
+    expect(until(starts(1)), "the first start does not reach the witness")
     backup, snapshot = pathlib.Path(lab.directory, "backup"), pathlib.Path(lab.directory, "copy")
     expect(until(lambda: a.pay(b.id) == "paid"), "the founder cannot pay")
     result = a.enr("backup", str(backup))
@@ -161,10 +167,6 @@ def a_rolled_back_node_is_noticed_and_stays_a_member(lab):
     expect(result.returncode == 0 and "logs: 0" not in result.stdout, result.output)
     a.stop()
     shutil.copytree(pathlib.Path(a.directory, "logs"), snapshot)
-
-    def starts(count):
-        return lambda: all(len(entries(node, "--author", a.id, "--kind", "node.started")) == count
-                           for node in (a, b))
     expect(a.start() and until(starts(2)), "the second start is not recorded")
     for count, source in (3, snapshot), (4, backup / "logs"):
         a.stop()
