@@ -1,7 +1,7 @@
 # RUN
 # LONG
-# Mutation test: the DOL tests and tables of this directory, and ../ledger/exchange.dol, must kill at
-# least 95% of 500 mutants, which are sampled with a fixed seed.
+# Mutation test: the DOL tests and tables of this directory, and two test files of ../ledger, must
+# kill at least 95% of 500 mutants, which are sampled with a fixed seed.
 set -u
 . "$srcdir/tests/harness/enr.inc"
 cd "$srcdir" || exit 2
@@ -30,8 +30,8 @@ open(sys.argv[1], 'w').write('\n'.join(lines))
 PY
 
 dolc test --written --host tests/specs/enr/hosted.json --mutate 500 $(printf -- '--change %s ' $files) \
-    -I specs $files tests/specs/enr/*.dol tests/specs/ledger/exchange.dol "$scratch/table.dol" \
-    >"$scratch/out" 2>"$scratch/err"
+    -I specs $files tests/specs/enr/*.dol tests/specs/ledger/exchange.dol \
+    tests/specs/ledger/hostile.dol "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
 [ $? -eq 0 ] && echo "ok all tests pass" || echo "not ok a test fails"
 
 python3 - "$scratch/out" "$scratch/err" <<'PY'
