@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # Calls that change lists of a system in place: cases that random calls seldom meet.
 set -u
 here=$srcdir/tests/compiler/emit/c
