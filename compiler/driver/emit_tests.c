@@ -23,21 +23,37 @@ void template_write(Out *o, Template t)
     }
 }
 
+static void add_string(Out *o, const char *text)
+{
+    if (text)
+        out_quoted(o, text, '"');
+    else
+        out_str(o, "NULL");
+}
+
 static void add_row(Out *o, const char *function, const char *title, const char *fails)
 {
     out_str(o, "    {");
-    out_quoted(o, function, '"');
+    add_string(o, function);
     out_str(o, ", ");
-    out_quoted(o, title, '"');
+    add_string(o, title);
     out_str(o, ", ");
-    if (fails)
-        out_quoted(o, fails, '"');
-    else
-        out_str(o, "NULL");
+    add_string(o, fails);
     out_str(o, "},\n");
 }
 
-/* Adds the hand-written tests to the program, as functions of the module `tests`. */
+static bool has_host_results(const Test *one)
+{
+    for (uint32_t i = 0; one->attrs && i < one->attrs->len; i++) {
+        const Attr *a = &one->attrs->data[i];
+        if (a->name.sym && strcmp(a->name.sym->text, "host") == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Adds the hand-written tests to the program, as functions of the module `tests`. A test with
+   `#[host]` attributes gets no function, because only the evaluator can supply those results. */
 static uint32_t add_written(Driver *d, Build *b, Out *o)
 {
     Tests t = {.session = d->session,
@@ -52,7 +68,7 @@ static uint32_t add_written(Driver *d, Build *b, Out *o)
         if (one->kind != TEST_WRITTEN)
             continue;
         const char *title = arena_printf(d->session->arena, "%s: %s", one->module, one->name);
-        add_row(o, one->run->name, title, one->fails);
+        add_row(o, has_host_results(one) ? NULL : one->run->name, title, one->fails);
         n++;
     }
     return n;

@@ -23,10 +23,13 @@ find "$src/specs" "$src/stdlib" "$src/tests" -name '*.dol' | LC_ALL=C sort | whi
 done
 
 # Adds inputs to the corpus that reach code which neither the corpus nor the .dol files reach.
+# libFuzzer names its inputs by their SHA-1. Other files are hand-written seeds, and always stay.
 keep() { # program, name
     rm -rf fuzz-merge fuzz-small
     cp -r fuzz-seeds fuzz-merge
     mkdir fuzz-small
+    hashed='.*/[0-9a-f]{40}'
+    find "$corpus" -regextype posix-extended -type f ! -regex "$hashed" -exec cp -t fuzz-merge {} +
     find "fuzz-work/$2" "$corpus" -type f -size -3 -exec cp -t fuzz-small {} + 2>/dev/null
     "./$1" -merge=1 -set_cover_merge=1 -use_counters=0 -timeout=90 fuzz-merge fuzz-small >"fuzz-work/$2.merge" 2>&1 ||
         return 1

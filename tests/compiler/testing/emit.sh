@@ -30,6 +30,16 @@ dolc test --written --format tap written.dol |
 [ "$(wc -l <compiled)" -eq 9 ] && diff evaluated compiled && echo "ok cmocka gives the same" ||
     echo "not ok cmocka gives the same"
 
+cat >host.dol <<'END'
+module host @ 0.1.0
+extern fun roll() -> UInt64
+#[host("roll=6")]
+test "uses the saved result" { assert(roll() == 6) }
+END
+dolc test --emit cmocka -o host host.dol && build host ${CC:-cc} && host/program >out 2>&1 &&
+    grep -q 'SKIPPED' out && echo "ok cmocka skips a test with host results" ||
+    echo "not ok cmocka skips a test with host results: $(cat out)"
+
 dolc test --emit libfuzzer -o fuzz "$srcdir/tests/compiler/testing/generated.dol" || echo "not ok --emit libfuzzer"
 libs=
 build fuzz clang -fsanitize=fuzzer 2>/dev/null || { echo "no libFuzzer"; exit 77; }
