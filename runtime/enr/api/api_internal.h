@@ -23,6 +23,7 @@ void api_add_payment_routes(node_Api *api);
 void api_get_status(http_Request *request, void *user);
 void api_get_metrics(http_Request *request, void *user);
 void api_get_health(http_Request *request, void *user);
+void api_post_throughput(http_Request *request, void *user);
 
 /* Asks the peers for their rows of the reachability matrix. The core limits the rate. */
 void api_request_matrix(node_Node *node);

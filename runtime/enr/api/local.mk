@@ -9,7 +9,8 @@ libnode_la_SOURCES += \
     runtime/enr/api/parameters.c \
     runtime/enr/api/path_routes.c \
     runtime/enr/api/payment_routes.c \
-    runtime/enr/api/status.c
+    runtime/enr/api/status.c \
+    runtime/enr/api/throughput.c
 # A rule that named the one object would replace the rule that Automake generates for it.
 $(libnode_la_OBJECTS): enr.gen/node/page.h
 endif

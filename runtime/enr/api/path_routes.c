@@ -100,6 +100,7 @@ static void post_probe(http_Request *request, void *user)
 void api_add_path_routes(node_Api *api)
 {
     static const http_Route routes[] = {{"GET", "/v1/doctor", true, get_doctor},
-                                        {"POST", "/v1/probe", true, post_probe}};
+                                        {"POST", "/v1/probe", true, post_probe},
+                                        {"POST", "/v1/throughput", true, api_post_throughput}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

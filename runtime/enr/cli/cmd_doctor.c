@@ -12,7 +12,8 @@ static const char usage[] =
     "usage: enr doctor [NODE] [--config FILE] [--json]\n"
     "\n"
     "Probes every path from this node to NODE, or to all members. Explains why a peer is\n"
-    "unreachable or has no direct path, and what to do about it.\n"
+    "unreachable or has no direct path, and what to do about it. With NODE and without --json,\n"
+    "also measures the throughput to NODE, by sending up to 32 MiB for at most a second.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -235,6 +236,25 @@ static int examine(enr_Request *request, const char *node)
     return enr_request(request, "GET", path);
 }
 
+/* Prints the throughput to the only peer of a report. Returns an exit status. */
+static int measure_throughput(enr_Request *request, const JsonValue *report)
+{
+    char path[100];
+    const JsonValue *peers = client_array(report, "peers");
+    if (peers->len != 1)
+        return ENR_EXIT_OK;
+    snprintf(path, sizeof path, "/v1/throughput?node=%s",
+             client_string(client_member(peers->items, "reachability"), "to"));
+    fflush(stdout);
+    if (enr_request(request, "POST", path))
+        return ENR_EXIT_VIOLATION;
+    double bytes = (double)client_u64(request->response.json, "bytes"),
+           duration_us = (double)client_u64(request->response.json, "duration_us");
+    printf("Throughput: %.1f Mbit/s (%.1f MiB sent in %.2f s)\n", 8 * bytes / duration_us,
+           bytes / (1 << 20), duration_us / 1e6);
+    return ENR_EXIT_OK;
+}
+
 int cmd_doctor(int argc, char **argv)
 {
     enr_Request request;
@@ -250,6 +270,8 @@ int cmd_doctor(int argc, char **argv)
         print_report(request.response.json, report.json);
     if (!code && (has_unreachable_peer(report.json) || client_array(report.json, "findings")->len))
         code = ENR_EXIT_VIOLATION;
+    if (!code && request.arg_count && !request.json)
+        code = measure_throughput(&request, report.json);
     client_response_free(&report);
     client_response_free(&request.response);
     return code;

@@ -34,7 +34,8 @@ static const char *unit_of(const char *count)
 }
 
 /* Prints the fills of an order for `units` units, and what happened to the unfilled units. */
-static void print_trades(const JsonValue *response, bool buys, uint64_t units)
+static void print_trades(const JsonValue *response, const JsonValue *status, bool buys,
+                         uint64_t units)
 {
     const JsonValue *trades = client_array(response, "trades");
     const char *open_units = client_string(response, "open_units"),
@@ -44,8 +45,9 @@ static void print_trades(const JsonValue *response, bool buys, uint64_t units)
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
         const char *count = client_string(trade, "units");
-        printf("%s %.8s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
-               client_string(trade, "with"), count, unit_of(count), client_string(trade, "price"));
+        printf("%s %s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
+               enr_name_of(status, client_string(trade, "with")), count, unit_of(count),
+               client_string(trade, "price"));
         dropped -= client_u64(trade, "units");
     }
     if (unlisted)
@@ -112,8 +114,15 @@ static int place_order(int argc, char **argv, bool buys)
         code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, followed by "
                          "integers for the units and the price",
                          argv[0]);
-    if (handle_result(&request, &code))
-        print_trades(request.response.json, buys, units);
+    if (handle_result(&request, &code)) {
+        client_Response result = request.response;
+        request.response = (client_Response){0};
+        /* The order is placed even if this request fails. Ids then replace the names. */
+        if (client_array(result.json, "trades")->len)
+            enr_request(&request, "GET", "/v1/status");
+        print_trades(result.json, request.response.json, buys, units);
+        client_response_free(&result);
+    }
     client_response_free(&request.response);
     return code;
 }
@@ -175,18 +184,18 @@ static const char *amount_of(const JsonValue *order)
     return client_string(client_member(order, "price"), "amount");
 }
 
-static void print_orders(const char *kind, const JsonValue *orders)
+static void print_orders(const JsonValue *status, const char *kind, const JsonValue *orders)
 {
     for (uint32_t i = 0; i < orders->len; i++) {
         const JsonValue *order = &orders->items[i];
         const char *count = client_string(order, "quantity");
-        printf("  %-5s%8s %-5s for %8s credits each   %.8s, order %s\n", kind, count,
-               unit_of(count), amount_of(order), client_string(order, "node"),
+        printf("  %-5s%8s %-5s for %8s credits each   %s, order %s\n", kind, count, unit_of(count),
+               amount_of(order), enr_name_of(status, client_string(order, "node")),
                client_string(order, "id"));
     }
 }
 
-static void print_market(const JsonValue *markets)
+static void print_market(const JsonValue *status, const JsonValue *markets)
 {
     for (uint32_t i = 0; i < markets->len; i++) {
         const JsonValue *market = &markets->items[2 * i + 1],
@@ -195,8 +204,8 @@ static void print_market(const JsonValue *markets)
         if (trades->len)
             printf(": the latest price was %s", amount_of(&trades->items[trades->len - 1]));
         putchar('\n');
-        print_orders("bid", client_array(market, "bids"));
-        print_orders("ask", client_array(market, "asks"));
+        print_orders(status, "bid", client_array(market, "bids"));
+        print_orders(status, "ask", client_array(market, "asks"));
     }
     if (!markets->len)
         puts(
@@ -218,7 +227,7 @@ int cmd_market(int argc, char **argv)
     else if (!code && request.json)
         fputs(request.response.body, stdout);
     else if (!code)
-        print_market(client_member(node_status, "markets"));
+        print_market(request.response.json, client_member(node_status, "markets"));
     client_response_free(&request.response);
     return code;
 }

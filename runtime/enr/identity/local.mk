@@ -12,3 +12,9 @@ libnode_la_SOURCES += \
     runtime/enr/identity/rekey.c runtime/enr/identity/rekey.h \
     runtime/enr/identity/setup.c runtime/enr/identity/setup.h
 endif
+
+unit_programs += tests/runtime/enr/identity/peers
+tests_runtime_enr_identity_peers_SOURCES = tests/runtime/enr/identity/peers.c
+tests_runtime_enr_identity_peers_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_identity_peers_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_identity_peers_OBJECTS)

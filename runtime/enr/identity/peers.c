@@ -1,5 +1,7 @@
 #include "enr/identity/peers.h"
 
+#include "enr/core/core.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,23 +14,86 @@ void node_peers_begin(node_Peers *peers, const node_Network *network, const node
     peers->list = node_alloc(NODE_MAX_KNOWN, sizeof *peers->list);
 }
 
+static void free_peer(node_Peer *peer)
+{
+    node_bytes_free(&peer->old_keys);
+    free(peer);
+}
+
 void node_peers_end(node_Peers *peers)
 {
-    for (size_t i = 0; i < peers->count; i++) {
-        node_bytes_free(&peers->list[i]->old_keys);
-        free(peers->list[i]);
-    }
+    for (size_t i = 0; i < peers->count; i++)
+        free_peer(peers->list[i]);
+    for (node_Peer *peer; (peer = peers->evicted); free_peer(peer))
+        peers->evicted = peer->next_evicted;
     free(peers->list);
     *peers = (node_Peers){0};
+}
+
+/* Returns a peer for an id that has no slot. An evicted peer is reused, so that no id has two. */
+static node_Peer *obtain_peer(node_Peers *peers, const char id[NODE_ID])
+{
+    node_Peer **at = &peers->evicted;
+    while (*at && memcmp((*at)->id, id, NODE_ID) != 0)
+        at = &(*at)->next_evicted;
+    node_Peer *peer = *at ? *at : node_alloc(1, sizeof *peer);
+    *at = peer->next_evicted;
+    memcpy(peer->id, id, NODE_ID);
+    peer->revoked = peer->is_new = true;
+    return peer;
 }
 
 node_Peer *node_peers_add(node_Peers *peers, const char id[NODE_ID])
 {
     assert(peers->count < NODE_MAX_KNOWN);
-    node_Peer *peer = node_alloc(1, sizeof *peer);
-    memcpy(peer->id, id, NODE_ID);
-    peer->revoked = true;
-    return peers->list[peers->count++] = peer;
+    return peers->list[peers->count++] = obtain_peer(peers, id);
+}
+
+/* Gives the slot of a former member to `id`, or returns NULL if there is none. An unlisted or
+   displaced node goes first, and otherwise the last slot is taken, because the keys and logs of
+   early members are the most likely to be needed. */
+static node_Peer *take_slot(node_Peers *peers, const char id[NODE_ID])
+{
+    node_Peer **slot = NULL;
+    for (size_t i = 1; i < peers->count; i++) {
+        const node_Peer *peer = peers->list[i];
+        const trust_roster_Member *member = peer->member;
+        if (!peer->revoked || !memcmp(peer->id, peers->me->id, NODE_ID) ||
+            (member && member->status == trust_roster_MemberStatus_Active))
+            continue;
+        slot = &peers->list[i];
+        if (!member || member->status == trust_roster_MemberStatus_Displaced)
+            break;
+    }
+    if (!slot)
+        return NULL;
+    (*slot)->member = NULL;
+    (*slot)->next_evicted = peers->evicted;
+    peers->evicted = *slot;
+    return *slot = obtain_peer(peers, id);
+}
+
+void node_peers_link(node_Peers *peers, const trust_roster_Member *members, size_t count)
+{
+    bool *is_linked = node_alloc(count + 1, sizeof *is_linked);
+    for (size_t i = 0; i < peers->count; i++)
+        peers->list[i]->member = NULL;
+    for (size_t i = 0; i < count; i++) {
+        node_Peer *peer = node_peer_by_id(peers, members[i].id.data, members[i].id.len);
+        if ((is_linked[i] = peer != NULL))
+            peer->member = &members[i];
+    }
+    for (size_t i = 0; i < count; i++) {
+        bool is_active = members[i].status == trust_roster_MemberStatus_Active;
+        node_Peer *peer = NULL;
+        if (!is_linked[i] && peers->count + (is_active ? 1 : NODE_MAX_PEERS) < NODE_MAX_KNOWN)
+            peer = node_peers_add(peers, members[i].id.data);
+        else if (!is_linked[i] && is_active)
+            peer = take_slot(peers, members[i].id.data);
+        if (peer)
+            peer->member = &members[i];
+    }
+    free(is_linked);
 }
 
 node_Peer *node_peer_by_id(const node_Peers *peers, const char *id, size_t len)
@@ -63,6 +128,12 @@ node_Peer *node_peer_member(const node_Peers *peers, uint64_t member)
 node_Peer *node_self(const node_Peers *peers)
 {
     return node_peer_by_id(peers, peers->me->id, NODE_ID);
+}
+
+const char *node_name_of(const node_Peers *peers, const char *id)
+{
+    const node_Peer *peer = node_peer_by_id(peers, id, strlen(id));
+    return peer && *peer->name ? peer->name : id;
 }
 
 /* The name "nas" also matches "nas.1a2b3c4d5e", which is how the roster renames duplicates. */

@@ -23,6 +23,8 @@ typedef struct node_Peer {
     /* Set unless the peer is an active member whose logs are consistent. The flag is cleared again
        if a revocation is annulled. */
     bool revoked;
+    bool is_new; /* set by node_peers_add, and cleared when the roster has reported the peer */
+    struct node_Peer *next_evicted;
     /* The peer's element of the roster, which is valid until the roster is next evaluated. NULL if
        the roster no longer lists the peer. */
     const struct trust_roster_Member *member;
@@ -39,8 +41,10 @@ typedef struct node_Peer {
 typedef struct node_Peers {
     const node_Network *network;
     const node_Identity *me;
-    node_Peer **list; /* in the order in which they became known; the founder is first */
+    node_Peer **list; /* the founder is first */
     size_t count;
+    /* Former members that have lost their slot. Links and paths may still point to them. */
+    node_Peer *evicted;
 } node_Peers;
 
 /* Initializes an empty table. Both arguments must outlive it. */
@@ -48,6 +52,10 @@ void node_peers_begin(node_Peers *peers, const node_Network *network, const node
 void node_peers_end(node_Peers *peers); /* accepts all zeros */
 /* Appends a peer that has only an id and is marked as revoked. The table must not be full. */
 node_Peer *node_peers_add(node_Peers *peers, const char id[NODE_ID]);
+/* Sets `member` of every peer, and adds the missing peers. A former member is added only while that
+   leaves room for all members. If the table is full, a member takes the slot of a former member.
+   One slot is reserved for the local node. */
+void node_peers_link(node_Peers *peers, const struct trust_roster_Member *members, size_t count);
 
 /* These functions return NULL if there is no such peer. They also find former members, so check
    `revoked`. A replaced key is never found. */
@@ -55,6 +63,8 @@ node_Peer *node_peer_by_id(const node_Peers *peers, const char *id, size_t len);
 node_Peer *node_peer_by_mldsa(const node_Peers *peers, const uint8_t key[CRYPTO_MLDSA_KEY]);
 node_Peer *node_peer_member(const node_Peers *peers, uint64_t member);
 node_Peer *node_self(const node_Peers *peers);
+/* Returns the name of the node with this id, for a message. An unknown id is returned as it is. */
+const char *node_name_of(const node_Peers *peers, const char *id);
 
 /* Finds the node that a user means by a name, an id, or a prefix of at least four digits of an id.
    Former members are considered only if no member matches. If a second node matches, it is stored

@@ -43,24 +43,6 @@ static bool copy_keys(const node_Roster *roster, node_Peer *peer)
     return true;
 }
 
-/* Sets `member` of every peer, and adds the missing peers. A former member is added only while that
-   leaves room for all members. One slot is reserved for the local node. */
-static void link_members(node_Roster *roster)
-{
-    node_Peers *peers = roster->peers;
-    for (size_t i = 0; i < peers->count; i++)
-        peers->list[i]->member = NULL;
-    for (uint32_t i = 0; i < roster->value.members.len; i++) {
-        const trust_roster_Member *member = NODE_ITEM(roster->value.members, i);
-        node_Peer *peer = node_peer_by_id(peers, member->id.data, member->id.len);
-        bool is_active = member->status == trust_roster_MemberStatus_Active;
-        if (!peer && peers->count + (is_active ? 1 : NODE_MAX_PEERS) < NODE_MAX_KNOWN)
-            peer = node_peers_add(peers, member->id.data);
-        if (peer)
-            peer->member = member;
-    }
-}
-
 static bool is_excluded(const node_Roster *roster, const node_Peer *peer)
 {
     return !peer->member || peer->member->status != trust_roster_MemberStatus_Active ||
@@ -70,8 +52,7 @@ static bool is_excluded(const node_Roster *roster, const node_Peer *peer)
 static void update_peers(node_Roster *roster)
 {
     node_Peers *peers = roster->peers;
-    size_t known = peers->count;
-    link_members(roster);
+    node_peers_link(peers, roster->value.members.data, roster->value.members.len);
     struct {
         node_PeerChange how;
         bool is_changed;
@@ -79,7 +60,8 @@ static void update_peers(node_Roster *roster)
     for (size_t i = 0; i < peers->count; i++) {
         node_Peer *peer = peers->list[i];
         const trust_roster_Member *member = peer->member;
-        node_PeerChange how = {.was_revoked = peer->revoked, .is_new = i >= known};
+        node_PeerChange how = {.was_revoked = peer->revoked, .is_new = peer->is_new};
+        peer->is_new = false;
         unsigned rights = peer->rights;
         peer->revoked = is_excluded(roster, peer);
         if (member) {
@@ -281,8 +263,11 @@ bool node_roster_open(node_Roster *roster, const char *directory, node_Peers *pe
     update_peers(roster);
     tlog_subscribe(roster->logs, NULL, on_entry, roster);
     node_roster_refresh(roster);
-    if (!node_self(peers))
-        node_peers_add(peers, peers->me->id)->key = peers->me->key;
+    if (!node_self(peers)) {
+        node_Peer *me = node_peers_add(peers, peers->me->id);
+        me->key = peers->me->key;
+        me->is_new = false;
+    }
     return true;
 }
 

@@ -11,11 +11,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RESPONSE_TIMEOUT_MS = 60000 };
+enum {
+    RESPONSE_TIMEOUT_MS = 60000, /* for each part */
+    MAX_LOGS_BYTES = 1 << 30
+};
 
 typedef struct Joining {
     node_Token token;
     node_Bytes request, response;
+    node_Bytes logs; /* the parts of the export that have arrived */
     uv_loop_t loop;
     node_Listener listener;
     node_Stream *chosen; /* the stream that carries the request */
@@ -51,8 +55,16 @@ static bool on_ready(void *user, node_Stream *stream)
 static void on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
 {
     Joining *joining = user;
-    node_bytes_append(&joining->response, data, len);
-    node_stream_close(stream);
+    if (!len || data[0] != NODE_PRESENT) {
+        node_bytes_append(&joining->response, data, len);
+        node_stream_close(stream);
+    } else if (len == 1 || joining->logs.len + len > MAX_LOGS_BYTES) {
+        node_stream_fail(stream, NODE_END_LIMIT, "its logs are malformed or exceed 1 GiB");
+    } else {
+        node_bytes_append(&joining->logs, data + 1, len - 1);
+        node_stream_allow(stream, NODE_STREAM_MAX_BYTES, RESPONSE_TIMEOUT_MS);
+        node_stream_send(stream, &(uint8_t){NODE_PROCEED}, 1);
+    }
 }
 
 static void on_closed(void *user, node_Stream *stream)
@@ -138,8 +150,7 @@ static bool install(const node_Setup *requested, const node_Identity *me,
     return good && node_finish_setup(&setup, network, id);
 }
 
-static bool accept_response(const Joining *joining, const node_Setup *setup,
-                            const node_Identity *me)
+static bool accept_response(Joining *joining, const node_Setup *setup, const node_Identity *me)
 {
     const uint8_t *body = joining->response.data + 1;
     size_t len = joining->response.len - 1;
@@ -158,7 +169,8 @@ static bool accept_response(const Joining *joining, const node_Setup *setup,
         return fail("the inviter's response is malformed");
     if (memcmp(network.id, joining->token.network, NODE_NETWORK) != 0)
         return fail("the inviter belongs to another network than the token");
-    return install(setup, me, &network, end + 1, len - (size_t)(end + 1 - body));
+    node_bytes_append(&joining->logs, end + 1, len - (size_t)(end + 1 - body));
+    return install(setup, me, &network, joining->logs.data, joining->logs.len);
 }
 
 static bool join_with_key(Joining *joining, const node_Setup *setup, const node_Identity *me,
@@ -202,6 +214,7 @@ bool node_join(const node_Setup *setup, const char *addresses, const char *token
     }
     node_bytes_free(&joining->request);
     node_bytes_free(&joining->response);
+    node_bytes_free(&joining->logs);
     free(joining);
     node_identity_end(&me);
     return good;

@@ -14,10 +14,14 @@
 #include <string.h>
 
 enum {
-    WELCOME_TIMEOUT_MS = 60000,
-    WELCOME_TARGET_BYTES = 16 << 20, /* only the logs that admit the new node may exceed it */
-    WELCOME_MAX_BYTES = NODE_STREAM_MAX_BYTES - (1 << 20),
-    /* Anybody can start a presentation, so its size and duration are limited. */
+    PART_TARGET_BYTES = 1 << 20,
+    MAX_RECEIPT_BYTES = 64 << 10,
+    WELCOME_TIMEOUT_MS = 60000, /* for each part */
+    /* The limits for logs outside the lineage. The logs of the lineage are sent at any size. */
+    WELCOME_EXTRA_BYTES = 16 << 20,
+    PRESENTATION_EXTRA_BYTES = 8 << 20,
+    /* Anybody can start a presentation, so its size and duration are limited. Both limits start
+       again after each part that adds verified entries. */
     PRESENTATION_MAX_BYTES = 10 << 20,
     PRESENTATION_TIMEOUT_MS = 10000,
     PRESENTATION_INTERVAL_MS = 1000,
@@ -56,7 +60,21 @@ static node_Peer *peer_of(const node_Node *node, const node_Stream *stream)
 typedef struct Author {
     const char *id;
     uint64_t bytes;
+    uint32_t depth; /* the number of its direct and indirect inviters */
 } Author;
+
+/* An export that is sent in parts. It is the user pointer of the stream that sends it. */
+typedef struct Transfer {
+    tlog_Cursor cursor; /* in the logs of authors[next] */
+    size_t next, count;
+    Author authors[];
+} Transfer;
+
+static int compare_depths(const void *a, const void *b)
+{
+    const Author *first = a, *second = b;
+    return (first->depth > second->depth) - (first->depth < second->depth);
+}
 
 static int compare_sizes(const void *a, const void *b)
 {
@@ -79,41 +97,102 @@ static bool is_in_lineage(const node_Node *node, const node_Peer *peer)
     return peer == me || (me->member && has_id(me->member->ancestors, peer->id));
 }
 
-static uint64_t lineage_bytes(const node_Node *node)
-{
-    uint64_t bytes = 0;
-    for (size_t i = 0; i < node->peers.count; i++)
-        if (is_in_lineage(node, node->peers.list[i]))
-            bytes += tlog_export_bytes(node->logs, node->peers.list[i]->id);
-    return bytes;
-}
-
 /* The groups of authors, in the order in which their logs are exported. */
 typedef enum Group { LINEAGE, DECIDING, OTHERS } Group;
 
-/* Appends the logs of a group while `logs` stays within `max_bytes`. The smallest logs come first,
-   so that an author cannot displace others by filling its log. Returns false on a read error. */
-static bool export_group(node_Node *node, Group group, uint64_t max_bytes, node_Bytes *logs)
+/* Adds the authors of a group whose logs fit into `max_bytes`, and returns the unused bytes. The
+   smallest logs are chosen, so that an author cannot displace others by filling its log. Inviters
+   precede their invitees, because a presentation is imported part by part. */
+static uint64_t add_group(node_Node *node, Transfer *transfer, Group group, uint64_t max_bytes)
 {
     dol_List_String deciding;
     if (node_list_deciding_authors(&node->roster, &deciding))
         deciding = (dol_List_String){0};
-    Author *authors = node_alloc(node->peers.count, sizeof *authors);
-    size_t count = 0;
+    Author *authors = transfer->authors + transfer->count;
+    size_t count = 0, chosen = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         Group own = is_in_lineage(node, peer)    ? LINEAGE
                     : has_id(deciding, peer->id) ? DECIDING
                                                  : OTHERS;
         if (own == group)
-            authors[count++] = (Author){peer->id, tlog_export_bytes(node->logs, peer->id)};
+            authors[count++] = (Author){peer->id, tlog_export_bytes(node->logs, peer->id),
+                                        peer->member ? peer->member->ancestors.len : 0};
     }
     qsort(authors, count, sizeof *authors, compare_sizes);
-    bool ok = true;
-    for (size_t i = 0; ok && i < count && logs->len + authors[i].bytes <= max_bytes; i++)
-        ok = tlog_export(node->logs, authors[i].id, logs);
-    free(authors);
-    return ok;
+    while (chosen < count && authors[chosen].bytes <= max_bytes)
+        max_bytes -= authors[chosen++].bytes;
+    qsort(authors, chosen, sizeof *authors, compare_depths);
+    transfer->count += chosen;
+    return max_bytes;
+}
+
+/* ---- sending logs ---- */
+
+/* Returns the transfer that a stream sends, or NULL. */
+static Transfer *transfer_of(const node_Node *node, const node_Stream *stream)
+{
+    void *user = node_stream_user(stream);
+    return user == node->presentations ? NULL : user;
+}
+
+/* The initiator of a stream sends a presentation, and the other side responds to a join. */
+static void begin_transfer(node_Node *node, node_Stream *stream)
+{
+    Transfer *transfer = node_alloc(1, sizeof *transfer + node->peers.count * sizeof(Author));
+    add_group(node, transfer, LINEAGE, UINT64_MAX);
+    if (node_stream_is_initiator(stream))
+        add_group(node, transfer, DECIDING, PRESENTATION_EXTRA_BYTES);
+    else
+        add_group(node, transfer, OTHERS, add_group(node, transfer, DECIDING, WELCOME_EXTRA_BYTES));
+    node_stream_set_user(stream, transfer);
+    dol_context_reset(node->roster.scratch);
+}
+
+static bool export_part(node_Node *node, Transfer *transfer, const node_Bytes *receipt,
+                        node_Bytes *part)
+{
+    while (transfer->next < transfer->count) {
+        if (!tlog_export(node->logs, transfer->authors[transfer->next].id, &transfer->cursor,
+                         receipt, PART_TARGET_BYTES, part))
+            return false;
+        if (!transfer->cursor.is_done)
+            break;
+        transfer->cursor = (tlog_Cursor){0};
+        transfer->next++;
+    }
+    return true;
+}
+
+/* Sends the next part of the stream's transfer. Returns whether the stream stays open. */
+static bool send_part(node_Node *node, node_Stream *stream, const uint8_t *receipt, size_t len)
+{
+    Transfer *transfer = transfer_of(node, stream);
+    bool is_join = !node_stream_is_initiator(stream);
+    if (transfer->next == transfer->count || len > MAX_RECEIPT_BYTES)
+        return false;
+    node_Bytes part = {0}, body = {0};
+    bool ok =
+        export_part(node, transfer, &(node_Bytes){.data = (uint8_t *)receipt, .len = len}, &part);
+    bool is_last = transfer->next == transfer->count;
+    if (is_last && is_join) {
+        node_write_network(&node->network, &body);
+        node_bytes_append(&body, "", 1);
+    }
+    node_bytes_append(&body, part.len ? part.data : (const uint8_t *)"", part.len);
+    node_stream_allow(stream, body.len + body.len / 8 + FRAMING_BYTES,
+                      is_join ? WELCOME_TIMEOUT_MS : PRESENTATION_TIMEOUT_MS);
+    if (ok)
+        send_message(stream,
+                     !is_last  ? NODE_PRESENT
+                     : is_join ? NODE_WELCOME
+                               : NODE_LOG,
+                     body.len ? body.data : (const uint8_t *)"", body.len);
+    else if (is_join)
+        refuse(node, stream, "join", "the inviter cannot read its logs");
+    node_bytes_free(&part);
+    node_bytes_free(&body);
+    return ok && !(is_last && is_join); /* a presentation may still be refused */
 }
 
 /* ---- joining ---- */
@@ -133,38 +212,25 @@ static const char *admit(node_Node *node, const node_PublicKey *key, dol_String 
         error = node_draft_certificate(&node->roster, key, kind, &request, &certificate);
     if (error)
         return error;
-    if (lineage_bytes(node) + FRAMING_BYTES > WELCOME_MAX_BYTES)
-        return "the logs of the inviter and its own inviters are too large; use another inviter";
     if (!node_use_invitation(node->config.directory, request.secret))
         return "the inviter cannot write to its data directory";
     return node_append_statement(&node->roster, &certificate, key, request.possession.data);
 }
 
-static void handle_join(node_Node *node, node_Stream *stream, dol_String json)
+/* Returns whether the stream stays open. */
+static bool handle_join(node_Node *node, node_Stream *stream, dol_String json)
 {
     const node_Peer *peer = peer_of(node, stream);
-    node_Bytes welcome = {0};
     node_write_due_statements(node);
     /* A member is repeating a join whose response was lost. */
     const char *error =
         peer && !peer->revoked ? NULL : admit(node, node_stream_peer_key(stream), json);
-    if (!error) {
-        node_write_network(&node->network, &welcome);
-        node_bytes_append(&welcome, "", 1);
-        if (!export_group(node, LINEAGE, WELCOME_MAX_BYTES, &welcome) ||
-            !export_group(node, DECIDING, WELCOME_TARGET_BYTES, &welcome) ||
-            !export_group(node, OTHERS, WELCOME_TARGET_BYTES, &welcome))
-            error = "the inviter cannot read its logs";
-    }
-    if (error) {
+    if (error)
         refuse(node, stream, "join", error);
-    } else {
-        node_stream_allow(stream, welcome.len + welcome.len / 8 + FRAMING_BYTES,
-                          WELCOME_TIMEOUT_MS);
-        send_message(stream, NODE_WELCOME, welcome.data, welcome.len);
-    }
-    node_bytes_free(&welcome);
+    else
+        begin_transfer(node, stream);
     dol_context_reset(node->roster.scratch);
+    return !error && send_part(node, stream, NULL, 0);
 }
 
 /* ---- receiving a presentation ---- */
@@ -214,7 +280,9 @@ static bool take_slot(node_Node *node, node_Stream *stream)
     return true;
 }
 
-static bool allow_presentation(node_Node *node, node_Stream *stream)
+/* Handles NODE_PRESENT. The first one requests a slot, and each further one has a part of the
+   logs. Returns whether the stream stays open. */
+static bool on_present(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
     const node_Peer *peer = peer_of(node, stream);
     /* An expired key could backdate its entries, and a final cutoff or a fork excludes all new
@@ -225,34 +293,30 @@ static bool allow_presentation(node_Node *node, node_Stream *stream)
         refuse(node, stream, "presentation", node_membership_of(peer));
         return false;
     }
-    if (node_stream_user(stream) || !take_slot(node, stream))
+    bool is_first = !node_stream_user(stream);
+    if (is_first ? !take_slot(node, stream) : len < PART_TARGET_BYTES)
         return false;
-    node_stream_allow(stream, PRESENTATION_MAX_BYTES + PRESENTATION_MAX_BYTES / 8,
-                      PRESENTATION_TIMEOUT_MS);
-    send_message(stream, NODE_PROCEED, "", 0);
+    node_Bytes receipt = {0};
+    if (is_first || tlog_import_part(node->logs, data, len, &receipt))
+        node_stream_allow(stream, PRESENTATION_MAX_BYTES + PRESENTATION_MAX_BYTES / 8,
+                          PRESENTATION_TIMEOUT_MS);
+    send_message(stream, NODE_PROCEED, receipt.len ? receipt.data : (const uint8_t *)"",
+                 receipt.len);
+    node_bytes_free(&receipt);
     return true;
 }
 
-static void import_logs(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
+static void end_presentation(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
-    tlog_import(node->logs, data, len);
+    node_Bytes receipt = {0};
+    tlog_import_part(node->logs, data, len, &receipt);
+    node_bytes_free(&receipt);
     const node_Peer *peer = peer_of(node, stream);
     if (!peer || peer->revoked)
         refuse(node, stream, "presentation", peer ? node_membership_of(peer) : "unknown key");
 }
 
 /* ---- sending a presentation ---- */
-
-static void send_logs(node_Node *node, node_Stream *stream)
-{
-    node_Bytes logs = {0};
-    if (export_group(node, LINEAGE, PRESENTATION_MAX_BYTES, &logs))
-        export_group(node, DECIDING, PRESENTATION_MAX_BYTES, &logs);
-    dol_context_reset(node->roster.scratch);
-    node_stream_allow(stream, logs.len + logs.len / 8 + FRAMING_BYTES, PRESENTATION_TIMEOUT_MS);
-    send_message(stream, NODE_LOG, logs.len ? logs.data : (const uint8_t *)"", logs.len);
-    node_bytes_free(&logs);
-}
 
 static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, size_t len)
 {
@@ -312,19 +376,21 @@ static bool handle_message(node_Node *node, node_Stream *stream, uint8_t type, c
 {
     if (node_stream_is_initiator(stream)) {
         node_Peer *peer = peer_of(node, stream);
-        if (type == NODE_PROCEED && !node_stream_user(stream)) {
-            node_stream_set_user(stream, node); /* so that the logs are sent only once */
-            send_logs(node, stream);
-            return true;
+        if (type == NODE_PROCEED) {
+            if (!node_stream_user(stream))
+                begin_transfer(node, stream);
+            return send_part(node, stream, data, len);
         }
         if (type == NODE_REFUSED && peer)
             on_refusal(node, peer, data, len);
+    } else if (transfer_of(node, stream)) {
+        return type == NODE_PROCEED && send_part(node, stream, NULL, 0);
     } else if (type == NODE_PRESENT) {
-        return allow_presentation(node, stream);
+        return on_present(node, stream, data, len);
     } else if (type == NODE_LOG && node_stream_user(stream)) {
-        import_logs(node, stream, data, len);
+        end_presentation(node, stream, data, len);
     } else if (type == NODE_JOIN && !node_stream_user(stream)) {
-        handle_join(node, stream, (dol_String){(const char *)data, len});
+        return handle_join(node, stream, (dol_String){(const char *)data, len});
     }
     return false;
 }
@@ -341,6 +407,8 @@ void node_on_stranger_closed(void *user, node_Stream *stream)
 {
     node_Node *node = user;
     size_t kept = 0;
+    free(transfer_of(node, stream));
+    node_stream_set_user(stream, NULL);
     for (size_t i = 0; i < node->presentation_count; i++)
         if (node->presentations[i] != stream)
             node->presentations[kept++] = node->presentations[i];

@@ -46,6 +46,6 @@ void node_on_refused(void *user, dol_String from, const char *message, mesh_chan
         return;
     node->refusal_logged_at = now;
     node_log_event(node, LOG_LEVEL_WARN, "net.message_refused",
-                   "Refused a message of type %s from node %.8s: %s.", message,
-                   peer ? peer->id : "unknown", core_refusal_name(reason));
+                   "Refused a message of type %s from node %s: %s.", message,
+                   peer ? peer->name : "unknown", core_refusal_name(reason));
 }

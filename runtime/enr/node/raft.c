@@ -224,7 +224,8 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
                        "The region has no leader; waiting for an election.");
     else if (changed)
         node_log_event(node, LOG_LEVEL_INFO, "raft.leader_elected",
-                       "Node %.8s is the leader in term %" PRIu64 ".", leader.data, term);
+                       "Node %s is the leader in term %" PRIu64 ".",
+                       node_name_of(&node->peers, leader.data), term);
     size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
     for (uint32_t i = 0; i < count; i++)
         len += (size_t)snprintf(names + len, sizeof names - len, "\n%s%s", voters[i].data,
@@ -234,8 +235,10 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
 
 static void on_member_reset(void *user, dol_String name)
 {
-    node_log_event(user, LOG_LEVEL_WARN, "raft.member_reset",
-                   "Node %.8s lost its log and rejoins the Raft group from a snapshot.", name.data);
+    node_Node *node = user;
+    node_log_event(node, LOG_LEVEL_WARN, "raft.member_reset",
+                   "Node %s lost its log and rejoins the Raft group from a snapshot.",
+                   node_name_of(&node->peers, name.data));
 }
 
 static bool do_work(void *user, const ConsensusReady *work)
@@ -358,9 +361,9 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
                            (ConsensusBytes){data, len});
     if (result == MESH_OPPOSED)
         node_log_event(node, LOG_LEVEL_WARN, "raft.entry_rejected",
-                       "Rejected an invalid entry from the leader %.8s; trying to elect another "
+                       "Rejected an invalid entry from the leader %s; trying to elect another "
                        "leader.",
-                       from->id);
+                       from->name);
 }
 
 /* Stops the Raft member. The log is kept, and the node resumes from it if it becomes a voter

@@ -35,27 +35,28 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
     switch (finding) {
     case TLOG_FOUND_FORK:
         node_log_event(node, LOG_LEVEL_ERROR, "log.forked",
-                       "Node %.8s signed two conflicting checkpoints and is isolated. Its key was "
+                       "Node %s signed two conflicting checkpoints and is isolated. Its key was "
                        "copied or stolen; run 'enr revoke %.8s'.",
-                       name->author, name->author);
+                       node_name_of(&node->peers, name->author), name->author);
         break;
     case TLOG_FOUND_TRUNCATED:
         node_log_event(node, LOG_LEVEL_WARN, "log.truncated",
-                       "Node %.8s has lost or removed the end of its audit log. This node keeps "
+                       "Node %s has lost or removed the end of its audit log. This node keeps "
                        "the longer copy.",
-                       peer);
+                       node_name_of(&node->peers, peer));
         break;
     case TLOG_FOUND_ROLLBACK:
         node_log_event(node, LOG_LEVEL_WARN, "log.rolled_back",
-                       "Node %.8s has entries of this node that are missing here, so this node "
+                       "Node %s has entries of this node that are missing here, so this node "
                        "starts new logs. Unless it was restored from a copy, run 'enr rekey'.",
-                       peer);
+                       node_name_of(&node->peers, peer));
         break;
     case TLOG_FOUND_QUOTA:
         node_log_event(node, LOG_LEVEL_WARN, "log.quota_exceeded",
-                       "The %s log of node %.8s exceeds its quota; further entries are refused. "
+                       "The %s log of node %s exceeds its quota; further entries are refused. "
                        "Run 'enr revoke %.8s'.",
-                       tlog_type_name(name->type), name->author, name->author);
+                       tlog_type_name(name->type), node_name_of(&node->peers, name->author),
+                       name->author);
         break;
     case TLOG_FOUND_IO_ERROR:
         node_log_event(node, LOG_LEVEL_ERROR, "storage.log_failed", "Log replication failed: %s",

@@ -37,7 +37,7 @@ core_Verdict node_core_verify(void *user, core_Purpose purpose, dol_String by, c
         return CORE_SIGNED;
     node->counts.verdicts[NODE_BAD_SIGNATURE]++;
     node_log_event(node, LOG_LEVEL_WARN, "ledger.bad_signature",
-                   "Ignored a message with an invalid signature, in the name of node %.8s.",
-                   peer->id);
+                   "Ignored a message with an invalid signature, in the name of node %s.",
+                   peer->name);
     return CORE_FORGED;
 }

@@ -349,16 +349,16 @@ static void log_path(const paths_Peer *state)
 {
     char address[NODE_ADDRESS_BYTES];
     node_Node *node = state->paths->node;
-    const char *id = state->peer->id;
+    const char *name = state->peer->name;
     node_show_address(&state->active.address, address, sizeof address);
     if (state->active.kind == PATHS_STREAM)
         node_log_event(node, LOG_LEVEL_WARN, "path.udp_blocked",
-                       "UDP does not reach node %.8s; using TCP instead. See 'enr doctor'.", id);
+                       "UDP does not reach node %s; using TCP instead. See 'enr doctor'.", name);
     else if (state->active.kind == PATHS_RELAY)
-        node_log_event(node, LOG_LEVEL_INFO, "path.relayed",
-                       "Node %.8s is reached through node %.8s.", id, state->active.via->peer->id);
+        node_log_event(node, LOG_LEVEL_INFO, "path.relayed", "Node %s is reached through node %s.",
+                       name, state->active.via->peer->name);
     else if (state->has_logged)
-        node_log_event(node, LOG_LEVEL_INFO, "path.changed", "Node %.8s is now reached at %s.", id,
+        node_log_event(node, LOG_LEVEL_INFO, "path.changed", "Node %s is now reached at %s.", name,
                        state->active.kind == PATHS_BUS ? "the message bus" : address);
 }
 
@@ -434,21 +434,27 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
     return paths;
 }
 
+static void free_state(node_Peer *peer)
+{
+    paths_Peer *state = peer->paths;
+    if (!state)
+        return;
+    paths_relay_end(state);
+    free(state->names.list);
+    free(state);
+    peer->paths = NULL;
+}
+
 void paths_release(node_Paths *paths)
 {
     const node_Peers *peers = &paths->node->peers;
     assert(paths->references > 0);
     if (--paths->references)
         return;
-    for (size_t i = 0; i < peers->count; i++) {
-        paths_Peer *state = peers->list[i]->paths;
-        if (!state)
-            continue;
-        paths_relay_end(state);
-        free(state->names.list);
-        free(state);
-        peers->list[i]->paths = NULL;
-    }
+    for (size_t i = 0; i < peers->count; i++)
+        free_state(peers->list[i]);
+    for (node_Peer *peer = peers->evicted; peer; peer = peer->next_evicted)
+        free_state(peer);
     node_bytes_free(&paths->events);
     free(paths->seeds.list);
     free(paths);

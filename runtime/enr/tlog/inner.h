@@ -47,6 +47,7 @@ struct tlog_Store {
     bool is_delivering, must_notify;
     bool has_read_error;               /* entries could not be delivered; `error` says why */
     bool skips_fsync;                  /* during a large import */
+    bool skips_quotas;                 /* during tlog_import */
     void (*on_change)(void *observer); /* called after `version` has changed; may be NULL */
     void *observer;
     char error[TLOG_ERROR_BYTES];

@@ -131,7 +131,7 @@ static tlog_Outcome accept_ahead(tlog_Store *store, const tlog_Segment *segment,
     if (end <= size)
         return TLOG_NOTHING_NEW;
     tlog_Reader entries = new_entries(segment, size);
-    if (!tlog_may_store(store, name, entries.data, entries.len))
+    if (!store->skips_quotas && !tlog_may_store(store, name, entries.data, entries.len))
         return TLOG_OVER_QUOTA;
     log = tlog_find_or_add(store, name);
     log->key = segment->key;
@@ -229,21 +229,42 @@ uint64_t tlog_export_bytes(const tlog_Store *store, const char *author)
     return total;
 }
 
-bool tlog_export(tlog_Store *store, const char *author, node_Bytes *bytes)
+/* Returns the size that a receipt lists for a log, or 0. */
+static uint64_t received_size(const node_Bytes *receipt, const tlog_Name *name)
 {
-    node_Bytes segment = {0};
-    bool ok = true;
+    tlog_Reader reader = {receipt->data, receipt->len, false};
+    while (reader.len && !reader.has_failed) {
+        tlog_Position position = tlog_get_position(&reader);
+        if (!reader.has_failed && !tlog_name_compare(&position.name, name))
+            return position.size;
+    }
+    return 0;
+}
+
+bool tlog_export(tlog_Store *store, const char *author, tlog_Cursor *cursor,
+                 const node_Bytes *receipt, size_t target_bytes, node_Bytes *bytes)
+{
     size_t end;
     for (size_t i = tlog_logs_of(store, author, &end); i < end; i++) {
         tlog_Log *log = store->logs[i];
-        if (!is_exported(log))
+        const tlog_Name *name = &log->checkpoint.name;
+        if (!is_exported(log) || name->life < cursor->life)
             continue;
-        for (uint64_t next = 0; ok && next < log->checkpoint.size; segment.len = 0)
-            if ((ok = tlog_encode_segment(store, log, next, &segment, &next)))
-                tlog_put_block(bytes, segment.data, segment.len);
+        uint64_t received = received_size(receipt, name);
+        if (name->life > cursor->life || cursor->index < received)
+            *cursor = (tlog_Cursor){.life = name->life, .index = received};
+        while (cursor->index < log->checkpoint.size) {
+            node_Bytes segment = {0};
+            if (bytes->len >= target_bytes)
+                return true;
+            if (!tlog_encode_segment(store, log, cursor->index, &segment, &cursor->index))
+                return false;
+            tlog_put_block(bytes, segment.data, segment.len);
+            node_bytes_free(&segment);
+        }
     }
-    node_bytes_free(&segment);
-    return ok;
+    cursor->is_done = true;
+    return true;
 }
 
 /* Offers each segment of `input` to the store, and appends those whose author is still unknown to
@@ -270,7 +291,7 @@ static bool import_pass(tlog_Store *store, tlog_Reader input, node_Bytes *rest)
     return true;
 }
 
-bool tlog_import(tlog_Store *store, const uint8_t *data, size_t len)
+static bool import(tlog_Store *store, const uint8_t *data, size_t len)
 {
     node_Bytes pending = {0};
     tlog_Reader input = {data, len, false};
@@ -290,4 +311,42 @@ bool tlog_import(tlog_Store *store, const uint8_t *data, size_t len)
         ok = tlog_fail_io(store, "sync", store->directory);
     store->skips_fsync = false;
     return ok;
+}
+
+bool tlog_import(tlog_Store *store, const uint8_t *data, size_t len)
+{
+    store->skips_quotas = true;
+    bool ok = import(store, data, len);
+    store->skips_quotas = false;
+    return ok;
+}
+
+/* Returns the stored log of the last segment of an imported export, or NULL. The import has
+   verified that segment's signature, so a stranger cannot name a log that it has never seen. */
+static const tlog_Log *last_log(const tlog_Store *store, tlog_Reader input)
+{
+    tlog_Reader last = {0};
+    tlog_Segment segment;
+    while (input.len)
+        last = tlog_get_block(&input);
+    if (!last.len || !tlog_decode_segment(last, &segment))
+        return NULL;
+    const tlog_Name *name = &segment.checkpoint.name;
+    return tlog_limit_of(store, name, &segment.key).size ? tlog_find(store, name) : NULL;
+}
+
+bool tlog_import_part(tlog_Store *store, const uint8_t *data, size_t len, node_Bytes *receipt)
+{
+    uint64_t version = store->version;
+    const tlog_Log *last =
+        import(store, data, len) ? last_log(store, (tlog_Reader){data, len, false}) : NULL;
+    size_t end = 0;
+    for (size_t i = last ? tlog_logs_of(store, last->checkpoint.name.author, &end) : 0; i < end;
+         i++) {
+        const tlog_Checkpoint *stored = &store->logs[i]->checkpoint;
+        if (stored->name.type == TLOG_SHARED && stored->size)
+            tlog_put_position(receipt,
+                              &(tlog_Position){.name = stored->name, .size = stored->size});
+    }
+    return version != store->version;
 }

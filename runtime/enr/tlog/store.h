@@ -118,12 +118,28 @@ bool tlog_has_forked(const tlog_Store *store, const char *author, const node_Pub
 
 /* Returns an upper bound of the size of an author's export, without reading the logs. */
 uint64_t tlog_export_bytes(const tlog_Store *store, const char *author);
-/* Appends those shared logs of an author that have valid entries to `bytes`. Exports can be
-   concatenated. Fails if a log cannot be read. */
-bool tlog_export(tlog_Store *store, const char *author, node_Bytes *bytes);
-/* Verifies an untrusted export, stores its new entries durably and delivers them. The order of the
-   logs does not matter, and logs that `limit` never accepts are skipped. Fails if the export is
-   malformed or forged, or if a write fails; the logs that were stored until then remain. */
+
+/* The progress of an export of one author's logs. All zeros is the start. */
+typedef struct tlog_Cursor {
+    uint64_t life, index; /* of the next entry */
+    bool is_done;
+} tlog_Cursor;
+
+/* Appends the next part of the author's shared logs to `bytes`, and advances the cursor. It stops
+   at the first segment boundary at which `bytes` has at least `target_bytes`. It omits the logs
+   that have no valid entries, and the entries that the receiver has according to `receipt`, which
+   is untrusted and may be empty. Exports can be concatenated. Fails if a log cannot be read. */
+bool tlog_export(tlog_Store *store, const char *author, tlog_Cursor *cursor,
+                 const node_Bytes *receipt, size_t target_bytes, node_Bytes *bytes);
+/* Verifies the export from which a new node starts, stores its new entries durably and delivers
+   them. The order of the logs does not matter, and logs that `limit` never accepts are skipped.
+   The quotas do not apply, because their outcome depends on the order of arrival; the caller must
+   limit `len`. Fails if the export is malformed or forged, or if a write fails; the logs that were
+   stored until then remain. */
 bool tlog_import(tlog_Store *store, const uint8_t *data, size_t len);
+/* Like tlog_import, for a part of a stranger's export, to which the quotas apply. Returns whether
+   the store has changed. If the part is valid and ends in a stored log, appends a receipt for
+   tlog_export, which lists the sizes of the logs of that log's author. */
+bool tlog_import_part(tlog_Store *store, const uint8_t *data, size_t len, node_Bytes *receipt);
 
 #endif

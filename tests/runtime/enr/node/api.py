@@ -138,6 +138,8 @@ call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")
 expect("probe", post("/v1/probe"), ok=True)
+measured = post(f"/v1/throughput?node={other}")
+check("throughput", 0 < measured["bytes"] <= 32 << 20 and measured["duration_us"] > 0, measured)
 until(lambda: len(call("GET", "/v1/health")[1]["reachability"]) == 3)
 until(lambda: call("GET", "/v1/health")[1]["status"] == "ok")
 diagnoses = call("GET", f"/v1/doctor?node={other}")[1]["peers"]

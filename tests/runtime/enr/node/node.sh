@@ -131,7 +131,7 @@ verdict "a killed leader is replaced" $replaced
 sold=1
 for _ in $(seq 40); do
     enr ask gpu 4 10 --config "$root_dir/node$third/enr.toml" >"$scratch/out" 2>&1 &&
-        grep -q '^Sold to [0-9a-f]*: 4 units for 10 credits each' "$scratch/out" && sold=0 && break
+        grep -q '^Sold to [^ :]*: 4 units for 10 credits each' "$scratch/out" && sold=0 && break
     sleep 0.2
 done
 verdict "the bid is filled under the new leader" $sold

@@ -27,6 +27,7 @@ shows_healthy_network() { # width
         grep -q 'Leader of the region' "$scratch/page" &&
         grep -q 'In the pool</td><td><svg.*<td>104,[0-9]*</td>' "$scratch/page" &&
         grep -q 'Network entropy' "$scratch/page" &&
+        grep -q '<th scope="row">node[123]</th>.*<td>udp [0-9.]* ms</td>' "$scratch/page" &&
         grep -q 'data-fits="yes"' "$scratch/page"
 }
 for width in 1100 500; do

@@ -17,6 +17,8 @@ verdict "the matrix shows the paths between other nodes" $?
 run 1 doctor && [ "$(grep -c 'direct at 10.0.0.[23]:7946' "$scratch/out")" = 2 ] &&
     ! grep -q '^  - ' "$scratch/out"
 verdict "enr doctor finds no problem in a healthy network" $?
+doctor_says 1 2 0 '^Throughput: [0-9.]* Mbit/s'
+verdict "enr doctor measures the throughput to one node" $?
 run 1 doctor nobody
 [ $? = 2 ] && grep -q 'unknown node' "$scratch/out"
 verdict "enr doctor rejects an unknown node" $?

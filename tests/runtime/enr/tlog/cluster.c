@@ -231,6 +231,12 @@ void append_many(Machine *machine, tlog_Type type, unsigned count, size_t size)
     free(json);
 }
 
+void export_all(Machine *machine, node_Bytes *bytes)
+{
+    assert_true(tlog_export(machine->store, machine->id, &(tlog_Cursor){0}, &(node_Bytes){0},
+                            SIZE_MAX, bytes));
+}
+
 unsigned times_seen(const Machine *machine, const char *json)
 {
     unsigned count = 0;

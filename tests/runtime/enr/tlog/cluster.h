@@ -57,6 +57,8 @@ void wait_for_digests(Cluster *cluster);
 void append(Machine *machine, const char *json);
 /* Appends `count` entries, each a JSON string of `size` bytes, under one checkpoint. */
 void append_many(Machine *machine, tlog_Type type, unsigned count, size_t size);
+/* Appends an export of the machine's own logs. */
+void export_all(Machine *machine, node_Bytes *bytes);
 unsigned times_seen(const Machine *machine, const char *json);
 /* Returns the machine's copy of the author's current log, or NULL. */
 tlog_Log *copy_of(const Machine *machine, const Machine *author, tlog_Type type);

@@ -180,12 +180,12 @@ static void test_the_size_of_an_export_is_known_in_advance(void **state)
     node_Bytes bytes = {0};
     Machine *a = start(*state, 0);
     append_many(a, TLOG_SHARED, 600, 1000);
-    assert_true(tlog_export(a->store, a->id, &bytes));
+    export_all(a, &bytes);
     assert_in_range(tlog_export_bytes(a->store, a->id), bytes.len, bytes.len + bytes.len / 8);
     a->limits[0].size = 0;
     tlog_refresh(a->store);
     bytes.len = 0;
-    assert_true(tlog_export(a->store, a->id, &bytes));
+    export_all(a, &bytes);
     assert_int_equal(bytes.len + tlog_export_bytes(a->store, a->id), 0);
     node_bytes_free(&bytes);
 }
@@ -196,7 +196,7 @@ static void test_an_import_follows_a_chain_of_admissions(void **state)
     for (int i = 2; i >= 0; i--) {
         Machine *author = start(*state, i);
         assert_true(tlog_append(author->store, "admit", &(char){(char)('1' + i)}, 1));
-        assert_true(tlog_export(author->store, author->id, &bytes));
+        export_all(author, &bytes);
     }
     Machine *joiner = start(*state, 3);
     memset(joiner->knows, 0, sizeof joiner->knows);
@@ -210,6 +210,61 @@ static void test_an_import_follows_a_chain_of_admissions(void **state)
     bytes.data[bytes.len - 3] ^= 1;
     assert_true(tlog_import(joiner->store, bytes.data, bytes.len));
     assert_true(joiner->knows[3]);
+    node_bytes_free(&bytes);
+}
+
+/* Transfers the author's logs one segment at a time, and returns the number of parts. */
+static unsigned present(Machine *author, Machine *receiver)
+{
+    node_Bytes part = {0}, receipt = {0};
+    unsigned parts = 0;
+    for (tlog_Cursor cursor = {0}; !cursor.is_done; parts++, part.len = 0) {
+        assert_true(tlog_export(author->store, author->id, &cursor, &receipt, 1, &part));
+        receipt.len = 0;
+        tlog_import_part(receiver->store, part.data, part.len, &receipt);
+    }
+    node_bytes_free(&part);
+    node_bytes_free(&receipt);
+    return parts;
+}
+
+static void test_an_export_in_parts_skips_what_the_receiver_has(void **state)
+{
+    Machine *a = start(*state, 0), *b = start(*state, 1);
+    for (int life = 0; life < 2; life++) {
+        tlog_change_key(a->store, a->me);
+        append_many(a, TLOG_SHARED, 300, 1000);
+    }
+    assert_int_equal(present(a, b), 4);
+    append(a, "1");
+    assert_int_equal(present(a, b), 2);
+    assert_int_equal(times_seen(b, "1"), 1);
+}
+
+/* The test sets the size of the receiver's copy near the limit, so a few lives are enough. */
+static void test_each_life_counts_towards_the_limit(void **state)
+{
+    Machine *a = start(*state, 0), *b = start(*state, 1), *joiner = start(*state, 2);
+    node_Bytes bytes = {0};
+    append(a, "1");
+    present(a, b);
+    tlog_Log *copy = copy_of(b, a, TLOG_SHARED);
+    copy->bytes = copy->committed_bytes = logs_policy_SHARED_LIMIT_BYTES - (768 << 10) - 4096;
+    for (int life = 0; life < 6; life++) {
+        tlog_change_key(a->store, a->me);
+        append(a, "2");
+    }
+    present(a, b);
+    assert_true(tlog_exceeds_limit(b->store, a->id));
+    assert_int_equal(tlog_heads(b->store, a->id, NULL, 0), 4);
+
+    /* A new node needs every log of its inviter's export, even after one that exceeds the limit. */
+    assert_true(tlog_export(a->store, a->id, &(tlog_Cursor){0}, &(node_Bytes){0}, 1, &bytes));
+    assert_true(tlog_import(joiner->store, bytes.data, bytes.len));
+    joiner->store->logs[0]->committed_bytes = logs_policy_SHARED_LIMIT_BYTES;
+    export_all(a, &bytes);
+    assert_true(tlog_import(joiner->store, bytes.data, bytes.len));
+    assert_int_equal(times_seen(joiner, "2"), 6);
     node_bytes_free(&bytes);
 }
 
@@ -329,6 +384,8 @@ int main(void)
         CLUSTER_TEST(test_the_last_possible_life_does_not_make_lives_repeat),
         CLUSTER_TEST(test_the_size_of_an_export_is_known_in_advance),
         CLUSTER_TEST(test_an_import_follows_a_chain_of_admissions),
+        CLUSTER_TEST(test_an_export_in_parts_skips_what_the_receiver_has),
+        CLUSTER_TEST(test_each_life_counts_towards_the_limit),
         CLUSTER_TEST(test_verify_names_the_damage),
         CLUSTER_TEST(test_a_cosignature_shows_a_cut_off_end),
         CLUSTER_TEST(test_a_backup_starts_a_new_life),

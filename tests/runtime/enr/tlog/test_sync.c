@@ -238,7 +238,7 @@ static void test_an_exposed_author_cannot_free_itself(void **state)
     settle(*state);
     assert_true(tlog_abandon_life(m[0].store));
     append(&m[0], "4");
-    assert_true(tlog_export(m[0].store, m[0].id, &logs));
+    export_all(&m[0], &logs);
     assert_true(tlog_import(m[1].store, logs.data, logs.len));
     node_bytes_free(&logs);
     assert_int_equal(times_seen(&m[1], "4"), 0);

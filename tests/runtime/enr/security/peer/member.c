@@ -2,6 +2,7 @@
    --wrap=node_links_new and --wrap=node_send_frame, so the node itself needs no test hooks. */
 #include "peer.h"
 
+#include "enr/tlog/inner.h"
 #include "enr/identity/actions.h"
 #include "enr/identity/statements.h"
 #include "enr/node/signatures.h"
@@ -129,6 +130,31 @@ static bool append(peer_State *state, const peer_Request *request, node_Bytes *r
                        request->body.len);
 }
 
+/* fill COUNT: appends COUNT copies of the JSON in the body, under one checkpoint. */
+static bool fill(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    tlog_Store *logs = state->node->logs;
+    node_Bytes bundle = {0};
+    bool ok = true;
+    (void)response;
+    for (int i = atoi(request->first); ok && i > 0; i--)
+        ok = tlog_add_entry(logs, "junk", (const char *)request->body.data, request->body.len,
+                            &bundle);
+    ok = ok && tlog_append_bundle(logs, TLOG_SHARED, &bundle);
+    node_bytes_free(&bundle);
+    return ok;
+}
+
+/* lives: starts lives of one entry each until the quota and its reserve are used up. */
+static bool start_lives(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    (void)request, (void)response;
+    do
+        tlog_change_key(state->node->logs, &state->node->me);
+    while (tlog_append_reserved(state->node->logs, "junk", "0", 1));
+    return true;
+}
+
 /* certify NAME: appends a certificate with all rights for a new key, regardless of the node's own
    rights and quota. Returns the new node id. */
 static bool certify(peer_State *state, const peer_Request *request, node_Bytes *response)
@@ -200,7 +226,16 @@ static bool raft_id(peer_State *state, const peer_Request *request, node_Bytes *
     return true;
 }
 
-const peer_Command peer_member_commands[] = {
-    {"send", send_message},      {"seal", seal},       {"sign", sign},       {"append", append},
-    {"listen", start_listening}, {"mute", mute},       {"network", network}, {"snapshot", snapshot},
-    {"raft_id", raft_id},        {"certify", certify}, {NULL, NULL}};
+const peer_Command peer_member_commands[] = {{"send", send_message},
+                                             {"seal", seal},
+                                             {"sign", sign},
+                                             {"append", append},
+                                             {"listen", start_listening},
+                                             {"mute", mute},
+                                             {"network", network},
+                                             {"snapshot", snapshot},
+                                             {"raft_id", raft_id},
+                                             {"certify", certify},
+                                             {"fill", fill},
+                                             {"lives", start_lives},
+                                             {NULL, NULL}};
