@@ -14,6 +14,7 @@ const char *core_purpose_name(core_Purpose purpose)
     static const char *const names[CORE_PURPOSES] = {
         [CORE_PURPOSE_REQUEST] = "enr: ledger request",
         [CORE_PURPOSE_TRANSFER] = "enr: transfer attestation",
+        [CORE_PURPOSE_TRANSFER_ACK] = "enr: transfer acknowledgement",
         [CORE_PURPOSE_HANDOFF] = "enr: handoff attestation",
         [CORE_PURPOSE_REPORT] = "enr: gradient report",
         [CORE_PURPOSE_AGGREGATE] = "enr: gradient aggregate",
@@ -65,6 +66,8 @@ static Field field_of(core_ChannelId channel, void *message)
             return (Field){&m->as.Request.request.proof, CORE_PURPOSE_REQUEST};
         case ledger_messages_LedgerMessage_Transfer:
             return (Field){&m->as.Transfer.proof, CORE_PURPOSE_TRANSFER};
+        case ledger_messages_LedgerMessage_TransferAck:
+            return (Field){&m->as.TransferAck.proof, CORE_PURPOSE_TRANSFER_ACK};
         case ledger_messages_LedgerMessage_Handoff:
             return (Field){&m->as.Handoff.proof, CORE_PURPOSE_HANDOFF};
         default: break;
@@ -241,14 +244,21 @@ core_Verdict core_verify_batch(dol_Context *ctx, const core_Node *node,
 
 /* Reconstructs the message that the attesting voter sent, and checks its signature. */
 static bool is_attestation_signed(dol_Context *ctx, const core_Node *node,
-                                  const enr_commands_LedgerCommand *command,
+                                  const ledger_messages_LedgerRequest *request,
                                   const ledger_messages_Attestation *attestation)
 {
+    const enr_commands_LedgerCommand *command = &request->command;
     ledger_messages_LedgerMessage message = {0};
     if (command->tag == enr_commands_LedgerCommand_Accept) {
         message.tag = ledger_messages_LedgerMessage_Transfer;
         message.as.Transfer.transfer = command->as.Accept;
         message.as.Transfer.proof = attestation->proof;
+    } else if (command->tag == enr_commands_LedgerCommand_Settle) {
+        message.tag = ledger_messages_LedgerMessage_TransferAck;
+        message.as.TransferAck.source = request->region;
+        message.as.TransferAck.region = command->as.Settle._0;
+        message.as.TransferAck.number = command->as.Settle._1;
+        message.as.TransferAck.proof = attestation->proof;
     } else if (command->tag == enr_commands_LedgerCommand_Adopt) {
         message.tag = ledger_messages_LedgerMessage_Handoff;
         message.as.Handoff.handoffs = command->as.Adopt;
@@ -265,7 +275,7 @@ void core_drop_forged_evidence(dol_Context *ctx, const core_Node *node,
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < request->evidence.len; i++)
-        if (is_attestation_signed(ctx, node, &request->command, &request->evidence.data[i]))
+        if (is_attestation_signed(ctx, node, request, &request->evidence.data[i]))
             request->evidence.data[kept++] = request->evidence.data[i];
     request->evidence.len = kept;
 }

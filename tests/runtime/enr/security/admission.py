@@ -1,4 +1,7 @@
 """A member writes statements to its shared log that `enr` would never write."""
+import base64
+import pathlib
+
 from lab import check, expect, main, until
 from peer import STRANGER_ALPN, TYPES, Member, Stranger
 
@@ -64,6 +67,22 @@ def a_member_cannot_escape_revocation_by_rewriting_its_admission(lab):
     for node in (a, inviter):
         peer = node.peer(member.id)
         expect(peer["revoked"] and not peer["connected"], f"after the restart: {peer}")
+
+
+@check
+def a_signature_for_a_local_program_is_no_admission_or_revocation(lab):
+    """Admissions and revocations take effect through the signed checkpoint of their log. Ed25519
+    is deterministic, so /v1/sign could forge a checkpoint only if it can reproduce a genuine one."""
+    a = lab.found()
+    revoke(a, lab.member(a))
+    notes = [path.read_text() for path in pathlib.Path(a.directory).rglob("checkpoint")]
+    expect(notes, "the node has no checkpoint")
+    for note in notes:
+        body, _, lines = note.partition("\n\n")
+        genuine = [base64.b64decode(line.split()[-1])[4:] for line in lines.splitlines()]
+        expect(any(len(signature) == 64 for signature in genuine), "no Ed25519 signature is found")
+        forged = bytes.fromhex(a.post("/v1/sign", body + "\n")["signature"])
+        expect(forged not in genuine, "a local program can sign a checkpoint")
 
 
 @check

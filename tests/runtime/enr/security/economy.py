@@ -46,6 +46,7 @@ def two_reports_with_the_same_time_do_not_frame_the_nexus(lab):
             member.send_frame(node, "economy", fraud)
     for node in honest:
         expect(claim["nexus"] not in node.state()["byzantine"], "the honest nexus is Byzantine")
+        expect(member.id in node.state()["byzantine"], "the reporter is not marked as Byzantine")
 
 
 def replicas(node):

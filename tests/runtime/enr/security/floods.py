@@ -70,8 +70,8 @@ def silent_connections_do_not_keep_a_new_node_out(lab):
 
 @check
 def forged_datagrams_do_not_silence_a_node(lab):
-    """Sends 30,000 datagrams per second for two seconds. They have the id of a live connection and
-    fresh counters, so only their authentication tag is wrong."""
+    """Sends 30,000 datagrams per second for two seconds. Most have the id of a live connection and
+    fresh counters, so only their authentication tag is wrong. The others have an unknown id."""
     a = lab.found()
     victim = lab.member(a)
     member = Member.join(lab, [a, victim])
@@ -80,11 +80,14 @@ def forged_datagrams_do_not_silence_a_node(lab):
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as udp:
         for burst in range(600):
             forged = genuine[:12] + struct.pack("<Q", 1_000_000 + burst) + genuine[20:]
+            if burst % 4 == 0:
+                forged = forged[:4] + os.urandom(8) + forged[12:]
             for _ in range(100):
                 udp.sendto(forged, ("127.0.0.1", victim.port))
             time.sleep(100 / 30_000)
     dropped = victim.metric("messages_dropped_total", "bad_signature")
     expect(dropped >= 5000, f"only {dropped} datagrams have reached the check of the tag")
+    expect(victim.metric("messages_dropped_total", "unknown_peer"), "no unknown id is counted")
     cost_us = (cpu_seconds(victim) - cpu_before) / dropped * 1e6
     expect(SANITIZED or cost_us < 50, f"a forged datagram costs {cost_us:.0f} µs of CPU time")
     expect(until(lambda: a.pay(victim.id) == "paid"), "the victim cannot be paid")

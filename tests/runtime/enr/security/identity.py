@@ -215,6 +215,9 @@ def the_root_undoes_a_theft_and_appoints_an_admin(lab):
     expect(until(lambda: "admin" in b.peer(b.id)["rights"]), "the promotion does not spread")
     d = lab.member(b)
     expect("vote" in d.peer(d.id)["rights"], "the new admin cannot grant vote")
+    # The chain of voters starts at the revoked founder, so the new node must poll the members.
+    expect(until(lambda: d.status()["is_voter"]), "the new node does not become a voter")
+    await_payment(b, d)
 
 
 @check

@@ -182,10 +182,10 @@ static void test_false_acknowledgements_destroy_no_credits(void **state)
     for (int i = 0; i < 10; i++) {
         sim_run(world, sim_now(world) + 100 * SIM_MS);
         for (uint64_t number = 0; number < 300; number++)
-            sim_send_now(
-                world, sim_node(world, liar), sim_leader(world, 0), CORE_CHANNEL_ledger,
-                &(ledger_messages_LedgerMessage){.tag = ledger_messages_LedgerMessage_TransferAck,
-                                                 .as.TransferAck = {{1}, number}});
+            sim_send_now(world, sim_node(world, liar), sim_leader(world, 0), CORE_CHANNEL_ledger,
+                         &(ledger_messages_LedgerMessage){
+                             .tag = ledger_messages_LedgerMessage_TransferAck,
+                             .as.TransferAck = {.region = {1}, .number = number}});
     }
     run_for(world, 5);
     assert_int_equal(sim_circulating(world), sim_supply(world));
