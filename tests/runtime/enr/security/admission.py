@@ -72,7 +72,7 @@ def a_member_cannot_escape_revocation_by_rewriting_its_admission(lab):
 @check
 def a_signature_for_a_local_program_is_no_admission_or_revocation(lab):
     """Admissions and revocations take effect through the signed checkpoint of their log. Ed25519
-    is deterministic, so /v1/sign could forge a checkpoint only if it can reproduce a genuine one."""
+    is deterministic, so /v1/sign could forge a checkpoint only if it reproduces a genuine one."""
     a = lab.found()
     revoke(a, lab.member(a))
     notes = [path.read_text() for path in pathlib.Path(a.directory).rglob("checkpoint")]
