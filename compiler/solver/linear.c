@@ -5,14 +5,16 @@
 #include <string.h>
 
 typedef struct Rational {
-    Wide num, den; /* in lowest terms; `den` is positive */
+    Wide num, den; /* in lowest terms; `den` is positive, except in unused cells of a tableau */
 } Rational;
 
 /* A simplex tableau. Its variables are the problem's columns that occur in some row, followed by
    one slack variable per row. */
 typedef struct Simplex {
     uint32_t nvars, nrows, noriginal; /* `noriginal` counts the variables that are not slack */
-    Rational *cells; /* nrows × nvars; each row defines a basic variable by the nonbasic ones */
+    /* nrows × nvars; each row defines a basic variable by the nonbasic ones. An unused cell is
+       0/0, which `add` and `mul` treat as zero. */
+    Rational *cells;
     Rational *value;
     Wide *low, *high; /* bounds of each variable */
     uint32_t *basic;  /* the basic variable of each row */
@@ -151,8 +153,6 @@ static void simplex_new(Simplex *s, const Linear *l)
     s->basic = zeroed(rows, sizeof *s->basic);
     s->is_basic = zeroed(s->nvars, sizeof *s->is_basic);
     s->column = zeroed(s->noriginal, sizeof *s->column);
-    for (size_t i = 0; i < (size_t)rows * s->nvars; i++)
-        s->cells[i] = zero;
     for (uint32_t c = 0; c < l->ncolumns; c++) {
         if (!var_of[c])
             continue;

@@ -11,13 +11,23 @@ typedef struct Column {
     FormulaVec defined; /* constraints that relate the term to its operands */
 } Column;
 
+typedef enum Ternary { TERNARY_FALSE, TERNARY_TRUE, TERNARY_UNKNOWN } Ternary;
+
+/* A comparison as a row, with its cached truth value. */
+typedef struct Comparison {
+    Row row;
+    uint64_t epoch; /* `value` is valid while this equals Problem.epoch */
+    Ternary value;
+} Comparison;
+
 typedef struct Problem {
     Formulas *f;
     Arena *arena;
     VEC(Column) columns;
-    Map column_of; /* maps Formula.id + 1 to the column index + 1 */
-    Map rows;      /* maps a comparison's Formula.id + 1 to its Row */
-    Map seen;      /* set of Formula.id + 1 for the formulas that `collect` has visited */
+    Map column_of;  /* maps Formula.id + 1 to the column index + 1 */
+    Map rows;       /* maps a comparison's Formula.id + 1 to its Comparison */
+    Map seen;       /* set of Formula.id + 1 for the formulas that `collect` has visited */
+    uint64_t epoch; /* incremented before `evaluate` is called with different bounds */
     uint64_t steps;
     uint32_t visits; /* subformula visits that are not yet charged to `steps` */
     Wide *guess;     /* per column: scratch space for a solution of the rational relaxation */
@@ -159,11 +169,11 @@ static void collect(Problem *p, const Formula *a)
 
 /* ---- assumptions ----------------------------------------------------------------------------- */
 
-static const Row *row_of(Problem *p, const Formula *a)
+static Comparison *comparison_of(Problem *p, const Formula *a)
 {
-    Row *r = map_get(&p->rows, a->id + 1);
-    if (r)
-        return r;
+    Comparison *c = map_get(&p->rows, a->id + 1);
+    if (c)
+        return c;
     const Formula *s = a->kind == F_NOT ? a->operands[0]->operands[0] : a->operands[0];
     bool is_sum = s->kind == F_SUM;
     uint32_t n = is_sum ? s->n : 1;
@@ -173,13 +183,13 @@ static const Row *row_of(Problem *p, const Formula *a)
         columns[i] = column(p, is_sum ? s->operands[i] : s);
         coeffs[i] = is_sum ? s->coeffs[i] : 1;
     }
-    r = ARENA_NEW(p->arena, Row);
-    *r = (Row){a->kind == F_LE_ZERO   ? ROW_LE_ZERO
-               : a->kind == F_EQ_ZERO ? ROW_EQ_ZERO
-                                      : ROW_NE_ZERO,
-               n, columns, coeffs, is_sum ? s->constant : 0};
-    map_put(p->arena, &p->rows, a->id + 1, r);
-    return r;
+    c = ARENA_NEW(p->arena, Comparison);
+    c->row = (Row){a->kind == F_LE_ZERO   ? ROW_LE_ZERO
+                   : a->kind == F_EQ_ZERO ? ROW_EQ_ZERO
+                                          : ROW_NE_ZERO,
+                   n, columns, coeffs, is_sum ? s->constant : 0};
+    map_put(p->arena, &p->rows, a->id + 1, c);
+    return c;
 }
 
 /* Computes the bounds of the row's sum from the node's column bounds. */
@@ -201,8 +211,6 @@ static void row_bounds(const Node *n, const Row *r, Wide *low, Wide *high)
             *high = WIDE_MAX;
     }
 }
-
-typedef enum Ternary { TERNARY_FALSE, TERNARY_TRUE, TERNARY_UNKNOWN } Ternary;
 
 static Ternary evaluate_row(const Node *n, const Row *r)
 {
@@ -233,8 +241,13 @@ static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *l
         Ternary first = evaluate(p, n, a->operands[0], left);
         return first == stop ? stop : first == TERNARY_UNKNOWN ? first : last;
     }
-    if (atom->kind != F_BOOL_VAR)
-        return evaluate_row(n, row_of(p, a));
+    if (atom->kind != F_BOOL_VAR) {
+        Comparison *cached = comparison_of(p, a);
+        if (cached->epoch != p->epoch)
+            cached->value = evaluate_row(n, &cached->row);
+        cached->epoch = p->epoch;
+        return cached->value;
+    }
     uint32_t c = column(p, atom);
     if (n->low[c] != n->high[c])
         return TERNARY_UNKNOWN;
@@ -289,7 +302,7 @@ static void assume(Problem *p, Node *n, const Formula *a)
         narrow(n, c, v, v);
         activate(p, n, c);
     } else {
-        const Row *r = row_of(p, a);
+        const Row *r = &comparison_of(p, a)->row;
         vec_push(p->arena, &n->rows, r);
         for (uint32_t i = 0; i < r->n && !n->conflict; i++)
             activate(p, n, r->columns[i]);
@@ -425,6 +438,7 @@ static bool propagate_open(Problem *p, Node *n)
 {
     bool changed = false;
     uint32_t kept = 0, before = n->open.len;
+    p->epoch++;
     for (uint32_t i = 0; i < before && !n->conflict; i++) {
         const Formula *a = n->open.data[i];
         uint32_t left = MAX_VISITED, right = MAX_VISITED;
@@ -435,6 +449,7 @@ static bool propagate_open(Problem *p, Node *n)
             continue;
         if (x == TERNARY_FALSE || y == TERNARY_FALSE) {
             assume(p, n, x == TERNARY_FALSE ? a->operands[1] : a->operands[0]);
+            p->epoch++;
             changed = true;
             continue;
         }
@@ -526,6 +541,7 @@ static uint32_t find_violated(Problem *p, const Node *n)
 {
     enum { MAX_EVALUATED = 1000 };
     const Node point = {.low = p->guess, .high = p->guess};
+    p->epoch++;
     for (uint32_t i = n->open.len; i-- > 0;) {
         uint32_t left = MAX_EVALUATED;
         Ternary value = evaluate(p, &point, n->open.data[i], &left);

@@ -33,6 +33,11 @@ static inline bool wide_add(Wide a, Wide b, Wide *out)
 
 static inline bool wide_mul(Wide a, Wide b, Wide *out)
 {
+    /* The product of two 64-bit factors cannot overflow, so they skip the slow division below. */
+    if (a == (int64_t)a && b == (int64_t)b) {
+        *out = (Wide)(int64_t)a * (int64_t)b;
+        return true;
+    }
     if (a == 0 || b == 0) {
         *out = 0;
         return true;
@@ -50,6 +55,8 @@ static inline bool wide_mul(Wide a, Wide b, Wide *out)
 /* Rounds towards minus infinity; b must be positive. */
 static inline Wide wide_floor_div(Wide a, Wide b)
 {
+    if (b == 1) /* by far the most common divisor, and 128-bit division is slow */
+        return a;
     Wide q = a / b;
     return a % b < 0 ? q - 1 : q;
 }
