@@ -78,6 +78,12 @@ dolc_LDADD = libdolc-core.la
 # `make dolc` needs this rule, because it does not build BUILT_SOURCES by itself.
 $(libdolc_core_la_OBJECTS): | $(BUILT_SOURCES)
 
+# If shared libraries are enabled, libtool compiles every file with and without -fPIC, but puts only
+# the PIC object into a convenience library. This flag omits the other object. It is set on the
+# objects because a per-library LIBTOOLFLAGS variable would make Automake rename them.
+$(libdolc_core_la_OBJECTS) $(libdol_core_la_OBJECTS) $(libutil_core_la_OBJECTS): \
+    AM_LIBTOOLFLAGS = --tag=disable-static
+
 # --- re2c and Bison; their output is part of the tarball
 .re.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(RE2C) -W --no-generation-date $(RE2CFLAGS) -o $@ $<
