@@ -31,17 +31,30 @@ compilers() {
     echo "clang-O2 clang -std=c11 -O2 -ffp-contract=off $warnings"
 }
 
-# build NAME COMMAND: compiles $work/c and the runtime to $work/NAME. The runtime is compiled only
-# once.
+# build_runtime LINK COMMAND: makes LINK a symbolic link to a directory with the objects of libdol,
+# compiled by COMMAND. The tests of a run share that directory, because compiling takes seconds.
+build_runtime() {
+    link=$1
+    shift
+    shared=$DOLC_TEST_WORK/libdol-$(echo "$*" | cksum | tr ' ' -)
+    if [ ! -d "$shared/objects" ]; then
+        mkdir -p "$shared" "$scratch/objects"
+        for source in "$srcdir"/runtime/dol/*.c; do
+            "$@" -c "$source" -o "$scratch/objects/$(basename "$source" .c).o" || return 1
+        done
+        # The rename is atomic. It fails if another test has finished the same work first.
+        mv "$scratch/objects" "$shared" 2>/dev/null || rm -r "$scratch/objects"
+    fi
+    ln -s "$shared/objects" "$link"
+}
+
+# build NAME COMMAND: compiles $work/c and the runtime to $work/NAME. The objects of the runtime are
+# in $scratch/lib-NAME.
 build() {
     name=$1 library=$scratch/lib-$1
     shift
-    if [ ! -d "$library" ]; then
-        mkdir -p "$library"
-        for file in "$srcdir"/runtime/dol/*.c; do
-            "$@" -c "$file" -o "$library/$(basename "$file" .c).o" || return 1
-        done
-    fi
+    [ -d "$library" ] || build_runtime "$library" "$@" ||
+        { echo "not ok $prefix: $name does not build the runtime"; return 1; }
     # shellcheck disable=SC2046
     "$@" -I"$work/c" -I"$srcdir/runtime" -o "$work/$name" $(find "$work/c" -name '*.c' | sort) \
         "$library"/*.o -lm >"$work/log" 2>&1 && return

@@ -33,7 +33,7 @@ sh "$here/calls.sh" "$scratch/reuse.dol" | check "every target"
 echo 16777780 >"$scratch/answers"
 dolc compile "$here/reuse.dol" --target c --with-main -o "$scratch/c" || exit 1
 cc="${CC:-cc} -std=c11 -w -O1 -ffp-contract=off -I$scratch/c -I$srcdir/runtime"
-$cc -o "$scratch/limited" "$scratch"/c/*.c "$srcdir"/runtime/dol/*.c -lm || exit 1
+$cc -o "$scratch/limited" "$scratch"/c/*.c "$builddir/.libs/libdol.a" -lm || exit 1
 if [ "${DOLC_TEST_SANITIZED:-no}" = no ]; then # sanitizers need unlimited address space
     (ulimit -v 16000 && "$scratch/limited" reuse.spin '[1000000]') 2>&1 | check "16 MB are enough for C"
 fi

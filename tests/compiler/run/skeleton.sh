@@ -19,7 +19,8 @@ same "evaluator: overflow" 14:32 "$(dolc eval "$spec" -e 'too_poor()' | place)"
 # --- C
 dolc compile "$spec" --target c --with-main -o "$scratch/c" &&
     ${CC:-cc} -std=c11 -Wall -Wextra -Werror -ffp-contract=off -I"$scratch/c" -I"$srcdir/runtime" \
-        -o "$scratch/skeleton" "$scratch"/c/*.c "$srcdir"/runtime/dol/*.c -lm || echo "not ok C builds"
+        -o "$scratch/skeleton" "$scratch"/c/*.c "$builddir/.libs/libdol.a" -lm ||
+    echo "not ok C builds"
 same "C: value" 900 "$("$scratch/skeleton" skeleton.pays '[]')"
 same "C: constraint" 14:14 "$("$scratch/skeleton" skeleton.too_rich '[]' | place)"
 same "C: overflow" 14:32 "$("$scratch/skeleton" skeleton.too_poor '[]' | place)"

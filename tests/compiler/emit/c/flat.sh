@@ -5,4 +5,4 @@ here=$srcdir/tests/compiler/emit/c
 dolc compile "$here/flat.dol" --target c -o "$scratch/c" || exit 1
 # shellcheck disable=SC2046
 ${CC:-cc} -O1 -I"$scratch/c" -I"$srcdir/runtime" "$here/flat.c" $(find "$scratch/c" -name '*.c') \
-    "$srcdir"/runtime/dol/*.c -lm -o "$scratch/flat" && "$scratch/flat"
+    "$builddir/.libs/libdol.a" -lm -o "$scratch/flat" && "$scratch/flat"

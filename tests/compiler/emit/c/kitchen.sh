@@ -67,7 +67,7 @@ ${CC:-cc} -std=c11 $sanitize -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/api
 if [ -z "$(native_missing)" ]; then
     dolc compile "$here/kitchen.hir" --target native -o "$scratch/code.o" &&
         ${CC:-cc} -std=c11 -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/api" "$here/api.c" \
-            "$scratch/code.o" "$srcdir"/runtime/dol/*.c -lm -pthread &&
+            "$scratch/code.o" "$builddir/.libs/libdol.a" -lm -pthread &&
         "$scratch/api" || echo "not ok kitchen: api of native code"
 fi
 # There is no global state: the runtime and generated code must not have writable data.
