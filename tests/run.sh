@@ -110,8 +110,13 @@ grep -vxF -f "$work/first" "$work/list" >"$work/rest"
     grep '\.sh$' "$work/rest" | sed 's/^/file /'
     grep -v '\.sh$' "$work/rest" | sed 's/^/file /'
 } >"$work/jobs"
-(cd "$tests_dir" && xargs grep -lE '^(//|#) WAITS' /dev/null <"$work/list" 2>/dev/null) |
-    sed 's/^/file /' >"$work/waiting"
+# The marker of a unit test PROGRAM is in PROGRAM.c.
+{
+    (cd "$srcdir" && sed 's/$/.c/' "$work/programs" | xargs grep -lsxF '/* WAITS */' /dev/null) |
+        sed 's/^/unit /; s/\.c$//'
+    (cd "$tests_dir" && xargs grep -lE '^(//|#) WAITS' /dev/null <"$work/list" 2>/dev/null) |
+        sed 's/^/file /'
+} >"$work/waiting"
 
 # run_jobs NUMBER FILE: runs the tests of a file. A worker gets one script or program at a time, or
 # four other tests, which are separated by tabs.
@@ -119,8 +124,8 @@ run_jobs() {
     awk '/^unit |\.sh$/ { print; next } { printf "%s%s", $0, ++n % 4 ? "\t" : "\n" }' "$2" |
         tr '\n' '\0' | xargs -0 -r -n 1 -P "$1" sh "$tests_dir/harness/run-one.sh"
 }
-# Each waiting test uses about a tenth of a core. Three at a time finish with the other tests.
-run_jobs 3 "$work/waiting" &
+# Each waiting test uses about a fifth of a core. Four at a time finish before the other tests.
+run_jobs 4 "$work/waiting" &
 grep -vxF -f "$work/waiting" "$work/jobs" >"$work/others"
 run_jobs "$jobs" "$work/others"
 wait
