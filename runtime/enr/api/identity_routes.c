@@ -15,6 +15,8 @@ static void respond_with_member(http_Request *request, node_Node *node, const no
         response.has_revoked = dol_str("");
     if (node_list_also_removed(&node->roster, peer, &response.also_removes))
         response.also_removes = dol_str("");
+    if (node_list_contestable(&node->roster, &response.contestable))
+        response.contestable = dol_str("");
     http_respond_json(request, 200, &node_api_MemberResponse_type, &response);
 }
 

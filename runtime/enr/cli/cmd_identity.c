@@ -11,14 +11,18 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { RESTART_TIMEOUT_S = 60, MAX_UNDO_BYTES = 1000 };
+enum { RESTART_TIMEOUT_S = 60, MAX_UNDO_BYTES = 1000, MAX_NODE_BYTES = 128 };
 
 static const char revoke_usage[] =
-    "usage: enr revoke NODE [OPTION]...\n"
+    "usage: enr revoke NODE[,NODE]... [OPTION]...\n"
     "\n"
     "Removes NODE from the network. Its unused invitations and everything that it signs later are\n"
     "void. An admin can revoke any node, and any node can revoke its own invitees. On a voter,\n"
     "the command also casts a vote: a majority of the voters can revoke any node.\n"
+    "\n"
+    "If an admin has revoked enough voters to be outvoted by them, only the root key makes these\n"
+    "revocations final. The command uses root.key if it is in the data directory, and otherwise\n"
+    "prints the command to run.\n"
     "\n"
     "options:\n"
     "      --with-invitees  also remove the nodes that NODE admitted, directly or indirectly\n"
@@ -63,6 +67,26 @@ typedef struct Options {
     bool with_invitees, promotes;
 } Options;
 
+/* Copies the first element of a comma-separated list. Returns the rest, or NULL if there is none.
+ */
+static const char *split_node(const char *list, char node[MAX_NODE_BYTES])
+{
+    size_t len = strcspn(list, ",");
+    snprintf(node, MAX_NODE_BYTES, "%.*s", len < MAX_NODE_BYTES ? (int)len : 0, list);
+    return list[len] ? list + len + 1 : NULL;
+}
+
+static bool is_node_list(const char *list)
+{
+    char node[MAX_NODE_BYTES];
+    while (list) {
+        list = split_node(list, node);
+        if (!*node || !enr_is_node(node))
+            return false;
+    }
+    return true;
+}
+
 /* Returns an exit status, or -1 after printing the help. */
 static int parse_options(int argc, char **argv, Options *options, enr_Request *request)
 {
@@ -89,7 +113,8 @@ static int parse_options(int argc, char **argv, Options *options, enr_Request *r
         }
     }
     options->node = argv[optind];
-    if (argc - optind != 1 || !enr_is_node(options->node))
+    if (argc - optind != 1 || !is_node_list(options->node) ||
+        (options->promotes && strchr(options->node, ',')))
         return enr_error("'enr %s' expects the name or id of one node", argv[0]);
     if (options->undo && (strlen(options->undo) > MAX_UNDO_BYTES ||
                           options->undo[strspn(options->undo, ENR_NODE_CHARS ",")]))
@@ -167,22 +192,62 @@ static void print_outcome(const Options *options, const JsonValue *response)
                options->root_key ? " --root-key " : "", options->root_key ? options->root_key : "");
 }
 
+static int change_one(const Options *options, enr_Request *request)
+{
+    char path[MAX_UNDO_BYTES + 200];
+    snprintf(path, sizeof path, "/v1/revoke?node=%s&with_invitees=%s&undo=%s", options->node,
+             options->with_invitees ? "true" : "false", options->undo ? options->undo : "");
+    int code =
+        options->root_key ? request_as_root(options, request) : enr_request(request, "POST", path);
+    if (!code && request->json)
+        fputs(request->response.body, stdout);
+    else if (!code)
+        print_outcome(options, request->response.json);
+    return code;
+}
+
+/* Makes the revocations of the voters in `ids` final if the root key is in the data directory, and
+   otherwise says how to do so. */
+static int finalize(const char *ids, const enr_Request *original)
+{
+    char path[NODE_PATH], node[MAX_NODE_BYTES];
+    node_data_path(&original->config, "root.key", path);
+    if (access(path, R_OK) != 0) {
+        fprintf(stderr,
+                "enr: warning: the voters that this node has revoked could still vote it out, as\n"
+                "they could a thief. To make their revocations final, run:\n\n"
+                "    enr revoke %s --root-key FILE\n",
+                ids);
+        return ENR_EXIT_OK;
+    }
+    enr_Request request = {.config = original->config};
+    int code = ENR_EXIT_OK;
+    while (!code && ids) {
+        ids = split_node(ids, node);
+        code = request_as_root(&(Options){.node = node, .root_key = path}, &request);
+    }
+    client_response_free(&request.response);
+    if (!code && !original->json)
+        printf("The revocations of voters are signed with %s, and are final.\n", path);
+    return code;
+}
+
 static int change_membership(int argc, char **argv, bool promotes)
 {
     Options options = {.promotes = promotes};
     enr_Request request = {0};
-    char path[MAX_UNDO_BYTES + 200];
+    char node[MAX_NODE_BYTES];
     int code = parse_options(argc, argv, &options, &request);
     if (code)
         return code == -1 ? ENR_EXIT_OK : code;
-    snprintf(path, sizeof path, "/v1/revoke?node=%s&with_invitees=%s&undo=%s", options.node,
-             options.with_invitees ? "true" : "false", options.undo ? options.undo : "");
-    code = options.root_key ? request_as_root(&options, &request)
-                            : enr_request(&request, "POST", path);
-    if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code)
-        print_outcome(&options, request.response.json);
+    for (const char *rest = options.node; !code && rest;) {
+        rest = split_node(rest, node);
+        options.node = node;
+        code = change_one(&options, &request);
+    }
+    const char *ids = code || promotes ? "" : client_string(request.response.json, "contestable");
+    if (*ids)
+        code = finalize(ids, &request);
     client_response_free(&request.response);
     return code;
 }

@@ -275,6 +275,22 @@ const char *node_list_also_removed(node_Roster *roster, const node_Peer *target,
     return error;
 }
 
+static void list_contestable(dol_Context *ctx, void *data)
+{
+    Call *call = data;
+    node_Roster *roster = call->roster;
+    call->text = trust_actions_contestable(ctx, &roster->value, node_records_list(roster->records),
+                                           dol_str(roster->peers->me->id));
+}
+
+const char *node_list_contestable(node_Roster *roster, dol_String *ids)
+{
+    Call call = {0};
+    const char *error = run(roster, list_contestable, &call);
+    *ids = call.text;
+    return error;
+}
+
 static void list_deciding_authors(dol_Context *ctx, void *data)
 {
     Call *call = data;

@@ -40,6 +40,9 @@ const char *node_list_revoked_by(node_Roster *roster, const node_Peer *author, d
 /* Stores the names of the nodes whose certificates the local node's latest revocation of `target`
    voids, separated by commas. */
 const char *node_list_also_removed(node_Roster *roster, const node_Peer *target, dol_String *names);
+/* Stores the ids of the voters that the local node has revoked, separated by commas, if they might
+   be able to vote it out. Otherwise stores "". */
+const char *node_list_contestable(node_Roster *roster, dol_String *ids);
 /* Stores the ids of the nodes whose logs can decide whether the local node is a member. */
 const char *node_list_deciding_authors(node_Roster *roster, dol_List_String *ids);
 

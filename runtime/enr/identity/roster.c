@@ -167,40 +167,6 @@ static tlog_Limit limit_of(const trust_statements_Cutoff *cutoff, uint64_t life)
     return limit;
 }
 
-/* Whether the roots in the member's revocation may replace stored logs. The member must not be able
-   to choose the roots, because it could name a branch without the certificates that it has issued.
-   An admin could choose them through another admin, or a majority, that it has admitted itself. */
-static bool selects_branch(const trust_roster_Member *member)
-{
-    if (!member->verdict.some)
-        return false;
-    trust_revocations_Authority by = member->verdict.value.by;
-    return by == trust_revocations_Authority_Root ||
-           (by != trust_revocations_Authority_Itself && !member->rights.admin);
-}
-
-/* A verdict takes the shortest cutoff of several revocations, so its root may stem from a
-   revocation that must not select a branch. Returns whether one that may do so names the root in
-   `limit`. */
-static bool is_trusted_root(const node_Roster *roster, const trust_roster_Member *member,
-                            uint64_t life, tlog_Limit limit)
-{
-    dol_List_trust_statements_Record records = node_records_list(roster->records);
-    for (uint32_t i = 0; i < records.len; i++) {
-        const trust_statements_Record *record = &records.data[i];
-        const trust_statements_Revocation *revocation = &record->statement.as.Revoke;
-        if (record->statement.tag != trust_statements_Statement_Revoke ||
-            !dol_string_equal(revocation->id, member->id) ||
-            (!record->by_root &&
-             (member->rights.admin || dol_string_equal(record->position.author, member->id))))
-            continue;
-        tlog_Limit named = limit_of(&revocation->cutoff, life);
-        if (named.size == limit.size && !memcmp(&named.root, &limit.root, sizeof limit.root))
-            return true;
-    }
-    return false;
-}
-
 /* Without a final cutoff, the log of a revoked node stays unlimited, because it may contain the
    votes or the root statement that annul the revocation. */
 static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const node_PublicKey *key)
@@ -222,7 +188,7 @@ static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const 
                 limit.size = limit_of(&old->cutoff.value, life).size;
         }
     }
-    limit.settles_forks = selects_branch(member);
+    limit.settles_forks = member->branch.some;
     if (!member->final_cutoff.some &&
         !(limit.settles_forks && tlog_has_forked(roster->logs, author, key)))
         return limit;
@@ -231,8 +197,8 @@ static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const 
                                   life);
     if (revoked.size <= limit.size) {
         limit.size = revoked.size;
-        if (revoked.size && limit.settles_forks && is_trusted_root(roster, member, life, revoked))
-            limit.root = revoked.root;
+        if (revoked.size && member->branch.some)
+            limit.root = limit_of(&member->branch.value, life).root;
     }
     return limit;
 }

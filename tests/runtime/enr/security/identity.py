@@ -144,9 +144,48 @@ def a_node_presents_a_certificate_that_its_peers_have_not_seen(lab):
     await_links(a, c)
 
 
+def remove_root_key(founder):
+    """Moves the root key to where 'enr revoke' does not find it, and returns the new path."""
+    path = os.path.join(founder.directory, "offline.key")
+    os.rename(os.path.join(founder.directory, "root.key"), path)
+    return path
+
+
+def revoke_two_voters(a, b, c):
+    """The founder `a` revokes the voters, which then vote against it. Returns what `a` printed."""
+    output = a.enr("revoke", f"{b.id},{c.id}").output
+    for voter in (b, c):
+        voter.enr("revoke", a.id)
+    return output
+
+
+@check
+def revoked_voters_cannot_vote_out_an_admin_that_has_the_root_key(lab):
+    a, b, c = lab.network()
+    output = revoke_two_voters(a, b, c)
+    expect("are final" in output, output)
+    await_links(a, lab.member(a))
+    expect(not a.peer(a.id)["revoked"], "the admin is voted out")
+
+
+@check
+def one_root_command_undoes_the_votes_of_revoked_voters(lab):
+    a, b, c = lab.network()
+    root = remove_root_key(a)
+    output = revoke_two_voters(a, b, c)
+    command = ("revoke", f"{b.id},{c.id}", "--root-key")
+    expect(" ".join(command) in output, output)
+    expect(until(lambda: a.peer(a.id)["revoked"]), "the votes do not arrive")
+    succeeds(a.enr(*command, root))
+    await_revoked(b, a)
+    await_revoked(c, a)
+    await_links(a, lab.member(a))
+
+
 def steal_founder(lab):
     """Returns three voters, of which the founder has revoked the other two and then stopped."""
     a, b, c = lab.network()
+    remove_root_key(a)
     succeeds(a.enr("revoke", b.id))
     await_revoked(b, c)
     # A change of the Raft group that is interrupted halfway would need the founder to complete it.
@@ -204,7 +243,7 @@ def the_root_repairs_a_cutoff_that_was_too_early(lab):
 @check
 def the_root_undoes_a_theft_and_appoints_an_admin(lab):
     a, b, c = steal_founder(lab)
-    root = os.path.join(a.directory, "root.key")
+    root = os.path.join(a.directory, "offline.key")
     expect(c.enr("revoke", a.id, "--root-key", os.path.join(c.directory, "node.key")).returncode,
            "a node key is accepted as the root key")
     succeeds(c.enr("revoke", a.id, "--root-key", root, "--undo", b.id))
