@@ -54,8 +54,8 @@ static const char leave_usage[] =
     "\n"
     "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
     "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
-    "Without --force, the command refuses if the node has credits, cannot see its balance, or is\n"
-    "the last admin.\n"
+    "Without --force, the command refuses if the node has credits, is the last admin, or can\n"
+    "neither see its balance nor ask the ledger for it.\n"
     "\n"
     "Exit status: 0 on success, 1 if it refuses or no other node can take over the node's roles,\n"
     "2 on a usage error or if the node does not respond.\n";
@@ -310,9 +310,38 @@ static bool is_admin(const JsonValue *peer)
     return false;
 }
 
-/* Reports every reason why the node should not leave, and returns whether there is none. */
-static bool may_leave(const JsonValue *status, bool is_forced)
+/* Asks the ledger for the available credits of a node that has no replica. No balance covers the
+   amount that it offers to pay, so the ledger refuses the payment and reports the balance. The
+   ledger checks the payee first, so each connected peer is tried until one is acceptable. */
+static bool query_balance(const enr_Request *status, uint64_t *credits)
 {
+    const JsonValue *peers = client_array(status->response.json, "peers");
+    bool is_known = false, may_retry = true;
+    for (uint32_t i = 0; may_retry && !is_known && i < peers->len; i++) {
+        if (!client_is_true(&peers->items[i], "connected"))
+            continue;
+        char body[MAX_NODE_BYTES];
+        snprintf(body, sizeof body, "%.64s %" PRIu64, client_string(&peers->items[i], "id"),
+                 UINT64_MAX);
+        client_Response response =
+            client_send(&(client_Request){.directory = status->config.directory,
+                                          .method = "POST",
+                                          .path = "/v1/payments",
+                                          .body = body,
+                                          .body_len = strlen(body),
+                                          .timeout_s = ENR_REQUEST_TIMEOUT_S});
+        is_known = !strcmp(client_string(response.json, "reason"), "insufficient_credits");
+        may_retry = response.status == 400 || *client_string(response.json, "reason");
+        *credits = client_u64(response.json, "available");
+        client_response_free(&response);
+    }
+    return is_known;
+}
+
+/* Reports every reason why the node should not leave, and returns whether there is none. */
+static bool may_leave(const enr_Request *request, bool is_forced)
+{
+    const JsonValue *status = request->response.json;
     const char *id = client_string(status, "id");
     const JsonValue *peers = client_array(status, "peers");
     const JsonValue *balances = client_member(client_member(status, "node"), "balances");
@@ -338,13 +367,14 @@ static bool may_leave(const JsonValue *status, bool is_forced)
     bool is_last_admin = has_admin_right && !admins;
     if (is_forced)
         return true;
+    has_balances = has_balances || query_balance(request, &credits);
     if (credits)
         enr_error("the node's %" PRIu64 " credits would be lost; pay them to another node with "
                   "'enr pay', or pass --force",
                   credits);
     if (!has_balances)
-        enr_error("the node cannot see its balance, and its credits would be lost; check 'enr "
-                  "balance' on a voter, pay them to another node, and then pass --force");
+        enr_error("the ledger did not report the node's balance, and any credits would be lost; "
+                  "try again when the region has a leader, or pass --force");
     if (is_last_admin)
         enr_error("the node is the last admin; appoint another with 'enr promote NODE --root-key "
                   "FILE', or pass --force");
@@ -371,7 +401,7 @@ int cmd_leave(int argc, char **argv)
     if (!enr_begin(argc, argv, leave_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/status");
-    if (!code && !may_leave(request.response.json, is_forced))
+    if (!code && !may_leave(&request, is_forced))
         code = ENR_EXIT_VIOLATION;
     if (!code)
         code = enr_request(&request, "POST", "/v1/drain");

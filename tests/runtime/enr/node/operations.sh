@@ -155,9 +155,8 @@ for removal in 'enr leave' 'enr revoke NODE --root-key FILE'; do
     until_says 3 '"nexus":"'
     NODE=$(shell 3 'enr status' | head -n 1) FILE=$scratch/home1/.enr/root.key
     if [ "$removal" = 'enr leave' ]; then
-        # A guest has no replica of the ledger, so it cannot see whether it has credits.
-        ! run 3 "$removal" >"$scratch/out" 2>&1 && grep -q 'cannot see' "$scratch/out" &&
-            shell 3 'enr leave --force' | grep -q 'has left'
+        # A guest has no replica of the ledger, so it asks the nexus for its balance.
+        shell 3 "$removal" | grep -q 'has left'
         verdict "$removal" $?
         ends 3
     else

@@ -288,6 +288,17 @@ def a_voter_leaves(lab):
 
 
 @check
+def a_guest_leaves_unless_it_has_credits(lab):
+    a = lab.found()
+    poor, rich = (lab.member(a, rights=("--guest",)) for _ in range(2))
+    await_payment(a, rich)
+    expect(until(lambda: "5 credits would be lost" in rich.enr("leave").output), "no refusal")
+    expect(until(lambda: poor.state()["nexus"]), "the guest does not learn the nexus")
+    succeeds(poor.enr("leave"))
+    await_revoked(poor, a)
+
+
+@check
 def the_only_node_cannot_leave(lab):
     fails(lab.found().enr("leave", "--force"), "only node")
 
