@@ -189,6 +189,10 @@ static tlog_Limit on_limit(void *user, const char *author, uint64_t life, const 
         }
     }
     limit.settles_forks = member->branch.some;
+    /* A node that has been voted out must still read the root's statements in its own log. */
+    if (roster->is_writable && limit.size == TLOG_UNLIMITED &&
+        !strcmp(author, roster->peers->me->id))
+        return limit;
     if (!member->final_cutoff.some &&
         !(limit.settles_forks && tlog_has_forked(roster->logs, author, key)))
         return limit;
@@ -209,8 +213,10 @@ bool node_roster_open(node_Roster *roster, const char *directory, node_Peers *pe
                       char error[TLOG_ERROR_BYTES])
 {
     assert(!peers->count);
-    *roster = (node_Roster){
-        .peers = peers, .records = node_records_new(peers->network), .scratch = node_new_context()};
+    *roster = (node_Roster){.peers = peers,
+                            .is_writable = writable,
+                            .records = node_records_new(peers->network),
+                            .scratch = node_new_context()};
     tlog_Options options = {.directory = directory,
                             .me = writable ? peers->me : NULL,
                             .id = peers->me->id,

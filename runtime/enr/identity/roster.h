@@ -33,6 +33,7 @@ typedef struct node_Roster {
 
     dol_Context *memory; /* owns `value` */
     bool is_stale;
+    bool is_writable;
 } node_Roster;
 
 /* Opens the logs and fills `peers`, which must be empty. The table always includes the local node.

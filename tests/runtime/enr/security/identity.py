@@ -153,9 +153,11 @@ def remove_root_key(founder):
 
 def revoke_two_voters(a, b, c):
     """The founder `a` revokes the voters, which then vote against it. Returns what `a` printed."""
-    output = a.enr("revoke", f"{b.id},{c.id}").output
-    for voter in (b, c):
-        voter.enr("revoke", a.id)
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    output = succeeds(a.enr("revoke", c.id))
+    succeeds(b.enr("revoke", a.id))
+    succeeds(c.enr("revoke", a.id, "--undo", b.id))
     return output
 
 
