@@ -91,7 +91,8 @@ def forged_datagrams_do_not_silence_a_node(lab):
     cost_us = (cpu_seconds(victim) - cpu_before) / dropped * 1e6
     expect(SANITIZED or cost_us < 50, f"a forged datagram costs {cost_us:.0f} µs of CPU time")
     expect(until(lambda: a.pay(victim.id) == "paid"), "the victim cannot be paid")
-    expect(f"member.suspect: Node {victim.id[:8]}" not in a.log(), "the victim was suspected")
+    name = a.peer(victim.id)["name"]
+    expect(f"member.suspect: Node {name} " not in a.log(), "the victim was suspected")
     member.flush(victim)
 
 

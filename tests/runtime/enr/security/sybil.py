@@ -47,8 +47,8 @@ def the_invitees_of_a_member_do_not_become_voters(lab):
     voters = sorted([a.id, b.id, lab.member(a).id])
     expect(until(lambda: sorted(a.state()["voters"]) == voters and a.state()["nexus"] in voters),
            lambda: f"the voters are {a.state()['voters']}")
-    expect(not any("is the leader" in line and node.id[:8] in line.partition(": ")[2]
-                   for node in invitees for line in a.log().splitlines()), "an invitee has led")
+    expect(not any(f"Node {a.peer(node.id)['name']} is the leader" in a.log() for node in invitees),
+           "an invitee has led")
     expect(not any(node.status()["is_voter"] for node in invitees), "an invitee is a voter")
 
 
