@@ -156,7 +156,7 @@ for removal in 'enr leave' 'enr revoke NODE --root-key FILE'; do
     NODE=$(shell 3 'enr status' | head -n 1) FILE=$scratch/home1/.enr/root.key
     if [ "$removal" = 'enr leave' ]; then
         # A guest has no replica of the ledger, so it asks the nexus for its balance.
-        shell 3 "$removal" | grep -q 'has left'
+        run 3 "$removal" | grep -q 'has left'
         verdict "$removal" $?
         ends 3
     else
