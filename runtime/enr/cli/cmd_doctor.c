@@ -243,10 +243,6 @@ static int measure_throughput(enr_Request *request, const JsonValue *report)
     const JsonValue *peers = client_array(report, "peers");
     if (peers->len != 1)
         return ENR_EXIT_OK;
-    if (has_path(client_member(peers->items, "reachability"), "Relay")) {
-        puts("Throughput: not measured, because that would use up the relay's rate limit.");
-        return ENR_EXIT_OK;
-    }
     snprintf(path, sizeof path, "/v1/throughput?node=%s",
              client_string(client_member(peers->items, "reachability"), "to"));
     fflush(stdout);

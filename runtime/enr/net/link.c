@@ -16,10 +16,13 @@ enum {
     HELLO_TIMEOUT_MS = 5000,
     RETIRED_TIMEOUT_MS = 2000,
     WAITING_TIMEOUT_MS = 1000,
-    MAX_CONNECTIONS = 8, /* authenticated connections of one link */
-    /* The bulk lane's unacknowledged bytes. A transport carries both lanes, so this also bounds how
-       much bulk data can be ahead of a control message there. */
-    BULK_WINDOW_BYTES = 1 << 20,
+    MAX_CONNECTIONS = 8,         /* authenticated connections of one link */
+    BULK_WINDOW_BYTES = 1 << 20, /* the unacknowledged bytes up to which byte streams may write */
+    /* The window over a transport. It bounds the bulk data that waits at a relay, or ahead of a
+       control message at a NATS server. */
+    TRANSPORT_WINDOW_BYTES = 128 << 10,
+    /* Set in the type of a message on the bulk lane that is for node_LinkHandler.message. */
+    LINK_MESSAGE = 0x80,
     MAX_BULK_BACKLOG_BYTES = 8 << 20
 };
 
@@ -292,6 +295,9 @@ static bool receive_hello(Connection *connection, const uint8_t *hello, size_t l
         link->peer_session = session;
         link->is_new_session = true;
     }
+    /* The peer sends its hello only after it has received all that this node has sent. */
+    if (hello[LANE] == LANE_BULK)
+        node_stream_mark_bulk(stream);
     if (!node_stream_is_initiator(stream)) {
         connection->lane = (LaneId)hello[LANE];
         send_hello(connection);
@@ -363,8 +369,13 @@ static bool receive_bulk(Link *link, const uint8_t *record, size_t len)
         bulk->writable(bulk->user, link->peer);
     if (result != LANE_MESSAGE)
         return result == LANE_NOTHING;
-    link->must_reset |= !bulk->message(bulk->user, link->peer, record[LANE_HEADER_BYTES - 1],
-                                       record + LANE_HEADER_BYTES, len - LANE_HEADER_BYTES);
+    const node_LinkHandler *handler = &link->links->handler;
+    const uint8_t type = record[LANE_HEADER_BYTES - 1], *data = record + LANE_HEADER_BYTES;
+    len -= LANE_HEADER_BYTES;
+    if (type & LINK_MESSAGE)
+        handler->message(handler->user, link->peer, (uint8_t)(type ^ LINK_MESSAGE), data, len);
+    else
+        link->must_reset |= !bulk->message(bulk->user, link->peer, type, data, len);
     return true;
 }
 
@@ -509,8 +520,11 @@ bool node_bulk_is_connected(const node_Peer *peer)
 size_t node_bulk_room(const node_Peer *peer)
 {
     const Lane *lane = lane_of(peer, LANE_BULK);
-    return lane->current && lane->backlog < BULK_WINDOW_BYTES ? BULK_WINDOW_BYTES - lane->backlog
-                                                              : 0;
+    if (!lane->current)
+        return 0;
+    size_t window = node_stream_route(lane->current->stream)->transport ? TRANSPORT_WINDOW_BYTES
+                                                                        : BULK_WINDOW_BYTES;
+    return lane->backlog < window ? window - lane->backlog : 0;
 }
 
 void node_bulk_send(node_Links *links, node_Peer *peer, uint8_t type, const void *data, size_t len)
@@ -524,6 +538,22 @@ void node_bulk_send(node_Links *links, node_Peer *peer, uint8_t type, const void
         lane_send(&link->lanes[LANE_BULK], links->tick, type, data, len);
     if (links->handler.bulk_used)
         links->handler.bulk_used(links->handler.user, peer);
+}
+
+/* The limit exceeds the window, so that this node's own byte streams cannot take all the room. */
+bool node_link_can_send_bulk(const node_Peer *peer)
+{
+    return lane_of(peer, LANE_BULK)->backlog < 2 * BULK_WINDOW_BYTES;
+}
+
+void node_link_send_bulk(node_Links *links, node_Peer *peer, uint8_t type, const void *data,
+                         size_t len)
+{
+    assert(type < LINK_MESSAGE);
+    Link *link = link_of(links, peer);
+    if (link && !uses_bulk(link) && !node_bulk_is_connected(peer))
+        connect_bulk(link);
+    node_bulk_send(links, peer, type | LINK_MESSAGE, data, len);
 }
 
 /* ---- the timer ---- */

@@ -6,8 +6,8 @@
    keys. This module never chooses a route.
 
    A link has two lanes, each with its own connection, so that bulk data cannot delay Raft. The bulk
-   lane carries the byte streams of net/bytestream.h. It is connected on demand, over the route of
-   the control lane. */
+   lane carries the byte streams of net/bytestream.h, including those that are relayed for other
+   nodes. It is connected on demand, over the route of the control lane. */
 #ifndef ENR_NET_LINK_H
 #define ENR_NET_LINK_H
 
@@ -84,6 +84,13 @@ node_Stream *node_link_stream(const node_Peer *peer);
 bool node_link_send(node_Links *links, node_Peer *peer, uint8_t type, const void *data, size_t len);
 /* Returns the number of bytes that the peer has not acknowledged yet. */
 size_t node_link_backlog(const node_Peer *peer);
+
+/* Like node_link_send, but on the bulk lane, so the message delays no control message. `type` is
+   below 128, and `len` is at most NODE_BULK_MAX_BYTES. Requires node_link_can_send_bulk. */
+void node_link_send_bulk(node_Links *links, node_Peer *peer, uint8_t type, const void *data,
+                         size_t len);
+/* Whether the bulk lane's queue has room for node_link_send_bulk. */
+bool node_link_can_send_bulk(const node_Peer *peer);
 
 /* Sends a datagram of at most NODE_PAYLOAD_MAX_BYTES over `route`, or on the control connection if
    `route` is NULL. Before the first connection, a few datagrams are queued for up to a second. */

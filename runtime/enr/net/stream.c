@@ -47,7 +47,7 @@ struct node_Stream {
     uint64_t stream_id;      /* only over a transport */
     char other[NODE_ID + 1]; /* the peer's id on the transport */
     Phase phase;
-    bool initiator, is_stranger, key_refused;
+    bool initiator, is_stranger, key_refused, is_bulk;
     CryptoTls *tls;
     node_PublicKey key;
     node_Bytes inbox;       /* plaintext that is not a whole message yet */
@@ -87,6 +87,10 @@ void *node_stream_user(const node_Stream *stream)
 void node_stream_set_user(node_Stream *stream, void *user)
 {
     stream->user = user;
+}
+void node_stream_mark_bulk(node_Stream *stream)
+{
+    stream->is_bulk = true;
 }
 uint64_t node_stream_received(const node_Stream *stream)
 {
@@ -205,7 +209,10 @@ static void flush(node_Stream *stream)
     const node_Transport *transport = stream->route.transport;
     if (!len)
         return;
-    if (transport) {
+    if (transport && stream->is_bulk && transport->send_bulk) {
+        transport->send_bulk(transport->user, stream->other, stream->stream_id, stream->initiator,
+                             data, len);
+    } else if (transport) {
         transport->send(transport->user, stream->other, stream->stream_id, stream->initiator, data,
                         len);
     } else {

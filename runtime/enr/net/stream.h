@@ -36,6 +36,9 @@ typedef struct node_Transport {
     /* Sends stream data. `initiator` is true if this node opened the stream. */
     void (*send)(void *user, const char *to, uint64_t stream_id, bool initiator, const void *data,
                  size_t len);
+    /* Like `send`, for bulk data, which other data may overtake. If it is NULL, `send` is used. */
+    void (*send_bulk)(void *user, const char *to, uint64_t stream_id, bool initiator,
+                      const void *data, size_t len);
     /* Notifies the peer that the stream is closed. */
     void (*end)(void *user, const char *to, uint64_t stream_id);
     void (*datagram)(void *user, const char *to, const void *data, size_t len);
@@ -107,6 +110,9 @@ void node_transport_closed(node_Listener *listener, const node_Transport *transp
 /* Sends a message. Returns false and drops the message if the stream is not ready, is closing or
    would exceed a limit. Never calls the listener's callbacks. */
 bool node_stream_send(node_Stream *stream, const void *data, size_t len);
+/* Sends all further data with the transport's `send_bulk`, if there is one. The peer must have
+   received everything sent so far, because the two kinds of data are not ordered. */
+void node_stream_mark_bulk(node_Stream *stream);
 /* Returns the number of bytes that wait for room in the socket. It is 0 over a transport. */
 size_t node_stream_backlog(const node_Stream *stream);
 /* Returns the number of ciphertext bytes received so far. */

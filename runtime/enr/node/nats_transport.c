@@ -53,13 +53,13 @@ bool node_open_bus(node_Node *node)
     char network[2 * NODE_NETWORK + 1];
     const char *why;
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
-    node->transport = (node_Transport){
-        node_bus_open(&node->loop, node->config.bus, network, node->me.id, on_message, node, &why),
-        send_stream,
-        close_stream,
-        send_datagram,
-        close_bus,
-        free_bus};
+    node->transport = (node_Transport){.user = node_bus_open(&node->loop, node->config.bus, network,
+                                                             node->me.id, on_message, node, &why),
+                                       .send = send_stream,
+                                       .end = close_stream,
+                                       .datagram = send_datagram,
+                                       .close = close_bus,
+                                       .free = free_bus};
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
                        node->config.bus, why);

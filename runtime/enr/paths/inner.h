@@ -35,23 +35,27 @@ typedef struct paths_Queue {
     size_t start;
 } paths_Queue;
 
-/* The relayed messages that this node exchanges with one peer for one destination. */
+/* The relayed messages that this node exchanges with one peer for one destination, in one class. */
 typedef struct paths_Flow {
     struct paths_Flow *next;
     const paths_Peer *to; /* NULL for all destinations that are not known as members */
+    bool is_bulk;
     paths_Queue outgoing; /* this node's messages that wait for credit from the peer */
     /* Positions in the sequence of bytes sent through the peer. `credited` bytes were forwarded. */
     uint64_t sent, credited;
-    uint64_t progress_at; /* when a message was last sent through the peer */
+    uint64_t progress_at; /* when a message was last sent through the peer, or a credit arrived */
     paths_Queue incoming; /* the peer's messages that this node has yet to forward */
+    uint64_t forwarded;   /* the position of the last message that left `incoming` */
+    uint64_t credit_at;   /* when this node last sent a credit to the peer */
 } paths_Flow;
 
 /* The state of relaying between this node and one peer, in both roles. See relay.c. */
 typedef struct paths_Relay {
     node_Transport transport; /* reaches other nodes through the peer */
     paths_Flow *flows;        /* owned; in the order in which they get to forward a message */
-    size_t incoming_bytes;    /* the total size of the messages in the flows' `incoming` queues */
-    int64_t tokens;           /* the bytes that the peer may have forwarded now */
+    /* These arrays have an element for control traffic (0) and one for bulk traffic (1). */
+    size_t incoming_bytes[2]; /* the total size of the messages in the flows' `incoming` queues */
+    int64_t tokens[2];        /* the bytes that the peer may have forwarded now */
     uint64_t refilled_at;
 } paths_Relay;
 

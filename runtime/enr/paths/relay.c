@@ -7,18 +7,21 @@
    The node id names the destination on the way to the relay. The relay replaces it with the source,
    and sets FORWARDED in the kind.
 
-   The relay limits each sender with a token bucket. Datagrams above the limit are dropped. Messages
+   Traffic has two classes. Messages with BULK in their kind carry the bulk lane of the two ends,
+   and travel on the bulk lane of each hop. Everything else is control traffic, which has priority.
+
+   The relay limits each sender with token buckets. Datagrams above the limit are dropped. Messages
    cannot be dropped without breaking their stream, so they are flow-controlled: `position` counts
    the sender's bytes, the relay returns it in a CREDIT after forwarding them, and the sender stays
-   within WINDOW_BYTES of the latest credit. Each destination has its own positions, window and
-   queues, so a destination that does not read delays no other. */
+   within WINDOW_BYTES of the latest credit. Each destination and class has its own positions,
+   window and queues, so a destination that does not read delays no other. */
 #include "enr/paths/inner.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { DATAGRAM, FROM_INITIATOR, FROM_RESPONDER, END, CREDIT, FORWARDED = 0x80 };
+enum { DATAGRAM, FROM_INITIATOR, FROM_RESPONDER, END, CREDIT, BULK = 0x40, FORWARDED = 0x80 };
 
 enum {
     ID = 1,
@@ -29,14 +32,15 @@ enum {
     MAX_DATA_BYTES = 16 << 10,
     LENGTH_BYTES = 2, /* precedes each message in a queue */
     WINDOW_BYTES = 256 << 10,
-    /* Forwarding pauses while this much is unacknowledged on the link to the destination, so that
-       relayed data cannot crowd out the relay's own messages. */
+    /* Forwarding of control messages pauses while this much is unacknowledged on the link to the
+       destination, so that relayed data cannot crowd out the relay's own messages. */
     MAX_BACKLOG_BYTES = 512 << 10,
-    MAX_INCOMING_BYTES = 32 * WINDOW_BYTES, /* from one sender, for all destinations */
+    MAX_INCOMING_BYTES = 32 * WINDOW_BYTES, /* from one sender, in one class */
     CREDIT_STEP_BYTES = WINDOW_BYTES / 4,
     MAX_OUTGOING_BYTES = NODE_STREAM_MAX_BYTES + (8 << 20),
     /* Credits are lost when a link drops its messages. The window reopens after this time. */
     CREDIT_TIMEOUT_MS = 10000,
+    CREDIT_REPEAT_MS = 2000, /* while messages wait at the relay, to prevent that timeout */
     RETRY_MS = 20
 };
 
@@ -60,9 +64,12 @@ static void store_id(uint8_t *message, const char *id)
     node_from_hex(id, NODE_ID, message + ID, PATHS_ID_BYTES);
 }
 
-static void send_message(const paths_Peer *to, const uint8_t *message, size_t len)
+static void send_message(const paths_Peer *to, bool is_bulk, const uint8_t *message, size_t len)
 {
-    node_link_send(to->paths->node->links, to->peer, NODE_RELAY, message, len);
+    if (is_bulk)
+        node_link_send_bulk(to->paths->node->links, to->peer, NODE_RELAY, message, len);
+    else
+        node_link_send(to->paths->node->links, to->peer, NODE_RELAY, message, len);
 }
 
 static void send_datagram(paths_Peer *to, uint8_t kind, const char *id, const void *inner,
@@ -116,16 +123,18 @@ static void queue_compact(paths_Queue *queue)
     queue->start = 0;
 }
 
-/* Returns the flow for the node that a message names, and creates the flow if necessary. */
+/* Returns the flow for the destination and class of a message, and creates it if necessary. */
 static paths_Flow *flow_of(paths_Peer *peer, const uint8_t *message)
 {
     const paths_Peer *to = paths_find(peer->paths, message + ID);
     paths_Flow **at = &peer->relay.flows;
-    while (*at && (*at)->to != to)
+    bool is_bulk = message[0] & BULK;
+    while (*at && ((*at)->to != to || (*at)->is_bulk != is_bulk))
         at = &(*at)->next;
     if (!*at) {
         *at = node_alloc(1, sizeof **at);
         (*at)->to = to;
+        (*at)->is_bulk = is_bulk;
     }
     return *at;
 }
@@ -141,7 +150,8 @@ static void send_outgoing(paths_Peer *via, paths_Flow *flow)
     while (is_adjacent(via) && queue_size(queue)) {
         size_t len;
         uint8_t *message = queue_first(queue, &len);
-        if (flow->sent - flow->credited + len > WINDOW_BYTES) {
+        if (flow->sent - flow->credited + len > WINDOW_BYTES ||
+            (flow->is_bulk && !node_link_can_send_bulk(via->peer))) {
             queue_compact(queue);
             retry_later(via->paths);
             return;
@@ -150,7 +160,7 @@ static void send_outgoing(paths_Peer *via, paths_Flow *flow)
         flow->sent += len;
         flow->progress_at = now;
         node_store_le(message + POSITION, flow->sent, 8);
-        send_message(via, message, len);
+        send_message(via, flow->is_bulk, message, len);
     }
     node_bytes_free(&queue->bytes);
     queue->start = 0;
@@ -183,6 +193,12 @@ static void transport_send(void *via, const char *to, uint64_t stream_id, bool i
     enqueue(via, initiator ? FROM_INITIATOR : FROM_RESPONDER, to, stream_id, data, len);
 }
 
+static void transport_send_bulk(void *via, const char *to, uint64_t stream_id, bool initiator,
+                                const void *data, size_t len)
+{
+    enqueue(via, BULK | (initiator ? FROM_INITIATOR : FROM_RESPONDER), to, stream_id, data, len);
+}
+
 static void transport_end(void *via, const char *to, uint64_t stream_id)
 {
     enqueue(via, END, to, stream_id, (const uint8_t *)"", 0);
@@ -197,6 +213,7 @@ static void transport_datagram(void *user, const char *to, const void *data, siz
 
 static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 {
+    flow->progress_at = node_now(via->paths->node);
     if (position > flow->credited && position <= flow->sent) {
         flow->credited = position;
         send_outgoing(via, flow);
@@ -205,20 +222,24 @@ static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 
 /* ---- acting as a relay ---- */
 
-/* Charges `len` bytes to the sender's token bucket, unless the bucket is empty. The bucket contains
-   at most one second of traffic, and can go into debt by one message. */
-static bool take_tokens(paths_Peer *from, size_t len)
+/* Charges `len` bytes to the sender, unless the token bucket of their class is empty. Control
+   traffic is charged to both buckets, so bulk traffic gets only the rest of the rate. A bucket
+   contains at most one second of traffic, and can go into debt. */
+static bool take_tokens(paths_Peer *from, bool is_bulk, size_t len)
 {
     paths_Relay *relay = &from->relay;
     uint64_t now = node_now(from->paths->node), rate = from->paths->relay_bytes_per_s;
     uint64_t elapsed_ms = now - relay->refilled_at < 1000 ? now - relay->refilled_at : 1000;
     relay->refilled_at = now;
-    relay->tokens += (int64_t)(elapsed_ms * rate / 1000);
-    if (relay->tokens > (int64_t)rate)
-        relay->tokens = (int64_t)rate;
-    if (relay->tokens <= 0)
+    for (size_t i = 0; i < 2; i++) {
+        relay->tokens[i] += (int64_t)(elapsed_ms * rate / 1000);
+        if (relay->tokens[i] > (int64_t)rate)
+            relay->tokens[i] = (int64_t)rate;
+    }
+    if (relay->tokens[is_bulk] <= 0)
         return false;
-    relay->tokens -= (int64_t)len;
+    for (size_t i = is_bulk; i < 2; i++)
+        relay->tokens[i] -= (int64_t)len;
     from->paths->relayed_bytes += len;
     return true;
 }
@@ -235,24 +256,30 @@ static paths_Peer *destination(const paths_Peer *from, const uint8_t *message)
 static bool forward(paths_Peer *from, uint8_t *message, size_t len)
 {
     paths_Peer *to = destination(from, message);
-    uint8_t credit[HEADER_BYTES];
-    memcpy(credit, message, sizeof credit);
-    credit[0] = CREDIT;
-    if (to && (node_link_backlog(to->peer) > MAX_BACKLOG_BYTES || !take_tokens(from, len)))
-        return false;
+    bool is_bulk = message[0] & BULK;
     if (to) {
+        bool has_room = is_bulk ? node_link_can_send_bulk(to->peer)
+                                : node_link_backlog(to->peer) <= MAX_BACKLOG_BYTES;
+        if (!has_room || !take_tokens(from, is_bulk, len))
+            return false;
         message[0] |= FORWARDED;
         store_id(message, from->peer->id);
         node_paths_use(to->paths->node, to->peer);
-        send_message(to, message, len);
+        send_message(to, is_bulk, message, len);
     } else if (message[0] != END) {
         message[0] = END | FORWARDED;
-        send_message(from, message, HEADER_BYTES);
+        send_message(from, false, message, HEADER_BYTES);
     }
-    /* A credit is due whenever the position passes a multiple of the step. */
-    if (node_load_le(credit + POSITION, 8) % CREDIT_STEP_BYTES < len)
-        send_message(from, credit, sizeof credit);
     return true;
+}
+
+static void send_credit(paths_Peer *from, paths_Flow *flow, const uint8_t id[PATHS_ID_BYTES])
+{
+    uint8_t credit[HEADER_BYTES] = {flow->is_bulk ? CREDIT | BULK : CREDIT};
+    memcpy(credit + ID, id, PATHS_ID_BYTES);
+    node_store_le(credit + POSITION, flow->forwarded, 8);
+    flow->credit_at = node_now(from->paths->node);
+    send_message(from, false, credit, sizeof credit);
 }
 
 /* Returns false if the flow has no message, or if its first message must wait. */
@@ -261,13 +288,20 @@ static bool forward_first(paths_Peer *from, paths_Flow *flow)
     size_t len;
     if (!queue_size(&flow->incoming))
         return false;
-    uint8_t *message = queue_first(&flow->incoming, &len);
+    uint8_t *message = queue_first(&flow->incoming, &len), id[PATHS_ID_BYTES];
+    memcpy(id, message + ID, sizeof id); /* forwarding overwrites it */
     if (!forward(from, message, len)) {
+        if (node_now(from->paths->node) >= flow->credit_at + CREDIT_REPEAT_MS)
+            send_credit(from, flow, id);
         retry_later(from->paths);
         return false;
     }
+    flow->forwarded = node_load_le(message + POSITION, 8);
+    /* A credit is due whenever the position passes a multiple of the step. */
+    if (flow->forwarded % CREDIT_STEP_BYTES < len)
+        send_credit(from, flow, id);
     flow->incoming.start += LENGTH_BYTES + len;
-    from->relay.incoming_bytes -= len;
+    from->relay.incoming_bytes[flow->is_bulk] -= len;
     queue_compact(&flow->incoming);
     return true;
 }
@@ -297,7 +331,7 @@ static void on_timer(uv_timer_t *timer)
         for (paths_Flow *flow = peer ? peer->relay.flows : NULL; flow; flow = flow->next)
             if (queue_size(&flow->outgoing))
                 send_outgoing(peer, flow);
-        if (peer && peer->relay.incoming_bytes)
+        if (peer)
             forward_incoming(peer);
     }
 }
@@ -310,7 +344,7 @@ static void deliver(paths_Peer *via, const uint8_t *message, size_t len)
     node_Listener *listener = node_links_listener(via->paths->node->links);
     const node_Transport *transport = &via->relay.transport;
     uint64_t stream_id = node_load_le(message + STREAM_ID, 8);
-    unsigned kind = message[0] ^ (unsigned)FORWARDED;
+    unsigned kind = message[0] & ~(unsigned)(FORWARDED | BULK);
     char from[NODE_ID + 1];
     sodium_bin2hex(from, sizeof from, message + ID, PATHS_ID_BYTES);
     if (kind == END)
@@ -327,16 +361,19 @@ void node_paths_on_relay(node_Node *node, node_Peer *peer, const uint8_t *data, 
     paths_Peer *from = paths_peer(node->paths, peer);
     if (!is_adjacent(from))
         return;
-    if (data[0] & FORWARDED) {
+    unsigned kind = data[0] & ~(unsigned)BULK;
+    if (kind & FORWARDED) {
         deliver(from, data, len);
-    } else if (data[0] == CREDIT) {
+    } else if (kind == CREDIT) {
         on_credit(from, flow_of(from, data), node_load_le(data + POSITION, 8));
-    } else if (data[0] != DATAGRAM && data[0] <= END) {
-        paths_Queue *queue = &flow_of(from, data)->incoming;
-        if (queue_size(queue) > 2 * WINDOW_BYTES || from->relay.incoming_bytes > MAX_INCOMING_BYTES)
+    } else if (kind == FROM_INITIATOR || kind == FROM_RESPONDER || data[0] == END) {
+        paths_Flow *flow = flow_of(from, data);
+        paths_Queue *queue = &flow->incoming;
+        size_t *total = &from->relay.incoming_bytes[flow->is_bulk];
+        if (queue_size(queue) > 2 * WINDOW_BYTES || *total > MAX_INCOMING_BYTES)
             return;
         queue_append(queue, data, data + HEADER_BYTES, len - HEADER_BYTES);
-        from->relay.incoming_bytes += len;
+        *total += len;
         forward_incoming(from);
     }
 }
@@ -347,7 +384,7 @@ void paths_on_relay_datagram(paths_Peer *from, const uint8_t *data, size_t len)
         return;
     const uint8_t *inner = data + DATAGRAM_HEADER_BYTES;
     paths_Peer *to = data[0] == DATAGRAM ? destination(from, data) : NULL;
-    if (to && take_tokens(from, len))
+    if (to && take_tokens(from, false, len))
         send_datagram(to, DATAGRAM | FORWARDED, from->peer->id, inner, len - DATAGRAM_HEADER_BYTES);
     else if (data[0] == (DATAGRAM | FORWARDED))
         node_take_datagram(from->paths->node, &(node_Route){.transport = &from->relay.transport},
@@ -356,8 +393,11 @@ void paths_on_relay_datagram(paths_Peer *from, const uint8_t *data, size_t len)
 
 void paths_relay_begin(paths_Peer *via)
 {
-    via->relay.transport = (node_Transport){
-        .user = via, .send = transport_send, .end = transport_end, .datagram = transport_datagram};
+    via->relay.transport = (node_Transport){.user = via,
+                                            .send = transport_send,
+                                            .send_bulk = transport_send_bulk,
+                                            .end = transport_end,
+                                            .datagram = transport_datagram};
 }
 
 void paths_relay_end(paths_Peer *via)

@@ -283,9 +283,10 @@ World *world_new(void)
             host->peers[k].key = identity(k)->key;
         }
         for (Port *port = host->ports; port < host->ports + ROUTES; port++)
-            *port = (Port){host,
-                           {port, send_stream, send_end, send_datagram, NULL, NULL},
-                           {.transport = &port->transport}};
+            *port = (Port){
+                host,
+                {.user = port, .send = send_stream, .end = send_end, .datagram = send_datagram},
+                {.transport = &port->transport}};
         start(host);
     }
     return world;

@@ -12,21 +12,24 @@ enum { SENDER, RELAY, GUEST, OTHER, PEERS };
 typedef struct Peer {
     node_Peer peer; /* must be first */
     paths_Peer state;
-    size_t backlog, messages;
+    size_t backlog, messages, bulk_messages;
 } Peer;
 
 typedef struct Fixture {
     node_Paths paths; /* must be first */
     node_Node node;
     Peer peers[PEERS];
+    uint64_t now;
 } Fixture;
 
-#define node_now(node) ((void)(node), (uint64_t)1000)
+#define node_now(node) (((Fixture *)(node)->paths)->now)
 #define node_paths_use(node, peer) ((void)0)
 #define node_link_stream(peer) ((const node_Stream *)(const void *)(peer))
 #define node_link_backlog(peer) (((const Peer *)(peer))->backlog)
 #define node_link_send(links, peer, type, data, len) \
     ((void)(data), (void)(len), ((Peer *)(peer))->messages++)
+#define node_link_send_bulk(links, peer, type, data, len) (((Peer *)(peer))->bulk_messages++)
+#define node_link_can_send_bulk(peer) true
 #define paths_path_of(paths, route) ((paths_Path){.kind = PATHS_DIRECT})
 #define paths_peer(paths, peer) (&((Peer *)(peer))->state)
 #define paths_find(paths, id) (&((Fixture *)(paths))->peers[(id)[0]].state)
@@ -41,6 +44,7 @@ typedef struct Fixture {
 static int set_up(void **state)
 {
     Fixture *f = *state = node_alloc(1, sizeof *f);
+    f->now = 1000;
     f->node.paths = &f->paths;
     f->paths.node = &f->node;
     f->paths.relay_bytes_per_s = 100 << 20;
@@ -81,7 +85,7 @@ static void test_congested_destination_delays_no_other(void **state)
     forward_incoming(&f->peers[SENDER].state);
     assert_int_equal(f->peers[GUEST].messages, 1);
     assert_int_equal(f->peers[SENDER].messages, 1); /* the credit */
-    assert_int_equal(f->peers[SENDER].state.relay.incoming_bytes, 0);
+    assert_int_equal(f->peers[SENDER].state.relay.incoming_bytes[0], 0);
 }
 
 static void test_each_destination_has_a_window(void **state)
@@ -98,9 +102,47 @@ static void test_each_destination_has_a_window(void **state)
     assert_int_equal(relay->messages, 3 * PER_WINDOW);
 }
 
+static void test_bulk_gets_only_the_rate_that_control_leaves(void **state)
+{
+    Fixture *f = *state;
+    f->paths.relay_bytes_per_s = 2 * HEADER_BYTES;
+    for (uint64_t i = 2; i < 5; i++)
+        receive(f, SENDER, FROM_RESPONDER | BULK, OTHER, i * HEADER_BYTES);
+    for (uint64_t i = 2; i < 4; i++)
+        receive(f, SENDER, FROM_RESPONDER, OTHER, i * HEADER_BYTES);
+    assert_int_equal(f->peers[OTHER].messages, 2);
+    for (size_t second = 0; second < 3; second++, f->now += 1000) {
+        forward_incoming(&f->peers[SENDER].state);
+        assert_int_equal(f->peers[OTHER].bulk_messages, second < 2 ? 2 : 3);
+    }
+}
+
+static void test_window_stays_closed_while_the_relay_repeats_its_credit(void **state)
+{
+    static const uint8_t data[4 * WINDOW_BYTES];
+    Fixture *f = *state;
+    Peer *relay = &f->peers[RELAY];
+    transport_send_bulk(&relay->state, f->peers[OTHER].peer.id, 1, false, data, sizeof data);
+    size_t sent = relay->bulk_messages;
+    f->peers[GUEST].backlog = MAX_BACKLOG_BYTES + 1;
+    receive(f, SENDER, FROM_RESPONDER, GUEST, HEADER_BYTES);
+    for (size_t repeats = 1; repeats <= 2 * CREDIT_TIMEOUT_MS / CREDIT_REPEAT_MS; repeats++) {
+        f->now += CREDIT_REPEAT_MS;
+        forward_incoming(&f->peers[SENDER].state);
+        assert_int_equal(f->peers[SENDER].messages, repeats);
+        receive(f, RELAY, CREDIT | BULK, OTHER, 0);
+        send_outgoing(&relay->state, relay->state.relay.flows);
+        assert_int_equal(relay->bulk_messages, sent);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(test_bulk_gets_only_the_rate_that_control_leaves, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(test_window_stays_closed_while_the_relay_repeats_its_credit,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_congested_destination_delays_no_other, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(test_each_destination_has_a_window, set_up, tear_down)};

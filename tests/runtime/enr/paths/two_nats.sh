@@ -36,8 +36,6 @@ verdict "the public node learns the addresses of the NATs" $?
 relayed=".path == \"Relay\" and .via == \"$(id_of 1)\" and .rtt_us > 0"
 eventually path_is 2 2 3 "$relayed" && eventually path_is 2 3 2 "$relayed"
 verdict "the nodes behind the NATs reach each other through the public node" $?
-eventually doctor_says 2 3 0 'relayed by'
-verdict "enr doctor names the relay" $?
 
 has_broadcasts() { # N COUNT
     is "$1" ".broadcasts[-1].number == $2"
@@ -58,3 +56,28 @@ verdict "the relay limits the rate" $?
 eventually pays 1 2 1000 && eventually pays 1 3 1000 && run 1 drain &&
     eventually is 2 ".node.nexus | . == \"$(id_of 2)\" or . == \"$(id_of 3)\"" && pay_each_other 2 3
 verdict "they pay each other while one of them leads" $?
+
+# Node 1 is omitted because it is draining, and may leave the Raft group at any time.
+disturbances() {
+    for i in 2 3; do metric $i enr_raft_term; done
+    cat "$scratch"/log[23] | grep -c 'member\.suspect\|raft\.leader_lost'
+}
+# Each measurement sends several seconds' worth of the relay's rate.
+measure() { # N PEER
+    on "$1" timeout 60 enr doctor "$(id_of "$2")" >"$scratch/log_doctor$1" 2>&1
+    echo $? >"$scratch/measured$1"
+}
+calm=$(disturbances) failures=0
+measure 2 3 &
+measure 3 2 &
+until [ -e "$scratch/measured2" ] && [ -e "$scratch/measured3" ]; do
+    pays 2 3 && pays 3 2 || failures=$((failures + 1))
+    sleep 0.3
+done
+echo "# terms and warnings:" $calm "before," $(disturbances) "after; $failures failed payments"
+[ "$(disturbances)" = "$calm" ] && [ $failures = 0 ]
+verdict "byte streams that saturate the relay cause no suspicion, election or failed payment" $?
+[ "$(cat "$scratch"/log_doctor[23] | grep -c '^Throughput: [0-9.]* Mbit/s')" = 2 ]
+verdict "enr doctor measures the throughput of a relayed path" $?
+grep -q 'relayed by' "$scratch/log_doctor2" && grep -qx 0 "$scratch/measured2"
+verdict "enr doctor names the relay" $?
