@@ -4,6 +4,7 @@
 #include "enr/net/interfaces.h"
 #include "enr/net/join.h"
 
+#include <ctype.h>
 #include <getopt.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -28,7 +29,7 @@ static const char join_usage[] =
     "usage: enr join ADDRESS TOKEN [OPTION]...\n"
     "\n"
     "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
-    "get the address and a token. If the command fails, it can be repeated.\n"
+    "get the address and a token. If the command fails before it has joined, it can be repeated.\n"
     "\n"
     "options:\n" SETUP_OPTIONS "      --region N          region to join (default: 0)\n"
     "      --new-region        create that region and its ledger; it must not exist yet\n"
@@ -146,13 +147,13 @@ static int print_invitation(const char *config_path, trust_actions_InvitationKin
 }
 
 /* Prints the name and id of a new node, and the command that starts it. */
-static int print_node(const SetupOptions *options, const char *verb)
+static int print_node(const SetupOptions *options, const char *verb, const char *instruction)
 {
     node_RosterCopy copy;
     bool good = node_read_roster(options->directory, &copy);
     if (good)
-        printf("%s node %s (%s). Start it with:\n\n    enr node --config %s\n\n", verb,
-               node_self(&copy.peers)->name, copy.me.id, options->config);
+        printf("%s node %s (%s). %s:\n\n    enr node --config %s\n\n", verb,
+               node_self(&copy.peers)->name, copy.me.id, instruction, options->config);
     node_close_roster(&copy);
     return good ? ENR_EXIT_OK : ENR_EXIT_ERROR;
 }
@@ -167,7 +168,7 @@ int cmd_init(int argc, char **argv)
         return enr_error("unexpected argument '%s'; see 'enr init --help'", argv[optind]);
     if (prepare_addresses(&options, NULL) ||
         !node_found_network(&options.setup, options.balance, options.balance) ||
-        print_node(&options, "Created"))
+        print_node(&options, "Created", "Start it with"))
         return ENR_EXIT_ERROR;
     printf("Move %s/root.key to a safe place off this machine. No node needs it, but it\n"
            "can revoke any node, including this one.\n\n",
@@ -206,6 +207,18 @@ int cmd_invite(int argc, char **argv)
                                           : trust_actions_InvitationKind_Default);
 }
 
+/* Pasted arguments often contain line breaks or a carriage return. No valid address or token
+   contains white space, so removing it is safe. */
+static char *remove_white_space(char *text)
+{
+    char *end = text;
+    for (const char *from = text; *from; from++)
+        if (!isspace((unsigned char)*from))
+            *end++ = *from;
+    *end = 0;
+    return text;
+}
+
 int cmd_join(int argc, char **argv)
 {
     SetupOptions options;
@@ -215,9 +228,15 @@ int cmd_join(int argc, char **argv)
     if (argc - optind != 2)
         return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'");
     signal(SIGPIPE, SIG_IGN);
-    if (prepare_addresses(&options, argv[optind]) ||
-        !node_join(&options.setup, argv[optind], argv[optind + 1]))
+    const char *addresses = remove_white_space(argv[optind]);
+    const char *token = remove_white_space(argv[optind + 1]);
+    if (prepare_addresses(&options, addresses) || !node_join(&options.setup, addresses, token))
         return ENR_EXIT_ERROR;
-    return options.no_start ? print_node(&options, "Joined the network as")
-                            : enr_run_node(options.config, getenv("ENR_RECORD"), &(log_Logger){0});
+    if (options.no_start)
+        return print_node(&options, "Joined the network as", "Start it with");
+    /* The token is used up even if the node now fails to start, so report the join first. */
+    if (print_node(&options, "Joined the network as", "It starts now. To restart it, run"))
+        return ENR_EXIT_ERROR;
+    fflush(stdout);
+    return enr_run_node(options.config, getenv("ENR_RECORD"), &(log_Logger){0});
 }

@@ -1,5 +1,6 @@
 #include "enr/net/interfaces.h"
 
+#include <arpa/inet.h>
 #include <assert.h>
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -180,6 +181,22 @@ static bool append_listen_settings(const char *option, char toml[NODE_ADDRESS_SE
     return true;
 }
 
+/* Returns the reason why a string is not a usable endpoint of an inviter. */
+static const char *explain_invalid_seed(const char *seed)
+{
+    char host[NODE_ENDPOINT_BYTES];
+    struct in6_addr ip;
+    const char *start = seed + (*seed == '[');
+    snprintf(host, sizeof host, "%.*s", (int)strcspn(start, "%]"), start);
+    bool is_ipv6 = inet_pton(AF_INET6, host, &ip) == 1;
+    if (is_ipv6 && IN6_IS_ADDR_LINKLOCAL(&ip))
+        return "invalid address: IPv6 link-local addresses are not supported; give both machines "
+               "an IPv4 address or a routable IPv6 address, such as one in fd00::/8";
+    if (is_ipv6 && start == seed)
+        return "invalid address: an IPv6 address needs brackets, as in [fd00::1]:7946";
+    return "invalid address; copy it from the output of 'enr invite'";
+}
+
 const char *node_address_settings(const char *option, const char *seeds,
                                   char toml[NODE_ADDRESS_SETTINGS_BYTES])
 {
@@ -192,7 +209,7 @@ const char *node_address_settings(const char *option, const char *seeds,
         node_next_endpoint(&seeds, seed);
         if (count == NODE_SEEDS || !node_is_endpoint(seed) ||
             (node_read_numeric_endpoint(seed, &address) && !node_is_unicast(&address)))
-            return "invalid address; copy it from the output of 'enr invite'";
+            return explain_invalid_seed(seed);
         append(toml, NODE_ADDRESS_SETTINGS_BYTES, "%s\"%s\"%s",
                count ? ", "
                      : "# Nodes to contact when the announced addresses of a member do not work.\n"

@@ -195,6 +195,13 @@ bool node_join(const node_Setup *setup, const char *addresses, const char *token
     char name[NODE_NAME_MAX + 1];
     node_Token parsed;
     node_Addresses resolved = {0};
+    if (strlen(token) != 2 * sizeof parsed) {
+        fprintf(stderr,
+                "enr: invalid token: it has %zu characters instead of %zu; copy it from the "
+                "output of 'enr invite'\n",
+                strlen(token), 2 * sizeof parsed);
+        return false;
+    }
     if (!node_from_hex(token, strlen(token), (uint8_t *)&parsed, sizeof parsed))
         return fail("invalid token; copy it from the output of 'enr invite'");
     if (!node_choose_name(setup, name))
