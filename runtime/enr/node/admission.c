@@ -103,11 +103,9 @@ typedef enum Group { LINEAGE, DECIDING, OTHERS } Group;
 /* Adds the authors of a group whose logs fit into `max_bytes`, and returns the unused bytes. The
    smallest logs are chosen, so that an author cannot displace others by filling its log. Inviters
    precede their invitees, because a presentation is imported part by part. */
-static uint64_t add_group(node_Node *node, Transfer *transfer, Group group, uint64_t max_bytes)
+static uint64_t add_group(node_Node *node, Transfer *transfer, dol_List_String deciding,
+                          Group group, uint64_t max_bytes)
 {
-    dol_List_String deciding;
-    if (node_list_deciding_authors(&node->roster, &deciding))
-        deciding = (dol_List_String){0};
     Author *authors = transfer->authors + transfer->count;
     size_t count = 0, chosen = 0;
     for (size_t i = 0; i < node->peers.count; i++) {
@@ -140,11 +138,16 @@ static Transfer *transfer_of(const node_Node *node, const node_Stream *stream)
 static void begin_transfer(node_Node *node, node_Stream *stream)
 {
     Transfer *transfer = node_alloc(1, sizeof *transfer + node->peers.count * sizeof(Author));
-    add_group(node, transfer, LINEAGE, UINT64_MAX);
-    if (node_stream_is_initiator(stream))
-        add_group(node, transfer, DECIDING, PRESENTATION_EXTRA_BYTES);
-    else
-        add_group(node, transfer, OTHERS, add_group(node, transfer, DECIDING, WELCOME_EXTRA_BYTES));
+    /* All groups use the same list, because `authors` has room for each peer only once. */
+    dol_List_String deciding;
+    if (node_list_deciding_authors(&node->roster, &deciding))
+        deciding = (dol_List_String){0};
+    bool is_join = !node_stream_is_initiator(stream);
+    add_group(node, transfer, deciding, LINEAGE, UINT64_MAX);
+    uint64_t unused = add_group(node, transfer, deciding, DECIDING,
+                                is_join ? WELCOME_EXTRA_BYTES : PRESENTATION_EXTRA_BYTES);
+    if (is_join)
+        add_group(node, transfer, deciding, OTHERS, unused);
     node_stream_set_user(stream, transfer);
     dol_context_reset(node->roster.scratch);
 }
