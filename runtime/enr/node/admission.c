@@ -172,7 +172,10 @@ static bool send_part(node_Node *node, node_Stream *stream, const uint8_t *recei
 {
     Transfer *transfer = transfer_of(node, stream);
     bool is_join = !node_stream_is_initiator(stream);
-    if (transfer->next == transfer->count || len > MAX_RECEIPT_BYTES)
+    const node_Peer *peer = peer_of(node, stream);
+    /* A receiver that requests parts without reading them would otherwise fill the memory. */
+    if (transfer->next == transfer->count || len > MAX_RECEIPT_BYTES ||
+        node_stream_backlog(stream) > PART_TARGET_BYTES || (is_join && peer && peer->revoked))
         return false;
     node_Bytes part = {0}, body = {0};
     bool ok =
