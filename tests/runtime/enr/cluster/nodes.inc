@@ -26,6 +26,32 @@ eventually() { # COMMAND...: repeats the command until it succeeds, for up to 60
     done
 }
 
+# ---- faults ----
+
+# Makes the nodes that start from now on obey `fault`.
+faulty_machines() {
+    ${CC:-cc} -O -shared -fPIC -o "$scratch/machine.so" runtime/enr/cluster/machine.c ||
+        setup_failed "machine.c builds"
+}
+
+# Gives a machine one of the faults in machine.c. Its node notices the fault within 100 ms.
+fault() { # N clock|slept|eio|slow [VALUE]
+    echo "${3:-1}" >"$scratch/machine$1.new"
+    mv "$scratch/machine$1.new" "$scratch/machine$1.$2"
+}
+
+repair() { # N clock|eio|slow
+    rm -f "$scratch/machine$1.$2"
+}
+
+isolate() { # N
+    ip link set "port$1" nomaster
+}
+
+reconnect() { # N
+    ip link set "port$1" master switch
+}
+
 # ---- nodes ----
 
 run() { # N ARGUMENT...: runs enr on a machine, with its output in $scratch/out
@@ -57,7 +83,10 @@ admit() { # N INVITER [OPTION]...: joins a node without starting it
 
 # Starts a node, and fails unless it responds. WRAPPER is a program that runs its arguments.
 start() { # N [WRAPPER]
-    HOME=$scratch/home$1 nsenter --net="/run/netns/m$1" ${2:+"$2"} enr node 2>>"$scratch/log$1" &
+    preload=$(ls "$scratch/machine.so" 2>/dev/null)
+    HOME=$scratch/home$1 MACHINE=$scratch/machine$1 LD_PRELOAD=$preload \
+        ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0 \
+        nsenter --net="/run/netns/m$1" ${2:+"$2"} enr node 2>>"$scratch/log$1" &
     echo $! >"$scratch/pid$1"
     eventually responds_or_has_exited "$1" && runs "$1" && query "$1" .id >"$scratch/id$1"
 }
