@@ -50,6 +50,15 @@ def only_a_node_itself_can_announce_that_it_is_drained(lab):
 
 
 @check
+def a_guest_cannot_send_certificates_of_voters(lab):
+    """It may have stolen the keys that the voters have since replaced."""
+    a = lab.found()
+    guest = Member.join(lab, [a], rights=("--guest",))
+    with Refused([a], "unauthorized"):
+        guest.send_frame(a, "mesh", {"Voters": {"founders": [a.id], "certificates": []}})
+
+
+@check
 def a_signature_for_a_local_program_is_no_announcement(lab):
     """The attacker can call /v1/sign on the victim, and tries to imitate the signed bytes."""
     a = lab.found()
