@@ -172,6 +172,7 @@ void node_api_end(node_Node *node)
     if (!api)
         return;
     api_abandon_deferred(api);
+    api_abandon_reads(api);
     http_stop(api->server);
     http_stop(api->web);
     dol_context_free(api->ctx);

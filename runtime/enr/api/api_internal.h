@@ -5,11 +5,14 @@
 #include "enr/http/server.h"
 #include "enr/node/node.h"
 
+typedef struct api_Read api_Read;
+
 struct node_Api {
     node_Node *node;
     http_Server *server; /* on the Unix socket */
     http_Server *web;    /* on TCP */
     dol_Context *ctx;    /* scratch memory for building a response; reset after each use */
+    api_Read *reads;     /* the requests that wait for a linearizable read */
     char host[80];       /* the TCP address as it appears in a Host header */
 };
 
@@ -41,6 +44,20 @@ void api_respond_ok(http_Request *request);
 void *api_defer(node_Api *api, http_Request *request);
 /* Responds with status "unknown" to all deferred requests. */
 void api_abandon_deferred(node_Api *api);
+
+/* ---- linearizable reads ---- */
+
+/* Sends the response to a read. It runs inside an effect, so it must not call the core. The reading
+   comes from another node, so its answer may not be of the kind that the query asks for. */
+typedef void api_ReadResponder(node_Api *api, http_Request *request,
+                               const ledger_queries_Reading *reading);
+/* Reads a ledger, and passes the result to `respond` unless the client has disconnected. Responds
+   with status 503 if the read times out. For `region`, see LedgerCall in
+   specs/ledger/queries.dol. */
+void api_read(node_Api *api, http_Request *request, dol_Option_enr_types_RegionId region,
+              const ledger_queries_Query *query, api_ReadResponder *respond);
+/* Responds with status 503 to all reads in progress. */
+void api_abandon_reads(node_Api *api);
 
 /* ---- parameters: on invalid input, these respond with an error and return false or NULL ---- */
 

@@ -340,7 +340,7 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .no_consensus = options->no_consensus,
         .fixed_regions = scenario_has_action(
             run->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages)};
-    sim_Listener listener = {run, on_leader, on_fault};
+    sim_Listener listener = {.user = run, .leader = on_leader, .fault = on_fault};
     char *why;
     sim_World *world = sim_new(&config, &listener, &why);
     run->world = world;

@@ -269,7 +269,7 @@ static void on_leader(void *user, sim_World *world, uint32_t region, uint32_t no
 static bool measure_network(uint64_t seed, double *measured)
 {
     Election election = {.region = UINT32_MAX};
-    sim_Listener listener = {&election, on_leader, NULL};
+    sim_Listener listener = {.user = &election, .leader = on_leader};
     sim_World *world = new_world(seed, 5 * SIM_SECOND, 1000, &listener);
     if (!world)
         return false;

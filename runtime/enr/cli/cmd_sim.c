@@ -458,7 +458,7 @@ int cmd_sim(int argc, char **argv)
     config.no_consensus = o->no_consensus;
     for (uint32_t i = 0; i < o->fault_count; i++)
         config.fixed_regions |= o->faults[i].kind == ENR_HOSTILE;
-    sim_Listener listener = {&run, on_leader, on_fault};
+    sim_Listener listener = {.user = &run, .leader = on_leader, .fault = on_fault};
     struct rusage before = {0};
     char *why;
     (void)getrusage(RUSAGE_SELF, &before);

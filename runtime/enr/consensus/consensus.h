@@ -188,6 +188,15 @@ typedef struct ConsensusPlace {
 ConsensusResult consensus_propose(Consensus *member, const void *bytes, size_t size,
                                   ConsensusPlace *place);
 
+/* Starts a round of linearizable reads (ReadIndex; Ongaro's thesis, section 6.4). The leader notes
+   its commit index, and confirms by one exchange of heartbeats that it still leads. Once
+   ConsensusStatus.read_round has reached `round`, the state machine contains every command that was
+   committed before this call. The round is lost if the member stops leading first.
+
+   `round` must be below 2^60, and greater than 0 and all earlier rounds of this member. Nothing is
+   written to the log, no clock is trusted, and an idle group stays idle. */
+ConsensusResult consensus_read(Consensus *member, uint64_t round);
+
 /* Reports that the driver's failure detector considers member `id` dead. If `id` is the leader and
    the other voters also suspect it, an election starts within election_ticks. At worst, a false
    report causes an unnecessary election. */
@@ -291,6 +300,12 @@ typedef struct ConsensusStatus {
        majority of both `voters` and `old_voters`. */
     const uint64_t *voters, *old_voters, *learners;
     size_t voter_count, old_voter_count, learner_count;
+
+    /* The next two fields are updated when consensus_ready returns NULL. */
+    uint64_t read_round; /* the latest complete round of consensus_read, or 0 */
+    /* The ticks since the applied state was last known to be the group's latest, or UINT64_MAX if
+       it never was. The time that messages spend in transit is not counted. */
+    uint64_t age_ticks;
 } ConsensusStatus;
 
 void consensus_status(const Consensus *member, ConsensusStatus *status);

@@ -29,6 +29,11 @@ static void mesh_on_call(dol_Context *ctx, uint64_t now, const void *call)
     node_node_Node_on_mesh_call(ctx, node_of(ctx), now, call);
 }
 
+static void ledger_on_call(dol_Context *ctx, uint64_t now, const void *call)
+{
+    node_node_Node_on_ledger_call(ctx, node_of(ctx), now, call);
+}
+
 static void economy_on_call(dol_Context *ctx, uint64_t now, const void *call)
 {
     node_node_Node_on_economy_call(ctx, node_of(ctx), now, call);
@@ -75,7 +80,8 @@ static void economy_on_call(dol_Context *ctx, uint64_t now, const void *call)
 
 const core_Channel core_channels[CORE_CHANNELS] = {
     {LAYER(mesh, MeshMessage), .call_type = &mesh_messages_MeshCall_type, .on_call = mesh_on_call},
-    {LAYER(ledger, LedgerMessage)},
+    {LAYER(ledger, LedgerMessage), .call_type = &ledger_queries_LedgerCall_type,
+     .on_call = ledger_on_call},
     {LAYER(economy, EconomyMessage), .call_type = &economy_calls_EconomyCall_type,
      .on_call = economy_on_call},
 #define SUBSYSTEM(subsystem, channel)                     \

@@ -70,6 +70,8 @@ typedef struct core_Effects {
 
     /* The remaining callbacks may be NULL. */
 
+    /* Delivers the result of a LedgerCall::Read. */
+    void (*read)(void *user, uint64_t request, const ledger_queries_ReadResult *result);
     /* Delivers a value of a subsystem's Action type. */
     void (*notify)(void *user, core_ChannelId channel, const void *action);
     /* Reports that a subsystem trapped while handling a timer or a membership event. The

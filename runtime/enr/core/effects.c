@@ -63,6 +63,15 @@ static void on_payment_result(void *user, dol_Context *ctx, uint64_t request,
     core->effects.ended(core->current->user, request, *result);
 }
 
+static void on_read_result(void *user, dol_Context *ctx, uint64_t request,
+                           const ledger_queries_ReadResult *result)
+{
+    const core_Context *core = user;
+    (void)ctx;
+    if (core->effects.read)
+        core->effects.read(core->current->user, request, result);
+}
+
 static void on_group_request(void *user, dol_Context *ctx,
                              const mesh_messages_GroupRequest *request)
 {
@@ -111,6 +120,7 @@ void core_bind_effects(core_Context *core)
     host->ledger_messages_send = ledger_send;
     host->economy_messages_send = economy_send;
     host->economy_calls_notify = on_payment_result;
+    host->notify_read = on_read_result;
     host->request_group = on_group_request;
     host->propose = on_propose;
     host->publish = on_publish;

@@ -42,6 +42,7 @@ enum {
 typedef struct core_PendingRequest {
     struct core_PendingRequest *next;
     mesh_messages_GroupRequest_tag tag;
+    uint64_t round;     /* for ConfirmReads */
     size_t count;       /* number of ids; for Write, number of bytes */
     uint64_t payload[]; /* member ids; for Write, the bytes of the entry */
 } core_PendingRequest;
@@ -158,6 +159,8 @@ void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *wha
     if (!request)
         return;
     *request = (core_PendingRequest){.tag = what->tag, .count = count + entry.len};
+    if (what->tag == mesh_messages_GroupRequest_ConfirmReads)
+        request->round = what->as.ConfirmReads;
     for (size_t i = 0; i < count; i++)
         request->payload[i] = voter->driver->id_of(voter->user, nodes[i].value);
     if (entry.len)
@@ -197,6 +200,7 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
     case mesh_messages_GroupRequest_Append:
         consensus_propose(member, request->payload, request->count, NULL);
         break;
+    case mesh_messages_GroupRequest_ConfirmReads: consensus_read(member, request->round); break;
     case mesh_messages_GroupRequest_TransferLeadership:
         consensus_transfer_leader(member, request->payload[0]);
         break;
@@ -409,6 +413,17 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
         voter->term = 0;
 }
 
+/* Tells the core that a round of reads is complete. Returns true if there was one. */
+static bool notify_reads(core_Voter *voter, const ConsensusStatus *status)
+{
+    ledger_queries_LedgerCall call = {.tag = ledger_queries_LedgerCall_ReadsConfirmed};
+    if (status->read_round == voter->read_round)
+        return false;
+    call.as.ReadsConfirmed.round = voter->read_round = status->read_round;
+    voter->driver->call(voter->user, &call);
+    return true;
+}
+
 /* Compacts the log into a ledger snapshot if the log has grown too large. Returns true if it was
    compacted.
 
@@ -460,13 +475,26 @@ bool core_voter_work(core_Voter *voter, uint64_t now)
     notify_leader(voter, now, &status);
     if (voter->failed)
         return false;
-    if (save_eviction(voter, &status))
+    if (notify_reads(voter, &status) || save_eviction(voter, &status))
         return true;
     if (!voter->requests)
         return compact(voter, &status);
     while (voter->requests)
         execute_request(voter, now, take_request(voter));
     return true;
+}
+
+uint64_t core_voter_age_ms(const core_Voter *voter, uint64_t now)
+{
+    ConsensusStatus status;
+    assert(voter->member && now >= voter->ticked);
+    consensus_status(voter->member, &status);
+    if (status.age_ticks >= UINT64_MAX / 2 / TICK_MS)
+        return UINT64_MAX;
+    if (status.role == CONSENSUS_LEADER && status.voter_count == 1 && !status.old_voter_count &&
+        status.applied == status.committed)
+        return 0;
+    return status.age_ticks * TICK_MS + now - voter->ticked;
 }
 
 uint64_t core_voter_due(const core_Voter *voter)

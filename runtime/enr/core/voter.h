@@ -28,6 +28,8 @@ typedef struct core_VoterDriver {
        is the same as in the previous call. */
     bool (*leader)(void *user, dol_String leader, bool changed, uint64_t term,
                    const dol_String *voters, uint32_t count, uint32_t incoming);
+    /* Makes a local call on the core's ledger channel. */
+    void (*call)(void *user, const ledger_queries_LedgerCall *call);
     /* Called when the leader starts to replace a member that lost its log. May be NULL. */
     void (*renews)(void *user, dol_String name);
     uint32_t message_bytes; /* see ConsensusOptions */
@@ -54,6 +56,7 @@ typedef struct core_Voter {
     uint64_t commands, added;
     /* the values last reported to the core; `voters` is a hash of the voters' ids */
     uint64_t leader, term, voters;
+    uint64_t read_round; /* the latest complete round of reads that the core knows of */
     /* messages from the member with the id `ignored` are dropped until `ignored_until` */
     uint64_t ignored, ignored_until;
     /* The times of this voter's first (`objecting`) and latest (`objected`) rejection of a log
@@ -111,6 +114,9 @@ core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t 
                                       ConsensusBytes message);
 /* Performs pending work. Call it after each event, repeatedly until it returns false. */
 bool core_voter_work(core_Voter *voter, uint64_t now);
+/* Returns for how long the node's replica may have lagged behind the group's ledger, in ms, or
+   UINT64_MAX if the voter has not been up to date since it started. */
+uint64_t core_voter_age_ms(const core_Voter *voter, uint64_t now);
 /* Returns the time at which core_voter_work must be called if nothing else happens. */
 uint64_t core_voter_due(const core_Voter *voter);
 

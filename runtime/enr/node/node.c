@@ -241,6 +241,7 @@ static bool start_core(node_Node *node)
     const core_Effects effects = {.send = node_send_frame,
                                   .propose = on_propose,
                                   .ended = on_ended,
+                                  .read = node_api_read,
                                   .notify = on_notify,
                                   .subsystem_failed = on_subsystem_failed,
                                   .refused = node_on_refused,

@@ -275,6 +275,8 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);
+/* Implements core_Effects.read. `user` is the node. */
+void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult *result);
 /* Starts the HTTP server. Returns false after reporting an error. */
 bool node_api_begin(node_Node *node);
 http_Server *node_api_server(const node_Node *node); /* valid after node_api_begin */

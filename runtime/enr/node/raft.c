@@ -233,6 +233,11 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
     return node_input(node, NODE_IN_LEADER, term, (dol_String){names, len});
 }
 
+static void on_call(void *user, const ledger_queries_LedgerCall *call)
+{
+    node_submit(user, CORE_CHANNEL_ledger, call);
+}
+
 static void on_member_reset(void *user, dol_String name)
 {
     node_Node *node = user;
@@ -294,6 +299,7 @@ static bool join_group(node_Node *node)
                                             .check = check_entry,
                                             .work = do_work,
                                             .leader = on_leader,
+                                            .call = on_call,
                                             .renews = on_member_reset,
                                             .max_entries = 4096,
                                             .max_bytes = 16 << 20,

@@ -200,6 +200,13 @@ static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t te
     return good;
 }
 
+static void on_call(void *user, const ledger_queries_LedgerCall *call)
+{
+    sim_Node *node = user;
+    if (raft_of(node->world, node)->region == node->region)
+        sim_call(node->world, node, CORE_CHANNEL_ledger, call);
+}
+
 /* Handles the result of applying a log entry to the node. If the node ran out of memory, its
    replica is invalid, so this schedules a reboot to replay the log and returns false. */
 static bool take(sim_World *world, sim_Node *node, bool good)
@@ -250,6 +257,7 @@ static const core_VoterDriver driver = {.id_of = id_named,
                                         .check = check_entry,
                                         .work = do_work,
                                         .leader = tell_leader,
+                                        .call = on_call,
                                         .message_bytes = 1100,
                                         .max_entries = 96,
                                         .max_bytes = UINT64_MAX,

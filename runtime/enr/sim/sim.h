@@ -134,11 +134,14 @@ typedef struct sim_Counts {
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;
 
-/* Callbacks for when a region elects a leader and when a node fails. */
+/* Callbacks for when a region elects a leader, when a node fails, and when a LedgerCall::Read ends.
+   Each may be NULL. */
 typedef struct sim_Listener {
     void *user;
     void (*leader)(void *user, sim_World *world, uint32_t region, uint32_t node, uint64_t term);
     void (*fault)(void *user, sim_World *world, uint32_t node, dol_String why);
+    void (*read)(void *user, sim_World *world, uint32_t node, uint64_t request,
+                 const ledger_queries_ReadResult *result);
 } sim_Listener;
 
 /* Returns NULL if memory is exhausted or a node fails to start. In the latter case, *why is set to

@@ -62,6 +62,14 @@ static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult e
         sim_ended(node->world, node, request, end);
 }
 
+static void on_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
+{
+    const sim_Node *node = user;
+    const sim_Listener *listener = &node->world->listener;
+    if (listener->read)
+        listener->read(listener->user, node->world, node->index, request, result);
+}
+
 static void on_tamper(void *user, core_ChannelId channel, void *message)
 {
     sim_Node *node = user;
@@ -441,6 +449,7 @@ static bool fill(sim_World *world)
     static const core_Effects effects = {.send = on_send,
                                          .propose = on_propose,
                                          .ended = on_ended,
+                                         .read = on_read,
                                          .notify = on_notify,
                                          .subsystem_failed = on_subsystem_failed,
                                          .tamper = on_tamper,

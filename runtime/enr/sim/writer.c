@@ -25,6 +25,8 @@ typedef struct Region {
     uint64_t read[SIM_VOTERS];    /* number of entries that each voter has read */
     uint64_t told[SIM_VOTERS];    /* the latest term whose leader each voter knows */
     sim_Time ignores[SIM_VOTERS]; /* when each voter complained about the writer, or 0 */
+    /* each voter's round of reads that completes once it has read the whole log, or 0 */
+    uint64_t rounds[SIM_VOTERS];
     uint32_t voter_count;
     uint32_t leader; /* an index in `voters` */
     uint64_t term;
@@ -108,8 +110,13 @@ static void proposal(sim_World *world, sim_Node *node, const mesh_messages_Group
     Region *region = region_at(world, node->region);
     if (what->tag == mesh_messages_GroupRequest_Ignore)
         ignore(world, node);
-    if (what->tag != mesh_messages_GroupRequest_Append ||
-        region->voters[region->leader] != node->index)
+    if (region->voters[region->leader] != node->index)
+        return;
+    if (what->tag == mesh_messages_GroupRequest_ConfirmReads) {
+        region->rounds[region->leader] = what->as.ConfirmReads;
+        tell(world, region, region->leader, SIM_LEDGER);
+    }
+    if (what->tag != mesh_messages_GroupRequest_Append)
         return;
     if (region->len == region->cap) {
         uint64_t cap = region->cap * 2 + 64;
@@ -144,6 +151,11 @@ static void read_on(sim_World *world, sim_Node *node)
             return;
         }
     }
+    ledger_queries_LedgerCall call = {.tag = ledger_queries_LedgerCall_ReadsConfirmed,
+                                      .as.ReadsConfirmed.round = region->rounds[voter]};
+    region->rounds[voter] = 0;
+    if (call.as.ReadsConfirmed.round)
+        sim_call(world, node, CORE_CHANNEL_ledger, &call);
 }
 
 static void hear(sim_World *world, sim_Node *node)
@@ -189,7 +201,7 @@ static void start(sim_World *world, sim_Node *node)
     uint32_t voter = position(region, node);
     if (voter == region->voter_count)
         return;
-    region->read[voter] = 0;
+    region->read[voter] = region->rounds[voter] = 0;
     tell(world, region, voter, SIM_LEADER);
 }
 

@@ -14,7 +14,7 @@ pub const MAX_MEMBERS: usize = 64;
 
 /// An exclusive upper bound for terms and indexes, low enough that the engine's additions cannot
 /// overflow.
-const MAX_NUMBER: u64 = 1 << 60;
+pub const MAX_NUMBER: u64 = 1 << 60;
 const VERSION: u8 = 1;
 /// The context string that the Raft engine attaches to vote requests during a leadership transfer.
 const TRANSFER: &[u8] = b"CampaignTransfer";
@@ -338,19 +338,26 @@ const REJECT: u8 = 1;
 const FORCE: u8 = 2;
 const IDLE: u8 = 4;
 
+/// Whether the engine's context in such a message is a read round; see read.rs. On the wire, the
+/// round replaces the index, which these messages do not use.
+fn has_read_round(kind: MessageType) -> bool {
+    matches!(kind, MessageType::MsgHeartbeat | MessageType::MsgHeartbeatResponse)
+}
+
 /// Writes a message. `idle` signals that the group may become idle after this message.
 pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool) {
     let kind = KINDS.iter().position(|kind| *kind == message.msg_type);
     let kind = kind.expect("only messages between members are sent");
     let force = message.context.as_ref() == TRANSFER;
     let flags = u8::from(message.reject) * REJECT + u8::from(force) * FORCE + u8::from(idle) * IDLE;
+    let round = message.context.as_ref().try_into().map_or(0, u64::from_le_bytes);
     out.extend_from_slice(&[VERSION, kind as u8, flags]);
     for number in [
         group,
         message.to,
         message.term,
         message.log_term,
-        message.index,
+        if has_read_round(message.msg_type) { round } else { message.index },
         message.commit,
         message.commit_term,
         message.reject_hint,
@@ -416,6 +423,9 @@ pub fn get_message(
     require(message.term > 0)?;
     if flags & FORCE != 0 {
         message.context = Bytes::from_static(TRANSFER);
+    }
+    if has_read_round(kind) && message.index > 0 {
+        message.context = Bytes::copy_from_slice(&std::mem::take(&mut message.index).to_le_bytes());
     }
     if kind == MessageType::MsgAppend {
         require((message.index == 0) == (message.log_term == 0))?;

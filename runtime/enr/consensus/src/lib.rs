@@ -6,6 +6,7 @@ mod change;
 mod codec;
 mod journal;
 mod member;
+mod read;
 mod store;
 
 use bytes::Bytes;
@@ -98,6 +99,8 @@ pub struct CStatus {
     voter_count: usize,
     old_voter_count: usize,
     learner_count: usize,
+    read_round: u64,
+    age_ticks: u64,
 }
 
 /// A member and its latest results. The pointers in the other fields refer to `work`.
@@ -333,6 +336,14 @@ pub unsafe extern "C" fn consensus_propose(
 }
 
 #[no_mangle]
+pub unsafe extern "C" fn consensus_read(member: *mut Consensus, round: u64) -> Outcome {
+    if round >= codec::MAX_NUMBER {
+        return Outcome::BadArgument;
+    }
+    (*member).call(Outcome::Broken, |member| member.read(round))
+}
+
+#[no_mangle]
 pub unsafe extern "C" fn consensus_suspect(member: *mut Consensus, id: u64) {
     (*member).call((), |member| member.suspect(id));
 }
@@ -434,5 +445,7 @@ pub unsafe extern "C" fn consensus_status(member: *const Consensus, status: *mut
         voter_count: group.voters.len(),
         old_voter_count: group.old_voters.len(),
         learner_count: group.learners.len(),
+        read_round: member.reads.complete,
+        age_ticks: member.age(),
     };
 }

@@ -3,6 +3,7 @@
 //! An idle group "sleeps": its clock runs slower by `Options::idle_factor`.
 use crate::codec::*;
 use crate::journal;
+use crate::read::Reads;
 use crate::store::Store;
 use bytes::Bytes;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot, SnapshotMetadata};
@@ -99,6 +100,7 @@ pub struct Member {
     pub applied: u64,
     /// The commit index at this leader's last two heartbeats, oldest first.
     pub beats: [u64; 2],
+    pub reads: Reads,
     pool: Pool,
 
     // --- time: while the group sleeps, the engine's clock is slower by options.idle_factor
@@ -109,7 +111,7 @@ pub struct Member {
     resting: bool,      // all members have the whole log, and are being asked to sleep
     sleepers: Vec<u64>, // the members that have acknowledged that they sleep
     woken: u64,
-    heard: BTreeMap<u64, u64>, // when each member was last heard, in this term
+    pub heard: BTreeMap<u64, u64>, // when each member was last heard, in this term
     // The snapshots sent to each member: the time of the last attempt, and the number of attempts.
     snapshots: BTreeMap<u64, (u64, u32)>,
     elections: u64,
@@ -196,6 +198,7 @@ impl Member {
             members: [(applied, members)].into(),
             applied,
             beats: [0; 2],
+            reads: Reads::default(),
             pool: Pool::default(),
             rejection: None,
             suspicion: (0, 0),
@@ -485,6 +488,7 @@ impl Member {
         if from == 0 || from == self.options.id || !self.is_plausible(&message) {
             return Outcome::BadMessage;
         }
+        self.note_stamp(&message);
         let objects = self.truncate_rejected(&mut message);
         if !objects || !message.entries.is_empty() {
             self.take(message, idle);
@@ -532,10 +536,10 @@ impl Member {
         }
         let (term, heartbeat) = (message.term, message.msg_type == MessageType::MsgHeartbeat);
         let sleeps = idle && message.msg_type == MessageType::MsgHeartbeatResponse;
-        let committed = self.raft().raft_log.committed;
+        let (committed, reads) = (self.raft().raft_log.committed, !message.context.is_empty());
         // The engine returns an error for responses from removed members, which is harmless.
         let _ = self.node.step(message);
-        if self.asleep && heartbeat && self.raft().raft_log.committed > committed {
+        if self.asleep && heartbeat && !reads && self.raft().raft_log.committed > committed {
             // The heartbeat only advanced the commit index of a sleeping follower. The leader
             // already knows this follower's state, so drop the response.
             self.node.raft.msgs.retain(|it| it.msg_type != MessageType::MsgHeartbeatResponse);
@@ -636,6 +640,7 @@ impl Member {
 
     /// Fills `work` with the driver's next tasks. Returns false if there are none.
     pub fn work(&mut self, work: &mut Work) -> bool {
+        self.start_read();
         while self.rewrite || self.restore || self.node.has_ready() {
             let applied = self.applied;
             work.clear();
@@ -645,6 +650,7 @@ impl Member {
                 return true;
             }
         }
+        self.complete_reads();
         if self.free.is_empty() {
             return false;
         }
@@ -668,6 +674,7 @@ impl Member {
         let mut ready = self.node.ready();
         self.round = ready.number();
         self.release(ready.take_messages());
+        self.note_confirmed(ready.take_read_states());
         let late = ready.take_persisted_messages();
         let store = self.node.mut_store();
         if !ready.snapshot().is_empty() {
@@ -743,6 +750,9 @@ impl Member {
     /// deterministic.
     fn encode(&mut self, work: &mut Work) {
         let idle = self.asleep || self.resting;
+        let mut free = std::mem::take(&mut self.free);
+        self.stamp(&mut free);
+        self.free = free;
         for message in &self.free {
             if message.msg_type == MessageType::MsgSnapshot {
                 let sent = self.snapshots.entry(message.to).or_default();
