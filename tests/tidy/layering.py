@@ -18,7 +18,7 @@ C_LAYERS = {
     "crypto": "",
     "client": "util",
     "core": "dol consensus",
-    "sim": "dol consensus core",
+    "sim": "dol common storage consensus core",
     "http": "util dol common client",
     "config": "util dol common core identity",
     "identity": "util dol common crypto core config tlog",

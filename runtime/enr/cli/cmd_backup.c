@@ -1,6 +1,7 @@
 /* enr backup and enr restore: copy a node's data directory, and restore its ledger from a copy. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 #include "enr/identity/setup.h"
 #include "enr/tlog/backup.h"
@@ -10,6 +11,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #define MAX_FILE_BYTES ((size_t)4 << 30)
@@ -45,14 +47,21 @@ static bool copy_file(const char *from, const char *to, const char *name, bool r
     return ok;
 }
 
+static void check_log(const char *directory, uint64_t region, node_LogReport *report)
+{
+    node_PosixDisk disk;
+    node_log_check(node_posix_disk(&disk, directory), region, report, NULL);
+}
+
 /* Copies a replica's durable index and then its log. The order matters because the node may be
    writing at the same time: the copied log may be ahead of the copied index, but must never be
    behind it. */
-static bool copy_replica(const char *from, const char *to, node_LogReport *report)
+static bool copy_replica(const char *from, const char *to, uint64_t region, node_LogReport *report)
 {
-    if (!copy_file(from, to, "ledger.durable", true) || !copy_file(from, to, "ledger.wal", true))
+    check_log(from, region, report);
+    if (!copy_file(from, to, report->index_name, true) || !copy_file(from, to, report->name, true))
         return false;
-    node_log_check(to, report, NULL);
+    check_log(to, region, report);
     if (report->state == NODE_LOG_GOOD || report->state == NODE_LOG_TORN)
         return true;
     enr_error("the ledger in %s is unusable: %s", from,
@@ -98,8 +107,6 @@ int cmd_backup(int argc, char **argv)
     int code;
     if (!parse_arguments(argc, argv, backup_usage, &config, &to, &code))
         return code;
-    if (!enr_check_log_name(config.directory))
-        return ENR_EXIT_ERROR;
     if (mkdir(to, 0700) != 0)
         return enr_error("%s: %s", to, strerror(errno));
     bool ok = copy_file(config.directory, to, "node.key", true) &&
@@ -107,7 +114,7 @@ int cmd_backup(int argc, char **argv)
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config.directory, to, files[i], false);
     if (!ok || !copy_signed_logs(config.directory, to) ||
-        !copy_replica(config.directory, to, &report))
+        !copy_replica(config.directory, to, config.record.region.value, &report))
         return ENR_EXIT_ERROR;
     printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
            report.last);
@@ -150,22 +157,24 @@ int cmd_restore(int argc, char **argv)
     int code;
     if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
         return code;
-    if (!enr_check_log_name(config.directory) || !enr_check_log_name(from))
-        return ENR_EXIT_ERROR;
+    uint64_t region = config.record.region.value;
     if (!is_alone(&config))
         return enr_error("this node has peers: start it, and it fetches the ledger from them");
-    node_log_check(config.directory, &report, NULL);
+    check_log(config.directory, region, &report);
     if (report.state == NODE_LOG_GOOD || report.state == NODE_LOG_TORN)
         return enr_error("this node's ledger is intact; nothing was changed");
     if (report.state == NODE_LOG_FOREIGN)
         return enr_error("this node's ledger was written by another version of enr; run the node "
                          "with that version. Nothing was changed");
-    node_log_check(from, &report, NULL);
+    const node_LogReport damaged = report;
+    check_log(from, region, &report);
     if (report.state != NODE_LOG_GOOD && report.state != NODE_LOG_TORN)
         return enr_error("%s does not contain a usable ledger", from);
-    if (!node_log_quarantine(config.directory))
+    node_PosixDisk disk;
+    if (!node_log_quarantine(node_posix_disk(&disk, config.directory), &damaged,
+                             (uint64_t)time(NULL)))
         return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
-    if (!copy_replica(from, config.directory, &report) || !remove_derived_files(&config))
+    if (!copy_replica(from, config.directory, region, &report) || !remove_derived_files(&config))
         return ENR_EXIT_ERROR;
     printf("Restored the ledger up to record %" PRIu64 ". Later payments are lost.\n", report.last);
     return ENR_EXIT_OK;

@@ -7,6 +7,7 @@
 #endif
 #include "enr/storage/wal.h"
 #include "enr/node/node.h"
+#include "enr/storage/posix_disk.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -165,14 +166,6 @@ static void print_log_json(const node_LogReport *report)
     jw_end_object(&w);
 }
 
-bool enr_check_log_name(const char *directory)
-{
-    const char *remedy = node_log_obsolete_name(directory);
-    if (remedy)
-        enr_error("%s has a log under an obsolete name: %s", directory, remedy);
-    return !remedy;
-}
-
 int cmd_log(int argc, char **argv)
 {
     char path[NODE_PATH];
@@ -184,16 +177,17 @@ int cmd_log(int argc, char **argv)
         return ENR_EXIT_OK;
     if (arg_count != 1 || strcmp(argv[optind], "verify") != 0)
         return enr_error("expected 'enr log verify'; see 'enr log --help'");
-    if (sodium_init() < 0 || !node_read_config(path, &config) ||
-        !enr_check_log_name(config.directory))
+    if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_EXIT_ERROR;
-    node_log_check(config.directory, &report, NULL);
+    node_PosixDisk disk;
+    node_log_check(node_posix_disk(&disk, config.directory), config.record.region.value, &report,
+                   NULL);
     if (json)
         print_log_json(&report);
     else if (report.state == NODE_LOG_NEW)
         puts("The log has no committed records yet.");
     else if (report.state == NODE_LOG_UNREADABLE)
-        return enr_error("%s/ledger.wal: %s", config.directory, strerror(errno));
+        return enr_error("%s/%s: %s", config.directory, report.name, strerror(errno));
     else
         printf("%" PRIu64 " records are valid (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
                report.records, report.first, report.last, report.bytes);

@@ -58,8 +58,4 @@ void enr_default_config(char path[NODE_PATH]);
 int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
                            bool *json);
 
-/* Checks that the directory has no write-ahead log under the obsolete file name. If it has one,
-   reports an error and returns false. */
-bool enr_check_log_name(const char *directory);
-
 #endif

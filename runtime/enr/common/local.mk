@@ -1,7 +1,8 @@
+libsim_la_SOURCES += runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
+    runtime/enr/common/member_id.h
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/common/address.c runtime/enr/common/address.h \
-    runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
     runtime/enr/common/private.c runtime/enr/common/private.h \
     runtime/enr/common/log.c runtime/enr/common/log.h
 

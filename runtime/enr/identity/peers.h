@@ -2,6 +2,7 @@
 #ifndef ENR_IDENTITY_PEERS_H
 #define ENR_IDENTITY_PEERS_H
 
+#include "enr/common/member_id.h"
 #include "enr/common/address.h"
 #include "enr/identity/network.h"
 
@@ -84,7 +85,5 @@ bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, 
    not reuse the old one, because it has forgotten its votes. */
 uint64_t node_member(const char *id, uint32_t generation);
 bool node_is_member(const char *id, uint64_t member); /* in any generation */
-
-enum { NODE_GENERATION_BITS = 24 };
 
 #endif

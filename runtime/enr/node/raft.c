@@ -3,6 +3,8 @@
 #include "enr/core/group.h"
 #include "enr/core/voter.h"
 #include "enr/node/node.h"
+#include "enr/storage/log_store.h"
+#include "enr/storage/posix_disk.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -17,37 +19,21 @@
 enum {
     WRITE_RETRY_MS = 1000,
     REJOIN_DELAY_MS = 5000, /* after the Raft member has failed */
-    MAX_VOTERS_FILE_BYTES = 16 << 20,
-    GENERATION_MASK = 0xffffff /* see node_member */
+    MAX_VOTERS_FILE_BYTES = 16 << 20
 };
-
-/* A record that is waiting to be written to the disk. */
-typedef struct Write {
-    uint64_t number;
-    bool replace;
-    node_Bytes bytes;
-    struct Write *next;
-} Write;
 
 struct node_Raft {
     core_Voter voter;
-    node_Log log;
-    node_LogReport report; /* the state of the log when it was last read */
-    /* the payload of the stored log, kept until the Raft member has started */
-    node_Bytes found;
-    uint32_t generation;
-    bool founding, opened;
+    node_PosixDisk disk;
+    node_LogStore store;
+    bool is_recovered; /* the last call of recover_log succeeded */
+    bool founding;
     bool started;            /* node_raft_start has read the file VOTERS_FILE */
     uint64_t rejoin_at;      /* when a failed member is started again, or 0 */
     uint64_t saved_revision; /* core_voters_revision of the file VOTERS_FILE */
-    Write *writes, **last_write;
     /* A worker thread performs the writes, one at a time. */
     uv_work_t work;
     uv_timer_t retry;
-    Write *writing;
-    uint64_t write_time;
-    int write_error;
-    bool wrote, failing;
 };
 
 /* ---- the disk ---- */
@@ -57,11 +43,7 @@ static void on_written(uv_work_t *work, int status);
 
 static void write_in_thread(uv_work_t *work)
 {
-    node_Raft *raft = ((node_Node *)work->data)->raft;
-    const Write *write = raft->writing;
-    raft->wrote = node_log_write(&raft->log, write->replace, write->bytes.data, write->bytes.len,
-                                 raft->write_time);
-    raft->write_error = errno;
+    node_log_store_write(&((node_Node *)work->data)->raft->store);
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -87,72 +69,128 @@ static void on_written(uv_work_t *work, int status)
     node_Node *node = work->data;
     node_Raft *raft = node->raft;
     (void)status;
-    if (!raft->wrote) {
-        if (!raft->failing)
+    uint64_t number;
+    bool was_failing = raft->store.failures > 0;
+    if (!node_log_store_finish(&raft->store, &number)) {
+        if (!was_failing)
             node_log_event(node, LOG_LEVEL_ERROR, "wal.write_failed",
                            "Cannot write to the write-ahead log: %s. This node acknowledges no "
                            "entries until a retry succeeds.",
-                           strerror(raft->write_error));
-        raft->failing = true;
+                           strerror(raft->store.error));
         uv_timer_start(&raft->retry, on_retry, WRITE_RETRY_MS, 0);
         return;
     }
-    if (raft->failing)
+    if (was_failing)
         node_log_event(node, LOG_LEVEL_INFO, "wal.write_recovered",
                        "The write-ahead log is writable again.");
-    raft->failing = false;
     node->counts.written++;
     if (raft->founding)
         end_founding(node);
-    Write *write = raft->writing;
-    raft->writing = NULL;
     if (raft->voter.member)
-        consensus_stored(raft->voter.member, write->number);
-    node_bytes_free(&write->bytes);
-    free(write);
+        consensus_stored(raft->voter.member, number);
     begin_write(node);
     node_process_pending(node);
 }
 
-/* Starts the next write. Consecutive appends are merged into one record (group commit), so that
-   many payments share one sync. */
 static void begin_write(node_Node *node)
 {
     node_Raft *raft = node->raft;
-    if (raft->writing || !raft->writes)
-        return;
-    Write *first = raft->writing = raft->writes;
-    raft->writes = first->next;
-    while (raft->writes && !raft->writes->replace) {
-        Write *next = raft->writes;
-        node_bytes_append(&first->bytes, next->bytes.data, next->bytes.len);
-        first->number = next->number;
-        raft->writes = next->next;
-        node_bytes_free(&next->bytes);
-        free(next);
-    }
-    if (!raft->writes)
-        raft->last_write = &raft->writes;
-    raft->write_time = node_now(node);
-    uv_queue_work(&node->loop, &raft->work, write_in_thread, on_written);
+    if (node_log_store_begin(&raft->store, node_now(node)))
+        uv_queue_work(&node->loop, &raft->work, write_in_thread, on_written);
 }
 
 static void store(node_Node *node, const ConsensusReady *work)
 {
-    node_Raft *raft = node->raft;
-    Write *write = node_alloc(1, sizeof *write);
-    *write = (Write){.number = work->write, .replace = work->replace};
-    node_bytes_append(&write->bytes, work->log.data, work->log.size);
-    *raft->last_write = write;
-    raft->last_write = &write->next;
+    node_log_store_add(&node->raft->store, work->write, work->replace, work->log.data,
+                       work->log.size);
     begin_write(node);
+}
+
+/* ---- recovery ---- */
+
+static node_LogOwner log_owner(const node_Node *node)
+{
+    size_t members = 0;
+    for (size_t i = 0; i < node->peers.count; i++)
+        members += !node->peers.list[i]->revoked;
+    return (node_LogOwner){.member = node_member(node->me.id, 0),
+                           .random = randombytes_random(),
+                           .time_s = (uint64_t)time(NULL),
+                           .is_alone = members < 2};
+}
+
+static void log_recovery(node_Node *node, node_Recovery recovery)
+{
+    const node_LogReport *report = &node->raft->store.report;
+    const char *directory = node->config.directory, *error = strerror(errno);
+    if (report->state == NODE_LOG_DAMAGED && recovery != NODE_RECOVERY_READY)
+        node_log_event(node, LOG_LEVEL_ERROR, "wal.corrupt",
+                       "%s is corrupt at byte %" PRIu64 ", after record %" PRIu64
+                       ": %s. Records up to %" PRIu64 " had been acknowledged.",
+                       report->name, report->bytes, report->last, report->why, report->promised);
+    switch (recovery) {
+    case NODE_RECOVERY_READY: break;
+    case NODE_RECOVERY_TRUNCATED:
+        node_log_event(node, LOG_LEVEL_WARN, "wal.tail_truncated",
+                       "Discarding an incomplete, unacknowledged record at the end of the "
+                       "write-ahead log.");
+        break;
+    case NODE_RECOVERY_QUARANTINED:
+        node_log_event(node, LOG_LEVEL_WARN, "wal.quarantined",
+                       "Renamed the corrupt log. This node does not vote until it has received "
+                       "the ledger from the leader.");
+        break;
+    case NODE_RECOVERY_UNREADABLE:
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read %s/%s: %s",
+                       directory, report->name, error);
+        break;
+    case NODE_RECOVERY_FOREIGN:
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "%s/%s was written by another version of enr, in format %u; this version "
+                       "reads format %d. The file is unchanged. Run the version that wrote it.",
+                       directory, report->name, report->format, MESH_FORMAT);
+        break;
+    case NODE_RECOVERY_NO_REPLICA:
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "This is the only node, so there is no replica to recover the ledger "
+                       "from. Restore a backup with 'enr restore DIRECTORY'.");
+        break;
+    case NODE_RECOVERY_NOT_RENAMED:
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot rename %s/%s: %s",
+                       directory, report->name, error);
+        break;
+    }
+}
+
+/* Sends the generation of this node's log to its peers, after the member id has changed. */
+static void announce_member(node_Node *node)
+{
+    for (size_t i = 0; node->mesh && i < node->peers.count; i++)
+        if (node_is_connected(node->peers.list[i]))
+            node_send_clock(node, node->peers.list[i]);
+}
+
+/* Selects and reads the log of the node's region. The store must be closed. Returns false, after
+   logging an error, if the log cannot be used. */
+static bool recover_log(node_Node *node)
+{
+    node_LogStore *store = &node->raft->store;
+    const node_LogOwner owner = log_owner(node);
+    uint64_t previous = store->member;
+    node_Recovery recovery =
+        node_log_store_recover(store, node->config.record.region.value, &owner);
+    log_recovery(node, recovery);
+    node->raft->is_recovered = !node_recovery_failed(recovery);
+    if (store->member != previous)
+        announce_member(node);
+    return node->raft->is_recovered;
 }
 
 /* ---- members ---- */
 
 static uint64_t own_id(const node_Node *node)
 {
-    return node_member(node->me.id, node->raft->generation);
+    return node->raft->store.member;
 }
 
 static uint64_t id_of(void *user, dol_String name)
@@ -264,7 +302,7 @@ static bool do_work(void *user, const ConsensusReady *work)
                        "Cannot restore the ledger snapshot; %s is unchanged. This node stops "
                        "voting and tries again. Check that it has enough memory and runs the same "
                        "version of enr as the other nodes.",
-                       raft->log.path);
+                       raft->store.report.name);
         return false;
     }
     for (size_t i = 0; i < work->committed_count; i++) {
@@ -306,25 +344,26 @@ static bool join_group(node_Node *node)
                                             .kept_entries = 256};
     node_Raft *raft = node->raft;
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
+    if (!raft->is_recovered && !recover_log(node))
+        return false;
     core_VoterStart start = {.node = node->mesh,
                              .group = node->config.record.region.value + 1,
                              .id = own_id(node),
                              .seed = node_load_le(node->me.key.ed25519, 8),
-                             .log = {raft->found.data, raft->found.len},
+                             .log = {raft->store.found.data, raft->store.found.len},
                              .founders = founders};
-    if (!raft->opened &&
-        !node_log_open(&raft->log, node->config.directory, &raft->report, own_id(node))) {
+    if (!node_log_store_open(&raft->store)) {
         node_log_event(node, LOG_LEVEL_ERROR, "wal.open_failed", "Cannot open %s for writing: %s",
-                       raft->log.path, strerror(errno));
+                       raft->store.report.name, strerror(errno));
         return false;
     }
-    raft->opened = true;
     start.founder_count = raft->founding ? initial_voters(node, founders) : 0;
     if (start.founder_count)
         start.snapshot = core_snapshot(node->mesh);
     ConsensusResult result = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
-    node_bytes_free(&raft->found);
-    if (result != CONSENSUS_OK)
+    if (result == CONSENSUS_OK)
+        node_bytes_free(&raft->store.found);
+    else
         node_log_event(node, LOG_LEVEL_ERROR, "raft.join_failed", "Cannot join the Raft group: %s.",
                        consensus_strerror(result));
     return result == CONSENSUS_OK;
@@ -380,9 +419,8 @@ static void leave_group(node_Node *node)
     if (raft->voter.failed)
         raft->rejoin_at = node_now(node) + REJOIN_DELAY_MS;
     core_voter_end(&raft->voter);
-    node_log_close(&raft->log);
-    raft->opened = false;
-    node_log_check(node->config.directory, &raft->report, &raft->found);
+    node_log_store_close(&raft->store);
+    recover_log(node);
     node_log_event(node, LOG_LEVEL_INFO, "raft.left_group", "This node is no longer a voter.");
 }
 
@@ -433,7 +471,7 @@ bool node_raft_work(node_Node *node)
     if (!raft->voter.member)
         return false;
     bool more = core_voter_work(&raft->voter, node_now(node));
-    if (raft->voter.left && !raft->writing)
+    if (raft->voter.left && !raft->store.writing)
         leave_group(node);
     return more;
 }
@@ -447,52 +485,6 @@ uint64_t node_raft_due(const node_Node *node)
 }
 
 /* ---- startup and shutdown ---- */
-
-/* Quarantines a corrupt log, so that the node can recover the ledger from its peers. Returns false
-   if there is no peer or the log cannot be renamed. */
-static bool quarantine_corrupt_log(node_Node *node)
-{
-    const node_Raft *raft = node->raft;
-    const node_LogReport *report = &raft->report;
-    node_log_event(node, LOG_LEVEL_ERROR, "wal.corrupt",
-                   "%s is corrupt at byte %" PRIu64 ", after record %" PRIu64
-                   ": %s. Records up to %" PRIu64 " had "
-                   "been acknowledged.",
-                   NODE_WAL_FILE, report->bytes, report->last, report->why, report->promised);
-    size_t members = 0;
-    for (size_t i = 0; i < node->peers.count; i++)
-        members += !node->peers.list[i]->revoked;
-    if (members < 2) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "This is the only node, so there is no replica to recover the ledger "
-                       "from. Restore a backup with 'enr restore DIRECTORY'.");
-        return false;
-    }
-    if (!node_log_quarantine(node->config.directory)) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "Cannot rename the corrupt log: %s", strerror(errno));
-        return false;
-    }
-    node_log_event(node, LOG_LEVEL_WARN, "wal.quarantined",
-                   "Renamed the corrupt log. This node does not vote until it has received "
-                   "the ledger from the leader.");
-    return true;
-}
-
-/* Quarantines a log that was written under the node's previous key. With its new key the node is a
-   new Raft member, so it receives the ledger afresh from the leader. */
-static bool quarantine_previous_log(node_Node *node)
-{
-    node_Raft *raft = node->raft;
-    if (!node_log_quarantine(node->config.directory)) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "Cannot rename the log of the previous key: %s", strerror(errno));
-        return false;
-    }
-    raft->report = (node_LogReport){.state = NODE_LOG_NEW};
-    node_bytes_free(&raft->found);
-    return true;
-}
 
 /* Whether the roster names this node as the founder of its region. If it names several nodes, the
    first counts, as in node_raft_founded. */
@@ -511,17 +503,11 @@ bool node_raft_begin(node_Node *node)
 {
     node_Raft *raft = node->raft = node_alloc(1, sizeof *raft);
     char path[NODE_PATH];
-    raft->log.file = raft->log.mark = -1;
-    raft->last_write = &raft->writes;
+    raft->store.disk = node_posix_disk(&raft->disk, node->config.directory);
     raft->work.data = raft->retry.data = node;
     uv_timer_init(&node->loop, &raft->retry);
-    const char *remedy = node_log_obsolete_name(node->config.directory);
-    if (remedy) {
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "%s has a log under an obsolete name: %s.", node->config.directory, remedy);
+    if (!recover_log(node))
         return false;
-    }
-    node_log_check(node->config.directory, &raft->report, &raft->found);
     node_data_path(&node->config, "founding", path);
     raft->founding = access(path, F_OK) == 0;
     if (raft->founding && !is_region_founder(node)) {
@@ -531,39 +517,10 @@ bool node_raft_begin(node_Node *node)
                        path);
         end_founding(node);
     }
-    if (raft->founding && raft->report.state != NODE_LOG_NEW)
+    if (raft->founding && raft->store.report.state != NODE_LOG_NEW)
         end_founding(node);
-    if (raft->report.member && !node_is_member(node->me.id, raft->report.member) &&
-        !quarantine_previous_log(node))
-        return false;
-    raft->generation = (uint32_t)(raft->report.member & GENERATION_MASK);
-    switch (raft->report.state) {
-    case NODE_LOG_UNREADABLE:
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot read %s/%s: %s",
-                       node->config.directory, NODE_WAL_FILE, strerror(errno));
-        return false;
-    case NODE_LOG_TORN:
-        node_log_event(node, LOG_LEVEL_WARN, "wal.tail_truncated",
-                       "Discarding an incomplete, unacknowledged record at the end of the "
-                       "write-ahead log.");
-        return true;
-    case NODE_LOG_GOOD: return true;
-    case NODE_LOG_FOREIGN:
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "%s/%s was written by another version of enr, in format %u; this version "
-                       "reads format %d. The file is unchanged. Run the version that wrote it.",
-                       node->config.directory, NODE_WAL_FILE, raft->report.format, MESH_FORMAT);
-        return false;
-    case NODE_LOG_DAMAGED:
-        if (!quarantine_corrupt_log(node))
-            return false;
-        raft->report = (node_LogReport){.state = NODE_LOG_NEW, .time = raft->report.time};
-        node_bytes_free(&raft->found);
-        break;
-    case NODE_LOG_NEW: break;
-    }
-    if (!raft->founding && !raft->report.member)
-        raft->generation = 1 + randombytes_uniform(GENERATION_MASK);
+    if (raft->founding)
+        node_log_store_found(&raft->store);
     return true;
 }
 
@@ -578,7 +535,7 @@ void node_raft_start(node_Node *node)
         if (!votes)
             end_founding(node); /* other nodes bootstrap the ledger */
     }
-    if (node->raft->founding || node->raft->found.len)
+    if (node->raft->founding || node->raft->store.found.len)
         join_group(node);
 }
 
@@ -586,8 +543,7 @@ void node_raft_end(node_Node *node)
 {
     node_Raft *raft = node->raft;
     core_voter_end(&raft->voter);
-    node_log_close(&raft->log);
-    node_bytes_free(&raft->found);
+    node_log_store_close(&raft->store);
     free(raft);
     node->raft = NULL;
 }
@@ -598,18 +554,18 @@ bool node_raft_is_bootstrapping(const node_Node *node)
 }
 uint32_t node_raft_generation(const node_Node *node)
 {
-    return node->raft->generation;
+    return (uint32_t)(own_id(node) & NODE_GENERATION_MASK);
 }
 uint64_t node_raft_time(const node_Node *node)
 {
-    return node->raft->report.time;
+    return node->raft->store.report.time;
 }
 
 void node_raft_status(const node_Node *node, node_RaftStatus *status)
 {
     const node_Raft *raft = node->raft;
     ConsensusStatus from;
-    *status = (node_RaftStatus){.log_bytes = raft->log.size, .records = raft->log.number};
+    *status = (node_RaftStatus){.log_bytes = raft->store.bytes, .records = raft->store.durable};
     if (!raft->voter.member)
         return;
     consensus_status(raft->voter.member, &from);

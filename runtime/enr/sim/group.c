@@ -1,7 +1,9 @@
 /* Simulated Raft groups: the voters of each region replicate its log. Raft messages use the same
    simulated network as frames, and a crash can lose any write that was not synced. */
 #include "enr/core/voter.h"
+#include "enr/sim/disk.h"
 #include "enr/sim/inner.h"
+#include "enr/storage/log_store.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -9,32 +11,13 @@
 enum {
     SYNC_DELAY_US = 2 * SIM_MS,
     WRITE_RETRY_US = SIM_SECOND, /* delay before a failed write is retried */
-    NODE_BITS = 16               /* the low bits of a member id identify its node */
+    MAX_WRITE_OPERATIONS = 10    /* disk operations in one write of the log */
 };
-
-typedef struct Buffer {
-    unsigned char *data;
-    size_t len, cap;
-} Buffer;
-
-/* A disk write that has not completed yet. */
-typedef struct Write {
-    uint64_t number;
-    bool replace;
-    Buffer bytes; /* the buffer is reused for later writes */
-} Write;
-
-/* The on-disk log of a region that the node has left. */
-typedef struct OldLog {
-    uint32_t region;
-    Buffer log;
-} OldLog;
 
 /* The state of a simulated node's Raft member, including its disk. */
 typedef struct RaftMember {
     core_Voter voter;
     uint32_t region; /* the region that the member and the log belong to */
-    uint32_t losses; /* how often the log was lost; each loss gives the member a new id */
     sim_Time due;    /* time of its next tick event */
     uint64_t term;   /* the latest term that was reported to the node */
     uint64_t applied;
@@ -43,13 +26,8 @@ typedef struct RaftMember {
     bool given; /* the member was started with the node's own replica as its first snapshot */
     uint64_t founders[SIM_VOTERS]; /* initial voters of a group that the node is to create */
     size_t founder_count;
-    Buffer log; /* the content of the disk that survives a crash */
-    uint64_t
-        mark; /* the hash of the log when the node stopped; simulates the file ledger.durable */
-    OldLog *old;
-    uint32_t old_count, old_cap;
-    Write *writes;
-    uint32_t write_count, write_cap;
+    sim_Disk disk;
+    node_LogStore store;
 } RaftMember;
 
 static RaftMember *raft_of(const sim_World *world, const sim_Node *node)
@@ -57,110 +35,80 @@ static RaftMember *raft_of(const sim_World *world, const sim_Node *node)
     return (RaftMember *)world->kept + node->index;
 }
 
-static void append(Buffer *buffer, const void *data, size_t len)
-{
-    if (buffer->cap - buffer->len < len) {
-        buffer->cap += buffer->cap / 16 + len;
-        buffer->data = sim_resize(buffer->data, buffer->cap);
-    }
-    if (len)
-        memcpy(buffer->data + buffer->len, data, len);
-    buffer->len += len;
-}
-
-static void drop(Buffer *buffer)
-{
-    free(buffer->data);
-    *buffer = (Buffer){0};
-}
-
-/* Grows an array, if necessary, to fit one more element. */
-static void *grow(void *array, uint32_t count, uint32_t *cap, size_t size)
-{
-    if (count < *cap)
-        return array;
-    *cap = *cap * 2 + 4;
-    void *new = sim_alloc(*cap, size);
-    if (count)
-        memcpy(new, array, count * size);
-    free(array);
-    return new;
-}
-
 /* ---- the disk ---- */
 
-static void store(sim_World *world, const sim_Node *node, RaftMember *raft,
-                  const ConsensusReady *work)
+/* Returns the member id with which a node founds a group. */
+static uint64_t founder_id(const sim_Node *node)
 {
-    raft->writes = grow(raft->writes, raft->write_count, &raft->write_cap, sizeof *raft->writes);
-    Write *write = &raft->writes[raft->write_count++];
-    write->number = work->write;
-    write->replace = work->replace;
-    write->bytes.len = 0;
-    append(&write->bytes, work->log.data, work->log.size);
-    sim_schedule(world, world->now + SYNC_DELAY_US, SIM_STORED, node);
+    return (uint64_t)(node->index + 1) << NODE_GENERATION_BITS;
 }
 
-/* Completes the oldest pending write and returns its number. If `bytes` is less than the size of
-   the write, simulates a torn write. */
-static uint64_t finish_write(RaftMember *raft, size_t bytes)
+static node_LogOwner log_owner(sim_World *world, const sim_Node *node)
 {
-    Write *write = raft->writes;
-    uint64_t number = write->number;
-    if (!write->replace || bytes == write->bytes.len) {
-        raft->log.len = write->replace ? 0 : raft->log.len;
-        append(&raft->log, write->bytes.data, bytes);
-    }
-    if (write->replace)
-        drop(&write->bytes); /* it is large */
-    if (--raft->write_count) {
-        Write done = *write;
-        memmove(write, write + 1, raft->write_count * sizeof done);
-        write[raft->write_count] = done;
-    }
-    return number;
+    return (node_LogOwner){.member = founder_id(node), .random = sim_draw(&world->disks)};
 }
 
-/* Simulates a power failure. Only some of the unconfirmed writes reach the disk, and one of them
-   may be torn. */
-static void lose_writes(sim_World *world, RaftMember *raft)
+/* Selects and reads the log of the node's region. The member must be stopped. */
+static void recover_log(sim_World *world, const sim_Node *node)
 {
-    while (raft->write_count && sim_below(&world->disks, 2))
-        finish_write(raft, raft->writes[0].bytes.len);
-    if (raft->write_count)
-        finish_write(raft, sim_below(&world->disks, raft->writes[0].bytes.len + 1));
-    raft->write_count = 0;
-    for (uint32_t i = 0; i < raft->write_cap; i++)
-        drop(&raft->writes[i].bytes);
+    RaftMember *raft = raft_of(world, node);
+    const node_LogOwner owner = log_owner(world, node);
+    raft->region = node->region;
+    node_Recovery recovery =
+        node_log_store_recover(&raft->store, sim_region_id(world, node->region), &owner);
+    assert(!node_recovery_failed(recovery));
+    world->counts.quarantined += recovery == NODE_RECOVERY_QUARANTINED;
+}
+
+static void begin_write(sim_World *world, const sim_Node *node, RaftMember *raft)
+{
+    if (node_log_store_begin(&raft->store, world->now / SIM_MS))
+        sim_schedule(world, world->now + SYNC_DELAY_US, SIM_STORED, node);
+}
+
+/* Performs the write in progress. Returns false if it failed and must be retried. */
+static bool finish_write(sim_World *world, const sim_Node *node, RaftMember *raft)
+{
+    uint64_t number;
+    raft->disk.is_full = sim_disk_is_full(world, node);
+    node_log_store_write(&raft->store);
+    raft->disk.is_full = false;
+    if (!node_log_store_finish(&raft->store, &number))
+        return false;
+    consensus_stored(raft->voter.member, number);
+    begin_write(world, node, raft);
+    return true;
+}
+
+/* Cuts the power at a random step of the write in progress, if there is one. */
+static void cut_power(sim_World *world, RaftMember *raft)
+{
+    if (raft->store.writing) {
+        raft->disk.operations_left = sim_below(&world->disks, MAX_WRITE_OPERATIONS + 1);
+        node_log_store_write(&raft->store);
+    }
+    raft->disk.operations_left = 0;
+    node_log_store_close(&raft->store);
+    sim_disk_crash(&raft->disk, &world->disks);
 }
 
 static bool flip_bit(sim_World *world, const sim_Node *node)
 {
-    Buffer *log = &raft_of(world, node)->log;
-    if (!log->len)
-        return false;
-    uint64_t bit = sim_below(&world->disks, log->len * 8);
-    log->data[bit / 8] ^= (unsigned char)(1u << bit % 8);
-    return true;
-}
-
-static void drop_logs(RaftMember *raft)
-{
-    drop(&raft->log);
-    while (raft->old_count)
-        drop(&raft->old[--raft->old_count].log);
+    RaftMember *raft = raft_of(world, node);
+    return !raft->store.is_new &&
+           sim_disk_flip_bit(&raft->disk, raft->store.report.name, &world->disks);
 }
 
 /* ---- voter callbacks; `user` is the node ---- */
 
 static uint64_t id_of(const sim_Node *node)
 {
-    return (uint64_t)raft_of(node->world, node)->losses << NODE_BITS | (node->index + 1);
+    return raft_of(node->world, node)->store.member;
 }
 
 static sim_Node *node_of(sim_World *world, uint64_t id)
 {
-    return sim_node(world, (uint32_t)(id % (1u << NODE_BITS)) - 1);
+    return sim_node(world, (uint32_t)(id >> NODE_GENERATION_BITS) - 1);
 }
 
 static uint64_t id_named(void *user, dol_String name)
@@ -245,8 +193,11 @@ static bool do_work(void *user, const ConsensusReady *work)
                        core_committed(node->mesh, clock, command->place.index, bytes));
     }
     raft->applied = work->applied;
-    if (work->write)
-        store(world, node, raft, work);
+    if (work->write) {
+        node_log_store_add(&raft->store, work->write, work->replace, work->log.data,
+                           work->log.size);
+        begin_write(world, node, raft);
+    }
     return follows;
 }
 
@@ -275,42 +226,30 @@ static void see_to_tick(sim_World *world, const sim_Node *node, RaftMember *raft
 }
 
 /* Stops the member, leaving its disk intact. */
-static void leave_group(sim_World *world, RaftMember *raft)
+static void leave_group(sim_World *world, const sim_Node *node)
 {
+    RaftMember *raft = raft_of(world, node);
     core_voter_end(&raft->voter);
     raft->leads = false;
-    lose_writes(world, raft);
-}
-
-/* Selects the log of `region` on the node's simulated disk. The log is empty if the node has never
-   been a voter in that region. */
-static void find_log(RaftMember *raft, uint32_t region)
-{
-    if (raft->region == region)
-        return;
-    if (raft->log.len) {
-        raft->old = grow(raft->old, raft->old_count, &raft->old_cap, sizeof *raft->old);
-        raft->old[raft->old_count++] = (OldLog){raft->region, raft->log};
-    }
-    raft->log = (Buffer){0};
-    raft->region = region;
-    for (uint32_t i = 0; i < raft->old_count; i++)
-        if (raft->old[i].region == region) {
-            raft->log = raft->old[i].log;
-            raft->old[i] = raft->old[--raft->old_count];
-        }
+    node_log_store_close(&raft->store);
+    recover_log(world, node);
 }
 
 static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters, size_t count,
                        dol_String snapshot)
 {
     RaftMember *raft = raft_of(world, node);
-    find_log(raft, node->region);
+    if (raft->region != node->region)
+        recover_log(world, node);
+    if (count)
+        node_log_store_found(&raft->store);
+    if (!node_log_store_open(&raft->store))
+        return false;
     const core_VoterStart start = {.node = node->mesh,
                                    .group = node->region + 1,
                                    .id = id_of(node),
                                    .seed = world->plan.seed,
-                                   .log = {raft->log.data, raft->log.len},
+                                   .log = {raft->store.found.data, raft->store.found.len},
                                    .founders = voters,
                                    .founder_count = count,
                                    .snapshot = snapshot};
@@ -318,7 +257,8 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
         core_voter_begin(&raft->voter, &driver, node, &start, world->now / SIM_MS);
     raft->due = SIM_NEVER;
     raft->term = raft->applied = 0;
-    raft->given = !raft->log.len && snapshot.len;
+    raft->given = !start.log.size && snapshot.len;
+    node_bytes_free(&raft->store.found);
     if (answer != CONSENSUS_OK)
         fprintf(stderr, "enr: %s: %s\n", node->name, consensus_strerror(answer));
     return answer == CONSENSUS_OK;
@@ -338,9 +278,11 @@ static void found(sim_World *world, sim_Node *node, RaftMember *raft)
     if (raft->voter.member) {
         ConsensusStatus status;
         consensus_status(raft->voter.member, &status);
-        leave_group(world, raft);
-        if (raft->region == node->region && !status.voter_count)
-            drop(&raft->log);
+        bool is_empty = raft->region == node->region && !status.voter_count;
+        const node_LogOwner owner = log_owner(world, node);
+        leave_group(world, node);
+        if (is_empty)
+            node_log_store_discard(&raft->store, &owner);
     }
     dol_String snapshot = core_snapshot(node->mesh);
     if (snapshot.len)
@@ -360,7 +302,7 @@ static void settle(sim_World *world, sim_Node *node)
         continue;
     raft->busy = false;
     if (raft->voter.left || raft->region != node->region)
-        leave_group(world, raft);
+        leave_group(world, node);
     else
         see_to_tick(world, node, raft);
 }
@@ -380,7 +322,8 @@ static void proposal(sim_World *world, sim_Node *node, const mesh_messages_Group
     RaftMember *raft = raft_of(world, node);
     if (what->tag == mesh_messages_GroupRequest_Found)
         for (uint32_t i = 0; i < what->as.Found.len && i < SIM_VOTERS; i++)
-            raft->founders[raft->founder_count++] = id_named(node, what->as.Found.data[i].value);
+            raft->founders[raft->founder_count++] =
+                founder_id(sim_find(world, what->as.Found.data[i].value));
     else
         core_voter_request(&raft->voter, what, entry);
 }
@@ -389,14 +332,19 @@ static void proposal(sim_World *world, sim_Node *node, const mesh_messages_Group
 
 static bool begin(sim_World *world)
 {
-    assert(world->count < 1u << NODE_BITS);
     world->kept = sim_alloc(world->count, sizeof(RaftMember));
+    for (uint32_t i = 0; i < world->count; i++) {
+        RaftMember *raft = raft_of(world, &world->nodes[i]);
+        sim_disk_init(&raft->disk);
+        raft->store.disk = &raft->disk.disk;
+        recover_log(world, &world->nodes[i]);
+    }
     for (uint32_t region = 0; region < world->plan.nexuses; region++) {
         uint32_t nodes[SIM_VOTERS];
         uint64_t ids[SIM_VOTERS];
         uint32_t count = sim_voters(world, region, nodes);
         for (uint32_t i = 0; i < count; i++)
-            ids[i] = id_of(&world->nodes[nodes[i]]);
+            ids[i] = founder_id(&world->nodes[nodes[i]]);
         for (uint32_t i = 0; i < count; i++) {
             sim_Node *node = &world->nodes[nodes[i]];
             if (!join_group(world, node, ids, count, core_snapshot(node->mesh)))
@@ -413,21 +361,17 @@ static bool begin(sim_World *world)
 static void start(sim_World *world, sim_Node *node)
 {
     RaftMember *raft = raft_of(world, node);
-    if (sim_digest(raft->log.data, raft->log.len) != raft->mark) {
-        /* The node has lost the record of its votes and acks, so it must rejoin as a new member. */
-        drop_logs(raft);
-        raft->losses++;
-    }
-    find_log(raft, node->region);
-    if (raft->log.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
+    recover_log(world, node);
+    if (raft->store.found.len && join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
         settle(world, node);
 }
 
 static void stop(sim_World *world, sim_Node *node)
 {
     RaftMember *raft = raft_of(world, node);
-    leave_group(world, raft);
-    raft->mark = sim_digest(raft->log.data, raft->log.len);
+    core_voter_end(&raft->voter);
+    raft->leads = false;
+    cut_power(world, raft);
 }
 
 static void happen(sim_World *world, const sim_Event *event)
@@ -452,13 +396,9 @@ static void happen(sim_World *world, const sim_Event *event)
             world->counts.damaged++;
         break;
     case SIM_STORED:
-        if (!raft->write_count)
-            break; /* the member that requested the write has left */
-        if (sim_disk_is_full(world, node)) {
+        /* The member that requested the write may have left. */
+        if (raft->store.writing && !finish_write(world, node, raft))
             sim_postpone(&world->events, event, event->at + WRITE_RETRY_US);
-            break;
-        }
-        consensus_stored(raft->voter.member, finish_write(raft, raft->writes[0].bytes.len));
         break;
     case SIM_TICK:
         if (raft->due <= world->now) /* the events of a slow machine may come late */
@@ -515,11 +455,9 @@ static void end(sim_World *world)
 {
     for (uint32_t i = 0; world->kept && i < world->count; i++) {
         RaftMember *raft = (RaftMember *)world->kept + i;
-        if (raft->voter.member)
-            stop(world, &world->nodes[i]);
-        drop_logs(raft);
-        free(raft->old);
-        free(raft->writes);
+        core_voter_end(&raft->voter);
+        node_log_store_close(&raft->store);
+        sim_disk_free(&raft->disk);
     }
     free(world->kept);
 }

@@ -1,6 +1,7 @@
 libsim_la_SOURCES += \
     runtime/enr/sim/arbitrary.c runtime/enr/sim/arbitrary.h \
     runtime/enr/sim/audit.c \
+    runtime/enr/sim/disk.c runtime/enr/sim/disk.h \
     runtime/enr/sim/events.c \
     runtime/enr/sim/faults.c \
     runtime/enr/sim/hostile.c \

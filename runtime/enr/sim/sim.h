@@ -124,6 +124,7 @@ typedef struct sim_Node {
 
 typedef struct sim_Counts {
     uint64_t steps, frames, bytes, lost, largest, damaged, faults;
+    uint64_t quarantined; /* logs that were set aside because they were corrupt or outdated */
     uint64_t asked;       /* purchases started */
     uint64_t abandoned;   /* purchases whose buyer died */
     uint64_t overcharged; /* purchases that cost more than the buyer's limit */

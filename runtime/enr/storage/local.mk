@@ -1,8 +1,12 @@
+libsim_la_SOURCES += \
+    runtime/enr/storage/disk.h \
+    runtime/enr/storage/log_store.c runtime/enr/storage/log_store.h \
+    runtime/enr/storage/wal.c runtime/enr/storage/wal.h
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/storage/recorder.c runtime/enr/storage/recorder.h \
     runtime/enr/storage/sql_export.c runtime/enr/storage/sql_export.h \
-    runtime/enr/storage/wal.c runtime/enr/storage/wal.h
+    runtime/enr/storage/posix_disk.c runtime/enr/storage/posix_disk.h
 
 unit_programs += tests/runtime/enr/storage/sql_export
 tests_runtime_enr_storage_sql_export_SOURCES = tests/runtime/enr/storage/sql_export.c

@@ -10,16 +10,18 @@
                checksum of the previous record (32) ·
                checksum of the fields so far and the payload (32) · payload
        index:  two slots 512 bytes apart, for even and odd numbers:
-               number (8) · member (8) · time (8) · checksum of the record (32) · checksum (32) */
+               "END" · MESH_FORMAT (1) · is_copy (4) · number (8) · member (8) · time (8) ·
+               region (8) · the index file's node_FileStamp (16) · checksum of the record (32) ·
+               checksum (32)
+
+   The log of a node's first region is ledger.wal, with the index ledger.durable. If the node moves
+   to region N, it uses ledger-N.wal and ledger-N.durable. */
 #ifndef ENR_STORAGE_WAL_H
 #define ENR_STORAGE_WAL_H
 
-#include "enr/common/bytes.h"
+#include "enr/storage/disk.h"
 
-#define NODE_WAL_FILE "ledger.wal"
-#define NODE_DURABLE_FILE "ledger.durable"
-
-enum { NODE_CHECK = 32 };
+#define NODE_LOG_MIN_FORMAT MESH_FORMAT /* the oldest format that this version reads */
 
 typedef enum node_LogState {
     NODE_LOG_NEW, /* nothing was ever stored */
@@ -32,6 +34,11 @@ typedef enum node_LogState {
 
 typedef struct node_LogReport {
     node_LogState state;
+    uint64_t region;
+    char name[NODE_FILE_NAME_BYTES], index_name[NODE_FILE_NAME_BYTES]; /* of the two files */
+    /* The files were copied or restored, so the log may lack records that the member has
+       acknowledged. A block-level image of the disk is not recognized. */
+    bool is_copy;
     uint64_t records, bytes; /* count and total size of the valid records */
     uint64_t first, last;    /* numbers of the first and last valid records */
     uint64_t promised;       /* number of the last record that was acknowledged */
@@ -45,21 +52,22 @@ typedef struct node_LogReport {
 } node_LogReport;
 
 typedef struct node_Log {
+    node_Disk *disk;
     int file, mark;
-    uint64_t size, number, member;
+    uint64_t size, number, member, region;
     uint64_t allocated; /* file size, including the preallocated zeros */
+    bool is_copy;       /* stored in the durable index by each write */
     uint8_t check[NODE_CHECK];
-    char path[4096], mark_path[4096];
+    char name[NODE_FILE_NAME_BYTES];
 } node_Log;
 
-/* Reads and verifies the log in a data directory, without changing it. Appends the payloads of the
-   valid records to `payload`, which may be NULL. */
-void node_log_check(const char *directory, node_LogReport *report, node_Bytes *payload);
+/* Reads and verifies the log of a region, without changing it. Appends the payloads of the valid
+   records to `payload`, which may be NULL. */
+void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, node_Bytes *payload);
 
 /* Opens the log for appending as Raft member `member`, and truncates it after the last valid record
    of `report`. On failure, returns false and sets errno. */
-bool node_log_open(node_Log *log, const char *directory, const node_LogReport *report,
-                   uint64_t member);
+bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report, uint64_t member);
 void node_log_close(node_Log *log);
 
 /* Appends a record to the log or, if `replace` is set, replaces the whole log with that record. The
@@ -67,13 +75,8 @@ void node_log_close(node_Log *log);
    be retried. Blocks on the disk, so do not call it from the event loop. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
 
-/* Checks whether the directory contains a log under the file name that older versions used. If so,
-   returns instructions for the operator, and the node must not start, because it would begin with
-   an empty log. Otherwise returns NULL. */
-const char *node_log_obsolete_name(const char *directory);
-
-/* Renames the log to ledger.wal.damaged-TIME and removes the durable index, so that a new log can
+/* Renames the log to NAME.damaged-TIME and removes the durable index, so that a new log can
    start. On failure, returns false and sets errno. */
-bool node_log_quarantine(const char *directory);
+bool node_log_quarantine(node_Disk *disk, const node_LogReport *report, uint64_t time_s);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "enr/net/datagram.h"
 #include "enr/net/inbox.h"
+#include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 
 #include <errno.h>
@@ -24,6 +25,8 @@ enum { RECORDS = 6 };
 
 typedef struct Place {
     char directory[100], log[120], mark[120];
+    node_PosixDisk posix;
+    node_Disk *disk;
     node_Bytes payloads;       /* the payloads of all records */
     size_t ends[RECORDS + 1];  /* where each record ends in the file */
     size_t parts[RECORDS + 1]; /* where each payload ends in `truth` */
@@ -49,11 +52,12 @@ static void make_log(Place *place)
     node_Log log;
     *place = (Place){.directory = "/tmp/enr-test-XXXXXX"};
     assert_non_null(mkdtemp(place->directory));
+    place->disk = node_posix_disk(&place->posix, place->directory);
     snprintf(place->log, sizeof place->log, "%s/ledger.wal", place->directory);
     snprintf(place->mark, sizeof place->mark, "%s/ledger.durable", place->directory);
-    node_log_check(place->directory, &report, NULL);
+    node_log_check(place->disk, 0, &report, NULL);
     assert_int_equal(report.state, NODE_LOG_NEW);
-    assert_true(node_log_open(&log, place->directory, &report, 7));
+    assert_true(node_log_open(&log, place->disk, &report, 7));
     write_records(&log, place, 0, 4);
     assert_true(node_read_file(place->mark, 4096, &place->first_marks));
     write_records(&log, place, 4, RECORDS);
@@ -86,7 +90,7 @@ static void expect(const Place *place, node_LogState state, int good)
 {
     node_LogReport report;
     node_Bytes payload = {0};
-    node_log_check(place->directory, &report, &payload);
+    node_log_check(place->disk, 0, &report, &payload);
     assert_int_equal(report.state, state);
     assert_int_equal(report.records, good);
     assert_int_equal(report.bytes, place->ends[good]);
@@ -159,10 +163,10 @@ static void test_open_log(void **state)
     node_Log log;
     (void)state;
     make_log(&place);
-    node_log_check(place.directory, &report, NULL);
-    assert_true(node_log_open(&log, place.directory, &report, 7));
+    node_log_check(place.disk, 0, &report, NULL);
+    assert_true(node_log_open(&log, place.disk, &report, 7));
     assert_true(node_log_write(&log, false, "more", 4, 5000));
-    node_log_check(place.directory, &report, NULL);
+    node_log_check(place.disk, 0, &report, NULL);
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.records, RECORDS + 1);
     assert_int_equal(report.bytes, log.size);
@@ -203,17 +207,17 @@ static void test_replaced(void **state)
     node_Bytes payload = {0};
     (void)state;
     make_log(&place);
-    node_log_check(place.directory, &report, NULL);
-    assert_true(node_log_open(&log, place.directory, &report, 7));
+    node_log_check(place.disk, 0, &report, NULL);
+    assert_true(node_log_open(&log, place.disk, &report, 7));
     assert_true(node_log_write(&log, true, "state", 5, 2000));
     put_file(place.mark, &place.last_marks, place.last_marks.len);
     node_log_close(&log);
-    node_log_check(place.directory, &report, &payload);
+    node_log_check(place.disk, 0, &report, &payload);
     assert_int_equal(report.state, NODE_LOG_GOOD);
     assert_int_equal(report.first, RECORDS + 1);
     assert_int_equal(payload.len, 5);
     /* Once the new file has been acknowledged, finding the old file in its place is corruption. */
-    assert_true(node_log_open(&log, place.directory, &report, 7));
+    assert_true(node_log_open(&log, place.disk, &report, 7));
     assert_true(node_log_write(&log, false, "more", 4, 2001));
     node_log_close(&log);
     put_file(place.log, &place.file, place.file.len);
@@ -231,7 +235,7 @@ static void test_torn_mark(void **state)
     make_log(&place);
     place.last_marks.data[RECORDS % 2 * 512 + 3] ^= 1;
     put_file(place.mark, &place.last_marks, place.last_marks.len);
-    node_log_check(place.directory, &report, NULL);
+    node_log_check(place.disk, 0, &report, NULL);
     assert_int_equal(report.promised, RECORDS - 1);
     expect(&place, NODE_LOG_GOOD, RECORDS);
     remove_log(&place);

@@ -74,25 +74,6 @@ timeout 20 enr node --config "$scratch/older/enr.toml" 2>"$scratch/out"
 [ $? = 2 ] && grep -q 'in format 1; this version reads format [0-9]' "$scratch/out" &&
     cksum "$scratch/older/ledger.wal" | cmp -s - "$scratch/before"
 verdict "a node refuses to start with a log of another version, and leaves it unchanged" $?
-cp -r "$root_dir/node1" "$scratch/renamed"
-mv "$scratch/renamed/ledger.wal" "$scratch/renamed/books.log"
-mv "$scratch/renamed/ledger.durable" "$scratch/renamed/books.mark"
-timeout 20 enr node --config "$scratch/renamed/enr.toml" --log-format json 2>"$scratch/out"
-[ $? = 2 ] && [ ! -e "$scratch/renamed/ledger.wal" ] && python3 -c 'import json, sys
-line, = map(json.loads, open(sys.argv[1]))
-assert (line["level"], line["event"]) == ("error", "node.start_failed")
-assert "to ledger.wal" in line["message"]' "$scratch/out"
-verdict "a log under its obsolete name stops the node, and the error is valid JSON" $?
-obsolete() { # DIRECTORY COMMAND...: the command must explain how to rename the log
-    config=$1/enr.toml
-    shift
-    enr "$@" --config "$config" >"$scratch/out" 2>&1
-    [ $? = 2 ] && grep -q 'renamed has a log under an obsolete name: .*to ledger.wal' "$scratch/out"
-}
-obsolete "$scratch/renamed" log verify && obsolete "$scratch/renamed" backup "$scratch/unmade" &&
-    [ ! -e "$scratch/unmade" ] && obsolete "$scratch/renamed" restore "$root_dir/node1" &&
-    obsolete "$root_dir/node1" restore "$scratch/renamed"
-verdict "log verify, backup and restore report the obsolete name" $?
 for i in 1 2 3; do run "$root_dir/node$i"; done
 until_says "$root_dir/node2" '"is_voter":true'
 verdict "a node with a corrupt log recovers the ledger from its peers" $?

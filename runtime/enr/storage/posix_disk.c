@@ -1,0 +1,137 @@
+#include "enr/storage/posix_disk.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { PATH_BYTES = 4096 + NODE_FILE_NAME_BYTES, PREALLOCATE_BYTES = 1 << 20 };
+
+static const char *path_of(const node_Disk *disk, const char *name, char path[PATH_BYTES])
+{
+    snprintf(path, PATH_BYTES, "%s/%s", ((const node_PosixDisk *)disk)->directory, name);
+    return path;
+}
+
+static bool read_file(node_Disk *disk, const char *name, size_t max_bytes, node_Bytes *bytes)
+{
+    char path[PATH_BYTES];
+    return node_read_file(path_of(disk, name, path), max_bytes, bytes);
+}
+
+static int open_file(node_Disk *disk, const char *name)
+{
+    char path[PATH_BYTES];
+    return open(path_of(disk, name, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+}
+
+static bool write_file(node_Disk *disk, int file, const void *data, size_t len, uint64_t offset)
+{
+    const char *from = data;
+    (void)disk;
+    while (len) {
+        ssize_t n = pwrite(file, from, len, (off_t)offset);
+        if (n < 0 && errno != EINTR)
+            return false;
+        size_t done = n > 0 ? (size_t)n : 0;
+        from += done;
+        offset += done;
+        len -= done;
+    }
+    return true;
+}
+
+static bool truncate_file(node_Disk *disk, int file, uint64_t size)
+{
+    (void)disk;
+    return ftruncate(file, (off_t)size) == 0;
+}
+
+static bool sync_file(node_Disk *disk, int file)
+{
+    (void)disk;
+    return fdatasync(file) == 0;
+}
+
+static void close_file(node_Disk *disk, int file)
+{
+    int saved_errno = errno;
+    (void)disk;
+    close(file);
+    errno = saved_errno;
+}
+
+static bool rename_file(node_Disk *disk, const char *from, const char *to)
+{
+    char old[PATH_BYTES], new[PATH_BYTES];
+    return rename(path_of(disk, from, old), path_of(disk, to, new)) == 0;
+}
+
+static bool remove_file(node_Disk *disk, const char *name)
+{
+    char path[PATH_BYTES];
+    return unlink(path_of(disk, name, path)) == 0;
+}
+
+static bool sync_directory(node_Disk *disk)
+{
+    char path[PATH_BYTES];
+    return node_sync_directory(path_of(disk, "", path));
+}
+
+/* The device number is left out, because it can change at a reboot. */
+static bool stamp_at(int directory, const char *path, int flags, node_FileStamp *stamp)
+{
+    struct statx info;
+    if (statx(directory, path, flags, STATX_INO | STATX_BTIME | STATX_CTIME, &info) != 0)
+        return false;
+    uint64_t born = info.stx_mask & STATX_BTIME
+                        ? (uint64_t)info.stx_btime.tv_sec * 1000000000 + info.stx_btime.tv_nsec
+                        : 0;
+    stamp->identity = info.stx_ino * UINT64_C(0x9e3779b97f4a7c15) ^ born;
+    stamp->changed_ms = (uint64_t)info.stx_ctime.tv_sec * 1000 + info.stx_ctime.tv_nsec / 1000000;
+    return true;
+}
+
+static bool stamp_file(node_Disk *disk, const char *name, node_FileStamp *stamp)
+{
+    char path[PATH_BYTES];
+    return stamp_at(AT_FDCWD, path_of(disk, name, path), 0, stamp);
+}
+
+static bool touch_file(node_Disk *disk, int file, node_FileStamp *stamp)
+{
+    (void)disk;
+    return futimens(file, NULL) == 0 && stamp_at(file, "", AT_EMPTY_PATH, stamp);
+}
+
+static void checksum(const void *head, size_t head_len, const void *data, size_t len,
+                     uint8_t check[NODE_CHECK])
+{
+    crypto_generichash_state state;
+    crypto_generichash_init(&state, NULL, 0, NODE_CHECK);
+    crypto_generichash_update(&state, head, head_len);
+    crypto_generichash_update(&state, data, len);
+    crypto_generichash_final(&state, check, NODE_CHECK);
+}
+
+node_Disk *node_posix_disk(node_PosixDisk *posix, const char *directory)
+{
+    *posix = (node_PosixDisk){.disk = {.read = read_file,
+                                       .open = open_file,
+                                       .write = write_file,
+                                       .truncate = truncate_file,
+                                       .sync = sync_file,
+                                       .close = close_file,
+                                       .rename = rename_file,
+                                       .remove = remove_file,
+                                       .sync_directory = sync_directory,
+                                       .stamp = stamp_file,
+                                       .touch = touch_file,
+                                       .checksum = checksum,
+                                       .preallocate_bytes = PREALLOCATE_BYTES},
+                              .directory = directory};
+    return &posix->disk;
+}
