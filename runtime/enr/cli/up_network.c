@@ -106,7 +106,7 @@ static bool is_settled(up_Network *up, uint64_t index)
                     *state = client_member(status.json, "node");
     for (uint32_t i = 0; i < peers->len; i++)
         alive += !strcmp(client_string(&peers->items[i], "state"), "Alive");
-    uint64_t voters = size < 3 ? size : size < 7 ? 3 : 5;
+    uint64_t voters = size < 3 ? size : size < 5 ? 3 : 5;
     bool ok = alive == up->count && *client_string(state, "nexus") &&
               client_array(state, "voters")->len >= voters;
     client_response_free(&status);

@@ -32,6 +32,7 @@ enum {
        has asked for it for TERM_JUMP_DELAY_MS, so that a voter can always catch up. */
     MAX_TERM_STEP = 1 << 16,
     TERM_JUMP_DELAY_MS = 5000,
+    STALLED_WRITE_MS = 10000,  /* a write that takes this long marks the node as impaired */
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
     /* How long a request to change the voters stays in effect. A nexus repeats the request every
        five seconds while the change is needed. If the need goes away, for example because a dead
@@ -140,6 +141,7 @@ static size_t nodes_in(const mesh_messages_GroupRequest *request, const enr_type
         return 1;
     case mesh_messages_GroupRequest_Ignore: *nodes = &request->as.Ignore; return 1;
     case mesh_messages_GroupRequest_Evict: *nodes = &request->as.Evict; return 1;
+    case mesh_messages_GroupRequest_Readmit: *nodes = &request->as.Readmit; return 1;
     case mesh_messages_GroupRequest_Suspect: *nodes = &request->as.Suspect; return 1;
     case mesh_messages_GroupRequest_Voters:
         *nodes = request->as.Voters.data;
@@ -175,8 +177,9 @@ static void ignore(core_Voter *voter, uint64_t now, uint64_t id)
     voter->ignored_until = now + IGNORE_MS;
 }
 
-/* The evicted node may have lost its log, so its current member id may not be the group's. */
-static void evict(core_Voter *voter, uint64_t id)
+/* Returns the id under which the group lists the node whose current member id is `id`, or 0. The
+   two ids differ if the node has lost its log. */
+static uint64_t listed_id(const core_Voter *voter, uint64_t id)
 {
     const core_VoterDriver *driver = voter->driver;
     ConsensusStatus status;
@@ -184,12 +187,31 @@ static void evict(core_Voter *voter, uint64_t id)
     for (size_t i = 0; id && i < status.voter_count + status.old_voter_count; i++) {
         uint64_t member =
             i < status.voter_count ? status.voters[i] : status.old_voters[i - status.voter_count];
-        if (driver->id_of(voter->user, driver->name_of(voter->user, member)) == id) {
-            if (consensus_evict(voter->member, member) == CONSENSUS_OK)
-                voter->evicted = status.committed + 1;
-            return;
-        }
+        if (driver->id_of(voter->user, driver->name_of(voter->user, member)) == id)
+            return member;
     }
+    return 0;
+}
+
+static bool evict(core_Voter *voter, uint64_t member)
+{
+    ConsensusStatus status;
+    consensus_status(voter->member, &status);
+    if (!member || consensus_evict(voter->member, member) != CONSENSUS_OK)
+        return false;
+    voter->evicted = status.committed + 1;
+    return true;
+}
+
+/* Evicts the former member of a node that has lost its log and is now the member `id`. The former
+   member never votes again, so it cannot continue the group. The nexus's next maintenance run adds
+   the node again. */
+static void readmit(core_Voter *voter, uint64_t id)
+{
+    const core_VoterDriver *driver = voter->driver;
+    uint64_t former = listed_id(voter, id);
+    if (former != id && evict(voter, former) && driver->renews)
+        driver->renews(voter->user, driver->name_of(voter->user, id));
 }
 
 /* Executes a request and takes ownership of it. Errors are ignored, because the core retries. */
@@ -206,7 +228,10 @@ static void execute_request(core_Voter *voter, uint64_t now, core_PendingRequest
         break;
     case mesh_messages_GroupRequest_Suspect: consensus_suspect(member, request->payload[0]); break;
     case mesh_messages_GroupRequest_Ignore: ignore(voter, now, request->payload[0]); break;
-    case mesh_messages_GroupRequest_Evict: evict(voter, request->payload[0]); break;
+    case mesh_messages_GroupRequest_Evict:
+        evict(voter, listed_id(voter, request->payload[0]));
+        break;
+    case mesh_messages_GroupRequest_Readmit: readmit(voter, request->payload[0]); break;
     case mesh_messages_GroupRequest_Leave: voter->left = true; break;
     /* handled by the driver, which starts a voter for the new group */
     case mesh_messages_GroupRequest_Found: break;
@@ -456,6 +481,24 @@ static bool save_eviction(core_Voter *voter, const ConsensusStatus *status)
     return true;
 }
 
+void core_voter_stored(core_Voter *voter, uint64_t now, uint64_t write)
+{
+    assert(voter->member);
+    voter->stored_write = write;
+    voter->writing_since = now;
+    consensus_stored(voter->member, write);
+}
+
+bool core_voter_disk_changed(const core_Voter *voter, const core_Node *node, uint64_t now,
+                             mesh_messages_MeshCall *call)
+{
+    bool is_stalled = voter->stored_write != voter->requested_write &&
+                      now - voter->writing_since >= STALLED_WRITE_MS;
+    *call = (mesh_messages_MeshCall){.tag = mesh_messages_MeshCall_Impaired,
+                                     .as.Impaired.on = is_stalled};
+    return is_stalled != core_state(node)->mesh.members.me.is_impaired;
+}
+
 bool core_voter_work(core_Voter *voter, uint64_t now)
 {
     const ConsensusReady *work;
@@ -467,6 +510,10 @@ bool core_voter_work(core_Voter *voter, uint64_t now)
         for (size_t i = 0; i < work->committed_count; i++)
             voter->added += work->committed[i].bytes.size;
         voter->commands += work->committed_count;
+        if (work->write && voter->stored_write == voter->requested_write)
+            voter->writing_since = now;
+        if (work->write)
+            voter->requested_write = work->write;
         voter->left = voter->failed = !voter->driver->work(voter->user, work);
     }
     if (voter->left && !voter->failed)

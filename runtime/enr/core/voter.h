@@ -71,6 +71,9 @@ typedef struct core_Voter {
     uint64_t term_jump_since;
     /* After consensus_evict, the log must be compacted at this index or later; otherwise 0. */
     uint64_t evicted;
+    /* The numbers of the latest write that was requested and confirmed, and the time since which
+       the oldest unconfirmed write has been in progress. */
+    uint64_t requested_write, stored_write, writing_since;
     bool changing; /* a membership change is in progress */
 } core_Voter;
 
@@ -101,6 +104,11 @@ void core_voter_request(core_Voter *voter, const mesh_messages_GroupRequest *pro
    starts a voter because of one. `voter` may be stopped. */
 bool core_voter_admits(core_Voter *voter, core_Node *node, dol_String sender);
 
+/* If the node's disk has stalled or recovered, stores the MeshCall that reports it and returns
+   true. The driver must then pass the call to the core. `voter` may be stopped. */
+bool core_voter_disk_changed(const core_Voter *voter, const core_Node *node, uint64_t now,
+                             mesh_messages_MeshCall *call);
+
 /* The remaining functions require a running voter. */
 
 typedef enum core_MessageResult {
@@ -112,6 +120,8 @@ typedef enum core_MessageResult {
 /* Processes a Raft message. `sender` is the member id of a node that core_voter_admits. */
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
                                       ConsensusBytes message);
+/* Confirms a write; see consensus_stored. */
+void core_voter_stored(core_Voter *voter, uint64_t now, uint64_t write);
 /* Performs pending work. Call it after each event, repeatedly until it returns false. */
 bool core_voter_work(core_Voter *voter, uint64_t now);
 /* Returns for how long the node's replica may have lagged behind the group's ledger, in ms, or

@@ -87,7 +87,7 @@ static void on_written(uv_work_t *work, int status)
     if (raft->founding)
         end_founding(node);
     if (raft->voter.member)
-        consensus_stored(raft->voter.member, number);
+        core_voter_stored(&raft->voter, node_now(node), number);
     begin_write(node);
     node_process_pending(node);
 }
@@ -461,9 +461,23 @@ void node_raft_founded(node_Node *node, uint64_t region, const char *founder)
                core_pack(node->core, &mesh_messages_MeshCall_type, &call));
 }
 
+static void report_disk(node_Node *node)
+{
+    mesh_messages_MeshCall call;
+    if (!core_voter_disk_changed(&node->raft->voter, node->mesh, node_now(node), &call))
+        return;
+    if (call.as.Impaired.on)
+        node_log_event(node, LOG_LEVEL_ERROR, "wal.stalled",
+                       "No write to the write-ahead log has completed for 10 s. Another node "
+                       "replaces this voter if one is available. Check the disk.");
+    node_input(node, NODE_IN_CALL, CORE_CHANNEL_mesh,
+               core_pack(node->core, &mesh_messages_MeshCall_type, &call));
+}
+
 bool node_raft_work(node_Node *node)
 {
     node_Raft *raft = node->raft;
+    report_disk(node);
     if (raft->started)
         save_voters(node);
     if (raft->rejoin_at && node_now(node) >= raft->rejoin_at)

@@ -75,7 +75,7 @@ static bool finish_write(sim_World *world, const sim_Node *node, RaftMember *raf
     raft->disk.is_full = false;
     if (!node_log_store_finish(&raft->store, &number))
         return false;
-    consensus_stored(raft->voter.member, number);
+    core_voter_stored(&raft->voter, world->now / SIM_MS, number);
     begin_write(world, node, raft);
     return true;
 }
@@ -305,6 +305,9 @@ static void settle(sim_World *world, sim_Node *node)
         leave_group(world, node);
     else
         see_to_tick(world, node, raft);
+    mesh_messages_MeshCall call;
+    if (core_voter_disk_changed(&raft->voter, node->mesh, world->now / SIM_MS, &call))
+        sim_call(world, node, CORE_CHANNEL_mesh, &call);
 }
 
 /* Runs the Raft member if the latest call on the node made a consensus request. Other calls create

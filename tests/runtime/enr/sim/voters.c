@@ -74,6 +74,22 @@ static sim_Node *find(sim_World *world, bool voter)
     abort();
 }
 
+static sim_Node *find_other_voter(sim_World *world, const sim_Node *except)
+{
+    for (uint32_t i = 0; i < sim_count(world); i++) {
+        sim_Node *node = sim_node(world, i);
+        if (node != except && node != sim_leader(world, 0) && is_voter(world, node))
+            return node;
+    }
+    abort();
+}
+
+static uint32_t count_voters(sim_World *world)
+{
+    assert_non_null(sim_leader(world, 0));
+    return core_state(sim_leader(world, 0)->mesh)->mesh.leadership.voters.len;
+}
+
 static uint64_t refusals(sim_World *world, mesh_channel_Refusal reason)
 {
     uint64_t sum = 0;
@@ -166,7 +182,7 @@ static uint64_t supply_at(const sim_Node *node)
 /* Neither a voter nor a node that could become one takes a message from outside the group. */
 static void test_outsider(void **state)
 {
-    enum { NODES = 5 };
+    enum { NODES = 4 };
     (void)state;
     sim_World *other, *world = begin(NODES);
     const sim_Node *outsider = find(world, false), *leader = sim_leader(world, 0);
@@ -189,11 +205,11 @@ static void test_outsider(void **state)
 static void test_forged_snapshot_is_well_formed(void **state)
 {
     (void)state;
-    sim_World *other, *world = begin(5);
+    sim_World *other, *world = begin(4);
     const sim_Node *victim = find(world, true);
-    send_raft(world, sim_leader(world, 0), victim, term_of(victim), rich_snapshot(&other, 5));
+    send_raft(world, sim_leader(world, 0), victim, term_of(victim), rich_snapshot(&other, 4));
     sim_run(world, sim_now(world) + 30 * SIM_MS);
-    assert_int_equal(supply_at(victim), 5 * STOLEN);
+    assert_int_equal(supply_at(victim), 4 * STOLEN);
     sim_free(other);
     sim_free(world);
 }
@@ -259,13 +275,13 @@ static void replace(sim_World *world, sim_Node *voter)
    to accept the new leader, and must refuse the former voters. */
 static void test_missed_changes(void **state)
 {
-    enum { NODES = 6 };
+    enum { NODES = 10 };
     (void)state;
     sim_World *other, *world = begin(NODES);
     sim_Node *absent = find(world, true), *first = sim_leader(world, 0);
     sim_kill(world, absent);
-    sim_Node *second = find(world, true);
-    replace(world, second);
+    for (int i = 0; i < 3; i++)
+        replace(world, find(world, true));
     replace(world, first);
     run_for(world, 60);
     assert_false(is_voter(world, absent));
@@ -275,8 +291,9 @@ static void test_missed_changes(void **state)
     send_raft(world, first, absent, 1000, rich_snapshot(&other, NODES));
     run_for(world, 1);
     assert_int_equal(core_refusals(absent->mesh, mesh_channel_Refusal_Unauthorized), 1);
-    replace(world, find(world, true));
+    replace(world, find_other_voter(world, absent));
     assert_true(is_voter(world, absent) && has_replica(absent));
+    sim_kill(world, find_other_voter(world, absent));
     sim_kill(world, sim_leader(world, 0)); /* the quorum now needs the returned voter */
     run_for(world, 10);
     expect_payments(world);
@@ -288,7 +305,7 @@ static void test_missed_changes(void **state)
 static void test_long_chain(void **state)
 {
     (void)state;
-    sim_World *world = begin(6);
+    sim_World *world = begin(7);
     sim_Node *absent = find(world, false);
     sim_kill(world, absent);
     for (uint64_t i = 0; i < mesh_messages_CHANGES_PER_MESSAGE + 3; i++) {
@@ -309,7 +326,7 @@ static void test_long_chain(void **state)
 static void test_revoked_leader(void **state)
 {
     (void)state;
-    sim_World *world = begin(5);
+    sim_World *world = begin(4);
     const sim_Node *revoked = sim_leader(world, 0);
     revoke_everywhere(world, revoked);
     run_for(world, 15);
@@ -375,6 +392,108 @@ static void test_eviction_during_a_change(void **state)
     sim_free(world);
 }
 
+/* ---- the size of the group ---- */
+
+static void test_lost_voter_stays_without_a_spare(void **state)
+{
+    (void)state;
+    sim_World *world = begin(3);
+    sim_Node *first = find(world, true);
+    sim_kill(world, first);
+    run_for(world, 120);
+    assert_int_equal(count_voters(world), 3);
+    sim_kill(world, find(world, true));
+    sim_start(world, first);
+    run_for(world, 20);
+    expect_payments(world);
+    sim_free(world);
+}
+
+/* Each of the ten majorities of five nodes commits, long after the other two nodes have stopped. */
+static void test_any_majority_of_five(void **state)
+{
+    (void)state;
+    sim_World *world = begin(5);
+    for (uint32_t a = 0; a < 5; a++)
+        for (uint32_t b = 0; b < a; b++) {
+            for (uint32_t i = 0; i < 5; i++)
+                if (i == a || i == b)
+                    sim_kill(world, sim_node(world, i));
+                else if (!sim_is_alive(sim_node(world, i)))
+                    sim_start(world, sim_node(world, i));
+            run_for(world, 15);
+            expect_payments(world);
+            run_for(world, 30);
+        }
+    sim_free(world);
+}
+
+static void test_stalled_disk_is_replaced(void **state)
+{
+    (void)state;
+    for (int is_leader = 0; is_leader < 2; is_leader++) {
+        sim_World *world = begin(4);
+        sim_Node *broken = is_leader ? sim_leader(world, 0) : find(world, true);
+        sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_FillDisk, &broken->index, 1,
+                         0, 0, SIM_NEVER);
+        run_for(world, 40);
+        assert_false(is_voter(world, broken));
+        assert_int_equal(count_voters(world), 3);
+        sim_kill(world, find(world, true));
+        expect_payments(world);
+        sim_free(world);
+    }
+}
+
+static void test_two_voters_restore_each_other(void **state)
+{
+    (void)state;
+    sim_World *world = begin(2);
+    for (uint32_t round = 0; round < 4; round++) {
+        sim_Node *damaged = sim_node(world, round % 2);
+        sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_KillNode, &damaged->index,
+                         1, 1, 0, SIM_NEVER);
+        sim_start(world, damaged);
+        run_for(world, 40);
+        assert_int_equal(count_voters(world), 2);
+        expect_payments(world);
+    }
+    sim_free(world);
+}
+
+static void test_shrinks_to_one_and_grows(void **state)
+{
+    (void)state;
+    sim_World *world = begin(5);
+    for (uint32_t i = 0; i < 4; i++) {
+        replace(world, sim_node(world, i));
+        assert_int_equal(count_voters(world), 4 - i);
+    }
+    for (uint32_t i = 0; i < 4; i++)
+        drain(world, sim_node(world, i), false);
+    run_for(world, 20);
+    assert_int_equal(count_voters(world), 5);
+    expect_payments(world);
+    sim_free(world);
+}
+
+/* Without the draining voter, the group would consist of one live and one dead voter. */
+static void test_drain_waits_for_a_majority(void **state)
+{
+    (void)state;
+    sim_World *world = begin(3);
+    sim_Node *dead = find(world, true), *draining = find_other_voter(world, dead);
+    sim_kill(world, dead);
+    run_for(world, 60);
+    drain(world, draining, true);
+    run_for(world, 30);
+    assert_int_equal(count_voters(world), 3);
+    sim_start(world, dead);
+    run_for(world, 20);
+    assert_false(is_voter(world, draining));
+    sim_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -388,6 +507,12 @@ int main(void)
         cmocka_unit_test(test_revoked_node_leaves),
         cmocka_unit_test(test_eviction),
         cmocka_unit_test(test_eviction_during_a_change),
+        cmocka_unit_test(test_lost_voter_stays_without_a_spare),
+        cmocka_unit_test(test_any_majority_of_five),
+        cmocka_unit_test(test_stalled_disk_is_replaced),
+        cmocka_unit_test(test_two_voters_restore_each_other),
+        cmocka_unit_test(test_shrinks_to_one_and_grows),
+        cmocka_unit_test(test_drain_waits_for_a_majority),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
