@@ -76,7 +76,7 @@ static void begin(Fixture *f, char me)
     dol_String voters[NODES];
     for (int i = 0; i < NODES; i++) {
         records[i] = (enr_types_NodeRecord){.id = id_of(names[i]),
-                                            .uptime = 1,
+                                            .uptime = i < VOTERS, /* only the voters are eligible */
                                             .bandwidth = 100000000,
                                             .reputation = 1 - i / 100.0,
                                             .health_passing = true};
