@@ -4,9 +4,10 @@
 static void post_drain(http_Request *request, void *user)
 {
     const node_Api *api = user;
-    if (!api_flag(request, "on", true, &api->node->drained))
+    mesh_messages_MeshCall call = {.tag = mesh_messages_MeshCall_Drain};
+    if (!api_flag(request, "on", true, &call.as.Drain.on))
         return;
-    node_update_drain(api->node);
+    node_submit(api->node, CORE_CHANNEL_mesh, &call);
     api_respond_ok(request);
 }
 

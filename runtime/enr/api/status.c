@@ -94,12 +94,11 @@ static dol_List_node_api_Broadcast list_broadcasts(dol_Context *ctx, const node_
 
 dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node)
 {
-    const int64_t max_ms = (int64_t)mesh_clocks_MAX_SKEW_MS;
     dol_List_String skewed = {dol_alloc(ctx, node->peers.count * sizeof(dol_String)), 0, 0};
     for (size_t i = 0; i < node->peers.count; i++) {
         const node_Peer *peer = node->peers.list[i];
         if (node_is_connected(peer) && peer->has_clock &&
-            (peer->ahead > max_ms || peer->ahead < -max_ms))
+            node_clock_offset_ms(node, peer) > mesh_clocks_MAX_SKEW_MS)
             skewed.data[skewed.len++] = dol_str(peer->name);
     }
     return node_api_node_findings(ctx, dol_str(node_membership_of(node_self(&node->peers))),
@@ -118,8 +117,8 @@ static void build_response(dol_Context *ctx, void *data)
     snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
     response->id = dol_str(node->me.id);
     response->name = dol_str(node_self(&node->peers)->name);
-    response->now = node_now(node);
-    response->up_ms = response->now - node->base;
+    response->now = node_system_time_ms();
+    response->up_ms = node_now(node) - node->base;
     response->is_leader = raft.leads;
     response->is_voter = raft.votes;
     response->findings = api_findings(ctx, node);

@@ -71,7 +71,7 @@ static int print_status(const JsonValue *status)
     puts(name);
     enr_print_findings(status);
     printf("  Its name is %s.\n", client_string(status, "name"));
-    if (client_is_true(node_status, "draining") && !enr_finding(status, "clock_skewed"))
+    if (client_is_true(node_status, "draining"))
         puts("  It is draining ('enr drain').");
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
                          : client_is_true(status, "is_voter") ? "is a voter"

@@ -3,6 +3,7 @@ libsim_la_SOURCES += runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/common/address.c runtime/enr/common/address.h \
+    runtime/enr/common/clock.c runtime/enr/common/clock.h \
     runtime/enr/common/private.c runtime/enr/common/private.h \
     runtime/enr/common/log.c runtime/enr/common/log.h
 

@@ -334,6 +334,7 @@ static void apply_entry(dol_Context *ctx, void *data)
 static void send_replies(dol_Context *ctx, void *data)
 {
     Input *in = data;
+    node_node_Node_on_replica_changed(ctx, dol_state(ctx), in->now);
     node_node_Node_after_commit(ctx, dol_state(ctx), in->value,
                                 *(dol_List_ledger_replica_Reply *)in->out);
 }
@@ -395,6 +396,7 @@ static void restore_replica(dol_Context *ctx, void *data)
     ledger_replica_LedgerReplica replica;
     dol_unpack(ctx, &ledger_replica_LedgerReplica_type, in->bytes, &replica);
     node_node_Node_restore(ctx, dol_state(ctx), &replica);
+    node_node_Node_on_replica_changed(ctx, dol_state(ctx), in->now);
 }
 
 bool core_restore(core_Node *node, uint64_t now, dol_String snapshot)
@@ -489,6 +491,12 @@ bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
 uint64_t core_hash(const core_Node *node)
 {
     return dol_system_hash(node->system);
+}
+
+uint64_t core_wall_ms(const core_Node *node, uint64_t now)
+{
+    const mesh_wall_clock_WallClock *clock = &core_state(node)->mesh.clock;
+    return now + clock->wall_ms > clock->read_at ? now + clock->wall_ms - clock->read_at : 0;
 }
 
 static void query_clock(dol_Context *ctx, void *data)

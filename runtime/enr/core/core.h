@@ -4,8 +4,9 @@
    A driver passes in frames, local calls, Raft events and the time, and performs the resulting
    effects. The simulator (sim/) and the daemon (node/) are the two drivers.
 
-   Times are in milliseconds since an epoch that all nodes share. They must never decrease for one
-   node. */
+   The parameter `now` is elapsed time in milliseconds, including time spent in suspend. Its origin
+   is arbitrary, and it must never decrease while a node runs. The driver reports the wall clock
+   separately, with the call SetClock. */
 #ifndef ENR_CORE_CORE_H
 #define ENR_CORE_CORE_H
 
@@ -123,10 +124,9 @@ typedef enum core_EntryVerdict {
     CORE_ENTRY_UNDECIDED
 } core_EntryVerdict;
 
-/* Decides whether this voter may acknowledge an entry from its leader, who may be Byzantine. `now`
-   is an upper bound on the current time. `doubted_ms` is how long the voter has been rejecting the
-   entry. If the leader reports the entry as `committed`, only its signatures are checked. Does not
-   modify the node. */
+/* Decides whether this voter may acknowledge an entry from its leader, who may be Byzantine.
+   `doubted_ms` is how long the voter has been rejecting the entry. If the leader reports the entry
+   as `committed`, only its signatures are checked. Does not modify the node. */
 core_EntryVerdict core_check_entry(core_Node *node, uint64_t now, uint64_t doubted_ms,
                                    bool committed, dol_String entry);
 /* Applies a committed entry without verifying its signatures, and sends the replies. Entries must
@@ -173,6 +173,8 @@ bool core_quote(core_Node *node, dol_String seller, uint64_t amount,
 bool core_knows_member(const core_Node *node, dol_String id);
 /* Returns the incarnation under which the node knows a member, or 0. Effects may call it. */
 uint64_t core_incarnation(const core_Node *node, dol_String id);
+/* Returns the node's wall clock as Unix time in ms; see specs/mesh/wall_clock.dol. */
+uint64_t core_wall_ms(const core_Node *node, uint64_t now);
 /* Whether the node's clock is wrong; see specs/mesh/clocks.dol. */
 bool core_clock_is_skewed(core_Node *node, const mesh_clocks_ClockReading *readings,
                           uint32_t count);

@@ -9,6 +9,9 @@
 enum {
     HEARTBEAT_TICKS = 3,
     ELECTION_TICKS = 10,
+    /* Enough for every timeout of an idle group. Replaying all ticks of a night in suspend would
+       queue thousands of requests for votes. */
+    MAX_TICKS_AT_ONCE = 300,
     IDLE_FACTOR = 10 /* an idle group's clock runs slower by this factor */
 };
 
@@ -297,7 +300,7 @@ static void advance_clock(core_Voter *voter, uint64_t now)
     uint64_t ticks = (now - voter->ticked) / TICK_MS;
     voter->ticked += ticks * TICK_MS;
     if (ticks)
-        consensus_tick(voter->member, ticks);
+        consensus_tick(voter->member, ticks < MAX_TICKS_AT_ONCE ? ticks : MAX_TICKS_AT_ONCE);
 }
 
 static bool is_listed(const core_Voter *voter, const uint64_t *ids, size_t count, dol_String name)
@@ -332,15 +335,17 @@ bool core_voter_admits(core_Voter *voter, core_Node *node, dol_String sender)
 }
 
 /* Whether a message may have this term. A group holds less than one election per tick, so a term
-   never needs to exceed the number of ticks on the clock. That bound keeps a Byzantine voter from
-   exhausting the terms, and it rises by itself, so elections resume once that voter is revoked. */
+   never needs to exceed the number of ticks on either clock. That bound keeps a Byzantine voter
+   from exhausting the terms, and it rises by itself, so elections resume once that voter is
+   revoked. */
 static bool is_plausible_term(core_Voter *voter, uint64_t now, uint64_t term)
 {
     ConsensusStatus status;
     consensus_status(voter->member, &status);
     if (term <= status.term)
         return true;
-    if (term > now / TICK_MS + 2 * (uint64_t)MAX_TERM_STEP)
+    uint64_t wall_ms = core_wall_ms(voter->node, now);
+    if (term > (wall_ms > now ? wall_ms : now) / TICK_MS + 2 * (uint64_t)MAX_TERM_STEP)
         return false;
     if (term - status.term > MAX_TERM_STEP) {
         if (!voter->term_jump_since)

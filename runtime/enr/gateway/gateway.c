@@ -1,4 +1,5 @@
 /* Startup, the event loop and shutdown of the gateway, and helpers shared by its files. */
+#include "enr/common/clock.h"
 #include "enr/gateway/inner.h"
 #include "enr/identity/rekey.h"
 
@@ -7,7 +8,6 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/time.h>
 
 enum {
     TICK_MS = 250,
@@ -18,15 +18,13 @@ enum {
 
 uint64_t gateway_now(const Gateway *gateway)
 {
-    return gateway->base + uv_hrtime() / 1000000 - gateway->started;
+    return gateway->base + node_uptime_ms() - gateway->started;
 }
 
 static void start_clock(Gateway *gateway)
 {
-    struct timeval now;
-    gettimeofday(&now, NULL);
-    gateway->base = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_usec / 1000;
-    gateway->started = uv_hrtime() / 1000000;
+    gateway->base = node_system_time_ms();
+    gateway->started = node_uptime_ms();
 }
 
 typedef struct JsonCall {

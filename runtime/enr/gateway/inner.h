@@ -277,7 +277,7 @@ struct gateway_Gateway {
     uv_timer_t ticker;
     uv_prepare_t prepare;
     uv_signal_t signals[2];
-    uint64_t base, started; /* wall clock and monotonic clock at startup, in ms */
+    uint64_t base, started; /* Unix time and uptime at startup, in ms */
     uint64_t shutdown_ms;   /* when graceful shutdown began, in ms; or 0 */
 
     CURLM *multi;
@@ -314,7 +314,7 @@ struct gateway_Gateway {
     node_Bytes status_snapshot; /* snapshot of the JSON status, for other threads */
 };
 
-/* Returns Unix time in ms. It is monotonic even if the system clock is changed. */
+/* Returns elapsed time in ms, including suspend. Its origin is the Unix time at startup. */
 uint64_t gateway_now(const Gateway *gateway);
 /* Resolves a file name from the configuration against the directory of enr.toml. */
 void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH]);

@@ -1,5 +1,6 @@
 #include "enr/identity/invitations.h"
 
+#include "enr/common/clock.h"
 #include "enr/config/config.h"
 
 #include <dirent.h>
@@ -9,10 +10,36 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
-enum { INVITATION_TTL_S = 3600, MAX_FILE_BYTES = 100 };
+enum { INVITATION_TTL_MS = 3600000, MAX_FILE_BYTES = 200, BOOT_ID_BYTES = 36 };
+
+/* A moment on both of the machine's clocks. */
+typedef struct Moment {
+    uint64_t wall_ms, uptime_ms;
+    char boot_id[BOOT_ID_BYTES + 1]; /* "-" if unknown */
+} Moment;
+
+static Moment current_moment(void)
+{
+    Moment now = {node_system_time_ms(), node_uptime_ms(), "-"};
+    FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
+    if (file && fscanf(file, "%36s", now.boot_id) != 1)
+        strcpy(now.boot_id, "-");
+    if (file)
+        fclose(file);
+    return now;
+}
+
+/* The wall clock may jump, so it is used only if the machine has rebooted in between. */
+static bool has_expired(const Moment *created)
+{
+    Moment now = current_moment();
+    bool is_same_boot = strcmp(now.boot_id, "-") != 0 && !strcmp(now.boot_id, created->boot_id);
+    uint64_t from_ms = is_same_boot ? created->uptime_ms : created->wall_ms;
+    uint64_t now_ms = is_same_boot ? now.uptime_ms : now.wall_ms;
+    return now_ms < from_ms || now_ms - from_ms > INVITATION_TTL_MS;
+}
 
 static void path_of(const char *directory, dol_String secret, char path[NODE_PATH])
 {
@@ -37,8 +64,9 @@ char *node_invite(const char *directory, const node_Peers *peers, trust_actions_
     memcpy(token.network, peers->network->id, NODE_NETWORK);
     char *hex = node_to_hex(&token, sizeof token);
     path_of(directory, (dol_String){hex, 2 * sizeof token.secret}, path);
-    int len = snprintf(text, sizeof text, "%" PRIu64 " %u\n",
-                       (uint64_t)time(NULL) + INVITATION_TTL_S, (unsigned)kind);
+    Moment now = current_moment();
+    int len = snprintf(text, sizeof text, "%u %" PRIu64 " %" PRIu64 " %s\n", (unsigned)kind,
+                       now.wall_ms, now.uptime_ms, now.boot_id);
     if (node_write_file(path, text, (size_t)len, 0600))
         return hex;
     free(hex);
@@ -50,15 +78,16 @@ const char *node_find_invitation(const char *directory, dol_String secret,
 {
     char path[NODE_PATH];
     node_Bytes text;
-    uint64_t until;
+    Moment created;
     unsigned number;
     path_of(directory, secret, path);
     if (!node_read_file(path, MAX_FILE_BYTES, &text))
         return errno == EACCES ? "the node cannot read the invitation; run 'enr invite' as the "
                                  "user that runs the node"
                                : "the token is invalid or was used already";
-    bool good = sscanf((char *)text.data, "%" SCNu64 " %u", &until, &number) == 2 &&
-                number < trust_actions_InvitationKind_case_count && until >= (uint64_t)time(NULL);
+    bool good = sscanf((char *)text.data, "%u %" SCNu64 " %" SCNu64 " %36s", &number,
+                       &created.wall_ms, &created.uptime_ms, created.boot_id) == 4 &&
+                number < trust_actions_InvitationKind_case_count && !has_expired(&created);
     node_bytes_free(&text);
     if (!good) {
         unlink(path);

@@ -32,11 +32,11 @@ typedef struct node_Peer {
     uint64_t next_presentation_ms; /* see node_present */
     bool refuses_us; /* it has refused the local node as a former member since its last link */
 
-    uint32_t generation; /* of its Raft log: see node_member */
-    bool has_clock;      /* whether the peer has sent its time and `generation` */
-    int64_t ahead;       /* the peer's clock minus this node's clock, in ms */
-    void *link;          /* owned by net/link.h */
-    void *paths;         /* owned by the driver of path selection */
+    uint32_t generation;    /* of its Raft log: see node_member */
+    bool has_clock;         /* whether the peer has sent its time and `generation` */
+    uint64_t clock_base_ms; /* the peer's wall clock minus node_now, modulo 2^64 */
+    void *link;             /* owned by net/link.h */
+    void *paths;            /* owned by the driver of path selection */
 } node_Peer;
 
 typedef struct node_Peers {

@@ -3,6 +3,7 @@
 #ifndef ENR_IDENTITY_ROSTER_H
 #define ENR_IDENTITY_ROSTER_H
 
+#include "enr/common/clock.h"
 #include "enr/identity/carriers.h"
 #include "enr/identity/peers.h"
 #include "enr/identity/records.h"
@@ -46,8 +47,5 @@ void node_roster_close(node_Roster *roster); /* also closes the logs; accepts al
 /* Evaluates the roster at the current time. New log entries cause an evaluation by themselves, so
    this call is needed only to notice expiry. */
 void node_roster_refresh(node_Roster *roster);
-
-/* Returns the system's Unix time in ms. */
-uint64_t node_system_time_ms(void);
 
 #endif

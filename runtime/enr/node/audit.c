@@ -197,7 +197,11 @@ static void on_root_signed(uv_work_t *work, int status)
 static void start_daily_root(node_Node *node)
 {
     node_Audit *audit = node->audit;
-    if (audit->root || !(audit->root = tlog_daily_begin(node->logs, tlog_now_ms())))
+    uint64_t wall_ms = node_system_time_ms();
+    /* A root with a wrong date would take the place of the real root of that day. */
+    if (node->wrong_clock || wall_ms < mesh_wall_clock_MIN_VALID_WALL_MS)
+        return;
+    if (audit->root || !(audit->root = tlog_daily_begin(node->logs, wall_ms)))
         return;
     audit->work.data = node;
     uv_queue_work(&node->loop, &audit->work, sign_root, on_root_signed);
@@ -224,6 +228,16 @@ static void on_tick(uv_timer_t *timer)
         start_daily_root(node);
 }
 
+/* The file lets `enr audit verify` tell a deleted audit log from a node that has never run. */
+static void mark_as_started(node_Node *node)
+{
+    char path[NODE_PATH];
+    node_data_path(&node->config, "started", path);
+    if (!node_write_file(path, "", 0, 0600))
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
+                       strerror(errno));
+}
+
 bool node_audit_begin(node_Node *node)
 {
     tlog_Chain chain;
@@ -243,6 +257,7 @@ bool node_audit_begin(node_Node *node)
     node_log_event(node, LOG_LEVEL_ERROR, "log.damaged",
                    "logs/%s is damaged and is not used. Run 'enr audit verify' for details.",
                    label);
+    mark_as_started(node);
     return true;
 }
 

@@ -64,6 +64,14 @@ static void log_isolation(node_Node *node, const char *name, bool isolated)
                        "Node %s is no longer isolated.", name);
 }
 
+/* Whether a ledger time is recent, as opposed to one that this voter has reached in catching up. */
+static bool is_recent(const node_Node *node, uint64_t at_ms)
+{
+    const ledger_replica_LedgerReplica *replica = &core_state(node->mesh)->ledger.replica.value;
+    return at_ms + MAX_EVENT_AGE_MS > replica->latest.ms &&
+           replica->wall.ms + MAX_EVENT_AGE_MS > node_wall_ms(node);
+}
+
 void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_status)
 {
     for (size_t i = 0; i < node->peers.count; i++) {
@@ -79,8 +87,7 @@ void node_watch_ledger(node_Node *node, const node_status_NodeStatus *node_statu
     }
     uint64_t latest =
         node_status->last_redistribution.some ? node_status->last_redistribution.value.ms : 0;
-    if (node->last_redistribution && latest > node->last_redistribution &&
-        latest + MAX_EVENT_AGE_MS > node_now(node))
+    if (node->last_redistribution && latest > node->last_redistribution && is_recent(node, latest))
         node_log_event(node, LOG_LEVEL_INFO, "ledger.pool_redistributed",
                        "The revival pool was redistributed.");
     node->last_redistribution = latest;

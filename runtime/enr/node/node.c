@@ -40,7 +40,7 @@ void node_log_event(node_Node *node, log_Level level, const char *name, const ch
     node_audit_event(node, name, message);
 
     node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
-    *event = (node_Event){.at = node->base ? node_now(node) : 0, .level = level, .name = name};
+    *event = (node_Event){.at = node_system_time_ms(), .level = level, .name = name};
     memcpy(event->text, message, strnlen(message, sizeof event->text - 1));
 }
 
@@ -191,6 +191,7 @@ static bool open_sql_export(node_Node *node)
 static void on_second(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
+    node_follow_clock(node);
     node_membership_tick(node);
     node_expire_requests(node);
     node_check_clock(node);
@@ -314,12 +315,12 @@ static bool begin(node_Node *node, const char *path)
         return false;
     if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
-    node_start_clock(node);
     node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!start_core(node) || !node_open_sockets(node) || !open_bus(node) || !node_api_begin(node) ||
         !open_sql_export(node))
         return false;
+    node_follow_clock(node);
     node_membership_start(node);
     node_replication_begin(node);
     node_raft_start(node);
@@ -386,6 +387,7 @@ static int run_once(const char *config_path, const char *record, const node_Plug
     node->logger.node = node->me.id;
     node->companion = companion;
     node->lock = -1;
+    node_start_clock(node);
     if (record && !(node->record = fopen(record, "wb"))) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "Cannot create the recording %s: %s", record, strerror(errno));

@@ -113,7 +113,8 @@ typedef struct node_Node {
     uv_tcp_t tcp;
     uv_timer_t waker, second;
     uv_signal_t signals[2];
-    uint64_t base, started; /* the clock: see node_now */
+    uint64_t base, started; /* node_now and node_uptime_ms when the node started */
+    uint64_t suspended_ms;  /* the latest result of node_suspended_ms */
     core_Context *core;
     core_Node *mesh;
     FILE *record;             /* recording of the core's inputs, or NULL */
@@ -142,8 +143,6 @@ typedef struct node_Node {
     uint64_t seconds;             /* since the node started */
     uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
     bool settling, ending;
-    /* The two possible reasons why the node is drained, that is, neither leads nor votes. */
-    bool drained;               /* requested by `enr drain` */
     uint64_t refusal_logged_at; /* see node_on_refused */
     bool wrong_clock;           /* see node_check_clock */
 } node_Node;
@@ -158,21 +157,22 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
    returns false. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
 
-/* Initializes the node's clock. Even if the system clock was set back, the node's clock starts
-   after the last log write and after the node's previous start. This is required because request
-   ids are derived from the clock. */
-void node_start_clock(node_Node *node);
-/* Returns the Unix time in ms. It is monotonic, and unaffected by changes to the system clock. */
-uint64_t node_now(const node_Node *node);
+/* ---- clock.c; see docs/enr/design/time.md ---- */
 
-/* Clock skew detection. The ledger takes its timestamps from the leader's clock, so a node with a
-   wrong clock must not lead. A node therefore drains itself if its clock disagrees with its peers'
-   clocks. */
+void node_start_clock(node_Node *node);
+/* Returns elapsed time in ms, including time spent in suspend. The origin differs in each run. */
+uint64_t node_now(const node_Node *node);
+/* Returns the core's wall clock as Unix time in ms. It may be wrong, and may jump. */
+uint64_t node_wall_ms(const node_Node *node);
+/* Notices a jump of the system clock or a resume from suspend. Call it once a second. */
+void node_follow_clock(node_Node *node);
+
+/* Peers exchange their wall clocks, so that a node can warn of a wrong one. */
 void node_send_clock(node_Node *node, node_Peer *peer);
 void node_on_clock(const node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
+/* Returns the absolute difference between the peer's wall clock and this node's, in ms. */
+uint64_t node_clock_offset_ms(const node_Node *node, const node_Peer *peer);
 void node_check_clock(node_Node *node);
-/* Updates the core's drain state. Call it when `drained` or `wrong_clock` has changed. */
-void node_update_drain(node_Node *node);
 
 /* Logs an event. The event is also retained for the status page, regardless of the log level.
    `name` must be a string literal, and must be listed in docs/enr/reference/log-events.md. */
@@ -241,9 +241,6 @@ void node_raft_end(node_Node *node);   /* call it after the event loop has ended
 /* whether this node creates its region's ledger */
 bool node_raft_is_bootstrapping(const node_Node *node);
 uint32_t node_raft_generation(const node_Node *node);
-/* Returns the Unix time in ms of the last acknowledged write to the log, or 0 if there is none. The
-   value is obtained when the log is read from disk, and later writes do not update it. */
-uint64_t node_raft_time(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);

@@ -238,18 +238,11 @@ static size_t initial_voters(node_Node *node, uint64_t *ids)
 
 /* ---- callbacks of the voter ---- */
 
-/* Validates a proposed entry. Validation uses the node's clock or the system
-   clock, whichever is later, because the node's monotonic clock stops while the machine is
-   suspended. */
 static core_EntryVerdict check_entry(void *user, uint64_t rejected_for_ms, bool committed,
                                      dol_String entry)
 {
     const node_Node *node = user;
-    struct timespec machine;
-    clock_gettime(CLOCK_REALTIME, &machine);
-    uint64_t now = node_now(node), other = (uint64_t)machine.tv_sec * 1000;
-    return core_check_entry(node->mesh, now > other ? now : other, rejected_for_ms, committed,
-                            entry);
+    return core_check_entry(node->mesh, node_now(node), rejected_for_ms, committed, entry);
 }
 
 static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term,
@@ -570,11 +563,6 @@ uint32_t node_raft_generation(const node_Node *node)
 {
     return (uint32_t)(own_id(node) & NODE_GENERATION_MASK);
 }
-uint64_t node_raft_time(const node_Node *node)
-{
-    return node->raft->store.report.time;
-}
-
 void node_raft_status(const node_Node *node, node_RaftStatus *status)
 {
     const node_Raft *raft = node->raft;

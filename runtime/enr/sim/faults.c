@@ -53,6 +53,7 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     case KIND(KillNode): fault->effects += crash(world, node, fault->strength); break;
     case KIND(PauseNode): node->paused_until = until; break;
     case KIND(PartitionNetwork): node->side = number; break;
+    case KIND(JumpClock): fault->effects += sim_is_alive(node); break;
     case KIND(SendArbitraryMessages):
         node->touched = true;
         world->hostile_credits += world->plan.balance + node->earned;
@@ -64,6 +65,7 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     default: break;
     }
     node->faults[fault->kind] = number;
+    sim_report_clock(world, node);
     measure(world, node);
 }
 
@@ -112,6 +114,7 @@ void sim_heal(sim_World *world, uint32_t number)
             sim_start(world, node);
         if (kind == KIND(SendArbitraryMessages))
             sim_revoke(world, node);
+        sim_report_clock(world, node);
         measure(world, node);
     }
 }
@@ -158,12 +161,19 @@ bool sim_disk_is_full(sim_World *world, const sim_Node *node)
     return full != NULL;
 }
 
-uint64_t sim_machine_clock(sim_World *world, const sim_Node *node)
+uint64_t sim_wall_ms(const sim_World *world, const sim_Node *node)
 {
-    sim_Fault *jump = fault_at(world, node, KIND(JumpClock));
-    if (jump)
-        jump->effects++;
+    const sim_Fault *jump = fault_at(world, node, KIND(JumpClock));
     return sim_clock(world, node) + (jump ? jump->strength * 1000 : 0);
+}
+
+void sim_report_clock(sim_World *world, sim_Node *node)
+{
+    uint64_t wall_ms = sim_wall_ms(world, node);
+    if (node->mesh && wall_ms != core_wall_ms(node->mesh, sim_clock(world, node)))
+        sim_call(world, node, CORE_CHANNEL_mesh,
+                 &(mesh_messages_MeshCall){.tag = mesh_messages_MeshCall_SetClock,
+                                           .as.SetClock.wall_ms = wall_ms});
 }
 
 void sim_reboot(sim_World *world, sim_Node *node)
@@ -197,8 +207,10 @@ void sim_drain(sim_World *world, const sim_Event *event)
             .command = command,
             .proof = {proof, CORE_PROOF_BYTES, 0}};
         mesh_messages_GroupRequest proposal = {.tag = mesh_messages_GroupRequest_Append};
-        const ledger_messages_Batch batch = {.at = {sim_clock(world, nexus)},
-                                             .requests = {&order, 1, 0}};
+        const ledger_messages_Batch batch = {
+            .at = {core_state(nexus->mesh)->ledger.batcher.clock.latest},
+            .wall = {sim_wall_ms(world, nexus)},
+            .requests = {&order, 1, 0}};
         dol_String entry = core_pack(world->core, &ledger_messages_Batch_type, &batch);
         world->consensus_mode->proposal(world, nexus, &proposal, entry);
         world->consensus_mode->settle(world, nexus);

@@ -126,8 +126,7 @@ static dol_String name_of(void *user, uint64_t id)
 static core_EntryVerdict check_entry(void *user, uint64_t doubted, bool committed, dol_String entry)
 {
     const sim_Node *node = user;
-    return core_check_entry(node->mesh, sim_machine_clock(node->world, node), doubted, committed,
-                            entry);
+    return core_check_entry(node->mesh, sim_clock(node->world, node), doubted, committed, entry);
 }
 
 static bool tell_leader(void *user, dol_String leader, bool changed, uint64_t term,

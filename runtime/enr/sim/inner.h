@@ -175,9 +175,10 @@ static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind,
 void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message);
 bool sim_starves(sim_World *world, const sim_Node *node); /* see core_Effects */
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
-/* Returns the machine's system time in ms. After a JumpClock fault it is ahead of the node's
- * monotonic clock. */
-uint64_t sim_machine_clock(sim_World *world, const sim_Node *node);
+/* Returns the machine's wall clock as Unix time in ms. */
+uint64_t sim_wall_ms(const sim_World *world, const sim_Node *node);
+/* Passes the wall clock to the node's core, if the node runs and the clock has jumped. */
+void sim_report_clock(sim_World *world, sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);

@@ -351,6 +351,7 @@ void sim_start(sim_World *world, sim_Node *node)
         return;
     if (begin(world, node)) {
         world->consensus_mode->start(world, node);
+        sim_report_clock(world, node);
         sim_load_roster(world, node);
         sim_start_paths(world, node);
         sim_configure_services(world, node);

@@ -129,7 +129,7 @@ static void add_requests(dol_Context *ctx, void *data)
         const ledger_messages_LedgerRequest *request = &batch.requests.data[i];
         sqlite3_bind_int64(add, 1, (sqlite3_int64)entry->index);
         sqlite3_bind_int64(add, 2, i);
-        sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.at.ms);
+        sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.wall.ms);
         bind_text(add, 4, request->by.value);
         bind_text(add, 5, dol_json_write(ctx, &enr_commands_LedgerCommand_type, &request->command));
         run(add);

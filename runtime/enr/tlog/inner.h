@@ -2,6 +2,7 @@
 #ifndef ENR_TLOG_INNER_H
 #define ENR_TLOG_INNER_H
 
+#include "enr/common/clock.h"
 #include "enr/core/core.h"
 #include "enr/tlog/tiles.h"
 
@@ -58,7 +59,6 @@ __attribute__((format(printf, 2, 3))) bool tlog_fail(tlog_Store *store, const ch
 /* Like tlog_fail, for an operation on `path` that has set errno. */
 bool tlog_fail_io(tlog_Store *store, const char *verb, const char *path);
 void tlog_changed(tlog_Store *store);
-uint64_t tlog_now_ms(void); /* the system clock */
 
 /* Returns the index of the first log whose name is not less than `name`. */
 size_t tlog_lower_bound(const tlog_Store *store, const tlog_Name *name);

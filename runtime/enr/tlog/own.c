@@ -58,7 +58,7 @@ static uint64_t latest_start_s(const tlog_Store *store, uint64_t max_s)
    key can take the last possible start. The life then gets the first unused start from now on. */
 static uint64_t choose_life(const tlog_Store *store)
 {
-    uint64_t start_s = (uint32_t)(tlog_now_ms() / 1000),
+    uint64_t start_s = (uint32_t)(node_system_time_ms() / 1000),
              latest_s = latest_start_s(store, UINT32_MAX);
     if (start_s <= latest_s && latest_s < UINT32_MAX)
         start_s = latest_s + 1;
@@ -91,7 +91,7 @@ static bool sign(tlog_Store *store, const tlog_Log *log, uint64_t size, node_Byt
     tlog_Checkpoint checkpoint = log->checkpoint;
     checkpoint.size = size;
     checkpoint.root = tlog_tree_root(&log->tree, size);
-    if (tlog_sign_note(&checkpoint, store->options.me, NULL, tlog_now_ms() / 1000, note))
+    if (tlog_sign_note(&checkpoint, store->options.me, NULL, node_system_time_ms() / 1000, note))
         return true;
     errno = ENOMEM;
     return false;
@@ -164,7 +164,7 @@ bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_
     tlog_Entry parsed;
     node_Bytes entry = {0};
     store->clock = logs_policy_time_of_entry(store->policy, &store->clock,
-                                             &(prelude_Timestamp){tlog_now_ms()});
+                                             &(prelude_Timestamp){node_system_time_ms()});
     tlog_printf(&entry, TLOG_ENTRY_PREFIX, store->clock.wall.ms, (uint64_t)store->clock.counter,
                 kind);
     node_bytes_append(&entry, json, json_len);

@@ -42,13 +42,6 @@ void tlog_changed(tlog_Store *store)
         store->on_change(store->observer);
 }
 
-uint64_t tlog_now_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
-
 /* ---- finding logs ---- */
 
 size_t tlog_lower_bound(const tlog_Store *store, const tlog_Name *name)
@@ -224,7 +217,7 @@ void tlog_observe_clock(tlog_Store *store, const tlog_Entry *entry)
 {
     hybrid_clock_HybridTime time = {{entry->time_ms}, (uint32_t)entry->counter};
     store->clock = logs_policy_after_entry(store->policy, &store->clock, &time,
-                                           &(prelude_Timestamp){tlog_now_ms()},
+                                           &(prelude_Timestamp){node_system_time_ms()},
                                            !strcmp(entry->author, store->id));
 }
 

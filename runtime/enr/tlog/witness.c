@@ -56,8 +56,8 @@ void tlog_choose_witnesses(tlog_Store *store, const char *const *members, size_t
 
 bool tlog_cosign(const tlog_Store *store, const tlog_Log *log, node_Bytes *note)
 {
-    return tlog_sign_note(&log->checkpoint, store->options.me, store->id, tlog_now_ms() / 1000,
-                          note);
+    return tlog_sign_note(&log->checkpoint, store->options.me, store->id,
+                          node_system_time_ms() / 1000, note);
 }
 
 static char *cosignature_path(char path[TLOG_PATH_BYTES], const tlog_Log *log, const char *witness,

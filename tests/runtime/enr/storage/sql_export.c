@@ -52,7 +52,7 @@ static void make_entry(dol_Context *ctx, void *data)
                                            .command = {.tag = enr_commands_LedgerCommand_PayAll}};
     order.command.as.PayAll._0 = order.by;
     order.command.as.PayAll._1 = (dol_List_enr_accounts_Payment){payments, PAYMENTS, 0};
-    ledger_messages_Batch batch = {.at = {1}, .requests = {&order, 1, 0}};
+    ledger_messages_Batch batch = {.wall = {1}, .requests = {&order, 1, 0}};
     file->entry = dol_pack(ctx, &ledger_messages_Batch_type, &batch);
 }
 
