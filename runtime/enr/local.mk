@@ -67,6 +67,7 @@ include runtime/enr/node/local.mk
 include runtime/enr/api/local.mk
 include runtime/enr/paths/local.mk
 include runtime/enr/payments/local.mk
+include runtime/enr/recovery/local.mk
 include runtime/enr/scheduler/local.mk
 include runtime/enr/gateway/local.mk
 include runtime/enr/chaos/local.mk
@@ -80,6 +81,7 @@ $(enr_objects): enr.gen/node/node.h
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
     mesh/authorization mesh/clocks mesh/wall_clock node/streams \
     node/api node/status node/settings chaos/audit chaos/runner \
+    recovery/merge \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/status logs/audit logs/policy trust/actions trust/delegation trust/roster trust/statements
 

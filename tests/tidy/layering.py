@@ -28,12 +28,13 @@ C_LAYERS = {
     "gateway": "util dol common core config identity http client",
     "node": DAEMON,
     "payments": DAEMON + " node",
+    "recovery": DAEMON + " node",
     "paths": DAEMON + " node",
     "scheduler": DAEMON + " node",
     "api": DAEMON + " node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos",
+    "cli": DAEMON + " node sim client gateway chaos recovery",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
@@ -43,6 +44,7 @@ DOL_LAYERS = {
     "mesh": "enr",
     "ledger": "enr mesh",
     "economy": "enr mesh ledger",
+    "recovery": "enr mesh ledger",
     "paths": "enr mesh",
     "scheduler": "enr mesh",
     "gateway": "enr mesh scheduler",

@@ -37,6 +37,7 @@ typedef enum core_Purpose {
     CORE_PURPOSE_VOTERS,
     CORE_PURPOSE_ANNOUNCEMENT,
     CORE_PURPOSE_ACCUSATION,
+    CORE_PURPOSE_SNAPSHOT,
     CORE_PURPOSES
 } core_Purpose;
 

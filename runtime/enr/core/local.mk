@@ -4,6 +4,7 @@ libsim_la_SOURCES += \
     runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \
     runtime/enr/core/effects.c runtime/enr/core/inner.h runtime/enr/core/signatures.c \
+    runtime/enr/core/snapshots.c runtime/enr/core/snapshots.h \
     runtime/enr/core/group.c runtime/enr/core/group.h \
     runtime/enr/core/core.c runtime/enr/core/core.h \
     runtime/enr/core/entry_cache.c runtime/enr/core/entry_cache.h

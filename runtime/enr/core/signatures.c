@@ -1,6 +1,7 @@
 /* Signatures on the parts of messages that a third node must be able to verify: ledger requests,
-   attestations of transfers, leadership claims, gradient reports and aggregates. */
+   attestations of transfers, leadership claims, gradient reports, aggregates and snapshots. */
 #include "enr/core/inner.h"
+#include "enr/core/snapshots.h"
 
 #include <assert.h>
 
@@ -21,6 +22,7 @@ const char *core_purpose_name(core_Purpose purpose)
         [CORE_PURPOSE_VOTERS] = "enr: leadership claim",
         [CORE_PURPOSE_ANNOUNCEMENT] = "enr: member announcement",
         [CORE_PURPOSE_ACCUSATION] = "enr: member accusation",
+        [CORE_PURPOSE_SNAPSHOT] = "enr: balance snapshot",
     };
     assert(purpose < CORE_PURPOSES && names[purpose]);
     return names[purpose];
@@ -82,6 +84,11 @@ static Field field_of(core_ChannelId channel, void *message)
             return (Field){&m->as.Aggregate.proof, CORE_PURPOSE_AGGREGATE};
         default: break;
         }
+    }
+    if (channel == CORE_CHANNEL_recovery) {
+        recovery_subsystem_Message *m = message;
+        if (m->tag == recovery_subsystem_Message_Endorsement)
+            return (Field){&m->as.Endorsement.proof, CORE_PURPOSE_SNAPSHOT};
     }
     return (Field){0};
 }
@@ -203,6 +210,36 @@ static bool is_leadership_message_signed(dol_Context *ctx, const core_Node *node
     return valid;
 }
 
+dol_String core_snapshot_signed_bytes(dol_Context *ctx,
+                                      const recovery_snapshot_BalanceSnapshot *snapshot)
+{
+    recovery_subsystem_Message message = {.tag = recovery_subsystem_Message_Endorsement,
+                                          .as.Endorsement.snapshot = *snapshot};
+    return signed_bytes(ctx, CORE_CHANNEL_recovery, &message);
+}
+
+static bool is_recovery_message_signed(dol_Context *ctx, const core_Node *node, dol_String from,
+                                       const recovery_subsystem_Message *message)
+{
+    recovery_subsystem_Message copy = *message;
+    if (copy.tag == recovery_subsystem_Message_Endorsement)
+        return verify(ctx, node, from, CORE_CHANNEL_recovery, &copy);
+    if (copy.tag != recovery_subsystem_Message_Snapshot)
+        return true;
+    const recovery_snapshot_SignedSnapshot *offered = &copy.as.Snapshot.offered;
+    /* The subsystem ignores a snapshot that is not newer than its own. */
+    if (!recovery_subsystem_State_is_newer(ctx, &core_state(node)->subsystems.recovery,
+                                           &offered->snapshot))
+        return true;
+    dol_String bytes = core_snapshot_signed_bytes(ctx, &offered->snapshot);
+    bool valid = offered->signatures.len <= MAX_CERTIFICATE_SIGNATURES &&
+                 has_distinct_signers(&offered->signatures);
+    for (uint32_t i = 0; i < offered->signatures.len && valid; i++)
+        valid = core_verify(node, CORE_PURPOSE_SNAPSHOT, offered->signatures.data[i].by.value,
+                            CORE_ANY_KEY, bytes, offered->signatures.data[i].proof) == CORE_SIGNED;
+    return valid;
+}
+
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message)
 {
@@ -210,6 +247,8 @@ bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_Channe
         return is_leadership_message_signed(ctx, node, from, message);
     if (channel == CORE_CHANNEL_economy)
         return is_economy_message_signed(ctx, node, message);
+    if (channel == CORE_CHANNEL_recovery)
+        return is_recovery_message_signed(ctx, node, from, message);
     if (channel != CORE_CHANNEL_ledger)
         return true;
     ledger_messages_LedgerMessage copy = *(const ledger_messages_LedgerMessage *)message;

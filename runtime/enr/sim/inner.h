@@ -231,6 +231,11 @@ bool sim_has_led(const sim_Node *node);
 void sim_configure_services(sim_World *world, sim_Node *node);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
 
+/* The driver of the signed snapshots. A node saves them when it stops, and restores them whenever
+   it has started. */
+void sim_save_snapshots(sim_Node *node);
+void sim_restore_snapshots(sim_World *world, sim_Node *node);
+
 /* The driver of path selection. sim_start_paths must be called whenever a node has started. */
 void sim_start_paths(sim_World *world, sim_Node *node);
 void sim_stop_paths(sim_World *world, const sim_Node *node);

@@ -9,6 +9,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \
     runtime/enr/sim/paths.c \
+    runtime/enr/sim/recovery.c \
     runtime/enr/sim/roster.c \
     runtime/enr/sim/services.c \
     runtime/enr/sim/sim.h \
@@ -77,6 +78,11 @@ tests_runtime_enr_sim_storms_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_storms_OBJECTS)
 endif
 if CONSENSUS
+unit_programs += tests/runtime/enr/sim/recovery
+tests_runtime_enr_sim_recovery_SOURCES = tests/runtime/enr/sim/recovery.c
+tests_runtime_enr_sim_recovery_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_recovery_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_recovery_OBJECTS)
 unit_programs += tests/runtime/enr/sim/voters
 tests_runtime_enr_sim_voters_SOURCES = tests/runtime/enr/sim/voters.c
 tests_runtime_enr_sim_voters_CPPFLAGS = $(enr_cppflags)

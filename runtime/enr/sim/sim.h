@@ -43,6 +43,8 @@ typedef struct sim_Config {
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */
     uint32_t networks;
+    /* See `recovered` in specs/node/options.dol. The map must outlive the world. */
+    dol_Map_enr_types_NodeId_enr_core_Credits recovered;
 } sim_Config;
 
 /* Returns the default configuration of `enr sim` for a network of this size. Each region needs at
@@ -92,6 +94,9 @@ typedef struct sim_Node {
     /* The result of core_save_voters when the node last stopped; simulates the file `voters`. */
     char *saved_voters;
     size_t saved_voters_len;
+    /* The same for core_save_snapshots and the file `snapshots`. */
+    char *saved_snapshots;
+    size_t saved_snapshots_len;
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;

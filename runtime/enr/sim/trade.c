@@ -136,6 +136,8 @@ static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
 
 void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_calls_PaymentResult end)
 {
+    if (!request)
+        return; /* a test has made the call, and not the workload */
     uint64_t place = (request & UINT32_MAX) - 1;
     assert(place < world->deal_cap);
     sim_Purchase *deal = &world->deals[place];

@@ -279,6 +279,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .known = {world->records, world->count - world->plan.joiners, 0},
         .balance = {world->plan.balance},
         .reserve = {world->plan.reserve},
+        .recovered = world->plan.recovered,
         .seed = sim_draw(&world->births),
         .flexible = world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
     };
@@ -330,6 +331,7 @@ void sim_kill(sim_World *world, sim_Node *node)
         return;
     world->consensus_mode->stop(world, node);
     save_voters(node);
+    sim_save_snapshots(node);
     sim_stop_paths(world, node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
@@ -355,6 +357,7 @@ void sim_start(sim_World *world, sim_Node *node)
         sim_load_roster(world, node);
         sim_start_paths(world, node);
         sim_configure_services(world, node);
+        sim_restore_snapshots(world, node);
     } else if (core_out_of_memory(world->core)) {
         node->reboots = true;
         reboot_later(world, node);
@@ -477,6 +480,7 @@ static bool fill(sim_World *world)
         if (sim_is_member(world, node)) {
             sim_start_paths(world, node);
             sim_configure_services(world, node);
+            sim_restore_snapshots(world, node);
         } else {
             sim_kill(world, node);
         }
@@ -536,6 +540,7 @@ void sim_free(sim_World *world)
         core_node_free(world->nodes[i].mesh);
         core_node_free(world->nodes[i].remains);
         free(world->nodes[i].saved_voters);
+        free(world->nodes[i].saved_snapshots);
     }
     world->consensus_mode->end(world);
     sim_auditor_free(world->auditor);

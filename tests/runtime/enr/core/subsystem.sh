@@ -41,5 +41,5 @@ known=$srcdir/tests/runtime/enr/node/format.txt
 $cc -w -o format "$srcdir/tests/runtime/enr/node/format.c" "$srcdir/runtime/enr/common/bytes.c" \
     ./*.o "$builddir/.libs/libdol.a" -lcmocka -lm && ./format print >format.txt &&
     head -n "$(wc -l <"$known")" format.txt | cmp - "$known" &&
-    grep -q '^== channel 5: greeter' format.txt
+    grep -q '^== channel 6: greeter' format.txt
 verdict "the formats of all other channels are unchanged" $?

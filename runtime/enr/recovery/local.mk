@@ -1,0 +1,5 @@
+if NODE
+libnode_la_SOURCES += \
+    runtime/enr/recovery/driver.c \
+    runtime/enr/recovery/snapshots.c runtime/enr/recovery/snapshots.h
+endif
