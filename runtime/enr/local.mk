@@ -3,7 +3,7 @@
 #   libsim_la_SOURCES   the core and the simulator, which need only libdol
 #   libnode_la_SOURCES  the daemon, which also needs the libraries that configure looks for
 #   enr_SOURCES         the command line
-enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE
+enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -DENR_VERSION='"$(PACKAGE_VERSION)"'
 if CONSENSUS
 enr_cppflags += -DSIM_CONSENSUS
 endif
@@ -41,8 +41,7 @@ endif
 
 bin_PROGRAMS += enr
 enr_SOURCES =
-enr_CPPFLAGS = $(enr_cppflags) -DENR_VERSION='"$(PACKAGE_VERSION)"' \
-    -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
+enr_CPPFLAGS = $(enr_cppflags) -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
 enr_LDADD = $(node_libs)
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
@@ -79,7 +78,7 @@ $(enr_objects): enr.gen/node/node.h
 
 # The modules whose functions the C code calls. The first one names the generated files.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
-    mesh/authorization mesh/clocks mesh/wall_clock node/streams \
+    mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/status node/settings chaos/audit chaos/runner \
     recovery/merge \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \

@@ -1,5 +1,6 @@
 /* GET /metrics. docs/enr/reference/metrics.md lists every metric. */
 #include "enr/core/authorization.h"
+#include "enr/core/upgrade.h"
 #include "enr/http/metrics.h"
 #include "enr/api/api_internal.h"
 
@@ -52,6 +53,17 @@ static void write_connections(http_Metrics *metrics, const node_Node *node)
                            (double)node->counts.connections_failed[end]);
 }
 
+static void write_formats(http_Metrics *metrics, const node_Node *node)
+{
+    http_metric_family(metrics, HTTP_GAUGE, "enr_build_info", "1, with the version of enr.");
+    http_metric_sample(metrics, "version", dol_str(ENR_VERSION), 1);
+    http_metric(metrics, HTTP_GAUGE, "enr_newest_format", "Newest format that this node supports.",
+                node->config.format);
+    http_metric(metrics, HTTP_GAUGE, "enr_ledger_format",
+                "Format that is active in this node's replica, or 0 without a replica.",
+                core_ledger_format(node->mesh));
+}
+
 void api_get_metrics(http_Request *request, void *user)
 {
     const node_Node *node = ((const node_Api *)user)->node;
@@ -88,6 +100,7 @@ void api_get_metrics(http_Request *request, void *user)
          count_alive(node)}};
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
+    write_formats(&metrics, node);
     write_drops(&metrics, node);
     write_refusals(&metrics, node);
     write_connections(&metrics, node);

@@ -1,6 +1,7 @@
 /* GET /v1/status. The response borrows strings from the node, and is serialised before the node
    can change them. */
 #include "enr/api/api_internal.h"
+#include "enr/core/upgrade.h"
 #include "enr/node/membership.h"
 
 #include "enr/node/paths.h"
@@ -35,6 +36,15 @@ static void add_certificate(dol_Context *ctx, const node_Peer *peer, node_api_Pe
             *(const dol_String *)NODE_ITEM(member->ancestors, member->ancestors.len - 1);
 }
 
+static void add_version(const node_Node *node, const node_Peer *peer, node_api_Peer *entry)
+{
+    bool is_self = peer == node_self(&node->peers);
+    entry->version = (dol_Option_String){is_self || peer->format,
+                                         dol_str(is_self ? ENR_VERSION : peer->version)};
+    entry->format =
+        (dol_Option_UInt8){entry->version.some, is_self ? node->config.format : peer->format};
+}
+
 static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node)
 {
     uint32_t count = (uint32_t)node->peers.count;
@@ -56,6 +66,7 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
             .state = node->reported[i].state,
             .region = mesh_mesh_Mesh_region_of(ctx, &core_state(node->mesh)->mesh, id)};
         add_certificate(ctx, peer, &peers[i]);
+        add_version(node, peer, &peers[i]);
     }
     return (dol_List_node_api_Peer){peers, count, 0};
 }
@@ -102,7 +113,8 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
             skewed.data[skewed.len++] = dol_str(peer->name);
     }
     return node_api_node_findings(ctx, dol_str(node_membership_of(node_self(&node->peers))),
-                                  node_is_refused(node), node->wrong_clock, skewed);
+                                  node_is_refused(node), node->wrong_clock,
+                                  core_missing_format(node->mesh) != 0, skewed);
 }
 
 /* Fills in everything except response.node. */
@@ -126,6 +138,10 @@ static void build_response(dol_Context *ctx, void *data)
                                          .bytes = raft.log_bytes,
                                          .committed = raft.committed,
                                          .applied = raft.applied};
+    const uint8_t active = core_ledger_format(node->mesh);
+    response->formats = (node_api_FormatStatus){.newest = node->config.format,
+                                                .ledger = {active != 0, active},
+                                                .data_directory = node->directory_format};
     response->accounts_hash = (dol_Option_String){hash != 0, dol_str(call->accounts_hash)};
     response->payments =
         (node_api_PaymentCounts){.paid = node->counts.paid, .failed = node->counts.unpaid};

@@ -61,6 +61,16 @@ static void print_gateway(const JsonValue *status)
                        client_string(&waiting->items[i], "reason"));
 }
 
+static void print_formats(const JsonValue *formats)
+{
+    if (!formats)
+        return;
+    printf("  It supports formats up to %s", client_string(formats, "newest"));
+    if (*client_string(formats, "ledger"))
+        printf(", and the ledger uses format %s", client_string(formats, "ledger"));
+    puts(".");
+}
+
 static int print_status(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "node"),
@@ -86,6 +96,7 @@ static int print_status(const JsonValue *status)
     printf("  Its log has %s records (%s bytes); %s entries are applied to the ledger.\n",
            client_string(log, "records"), client_string(log, "bytes"),
            client_string(log, "applied"));
+    print_formats(client_member(status, "formats"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         log_print_line("  - %s", client_string(&events->items[i], "text"));
     print_gateway(status);
@@ -95,7 +106,7 @@ static int print_status(const JsonValue *status)
 
 static bool is_narrow_terminal(void)
 {
-    enum { MIN_WIDE_COLUMNS = 110 }; /* columns needed for the full member table */
+    enum { MIN_WIDE_COLUMNS = 128 }; /* columns needed for the full member table */
     struct winsize size;
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col &&
            size.ws_col < MIN_WIDE_COLUMNS;
@@ -111,17 +122,24 @@ static const char *role_of(const JsonValue *peer)
     return role;
 }
 
-/* A `narrow` table abbreviates ids to 8 digits and omits addresses. */
+static const char *or_dash(const JsonValue *peer, const char *key)
+{
+    return *client_string(peer, key) ? client_string(peer, key) : "-";
+}
+
+/* A `narrow` table abbreviates ids to 8 digits and omits addresses and versions. */
 static void print_member_table(const JsonValue *status, bool narrow)
 {
     const JsonValue *peers = client_array(status, "peers");
-    int name_width = 4, id_width = narrow ? 8 : 32, address = narrow ? 0 : 24;
+    int name_width = 4, id_width = narrow ? 8 : 32, address = narrow ? 0 : 24,
+        version = narrow ? 0 : 10;
     for (uint32_t i = 0; i < peers->len; i++) {
         int len = (int)strlen(client_string(&peers->items[i], "name"));
         name_width = len > name_width ? len : name_width;
     }
-    printf("%-*s  %-*s  %-10s%-8s%-*s%-8s%s\n", id_width, "ID", name_width, "NAME", "STATE",
-           "RIGHTS", address, narrow ? "" : "ADDRESS", "REGION", "CREDITS");
+    printf("%-*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8s%s\n", id_width, "ID", name_width, "NAME", "STATE",
+           "RIGHTS", address, narrow ? "" : "ADDRESS", version, narrow ? "" : "VERSION", "FORMAT",
+           "REGION", "CREDITS");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *id = client_string(peer, "id"), *credits = credits_of(status, id);
@@ -132,11 +150,11 @@ static void print_member_table(const JsonValue *status, bool narrow)
             enr_finding(status, "not_a_member"))
             strcpy(state, "refused");
         state[0] = (char)toupper((unsigned char)state[0]);
-        printf("%.*s  %-*s  %-10s%-8s%-*s%-8s%s\n", id_width, id, name_width,
+        printf("%.*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8s%s\n", id_width, id, name_width,
                client_string(peer, "name"), state, role_of(peer), address,
-               narrow ? "" : client_string(peer, "address"),
-               *client_string(peer, "region") ? client_string(peer, "region") : "-",
-               credits ? credits : "-");
+               narrow ? "" : client_string(peer, "address"), version,
+               narrow ? "" : or_dash(peer, "version"), or_dash(peer, "format"),
+               or_dash(peer, "region"), credits ? credits : "-");
     }
 }
 

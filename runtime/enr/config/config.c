@@ -1,5 +1,6 @@
 #include "enr/config/config.h"
 
+#include "enr/core/format.h"
 #include "util/toml.h"
 
 #include <assert.h>
@@ -424,6 +425,9 @@ static bool apply_settings(const Reader *r, node_Config *config)
     config->market_ttl_ms = from->gossip.market_ttl.ms;
     config->background_ttl_ms = from->gossip.background_ttl.ms;
     config->budget = from->entropy.default_budget;
+    config->format = core_history().newest;
+    if (config->format > from->node.max_format)
+        config->format = from->node.max_format;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
         good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);

@@ -81,7 +81,7 @@ const core_Rule *core_find_rule(const core_Context *core, const core_Channel *ch
 const core_Rule *core_rule_of_frame(const core_Context *core, const mesh_channel_Frame *frame)
 {
     const core_Channel *channel = core_channel(frame->channel);
-    if (!channel || channel->version != frame->version || !frame->payload.len)
+    if (!channel || frame->format < MESH_FORMAT || !frame->payload.len)
         return NULL;
     /* A packed variant starts with its tag. */
     uint8_t tag = channel->message_type->kind == DOL_KIND_VARIANT ? frame->payload.data[0] : 0;
@@ -99,6 +99,7 @@ const char *core_refusal_name(mesh_channel_Refusal reason)
     case mesh_channel_Refusal_TooFrequent: return "too_frequent";
     case mesh_channel_Refusal_Malformed: return "malformed";
     case mesh_channel_Refusal_BadSignature: return "bad_signature";
+    case mesh_channel_Refusal_NewerFormat: return "newer_format";
     case mesh_channel_Refusal_Invalid: break;
     }
     return "invalid";

@@ -74,7 +74,7 @@ static void economy_on_call(dol_Context *ctx, uint64_t now, const void *call)
 #undef SUBSYSTEM
 
 #define LAYER(layer, message)                                                         \
-    .name = #layer, .id = CORE_CHANNEL_##layer, .version = layer##_messages_VERSION,  \
+    .name = #layer, .id = CORE_CHANNEL_##layer,                                       \
     .message_type = &layer##_messages_##message##_type, .priority = layer##_priority, \
     .rules = layer##_messages_rules, .on_message = layer##_on_message
 
@@ -87,7 +87,6 @@ const core_Channel core_channels[CORE_CHANNELS] = {
 #define SUBSYSTEM(subsystem, channel)                     \
     {.name = #subsystem,                                  \
      .id = CORE_CHANNEL_##subsystem,                      \
-     .version = subsystem##_subsystem_VERSION,            \
      .message_type = &subsystem##_subsystem_Message_type, \
      .call_type = &subsystem##_subsystem_Call_type,       \
      .rules = subsystem##_subsystem_rules,                \

@@ -30,7 +30,6 @@ enum { CORE_LAYERS = 3, CORE_CHANNELS = CORE_LAYERS + CORE_SUBSYSTEMS };
 typedef struct core_Channel {
     const char *name;
     core_ChannelId id;
-    uint8_t version;
     const dol_Type *message_type;
     const dol_Type *call_type; /* NULL if the channel has no local calls */
     dol_List_mesh_channel_Rule (*rules)(dol_Context *ctx); /* its rows of the authorization table */

@@ -1,5 +1,6 @@
 /* Runs each input of core.h as one transaction on the node's DOL system. */
 #include "enr/core/inner.h"
+#include "enr/core/upgrade.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -155,7 +156,10 @@ void core_context_free(core_Context *core)
 static void construct(dol_Context *ctx, void *data)
 {
     Input *in = data;
-    *(node_node_Node *)in->out = node_node_Node_starting(ctx, in->value);
+    node_options_NodeOptions options = *(const node_options_NodeOptions *)in->value;
+    if (!options.format)
+        options.format = core_history().newest;
+    *(node_node_Node *)in->out = node_node_Node_starting(ctx, &options);
 }
 
 static void start(dol_Context *ctx, void *data)
@@ -210,15 +214,19 @@ static void receive_frame(dol_Context *ctx, void *data)
        outlive a trap. */
     if (frame.from.value.len < 0x80)
         origin->from = (dol_String){in->bytes.data + 1, frame.from.value.len};
+    if (frame.format > core_own_format(in->node)) {
+        core_refuse(in->node, origin, mesh_channel_Refusal_NewerFormat);
+        return;
+    }
     origin->rule = core_rule_of_frame(core, &frame);
     if (!core_check(ctx, in->node, in->now, origin, frame.payload.len))
         return;
     const core_Channel *channel = in->channel = origin->rule->channel;
     void *message = dol_alloc(ctx, channel->message_type->size);
-    dol_unpack_within(ctx, channel->message_type,
-                      (dol_String){(const char *)frame.payload.data, frame.payload.len},
-                      (size_t)(origin->rule->max_bytes * mesh_authorization_MAX_EXPANSION),
-                      message);
+    const core_Packed payload = {{(const char *)frame.payload.data, frame.payload.len},
+                                 frame.format};
+    core_unpack(ctx, channel->message_type, payload,
+                (size_t)(origin->rule->max_bytes * mesh_authorization_MAX_EXPANSION), message);
     core->malformed = false;
     if (channel->id == CORE_CHANNEL_mesh && !core_drop_forged_updates(ctx, in->node, message))
         core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
@@ -243,7 +251,7 @@ static void receive_call(dol_Context *ctx, void *data)
 {
     Input *in = data;
     void *call = dol_alloc(ctx, in->channel->call_type->size);
-    dol_unpack(ctx, in->channel->call_type, in->bytes, call);
+    core_decode(ctx, in->channel->call_type, in->bytes, call);
     in->channel->on_call(ctx, in->now, call);
 }
 
@@ -259,7 +267,7 @@ static void send_packed(dol_Context *ctx, void *data)
     Input *in = data;
     const core_Channel *channel = core_channel((unsigned)in->number);
     void *message = dol_alloc(ctx, channel->message_type->size);
-    dol_unpack(ctx, channel->message_type, in->bytes, message);
+    core_decode(ctx, channel->message_type, in->bytes, message);
     core_send_message(in->node->core, ctx, channel->id, *(const enr_types_NodeId *)in->value,
                       message);
 }
@@ -275,7 +283,7 @@ bool core_send(core_Node *node, core_ChannelId channel, dol_String to, dol_Strin
 
 static const ledger_messages_Batch *batch_of(dol_Context *ctx, const Input *in)
 {
-    return core_entries_read(in->node->core->entries, ctx, in->bytes);
+    return core_read_entry(ctx, in->node, in->bytes);
 }
 
 static bool has_evidence(const ledger_messages_Batch *batch)
@@ -381,7 +389,8 @@ static void pack_replica(dol_Context *ctx, void *data)
     Input *in = data;
     const node_node_Node *state = dol_state(ctx);
     if (state->ledger.replica.some)
-        in->bytes = dol_pack(ctx, &ledger_replica_LedgerReplica_type, &state->ledger.replica.value);
+        in->bytes =
+            core_encode(ctx, &ledger_replica_LedgerReplica_type, &state->ledger.replica.value);
 }
 
 dol_String core_snapshot(core_Node *node)
@@ -394,7 +403,7 @@ static void restore_replica(dol_Context *ctx, void *data)
 {
     Input *in = data;
     ledger_replica_LedgerReplica replica;
-    dol_unpack(ctx, &ledger_replica_LedgerReplica_type, in->bytes, &replica);
+    core_read_snapshot(ctx, in->node, in->bytes, &replica);
     node_node_Node_restore(ctx, dol_state(ctx), &replica);
     node_node_Node_on_replica_changed(ctx, dol_state(ctx), in->now);
 }
@@ -601,8 +610,8 @@ typedef struct Packing {
 static void pack_value(dol_Context *ctx, void *data)
 {
     Packing *p = data;
-    p->bytes = p->type ? dol_pack(ctx, p->type, p->value)
-                       : core_make_frame(ctx, p->channel, p->from, p->to, p->value);
+    p->bytes = p->type ? core_encode(ctx, p->type, p->value)
+                       : core_make_frame(ctx, p->channel, p->from, p->to, p->value, UINT8_MAX);
 }
 
 static dol_String pack(core_Context *core, Packing packing)

@@ -11,16 +11,9 @@
 #define ENR_CORE_CORE_H
 
 #include "enr/core/channels.h"
+#include "enr/core/format.h"
 
 enum {
-    /* The format version of frame envelopes, the stream protocol, Raft entries and snapshots. A
-       node rejects logs, datagrams and streams of any other version.
-
-       Increment the version when one of these formats changes, or when replaying an existing log
-       would produce a different ledger. The tests tests/runtime/enr/node/format.c and
-       tests/specs/ledger/rules.dol detect such changes. The messages of each channel have a
-       separate version. */
-    MESH_FORMAT = 5,
     /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
     CORE_FRAME_MAX_BYTES = 1100,
     CORE_PROOF_BYTES = 64 /* an Ed25519 signature */
@@ -197,6 +190,7 @@ bool core_was_malformed(const core_Context *core);
 
 /* ---- Packing. The result is valid until the next call on the core, and empty on failure. ---- */
 
+/* Returns the result of core_encode. */
 dol_String core_pack(core_Context *core, const dol_Type *type, const void *value);
 /* Packs a value of the channel's message_type into a frame, without signing it. */
 dol_String core_pack_frame(core_Context *core, core_ChannelId channel, dol_String from,

@@ -5,14 +5,15 @@
 #include <stdlib.h>
 
 dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,
-                           dol_String to, const void *message)
+                           dol_String to, const void *message, uint8_t reader)
 {
-    dol_String payload = dol_pack(ctx, channel->message_type, message);
+    const core_Packed packed = core_pack_for(ctx, channel->message_type, message, reader);
+    const dol_String payload = packed.bytes;
     const mesh_channel_Frame frame = {
         .from = {from},
         .to = {to},
         .channel = (uint8_t)channel->id,
-        .version = channel->version,
+        .format = packed.format,
         .priority = channel->priority(ctx, message),
         .payload = {(uint8_t *)(uintptr_t)payload.data, (uint32_t)payload.len, 0}};
     return dol_pack(ctx, &mesh_channel_Frame_type, &frame);
@@ -28,8 +29,10 @@ void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, 
     if (id == CORE_CHANNEL_mesh)
         core_sign_updates(ctx, node, message);
     core_sign_message(ctx, node, id, message, proof);
-    core->effects.send(node->user, to.value,
-                       core_make_frame(ctx, core_channel(id), node->name, to.value, message));
+    uint8_t reader = mesh_formats_Formats_shared_with(ctx, &core_state(node)->mesh.formats, to);
+    core->effects.send(
+        node->user, to.value,
+        core_make_frame(ctx, core_channel(id), node->name, to.value, message, reader));
 }
 
 #define SEND(name, Message)                                                                      \
@@ -84,8 +87,9 @@ static void on_propose(void *user, dol_Context *ctx, const ledger_messages_Batch
 {
     static const mesh_messages_GroupRequest append = {.tag = mesh_messages_GroupRequest_Append};
     const core_Context *core = user;
-    core->effects.propose(core->current->user, &append,
-                          dol_pack(ctx, &ledger_messages_Batch_type, batch));
+    dol_String entry = core_encode_entry(ctx, core->current, batch);
+    if (entry.len)
+        core->effects.propose(core->current->user, &append, entry);
 }
 
 /* Effects must not call the core, so the event is queued until the current call has returned. */

@@ -1,5 +1,7 @@
 #include "enr/core/entry_cache.h"
 
+#include "enr/core/format.h"
+
 #include <stdlib.h>
 
 /* When either limit is reached, the cache is cleared before the next entry is added. */
@@ -35,7 +37,7 @@ void core_entries_free(core_Entries *entries)
 static void fill(dol_Context *ctx, void *data)
 {
     Entry *entry = data;
-    dol_unpack(ctx, &ledger_messages_Batch_type, entry->bytes, &entry->batch);
+    core_decode(ctx, &ledger_messages_Batch_type, entry->bytes, &entry->batch);
     entry->bytes.data = dol_capture(ctx, entry->bytes.data, entry->bytes.len);
 }
 
@@ -66,6 +68,6 @@ const ledger_messages_Batch *core_entries_read(core_Entries *entries, dol_Contex
         return &entry->batch;
     /* Decode again in the caller's context, so that the error is reported there. */
     ledger_messages_Batch *batch = dol_alloc(ctx, sizeof *batch);
-    dol_unpack(ctx, &ledger_messages_Batch_type, bytes, batch);
+    core_decode(ctx, &ledger_messages_Batch_type, bytes, batch);
     return batch;
 }

@@ -23,7 +23,7 @@ static Statement statement_of(mesh_messages_Update *update)
 static dol_String signed_bytes(dol_Context *ctx, mesh_messages_Update update)
 {
     *statement_of(&update).signature = (dol_List_UInt64){0};
-    return dol_pack(ctx, &mesh_messages_Update_type, &update);
+    return core_signed_bytes(ctx, &mesh_messages_Update_type, &update);
 }
 
 /* Replaces the message's updates by a modifiable copy. Returns that list, or NULL if the message

@@ -5,7 +5,7 @@
 #include <assert.h>
 
 typedef struct Query {
-    const core_Node *node;
+    core_Node *node;
     dol_String bytes;
     dol_List_enr_types_NodeId voters;
     ledger_replica_LedgerReplica *replica;
@@ -56,7 +56,7 @@ bool core_are_certified_voters(core_Node *node, const dol_String *voters, uint32
 static void unpack_snapshot(dol_Context *ctx, void *data)
 {
     Query *query = data;
-    dol_unpack(ctx, &ledger_replica_LedgerReplica_type, query->bytes, query->replica);
+    core_read_snapshot(ctx, query->node, query->bytes, query->replica);
     query->result = true;
 }
 
@@ -68,7 +68,7 @@ bool core_is_valid_snapshot(core_Node *node, dol_String snapshot, uint64_t index
              .result ||
         replica.applied > index)
         return false;
-    /* Unlike dol_unpack, dol_system_new checks the laws of the ledger. */
+    /* Unlike decoding, dol_system_new checks the laws of the ledger. */
     dol_System *system =
         dol_system_new(node->core->ctx, &ledger_replica_LedgerReplica_type, &replica);
     bool valid = system != NULL;

@@ -44,8 +44,9 @@ struct core_Node {
     /* The time of the next timer in ms, or UINT64_MAX if none is set. `deadline` covers all three
        built-in layers; each subsystem has its own entry. */
     uint64_t deadline, subsystem_deadlines[CORE_SUBSYSTEMS];
-    uint64_t backoff_ms; /* the delay after the latest failed timer, or 0 */
-    uint64_t resume;     /* when that delay ends */
+    uint64_t backoff_ms;    /* the delay after the latest failed timer, or 0 */
+    uint64_t resume;        /* when that delay ends */
+    uint8_t missing_format; /* see core_missing_format */
     uint64_t refusals[mesh_channel_Refusal_case_count];
     /* The rate limits of frames and of the daemon's other messages. They are separate because only
        frames are recorded, and a replay must refuse the same frames. */
@@ -57,7 +58,7 @@ struct core_Node {
 /* Copies the table from the DOL modules into the context. Returns false if out of memory. */
 bool core_load_rules(core_Context *core);
 void core_free_rules(core_Context *core);
-/* Returns the row for a frame's payload, or NULL if its channel, version or type is unknown. */
+/* Returns the row for a frame's payload, or NULL if its channel, format or type is unknown. */
 const core_Rule *core_rule_of_frame(const core_Context *core, const mesh_channel_Frame *frame);
 /* Like core_authorize, for use inside a call of `ctx`. */
 bool core_check(dol_Context *ctx, core_Node *node, uint64_t now, const core_Origin *origin,
@@ -69,14 +70,26 @@ void core_refuse(core_Node *node, const core_Origin *origin, mesh_channel_Refusa
 
 /* Fills in core->host, through which the DOL code performs its effects. */
 void core_bind_effects(core_Context *core);
-/* Packs a message into a frame. Must run inside a call of `ctx`, which owns the result. */
+/* Packs a message into a frame, for a node whose newest format is `reader`. Must run inside a call
+   of `ctx`, which owns the result. */
 dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,
-                           dol_String to, const void *message);
+                           dol_String to, const void *message, uint8_t reader);
 
 /* Signs and sends a message of the current node. `message` is the caller's shallow copy, which this
    function may modify. */
 void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, enr_types_NodeId to,
                        void *message);
+
+/* ---- upgrade.c: these functions must run inside a call of `ctx` ---- */
+
+/* Both functions trap if the bytes are invalid, or need a format that the node lacks. */
+const ledger_messages_Batch *core_read_entry(dol_Context *ctx, core_Node *node, dol_String entry);
+void core_read_snapshot(dol_Context *ctx, core_Node *node, dol_String snapshot,
+                        ledger_replica_LedgerReplica *replica);
+/* Encodes a batch in a format that the ledger has activated. Requests that need a later format are
+   omitted; their senders retry them. The result is empty if the rest of the batch needs one. */
+dol_String core_encode_entry(dol_Context *ctx, const core_Node *node,
+                             const ledger_messages_Batch *batch);
 
 /* ---- gossip.c: both functions must run inside a call of `ctx`, and replace the message's list of
    updates by a copy that `ctx` owns ---- */

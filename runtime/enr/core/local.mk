@@ -1,5 +1,8 @@
 libsim_la_SOURCES += \
     runtime/enr/core/authorization.c runtime/enr/core/authorization.h \
+    runtime/enr/core/format.c runtime/enr/core/format.h \
+    runtime/enr/core/history.c runtime/enr/core/history.def \
+    runtime/enr/core/upgrade.c runtime/enr/core/upgrade.h \
     runtime/enr/core/gossip.c \
     runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \

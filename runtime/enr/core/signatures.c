@@ -100,7 +100,7 @@ static dol_String signed_bytes(dol_Context *ctx, core_ChannelId channel, void *m
     assert(field);
     const dol_List_UInt8 proof = *field;
     *field = (dol_List_UInt8){0};
-    dol_String packed = dol_pack(ctx, core_channel(channel)->message_type, message);
+    dol_String packed = core_signed_bytes(ctx, core_channel(channel)->message_type, message);
     *field = proof;
     return packed;
 }

@@ -1,6 +1,7 @@
 #include "enr/core/voter.h"
 
 #include "enr/core/group.h"
+#include "enr/core/upgrade.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -504,6 +505,14 @@ bool core_voter_disk_changed(const core_Voter *voter, const core_Node *node, uin
     return is_stalled != core_state(node)->mesh.members.me.is_impaired;
 }
 
+static bool has_too_new_entry(const core_Voter *voter, const ConsensusReady *work)
+{
+    for (size_t i = 0; i < work->committed_count; i++)
+        if (core_is_entry_too_new(voter->node, string_of(work->committed[i].bytes)))
+            return true;
+    return false;
+}
+
 bool core_voter_work(core_Voter *voter, uint64_t now)
 {
     const ConsensusReady *work;
@@ -519,7 +528,8 @@ bool core_voter_work(core_Voter *voter, uint64_t now)
             voter->writing_since = now;
         if (work->write)
             voter->requested_write = work->write;
-        voter->left = voter->failed = !voter->driver->work(voter->user, work);
+        voter->left = voter->failed =
+            has_too_new_entry(voter, work) || !voter->driver->work(voter->user, work);
     }
     if (voter->left && !voter->failed)
         return false;

@@ -1,12 +1,14 @@
 #include "enr/gateway/seal.h"
 
+#include "enr/core/format.h"
+
 static const char purpose[] = "decision";
 
 /* Returns the bytes to sign: the packed record without its seal. */
 static dol_String sealed_part(dol_Context *ctx, const gateway_balancer_Record *record)
 {
     gateway_balancer_Record bare = {.input = record->input, .decision = record->decision};
-    return dol_pack(ctx, &gateway_balancer_Record_type, &bare);
+    return core_signed_bytes(ctx, &gateway_balancer_Record_type, &bare);
 }
 
 void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digits *digits,

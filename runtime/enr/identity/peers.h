@@ -11,6 +11,8 @@ enum {
     NODE_MAX_KNOWN = 4096  /* maximum number of members and former members */
 };
 
+enum { NODE_MAX_VERSION_BYTES = 24 };
+
 enum { NODE_RIGHT_ADMIN = 1, NODE_RIGHT_INVITE = 2, NODE_RIGHT_VOTE = 4 };
 
 /* A peer keeps its address in memory until the table is freed. */
@@ -31,6 +33,11 @@ typedef struct node_Peer {
     const struct trust_roster_Member *member;
     uint64_t next_presentation_ms; /* see node_present */
     bool refuses_us; /* it has refused the local node as a former member since its last link */
+
+    /* The peer's version of enr and its newest format, from its latest link; or "" and 0. */
+    char version[NODE_MAX_VERSION_BYTES + 1];
+    uint8_t format;
+    uint8_t reported_format; /* the value of `format` that the core knows */
 
     uint32_t generation;    /* of its Raft log: see node_member */
     bool has_clock;         /* whether the peer has sent its time and `generation` */

@@ -5,12 +5,23 @@
    that close connections therefore search the list again after each one. */
 #include "enr/net/link_internal.h"
 
+#include "enr/core/format.h"
+
 #include <assert.h>
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* Field offsets in a hello. */
-enum { LANE = 1, SESSION = 2, GENERATION = SESSION + 8, HELLO_BYTES = GENERATION + 8 };
+enum {
+    LANE = 1,
+    SESSION = 2,
+    GENERATION = SESSION + 8,
+    OLDEST_FORMAT = GENERATION + 8,
+    NEWEST_FORMAT,
+    VERSION,
+    HELLO_BYTES = VERSION + NODE_MAX_VERSION_BYTES
+};
 
 enum {
     HELLO_TIMEOUT_MS = 5000,
@@ -225,6 +236,23 @@ static bool uses_bulk(const Link *link)
 
 /* ---- hellos ---- */
 
+static uint8_t own_format(const Link *link)
+{
+    return link->links->handler.format ? link->links->handler.format : MESH_FORMAT;
+}
+
+/* Stores the peer's format and version. Returns false if the two nodes have no format in common. */
+static bool negotiate(Link *link, const uint8_t *hello)
+{
+    node_Peer *peer = link->peer;
+    size_t len = 0;
+    for (const uint8_t *at = hello + VERSION; len < NODE_MAX_VERSION_BYTES && *at; at++)
+        peer->version[len++] = *at < 0x80 && isgraph(*at) ? (char)*at : '?';
+    peer->version[len] = 0;
+    peer->format = hello[NEWEST_FORMAT];
+    return hello[OLDEST_FORMAT] <= own_format(link) && peer->format >= MESH_FORMAT;
+}
+
 static void send_hello(Connection *connection)
 {
     Link *link = connection->link;
@@ -232,6 +260,10 @@ static void send_hello(Connection *connection)
     connection->generation = link->lanes[connection->lane].generation;
     node_store_le(hello + SESSION, link->session, 8);
     node_store_le(hello + GENERATION, connection->generation, 8);
+    hello[OLDEST_FORMAT] = MESH_FORMAT;
+    hello[NEWEST_FORMAT] = own_format(link);
+    _Static_assert(sizeof ENR_VERSION <= NODE_MAX_VERSION_BYTES, "the version fits in a hello");
+    memcpy(hello + VERSION, ENR_VERSION, sizeof ENR_VERSION);
     if (connection->lane == LANE_CONTROL)
         connection->keys = link_keys_new(link, connection->stream);
     node_stream_send(connection->stream, hello, sizeof hello);
@@ -276,17 +308,24 @@ static void adopt(Connection *connection)
         bulk->writable(bulk->user, link->peer);
 }
 
-/* The dialer sends the first hello, which selects the lane. Returns false if a hello is invalid. */
+/* The dialer sends the first hello, which selects the lane. Returns false if a hello is invalid. A
+ * later format may append fields. */
 static bool receive_hello(Connection *connection, const uint8_t *hello, size_t len)
 {
     Link *link = connection->link;
     node_Stream *stream = connection->stream;
-    if (len != HELLO_BYTES || hello[0] != RECORD_HELLO || hello[LANE] >= LANES)
+    if (len < HELLO_BYTES || hello[0] != RECORD_HELLO || hello[LANE] >= LANES)
         return false;
     uint64_t session = node_load_le(hello + SESSION, 8);
     uint64_t generation = node_load_le(hello + GENERATION, 8);
     if (!session || (node_stream_is_initiator(stream) && hello[LANE] != connection->lane))
         return false;
+    if (!negotiate(link, hello)) {
+        node_stream_fail(
+            stream, NODE_END_OTHER_NETWORK,
+            "the peer runs a version of enr that has no format in common with this one");
+        return true;
+    }
     if (session != link->peer_session) {
         if (link->peer_session)
             end_session(link);

@@ -26,6 +26,7 @@ typedef struct node_Links node_Links;
    callbacks from `accepts_large` on may be NULL. */
 typedef struct node_LinkHandler {
     void *user;
+    uint8_t format; /* this node's newest format; 0 means MESH_FORMAT */
     /* Returns the member that may connect with this key, or NULL. */
     node_Peer *(*find_member)(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY]);
     /* Asks for a call to node_link_dial, because there is traffic for a disconnected peer. It is

@@ -41,6 +41,10 @@ void node_on_refused(void *user, dol_String from, const char *message, mesh_chan
     node_Node *node = user;
     const node_Peer *peer = node_peer_by_id(&node->peers, from.data, from.len);
     uint64_t now = node_now(node);
+    /* A newer node may send what this node does not know. That is routine during an upgrade. */
+    if (peer && peer->format > node->config.format &&
+        (reason == mesh_channel_Refusal_NewerFormat || reason == mesh_channel_Refusal_UnknownType))
+        return;
     node_audit_refusal(node, core_refusal_name(reason), peer ? peer->id : NULL);
     if (now < node->refusal_logged_at + LOG_INTERVAL_MS)
         return;

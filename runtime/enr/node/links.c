@@ -7,6 +7,7 @@
 #include "enr/node/paths.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
+#include "enr/node/upgrade.h"
 
 #include <string.h>
 
@@ -118,6 +119,7 @@ static node_Peer *find_member(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
 static void on_changed(void *user, node_Peer *peer, bool is_new_session)
 {
     node_Node *node = user;
+    node_upgrade_on_link(node, peer);
     node_paths_on_link(node, peer);
     node_replication_link_changed(node, peer);
     if (node_is_connected(peer))
@@ -157,6 +159,7 @@ void node_on_connection(uv_stream_t *server, int status)
 void node_links_begin(node_Node *node)
 {
     const node_LinkHandler handler = {.user = node,
+                                      .format = node->config.format,
                                       .find_member = find_member,
                                       .dial = on_traffic,
                                       .bulk_used = on_traffic,

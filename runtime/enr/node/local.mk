@@ -15,6 +15,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/receive.c \
     runtime/enr/node/roster_calls.c runtime/enr/node/roster_calls.h \
     runtime/enr/node/signatures.c runtime/enr/node/signatures.h \
+    runtime/enr/node/upgrade.c runtime/enr/node/upgrade.h \
     runtime/enr/node/sockets.c runtime/enr/node/sockets.h \
     runtime/enr/node/subsystem.c runtime/enr/node/subsystem.h \
     runtime/enr/node/resources.c runtime/enr/node/resources.h

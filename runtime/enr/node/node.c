@@ -9,6 +9,7 @@
 #include "enr/node/resources.h"
 #include "enr/node/sockets.h"
 #include "enr/node/signatures.h"
+#include "enr/node/upgrade.h"
 
 #include <assert.h>
 #include <arpa/inet.h>
@@ -193,6 +194,7 @@ static void on_second(uv_timer_t *timer)
     node_Node *node = timer->data;
     node_follow_clock(node);
     node_membership_tick(node);
+    node_upgrade_tick(node);
     node_expire_requests(node);
     node_check_clock(node);
     measure(node);
@@ -261,6 +263,7 @@ static bool start_core(node_Node *node)
                                         .balance = {node->network.balance},
                                         .reserve = {node->network.reserve},
                                         .late = late,
+                                        .format = node->config.format,
                                         .gates = {true, node->config.gates}};
     randombytes_buf(&genesis.seed, sizeof genesis.seed);
     node->core = core_context_new(&effects, NULL);
@@ -313,6 +316,8 @@ static bool begin(node_Node *node, const char *path)
     if (!node_read_config(path, &node->config) ||
         (node->lock = node_lock_directory(node->config.directory)) < 0)
         return false;
+    if (!node_upgrade_begin(node))
+        return false;
     if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
     node_links_begin(node);
@@ -357,8 +362,7 @@ static void end(node_Node *node)
     node_audit_end(node);
     node_roster_close(&node->roster);
     if (node->record && node->mesh)
-        node_write_input(node->record,
-                         &(node_Input){NODE_IN_END, 0, core_hash(node->mesh), {NULL, 0}});
+        node_write_end(node->record, node->mesh);
     if (node->record)
         fclose(node->record);
     core_node_free(node->mesh);
@@ -412,6 +416,7 @@ static int run_once(const char *config_path, const char *record, const node_Plug
                        address, http);
         node_process_pending(node);
         uv_run(&node->loop, UV_RUN_DEFAULT);
+        node_upgrade_tick(node);
         node_log_event(node, LOG_LEVEL_INFO, "node.stopped", "Shutting down.");
     }
     int code = !good ? 2 : node->must_restart && !node->leaving ? -1 : 0;

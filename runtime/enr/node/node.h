@@ -90,8 +90,10 @@ typedef struct node_Node {
     node_Network network;
     node_Peers peers;
     node_Roster roster;
-    uint64_t checked_version; /* of the roster, when the due statements were last written */
-    uint64_t next_renewal_s;  /* compared with `seconds` */
+    uint8_t directory_format;        /* see storage/directory_format.h */
+    uint8_t reported_missing_format; /* the latest core_missing_format that was logged */
+    uint64_t checked_version;        /* of the roster, when the due statements were last written */
+    uint64_t next_renewal_s;         /* compared with `seconds` */
     unsigned seconds_since_leaving;
     /* The streams of the strangers that may send their logs, oldest first. */
     node_Stream *presentations[NODE_MAX_PRESENTATIONS];

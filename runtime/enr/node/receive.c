@@ -54,9 +54,9 @@ void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *
     if (status != NODE_VALID && status != NODE_REPLAYED) /* paths may duplicate a datagram */
         node_audit_refusal(node, "invalid_datagram", NULL);
     if (!node->counts.verdicts[status]++ && status == NODE_VERSION_MISMATCH)
-        node_log_event(node, LOG_LEVEL_WARN, "net.version_mismatch",
-                       "Dropped a datagram from another version of enr. All nodes of a network "
-                       "must use the same wire format.");
+        node_log_event(
+            node, LOG_LEVEL_WARN, "net.version_mismatch",
+            "Dropped a datagram from a version of enr that has no format in common with this one.");
 }
 
 static void on_datagram(uv_udp_t *udp, ssize_t len, const uv_buf_t *buffer,

@@ -4,6 +4,8 @@ libsim_la_SOURCES += \
     runtime/enr/storage/wal.c runtime/enr/storage/wal.h
 if NODE
 libnode_la_SOURCES += \
+    runtime/enr/storage/directory_format.c runtime/enr/storage/directory_format.h \
+    runtime/enr/storage/migrations.c \
     runtime/enr/storage/recorder.c runtime/enr/storage/recorder.h \
     runtime/enr/storage/sql_export.c runtime/enr/storage/sql_export.h \
     runtime/enr/storage/posix_disk.c runtime/enr/storage/posix_disk.h

@@ -1,6 +1,7 @@
 #include "enr/storage/recorder.h"
 
 #include "enr/common/bytes.h"
+#include "enr/core/upgrade.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -64,6 +65,22 @@ void node_write_input(FILE *record, const node_Input *input)
         fwrite(input->bytes.data, 1, input->bytes.len, record);
 }
 
+/* Returns the FNV-1a hash of the encoded replica, which is the same in all versions of enr. */
+static uint64_t hash_ledger(core_Node *mesh)
+{
+    const dol_String snapshot = core_snapshot(mesh);
+    uint64_t hash = UINT64_C(14695981039346656037);
+    for (size_t i = 0; i < snapshot.len; i++)
+        hash = (hash ^ (uint8_t)snapshot.data[i]) * UINT64_C(1099511628211);
+    return hash;
+}
+
+void node_write_end(FILE *record, core_Node *mesh)
+{
+    node_write_input(record,
+                     &(node_Input){NODE_IN_END, hash_ledger(mesh), core_hash(mesh), {NULL, 0}});
+}
+
 /* ---- replay ---- */
 
 static void ignore_send(void *user, dol_String to, dol_String frame)
@@ -89,8 +106,9 @@ static void create_node(dol_Context *ctx, void *data)
 {
     Replay *replay = data;
     node_options_NodeOptions genesis;
-    dol_unpack(ctx, &node_options_NodeOptions_type, replay->input.bytes, &genesis);
-    replay->mesh = core_node_new(replay->core, &genesis, replay->input.now, NULL);
+    core_decode(ctx, &node_options_NodeOptions_type, replay->input.bytes, &genesis);
+    if (genesis.format <= core_history().newest)
+        replay->mesh = core_node_new(replay->core, &genesis, replay->input.now, NULL);
 }
 
 /* Parses the recorded input at the start of `data` into *input. Returns its length in bytes, or 0
@@ -110,12 +128,20 @@ static int print_result(const Replay *replay, uint64_t inputs, uint64_t refused)
 {
     uint64_t hash = core_hash(replay->mesh);
     bool ended = replay->input.kind == NODE_IN_END, same = hash == replay->input.number;
+    bool is_older = core_own_format(replay->mesh) < core_history().newest;
     printf("%" PRIu64 " inputs, of which %" PRIu64 " were refused; state %016" PRIx64 "%s\n",
            inputs, refused, hash,
-           !ended ? "; the recording has no final hash"
-           : same ? ", as it was"
-                  : ", which DIFFERS from the recorded state");
-    return !ended ? 2 : !same;
+           !ended     ? "; the recording has no final hash"
+           : same     ? ", as it was"
+           : is_older ? ", which is not comparable because the recording has an older format"
+                      : ", which DIFFERS from the recorded state");
+    if (!ended)
+        return 2;
+    hash = hash_ledger(replay->mesh);
+    if (core_ledger_format(replay->mesh))
+        printf("ledger %016" PRIx64 ", which %s the recorded ledger\n", hash,
+               hash == replay->input.now ? "equals" : "DIFFERS from");
+    return hash != replay->input.now || (!same && !is_older);
 }
 
 int node_replay(const char *path)
@@ -145,7 +171,7 @@ int node_replay(const char *path)
     if (replay.mesh)
         code = print_result(&replay, inputs, refused);
     else
-        fprintf(stderr, "enr: %s is not a recording from this version of enr\n", path);
+        fprintf(stderr, "enr: %s is not a recording, or needs a newer version of enr\n", path);
     core_node_free(replay.mesh);
     core_context_free(replay.core);
     dol_context_free(ctx);

@@ -18,7 +18,7 @@ typedef enum node_InputKind {
     NODE_IN_TIME,     /* nothing */
     NODE_IN_SNAPSHOT, /* a ledger snapshot */
     NODE_IN_CALL,     /* a packed local call; `number` is its channel */
-    NODE_IN_END       /* `number` is a hash of the state */
+    NODE_IN_END       /* `number` is a hash of the state, and `now` one of the ledger */
 } node_InputKind;
 
 typedef struct node_Input {
@@ -32,9 +32,12 @@ typedef struct node_Input {
 bool node_apply(core_Node *mesh, const node_Input *input);
 
 void node_write_input(FILE *record, const node_Input *input);
+void node_write_end(FILE *record, core_Node *mesh);
 
 /* Replays a recording and prints the result. Returns the exit status: 0, 1 if the final state
-   differs from the recorded hash, or 2 if the file is not a recording. */
+   differs from the recorded hash, or 2 if the file is not a recording. If the recording has an
+   older format, only the ledger is compared, because the rest of the state differs between versions
+   of enr. */
 int node_replay(const char *path);
 
 #endif

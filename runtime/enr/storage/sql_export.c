@@ -124,7 +124,7 @@ static void add_requests(dol_Context *ctx, void *data)
     const Entry *entry = data;
     sqlite3_stmt *add = entry->sql->add_request;
     ledger_messages_Batch batch;
-    dol_unpack(ctx, &ledger_messages_Batch_type, entry->bytes, &batch);
+    core_decode(ctx, &ledger_messages_Batch_type, entry->bytes, &batch);
     for (uint32_t i = 0; i < batch.requests.len; i++) {
         const ledger_messages_LedgerRequest *request = &batch.requests.data[i];
         sqlite3_bind_int64(add, 1, (sqlite3_int64)entry->index);

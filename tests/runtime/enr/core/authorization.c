@@ -114,7 +114,7 @@ static int receive(Receiver *r, uint64_t now, const char *from, const core_Chann
         .from = {dol_str(from)},
         .to = r->record.id,
         .channel = (uint8_t)channel->id,
-        .version = channel->version,
+        .format = MESH_FORMAT,
         .payload = {(uint8_t *)(uintptr_t)payload.data, (uint32_t)payload.len, 0}};
     r->refusal = ACCEPTED;
     core_frame(r->node, now, core_pack(r->core, &mesh_channel_Frame_type, &frame));

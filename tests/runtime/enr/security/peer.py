@@ -31,7 +31,7 @@ def enumerators(header, name):
 
 TYPES = enumerators("net/messages.h", "node_StreamMessageType")
 PURPOSES = enumerators("core/core.h", "core_Purpose")
-FORMAT = int(re.search(r"MESH_FORMAT = (\d+)", (SOURCES / "core/core.h").read_text()).group(1))
+FORMAT = int(re.search(r"MESH_FORMAT = (\d+)", (SOURCES / "core/format.h").read_text()).group(1))
 STRANGER_ALPN = f"enr-stranger/{FORMAT}"
 
 

@@ -390,13 +390,13 @@ static void test_unknown_channel(void **state)
     Single *bo = *state;
     uint64_t before = core_hash(bo->node);
     mesh_channel_Frame frame = {
-        .from = {dol_str("cy")}, .to = {dol_str("bo")}, .channel = 200, .version = 1};
+        .from = {dol_str("cy")}, .to = {dol_str("bo")}, .channel = 200, .format = MESH_FORMAT};
     assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
     frame.channel = CORE_CHANNEL_mesh;
-    frame.version = mesh_messages_VERSION + 1;
+    frame.format = UINT8_MAX;
     assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
     assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 2);
-    frame.version = mesh_messages_VERSION;
+    frame.format = MESH_FORMAT;
     frame.payload =
         (dol_List_UInt8){&(uint8_t){mesh_messages_MeshMessage_Ping}, 1, 0}; /* cut off */
     assert_false(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));

@@ -114,15 +114,15 @@ static bool priority(peer_State *state, const peer_Request *request, node_Bytes 
     return ok;
 }
 
-/* channels: returns the line "NAME NUMBER VERSION MESSAGE_TYPE" for each channel. */
+/* channels: returns the line "NAME NUMBER FORMAT MESSAGE_TYPE" for each channel. */
 static bool channels(peer_State *state, const peer_Request *request, node_Bytes *response)
 {
     (void)state, (void)request;
     for (size_t i = 0; i < CORE_CHANNELS; i++) {
         const core_Channel *channel = &core_channels[i];
         char line[PEER_WORD_BYTES];
-        snprintf(line, sizeof line, "%s %d %d %s\n", channel->name, (int)channel->id,
-                 channel->version, channel->message_type->name);
+        snprintf(line, sizeof line, "%s %d %d %s\n", channel->name, (int)channel->id, MESH_FORMAT,
+                 channel->message_type->name);
         node_bytes_append(response, line, strlen(line));
     }
     return true;
