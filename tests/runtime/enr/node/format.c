@@ -87,7 +87,7 @@ static node_Bytes list_formats(void)
     for (int i = 0; i < CORE_CHANNELS; i++) {
         char title[60];
         snprintf(title, sizeof title, "channel %d: %s", core_channels[i].id, core_channels[i].name);
-        list_types(&text, title, core_channels[i].version,
+        list_types(&text, title, MESH_FORMAT,
                    (Types){{core_channels[i].message_type}, 1});
     }
     return text;
