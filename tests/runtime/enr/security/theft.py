@@ -1,0 +1,125 @@
+"""Admins and voters revoke each other after a theft, and the root key settles the dispute."""
+import os
+
+from lab import check, expect, main, until
+from members import await_links, await_payment, await_revoked, fails, succeeds
+
+
+def remove_root_key(founder):
+    """Moves the root key to where 'enr revoke' does not find it, and returns the new path."""
+    path = os.path.join(founder.directory, "offline.key")
+    os.rename(os.path.join(founder.directory, "root.key"), path)
+    return path
+
+
+def revoke_two_voters(a, b, c):
+    """The founder `a` revokes the voters, which then vote against it. Returns what `a` printed."""
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    output = succeeds(a.enr("revoke", c.id))
+    succeeds(b.enr("revoke", a.id))
+    succeeds(c.enr("revoke", a.id, "--undo", b.id))
+    return output
+
+
+@check
+def revoked_voters_cannot_vote_out_an_admin_that_has_the_root_key(lab):
+    a, b, c = lab.network()
+    output = revoke_two_voters(a, b, c)
+    expect("are final" in output, output)
+    await_links(a, lab.member(a))
+    expect(not a.peer(a.id)["revoked"], "the admin is voted out")
+
+
+@check
+def one_root_command_undoes_the_votes_of_revoked_voters(lab):
+    a, b, c = lab.network()
+    root = remove_root_key(a)
+    output = revoke_two_voters(a, b, c)
+    command = ("revoke", f"{b.id},{c.id}", "--root-key")
+    expect(" ".join(command) in output, output)
+    expect(until(lambda: a.peer(a.id)["revoked"]), "the votes do not arrive")
+    succeeds(a.enr(*command, root))
+    await_revoked(b, a)
+    await_revoked(c, a)
+    await_links(a, lab.member(a))
+
+
+def steal_founder(lab):
+    """Returns three voters, of which the founder has revoked the other two and then stopped."""
+    a, b, c = lab.network()
+    remove_root_key(a)
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    # A change of the Raft group that is interrupted halfway would need the founder to complete it.
+    expect(until(lambda: sorted(c.state()["voters"]) == sorted([a.id, c.id])), "a voter stays")
+    await_payment(c, a)
+    succeeds(a.enr("revoke", c.id))
+    a.stop()
+    return a, b, c
+
+
+@check
+def the_voters_undo_a_theft(lab):
+    a, b, c = steal_founder(lab)
+    for node in (b, c):
+        succeeds(node.enr("revoke", a.id, *(("--undo", b.id) if node is c else ())))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    await_payment(b, c)
+
+
+@check
+def a_revoked_voter_knows_it_and_helps_to_undo_the_theft(lab):
+    a, b, c = lab.network()
+    invitation = b.invite()
+    succeeds(a.enr("revoke", b.id))
+    await_revoked(b, c)
+    a.stop()
+    expect(until(lambda: "no longer a member" in b.enr("status").stdout), "enr status is silent")
+    fails(b.enr("doctor"), "no longer a member")
+    fails(b.enr("invite"), "no longer a member")
+    fails(lab.join(b, invitation=invitation).joined, "no longer a member")
+    succeeds(b.enr("revoke", a.id))
+    advice = succeeds(c.enr("revoke", a.id)).splitlines()[-1].split()
+    expect(advice[:2] == ["enr", "revoke"], "the vote does not say how to undo the revocation")
+    succeeds(c.enr(*advice[1:]))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    expect(not b.status()["findings"], "the warning stays")
+
+
+@check
+def the_root_repairs_a_cutoff_that_was_too_early(lab):
+    a, b, c = lab.network()
+    revoke = ("revoke", a.id, "--root-key", os.path.join(a.directory, "root.key"))
+    a.stop()
+    fails(b.enr(*revoke, "--undo", b.id), "without --undo")
+    fails(c.enr(*revoke, "--undo", b.id), "own admission")
+    output = succeeds(b.enr(*revoke, "--undo", c.id))
+    expect("which it admitted: " + b.peer(c.id)["name"] in output, output)
+    await_revoked(c, b)
+    succeeds(b.enr(*revoke))
+    await_links(b, c)
+
+
+@check
+def the_root_undoes_a_theft_and_appoints_an_admin(lab):
+    a, b, c = steal_founder(lab)
+    root = os.path.join(a.directory, "offline.key")
+    expect(c.enr("revoke", a.id, "--root-key", os.path.join(c.directory, "node.key")).returncode,
+           "a node key is accepted as the root key")
+    succeeds(c.enr("revoke", a.id, "--root-key", root, "--undo", b.id))
+    await_revoked(a, b, c)
+    await_links(b, c)
+    await_payment(b, c)
+    succeeds(c.enr("promote", b.id, "--root-key", root))
+    expect(until(lambda: "admin" in b.peer(b.id)["rights"]), "the promotion does not spread")
+    d = lab.member(b)
+    expect("vote" in d.peer(d.id)["rights"], "the new admin cannot grant vote")
+    # The chain of voters starts at the revoked founder, so the new node must poll the members.
+    expect(until(lambda: d.status()["is_voter"]), "the new node does not become a voter")
+    await_payment(b, d)
+
+
+main()
