@@ -381,17 +381,17 @@ static uint64_t clear_disk(Real *real, const real_Effect *effect, uint32_t node)
 
 /* ---- clocks ---- */
 
-static bool set_clock(const up_Process *node, uint64_t ahead)
+static bool set_clock(const up_Process *node, int64_t ahead_s)
 {
-    return real_run("cd %s && echo +%" PRIu64 " >clock.new && mv clock.new clock", node->directory,
-                    ahead);
+    return real_run("cd %s && echo %+" PRId64 " >clock.new && mv clock.new clock", node->directory,
+                    ahead_s);
 }
 
 bool real_fake_clocks(Real *real)
 {
     glob_t found;
     if (glob("/usr/lib{/*,64,}/faketime/libfaketimeMT.so.1", GLOB_BRACE, NULL, &found) != 0)
-        return enr_error("JumpClock needs libfaketime, which is not installed") == ENR_EXIT_OK;
+        return enr_error("wrong clocks need libfaketime, which is not installed") == ENR_EXIT_OK;
     snprintf(real->faketime, sizeof real->faketime, "%s", found.gl_pathv[0]);
     globfree(&found);
     for (uint32_t i = 0; i < real->up.count; i++) {
@@ -402,10 +402,17 @@ bool real_fake_clocks(Real *real)
     return true;
 }
 
+/* Returns the clock error of a fault, limited so that the clock is not set before 1970. */
+static int64_t clock_error_s(const real_Effect *effect)
+{
+    int64_t error_s = (int64_t)effect->strength - (int64_t)effect->variance, min_s = -time(NULL);
+    return error_s > min_s ? error_s : min_s;
+}
+
 static bool jump(Real *real, const real_Effect *effect, uint32_t node)
 {
     const up_Process *process = &real->up.nodes[node];
-    return set_clock(process, effect->strength) &&
+    return set_clock(process, clock_error_s(effect)) &&
            real_run("grep -qs libfaketime /proc/%d/maps", (int)process->pid);
 }
 
@@ -414,6 +421,26 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
     (void)effect;
     set_clock(&real->up.nodes[node], 0);
     return 0;
+}
+
+static bool boot_with_wrong_clock(Real *real, const real_Effect *effect, uint32_t node)
+{
+    bool ok = kill_node(real, &(real_Effect){0}, node) &&
+              set_clock(&real->up.nodes[node], clock_error_s(effect));
+    restart(real, effect, node);
+    return ok;
+}
+
+/* ---- suspend ---- */
+
+static bool suspend(Real *real, const real_Effect *effect, uint32_t node)
+{
+    return pause_node(real, effect, node) && link_down(real, effect, node);
+}
+
+static uint64_t wake(Real *real, const real_Effect *effect, uint32_t node)
+{
+    return link_up(real, effect, node) + resume_node(real, effect, node);
 }
 
 /* ---- credits ---- */
@@ -494,7 +521,11 @@ static const Injection injections[] = {
     [KIND(ColludeNodes)] = {"spreads false suspicions", "is honest again", spread_suspicion,
                             end_byzantine, false},
     [KIND(TakeLinkDown)] = {"has lost its link", "has its link again", link_down, link_up, true},
-    [KIND(JumpClock)] = {"has a clock that is ahead", "has the correct time again", jump, jump_back,
+    [KIND(SuspendNode)] = {"is suspended", "wakes up", suspend, wake, true},
+    [KIND(CutPower)] = {"loses power", "has power again", kill_node, restart, false},
+    [KIND(BootWithWrongClock)] = {"boots with a wrong clock", "has the correct time again",
+                                  boot_with_wrong_clock, jump_back, true},
+    [KIND(JumpClock)] = {"has a wrong clock", "has the correct time again", jump, jump_back,
                          false}};
 
 /* Reapplies the faults on `node` that were cancelled as a side effect of ending the fault `ended`.

@@ -413,7 +413,8 @@ static void run_steps(Real *real, uint64_t seconds)
     uv_thread_join(&throttler);
     /* End the remaining faults, because some of their effects are counted only when they end. */
     for (uint32_t i = 0; i < real->action_count; i++)
-        if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode)
+        if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode &&
+            real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_CutPower)
             real_heal(real, &real->effects[i]);
 }
 
@@ -425,7 +426,11 @@ static bool prepare_nodes(Real *real)
                             chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
         return enr_error("SendArbitraryMessages works only in the simulator; omit --real") ==
                ENR_EXIT_OK;
-    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) &&
+    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_ChangeAddress))
+        return enr_error("ChangeAddress works only in the simulator; omit --real") == ENR_EXIT_OK;
+    if ((scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) ||
+         scenario_has_action(real->system,
+                             chaos_scenarios_ChaosAction_action_type_BootWithWrongClock)) &&
         !real_fake_clocks(real))
         return false;
     return !scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_AddLatency) ||

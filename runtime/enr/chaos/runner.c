@@ -337,6 +337,8 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
         .skew = 200,
         .drift = 50,
+        .networks =
+            scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ChangeAddress),
         .no_consensus = options->no_consensus,
         .fixed_regions = scenario_has_action(
             run->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages)};

@@ -27,6 +27,7 @@ static const char usage[] =
     "      --loss PERCENT      frame loss rate (default: 1)\n"
     "      --trade N           each node places a market order about every N seconds\n"
     "      --service N         have the scheduler keep N replicas of a service running\n"
+    "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --cost              print the CPU time and memory used to standard error\n"
     "  -q, --quiet             print only the summary\n"
@@ -35,7 +36,12 @@ static const char usage[] =
     "faults, each written TARGET@START+DURATION, in seconds:\n"
     "      --kill F            kill the nodes, then restart them (never, without +DURATION)\n"
     "      --corrupt-log F     like --kill, and also flip a bit in the write-ahead log\n"
-    "      --pause F           suspend the nodes\n"
+    "      --pause F           stop the nodes' processes; frames wait for them\n"
+    "      --suspend F         suspend the machines; frames to them are lost\n"
+    "      --power-cut F       cut the power; the machines then boot with old clocks\n"
+    "      --boot-ahead F      reboot with the clock a year ahead, then correct it\n"
+    "      --boot-1970 F       reboot with the clock in 1970, then correct it\n"
+    "      --change-address F  give the machines new addresses (no +DURATION)\n"
     "      --partition F       partition the nodes from the rest of the network\n"
     "      --partition-in F    drop only the traffic to the nodes\n"
     "      --partition-out F   drop only the traffic from the nodes\n"
@@ -47,7 +53,12 @@ static const char usage[] =
     "Exit status: 0 on success, 1 if credits were created or lost or a node had an internal\n"
     "error, 2 on a usage error.\n";
 
-enum { MAX_FAULTS = 64, STEP_US = 100 * SIM_MS, PERCENT = 10000 /* parts per million */ };
+enum {
+    MAX_FAULTS = 64,
+    YEAR_S = 365 * 86400,
+    STEP_US = 100 * SIM_MS,
+    PERCENT = 10000 /* parts per million */
+};
 
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
@@ -57,20 +68,28 @@ static const struct {
     uint64_t strength;
     /* Describes the affected nodes in the output. NULL if they are killed or paused. */
     const char *state;
+    uint64_t variance;
 } kinds[] = {
-    [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL},
-    [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL},
-    [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL},
+    [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL, 0},
+    [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL, 0},
+    [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL, 0},
+    [ENR_SUSPEND] = {"suspend", KIND(SuspendNode), 0, "suspended", 0},
+    [ENR_POWER_CUT] = {"power-cut", KIND(CutPower), 0, "without power", 0},
+    [ENR_BOOT_AHEAD] = {"boot-ahead", KIND(BootWithWrongClock), YEAR_S,
+                        "rebooted with the clock a year ahead", 0},
+    [ENR_BOOT_1970] = {"boot-1970", KIND(BootWithWrongClock), 0, "rebooted with the clock in 1970",
+                       chaos_scenarios_MAX_CLOCK_JUMP_S},
+    [ENR_CHANGE_ADDRESS] = {"change-address", KIND(ChangeAddress), 0, "moved to a new address", 0},
     [ENR_PARTITION] = {"partition", KIND(PartitionNetwork), SIM_BOTH_WAYS,
-                       "partitioned from the others"},
+                       "partitioned from the others", 0},
     [ENR_PARTITION_IN] = {"partition-in", KIND(PartitionNetwork), SIM_INCOMING,
-                          "unable to receive from the others"},
+                          "unable to receive from the others", 0},
     [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
-                           "unable to send to the others"},
-    [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages"}};
+                           "unable to send to the others", 0},
+    [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade, service;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread;
     bool quiet, help, no_consensus, cost;
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
@@ -118,6 +137,12 @@ static int read_options(int argc, char **argv, Options *o)
         KILL,
         CORRUPT_LOG,
         PAUSE,
+        SUSPEND,
+        POWER_CUT,
+        BOOT_AHEAD,
+        BOOT_1970,
+        CHANGE_ADDRESS,
+        SPEED_SPREAD,
         PARTITION,
         PARTITION_IN,
         PARTITION_OUT,
@@ -127,25 +152,32 @@ static int read_options(int argc, char **argv, Options *o)
         TRADE,
         SERVICE
     };
-    static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
-                                          {"regions", required_argument, NULL, 'r'},
-                                          {"seconds", required_argument, NULL, 't'},
-                                          {"seed", required_argument, NULL, 's'},
-                                          {"loss", required_argument, NULL, LOSS},
-                                          {"trade", required_argument, NULL, TRADE},
-                                          {"service", required_argument, NULL, SERVICE},
-                                          {"kill", required_argument, NULL, KILL},
-                                          {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
-                                          {"partition-in", required_argument, NULL, PARTITION_IN},
-                                          {"partition-out", required_argument, NULL, PARTITION_OUT},
-                                          {"hostile", required_argument, NULL, HOSTILE},
-                                          {"pause", required_argument, NULL, PAUSE},
-                                          {"partition", required_argument, NULL, PARTITION},
-                                          {"no-consensus", no_argument, NULL, NO_CONSENSUS},
-                                          {"cost", no_argument, NULL, COST},
-                                          {"quiet", no_argument, NULL, 'q'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"nodes", required_argument, NULL, 'n'},
+        {"regions", required_argument, NULL, 'r'},
+        {"seconds", required_argument, NULL, 't'},
+        {"seed", required_argument, NULL, 's'},
+        {"loss", required_argument, NULL, LOSS},
+        {"trade", required_argument, NULL, TRADE},
+        {"service", required_argument, NULL, SERVICE},
+        {"kill", required_argument, NULL, KILL},
+        {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
+        {"partition-in", required_argument, NULL, PARTITION_IN},
+        {"partition-out", required_argument, NULL, PARTITION_OUT},
+        {"hostile", required_argument, NULL, HOSTILE},
+        {"pause", required_argument, NULL, PAUSE},
+        {"suspend", required_argument, NULL, SUSPEND},
+        {"power-cut", required_argument, NULL, POWER_CUT},
+        {"boot-ahead", required_argument, NULL, BOOT_AHEAD},
+        {"boot-1970", required_argument, NULL, BOOT_1970},
+        {"change-address", required_argument, NULL, CHANGE_ADDRESS},
+        {"speed-spread", required_argument, NULL, SPEED_SPREAD},
+        {"partition", required_argument, NULL, PARTITION},
+        {"no-consensus", no_argument, NULL, NO_CONSENSUS},
+        {"cost", no_argument, NULL, COST},
+        {"quiet", no_argument, NULL, 'q'},
+        {"help", no_argument, NULL, 'h'},
+        {NULL, 0, NULL, 0}};
     int c, code = ENR_EXIT_OK;
     *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .loss = 1};
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
@@ -160,6 +192,12 @@ static int read_options(int argc, char **argv, Options *o)
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
+        case SUSPEND: code = add_fault(o, ENR_SUSPEND, optarg); break;
+        case POWER_CUT: code = add_fault(o, ENR_POWER_CUT, optarg); break;
+        case BOOT_AHEAD: code = add_fault(o, ENR_BOOT_AHEAD, optarg); break;
+        case BOOT_1970: code = add_fault(o, ENR_BOOT_1970, optarg); break;
+        case CHANGE_ADDRESS: code = add_fault(o, ENR_CHANGE_ADDRESS, optarg); break;
+        case SPEED_SPREAD: code = read_integer("speed-spread", 1000, &o->speed_spread); break;
         case PARTITION: code = add_fault(o, ENR_PARTITION, optarg); break;
         case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
         case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
@@ -253,8 +291,9 @@ static void inject(Simulation *run, enr_Fault *fault, sim_Random *random, uint32
         trace(run, "%s is %s", sim_node(world, *nodes)->name, state);
     else if (state && count)
         trace(run, "%u nodes are %s", count, state);
-    fault->number = sim_inject_fault(world, kinds[fault->kind].kind, nodes, count,
-                                     kinds[fault->kind].strength, 0, fault->until);
+    fault->number =
+        sim_inject_fault(world, kinds[fault->kind].kind, nodes, count, kinds[fault->kind].strength,
+                         kinds[fault->kind].variance, fault->until);
     if (fault->kind == ENR_CORRUPT_LOG && count)
         trace(run, "logs corrupted: %" PRIu64 " (only voters have a log)",
               sim_effects(world, fault->number));
@@ -272,6 +311,12 @@ static void heal(Simulation *run, const enr_Fault *fault)
     sim_heal(run->world, fault->number);
     if (kinds[fault->kind].kind == KIND(PartitionNetwork))
         trace(run, "the partition heals");
+    if (fault->kind == ENR_SUSPEND)
+        trace(run, "the suspend ends");
+    if (fault->kind == ENR_POWER_CUT)
+        trace(run, "the power returns");
+    if (kinds[fault->kind].kind == KIND(BootWithWrongClock))
+        trace(run, "a time server corrects the clock");
 }
 
 /* ---- failure detection and failover ---- */
@@ -455,6 +500,9 @@ int cmd_sim(int argc, char **argv)
     config.trade_every = o->trade * SIM_SECOND;
     config.service_replicas = (uint32_t)o->service;
     config.link.loss = (uint32_t)o->loss * PERCENT;
+    config.speed_spread = (uint32_t)o->speed_spread;
+    for (uint32_t i = 0; i < o->fault_count; i++)
+        config.networks |= o->faults[i].kind == ENR_CHANGE_ADDRESS;
     config.no_consensus = o->no_consensus;
     for (uint32_t i = 0; i < o->fault_count; i++)
         config.fixed_regions |= o->faults[i].kind == ENR_HOSTILE;

@@ -29,13 +29,16 @@ bool enr_read_fault(enr_FaultKind kind, const char *text, enr_Fault *fault, cons
 {
     size_t len = strcspn(text, "@");
     const char *at = text + len;
-    *help = kind == ENR_KILL        ? "TARGET@START[+DURATION], such as nexus@30"
-            : kind == ENR_PARTITION ? "TARGET@START+DURATION, such as 50%@30+270"
-                                    : "TARGET@START+DURATION, such as n07@60+10";
+    *help = kind == ENR_KILL             ? "TARGET@START[+DURATION], such as nexus@30"
+            : kind == ENR_CHANGE_ADDRESS ? "TARGET@START, such as n07@60"
+            : kind == ENR_PARTITION      ? "TARGET@START+DURATION, such as 50%@30+270"
+                                         : "TARGET@START+DURATION, such as n07@60+10";
     *fault = (enr_Fault){.kind = kind, .until = SIM_NEVER};
     if (!len || len >= sizeof fault->target || *at++ != '@' || !read_seconds(&at, &fault->at))
         return false;
     memcpy(fault->target, text, len);
+    if (kind == ENR_CHANGE_ADDRESS)
+        return *at == 0;
     if (*at == '+') {
         sim_Time duration;
         at++;

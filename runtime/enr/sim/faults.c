@@ -31,7 +31,7 @@ static void measure(sim_World *world, sim_Node *node)
         .storage_available = node->faults[KIND(FillDisk)] ? 0 : 1,
         .bandwidth_available = node->faults[KIND(SaturateBandwidth)] ? 0 : 1,
         .credit_balance = 0.5};
-    if (node->mesh)
+    if (node->mesh && node->suspended_until <= world->now)
         sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
@@ -46,6 +46,11 @@ static bool crash(sim_World *world, sim_Node *node, uint64_t bits)
     return done;
 }
 
+static int64_t clock_error_ms(const sim_Fault *fault)
+{
+    return ((int64_t)fault->strength - (int64_t)fault->variance) * 1000;
+}
+
 static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time until)
 {
     sim_Fault *fault = &world->faults[number];
@@ -53,7 +58,24 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     case KIND(KillNode): fault->effects += crash(world, node, fault->strength); break;
     case KIND(PauseNode): node->paused_until = until; break;
     case KIND(PartitionNetwork): node->side = number; break;
-    case KIND(JumpClock): fault->effects += sim_is_alive(node); break;
+    case KIND(SuspendNode):
+        fault->effects += sim_is_alive(node);
+        sim_suspend(world, node, until);
+        break;
+    case KIND(CutPower): fault->effects += crash(world, node, 0); break;
+    case KIND(JumpClock):
+        fault->effects += sim_is_alive(node);
+        sim_set_clock(world, node, clock_error_ms(fault));
+        break;
+    case KIND(BootWithWrongClock):
+        fault->effects += crash(world, node, 0);
+        sim_set_clock(world, node, clock_error_ms(fault));
+        sim_start(world, node);
+        break;
+    case KIND(ChangeAddress):
+        fault->effects++;
+        sim_change_address(world, node);
+        return;
     case KIND(SendArbitraryMessages):
         node->touched = true;
         world->hostile_credits += world->plan.balance + node->earned;
@@ -65,7 +87,6 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
     default: break;
     }
     node->faults[fault->kind] = number;
-    sim_report_clock(world, node);
     measure(world, node);
 }
 
@@ -114,7 +135,10 @@ void sim_heal(sim_World *world, uint32_t number)
             sim_start(world, node);
         if (kind == KIND(SendArbitraryMessages))
             sim_revoke(world, node);
-        sim_report_clock(world, node);
+        if (kind == KIND(CutPower))
+            sim_restore_power(world, node);
+        if (kind == KIND(JumpClock) || kind == KIND(BootWithWrongClock))
+            sim_set_clock(world, node, 0);
         measure(world, node);
     }
 }
@@ -131,7 +155,7 @@ sim_Time sim_delay(sim_World *world, const sim_Node *node)
 {
     sim_Fault *slow = fault_at(world, node, KIND(SlowNode));
     sim_Fault *busy = fault_at(world, node, KIND(SpikeCpu));
-    sim_Time delay = 0;
+    sim_Time delay = sim_event_cost(world, node);
     if (slow) {
         slow->effects++;
         delay += sim_below(&world->disks, MAX_SLOW_DELAY_US);
@@ -161,19 +185,11 @@ bool sim_disk_is_full(sim_World *world, const sim_Node *node)
     return full != NULL;
 }
 
-uint64_t sim_wall_ms(const sim_World *world, const sim_Node *node)
+void sim_count_pause(sim_World *world, const sim_Node *node)
 {
-    const sim_Fault *jump = fault_at(world, node, KIND(JumpClock));
-    return sim_clock(world, node) + (jump ? jump->strength * 1000 : 0);
-}
-
-void sim_report_clock(sim_World *world, sim_Node *node)
-{
-    uint64_t wall_ms = sim_wall_ms(world, node);
-    if (node->mesh && wall_ms != core_wall_ms(node->mesh, sim_clock(world, node)))
-        sim_call(world, node, CORE_CHANNEL_mesh,
-                 &(mesh_messages_MeshCall){.tag = mesh_messages_MeshCall_SetClock,
-                                           .as.SetClock.wall_ms = wall_ms});
+    sim_Fault *pause = fault_at(world, node, KIND(PauseNode));
+    if (pause)
+        pause->effects++;
 }
 
 void sim_reboot(sim_World *world, sim_Node *node)

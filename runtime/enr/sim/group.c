@@ -63,7 +63,8 @@ static void recover_log(sim_World *world, const sim_Node *node)
 static void begin_write(sim_World *world, const sim_Node *node, RaftMember *raft)
 {
     if (node_log_store_begin(&raft->store, world->now / SIM_MS))
-        sim_schedule(world, world->now + SYNC_DELAY_US, SIM_STORED, node);
+        sim_schedule(world, world->now + SYNC_DELAY_US * (node->slowness ? node->slowness : 1),
+                     SIM_STORED, node);
 }
 
 /* Performs the write in progress. Returns false if it failed and must be retried. */

@@ -5,20 +5,22 @@
 #include "enr/sim/sim.h"
 
 typedef enum sim_Kind {
-    SIM_FRAME,   /* a frame arrives */
-    SIM_WAKE,    /* the timers of a node are due */
-    SIM_BUY,     /* a node makes its next purchase */
-    SIM_TRADE,   /* a node places its next market order */
-    SIM_DRAIN,   /* a wallet is emptied */
-    SIM_HOSTILE, /* a hostile node sends its next message */
-    SIM_REBOOT,  /* one step of a node's reboot: stopping it, or starting it again */
-    SIM_PATH,    /* an event of path selection, such as the arrival of a probe */
-    SIM_GROUP,   /* a message of a consensus group arrives */
-    SIM_TICK,    /* a Raft member's tick */
-    SIM_STORED,  /* a disk has finished a write */
-    SIM_LEDGER,  /* single-writer mode: a voter receives log entries */
-    SIM_LEADER,  /* single-writer mode: a voter is notified of the current leader */
-    SIM_REVIEW   /* single-writer mode: a region checks whether its writer is alive */
+    SIM_FRAME,        /* a frame arrives */
+    SIM_WAKE,         /* the timers of a node are due */
+    SIM_BUY,          /* a node makes its next purchase */
+    SIM_TRADE,        /* a node places its next market order */
+    SIM_DRAIN,        /* a wallet is emptied */
+    SIM_HOSTILE,      /* a hostile node sends its next message */
+    SIM_REBOOT,       /* one step of a node's reboot: stopping it, or starting it again */
+    SIM_SYNC_CLOCK,   /* a time server corrects the wall clock */
+    SIM_REPORT_CLOCK, /* a node that was paused notices a jump of the wall clock */
+    SIM_PATH,         /* an event of path selection, such as the arrival of a probe */
+    SIM_GROUP,        /* a message of a consensus group arrives */
+    SIM_TICK,         /* a Raft member's tick */
+    SIM_STORED,       /* a disk has finished a write */
+    SIM_LEDGER,       /* single-writer mode: a voter receives log entries */
+    SIM_LEADER,       /* single-writer mode: a voter is notified of the current leader */
+    SIM_REVIEW        /* single-writer mode: a region checks whether its writer is alive */
 } sim_Kind;
 
 typedef struct sim_Event {
@@ -175,10 +177,8 @@ static inline sim_Fault *sim_suffers(const sim_World *world, sim_FaultKind kind,
 void sim_tamper(sim_World *world, sim_Node *node, core_ChannelId channel, void *message);
 bool sim_starves(sim_World *world, const sim_Node *node); /* see core_Effects */
 bool sim_disk_is_full(sim_World *world, const sim_Node *node);
-/* Returns the machine's wall clock as Unix time in ms. */
-uint64_t sim_wall_ms(const sim_World *world, const sim_Node *node);
-/* Passes the wall clock to the node's core, if the node runs and the clock has jumped. */
-void sim_report_clock(sim_World *world, sim_Node *node);
+/* Counts a postponed event as an effect of the fault that has paused or suspended the node. */
+void sim_count_pause(sim_World *world, const sim_Node *node);
 void sim_drain(sim_World *world, const sim_Event *event);
 /* The random delay of an event on this node's machine; 0 unless the machine is slow or busy. */
 sim_Time sim_delay(sim_World *world, const sim_Node *node);
@@ -239,6 +239,10 @@ void sim_restore_snapshots(sim_World *world, sim_Node *node);
 /* The driver of path selection. sim_start_paths must be called whenever a node has started. */
 void sim_start_paths(sim_World *world, sim_Node *node);
 void sim_stop_paths(sim_World *world, const sim_Node *node);
+/* Breaks the node's connections without notice, so that both ends learn of it by a timeout. */
+void sim_break_connections(sim_World *world, const sim_Node *node);
+/* Gives the machine a new address on every network. Requires world->pairs. */
+void sim_change_address(sim_World *world, sim_Node *node);
 void sim_on_paths_action(sim_Node *node, const paths_subsystem_Action *action);
 void sim_on_path_event(sim_World *world, sim_Node *node, const sim_Event *event);
 /* Notes that a message is being sent, and returns whether the sender's path delivers it. Requires
@@ -249,7 +253,25 @@ bool sim_route(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_
 typedef struct sim_Auditor sim_Auditor;
 void sim_auditor_free(sim_Auditor *auditor); /* accepts NULL */
 
-uint64_t sim_clock(const sim_World *world, const sim_Node *node); /* in ms */
+/* ---- machines.c ---- */
+
+/* Returns the elapsed time in ms that the node's core receives as `now`. */
+uint64_t sim_clock(const sim_World *world, const sim_Node *node);
+/* Returns the earliest simulation time at which sim_clock is at least `clock`. */
+sim_Time sim_moment_of(const sim_Node *node, uint64_t clock);
+/* Chooses the origin of sim_clock for a new run of the node, as the daemon does. */
+void sim_start_clock(sim_World *world, sim_Node *node);
+/* Returns the machine's wall clock as Unix time in ms. */
+uint64_t sim_wall_ms(const sim_World *world, const sim_Node *node);
+/* Passes the wall clock to the node's core, if the node runs and the clock has jumped. */
+void sim_report_clock(sim_World *world, sim_Node *node);
+/* Returns a random time that the node's machine takes to handle an event. */
+sim_Time sim_event_cost(sim_World *world, const sim_Node *node);
+void sim_suspend(sim_World *world, sim_Node *node, sim_Time until);
+/* Boots a stopped machine after a random delay. Like a Raspberry Pi, it has no real-time clock: its
+   wall clock resumes where it stopped, until a time server corrects it. */
+void sim_restore_power(sim_World *world, sim_Node *node);
+
 /* Must be called after every call on a node. Reports a failure if `good` is false, and schedules
    the node's next timer event. */
 void sim_after(sim_World *world, sim_Node *node, bool good);

@@ -6,6 +6,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/faults.c \
     runtime/enr/sim/hostile.c \
     runtime/enr/sim/inner.h \
+    runtime/enr/sim/machines.c \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \
     runtime/enr/sim/paths.c \

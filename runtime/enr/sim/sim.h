@@ -36,6 +36,9 @@ typedef struct sim_Config {
     sim_Link link;
     uint32_t skew;  /* maximum initial clock offset, in ms */
     uint32_t drift; /* maximum clock drift, in parts per million */
+    /* How many times slower the slowest machine is than the fastest, in handling events and in
+       writing to disk. With 0, handling an event takes no time. */
+    uint32_t speed_spread;
     /* Use a single writer per region instead of Raft, even if the build includes Raft. */
     bool no_consensus;
     bool fixed_regions;        /* regions neither split nor merge, as in a real network */
@@ -103,12 +106,17 @@ typedef struct sim_Node {
     uint32_t side; /* id of the partition that isolates the node, or 0 */
     /* For each kind of fault, the id of the active fault that affects this node, or 0. */
     uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];
-    sim_Time paused_until; /* the node is paused until this time */
-    sim_Time wake;         /* when the node's next SIM_WAKE event is due, or SIM_NEVER */
-    uint64_t wanted;       /* the last result of core_next_deadline */
-    int64_t skew, drift;   /* clock offset in ms, and drift in parts per million */
-    uint64_t starts;       /* how often it has been started */
-    sim_Time served;       /* when it last bought or sold something */
+    sim_Time paused_until;    /* the node is paused until this time */
+    sim_Time wake;            /* when the node's next SIM_WAKE event is due, or SIM_NEVER */
+    uint64_t wanted;          /* the last result of core_next_deadline */
+    int64_t skew, drift;      /* clock offset in ms, and drift in parts per million */
+    int64_t clock_error_ms;   /* how far the wall clock is ahead, in addition to `skew` */
+    int64_t origin_ms;        /* shifts the core's elapsed time; differs from boot to boot */
+    sim_Time suspended_until; /* the machine receives no packets until this time */
+    uint32_t slowness;        /* from 1 to sim_Config.speed_spread, or 0 if that is 0 */
+    uint32_t address;         /* how often the machine's address has changed */
+    uint64_t starts;          /* how often it has been started */
+    sim_Time served;          /* when it last bought or sold something */
     /* `spent` and `earned` count the credits of confirmed purchases. `maybe_spent` and
        `maybe_earned` count the credits of purchases whose result is unknown. */
     uint64_t spent, earned, maybe_spent, maybe_earned;
@@ -200,6 +208,10 @@ void sim_cut_network(sim_World *world, const sim_Node *from, const sim_Node *to,
 /* Returns the path on which `from` sends frames to `to`. Network K has the address "netK:1". */
 paths_candidate_Path sim_active_path(const sim_World *world, const sim_Node *from,
                                      const sim_Node *to);
+
+/* Makes a machine's wall clock wrong by `error_ms`, but not earlier than 1970. The node need not be
+   running. */
+void sim_set_clock(sim_World *world, sim_Node *node, int64_t error_ms);
 
 void sim_kill(sim_World *world, sim_Node *node);
 /* Restarts a node that was killed. Only what was on its disk survives. */

@@ -5,31 +5,6 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#define PAUSE chaos_scenarios_ChaosAction_action_type_PauseNode
-
-/* Returns the reading of a node's clock `ms` milliseconds after the start of the run. */
-static uint64_t clock_at(const sim_Node *node, int64_t ms)
-{
-    return SIM_EPOCH_MS + (uint64_t)(ms + node->skew + ms * node->drift / 1000000);
-}
-
-uint64_t sim_clock(const sim_World *world, const sim_Node *node)
-{
-    return clock_at(node, (int64_t)(world->now / SIM_MS));
-}
-
-/* Returns the earliest simulation time at which the node's clock reads at least `clock`. */
-static sim_Time moment_of(const sim_Node *node, uint64_t clock)
-{
-    int64_t shown = (int64_t)(clock - SIM_EPOCH_MS) - node->skew;
-    int64_t ms = shown - shown * node->drift / 1000000 - 1;
-    if (ms < 0)
-        ms = 0;
-    while (clock_at(node, ms) < clock)
-        ms++;
-    return (sim_Time)ms * SIM_MS;
-}
-
 bool sim_is_alive(const sim_Node *node)
 {
     return node->mesh != NULL;
@@ -157,7 +132,7 @@ static void see_to_wake(sim_World *world, sim_Node *node)
     if (wake == UINT64_MAX || (wake == node->wanted && node->wake != SIM_NEVER))
         return;
     node->wanted = wake;
-    sim_Time at = moment_of(node, wake);
+    sim_Time at = sim_moment_of(node, wake);
     if (at < world->now)
         at = world->now;
     if (at >= node->wake)
@@ -200,6 +175,11 @@ static void reboot_later(sim_World *world, const sim_Node *node)
     sim_schedule(world, world->now + SIM_SECOND, SIM_REBOOT, node);
 }
 
+static bool is_packet(const sim_Event *event)
+{
+    return event->kind == SIM_FRAME || event->kind == SIM_GROUP;
+}
+
 static void happen(sim_World *world, const sim_Event *event)
 {
     if (event->kind == SIM_REVIEW) {
@@ -219,8 +199,11 @@ static void happen(sim_World *world, const sim_Event *event)
         }
         return;
     }
-    bool from_others = event->kind == SIM_FRAME || event->kind == SIM_GROUP;
-    if (!node->mesh || (!from_others && event->starts != node->starts))
+    if (event->kind == SIM_SYNC_CLOCK) {
+        sim_set_clock(world, node, 0);
+        return;
+    }
+    if (!node->mesh || (!is_packet(event) && event->starts != node->starts))
         return;
     if (event->damaged) {
         world->counts.damaged++;
@@ -242,6 +225,7 @@ static void happen(sim_World *world, const sim_Event *event)
             see_to_wake(world, node);
         break;
     case SIM_PATH: sim_on_path_event(world, node, event); break;
+    case SIM_REPORT_CLOCK: sim_report_clock(world, node); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
     default: world->consensus_mode->happen(world, event); break;
@@ -253,9 +237,13 @@ void sim_run(sim_World *world, sim_Time until)
     for (sim_Event event; sim_take(&world->events, until, &event);) {
         world->now = event.at;
         const sim_Node *node = event.kind == SIM_REVIEW ? NULL : &world->nodes[event.node];
+        if (node && node->suspended_until > world->now && is_packet(&event)) {
+            sim_drop_bytes(&world->events, &event);
+            continue;
+        }
         if (node && node->paused_until > world->now) {
             sim_postpone(&world->events, &event, node->paused_until); /* until the node resumes */
-            world->faults[node->faults[PAUSE]].effects++;
+            sim_count_pause(world, node);
             continue;
         }
         sim_Time delay = node && !event.late ? sim_delay(world, node) : 0;
@@ -285,6 +273,7 @@ static bool begin(sim_World *world, sim_Node *node)
     };
     node->wake = SIM_NEVER;
     node->starts++;
+    sim_start_clock(world, node);
     node->mesh = core_node_new(world->core, &genesis, sim_clock(world, node), node);
     if (!node->mesh)
         return false;
@@ -344,7 +333,7 @@ void sim_kill(sim_World *world, sim_Node *node)
     node->mesh = NULL;
     node->reboots = false;
     node->died = world->now;
-    node->paused_until = 0;
+    node->paused_until = node->suspended_until = 0;
 }
 
 void sim_start(sim_World *world, sim_Node *node)
@@ -401,6 +390,9 @@ static void name_nodes(sim_World *world)
         node->index = i;
         node->skew = wrong(world, plan->skew);
         node->drift = wrong(world, plan->drift);
+        if (plan->speed_spread) /* the first node is the fastest, and the last the slowest */
+            node->slowness =
+                1 + (plan->speed_spread - 1) * i / (world->count > 1 ? world->count - 1 : 1);
         node->region = poteau_mitan ? 0 : (i - plan->poteau_mitans) % plan->nexuses;
         world->records[i] = (enr_types_NodeRecord){
             .id = {dol_str(node->name)},
