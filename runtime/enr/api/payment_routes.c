@@ -288,12 +288,32 @@ static void post_ask(http_Request *request, void *user)
     place_order(user, request, false);
 }
 
+static void amend(node_Api *api, http_Request *request, economy_calls_MarketAction action)
+{
+    const char *parameter = action == economy_calls_MarketAction_Cancel ? "order" : "trade";
+    uint64_t id;
+    if (api_integer(request, parameter, 1, INT64_MAX, &id))
+        node_amend(api->node, action, id, api_defer(api, request));
+}
+
 static void post_cancel(http_Request *request, void *user)
 {
-    node_Api *api = user;
-    uint64_t order;
-    if (api_integer(request, "order", 1, INT64_MAX, &order))
-        node_cancel_order(api->node, order, api_defer(api, request));
+    amend(user, request, economy_calls_MarketAction_Cancel);
+}
+
+static void post_confirm(http_Request *request, void *user)
+{
+    amend(user, request, economy_calls_MarketAction_Confirm);
+}
+
+static void post_dispute(http_Request *request, void *user)
+{
+    amend(user, request, economy_calls_MarketAction_Dispute);
+}
+
+static void post_refund(http_Request *request, void *user)
+{
+    amend(user, request, economy_calls_MarketAction_Refund);
 }
 
 void api_add_payment_routes(node_Api *api)
@@ -302,6 +322,6 @@ void api_add_payment_routes(node_Api *api)
         {"POST", "/v1/pay", true, post_pay},           {"POST", "/v1/reserve", true, post_reserve},
         {"POST", "/v1/payments", true, post_payments}, {"GET", "/v1/price", false, get_price},
         {"POST", "/v1/bid", true, post_bid},           {"POST", "/v1/ask", true, post_ask},
-        {"POST", "/v1/cancel", true, post_cancel}};
+        {"POST", "/v1/cancel", true, post_cancel}, {"POST", "/v1/confirm", true, post_confirm}, {"POST", "/v1/dispute", true, post_dispute}, {"POST", "/v1/refund", true, post_refund}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

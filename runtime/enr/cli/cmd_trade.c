@@ -1,4 +1,4 @@
-/* enr bid, ask, cancel and market: trading in the region's resource market. */
+/* The commands for trading in the region's resource market. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
@@ -15,10 +15,10 @@ static const char trade_usage[] =
     "Places a limit order to buy (bid) or sell (ask) units of cpu, memory, gpu, storage or\n"
     "bandwidth at PRICE credits per unit or better. Unfilled units stay in the order book for\n"
     "SECONDS (default: 3600, maximum: 86400). A bid reserves its full price and has no fee. The\n"
-    "seller pays the tax, and a fee of 0.5% to 2.5% to the nexus.\n"
+    "seller pays the tax, and a fee of 0.5% to 2.5%.\n"
     "\n"
-    "The seller is paid immediately, and the ledger does not verify delivery. Bid only if you\n"
-    "trust every possible seller.\n"
+    "The price of a trade stays in escrow until the buyer confirms delivery. It returns to the\n"
+    "buyer after 24 hours without a confirmation. See 'enr confirm --help'.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -48,6 +48,9 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
         printf("%s %s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
                enr_name_of(status, client_string(trade, "with")), count, unit_of(count),
                client_string(trade, "price"));
+        printf(buys ? "  The price is in escrow. After delivery, run: enr confirm %s\n"
+                    : "  The price is in escrow until the buyer confirms trade %s.\n",
+               client_string(trade, "id"));
         dropped -= client_u64(trade, "units");
     }
     if (unlisted)
@@ -137,7 +140,7 @@ int cmd_ask(int argc, char **argv)
     return place_order(argc, argv, false);
 }
 
-/* ---- enr cancel ---- */
+/* ---- enr cancel, confirm, refund and dispute ---- */
 
 static const char cancel_usage[] =
     "usage: enr cancel ORDER [--config FILE] [--json]\n"
@@ -147,25 +150,65 @@ static const char cancel_usage[] =
     "Exit status: 0 on success, 1 if there is no such order, 2 on a usage error or if the node is\n"
     "not running, 3 on a timeout (the order may have been cancelled).\n";
 
-int cmd_cancel(int argc, char **argv)
+static const char escrow_usage[] =
+    "usage: enr confirm TRADE [--config FILE] [--json]\n"
+    "       enr refund TRADE [--config FILE] [--json]\n"
+    "       enr dispute TRADE [--config FILE] [--json]\n"
+    "\n"
+    "The price of a market trade stays in escrow until the buyer runs 'enr confirm', which pays the\n"
+    "seller. It returns to the buyer if the seller runs 'enr refund', or after 24 hours.\n"
+    "\n"
+    "A seller that has delivered but is not paid can run 'enr dispute' within those 24 hours. This\n"
+    "adds a bond equal to the price to the escrow. A confirmation or a refund returns the bond. If\n"
+    "neither happens within 7 days, the buyer loses the price and the seller loses the bond.\n"
+    "\n"
+    "'enr market' lists the open trades.\n"
+    "\n"
+    "Exit status: 0 on success, 1 if the command was refused, 2 on a usage error or if the node is\n"
+    "not running, 3 on a timeout (the command may have taken effect).\n";
+
+/* Runs a command whose only argument is the number of an order or a trade, as `noun` says. */
+static int amend(int argc, char **argv, const char *usage, const char *noun, const char *success)
 {
     char path[100];
     enr_Request request;
-    uint64_t order;
+    uint64_t id;
     int code;
-    if (!enr_begin(argc, argv, cancel_usage, 1, 1, &request, &code))
+    if (!enr_begin(argc, argv, usage, 1, 1, &request, &code))
         return code;
-    if (enr_read_number(argv[optind], INT64_MAX, &order)) {
-        snprintf(path, sizeof path, "/v1/cancel?order=%" PRIu64, order);
+    if (enr_read_number(argv[optind], INT64_MAX, &id)) {
+        snprintf(path, sizeof path, "/v1/%s?%s=%" PRIu64, argv[0], noun, id);
         code = enr_request(&request, "POST", path);
     } else {
-        code =
-            enr_error("'enr cancel' expects an order number, as printed by 'enr bid' or 'enr ask'");
+        code = enr_error("'enr %s' expects %s %s number, as printed by 'enr bid' or 'enr ask'",
+                         argv[0], *noun == 'o' ? "an" : "a", noun);
     }
     if (handle_result(&request, &code))
-        puts("The order is cancelled.");
+        puts(success);
     client_response_free(&request.response);
     return code;
+}
+
+int cmd_cancel(int argc, char **argv)
+{
+    return amend(argc, argv, cancel_usage, "order", "The order is cancelled.");
+}
+
+int cmd_confirm(int argc, char **argv)
+{
+    return amend(argc, argv, escrow_usage, "trade", "The delivery is confirmed, and the seller is paid.");
+}
+
+int cmd_refund(int argc, char **argv)
+{
+    return amend(argc, argv, escrow_usage, "trade", "The price is returned to the buyer.");
+}
+
+int cmd_dispute(int argc, char **argv)
+{
+    return amend(argc, argv, escrow_usage, "trade",
+                 "The bond is posted. Unless the buyer confirms or you refund within 7 days, both "
+                 "of you lose the credits.");
 }
 
 /* ---- enr market ---- */
@@ -174,6 +217,7 @@ static const char market_usage[] =
     "usage: enr market [--config FILE] [--json]\n"
     "\n"
     "Shows the region's order books, best orders first, and the latest price in each.\n"
+    "Then lists the trades whose price is in escrow.\n"
     "The local node must have a ledger replica.\n"
     "\n"
     "Exit status: 0 on success, 2 on a usage error or if the node does not respond or has no\n"
@@ -212,6 +256,22 @@ static void print_market(const JsonValue *status, const JsonValue *markets)
             "This region has no orders or trades yet. Place an order with 'enr bid' or 'enr ask'.");
 }
 
+static void print_open_trades(const JsonValue *status, const JsonValue *trades)
+{
+    if (trades->len)
+        puts("Trades in escrow:");
+    for (uint32_t i = 0; i < trades->len; i++) {
+        const JsonValue *trade = &trades->items[i], *delivery = client_member(trade, "delivery");
+        const char *count = client_string(delivery, "quantity");
+        printf("  %s buys %s %s of %s", enr_name_of(status, client_string(trade, "holder")), count,
+               unit_of(count), client_string(delivery, "resource"));
+        printf(" from %s for %s credits, trade %s%s\n",
+               enr_name_of(status, client_string(trade, "payee")),
+               client_string(client_member(trade, "amount"), "amount"), client_string(trade, "id"),
+               client_u64(client_member(trade, "surcharge"), "amount") ? ", disputed" : "");
+    }
+}
+
 int cmd_market(int argc, char **argv)
 {
     enr_Request request;
@@ -226,8 +286,10 @@ int cmd_market(int argc, char **argv)
             "this node has no ledger replica; run the command on a voter (see 'enr status')");
     else if (!code && request.json)
         fputs(request.response.body, stdout);
-    else if (!code)
+    else if (!code) {
         print_market(request.response.json, client_member(node_status, "markets"));
+        print_open_trades(request.response.json, client_array(node_status, "open_trades"));
+    }
     client_response_free(&request.response);
     return code;
 }

@@ -223,7 +223,7 @@ void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, 
                   void *user);
 /* Places an order in the region's market, after filling in the order's ID and owner. */
 void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
-void node_cancel_order(node_Node *node, uint64_t order, void *user);
+void node_amend(node_Node *node, economy_calls_MarketAction action, uint64_t id, void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */

@@ -83,23 +83,31 @@ void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
     ask_core(node, message.as.Trade.request, message);
 }
 
-void node_cancel_order(node_Node *node, uint64_t order, void *user)
+void node_amend(node_Node *node, economy_calls_MarketAction action, uint64_t id, void *user)
 {
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Cancel};
-    message.as.Cancel.request = add_payment(node, user)->request;
-    message.as.Cancel.order.value = order;
-    ask_core(node, message.as.Cancel.request, message);
+    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Amend};
+    message.as.Amend.request = add_payment(node, user)->request;
+    message.as.Amend.action = action;
+    message.as.Amend.id.value = id;
+    ask_core(node, message.as.Amend.request, message);
 }
 
-/* Logs a trade against one of this node's open orders. */
+/* Logs a trade against one of this node's open orders, or a buyer's confirmation of delivery. */
 static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
 {
     const node_Peer *with =
         node_peer_by_id(&node->peers, fill->with.value.data, fill->with.value.len);
-    node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
-                   "%s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: order %" PRIu64 ".",
-                   with ? with->name : "A node", fill->bought ? "sold" : "bought", fill->quantity,
-                   fill->quantity == 1 ? "" : "s", fill->price.amount, fill->order.value);
+    const char *name = with ? with->name : "A node";
+    if (fill->tax.some)
+        node_log_event(node, LOG_LEVEL_INFO, "market.trade_paid",
+                       "%s has confirmed the delivery of trade %" PRIu64 ", which is now paid.",
+                       name, fill->trade.value);
+    else
+        node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
+                       "%s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: trade %" PRIu64
+                       ".",
+                       name, fill->bought ? "sold" : "bought", fill->quantity,
+                       fill->quantity == 1 ? "" : "s", fill->price.amount, fill->trade.value);
 }
 
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult result)

@@ -127,6 +127,21 @@ uint64_t sim_supply(const sim_World *world)
            world->plan.reserve * world->plan.nexuses;
 }
 
+/* Returns an upper bound on what the pool has paid a node beyond the node's own contributions: the
+   subsidy for new nodes and, for a nexus, its share of all taxes and surcharges. */
+static uint64_t max_pool_gain(const sim_World *world, const sim_Node *node)
+{
+    uint64_t pooled = 0;
+    if (world->now < enr_revival_REDISTRIBUTION_INTERVAL.ms * SIM_MS)
+        return 0;
+    for (uint32_t i = 0; i < world->count && sim_has_led(node); i++) {
+        const sim_Node *payer = &world->nodes[i];
+        pooled += payer->surcharges + payer->maybe_spent + payer->spent / 50 + 1;
+    }
+    return enr_revival_SUBSIDY_THRESHOLD.amount +
+           (uint64_t)((double)pooled * enr_revival_NETWORK_MAINTENANCE_ALLOCATION);
+}
+
 /* The balance may deviate from the recorded purchases and sales in two ways. It may be higher
    because the pool refunded surcharges, or lower because of the 2% tax. The tax tolerance covers
    sales as well as purchases: the tax on a sale is often less than one credit, and is then carried
@@ -140,6 +155,7 @@ bool sim_explains(const sim_World *world, const sim_Node *node, uint64_t balance
     sim_open_trades(world, node, &maybe_spent, &maybe_earned);
     uint64_t in = (node->has_joined ? 0 : world->plan.balance) + node->earned,
              out = node->spent + maybe_spent;
+    maybe_earned += max_pool_gain(world, node);
     uint64_t tax = (out + node->earned) / 50 + 1;
     return balance + node->spent <= in + node->surcharges + maybe_earned + world->hostile_credits &&
            balance + out + tax >= in;

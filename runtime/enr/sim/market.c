@@ -1,5 +1,5 @@
-/* The market workload: at random intervals, each node places an order in its region's market or
-   cancels its previous order. The simulator records the trades. */
+/* The market workload: at random intervals, each node places an order in its region's market,
+   cancels its previous order, or confirms a delivery. The simulator records the trades. */
 #include "enr/sim/inner.h"
 
 #include <assert.h>
@@ -22,6 +22,14 @@ static uint64_t request_of(const sim_Node *node)
     return MARKET | (uint64_t)node->bid.serial << 32 | node->index;
 }
 
+static economy_calls_EconomyCall amendment(const sim_Node *node, economy_calls_MarketAction action,
+                                           uint64_t id)
+{
+    return (economy_calls_EconomyCall){
+        .tag = economy_calls_EconomyCall_Amend,
+        .as.Amend = {.request = request_of(node), .action = action, .id = {id}}};
+}
+
 void sim_trade(sim_World *world, sim_Node *node)
 {
     sim_Random *random = &world->traders;
@@ -35,10 +43,12 @@ void sim_trade(sim_World *world, sim_Node *node)
     bid->serial = (bid->serial + 1) & INT32_MAX;
     bid->region = node->region;
     bid->worst = 0;
-    if (bid->order && !sim_below(random, FICKLE)) {
-        call.tag = economy_calls_EconomyCall_Cancel;
-        call.as.Cancel.request = request_of(node);
-        call.as.Cancel.order.value = bid->order;
+    if (bid->unconfirmed_count) {
+        call = amendment(node, economy_calls_MarketAction_Confirm,
+                         bid->unconfirmed[--bid->unconfirmed_count]);
+        bid->worst = (LOWEST + PRICES - 1) * MAX_UNITS;
+    } else if (bid->order && !sim_below(random, FICKLE)) {
+        call = amendment(node, economy_calls_MarketAction_Cancel, bid->order);
         bid->order = 0;
     } else {
         enr_accounts_MarketOrder offer = {.id = {sim_draw(random) >> 1},
@@ -53,37 +63,42 @@ void sim_trade(sim_World *world, sim_Node *node)
         call.as.Trade.request = request_of(node);
         call.as.Trade.offer = offer;
         bid->order = offer.id.value;
-        bid->worst = (LOWEST + PRICES - 1) * offer.quantity;
         world->counts.offers++;
     }
     sim_call(world, node, CORE_CHANNEL_economy, &call);
 }
 
-/* Records a trade. The buyer pays the price to the seller, who pays the fee and the tax. The tax is
-   also added to `surcharges`, because the pool may refund it. */
+/* Queues a new trade for its buyer to confirm, or records the payment of a confirmed trade. The
+   seller pays the fee and the tax. Both are also added to `surcharges`, because the pool may refund
+   the tax and a part of the fee. */
 static void note_fill(sim_World *world, sim_Node *node, const enr_accounts_Fill *fill)
 {
     sim_Node *other = sim_find(world, fill->with.value);
     uint64_t price = fill->price.amount * fill->quantity;
     assert(other);
     sim_Node *buyer = fill->bought ? node : other, *seller = fill->bought ? other : node;
+    if (!fill->tax.some) {
+        if (buyer->bid.unconfirmed_count < DOL_COUNT(buyer->bid.unconfirmed))
+            buyer->bid.unconfirmed[buyer->bid.unconfirmed_count++] = fill->trade.value;
+        return;
+    }
     buyer->spent += price;
     seller->earned += price;
-    seller->spent += fill->fee.amount + fill->tax.amount;
-    seller->surcharges += fill->tax.amount;
+    seller->spent += fill->fee.amount + fill->tax.value.amount;
+    seller->surcharges += fill->fee.amount + fill->tax.value.amount;
     world->counts.fees += fill->fee.amount;
     world->counts.traded += price;
     world->counts.fills++;
 }
 
-/* Whether a node may have been the counterparty of an order. */
+/* Whether a node may be a party to the trade that `owner` is confirming. */
 static bool concerns(const sim_Bid *bid, const sim_Node *owner, const sim_Node *node)
 {
     return bid->worst && (node->region == bid->region || node->region == owner->region);
 }
 
-/* Handles an order whose result is unknown. Each node that may have traded in it may have spent or
-   earned up to the order's maximum value, so that value is added to both of the node's uncertain
+/* Handles a confirmation whose result is unknown. Each node that may be a party may have spent or
+   earned up to the maximum value of a trade, so that value is added to both of the node's uncertain
    amounts. */
 static void leave_open(sim_World *world, const sim_Node *owner)
 {
@@ -97,8 +112,8 @@ static void leave_open(sim_World *world, const sim_Node *owner)
 bool sim_traded(sim_World *world, sim_Node *node, uint64_t request,
                 const economy_calls_PaymentResult *end)
 {
-    /* Request 0 reports that a resting order was filled. Ignore it, because the same trade is
-       recorded from the taker's receipt. */
+    /* Request 0 reports a trade to its other party. Ignore it, because the same trade is
+       recorded from the receipt. */
     if (!request)
         return true;
     if (!(request & MARKET))

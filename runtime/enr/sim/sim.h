@@ -70,9 +70,10 @@ typedef struct sim_World sim_World;
 /* A node's latest order in the market of its region. */
 typedef struct sim_Bid {
     uint64_t order; /* the order's id, or 0 if there is none to cancel */
-    /* upper bound on the credits that any node can have paid or earned through this order */
+    /* upper bound on the credits that any node can have paid or earned through a confirmation */
     uint64_t worst;
-    uint32_t region, serial;
+    uint64_t unconfirmed[16]; /* trades that the node has bought; further ones time out */
+    uint32_t unconfirmed_count, region, serial;
     bool open; /* the result of the request is still pending */
 } sim_Bid;
 
