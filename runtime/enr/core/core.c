@@ -353,6 +353,75 @@ static void apply_and_reply(dol_Context *ctx, void *data)
     send_replies(ctx, data);
 }
 
+/* What to do with one request of an entry that traps. */
+typedef enum Treatment { EXECUTE, REFUSE, SKIP } Treatment;
+
+typedef struct Salvage {
+    Input input; /* first, so that a Body can find the Salvage */
+    uint8_t *treatments;
+    uint32_t total;   /* the number of requests in the entry */
+    uint32_t count;   /* how many of them to apply */
+    bool is_trial;    /* whether to roll the transaction back even if it succeeds */
+    bool has_applied; /* output: whether the requests were applied without a trap */
+} Salvage;
+
+static void apply_treated(dol_Context *ctx, void *data)
+{
+    Salvage *salvage = data;
+    ledger_messages_Batch *batch = dol_alloc(ctx, sizeof *batch);
+    *batch = *batch_of(ctx, &salvage->input);
+    const ledger_messages_LedgerRequest *requests = batch->requests.data;
+    salvage->total = batch->requests.len;
+    batch->requests = (dol_List_ledger_messages_LedgerRequest){
+        dol_alloc(ctx, (salvage->count + 1) * sizeof *requests), 0, 0};
+    for (uint32_t i = 0; i < salvage->count; i++) {
+        ledger_messages_LedgerRequest request = requests[i];
+        if (salvage->treatments[i] == REFUSE)
+            request.authority.tag = enr_commands_Authority_Trapped;
+        if (salvage->treatments[i] != SKIP)
+            batch->requests.data[batch->requests.len++] = request;
+    }
+    *(dol_List_ledger_replica_Reply *)salvage->input.out =
+        node_node_Node_apply(ctx, dol_state(ctx), salvage->input.number, batch);
+    salvage->has_applied = true;
+    if (salvage->is_trial)
+        dol_trap(ctx, DOL_TRAP_INPUT, "");
+    salvage->input.value = batch;
+}
+
+static bool passes_trial(core_Node *node, uint64_t now, Salvage *salvage)
+{
+    salvage->has_applied = false;
+    transact(node, now, apply_treated, &salvage->input);
+    return salvage->has_applied;
+}
+
+/* Applies an entry that has trapped, and refuses the requests that cause the trap. Rolling back the
+   whole entry would also drop its other requests, and their retries could meet the same fate for
+   ever. Trials that are rolled back find the culprits, so the entry is still applied atomically. A
+   trap is deterministic, unless memory ran out, so all replicas refuse the same requests. */
+static bool salvage_entry(core_Node *node, uint64_t now, Input *input)
+{
+    Salvage salvage = {.input = *input, .is_trial = true};
+    if (!passes_trial(node, now, &salvage))
+        return false;
+    salvage.treatments = calloc(salvage.total + 1, 1);
+    salvage.input.starves |= !salvage.treatments; /* makes the last call report the shortage */
+    bool ok = salvage.treatments != NULL;
+    while (ok && salvage.count < salvage.total) {
+        uint8_t *treatment = &salvage.treatments[salvage.count++];
+        while (ok && *treatment != SKIP && !passes_trial(node, now, &salvage)) {
+            ok = !core_out_of_memory(node->core);
+            ++*treatment;
+        }
+    }
+    salvage.is_trial = false;
+    ok = (ok || !salvage.treatments) && handle(node, now, apply_treated, &salvage.input);
+    input->value = salvage.input.value;
+    free(salvage.treatments);
+    return ok;
+}
+
 bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String entry)
 {
     dol_List_ledger_replica_Reply replies;
@@ -362,7 +431,13 @@ bool core_committed(core_Node *node, uint64_t now, uint64_t index, dol_String en
     /* Applying the entry and sending the replies in one transaction failed. Retry them as two
        transactions. Sending depends on local state and may fail on this voter only, which must not
        prevent the voter from applying the entry. */
-    return handle(node, now, apply_entry, &input) && handle(node, now, send_replies, &input);
+    if (handle(node, now, apply_entry, &input))
+        return handle(node, now, send_replies, &input);
+    if (core_out_of_memory(node->core))
+        return false;
+    if (node->core->effects.subsystem_failed)
+        node->core->effects.subsystem_failed(node->user, "ledger", core_error(node->core));
+    return salvage_entry(node, now, &input) && handle(node, now, send_replies, &input);
 }
 
 static void change_leader(dol_Context *ctx, void *data)

@@ -70,7 +70,9 @@ typedef struct core_Effects {
     /* Delivers a value of a subsystem's Action type. */
     void (*notify)(void *user, core_ChannelId channel, const void *action);
     /* Reports that a subsystem trapped while handling a timer or a membership event. The
-       subsystem's state is rolled back, and the rest of the node is unaffected. `error` is JSON. */
+       subsystem's state is rolled back, and the rest of the node is unaffected. Also
+       reports, as the subsystem "ledger", that a request was refused because it trapped. `error` is
+       JSON. */
     void (*subsystem_failed)(void *user, const char *subsystem, dol_String error);
     /* Reports a refused message. `message` names its type. `from` is empty if the frame was too
        malformed to name a sender. */

@@ -125,7 +125,7 @@ for _ in $(seq 40); do
 done
 verdict "the market shows the price" $shown
 enr cancel 12 --config "$root_dir/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '^Refused: the order or reservation does not exist' "$scratch/out"
+[ $? = 1 ] && grep -q '^Refused: the order, trade or reservation does not exist' "$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
 enr cancel 12 --json --config "$root_dir/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"reason":"unknown_id"' "$scratch/out"
