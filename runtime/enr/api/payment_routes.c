@@ -322,6 +322,7 @@ void api_add_payment_routes(node_Api *api)
         {"POST", "/v1/pay", true, post_pay},           {"POST", "/v1/reserve", true, post_reserve},
         {"POST", "/v1/payments", true, post_payments}, {"GET", "/v1/price", false, get_price},
         {"POST", "/v1/bid", true, post_bid},           {"POST", "/v1/ask", true, post_ask},
-        {"POST", "/v1/cancel", true, post_cancel}, {"POST", "/v1/confirm", true, post_confirm}, {"POST", "/v1/dispute", true, post_dispute}, {"POST", "/v1/refund", true, post_refund}};
+        {"POST", "/v1/cancel", true, post_cancel},     {"POST", "/v1/confirm", true, post_confirm},
+        {"POST", "/v1/dispute", true, post_dispute},   {"POST", "/v1/refund", true, post_refund}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

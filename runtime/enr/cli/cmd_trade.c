@@ -155,17 +155,17 @@ static const char escrow_usage[] =
     "       enr refund TRADE [--config FILE] [--json]\n"
     "       enr dispute TRADE [--config FILE] [--json]\n"
     "\n"
-    "The price of a market trade stays in escrow until the buyer runs 'enr confirm', which pays the\n"
-    "seller. It returns to the buyer if the seller runs 'enr refund', or after 24 hours.\n"
+    "The price of a market trade stays in escrow until the buyer runs 'enr confirm', which pays\n"
+    "the seller. It returns to the buyer if the seller runs 'enr refund', or after 24 hours.\n"
     "\n"
-    "A seller that has delivered but is not paid can run 'enr dispute' within those 24 hours. This\n"
-    "adds a bond equal to the price to the escrow. A confirmation or a refund returns the bond. If\n"
-    "neither happens within 7 days, the buyer loses the price and the seller loses the bond.\n"
+    "A seller that has delivered but is not paid can run 'enr dispute' within those 24 hours.\n"
+    "This adds a bond equal to the price to the escrow. A confirmation or a refund returns the\n"
+    "bond. If neither happens within 7 days, the buyer loses the price and the seller the bond.\n"
     "\n"
     "'enr market' lists the open trades.\n"
     "\n"
-    "Exit status: 0 on success, 1 if the command was refused, 2 on a usage error or if the node is\n"
-    "not running, 3 on a timeout (the command may have taken effect).\n";
+    "Exit status: 0 on success, 1 if the command was refused, 2 on a usage error or if the node\n"
+    "is not running, 3 on a timeout (the command may have taken effect).\n";
 
 /* Runs a command whose only argument is the number of an order or a trade, as `noun` says. */
 static int amend(int argc, char **argv, const char *usage, const char *noun, const char *success)
@@ -196,7 +196,8 @@ int cmd_cancel(int argc, char **argv)
 
 int cmd_confirm(int argc, char **argv)
 {
-    return amend(argc, argv, escrow_usage, "trade", "The delivery is confirmed, and the seller is paid.");
+    return amend(argc, argv, escrow_usage, "trade",
+                 "The delivery is confirmed, and the seller is paid.");
 }
 
 int cmd_refund(int argc, char **argv)
