@@ -127,6 +127,7 @@ static bool start_socket_server(node_Api *api)
     }
     http_add_routes(api->server, web_routes, DOL_COUNT(web_routes), api);
     api_add_payment_routes(api);
+    api_add_read_routes(api);
     api_add_message_routes(api);
     api_add_path_routes(api);
     api_add_admin_routes(api);

@@ -23,6 +23,7 @@ void api_add_identity_routes(node_Api *api);
 void api_add_message_routes(node_Api *api);
 void api_add_path_routes(node_Api *api);
 void api_add_payment_routes(node_Api *api);
+void api_add_read_routes(node_Api *api);
 void api_get_status(http_Request *request, void *user);
 void api_get_metrics(http_Request *request, void *user);
 void api_get_health(http_Request *request, void *user);
@@ -34,6 +35,8 @@ void api_request_matrix(node_Node *node);
 dol_List_paths_matrix_ReachabilityRow api_matrix(dol_Context *ctx, const node_Node *node);
 /* Returns the problems of membership and clocks. Call it inside dol_call. */
 dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node);
+/* Makes a stale read of all balances in the node's region. Call it inside dol_call. */
+dol_Option_node_api_BalancesResponse api_local_balances(dol_Context *ctx, const node_Node *node);
 
 /* ---- responses ---- */
 

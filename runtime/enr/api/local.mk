@@ -9,6 +9,7 @@ libnode_la_SOURCES += \
     runtime/enr/api/parameters.c \
     runtime/enr/api/path_routes.c \
     runtime/enr/api/payment_routes.c \
+    runtime/enr/api/read_routes.c \
     runtime/enr/api/reads.c \
     runtime/enr/api/status.c \
     runtime/enr/api/throughput.c

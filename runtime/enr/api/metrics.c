@@ -64,6 +64,28 @@ static void write_formats(http_Metrics *metrics, const node_Node *node)
                 core_ledger_format(node->mesh));
 }
 
+typedef struct Age {
+    const node_Node *node;
+    double seconds;
+} Age;
+
+static void find_age(dol_Context *ctx, void *data)
+{
+    Age *age = data;
+    dol_Option_node_api_BalancesResponse local = api_local_balances(ctx, age->node);
+    if (local.some && local.value.age_ms.some)
+        age->seconds = (double)local.value.age_ms.value / 1000;
+}
+
+static void write_age(http_Metrics *metrics, const node_Api *api)
+{
+    Age age = {api->node, -1};
+    dol_call(api->ctx, NULL, find_age, &age);
+    dol_context_reset(api->ctx);
+    http_metric(metrics, HTTP_GAUGE, "enr_ledger_age_seconds",
+                "Age of this node's copy of its region's ledger, or -1 if unknown.", age.seconds);
+}
+
 void api_get_metrics(http_Request *request, void *user)
 {
     const node_Node *node = ((const node_Api *)user)->node;
@@ -101,6 +123,7 @@ void api_get_metrics(http_Request *request, void *user)
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
     write_formats(&metrics, node);
+    write_age(&metrics, user);
     write_drops(&metrics, node);
     write_refusals(&metrics, node);
     write_connections(&metrics, node);

@@ -143,6 +143,7 @@ static void build_response(dol_Context *ctx, void *data)
                                                 .ledger = {active != 0, active},
                                                 .data_directory = node->directory_format};
     response->accounts_hash = (dol_Option_String){hash != 0, dol_str(call->accounts_hash)};
+    response->ledger = api_local_balances(ctx, node);
     response->payments =
         (node_api_PaymentCounts){.paid = node->counts.paid, .failed = node->counts.unpaid};
     response->peers = list_peers(ctx, node);

@@ -54,8 +54,8 @@ static const char leave_usage[] =
     "\n"
     "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
     "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
-    "Without --force, the command refuses if the node has credits, is the last admin, or can\n"
-    "neither see its balance nor ask the ledger for it.\n"
+    "Without --force, the command refuses if the node has credits in any region, is the last\n"
+    "admin, or cannot read its balances.\n"
     "\n"
     "Exit status: 0 on success, 1 if it refuses or no other node can take over the node's roles,\n"
     "2 on a usage error or if the node does not respond.\n";
@@ -310,32 +310,48 @@ static bool is_admin(const JsonValue *peer)
     return false;
 }
 
-/* Asks the ledger for the available credits of a node that has no replica. No balance covers the
-   amount that it offers to pay, so the ledger refuses the payment and reports the balance. The
-   ledger checks the payee first, so each connected peer is tried until one is acceptable. */
-static bool query_balance(const enr_Request *status, uint64_t *credits)
+/* Reads the node's balance in one region, and reports an error unless it is zero. */
+static bool is_wallet_empty(const enr_Request *status, const char *region)
+{
+    char path[200];
+    const char *id = client_string(status->response.json, "id");
+    enr_Request read = {.config = status->config};
+    snprintf(path, sizeof path, "/v1/balances?node=%.32s&region=%.20s", id, region);
+    bool is_known = enr_request(&read, "GET", path) == ENR_EXIT_OK;
+    uint64_t credits =
+        client_u64(client_member(client_member(read.response.json, "balances"), id), "total");
+    if (!is_known)
+        enr_error("the node's balance in region %s is unknown, and any credits would be lost; try "
+                  "again, or pass --force",
+                  region);
+    else if (credits &&
+             !strcmp(region, client_string(client_member(status->response.json, "node"), "region")))
+        enr_error("the node's %" PRIu64 " credits would be lost; pay them to another node with "
+                  "'enr pay', or pass --force",
+                  credits);
+    else if (credits)
+        enr_error("the node's remote balance of %" PRIu64 " credits in region %s would be lost; "
+                  "pass --force to give it up",
+                  credits, region);
+    client_response_free(&read.response);
+    return is_known && !credits;
+}
+
+/* A node may have a remote balance in any region that has members. */
+static bool are_wallets_empty(const enr_Request *status)
 {
     const JsonValue *peers = client_array(status->response.json, "peers");
-    bool is_known = false, may_retry = true;
-    for (uint32_t i = 0; may_retry && !is_known && i < peers->len; i++) {
-        if (!client_is_true(&peers->items[i], "connected"))
-            continue;
-        char body[MAX_NODE_BYTES];
-        snprintf(body, sizeof body, "%.64s %" PRIu64, client_string(&peers->items[i], "id"),
-                 UINT64_MAX);
-        client_Response response =
-            client_send(&(client_Request){.directory = status->config.directory,
-                                          .method = "POST",
-                                          .path = "/v1/payments",
-                                          .body = body,
-                                          .body_len = strlen(body),
-                                          .timeout_s = ENR_REQUEST_TIMEOUT_S});
-        is_known = !strcmp(client_string(response.json, "reason"), "insufficient_credits");
-        may_retry = response.status == 400 || *client_string(response.json, "reason");
-        *credits = client_u64(response.json, "available");
-        client_response_free(&response);
+    bool are_empty = true;
+    for (uint32_t i = 0; i < peers->len; i++) {
+        const char *region = client_string(&peers->items[i], "region");
+        bool is_new = *region && !client_is_true(&peers->items[i], "revoked");
+        for (uint32_t k = 0; k < i && is_new; k++)
+            is_new = client_is_true(&peers->items[k], "revoked") ||
+                     strcmp(region, client_string(&peers->items[k], "region")) != 0;
+        if (is_new)
+            are_empty &= is_wallet_empty(status, region);
     }
-    return is_known;
+    return are_empty;
 }
 
 /* Reports every reason why the node should not leave, and returns whether there is none. */
@@ -344,9 +360,7 @@ static bool may_leave(const enr_Request *request, bool is_forced)
     const JsonValue *status = request->response.json;
     const char *id = client_string(status, "id");
     const JsonValue *peers = client_array(status, "peers");
-    const JsonValue *balances = client_member(client_member(status, "node"), "balances");
-    uint64_t credits = client_u64(client_member(balances, id), "amount");
-    bool has_balances = balances && balances->len, has_admin_right = false;
+    bool has_admin_right = false;
     unsigned others = 0, connected = 0, admins = 0;
     for (const JsonValue *peer = peers->items; peer < peers->items + peers->len; peer++) {
         if (!strcmp(client_string(peer, "id"), id)) {
@@ -367,18 +381,11 @@ static bool may_leave(const enr_Request *request, bool is_forced)
     bool is_last_admin = has_admin_right && !admins;
     if (is_forced)
         return true;
-    has_balances = has_balances || query_balance(request, &credits);
-    if (credits)
-        enr_error("the node's %" PRIu64 " credits would be lost; pay them to another node with "
-                  "'enr pay', or pass --force",
-                  credits);
-    if (!has_balances)
-        enr_error("the ledger did not report the node's balance, and any credits would be lost; "
-                  "try again when the region has a leader, or pass --force");
+    bool has_no_credits = are_wallets_empty(request);
     if (is_last_admin)
         enr_error("the node is the last admin; appoint another with 'enr promote NODE --root-key "
                   "FILE', or pass --force");
-    return !credits && has_balances && !is_last_admin;
+    return has_no_credits && !is_last_admin;
 }
 
 /* Removes every occurrence of `flag` from the arguments, and returns whether there was one. */

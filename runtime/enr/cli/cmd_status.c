@@ -1,4 +1,4 @@
-/* enr status, members, balance, gates and top, and the request helpers of all client commands. */
+/* enr status, members, gates and top, and the request helpers of all client commands. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/log.h"
@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 static const char usage[] =
-    "usage: enr status|members|balance|gates|top [--config FILE] [--json]\n"
+    "usage: enr status|members|gates|top [--config FILE] [--json]\n"
     "\n"
     "Queries the running node on this machine.\n"
     "\n"
@@ -24,13 +24,13 @@ static const char usage[] =
     "\n"
     "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n";
 
-/* Returns the balance of node `name` in the queried node's ledger replica, or NULL if the queried
-   node has no replica or no such account. */
-static const char *credits_of(const JsonValue *status, const char *name)
+/* Returns the balance of a node in the local copy of the ledger, or NULL if there is no copy or no
+   such wallet. */
+static const char *credits_of(const JsonValue *status, const char *id)
 {
-    const JsonValue *owned = client_member(client_member(status, "node"), "balances");
-    const JsonValue *credits = client_member(owned, name);
-    return credits ? client_string(credits, "amount") : NULL;
+    const JsonValue *balances = client_member(client_member(status, "ledger"), "balances");
+    const JsonValue *balance = client_member(balances, id);
+    return balance ? client_string(balance, "total") : NULL;
 }
 
 const char *enr_name_of(const JsonValue *status, const char *id)
@@ -78,6 +78,7 @@ static int print_status(const JsonValue *status)
     const JsonValue *nexus = client_member(node_status, "nexus"),
                     *events = client_array(status, "events");
     const char *name = client_string(status, "id"), *credits = credits_of(status, name);
+    char age[ENR_AGE_BYTES];
     puts(name);
     enr_print_findings(status);
     printf("  Its name is %s.\n", client_string(status, "name"));
@@ -91,8 +92,10 @@ static int print_status(const JsonValue *status)
                client_string(node_status, "term"));
     else
         puts("  The region has no leader.");
+    enr_describe_age(client_member(status, "ledger"), age);
     if (credits)
-        printf("  It has %s credits.\n", credits);
+        printf("  It has %s credits, according to a copy of the ledger that is %s.\n", credits,
+               age);
     printf("  Its log has %s records (%s bytes); %s entries are applied to the ledger.\n",
            client_string(log, "records"), client_string(log, "bytes"),
            client_string(log, "applied"));
@@ -137,9 +140,11 @@ static void print_member_table(const JsonValue *status, bool narrow)
         int len = (int)strlen(client_string(&peers->items[i], "name"));
         name_width = len > name_width ? len : name_width;
     }
-    printf("%-*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8s%s\n", id_width, "ID", name_width, "NAME", "STATE",
-           "RIGHTS", address, narrow ? "" : "ADDRESS", version, narrow ? "" : "VERSION", "FORMAT",
-           "REGION", "CREDITS");
+    char age[ENR_AGE_BYTES];
+    enr_describe_age(client_member(status, "ledger"), age);
+    printf("%-*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8sCREDITS (%s)\n", id_width, "ID", name_width,
+           "NAME", "STATE", "RIGHTS", address, narrow ? "" : "ADDRESS", version,
+           narrow ? "" : "VERSION", "FORMAT", "REGION", age);
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *id = client_string(peer, "id"), *credits = credits_of(status, id);
@@ -161,19 +166,6 @@ static void print_member_table(const JsonValue *status, bool narrow)
 static int print_members(const JsonValue *status)
 {
     print_member_table(status, false);
-    return ENR_EXIT_OK;
-}
-
-static int print_balance(const JsonValue *status)
-{
-    const JsonValue *owned = client_member(client_member(status, "node"), "balances");
-    if (!owned || !owned->len)
-        return enr_error(
-            "this node has no ledger replica; run the command on a voter (see 'enr status')");
-    for (uint32_t i = 0; i < owned->len; i++)
-        printf("%-34s%-12s %s\n", owned->items[2 * i].text,
-               client_string(&owned->items[2 * i + 1], "amount"),
-               enr_name_of(status, owned->items[2 * i].text));
     return ENR_EXIT_OK;
 }
 
@@ -351,11 +343,6 @@ int cmd_status(int argc, char **argv)
 int cmd_members(int argc, char **argv)
 {
     return show_status(argc, argv, print_members);
-}
-
-int cmd_balance(int argc, char **argv)
-{
-    return show_status(argc, argv, print_balance);
 }
 
 int cmd_gates(int argc, char **argv)

@@ -73,7 +73,7 @@ static int report_failure(const enr_Request *request, const char *outcome)
     if (!request->json && refused)
         printf("Refused: %s.\n", client_string(request->response.json, "message"));
     else if (!request->json)
-        puts("The ledger did not respond in time. Run 'enr market' on a voter to check the order.");
+        puts("The ledger did not respond in time. Run 'enr market' to check the order.");
     return refused ? ENR_EXIT_VIOLATION : ENR_EXIT_UNKNOWN;
 }
 
@@ -215,14 +215,12 @@ int cmd_dispute(int argc, char **argv)
 /* ---- enr market ---- */
 
 static const char market_usage[] =
-    "usage: enr market [--config FILE] [--json]\n"
+    "usage: enr market [--region N] [--stale] [--config FILE] [--json]\n"
     "\n"
-    "Shows the region's order books, best orders first, and the latest price in each.\n"
-    "Then lists the trades whose price is in escrow.\n"
-    "The local node must have a ledger replica.\n"
-    "\n"
-    "Exit status: 0 on success, 2 on a usage error or if the node does not respond or has no\n"
-    "replica.\n";
+    "Shows a region's order books, best orders first, and the latest price in each. Then lists\n"
+    "the trades whose price is in escrow. It works on any node, but needs a majority of the\n"
+    "region's voters. --stale works only on a voter.\n"
+    "\n" ENR_READ_OPTIONS;
 
 static const char *amount_of(const JsonValue *order)
 {
@@ -240,7 +238,7 @@ static void print_orders(const JsonValue *status, const char *kind, const JsonVa
     }
 }
 
-static void print_market(const JsonValue *status, const JsonValue *markets)
+static void print_order_books(const JsonValue *status, const JsonValue *markets)
 {
     for (uint32_t i = 0; i < markets->len; i++) {
         const JsonValue *market = &markets->items[2 * i + 1],
@@ -273,24 +271,16 @@ static void print_open_trades(const JsonValue *status, const JsonValue *trades)
     }
 }
 
+static void print_market(const JsonValue *status, const JsonValue *reading)
+{
+    const JsonValue *markets = client_member(reading, "markets");
+    if (markets)
+        print_order_books(status, markets);
+    print_open_trades(status, client_array(reading, "open_trades"));
+}
+
 int cmd_market(int argc, char **argv)
 {
-    enr_Request request;
-    int code;
-    if (!enr_begin(argc, argv, market_usage, 0, 0, &request, &code))
-        return code;
-    code = enr_request(&request, "GET", "/v1/status");
-    const JsonValue *node_status = code ? NULL : client_member(request.response.json, "node");
-    const JsonValue *credits = client_member(node_status, "credits");
-    if (!code && (!credits || credits->kind == JSON_NULL))
-        code = enr_error(
-            "this node has no ledger replica; run the command on a voter (see 'enr status')");
-    else if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code) {
-        print_market(request.response.json, client_member(node_status, "markets"));
-        print_open_trades(request.response.json, client_array(node_status, "open_trades"));
-    }
-    client_response_free(&request.response);
-    return code;
+    return enr_run_read(argc, argv,
+                        &(enr_ReadCommand){market_usage, "/v1/market", false, print_market});
 }

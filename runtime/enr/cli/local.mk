@@ -13,6 +13,7 @@ if NODE
 enr_SOURCES += \
     runtime/enr/cli/cmd_audit.c \
     runtime/enr/cli/cmd_backup.c \
+    runtime/enr/cli/cmd_balance.c \
     runtime/enr/cli/cmd_doctor.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \

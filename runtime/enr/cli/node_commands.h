@@ -37,6 +37,29 @@ bool enr_is_node(const char *text);
 /* Returns the name of the node `id` according to a /v1/status response, or else `id`. */
 const char *enr_name_of(const JsonValue *status, const char *id);
 
+/* A command that reads a ledger. */
+typedef struct enr_ReadCommand {
+    const char *usage, *route;
+    bool takes_node; /* whether the command has the optional argument NODE */
+    /* Prints the response of `route`. `status` is a /v1/status response, for the names of nodes. */
+    void (*print)(const JsonValue *status, const JsonValue *reading);
+} enr_ReadCommand;
+
+#define ENR_READ_OPTIONS                                                                            \
+    "options:\n"                                                                                    \
+    "      --region N      read the ledger of region N instead of the node's own region\n"          \
+    "      --stale         read this node's own copy, which may be out of date, and show its age\n" \
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"               \
+    "  -j, --json          print the node's response as JSON\n"                                     \
+    "  -h, --help          show this help\n"                                                        \
+    "\n"                                                                                            \
+    "Exit status: 0 on success, 2 on a usage error or if the node or the ledger is unavailable.\n"
+
+int enr_run_read(int argc, char **argv, const enr_ReadCommand *command);
+enum { ENR_AGE_BYTES = 48 };
+/* Describes the field `age_ms` of a response, for example as "up to 3 s old". */
+void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES]);
+
 /* Returns the finding with this code in a /v1/status response, or NULL. */
 const JsonValue *enr_finding(const JsonValue *status, const char *code);
 /* Prints the `findings` of a /v1/status or /v1/doctor response as warnings. */

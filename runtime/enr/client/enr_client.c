@@ -170,6 +170,39 @@ enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price)
     return call_payment(client, "POST", path, "price", price);
 }
 
+static enr_Result read_balance(enr_Client *client, const char *node, bool is_stale,
+                               enr_Balance *balance)
+{
+    char path[200];
+    assert(balance);
+    if (!is_name(node))
+        return fail(client, ENR_INVALID, bad_name);
+    snprintf(path, sizeof path, "/v1/balances?node=%s&stale=%s", node, is_stale ? "true" : "false");
+    enr_Result result = call(client, "GET", path, NULL, 0);
+    if (result != ENR_OK)
+        return result;
+    const JsonValue *response = client->response.json;
+    const JsonValue *balances = client_member(response, "balances");
+    if (!balances || balances->kind != JSON_OBJECT || balances->len != 1)
+        return fail(client, ENR_UNREACHABLE, malformed);
+    const JsonValue *wallet = &balances->items[1];
+    *balance = (enr_Balance){
+        .total = client_u64(wallet, "total"),
+        .available = client_u64(wallet, "available"),
+        .age_ms = *client_string(response, "age_ms") ? client_u64(response, "age_ms") : UINT64_MAX};
+    return ENR_OK;
+}
+
+enr_Result enr_balance(enr_Client *client, const char *node, enr_Balance *balance)
+{
+    return read_balance(client, node, false, balance);
+}
+
+enr_Result enr_stale_balance(enr_Client *client, const char *node, enr_Balance *balance)
+{
+    return read_balance(client, node, true, balance);
+}
+
 enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t credits,
                               uint64_t *cost)
 {

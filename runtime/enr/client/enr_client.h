@@ -56,6 +56,21 @@ enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
 /* Like enr_pay, but pays from a reservation, which can be spent only once. */
 enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price);
 
+/* ---- balances ---- */
+
+/* The credits of a node in its own region's ledger. */
+typedef struct enr_Balance {
+    uint64_t total, available; /* `available` excludes reserved and frozen credits */
+    /* The balance may miss the changes of this many milliseconds. UINT64_MAX means unknown. */
+    uint64_t age_ms;
+} enr_Balance;
+
+/* Reads the balance of `node`, which may be in any region. The read is linearizable: it includes
+   every payment that ended before this call. Returns ENR_RETRY if the region has no quorum. */
+enr_Result enr_balance(enr_Client *client, const char *node, enr_Balance *balance);
+/* Like enr_balance, but reads the local node's own copy, which needs no quorum and may be old. */
+enr_Result enr_stale_balance(enr_Client *client, const char *node, enr_Balance *balance);
+
 /* ---- placement ---- */
 
 /* Stores in *cost what the local node would currently pay `node` for work worth `credits`,

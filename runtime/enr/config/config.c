@@ -276,6 +276,7 @@ static const char *const used[] = {"node",
                                    "gossip.market_ttl",
                                    "gossip.background_ttl",
                                    "credits.initial_reputation",
+                                   "credits.remote_balances",
                                    "entropy.default_budget"};
 
 static bool is_used(const char *key)
@@ -428,6 +429,7 @@ static bool apply_settings(const Reader *r, node_Config *config)
     config->format = core_history().newest;
     if (config->format > from->node.max_format)
         config->format = from->node.max_format;
+    config->remote_balances = from->credits.remote_balances;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
         good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);

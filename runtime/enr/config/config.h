@@ -29,7 +29,8 @@ typedef struct node_Config {
     size_t advertised_count;
     enr_types_NodeRecord record; /* the node's initial record, without its id */
     enr_core_SeptalGateConfig gates;
-    double budget;    /* maximum price that the node pays, as a multiple of the base price */
+    double budget; /* maximum price that the node pays, as a multiple of the base price */
+    bool remote_balances;
     uint64_t history; /* maximum size of ledger.sqlite in bytes */
     uint8_t format;   /* the node's newest format: that of the build, or node.max_format if less */
 } node_Config;

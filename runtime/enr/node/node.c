@@ -177,15 +177,30 @@ static void measure(node_Node *node)
     node_submit(node, CORE_CHANNEL_economy, &call);
 }
 
+static void on_export_problem(void *node, bool is_rebuilt, const char *why)
+{
+    if (is_rebuilt)
+        node_log_event(node, LOG_LEVEL_WARN, "storage.export_rebuilt",
+                       NODE_SQL_FILE
+                       " was damaged (%s), so the node has renamed it to " NODE_SQL_FILE
+                       ".damaged and created a new one.",
+                       why);
+    else
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.export_failed",
+                       "Cannot open " NODE_SQL_FILE ": %s. The node exports nothing until a retry "
+                       "succeeds.",
+                       why);
+}
+
 static bool open_sql_export(node_Node *node)
 {
     char path[NODE_PATH];
-    const char *why;
     node_data_path(&node->config, NODE_SQL_FILE, path);
-    node->view = node_sql_export_open(&node->loop, path, node->config.history, &why);
+    node->viewed = UINT64_MAX; /* forces a first update, which checks the file */
+    node->view =
+        node_sql_export_open(&node->loop, path, node->config.history, on_export_problem, node);
     if (!node->view)
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "Cannot open %s: %s. Remove the file; the node recreates it.", path, why);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Out of memory.");
     return node->view != NULL;
 }
 
@@ -264,6 +279,7 @@ static bool start_core(node_Node *node)
                                         .reserve = {node->network.reserve},
                                         .late = late,
                                         .format = node->config.format,
+                                        .no_remote_balances = !node->config.remote_balances,
                                         .gates = {true, node->config.gates}};
     randombytes_buf(&genesis.seed, sizeof genesis.seed);
     node->core = core_context_new(&effects, NULL);

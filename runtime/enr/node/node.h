@@ -252,7 +252,8 @@ bool node_raft_work(node_Node *node); /* returns whether it must be called again
 /* Starts a leadership transfer to a live voter. Returns false if this node is not the leader or the
    transfer cannot start. */
 bool node_raft_transfer_leader(node_Node *node);
-uint64_t node_raft_due(const node_Node *node); /* when node_raft_work must next be called */
+uint64_t node_raft_due(const node_Node *node);    /* when node_raft_work must next be called */
+uint64_t node_raft_age_ms(const node_Node *node); /* see core_voter_age_ms */
 
 typedef struct node_RaftStatus {
     bool votes, leads;

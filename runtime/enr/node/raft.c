@@ -483,6 +483,12 @@ bool node_raft_work(node_Node *node)
     return more;
 }
 
+uint64_t node_raft_age_ms(const node_Node *node)
+{
+    const core_Voter *voter = &node->raft->voter;
+    return voter->member ? core_voter_age_ms(voter, node_now(node)) : UINT64_MAX;
+}
+
 uint64_t node_raft_due(const node_Node *node)
 {
     const node_Raft *raft = node->raft;

@@ -49,6 +49,11 @@ if CONSENSUS
 libsim_la_SOURCES += \
     runtime/enr/sim/group.c
 
+unit_programs += tests/runtime/enr/sim/reads
+tests_runtime_enr_sim_reads_SOURCES = tests/runtime/enr/sim/reads.c
+tests_runtime_enr_sim_reads_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_reads_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_reads_OBJECTS)
 unit_programs += tests/runtime/enr/sim/disks
 tests_runtime_enr_sim_disks_SOURCES = tests/runtime/enr/sim/disks.c
 tests_runtime_enr_sim_disks_CPPFLAGS = $(enr_cppflags)

@@ -268,6 +268,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .balance = {world->plan.balance},
         .reserve = {world->plan.reserve},
         .recovered = world->plan.recovered,
+        .no_remote_balances = world->plan.no_remote_balances,
         .seed = sim_draw(&world->births),
         .flexible = world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
     };

@@ -3,7 +3,10 @@
 #include "enr/common/bytes.h"
 
 #include <sqlite3.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 enum {
     /* if the backlog exceeds this size, new entries are not exported */
@@ -21,10 +24,19 @@ struct node_SqlExport {
     /* The worker thread owns these buffers while `busy` is set. Each account is stored as credits
        (8 bytes), name length (4 bytes) and name. */
     node_Bytes entries, accounts;
-    sqlite3 *file;
+    char *path;
+    sqlite3 *file; /* NULL if the file could not be opened */
     sqlite3_stmt *add_request, *add_account, *count_pages, *drop_requests;
     uint64_t max_pages;
     dol_Context *ctx;
+    bool is_checked; /* every page of the file has been checked since it was opened */
+    int damage;      /* the SQLite error that has shown the open file to be damaged, or 0 */
+    /* What has to be reported: the error that caused a rebuild, and the error of the latest attempt
+       to open the file. */
+    int rebuilt_after, open_error;
+    int reported_error; /* the last `open_error` that was reported */
+    node_SqlReport *report;
+    void *user;
 };
 
 /* The database schema. The pragmas ensure that writes do not wait for the disk, that the node does
@@ -63,40 +75,102 @@ static bool can_shrink(sqlite3 *file)
                                NULL) == SQLITE_OK;
 }
 
-node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t max_bytes,
-                                     const char **why)
+static void disconnect(node_SqlExport *sql)
 {
-    node_SqlExport *sql = node_alloc(1, sizeof *sql);
-    sql->loop = loop;
-    sql->work.data = sql;
-    sql->max_pages = max_bytes / PAGE_BYTES;
-    sql->ctx = dol_context_new(NULL);
-    if (sql->ctx && sqlite3_open(path, &sql->file) == SQLITE_OK &&
+    sqlite3_stmt **statements[] = {&sql->add_request, &sql->add_account, &sql->count_pages,
+                                   &sql->drop_requests};
+    for (size_t i = 0; i < DOL_COUNT(statements); i++) {
+        sqlite3_finalize(*statements[i]);
+        *statements[i] = NULL;
+    }
+    sqlite3_close(sql->file);
+    sql->file = NULL;
+}
+
+/* Opens or creates the file, and returns an SQLite result code. */
+static int connect_once(node_SqlExport *sql)
+{
+    if (sqlite3_open(sql->path, &sql->file) == SQLITE_OK &&
         sqlite3_exec(sql->file, schema, NULL, NULL, NULL) == SQLITE_OK && can_shrink(sql->file) &&
         prepare(sql, "INSERT OR IGNORE INTO requests VALUES (?, ?, ?, ?, ?)", &sql->add_request) &&
         prepare(sql, "INSERT INTO accounts VALUES (?, ?)", &sql->add_account) &&
         prepare(sql, count_pages, &sql->count_pages) &&
         prepare(sql, drop_requests, &sql->drop_requests))
-        return sql;
-    *why = sql->file ? sqlite3_errstr(sqlite3_errcode(sql->file)) : "out of memory";
-    node_sql_export_close(sql);
-    return NULL;
+        return SQLITE_OK;
+    int error = sqlite3_errcode(sql->file);
+    disconnect(sql);
+    return error == SQLITE_OK ? SQLITE_CANTOPEN : error;
+}
+
+/* Moves a damaged file aside, replacing any earlier one, and creates an empty database. */
+static void rebuild(node_SqlExport *sql, int damage)
+{
+    static const char *const journals[] = {"-wal", "-shm", "-journal"};
+    size_t size = strlen(sql->path) + sizeof ".damaged";
+    char *other = node_alloc(size, 1);
+    disconnect(sql);
+    for (size_t i = 0; i < DOL_COUNT(journals); i++) {
+        snprintf(other, size, "%s%s", sql->path, journals[i]);
+        unlink(other);
+    }
+    snprintf(other, size, "%s.damaged", sql->path);
+    if (rename(sql->path, other) == 0)
+        sql->rebuilt_after = damage;
+    free(other);
+    sql->damage = 0;
+    sql->open_error = connect_once(sql);
+}
+
+static void connect_file(node_SqlExport *sql)
+{
+    int error = sql->open_error = connect_once(sql);
+    sql->is_checked = false;
+    /* SQLITE_ERROR means that the tables have other columns, or that the file format is unknown. A
+       header with an unknown write version makes the file read-only. */
+    if (error == SQLITE_CORRUPT || error == SQLITE_NOTADB || error == SQLITE_ERROR ||
+        error == SQLITE_READONLY)
+        rebuild(sql, error);
+}
+
+static void report_problems(node_SqlExport *sql)
+{
+    if (sql->rebuilt_after)
+        sql->report(sql->user, true, sqlite3_errstr(sql->rebuilt_after));
+    if (sql->open_error && sql->open_error != sql->reported_error)
+        sql->report(sql->user, false, sqlite3_errstr(sql->open_error));
+    sql->rebuilt_after = 0;
+    sql->reported_error = sql->open_error;
+}
+
+node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t max_bytes,
+                                     node_SqlReport *report, void *user)
+{
+    dol_Context *ctx = dol_context_new(NULL);
+    if (!ctx)
+        return NULL;
+    node_SqlExport *sql = node_alloc(1, sizeof *sql);
+    *sql = (node_SqlExport){.loop = loop,
+                            .path = strcpy(node_alloc(strlen(path) + 1, 1), path),
+                            .max_pages = max_bytes / PAGE_BYTES,
+                            .ctx = ctx,
+                            .report = report,
+                            .user = user};
+    sql->work.data = sql;
+    connect_file(sql);
+    report_problems(sql);
+    return sql;
 }
 
 void node_sql_export_close(node_SqlExport *sql)
 {
     if (!sql)
         return;
-    sqlite3_finalize(sql->add_request);
-    sqlite3_finalize(sql->add_account);
-    sqlite3_finalize(sql->count_pages);
-    sqlite3_finalize(sql->drop_requests);
-    sqlite3_close(sql->file);
-    if (sql->ctx)
-        dol_context_free(sql->ctx);
+    disconnect(sql);
+    dol_context_free(sql->ctx);
     node_bytes_free(&sql->waiting);
     node_bytes_free(&sql->entries);
     node_bytes_free(&sql->accounts);
+    free(sql->path);
     free(sql);
 }
 
@@ -107,10 +181,29 @@ static void bind_text(sqlite3_stmt *statement, int parameter, dol_String text)
     sqlite3_bind_text(statement, parameter, text.data, (int)text.len, SQLITE_TRANSIENT);
 }
 
-static void run(sqlite3_stmt *statement)
+static void note_result(node_SqlExport *sql, int result)
 {
-    sqlite3_step(statement);
+    if (result == SQLITE_CORRUPT || result == SQLITE_NOTADB)
+        sql->damage = result;
+}
+
+static void run(node_SqlExport *sql, sqlite3_stmt *statement)
+{
+    note_result(sql, sqlite3_step(statement));
     sqlite3_reset(statement);
+}
+
+static void execute(node_SqlExport *sql, const char *text)
+{
+    note_result(sql, sqlite3_exec(sql->file, text, NULL, NULL, NULL));
+}
+
+static int on_check_result(void *sql, int count, char **values, char **names)
+{
+    (void)names;
+    if (count != 1 || !values[0] || strcmp(values[0], "ok") != 0)
+        note_result(sql, SQLITE_CORRUPT);
+    return 0;
 }
 
 typedef struct Entry {
@@ -132,13 +225,13 @@ static void add_requests(dol_Context *ctx, void *data)
         sqlite3_bind_int64(add, 3, (sqlite3_int64)batch.wall.ms);
         bind_text(add, 4, request->by.value);
         bind_text(add, 5, dol_json_write(ctx, &enr_commands_LedgerCommand_type, &request->command));
-        run(add);
+        run(entry->sql, add);
     }
 }
 
 /* Deletes the oldest requests until at most 90% of the limit is used, which leaves space for the
    next transaction. */
-static void drop_old(const node_SqlExport *sql)
+static void drop_old(node_SqlExport *sql)
 {
     uint64_t pages = 0, empty = 0;
     for (int i = 0; i < MAX_DELETIONS; i++) {
@@ -149,33 +242,32 @@ static void drop_old(const node_SqlExport *sql)
         sqlite3_reset(sql->count_pages);
         if (pages - empty <= sql->max_pages / 10 * 9)
             break;
-        run(sql->drop_requests);
+        run(sql, sql->drop_requests);
     }
     if (pages > sql->max_pages) /* the limit has been lowered */
-        sqlite3_exec(sql->file, "PRAGMA incremental_vacuum", NULL, NULL, NULL);
+        execute(sql, "PRAGMA incremental_vacuum");
 }
 
 static void write_accounts(node_SqlExport *sql)
 {
     const node_Bytes *accounts = &sql->accounts;
-    sqlite3_exec(sql->file, "DELETE FROM accounts", NULL, NULL, NULL);
+    execute(sql, "DELETE FROM accounts");
     for (size_t at = 0; at < accounts->len;) {
         dol_String name = {(char *)accounts->data + at + 12,
                            node_load_le(accounts->data + at + 8, 4)};
         sqlite3_bind_int64(sql->add_account, 2,
                            (sqlite3_int64)node_load_le(accounts->data + at, 8));
         bind_text(sql->add_account, 1, name);
-        run(sql->add_account);
+        run(sql, sql->add_account);
         at += 12 + name.len;
     }
 }
 
-static void write_all(uv_work_t *work)
+static void write_pending(node_SqlExport *sql)
 {
-    node_SqlExport *sql = work->data;
     const node_Bytes *entries = &sql->entries;
     size_t written = 0;
-    sqlite3_exec(sql->file, "BEGIN IMMEDIATE", NULL, NULL, NULL);
+    execute(sql, "BEGIN IMMEDIATE");
     for (size_t at = 0; at < entries->len;) {
         Entry entry = {sql,
                        node_load_le(entries->data + at, 8),
@@ -187,12 +279,33 @@ static void write_all(uv_work_t *work)
         if (at - written < TRANSACTION_BYTES)
             continue;
         drop_old(sql);
-        sqlite3_exec(sql->file, "COMMIT; BEGIN IMMEDIATE", NULL, NULL, NULL);
+        execute(sql, "COMMIT; BEGIN IMMEDIATE");
         written = at;
     }
     drop_old(sql);
     write_accounts(sql);
-    sqlite3_exec(sql->file, "COMMIT", NULL, NULL, NULL);
+    execute(sql, "COMMIT");
+}
+
+static void write_all(uv_work_t *work)
+{
+    node_SqlExport *sql = work->data;
+    if (!sql->file)
+        connect_file(sql);
+    if (!sql->file)
+        return;
+    /* Writes touch only the newest pages, so they would miss damage in older ones. */
+    if (!sql->is_checked)
+        note_result(sql,
+                    sqlite3_exec(sql->file, "PRAGMA quick_check(1)", on_check_result, sql, NULL));
+    sql->is_checked = true;
+    if (!sql->damage)
+        write_pending(sql);
+    if (!sql->damage)
+        return;
+    rebuild(sql, sql->damage);
+    if (sql->file)
+        write_pending(sql);
 }
 
 /* ---- event loop thread ---- */
@@ -202,6 +315,7 @@ static void on_written(uv_work_t *work, int status)
     node_SqlExport *sql = work->data;
     (void)status;
     sql->busy = false;
+    report_problems(sql);
     node_bytes_free(&sql->entries);
     node_bytes_free(&sql->accounts);
 }

@@ -145,7 +145,13 @@ int main(int argc, char **argv)
     expect("a broadcast is delivered once", enr_poll(client) == ENR_OK && received == 1);
     expect("an empty broadcast is rejected", enr_broadcast(client, "", 0) == ENR_INVALID);
     expect("a payment", enr_pay(client, seen.other, 50, &price) == ENR_OK && price >= 50);
+    enr_Balance before, after;
+    expect("a balance",
+           enr_balance(client, me, &before) == ENR_OK && before.total > 0 && before.age_ms == 0);
     expect("a reservation", enr_reserve(client, seen.other, 70, &reservation) == ENR_OK);
+    expect("a balance shows the reservation",
+           enr_balance(client, me, &after) == ENR_OK && after.total - after.available >= 70);
+    expect("a stale balance", enr_stale_balance(client, me, &after) == ENR_OK && after.total > 0);
     expect("a reservation is spent",
            enr_spend(client, reservation, &price) == ENR_OK && price >= 70);
     expect("a reservation cannot be spent twice",

@@ -70,7 +70,7 @@ until_says $leader '"is_leader":false'
 paid=$(on $third enr status | sed -n 's/.*It has \([0-9]*\) credits.*/\1/p')
 same=1
 for _ in $(seq 200); do
-    for i in 1 2 3; do on $i enr balance >"$scratch/balance$i" 2>/dev/null; done
+    for i in 1 2 3; do on $i enr balance --stale | grep -v ^Stale >"$scratch/balance$i"; done
     [ -s "$scratch/balance1" ] && cmp -s "$scratch/balance1" "$scratch/balance2" &&
         cmp -s "$scratch/balance1" "$scratch/balance3" && same=0 && break
     sleep 0.2

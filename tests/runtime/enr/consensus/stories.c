@@ -156,6 +156,50 @@ static void sleep_and_wake(World *w)
     world_end(w);
 }
 
+static ConsensusResult start_read(World *w, unsigned place, uint64_t round)
+{
+    ConsensusResult result = consensus_read(world_member(w, place), round);
+    world_serve(w, place);
+    return result;
+}
+
+static uint64_t age_of(World *w, unsigned place)
+{
+    world_member(w, place);
+    world_serve(w, place);
+    return status_of(w, place).age_ticks;
+}
+
+static void reads(World *w)
+{
+    unsigned leader = begin_asleep(w), other = leader % 3 + 1;
+    uint64_t committed = status_of(w, leader).committed;
+    check(start_read(w, other, 1) == CONSENSUS_NOT_LEADER, "only the leader confirms reads");
+    check(!start_read(w, leader, 1) && !status_of(w, leader).read_round,
+          "a read waits for a quorum");
+    world_run(w, w->now + 400);
+    ConsensusStatus status = status_of(w, leader);
+    check(status.read_round == 1 && status.committed == committed && status.idle,
+          "a read writes nothing, and does not wake an idle group");
+    check(start_read(w, leader, 1) == CONSENSUS_BAD_ARGUMENT, "a round cannot be reused");
+    check(age_of(w, leader) <= 4 && age_of(w, other) <= 304, "members in contact are recent");
+
+    world_command(w, leader);
+    world_run(w, w->now + 400);
+    w->machines[other % 3 + 1].deaf = true;
+    start_read(w, leader, 2);
+    world_run(w, w->now + 400);
+    check(status_of(w, leader).read_round == 2,
+          "a sleeping follower confirms a read whose heartbeat also announces a commit");
+
+    w->machines[other].deaf = true;
+    start_read(w, leader, 3);
+    world_run(w, w->now + 5000);
+    check(status_of(w, leader).read_round == 2, "a leader without a quorum confirms no read");
+    check(age_of(w, leader) >= 50 && age_of(w, other) >= 50, "members without contact age");
+    world_end(w);
+}
+
 /* In an idle group, a few commands cost only their own messages and one unacknowledged heartbeat.
    If commands keep arriving, the followers wake, so that they detect a leader failure quickly. */
 static void commands_in_sleep(World *w)
@@ -545,7 +589,7 @@ unsigned stories(void)
     if (!w)
         abort();
     alone(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
-    commands_in_sleep(w);
+    commands_in_sleep(w), reads(w);
     change_asleep(w), objections(w), objection_after_a_cut(w), objectors_elect(w);
     deaf_leader(w), objection_ends(w), members(w), one_vote(w);
     independence(w), damage(w);

@@ -104,6 +104,12 @@ for side in "bid", "ask":
 expect("cancel twice", post(f"/v1/cancel?order={order}"), status="refused", reason="unknown_id")
 expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
        status="refused", reason="insufficient_credits")
+for stale, source in ("false", "leader"), ("true", "replica"):
+    expect("market", call("GET", f"/v1/market?stale={stale}")[1], source=source, region=0)
+    wallets = call("GET", f"/v1/balances?stale={stale}&node={other}&region=0")[1]["balances"]
+    check("the balance of one node", list(wallets) == [other], wallets)
+check("all balances", len(call("GET", "/v1/balances")[1]["balances"]) == 3)
+fails(404, "unknown_region", "no region 7", "GET", "/v1/balances?region=7")
 verify = f"/v1/verify?node={me}&signature={post('/v1/sign', 'text')['signature']}"
 expect("valid signature", post(verify, "text"), valid=True)
 expect("invalid signature", post(verify, "other text"), valid=False)

@@ -8,6 +8,7 @@
 
 #include "enr/storage/sql_export.h"
 
+#include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,12 +31,20 @@ typedef struct File {
     dol_Context *ctx;
     uint64_t last; /* the latest entry */
     dol_String entry;
+    unsigned rebuilds, failures;
 } File;
+
+static void on_problem(void *user, bool is_rebuilt, const char *why)
+{
+    File *file = user;
+    assert_true(*why);
+    file->rebuilds += is_rebuilt;
+    file->failures += !is_rebuilt;
+}
 
 static void open_file(File *file, uint64_t most)
 {
-    const char *why;
-    file->view = node_sql_export_open(&file->loop, file->path, most, &why);
+    file->view = node_sql_export_open(&file->loop, file->path, most, on_problem, file);
     assert_non_null(file->view);
 }
 
@@ -151,9 +160,57 @@ static void test_old_file(void **state)
     assert_int_equal(rmdir(file.directory), 0);
 }
 
+static void overwrite_page(const File *file, uint64_t page)
+{
+    char garbage[4096];
+    int fd = open(file->path, O_WRONLY);
+    memset(garbage, 0x5a, sizeof garbage);
+    assert_int_equal(pwrite(fd, garbage, sizeof garbage, (off_t)(page * sizeof garbage)),
+                     sizeof garbage);
+    close(fd);
+}
+
+/* The pages are the header, the roots of both tables, and a part of an old request. */
+static void test_damage(void **state)
+{
+    static const uint64_t pages[] = {0, 2, 3, 20};
+    File file = {.directory = "/tmp/enr-test-XXXXXX", .ctx = dol_context_new(NULL)};
+    char damaged[80];
+    (void)state;
+    assert_non_null(mkdtemp(file.directory));
+    snprintf(file.path, sizeof file.path, "%s/ledger.sqlite", file.directory);
+    snprintf(damaged, sizeof damaged, "%s.damaged", file.path);
+    uv_loop_init(&file.loop);
+    assert_true(dol_call(file.ctx, NULL, make_entry, &file));
+
+    assert_int_equal(mkdir(file.path, 0700), 0); /* prevents opening */
+    open_file(&file, LIMIT);
+    write_entries(&file, 1);
+    assert_int_equal(file.failures, 1);
+    assert_int_equal(rmdir(file.path), 0);
+
+    for (unsigned i = 0; i < DOL_COUNT(pages); i++) {
+        write_entries(&file, 10);
+        assert_int_equal(file.rebuilds, i);
+        node_sql_export_close(file.view);
+        overwrite_page(&file, pages[i]);
+        open_file(&file, LIMIT);
+        write_entries(&file, 1);
+        assert_int_equal(file.rebuilds, i + 1);
+        assert_int_equal(ask(&file, "SELECT min(entry) FROM requests"), file.last);
+        assert_int_equal(unlink(damaged), 0);
+    }
+    node_sql_export_close(file.view);
+    uv_loop_close(&file.loop);
+    dol_context_free(file.ctx);
+    unlink(file.path);
+    assert_int_equal(rmdir(file.directory), 0);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {cmocka_unit_test(test_limit),
-                                              cmocka_unit_test(test_old_file)};
+                                              cmocka_unit_test(test_old_file),
+                                              cmocka_unit_test(test_damage)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
