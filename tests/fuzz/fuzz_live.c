@@ -123,7 +123,7 @@ static int call(const Live *live)
 static void ask(const Live *live, unsigned path, const uint8_t *body, size_t size)
 {
     static const char *const paths[] = {"payments",
-                                        "payments?id=7",
+                                        "payments",
                                         "broadcast",
                                         "sign",
                                         "verify?node=0000&signature=00",

@@ -1,6 +1,7 @@
 /* Routes for payments, reservations, prices and the market. Their responses are deferred until
    payments.c reports the result. */
 #include "enr/api/api_internal.h"
+#include "enr/api/idempotency.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -16,6 +17,7 @@ typedef struct Deferred {
     node_Node *node;
     http_Request *request;
     bool responded;
+    api_Key key; /* empty for a price request */
 } Deferred;
 
 /* Called when the request is closed. If the client has disconnected, the payment still continues;
@@ -59,14 +61,20 @@ static void convert_result(dol_Context *ctx, void *data)
 
 void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result)
 {
+    const api_Key *key = &((Deferred *)user)->key;
     http_Request *request = take_request(user);
     ResultCall call = {.result = &result};
-    if (dol_call(node->api->ctx, NULL, convert_result, &call))
+    if (dol_call(node->api->ctx, NULL, convert_result, &call)) {
+        /* The ledger may not have recorded the refusal of a fresh key, so a client must not be able
+           to retry with that key. */
+        call.response.key.some =
+            !key->value.is_fresh || result.tag != economy_calls_PaymentResult_Refused;
+        call.response.key.value = dol_str(key->text);
         http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
-    else
-        /* Abort the connection. An error response would suggest to the client that nothing was
-           paid. */
+    } else {
+        /* An error response would suggest to the client that nothing was paid. */
         http_abort(request);
+    }
     dol_context_reset(node->api->ctx);
 }
 
@@ -114,27 +122,68 @@ static bool is_self(const node_Api *api, const node_Peer *peer)
     return !memcmp(peer->key.ed25519, api->node->me.key.ed25519, NODE_KEY);
 }
 
+static void submit_call(node_Api *api, http_Request *request, const api_Key *key,
+                     economy_calls_EconomyCall *call, uint64_t *number)
+{
+    Deferred *deferred = api_defer(api, request);
+    deferred->key = *key;
+    node_submit_payment(api->node, call, number, deferred);
+}
+
+/* Accepts a former member too: the request may be the retry of a payment that the ledger made while
+   the payee was a member. Responds with an error and returns NULL if `text` names no other node. */
+static const node_Peer *parse_payee(const node_Api *api, http_Request *request, const char *place,
+                                    const char *text)
+{
+    const node_Peer *payee = http_header(request, API_KEY_HEADER)
+                                 ? api_parse_known_node(api, request, place, text)
+                                 : api_parse_node(api, request, place, text);
+    if (!payee || !is_self(api, payee))
+        return payee;
+    http_fail(request, 400, "self_payment",
+              "%s names this node, which cannot pay itself; name another node", place);
+    return NULL;
+}
+
 static void pay_or_reserve(node_Api *api, http_Request *request, bool reserve)
 {
-    const node_Peer *payee = api_node(api, request, "to");
+    const char *to = api_required(request, "to");
+    const node_Peer *payee = to ? parse_payee(api, request, "parameter \"to\"", to) : NULL;
     uint64_t amount;
-    if (!payee || !api_integer(request, "amount", 1, UINT64_MAX, &amount))
+    api_Key key;
+    if (!payee || !api_integer(request, "amount", 1, UINT64_MAX, &amount) ||
+        !api_read_key(api, request, reserve ? 0 : amount, &key))
         return;
-    if (is_self(api, payee))
-        http_fail(request, 400, "self_payment",
-                  "parameter \"to\" names this node, which cannot pay itself; name another node");
-    else
-        node_pay(api->node, dol_str(payee->id), amount, reserve, api_defer(api, request));
+    api_digest(&key, payee->id, amount);
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy,
+                                      .as.Buy = {.key = {true, key.value},
+                                                 .from = {dol_str(payee->id)},
+                                                 .amount = {amount},
+                                                 .max_multiplier = api->node->config.budget,
+                                                 .hold = reserve}};
+    submit_call(api, request, &key, &call, &call.as.Buy.request);
+}
+
+static void spend(node_Api *api, http_Request *request)
+{
+    uint64_t reservation;
+    api_Key key;
+    if (!api_integer(request, "reservation", 1, UINT64_MAX, &reservation) ||
+        !api_read_key(api, request, 0, &key))
+        return;
+    api_digest(&key, "reservation", reservation);
+    economy_calls_EconomyCall call = {
+        .tag = economy_calls_EconomyCall_Spend,
+        .as.Spend = {.key = {true, key.value}, .reservation = {reservation}}};
+    submit_call(api, request, &key, &call, &call.as.Spend.request);
 }
 
 static void post_pay(http_Request *request, void *user)
 {
-    node_Api *api = user;
-    uint64_t reservation;
-    if (!http_query(request, "reservation"))
-        pay_or_reserve(api, request, false);
-    else if (api_integer(request, "reservation", 1, UINT64_MAX, &reservation))
-        node_spend(api->node, reservation, api_defer(api, request));
+    if (http_query(request, "reservation"))
+        spend(user, request);
+    else
+        pay_or_reserve(user, request, false);
 }
 
 static void post_reserve(http_Request *request, void *user)
@@ -154,7 +203,7 @@ static bool parse_payment(const node_Api *api, http_Request *request, char *line
         return false;
     }
     *space = 0;
-    const node_Peer *payee = api_parse_node(api, request, place, line);
+    const node_Peer *payee = parse_payee(api, request, place, line);
     if (!payee)
         return false;
     payment->to.value = dol_str(payee->id);
@@ -195,20 +244,38 @@ static uint32_t parse_batch(const node_Api *api, http_Request *request,
 static void post_payments(http_Request *request, void *user)
 {
     node_Api *api = user;
-    uint64_t id = 0;
-    node_status_NodeStatus status;
-    if (http_query(request, "id") && !api_integer(request, "id", 1, INT64_MAX, &id))
-        return;
-    if (!core_status(api->node->mesh, &status) || !status.nexus.some) {
-        http_fail(request, 503, "no_leader",
-                  "the region has no leader, so nothing was paid; try again in a few seconds");
-        return;
-    }
+    api_Key key;
     enr_accounts_Payment *payments = node_alloc(MAX_BATCH_PAYMENTS, sizeof *payments);
     uint32_t count = parse_batch(api, request, payments);
-    if (count)
-        node_pay_out(api->node, id, payments, count, api_defer(api, request));
+    if (count && api_read_key(api, request, 0, &key)) {
+        for (uint32_t i = 0; i < count; i++)
+            api_digest(&key, payments[i].to.value.data, payments[i].amount.amount);
+        economy_calls_EconomyCall call = {
+            .tag = economy_calls_EconomyCall_PayOut,
+            .as.PayOut = {.key = {true, key.value}, .payments = {payments, count, 0}}};
+        submit_call(api, request, &key, &call, &call.as.PayOut.request);
+    }
     free(payments);
+}
+
+static void get_payment(http_Request *request, void *user)
+{
+    api_Key key;
+    if (!api_parse_key(request, "path", http_path(request) + strlen("/v1/payments/"), &key))
+        return;
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_LookUp,
+                                      .as.LookUp.key = key.value.id};
+    submit_call(user, request, &key, &call, &call.as.LookUp.request);
+}
+
+static void post_keys(http_Request *request, void *user)
+{
+    uint64_t amount = 0;
+    api_Key key;
+    if ((!http_query(request, "amount") || api_integer(request, "amount", 1, UINT64_MAX, &amount)) &&
+        api_issue_key(user, request, amount, &key))
+        http_respond_json(request, 200, &node_api_KeyResponse_type,
+                          &(node_api_KeyResponse){dol_str(key.text)});
 }
 
 /* Handles a price request. Only the buyer's node can quote a price, because the surcharge depends
@@ -274,8 +341,19 @@ static void place_order(node_Api *api, http_Request *request, bool buys)
         !api_integer(request, "price", 1, UINT64_MAX, &order.price.amount) ||
         (http_query(request, "seconds") && !api_integer(request, "seconds", 1, max_ttl_s, &ttl_s)))
         return;
+    api_Key key;
+    if (!api_read_key(api, request, 0, &key))
+        return;
+    api_digest(&key, http_query(request, "resource"), order.quantity);
+    api_digest(&key, "price", order.price.amount);
+    api_digest(&key, "seconds", ttl_s);
     order.ttl.ms = ttl_s * 1000;
-    node_trade(api->node, &order, api_defer(api, request));
+    order.node.value = dol_str(api->node->me.id);
+    randombytes_buf(&order.id.value, sizeof order.id.value);
+    order.id.value >>= 1; /* the ledger accepts only IDs up to INT64_MAX */
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Trade,
+                                      .as.Trade = {.key = {true, key.value}, .offer = order}};
+    submit_call(api, request, &key, &call, &call.as.Trade.request);
 }
 
 static void post_bid(http_Request *request, void *user)
@@ -292,8 +370,14 @@ static void amend(node_Api *api, http_Request *request, economy_calls_MarketActi
 {
     const char *parameter = action == economy_calls_MarketAction_Cancel ? "order" : "trade";
     uint64_t id;
-    if (api_integer(request, parameter, 1, INT64_MAX, &id))
-        node_amend(api->node, action, id, api_defer(api, request));
+    api_Key key;
+    if (!api_integer(request, parameter, 1, INT64_MAX, &id) || !api_read_key(api, request, 0, &key))
+        return;
+    api_digest(&key, parameter, id);
+    economy_calls_EconomyCall call = {
+        .tag = economy_calls_EconomyCall_Amend,
+        .as.Amend = {.key = {true, key.value}, .action = action, .id = {id}}};
+    submit_call(api, request, &key, &call, &call.as.Amend.request);
 }
 
 static void post_cancel(http_Request *request, void *user)
@@ -322,7 +406,8 @@ void api_add_payment_routes(node_Api *api)
         {"POST", "/v1/pay", true, post_pay},           {"POST", "/v1/reserve", true, post_reserve},
         {"POST", "/v1/payments", true, post_payments}, {"GET", "/v1/price", false, get_price},
         {"POST", "/v1/bid", true, post_bid},           {"POST", "/v1/ask", true, post_ask},
-        {"POST", "/v1/cancel", true, post_cancel},     {"POST", "/v1/confirm", true, post_confirm},
-        {"POST", "/v1/dispute", true, post_dispute},   {"POST", "/v1/refund", true, post_refund}};
+        {"POST", "/v1/cancel", true, post_cancel},
+{"POST", "/v1/confirm", true, post_confirm},{"POST", "/v1/dispute", true, post_dispute},{"POST", "/v1/refund", true, post_refund},{"POST", "/v1/keys", true, post_keys},
+{"GET", "/v1/payments/*", true, get_payment}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

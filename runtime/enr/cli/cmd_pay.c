@@ -1,13 +1,11 @@
-/* enr pay, reserve, price and drain: clients of the local node's HTTP API. */
+/* enr pay, reserve, payment, price and drain: clients of the local node's HTTP API. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
 #include <getopt.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include <uv.h>
 
 enum { DRAIN_TIMEOUT_S = 60, NOTICE_DELAY_MS = 5000 };
 
@@ -20,71 +18,26 @@ bool enr_is_node(const char *text)
 /* ---- enr pay, enr reserve ---- */
 
 static const char pay_usage[] =
-    "usage: enr pay NODE AMOUNT [--config FILE] [--json]\n"
-    "       enr reserve NODE AMOUNT [--config FILE] [--json]\n"
-    "       enr pay RESERVATION [--config FILE] [--json]\n"
+    "usage: enr pay NODE AMOUNT [OPTION]...\n"
+    "       enr reserve NODE AMOUNT [OPTION]...\n"
+    "       enr pay RESERVATION [OPTION]...\n"
     "\n"
     "'enr pay' pays another node for work. 'enr reserve' reserves the credits at the current\n"
     "price; the reservation expires after five minutes unless it is spent with 'enr pay'.\n"
     "NODE is a node's name, its id, or at least four leading digits of its id.\n"
-    "\n"
-    "options:\n"
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the node's response as JSON\n"
-    "  -h, --help          show this help\n"
-    "\n"
-    "Exit status: 0 on success, 1 if the request was refused or expired, 2 on a usage error or\n"
-    "if the node is not running, 3 after 60 s without a result (the payment may have been made).\n";
+    "The command retries until the outcome is known, and never pays twice.\n"
+    "\n" ENR_PAYMENT_OPTIONS;
 
-static int print_result(const enr_Request *request)
+static void print_success(const JsonValue *response)
 {
-    const char *outcome = client_string(request->response.json, "status"),
-               *price = client_string(request->response.json, "price");
-    bool ok = !strcmp(outcome, "paid") || !strcmp(outcome, "reserved");
-    if (request->json)
-        fputs(request->response.body, stdout);
-    else if (!strcmp(outcome, "paid"))
+    const char *outcome = client_string(response, "status"), *price = client_string(response, "price");
+    if (!strcmp(outcome, "paid"))
         printf("Paid %s credits.\n", price);
-    else if (ok)
+    else if (!strcmp(outcome, "reserved"))
         printf("Reserved %s credits for five minutes. To spend them:\n\n    enr pay %s\n", price,
-               client_string(request->response.json, "reservation"));
-    else if (!strcmp(outcome, "refused"))
-        printf("Refused: %s.\n", client_string(request->response.json, "message"));
-    else if (!strcmp(outcome, "unknown"))
-        puts("The ledger did not respond in time. The amount may have been paid; "
-             "check 'enr balance'.");
+               client_string(response, "reservation"));
     else
-        puts("The request expired, and the credits were released.");
-    return ok ? ENR_EXIT_OK : !strcmp(outcome, "unknown") ? ENR_EXIT_UNKNOWN : ENR_EXIT_VIOLATION;
-}
-
-/* Runs on its own thread. Prints nothing if the pipe is closed in time. */
-static void explain_wait(void *read_fd)
-{
-    if (poll(&(struct pollfd){.fd = *(int *)read_fd, .events = POLLIN}, 1, NOTICE_DELAY_MS) == 0)
-        fprintf(stderr,
-                "enr: waiting up to %d s for the ledger to commit the request, and for the "
-                "payee to accept a payment\n",
-                ENR_REQUEST_TIMEOUT_S);
-}
-
-/* Like enr_request, but says what a slow request is waiting for. */
-static int request_payment(enr_Request *request, const char *path)
-{
-    int fds[2];
-    uv_thread_t thread;
-    if (pipe(fds) != 0)
-        return enr_request(request, "POST", path);
-    bool has_thread = uv_thread_create(&thread, explain_wait, &fds[0]) == 0;
-    int code = enr_request(request, "POST", path);
-    close(fds[1]);
-    if (has_thread)
-        uv_thread_join(&thread);
-    close(fds[0]);
-    if (code == ENR_EXIT_UNKNOWN)
-        enr_error("check 'enr balance' before you pay again; credits that the payee has not "
-                  "accepted are released after five minutes");
-    return code;
+        printf("The market accepted the request for order %s.\n", client_string(response, "order"));
 }
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
@@ -93,7 +46,7 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     enr_Request request;
     uint64_t number = 0;
     int code;
-    if (!enr_begin(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
+    if (!enr_begin_payment(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
         return code;
     char **args = argv + optind;
     bool ok = enr_read_number(args[request.arg_count - 1], UINT64_MAX, &number);
@@ -101,12 +54,14 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
         snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, number);
     else
         snprintf(path, sizeof path, "/v1/%s?to=%.63s&amount=%" PRIu64, argv[0], args[0], number);
+    if (pays && request.arg_count == 2)
+        request.payment.purchase = number;
     if (!ok || (request.arg_count == 2 && !enr_is_node(args[0])))
         code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
-        code = request_payment(&request, path);
-    if (!code)
-        code = print_result(&request);
+        code = enr_send_payment(&request, path);
+    if (!code && !request.json)
+        print_success(request.response.json);
     client_response_free(&request.response);
     return code;
 }
@@ -119,6 +74,35 @@ int cmd_pay(int argc, char **argv)
 int cmd_reserve(int argc, char **argv)
 {
     return pay_or_reserve(argc, argv, false);
+}
+
+/* ---- enr payment ---- */
+
+static const char payment_usage[] =
+    "usage: enr payment KEY [--timeout S] [--config FILE] [--json]\n"
+    "\n"
+    "Looks up the outcome of this node's payment, reservation or order with an idempotency key.\n"
+    "If no request has used the key, the ledger blocks it, so that no delayed request can pay.\n"
+    "\n"
+    "Exit status: 0 if the request succeeded, 1 if it was refused or not found, 2 on a usage error\n"
+    "or if the node is not running, 3 if the outcome is still unknown after S seconds (default: 30).\n";
+
+int cmd_payment(int argc, char **argv)
+{
+    enr_Request request;
+    int code;
+    if (!enr_begin_payment(argc, argv, payment_usage, 1, 1, &request, &code))
+        return code;
+    if (*request.payment.key)
+        return enr_error("'enr payment' takes the key as its argument, not with --key");
+    if (!client_is_key(argv[optind]))
+        return enr_error("invalid key: %s", CLIENT_KEY_SYNTAX);
+    strcpy(request.payment.key, argv[optind]);
+    code = enr_send_payment(&request, NULL);
+    if (!code && !request.json)
+        print_success(request.response.json);
+    client_response_free(&request.response);
+    return code;
 }
 
 /* ---- enr price ---- */

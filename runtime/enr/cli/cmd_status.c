@@ -271,7 +271,6 @@ int enr_request(enr_Request *request, const char *method, const char *path)
 int enr_request_with_body(enr_Request *request, const char *method, const char *path,
                           const void *body, size_t len)
 {
-    bool post = !strcmp(method, "POST");
     client_Response *response = &request->response;
     client_response_free(response);
     *response = client_send(&(client_Request){.directory = request->config.directory,
@@ -280,6 +279,12 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
                                               .body = body,
                                               .body_len = len,
                                               .timeout_s = ENR_REQUEST_TIMEOUT_S});
+    return enr_check_response(request, !strcmp(method, "POST"));
+}
+
+int enr_check_response(enr_Request *request, bool is_post)
+{
+    client_Response *response = &request->response;
     if (response->connect_error == EACCES)
         return enr_error("no permission to use %s/" CLIENT_SOCKET_NAME
                          "; run the command as the node's user or as root",
@@ -287,8 +292,8 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
     if (!response->sent)
         return enr_error("cannot connect to the node; start it with 'enr node'");
     if (!response->status) {
-        enr_error("no response from the node%s", post ? "; the request may have succeeded" : "");
-        return post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
+        enr_error("no response from the node%s", is_post ? "; the request may have succeeded" : "");
+        return is_post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
     if (response->json)
         escape_response(response);

@@ -9,8 +9,8 @@
 /* ---- enr bid, enr ask ---- */
 
 static const char trade_usage[] =
-    "usage: enr bid RESOURCE UNITS PRICE [SECONDS] [--config FILE] [--json]\n"
-    "       enr ask RESOURCE UNITS PRICE [SECONDS] [--config FILE] [--json]\n"
+    "usage: enr bid RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
+    "       enr ask RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
     "\n"
     "Places a limit order to buy (bid) or sell (ask) units of cpu, memory, gpu, storage or\n"
     "bandwidth at PRICE credits per unit or better. Unfilled units stay in the order book for\n"
@@ -19,14 +19,7 @@ static const char trade_usage[] =
     "\n"
     "The price of a trade stays in escrow until the buyer confirms delivery. It returns to the\n"
     "buyer after 24 hours without a confirmation. See 'enr confirm --help'.\n"
-    "\n"
-    "options:\n"
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the node's response as JSON\n"
-    "  -h, --help          show this help\n"
-    "\n"
-    "Exit status: 0 on success, 1 if the order was refused, 2 on a usage error or if the node is\n"
-    "not running, 3 on a timeout (the order may have been placed).\n";
+    "\n" ENR_PAYMENT_OPTIONS;
 
 static const char *unit_of(const char *count)
 {
@@ -54,8 +47,8 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
         dropped -= client_u64(trade, "units");
     }
     if (unlisted)
-        printf("%s others: %" PRIu64 " more for %s credits in total.\n",
-               buys ? "Bought from" : "Sold to", unlisted,
+        printf("%s others: %" PRIu64 "%s for %s credits in total; 'enr market' lists the trades.\n",
+               buys ? "Bought from" : "Sold to", unlisted, trades->len ? " more" : "",
                client_string(response, "unlisted_price"));
     if (dropped)
         printf("%" PRIu64
@@ -64,30 +57,6 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
     if (strcmp(open_units, "0") != 0)
         printf("%s %s open in the market. To cancel the order:\n\n    enr cancel %s\n", open_units,
                strcmp(open_units, "1") ? "units are" : "unit is", order);
-}
-
-/* Explains why an order failed, unless --json was given. Returns the exit status. */
-static int report_failure(const enr_Request *request, const char *outcome)
-{
-    bool refused = !strcmp(outcome, "refused");
-    if (!request->json && refused)
-        printf("Refused: %s.\n", client_string(request->response.json, "message"));
-    else if (!request->json)
-        puts("The ledger did not respond in time. Run 'enr market' to check the order.");
-    return refused ? ENR_EXIT_VIOLATION : ENR_EXIT_UNKNOWN;
-}
-
-/* Handles --json output and failed orders, and updates the exit status in *code. Returns true if
-   the order succeeded and the caller must print the result as text. */
-static bool handle_result(const enr_Request *request, int *code)
-{
-    const char *outcome = *code ? "" : client_string(request->response.json, "status");
-    bool traded = !strcmp(outcome, "traded");
-    if (!*code && request->json)
-        fputs(request->response.body, stdout);
-    if (!*code && !traded)
-        *code = report_failure(request, outcome);
-    return traded && !request->json;
 }
 
 /* Whether `text` needs no escaping in a URL. The node validates the resource name itself. */
@@ -102,7 +71,7 @@ static int place_order(int argc, char **argv, bool buys)
     enr_Request request;
     uint64_t units, price, seconds = 3600;
     int code;
-    if (!enr_begin(argc, argv, trade_usage, 3, 4, &request, &code))
+    if (!enr_begin_payment(argc, argv, trade_usage, 3, 4, &request, &code))
         return code;
     char **args = argv + optind;
     bool ok = is_lowercase(args[0]) && enr_read_number(args[1], UINT64_MAX, &units) &&
@@ -112,12 +81,12 @@ static int place_order(int argc, char **argv, bool buys)
              "/v1/%s?resource=%.20s&units=%" PRIu64 "&price=%" PRIu64 "&seconds=%" PRIu64, argv[0],
              args[0], ok ? units : 0, ok ? price : 0, seconds);
     if (ok)
-        code = enr_request(&request, "POST", path);
+        code = enr_send_payment(&request, path);
     else
         code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, followed by "
                          "integers for the units and the price",
                          argv[0]);
-    if (handle_result(&request, &code)) {
+    if (!code && !request.json) {
         client_Response result = request.response;
         request.response = (client_Response){0};
         /* The order is placed even if this request fails. Ids then replace the names. */
@@ -143,17 +112,15 @@ int cmd_ask(int argc, char **argv)
 /* ---- enr cancel, confirm, refund and dispute ---- */
 
 static const char cancel_usage[] =
-    "usage: enr cancel ORDER [--config FILE] [--json]\n"
+    "usage: enr cancel ORDER [OPTION]...\n"
     "\n"
     "Cancels a market order and releases the credits reserved for it.\n"
-    "\n"
-    "Exit status: 0 on success, 1 if there is no such order, 2 on a usage error or if the node is\n"
-    "not running, 3 on a timeout (the order may have been cancelled).\n";
+    "\n" ENR_PAYMENT_OPTIONS;
 
 static const char escrow_usage[] =
-    "usage: enr confirm TRADE [--config FILE] [--json]\n"
-    "       enr refund TRADE [--config FILE] [--json]\n"
-    "       enr dispute TRADE [--config FILE] [--json]\n"
+    "usage: enr confirm TRADE [OPTION]...\n"
+    "       enr refund TRADE [OPTION]...\n"
+    "       enr dispute TRADE [OPTION]...\n"
     "\n"
     "The price of a market trade stays in escrow until the buyer runs 'enr confirm', which pays\n"
     "the seller. It returns to the buyer if the seller runs 'enr refund', or after 24 hours.\n"
@@ -163,9 +130,7 @@ static const char escrow_usage[] =
     "bond. If neither happens within 7 days, the buyer loses the price and the seller the bond.\n"
     "\n"
     "'enr market' lists the open trades.\n"
-    "\n"
-    "Exit status: 0 on success, 1 if the command was refused, 2 on a usage error or if the node\n"
-    "is not running, 3 on a timeout (the command may have taken effect).\n";
+    "\n" ENR_PAYMENT_OPTIONS;
 
 /* Runs a command whose only argument is the number of an order or a trade, as `noun` says. */
 static int amend(int argc, char **argv, const char *usage, const char *noun, const char *success)
@@ -174,16 +139,16 @@ static int amend(int argc, char **argv, const char *usage, const char *noun, con
     enr_Request request;
     uint64_t id;
     int code;
-    if (!enr_begin(argc, argv, usage, 1, 1, &request, &code))
+    if (!enr_begin_payment(argc, argv, usage, 1, 1, &request, &code))
         return code;
     if (enr_read_number(argv[optind], INT64_MAX, &id)) {
         snprintf(path, sizeof path, "/v1/%s?%s=%" PRIu64, argv[0], noun, id);
-        code = enr_request(&request, "POST", path);
+        code = enr_send_payment(&request, path);
     } else {
         code = enr_error("'enr %s' expects %s %s number, as printed by 'enr bid' or 'enr ask'",
                          argv[0], *noun == 'o' ? "an" : "a", noun);
     }
-    if (handle_result(&request, &code))
+    if (!code && !request.json)
         puts(success);
     client_response_free(&request.response);
     return code;

@@ -203,12 +203,12 @@ static up_Payment payment_result(const JsonValue *response)
     return strcmp(outcome, "refused") ? UP_UNKNOWN : UP_NOT_PAID;
 }
 
-static up_Payment post_payment(up_Process *payer, const char *path, const char *body,
+static up_Payment post_payment(up_Process *payer, const char *path, const char *key, const char *body,
                                unsigned timeout_s)
 {
     client_Response response = client_send(&(client_Request){.directory = payer->directory,
                                                              .method = "POST",
-                                                             .path = path,
+                                                             .path = path, .key = key,
                                                              .body = body,
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});
@@ -224,16 +224,15 @@ up_Payment up_pay(up_Process *payer, const up_Process *payee, uint64_t amount, u
 {
     char path[100];
     snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%" PRIu64, payee->id, amount);
-    return post_payment(payer, path, "", seconds);
+    return post_payment(payer, path, NULL, "", seconds);
 }
 
 up_Payment up_transfer(up_Process *payer, const up_Process *payee, uint64_t amount, uint64_t key)
 {
-    char line[100], path[100] = "/v1/payments";
-    if (key)
-        snprintf(path, sizeof path, "/v1/payments?id=%" PRIu64, key);
+    char line[100], key_text[24];
+    snprintf(key_text, sizeof key_text, "%" PRIu64, key);
     snprintf(line, sizeof line, "%s %" PRIu64 "\n", payee->id, amount);
-    return post_payment(payer, path, line, UP_TIMEOUT_S);
+    return post_payment(payer, "/v1/payments", key ? key_text : NULL, line, UP_TIMEOUT_S);
 }
 
 static void pay_random_node(up_Network *up)

@@ -17,6 +17,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_doctor.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
+    runtime/enr/cli/payment.c \
     runtime/enr/cli/cmd_status.c \
     runtime/enr/cli/cmd_trade.c \
     runtime/enr/cli/cmd_identity.c \

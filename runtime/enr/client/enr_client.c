@@ -1,6 +1,6 @@
 #include "enr/client/enr_client.h"
 
-#include "enr/client/http.h"
+#include "enr/client/payment.h"
 #include "util/num.h"
 
 #include <assert.h>
@@ -21,6 +21,8 @@ struct enr_Client {
     char *directory;
     char error[ERROR_BYTES];
     client_Response response; /* to the last request */
+    char key[CLIENT_KEY_BYTES]; /* of the last payment call */
+    unsigned payment_timeout_s;
     void (*on_change)(void *user, const char *node, enr_MemberState state);
     void (*on_event)(void *user, uint64_t at, const char *text);
     void (*on_gossip)(void *user, const char *node, const void *data, size_t len);
@@ -40,8 +42,10 @@ enr_Client *enr_client_new(const char *data_dir)
 {
     assert(data_dir);
     enr_Client *client = calloc(1, sizeof *client);
-    if (client && (client->directory = strdup(data_dir)))
+    if (client && (client->directory = strdup(data_dir))) {
+        client->payment_timeout_s = TIMEOUT_S;
         return client;
+    }
     free(client);
     return NULL;
 }
@@ -70,20 +74,9 @@ static enr_Result fail(enr_Client *client, enr_Result result, const char *messag
     return result;
 }
 
-/* Sends a request. After ENR_OK, client->response.json is the parsed body. */
-static enr_Result call(enr_Client *client, const char *method, const char *path, const void *body,
-                       size_t len)
+static enr_Result check_response(enr_Client *client, const char *method)
 {
-    assert(client);
-    client_Response *response = &client->response;
-    client_response_free(response);
-    client->error[0] = 0;
-    *response = client_send(&(client_Request){.directory = client->directory,
-                                              .method = method,
-                                              .path = path,
-                                              .body = body,
-                                              .body_len = len,
-                                              .timeout_s = TIMEOUT_S});
+    const client_Response *response = &client->response;
     if (!response->sent)
         return fail(client, ENR_UNREACHABLE,
                     response->connect_error == EACCES
@@ -98,6 +91,23 @@ static enr_Result call(enr_Client *client, const char *method, const char *path,
     if (!response->json)
         return fail(client, strcmp(method, "POST") ? ENR_UNREACHABLE : ENR_RETRY, malformed);
     return ENR_OK;
+}
+
+/* Sends a request. After ENR_OK, client->response.json is the parsed body. */
+static enr_Result call(enr_Client *client, const char *method, const char *path, const void *body,
+                       size_t len)
+{
+    assert(client);
+    client_Response *response = &client->response;
+    client_response_free(response);
+    client->error[0] = 0;
+    *response = client_send(&(client_Request){.directory = client->directory,
+                                              .method = method,
+                                              .path = path,
+                                              .body = body,
+                                              .body_len = len,
+                                              .timeout_s = TIMEOUT_S});
+    return check_response(client, method);
 }
 
 static enr_Result get_status(enr_Client *client)
@@ -124,50 +134,84 @@ static bool is_name(const char *node)
 
 /* ---- payments ---- */
 
-/* Sends a request whose response is a payment result. On success, stores the integer member `key`
-   of the response in *out, unless `out` is NULL. */
-static enr_Result call_payment(enr_Client *client, const char *method, const char *path,
-                               const char *key, uint64_t *out)
+void enr_set_payment_timeout(enr_Client *client, unsigned seconds)
 {
-    enr_Result result = call(client, method, path, NULL, 0);
-    if (result != ENR_OK)
-        return result;
-    const char *outcome = client_string(client->response.json, "status");
-    if (!strcmp(outcome, "refused"))
-        return fail(client, ENR_REFUSED, "insufficient credits, or the payee is unavailable");
-    if (strcmp(outcome, "paid") && strcmp(outcome, "reserved") && strcmp(outcome, "priced"))
-        return fail(client, ENR_RETRY, "the ledger is unavailable, or the request has expired");
+    assert(client && seconds > 0);
+    client->payment_timeout_s = seconds;
+}
+
+const char *enr_last_key(const enr_Client *client)
+{
+    assert(client);
+    return client->key;
+}
+
+static enr_Result fail_payment(enr_Client *client, const char *message)
+{
+    client->key[0] = 0;
+    return fail(client, ENR_INVALID, message);
+}
+
+/* Sends a payment request. On success, stores the response's integer `field` in *out, unless `out`
+   is NULL. */
+static enr_Result pay(enr_Client *client, const char *key, client_Payment payment,
+                      const char *field, uint64_t *out)
+{
+    assert(client);
+    if (key && !client_is_key(key))
+        return fail_payment(client, CLIENT_KEY_SYNTAX);
+    payment.directory = client->directory;
+    payment.timeout_s = client->payment_timeout_s;
+    strcpy(payment.key, key ? key : "");
+    client_response_free(&client->response);
+    client->error[0] = 0;
+    client_Outcome outcome = client_pay(&payment, &client->response);
+    strcpy(client->key, payment.key);
+    const char *message = client_string(client->response.json, "message");
+    if (outcome == CLIENT_REFUSED)
+        return fail(client, ENR_REFUSED, message);
+    if (outcome == CLIENT_UNKNOWN)
+        return fail(client, ENR_RETRY, *message ? message : "the node did not report an outcome");
+    if (outcome == CLIENT_FAILED && (!client->response.sent || client->response.status >= 400))
+        return check_response(client, "POST");
+    if (outcome == CLIENT_FAILED)
+        return fail(client, ENR_UNREACHABLE, "the node did not issue an idempotency key");
     if (out)
-        *out = client_u64(client->response.json, key);
+        *out = client_u64(client->response.json, field);
     return ENR_OK;
 }
 
-static enr_Result buy(enr_Client *client, const char *verb, const char *node, uint64_t credits,
-                      const char *key, uint64_t *out)
+enr_Result enr_pay(enr_Client *client, const char *key, const char *node, uint64_t credits,
+                   uint64_t *price)
 {
     char path[200];
     if (!is_name(node))
-        return fail(client, ENR_INVALID, bad_name);
-    snprintf(path, sizeof path, "/v1/%s?to=%s&amount=%" PRIu64, verb, node, credits);
-    return call_payment(client, "POST", path, key, out);
+        return fail_payment(client, bad_name);
+    snprintf(path, sizeof path, "/v1/pay?to=%s&amount=%" PRIu64, node, credits);
+    return pay(client, key, (client_Payment){.path = path, .purchase = credits}, "price", price);
 }
 
-enr_Result enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price)
-{
-    return buy(client, "pay", node, credits, "price", price);
-}
-
-enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
+enr_Result enr_reserve(enr_Client *client, const char *key, const char *node, uint64_t credits,
                        uint64_t *reservation)
 {
-    return buy(client, "reserve", node, credits, "reservation", reservation);
+    char path[200];
+    if (!is_name(node))
+        return fail_payment(client, bad_name);
+    snprintf(path, sizeof path, "/v1/reserve?to=%s&amount=%" PRIu64, node, credits);
+    return pay(client, key, (client_Payment){.path = path}, "reservation", reservation);
 }
 
-enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price)
+enr_Result enr_spend(enr_Client *client, const char *key, uint64_t reservation, uint64_t *price)
 {
     char path[100];
     snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, reservation);
-    return call_payment(client, "POST", path, "price", price);
+    return pay(client, key, (client_Payment){.path = path}, "price", price);
+}
+
+enr_Result enr_payment(enr_Client *client, const char *key, uint64_t *price)
+{
+    assert(key);
+    return pay(client, key, (client_Payment){0}, "price", price);
 }
 
 static enr_Result read_balance(enr_Client *client, const char *node, bool is_stale,
@@ -207,7 +251,6 @@ enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t cre
                               uint64_t *cost)
 {
     char path[200];
-    uint64_t surcharge = 0;
     if (!is_name(node))
         return fail(client, ENR_INVALID, bad_name);
     enr_Result result = get_status(client);
@@ -215,10 +258,15 @@ enr_Result enr_placement_cost(enr_Client *client, const char *node, uint64_t cre
         return result;
     snprintf(path, sizeof path, "/v1/price?from=%.32s&to=%s&amount=%" PRIu64,
              client_string(client->response.json, "id"), node, credits);
-    result = call_payment(client, "GET", path, "surcharge", &surcharge);
-    if (result == ENR_OK && cost)
-        *cost = credits + surcharge + client_u64(client->response.json, "tax");
-    return result;
+    result = call(client, "GET", path, NULL, 0);
+    if (result != ENR_OK)
+        return result;
+    const JsonValue *quote = client->response.json;
+    if (strcmp(client_string(quote, "status"), "priced") != 0)
+        return fail(client, ENR_REFUSED, "the seller is unreachable, isolated or draining");
+    if (cost)
+        *cost = credits + client_u64(quote, "surcharge") + client_u64(quote, "tax");
+    return ENR_OK;
 }
 
 enr_Result enr_network_entropy(enr_Client *client, double *entropy)

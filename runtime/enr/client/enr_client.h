@@ -25,8 +25,8 @@ enum { ENR_ID_BYTES = 33, ENR_SIGNATURE_BYTES = 129 };
 typedef enum enr_Result {
     ENR_OK,
     ENR_REFUSED, /* insufficient credits, an unavailable payee, or an invalid signature */
-    /* The ledger is unavailable or the request timed out. A payment may still have been made, so
-       check the balance before repeating it. */
+    /* The ledger is unavailable or the request timed out. The outcome of a payment is unknown:
+       repeat the call with enr_last_key, or pass that key to enr_payment. */
     ENR_RETRY,
     ENR_INVALID,    /* an argument is invalid; see enr_last_error */
     ENR_UNREACHABLE /* the node is not running, or its response to a query is malformed */
@@ -46,15 +46,30 @@ const char *enr_last_error(const enr_Client *client);
 /* ---- payments ----
 
    Amounts are positive integers, in credits. `node` is a node id or a unique prefix of one.
-   Output pointers may be NULL. */
+   Output pointers may be NULL.
 
+   `key` is an idempotency key of 1 to 255 printable ASCII characters, or NULL for a new key. All
+   calls with one key pay at most once, and return the same result once it is known. ENR_REFUSED is
+   final. A call retries by itself until the payment timeout. To survive a crash of your program,
+   store the key before you make the call. */
+
+/* Sets the payment timeout, which must be positive. The default is 60 seconds. */
+void enr_set_payment_timeout(enr_Client *client, unsigned seconds);
+/* Returns the key of the last payment call, or "" if it failed before it had one. The string is
+   valid until the next payment call, and may be passed to that call. */
+const char *enr_last_key(const enr_Client *client);
 /* Buys work from a node and waits for the result. *price receives the cost, excluding tax. */
-enr_Result enr_pay(enr_Client *client, const char *node, uint64_t credits, uint64_t *price);
+enr_Result enr_pay(enr_Client *client, const char *key, const char *node, uint64_t credits,
+                   uint64_t *price);
 /* Reserves credits for five minutes. *reservation receives the id to pass to enr_spend. */
-enr_Result enr_reserve(enr_Client *client, const char *node, uint64_t credits,
+enr_Result enr_reserve(enr_Client *client, const char *key, const char *node, uint64_t credits,
                        uint64_t *reservation);
 /* Like enr_pay, but pays from a reservation, which can be spent only once. */
-enr_Result enr_spend(enr_Client *client, uint64_t reservation, uint64_t *price);
+enr_Result enr_spend(enr_Client *client, const char *key, uint64_t reservation, uint64_t *price);
+/* Returns the result of the call that used `key`, which must not be NULL. *price receives the
+   credits paid or reserved. If no call has used the key, the result is ENR_REFUSED, and no later
+   call can use it. */
+enr_Result enr_payment(enr_Client *client, const char *key, uint64_t *price);
 
 /* ---- balances ---- */
 

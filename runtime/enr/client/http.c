@@ -17,7 +17,7 @@
 
 enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20 };
 
-static int64_t now_ms(void)
+int64_t client_now_ms(void)
 {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
@@ -83,11 +83,13 @@ static bool send_all(int fd, const char *data, size_t len)
 
 static bool send_request(int fd, const client_Request *request)
 {
-    char head[1000];
+    char head[2000];
     int len = snprintf(head, sizeof head,
                        "%s %s HTTP/1.1\r\nHost: enr\r\nConnection: close\r\n"
-                       "Content-Length: %zu\r\n\r\n",
-                       request->method, request->path, request->body_len);
+                       "%s%s%sContent-Length: %zu\r\n\r\n",
+                       request->method, request->path, request->key ? "Idempotency-Key: " : "",
+                       request->key ? request->key : "", request->key ? "\r\n" : "",
+                       request->body_len);
     return len > 0 && (size_t)len < sizeof head && send_all(fd, head, (size_t)len) &&
            send_all(fd, request->body, request->body_len);
 }
@@ -97,7 +99,7 @@ static bool send_request(int fd, const client_Request *request)
 static ssize_t receive(int fd, char *buf, size_t size, int64_t deadline_ms)
 {
     for (;;) {
-        int64_t left_ms = deadline_ms - now_ms();
+        int64_t left_ms = deadline_ms - client_now_ms();
         int ready = poll(&(struct pollfd){fd, POLLIN, 0}, 1, left_ms > 0 ? (int)left_ms : 0);
         if (ready == 0)
             return -1;
@@ -161,7 +163,7 @@ client_Response client_send(const client_Request *request)
         return (client_Response){.connect_error = errno};
     response.sent = send_request(fd, request);
     char *raw =
-        response.sent ? receive_all(fd, now_ms() + (int64_t)request->timeout_s * 1000) : NULL;
+        response.sent ? receive_all(fd, client_now_ms() + (int64_t)request->timeout_s * 1000) : NULL;
     close(fd);
     const char *head_end = raw ? strstr(raw, "\r\n\r\n") : NULL;
     int status = 0;

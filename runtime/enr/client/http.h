@@ -30,6 +30,7 @@ int client_connect(const char *directory, unsigned timeout_s);
 typedef struct client_Request {
     const char *directory; /* the node's data directory */
     const char *method, *path;
+    const char *key; /* the idempotency key, or NULL */
     const void *body;
     size_t body_len;
     unsigned timeout_s; /* for receiving the whole response */
@@ -49,6 +50,9 @@ typedef struct client_Response {
 client_Response client_send(const client_Request *request);
 /* Frees a response and zeroes it. A zeroed response may be freed again. */
 void client_response_free(client_Response *response);
+
+/* Returns the time of the monotonic clock. */
+int64_t client_now_ms(void);
 
 /* Accessors for the members of a JSON object. They tolerate a NULL object, a missing key and a
    value of the wrong type, so that an unexpected response cannot crash the caller. */

@@ -12,8 +12,7 @@
 enum {
     MAX_BYTES = 1 << 20,         /* maximum size of a file or a response */
     BILLING_INTERVAL_MS = 10000, /* between payments, and between saves */
-    PAYMENT_TIMEOUT_MS = 60000,  /* for the node's response */
-    MAX_RETRY_MS = 86400000      /* how long a payment with an unknown outcome is retried */
+    PAYMENT_TIMEOUT_MS = 60000 /* for the node's response */
 };
 
 static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
@@ -103,7 +102,7 @@ static bool read_owed_line(Gateway *gateway, const char *line)
     else if (sscanf(line, "owe %32s %" SCNu64 " %c", node, &credits, &more) == 2)
         owe(gateway, node, credits);
     else
-        return sscanf(line, "number %" SCNu64 " %c", &gateway->number, &more) == 1;
+        return sscanf(line, "key %255s %c", gateway->key, &more) == 1;
     return true;
 }
 
@@ -124,10 +123,11 @@ static void read_owed(Gateway *gateway)
                       number);
     }
     node_bytes_free(&text);
-    gateway->outcome_unknown =
-        /* A payment loaded from the file may have been sent before the restart, so its outcome is
-           unknown. */
-        gateway->payments.len != 0;
+    /* A payment whose key is lost cannot be retried safely. */
+    if (!*gateway->key)
+        node_bytes_free(&gateway->payments);
+    /* A payment from the file may have been sent before the restart. */
+    gateway->outcome_unknown = gateway->payments.len != 0;
 }
 
 bool billing_begin(Gateway *gateway)
@@ -207,13 +207,14 @@ static bool on_data(void *user, const char *data, size_t len)
     return true;
 }
 
-/* Writes gateway.owed: the latest idempotency key ("number"), the pending payment ("pay") and
+/* Writes gateway.owed: the pending payment ("pay") with its idempotency key ("key"), and
    the debts not yet in a payment ("owe"). Returns false after logging an error. */
 static bool write_owed(Gateway *gateway)
 {
     char path[NODE_PATH];
     node_Bytes text = {0};
-    gateway_appendf(&text, "number %" PRIu64 "\n", gateway->number);
+    if (gateway->payments.len)
+        gateway_appendf(&text, "key %s\n", gateway->key);
     for (size_t at = 0, len; at < gateway->payments.len; at += len + 1) {
         const char *line = (const char *)gateway->payments.data + at;
         len = strcspn(line, "\n");
@@ -252,7 +253,6 @@ static void owe_again(Gateway *gateway)
 /* Collects all debts into a new pending payment, and saves it. */
 static void begin_payment(Gateway *gateway)
 {
-    uint64_t now = gateway_now(gateway);
     for (size_t i = 0; i < gateway->provider_count; i++) {
         Provider *provider = &gateway->providers[i];
         dol_String node = provider->config->node;
@@ -263,9 +263,6 @@ static void begin_payment(Gateway *gateway)
     }
     if (!gateway->payments.len)
         return;
-    /* Idempotency keys must increase even if the clock is set back. The ledger forgets the lowest
-       keys first, so it might not deduplicate a payment with a low key. */
-    gateway->number = now > gateway->number ? now : gateway->number + 1;
     gateway->outcome_unknown = false;
     if (!write_owed(gateway))
         owe_again(gateway);
@@ -277,18 +274,23 @@ static void end_payment(Gateway *gateway)
     write_owed(gateway);
 }
 
-/* Returns whether the node's response is a payment result whose "status" is `expected`. */
-static bool has_status(const node_Bytes *response, const char *expected)
+/* Copies a string member of the node's response to `value`, or "" if there is no such member. */
+static void read_field(const node_Bytes *response, const char *name, char value[CLIENT_KEY_BYTES])
 {
     JsonError error;
     Arena *arena = response->len ? arena_new(0, NULL, NULL) : NULL;
     const JsonValue *result = arena ? json_parse(arena, (const char *)response->data, response->len,
                                                  MAX_JSON_DEPTH, &error)
                                     : NULL;
-    const JsonValue *status = result ? json_get(result, "status") : NULL;
-    bool equal = status && status->kind == JSON_STRING && !strcmp(status->text, expected);
+    snprintf(value, CLIENT_KEY_BYTES, "%s", client_string(result, name));
     arena_free(arena);
-    return equal;
+}
+
+static bool has_field(const node_Bytes *response, const char *name, const char *expected)
+{
+    char value[CLIENT_KEY_BYTES];
+    read_field(response, name, value);
+    return !strcmp(value, expected);
 }
 
 static void on_end(void *user, CURLcode code)
@@ -302,18 +304,18 @@ static void on_end(void *user, CURLcode code)
     /* True if the payment may have reached the ledger. A failed connection attempt or an HTTP error
        from the node proves that it did not. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
-    bool refused = code == CURLE_OK && status == 200 && has_status(&gateway->receipt, "refused");
+    bool refused = code == CURLE_OK && status == 200 && has_field(&gateway->receipt, "status", "refused");
     if (refused || (!tried && !gateway->outcome_unknown)) {
         log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_failed",
                   "The payment to the providers failed and will be retried: %.*s",
                   (int)strcspn(text, "\n"), status ? text : "the local node is not running");
         owe_again(gateway);
         end_payment(gateway);
-    } else if (has_status(&gateway->receipt, "paid")) {
+    } else if (has_field(&gateway->receipt, "status", "paid")) {
         end_payment(gateway);
-    } else if (gateway_now(gateway) > gateway->number + MAX_RETRY_MS) {
+    } else if (has_field(&gateway->receipt, "reason", "forgotten")) {
         log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.payment_abandoned",
-                  "The outcome of a payment to the providers is still unknown after 24 hours. "
+                  "The ledger no longer stores the outcome of a payment to the providers. "
                   "It will not be retried.");
         end_payment(gateway);
     } else if (!gateway->outcome_unknown) {
@@ -324,25 +326,55 @@ static void on_end(void *user, CURLcode code)
     }
 }
 
-static void pay(Gateway *gateway)
+/* Posts the pending payment, or an empty body if there is none. `header` may be NULL. */
+static void post(Gateway *gateway, const char *url, const char *header,
+                 void (*on_response)(void *user, CURLcode code))
 {
-    char url[80];
-    if (!gateway->payments.len)
-        begin_payment(gateway);
-    else
-        write_owed(gateway); /* save the debts incurred since the last try */
-    if (!gateway->payments.len)
-        return;
-    snprintf(url, sizeof url, "http://enr/v1/payments?id=%" PRIu64, gateway->number);
-    const char *const headers[] = {"Content-Type: text/plain", "Expect:", NULL};
+    const char *const headers[] = {"Content-Type: text/plain", "Expect:", header, NULL};
+    const char *body = gateway->payments.len ? (const char *)gateway->payments.data : "";
     gateway->receipt.len = 0;
     gateway->payment.user = gateway;
     gateway->payment.on_data = on_data;
-    gateway->payment.on_end = on_end;
+    gateway->payment.on_end = on_response;
     transfer_start(gateway, &gateway->payment,
-                   &(TransferOptions){url, (const char *)gateway->payments.data,
-                                      gateway->payments.len, PAYMENT_TIMEOUT_MS, headers,
+                   &(TransferOptions){url, body, gateway->payments.len, PAYMENT_TIMEOUT_MS, headers,
                                       gateway->node_socket.socket.sun_path});
+}
+
+static void send_payment(Gateway *gateway)
+{
+    char header[CLIENT_KEY_BYTES + 20];
+    snprintf(header, sizeof header, "Idempotency-Key: %s", gateway->key);
+    post(gateway, "http://enr/v1/payments", header, on_end);
+}
+
+static void on_key(void *user, CURLcode code)
+{
+    Gateway *gateway = user;
+    transfer_stop(gateway, &gateway->payment);
+    read_field(&gateway->receipt, "key", gateway->key);
+    if (code != CURLE_OK || !client_is_key(gateway->key)) {
+        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_failed",
+                  "The payment to the providers failed and will be retried: the local node is not "
+                  "running or did not issue an idempotency key");
+        return;
+    }
+    begin_payment(gateway);
+    if (gateway->payments.len)
+        send_payment(gateway);
+}
+
+static void pay(Gateway *gateway)
+{
+    bool has_debts = false;
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        has_debts |= gateway->providers[i].owed > 0;
+    if (has_debts)
+        write_owed(gateway);
+    if (gateway->payments.len)
+        send_payment(gateway);
+    else if (has_debts)
+        post(gateway, "http://enr/v1/keys", NULL, on_key);
 }
 
 void billing_tick(Gateway *gateway)

@@ -7,7 +7,7 @@
 #define ENR_GATEWAY_INNER_H
 
 #include "util/json.h"
-#include "enr/client/http.h"
+#include "enr/client/payment.h"
 #include "enr/gateway/gateway.h"
 #include "enr/gateway/seal.h"
 #include "enr/common/bytes.h"
@@ -294,8 +294,7 @@ struct gateway_Gateway {
     uint64_t settled;           /* when billing last ran, in ms; or 0 */
     client_Address node_socket; /* all zeros before billing_begin */
     Transfer payment;
-    /* Idempotency key of the latest payment, derived from its start time in ms. */
-    uint64_t number;
+    char key[CLIENT_KEY_BYTES]; /* the idempotency key of the pending payment */
     node_Bytes payments;  /* pending payment: one line "NODE CREDITS" per payee */
     bool outcome_unknown; /* the outcome of the pending payment is unknown */
     node_Bytes receipt;   /* the node's response to `payment` */

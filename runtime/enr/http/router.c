@@ -76,6 +76,12 @@ static void run_route(http_Request *request, const http_Route *route, void *user
     }
 }
 
+static bool matches(const char *pattern, const char *path)
+{
+    size_t len = strcspn(pattern, "*");
+    return pattern[len] ? !strncmp(pattern, path, len) : !strcmp(pattern, path);
+}
+
 void http_dispatch(http_Request *request)
 {
     const http_Options *options = &request->server->options;
@@ -89,7 +95,7 @@ void http_dispatch(http_Request *request)
     for (const http_RouteTable *table = request->server->tables; table; table = table->next)
         for (size_t i = 0; i < table->count; i++) {
             const http_Route *route = &table->routes[i];
-            if (strcmp(route->path, request->path) != 0)
+            if (!matches(route->path, request->path))
                 continue;
             if (!strcmp(route->method, request->method)) {
                 run_route(request, route, table->user);

@@ -16,7 +16,7 @@ typedef struct http_Server http_Server;
 typedef struct http_Request http_Request;
 
 typedef struct http_Route {
-    const char *method, *path;
+    const char *method, *path; /* a final "*" in the path matches any suffix */
     bool needs_token;
     void (*handle)(http_Request *request, void *user);
 } http_Route;

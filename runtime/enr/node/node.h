@@ -56,6 +56,7 @@ typedef struct node_Payment {
     uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
     void *user;             /* NULL once the client has disconnected */
     struct node_Payment *next;
+    bool is_lookup; /* it asks for the result of an earlier payment */
 } node_Payment;
 
 struct node_Node;
@@ -213,17 +214,10 @@ void node_restart(node_Node *node);
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
    the call failed, in which case nothing has changed. Must not be called from an effect. */
 bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
-/* Pays another node for work. If `hold` is set, the credits are only reserved, and node_spend can
-   spend them within five minutes. The result is reported later by a call to node_api_paid, which
-   receives `user`. */
-void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user);
-void node_spend(node_Node *node, uint64_t reservation, void *user);
-/* Pays several nodes atomically. `id` is an idempotency key of at most INT64_MAX, or 0 for none. */
-void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, uint32_t count,
-                  void *user);
-/* Places an order in the region's market, after filling in the order's ID and owner. */
-void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user);
-void node_amend(node_Node *node, economy_calls_MarketAction action, uint64_t id, void *user);
+/* Submits a payment call, after filling in its `request`. The result is reported later by a call to
+   node_api_paid, which receives `user`. */
+void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
+                         void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
@@ -271,7 +265,7 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 /* ---- the HTTP API: api/ ---- */
 
 /* These functions complete a deferred HTTP request by sending its response. `user` is the HTTP
-   request that was passed to node_pay_out or another function in payments.c. */
+   request that was passed to node_submit_payment or another function in payments.c. */
 void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);

@@ -31,65 +31,17 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
     return payment;
 }
 
-/* Submits a call to the core. If submitting fails, the core will never report a result, so this
-   function reports the request as refused. */
-static void ask_core(node_Node *node, uint64_t request, economy_calls_EconomyCall message)
+void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
+                         void *user)
 {
-    if (!node_submit(node, CORE_CHANNEL_economy, &message))
-        node_on_payment_result(node, request,
-                               (economy_calls_PaymentResult){
-                                   .tag = economy_calls_PaymentResult_Refused,
-                                   .as.Refused.tag = economy_calls_RefusalReason_InternalError});
-}
-
-void node_pay(node_Node *node, dol_String to, uint64_t amount, bool hold, void *user)
-{
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Buy};
-    message.as.Buy.request = add_payment(node, user)->request;
-    message.as.Buy.from.value = to;
-    message.as.Buy.amount.amount = amount;
-    message.as.Buy.max_multiplier = node->config.budget;
-    message.as.Buy.hold = hold;
-    ask_core(node, message.as.Buy.request, message);
-}
-
-void node_spend(node_Node *node, uint64_t reservation, void *user)
-{
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Spend};
-    message.as.Spend.request = add_payment(node, user)->request;
-    message.as.Spend.reservation.value = reservation;
-    ask_core(node, message.as.Spend.request, message);
-}
-
-void node_pay_out(node_Node *node, uint64_t id, enr_accounts_Payment *payments, uint32_t count,
-                  void *user)
-{
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_PayOut};
-    message.as.PayOut.id = id;
-    message.as.PayOut.request = add_payment(node, user)->request;
-    message.as.PayOut.payments.data = payments;
-    message.as.PayOut.payments.len = count;
-    ask_core(node, message.as.PayOut.request, message);
-}
-
-void node_trade(node_Node *node, enr_accounts_MarketOrder *offer, void *user)
-{
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Trade};
-    randombytes_buf(&offer->id.value, sizeof offer->id.value);
-    offer->id.value >>= 1; /* the ledger accepts only IDs up to INT64_MAX */
-    offer->node.value = dol_str(node->me.id);
-    message.as.Trade.request = add_payment(node, user)->request;
-    message.as.Trade.offer = *offer;
-    ask_core(node, message.as.Trade.request, message);
-}
-
-void node_amend(node_Node *node, economy_calls_MarketAction action, uint64_t id, void *user)
-{
-    economy_calls_EconomyCall message = {.tag = economy_calls_EconomyCall_Amend};
-    message.as.Amend.request = add_payment(node, user)->request;
-    message.as.Amend.action = action;
-    message.as.Amend.id.value = id;
-    ask_core(node, message.as.Amend.request, message);
+    node_Payment *payment = add_payment(node, user);
+    payment->is_lookup = call->tag == economy_calls_EconomyCall_LookUp;
+    *request = payment->request;
+    /* The core will not report a failed call. An earlier call with the same key may have paid. */
+    if (!node_submit(node, CORE_CHANNEL_economy, call))
+        node_on_payment_result(
+            node, *request,
+            (economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Unknown});
 }
 
 /* Logs a trade against one of this node's open orders, or a buyer's confirmation of delivery. */
@@ -119,8 +71,11 @@ void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_Pay
     if (!payment)
         return;
     bool reserved = result.tag == economy_calls_PaymentResult_Reserved;
-    node->counts.paid += result.tag == economy_calls_PaymentResult_Paid;
-    node->counts.unpaid += result.tag != economy_calls_PaymentResult_Paid && !reserved && !traded;
+    bool paid = result.tag == economy_calls_PaymentResult_Paid;
+    if (!payment->is_lookup) {
+        node->counts.paid += paid;
+        node->counts.unpaid += !paid && !reserved && !traded;
+    }
     if (payment->user)
         node_api_paid(node, payment->user, result);
     free(payment);

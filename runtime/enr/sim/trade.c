@@ -123,7 +123,7 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal,
 /* Whether the seller may have been paid even though the result is not Paid.
 
    If the result is Unknown, this depends on the regions. Within one region, the buyer has at most
-   reserved the credits. Across regions, the buyer may already have sent a transfer. After a region
+   reserved the credits, unless it has waited for the whole lifetime of the reservation. Across regions, the buyer may already have sent a transfer. After a region
    has split, any purchase may cross regions without the buyer knowing. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
                         economy_calls_PaymentResult end)
@@ -131,7 +131,8 @@ static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
     if (end.tag != economy_calls_PaymentResult_Unknown)
         return end.tag != economy_calls_PaymentResult_Refused;
     return world->nodes[deal->buyer].region != world->nodes[deal->seller].region ||
-           world->region_count != world->plan.nexuses;
+           world->region_count != world->plan.nexuses ||
+           world->now - deal->at >= economy_payments_RESERVATION_TTL_MS * SIM_MS;
 }
 
 void sim_ended(sim_World *world, sim_Node *buyer, uint64_t request, economy_calls_PaymentResult end)

@@ -60,6 +60,7 @@ static const char *const responses[] = {
     STATUS("1000", "100", EVENT("1") "," EVENT("2")),
     STATUS("2000", "1100", EVENT("1") "," EVENT("2") "," EVENT("3")),
     STATUS("3000", "100", EVENT("1")), /* the node has restarted */
+    "{\"key\": \"k1\"}\n", NULL, "{\"status\": \"unknown\"}\n",
     "{\"status\": \"paid\", \"price\": 5}\n", NULL};
 
 static void serve_responses(int listener)
@@ -114,11 +115,14 @@ static void test_fake_node(const char *directory)
            enr_poll(client) == ENR_OK && seen.events == 3);
     expect("sequence numbers reset when the node restarts",
            enr_poll(client) == ENR_OK && seen.events == 4 && received == 2);
-    expect("signals do not interrupt a payment", enr_pay(client, NAME, 5, NULL) == ENR_OK);
-    expect("a payment without a response", enr_pay(client, NAME, 5, NULL) == ENR_RETRY);
+    expect("a payment is retried until its outcome is known, despite signals",
+           enr_pay(client, NULL, NAME, 5, NULL) == ENR_OK && !strcmp(enr_last_key(client), "k1"));
+    enr_set_payment_timeout(client, 1);
+    expect("a payment without a response", enr_pay(client, "k2", NAME, 5, NULL) == ENR_RETRY &&
+                                               !strcmp(enr_last_key(client), "k2"));
     setitimer(ITIMER_REAL, &never, NULL);
     waitpid(node, NULL, 0);
-    expect("a payment without a node", enr_pay(client, NAME, 5, NULL) == ENR_UNREACHABLE);
+    expect("a payment without a node", enr_pay(client, NULL, NAME, 5, NULL) == ENR_UNREACHABLE);
     enr_client_free(client);
 }
 
@@ -144,21 +148,28 @@ int main(int argc, char **argv)
                                            enr_poll(client) == ENR_OK && received == 1);
     expect("a broadcast is delivered once", enr_poll(client) == ENR_OK && received == 1);
     expect("an empty broadcast is rejected", enr_broadcast(client, "", 0) == ENR_INVALID);
-    expect("a payment", enr_pay(client, seen.other, 50, &price) == ENR_OK && price >= 50);
+    expect("a payment", enr_pay(client, NULL, seen.other, 50, &price) == ENR_OK && price >= 50);
+    uint64_t again = 0;
+    expect("a payment is looked up",
+           enr_payment(client, enr_last_key(client), &again) == ENR_OK && again == price);
+    expect("a key cannot be used for another payment",
+           enr_pay(client, enr_last_key(client), seen.other, 51, NULL) == ENR_REFUSED);
+    expect("an unused key", enr_payment(client, "unused", NULL) == ENR_REFUSED);
+    expect("an invalid key", enr_pay(client, "a\r\nb", seen.other, 5, NULL) == ENR_INVALID);
     enr_Balance before, after;
     expect("a balance",
            enr_balance(client, me, &before) == ENR_OK && before.total > 0 && before.age_ms == 0);
-    expect("a reservation", enr_reserve(client, seen.other, 70, &reservation) == ENR_OK);
+    expect("a reservation", enr_reserve(client, NULL, seen.other, 70, &reservation) == ENR_OK);
     expect("a balance shows the reservation",
            enr_balance(client, me, &after) == ENR_OK && after.total - after.available >= 70);
     expect("a stale balance", enr_stale_balance(client, me, &after) == ENR_OK && after.total > 0);
     expect("a reservation is spent",
-           enr_spend(client, reservation, &price) == ENR_OK && price >= 70);
+           enr_spend(client, NULL, reservation, &price) == ENR_OK && price >= 70);
     expect("a reservation cannot be spent twice",
-           enr_spend(client, reservation, NULL) == ENR_REFUSED);
-    expect("too few credits", enr_pay(client, seen.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
+           enr_spend(client, NULL, reservation, NULL) == ENR_REFUSED);
+    expect("too few credits", enr_pay(client, NULL, seen.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
                                   *enr_last_error(client));
-    expect("an invalid name", enr_pay(client, "x&amount=1", 5, NULL) == ENR_INVALID);
+    expect("an invalid name", enr_pay(client, NULL, "x&amount=1", 5, NULL) == ENR_INVALID);
     /* The tax is 2 %. */
     expect("placement", enr_placement_cost(client, seen.other, 1000, &cost) == ENR_OK &&
                             cost >= 1020 && cost < 2000);

@@ -18,7 +18,7 @@ network 3
 pays_batch() { # PAYER COUNT: the count is also the idempotency key, so a retry pays only once
     yes "$(id_of 1) 1" | head -n "$2" |
         curl -s -m 20 --unix-socket "$scratch/home$1/.enr/enr.sock" --data-binary @- \
-            "http://enr/v1/payments?id=$2" |
+            -H "Idempotency-Key: $2" http://enr/v1/payments |
         tee "$scratch/out" | grep -q '"status": *"paid"'
 }
 # The frames of these batches range from far below the maximum datagram size to far above it. At

@@ -524,7 +524,7 @@ def providers_are_paid():
         provider.stop()
 
 
-OWED = "number 5\nowe 0123456789abcdef0123456789abcdef 7\n"
+OWED = "key k5\nowe 0123456789abcdef0123456789abcdef 7\n"
 
 
 @setting(("worker", stub.fine, {"toml": ['node = "0123456789abcdef0123456789abcdef"']}),
@@ -553,8 +553,14 @@ def payments_are_idempotent():
                (200, {"status": "paid", "price": 8})]
     os.makedirs(os.path.join(directory, "twice"))
     home = os.open(os.path.join(directory, "twice"), os.O_RDONLY)  # keeps the socket's path short
-    node = Stub(lambda handler, _: handler.send(*answers[len(node.seen) - 1]),
-                unix_socket=f"/proc/self/fd/{home}/enr.sock")
+    payments = []
+
+    def respond(handler, _):
+        if handler.path == "/v1/keys":
+            return handler.send(200, {"key": f"key-{len(node.seen)}"})
+        payments.append(node.seen[-1])
+        return handler.send(*answers[len(payments) - 1])
+    node = Stub(respond, unix_socket=f"/proc/self/fd/{home}/enr.sock")
     provider, name = Stub(), "0123456789abcdef" * 2
 
     def start():
@@ -563,20 +569,20 @@ def payments_are_idempotent():
     gateway = start()
     try:
         assert ask(gateway, chat())[0].status == 200
-        assert until(lambda: len(node.seen) == 4, 50), gateway.said()
+        assert until(lambda: len(payments) == 4, 50), gateway.said()
         gateway.process.kill()
         gateway.process.wait()
         gateway = start()
-        assert until(lambda: len(node.seen) == 6, 30), gateway.said()
-        assert not until(lambda: len(node.seen) > 6, 12), node.seen
-        assert {body for _, _, body in node.seen} == {f"{name} 8\n".encode()}
-        numbers = [path.split("=")[1] for path, _, _ in node.seen]
-        assert len(set(numbers[:3])) == 3 and set(numbers[2:]) == {numbers[2]}, numbers
+        assert until(lambda: len(payments) == 6, 30), gateway.said()
+        assert not until(lambda: len(payments) > 6, 12), payments
+        assert {body for _, _, body in payments} == {f"{name} 8\n".encode()}
+        keys = [headers["Idempotency-Key"] for _, headers, _ in payments]
+        assert len(set(keys[:3])) == 3 and set(keys[2:]) == {keys[2]}, keys
         assert ask(gateway, chat())[0].status == 200
         assert gateway.stop() == 0  # its debts are paid after the restart
         gateway = start()
-        assert until(lambda: len(node.seen) == 7, 12) and node.seen[6][2] == node.seen[0][2]
-        assert int(node.seen[6][0].split("=")[1]) > int(numbers[2])
+        assert until(lambda: len(payments) == 7, 12) and payments[6][2] == payments[0][2]
+        assert payments[6][1]["Idempotency-Key"] not in keys
         assert gateway.stop() == 0
     finally:
         gateway.process.kill()

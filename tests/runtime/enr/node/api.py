@@ -5,6 +5,7 @@ import json
 import re
 import sys
 import time
+import urllib.parse
 
 import jsonschema
 
@@ -37,8 +38,9 @@ def data_dir():
 
 
 def send(method, url, body=None, headers=None):
-    """Uses the Unix socket, or TCP if there are `headers`."""
-    connection = (http.client.HTTPConnection("127.0.0.1", port, timeout=60) if headers
+    """Uses the Unix socket, or TCP if there are `headers` without an idempotency key."""
+    is_tcp = headers and "Idempotency-Key" not in headers
+    connection = (http.client.HTTPConnection("127.0.0.1", port, timeout=60) if is_tcp
                   else Connection(data_dir(), 60))
     connection.request(method, url, body, headers or {})
     response = connection.getresponse()
@@ -48,7 +50,7 @@ def send(method, url, body=None, headers=None):
 def call(method, url, body=None, headers=None):
     """Returns the status and the body. Raises if the response contradicts openapi.json."""
     response, data = send(method, url, body, headers)
-    path = url.partition("?")[0]
+    path = re.sub(r"^/v1/payments/.*", "/v1/payments/{key}", url.partition("?")[0])
     described = spec["components"]["responses"]["Error"]
     if response.status == 200:
         called.add(path)
@@ -63,8 +65,21 @@ def call(method, url, body=None, headers=None):
     return response.status, value
 
 
-def post(url, body=None):
-    return call("POST", url, body)[1]
+def post(url, body=None, key=None):
+    return call("POST", url, body, key and {"Idempotency-Key": key})[1]
+
+
+def look_up(key):
+    return call("GET", "/v1/payments/" + urllib.parse.quote(key, safe=""))[1]
+
+
+def repeats(name, url, other_url, wanted, body=None):
+    """Checks that a key makes a call idempotent, and returns the response."""
+    key = f"{name}/?% \"{wanted}"
+    first = expect(f"{name} with a key", post(url, body, key), status=wanted, key=key)
+    check(f"{name}: a retry and a lookup agree", post(url, body, key) == first == look_up(key))
+    expect(f"{name}: other parameters", post(other_url, body, key), reason="key_reused")
+    return first
 
 
 def status():
@@ -95,7 +110,21 @@ expect("pay a reservation", post(f"/v1/pay?reservation={held['reservation']}"), 
 expect("pay it twice", post(f"/v1/pay?reservation={held['reservation']}"), reason="unknown_id")
 expect("pay without credits", post(f"/v1/pay?to={other}&amount=99999999999"),
        status="refused", reason="insufficient_credits")
-expect("batch", post("/v1/payments?id=1", f"{other} 1\n{third} 2\n"), status="paid")
+batch = expect("batch", post("/v1/payments", f"{other} 1\n{third} 2\n"), status="paid")
+check("a request without a key receives one", look_up(batch["key"]) == batch, batch)
+five = f"/v1/pay?to={other}&amount=5"
+repeats("pay", five, five + "0", "paid")
+repeats("batch", "/v1/payments", five, "paid", f"{other} 5\n")
+repeats("overdraft", five + "0" * 9, five, "refused")
+held = repeats("reserve", f"/v1/reserve?to={other}&amount=5", five, "reserved")
+repeats("spend", f"/v1/pay?reservation={held['reservation']}", "/v1/pay?reservation=1", "paid")
+offer = "?resource=cpu&units=2&price=3"
+order = repeats("order", "/v1/bid" + offer, "/v1/ask" + offer, "traded")["order"]
+repeats("cancel", f"/v1/cancel?order={order}", "/v1/cancel?order=1", "traded")
+for unused in "k" * 255, post("/v1/keys")["key"]:
+    expect("an unused key", look_up(unused), status="refused", reason="not_found")
+    expect("a key that was not found never pays", post(five, key=unused), reason="not_found")
+fails(400, "invalid_key", "255", "POST", five, headers={"Idempotency-Key": "k" * 256})
 for buyer in me, other:
     expect("price", call("GET", f"/v1/price?from={buyer}&to={third}&amount=9")[1], status="priced")
 for side in "bid", "ask":
@@ -127,7 +156,7 @@ fails(413, "body_too_large", "65536", "POST", "/v1/sign", b"x" * 65537)
 fails(400, "missing_parameter", '"amount"', "POST", f"/v1/pay?to={other}")
 fails(400, "invalid_parameter", '"-1"', "POST", f"/v1/pay?to={other}&amount=-1")
 fails(400, "invalid_parameter", '"amount"', "POST", f"/v1/pay?to={other}&amount=5%00000")
-fails(400, "invalid_parameter", '"id"', "POST", "/v1/payments?id", f"{other} 5")
+fails(400, "invalid_parameter", "Idempotency-Key", "POST", "/v1/payments?id=1", f"{other} 5")
 fails(400, "invalid_parameter", '"maybe"', "POST", "/v1/drain?on=maybe")
 fails(400, "self_payment", '"to"', "POST", f"/v1/pay?to={me}&amount=1")
 fails(404, "unknown_node", '"?"\\z"', "POST", "/v1/pay?to=%ff%22%5cz&amount=1")

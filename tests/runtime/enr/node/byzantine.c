@@ -212,6 +212,27 @@ static bool will_answer(const Member *member, const char *method, const char *pa
     return false;
 }
 
+/* Repeats a batch of payments with one idempotency key until it is paid or the timeout expires. */
+static bool will_pay(const Member *member, int number, const char *body)
+{
+    char key[16];
+    bool paid = false;
+    snprintf(key, sizeof key, "%d", number);
+    for (int i = 0; !paid && i < TIMEOUT_S * 5; i++) {
+        client_Response response = client_send(&(client_Request){.directory = member->directory,
+                                                                 .method = "POST",
+                                                                 .path = "/v1/payments",
+                                                                 .key = key,
+                                                                 .body = body,
+                                                                 .body_len = strlen(body),
+                                                                 .timeout_s = 60});
+        paid = !strcmp(client_string(response.json, "status"), "paid");
+        client_response_free(&response);
+        usleep(paid ? 0 : 200000);
+    }
+    return paid;
+}
+
 static void expect_credits(const Member *owner, unsigned credits)
 {
     char text[100];
@@ -231,7 +252,7 @@ static void stop_all(void)
 /* Builds and funds the network with honest nodes, and restarts them as Byzantine nodes. */
 static void begin(char *directory)
 {
-    char path[40], body[60];
+    char body[60];
     assert_non_null(mkdtemp(directory));
     is_honest = true;
     for (unsigned i = 0; i < NODES; i++) {
@@ -240,9 +261,8 @@ static void begin(char *directory)
         assert_true(will_answer(&members[i], "GET", "/v1/status", "", "\"is_voter\":true"));
     }
     for (int i = 1; i < NODES; i++) {
-        snprintf(path, sizeof path, "/v1/payments?id=%d", i);
         snprintf(body, sizeof body, "%s %d\n", members[i].me.id, BALANCE);
-        assert_true(will_answer(&members[0], "POST", path, body, "\"paid\""));
+        assert_true(will_pay(&members[0], i, body));
     }
     for (int i = 0; i < NODES; i++)
         expect_credits(&members[i], BALANCE);
@@ -271,9 +291,7 @@ static void test_forged_orders(void **state)
     begin(directory);
     snprintf(body, sizeof body, "%s %d\n", members[PAYEE].me.id, PRICE);
     for (int i = 1; i <= PAYMENTS; i++) {
-        char path[40];
-        snprintf(path, sizeof path, "/v1/payments?id=%d", i);
-        assert_true(will_answer(&members[VICTIM], "POST", path, body, "\"paid\""));
+        assert_true(will_pay(&members[VICTIM], i, body));
     }
     /* The tax is 2 %. */
     expect_credits(&members[VICTIM], BALANCE - PAYMENTS * PRICE * 102 / 100);

@@ -2,7 +2,7 @@
 # LONG
 # WAITS
 # NEEDS: python3
-# Payments with an idempotency id are retried until their result is known, while the leader and the
+# Payments with an idempotency key are retried until their result is known, while the leader and the
 # payer are killed. Each payment must be applied exactly once.
 set -u
 enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
@@ -23,11 +23,11 @@ def start(i):
     return subprocess.Popen(["enr", "node", "--config", f"{home}/enr.toml"], stderr=open(f"{home}/journal", "a"))
 
 
-def ask(i, method, path, body=None):
+def ask(i, method, path, body=None, key=None):
     """Returns the response as JSON, or {} if there is none."""
     connection = Connection(f"{root_dir}/node{i + 1}")
     try:
-        connection.request(method, path, body)
+        connection.request(method, path, body, {} if key is None else {"Idempotency-Key": key})
         return json.loads(connection.getresponse().read())
     except (OSError, http.client.HTTPException, ValueError):
         return {}
@@ -64,22 +64,22 @@ try:
         payer = (chief + 1) % 3
         payee = 3 - chief - payer
         victim = chief if number % 2 else payer
-        path, body = f"/v1/payments?id={number}", f"{names[payee]} {PRICE}\n"
+        path, body = "/v1/payments", f"{names[payee]} {PRICE}\n"
         # The last victim is killed before the request, so that at least one payment is retried.
         killer = threading.Timer(random.random() / 50, nodes[victim].send_signal, [signal.SIGKILL])
         killer.start()
         if number == ROUNDS:
             killer.join()
-        end = ask(payer, "POST", path, body).get("status")
+        end = ask(payer, "POST", path, body, str(number)).get("status")
         killer.join()
         nodes[victim].wait()
         nodes[victim] = start(victim)
         while end != "paid":
             doubtful += 1
             time.sleep(0.2)
-            end = ask(payer, "POST", path, body).get("status")
+            end = ask(payer, "POST", path, body, str(number)).get("status")
         # Retry once more, although the result is known.
-        until(lambda: ask(payer, "POST", path, body).get("status") == "paid" or None)
+        until(lambda: ask(payer, "POST", path, body, str(number)).get("status") == "paid" or None)
         expected[payee] += PRICE
         spent[payer] += PRICE
     print("ok some payments had to be repeated" if doubtful else "not ok some payments had to be repeated")
@@ -90,11 +90,11 @@ try:
     # The payer rotates its key without its client knowing.
     change = ["enr", "rekey", "--config", f"{root_dir}/node{payer + 1}/enr.toml"]
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
-    until(lambda: ask(payer, "POST", path, body).get("status") == "paid" or None)
+    until(lambda: ask(payer, "POST", path, body, str(number)).get("status") == "paid" or None)
     same = balances(until(leader))[payee] == expected[payee]
     print("ok" if same else "not ok", "a payment is made once although its payer has a new key")
-    refused = "status" not in ask(payer, "POST", "/v1/payments?id=0", body)
-    print("ok" if refused else "not ok", "0 is not the number of a payment")
+    refused = "status" not in ask(payer, "POST", path, body, "")
+    print("ok" if refused else "not ok", "an empty key is rejected")
 finally:
     for node in nodes:
         node.terminate()

@@ -27,17 +27,17 @@ keys = itertools.count(1)
 completions = []
 
 
-def request(method, path, body=None):
+def request(method, path, body=None, headers=None):
     if time.monotonic() > deadline:
         sys.exit(f"timed out after {len(completions)} requests")
-    connection.request(method, path, body)
+    connection.request(method, path, body, headers or {})
     return json.load(connection.getresponse())
 
 
 def pay(count):
     """Retries with the same idempotency key until the batch is paid."""
-    path = f"/v1/payments?id={next(keys)}"
-    while request("POST", path, f"{payee} 1\n" * count).get("status") != "paid":
+    headers = {"Idempotency-Key": str(next(keys))}
+    while request("POST", "/v1/payments", f"{payee} 1\n" * count, headers).get("status") != "paid":
         time.sleep(0.01)
     completions.append(time.monotonic())
     return count

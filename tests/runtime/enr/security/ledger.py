@@ -81,9 +81,9 @@ def a_leaf_cannot_confirm_a_payment(lab):
         claim_leadership(member, payer, voters)
     expect(payer.state()["nexus"] != member.id, "the payer takes the test peer for the nexus")
 
-    reply = {"Reply": {"number": 2**63 + 7, "outcome": {"Done": "Done"}}}
+    reply = {"Reply": {"number": 7, "outcome": {"Recorded": {"Paid": {"amount": 500}}}}}
     with Refused([payer], "invalid"), concurrent.futures.ThreadPoolExecutor() as pool:
-        payment = pool.submit(payer.post, "/v1/payments?id=7", f"{voters[1].id} 500\n")
+        payment = pool.submit(payer.post, "/v1/payments", f"{voters[1].id} 500\n")
         while not concurrent.futures.wait([payment], 0.2).done:
             member.send_frame(payer, "ledger", reply)
         expect(payment.result().get("status") != "paid", "the payer reports the payment as paid")
@@ -108,7 +108,7 @@ def a_member_cannot_make_local_calls_on_another_node(lab):
     a = lab.found()
     member = Member.join(lab, [a])
     call = member.pack("economy.calls.EconomyCall", {"PayOut": {
-        "request": 1, "id": 0, "payments": [{"to": member.id, "amount": {"amount": 500}}]}})
+        "request": 1, "key": None, "payments": [{"to": member.id, "amount": {"amount": 500}}]}})
     for sender in (member.id, a.id):
         with Refused([a], None):
             member.send_frame(a, "economy", call, sender)

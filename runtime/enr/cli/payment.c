@@ -1,0 +1,115 @@
+/* The options, retries and failure messages that all payment commands share. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+
+#include <getopt.h>
+
+enum { DEFAULT_TIMEOUT_S = 30, MAX_TIMEOUT_S = 24 * 60 * 60 };
+
+/* If argv[*at] is the option `name`, returns its value and advances *at to the last argument that
+   the option uses. A missing value is returned as "". */
+static const char *option_value(int argc, char **argv, int *at, const char *name)
+{
+    size_t len = strlen(name);
+    const char *argument = argv[*at];
+    if (strncmp(argument, name, len) != 0 || (argument[len] && argument[len] != '='))
+        return NULL;
+    if (argument[len])
+        return argument + len + 1;
+    return *at + 1 < argc ? argv[++*at] : "";
+}
+
+static void report_delay(const client_Payment *payment)
+{
+    fprintf(stderr, "enr: no outcome yet; retrying for up to %u s with the key %s\n",
+            payment->timeout_s, payment->key);
+}
+
+bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, int max_args,
+                       enr_Request *request, int *code)
+{
+    const char *key = NULL, *timeout = NULL, *value;
+    uint64_t timeout_s = DEFAULT_TIMEOUT_S;
+    int count = 1;
+    /* Remove the payment options, and leave the rest to enr_begin. */
+    for (int at = 1; at < argc; at++) {
+        if ((value = option_value(argc, argv, &at, "--key")))
+            key = value;
+        else if ((value = option_value(argc, argv, &at, "--timeout")))
+            timeout = value;
+        else
+            argv[count++] = argv[at];
+    }
+    if (!enr_begin(count, argv, help, min_args, max_args, request, code))
+        return false;
+    if (key && !client_is_key(key)) {
+        *code = enr_error("invalid --key: %s", CLIENT_KEY_SYNTAX);
+        return false;
+    }
+    if (timeout && (!enr_read_number(timeout, MAX_TIMEOUT_S, &timeout_s) || !timeout_s)) {
+        *code = enr_error("invalid --timeout '%s': expected seconds, from 1 to %d", timeout,
+                          MAX_TIMEOUT_S);
+        return false;
+    }
+    request->payment = (client_Payment){.directory = request->config.directory,
+                                        .timeout_s = (unsigned)timeout_s,
+                                        .on_delay = report_delay};
+    strcpy(request->payment.key, key ? key : "");
+    return true;
+}
+
+/* Prints a key as a JSON string, or as one word for the shell. */
+static void print_key(const char *key, bool json)
+{
+    const char *quote = json ? "\"" : key[strspn(key, ENR_NODE_CHARS)] ? "'" : "";
+    fputs(quote, stdout);
+    for (; *key; key++) {
+        if (json && (*key == '"' || *key == '\\'))
+            putchar('\\');
+        if (!json && *key == '\'')
+            fputs("'\\'", stdout);
+        putchar(*key);
+    }
+    fputs(quote, stdout);
+}
+
+static void print_unknown(const enr_Request *request)
+{
+    const JsonValue *response = request->response.json;
+    if (request->json && *client_string(response, "status")) {
+        fputs(request->response.body, stdout);
+    } else if (request->json) {
+        fputs("{\"status\":\"unknown\",\"reason\":\"timeout\",\"key\":", stdout);
+        print_key(request->payment.key, true);
+        puts("}");
+    } else if (!strcmp(client_string(response, "reason"), "forgotten")) {
+        fputs("The outcome is unknown: the ledger no longer stores it for the key ", stdout);
+        print_key(request->payment.key, false);
+        puts(".");
+    } else {
+        fputs("The outcome is unknown: the request may have taken effect, or may still. To find "
+              "out:\n\n    enr payment ",
+              stdout);
+        print_key(request->payment.key, false);
+        puts("");
+    }
+}
+
+int enr_send_payment(enr_Request *request, const char *path)
+{
+    request->payment.path = path;
+    client_response_free(&request->response);
+    client_Outcome outcome = client_pay(&request->payment, &request->response);
+    if (outcome == CLIENT_UNKNOWN) {
+        print_unknown(request);
+        return ENR_EXIT_UNKNOWN;
+    }
+    int code = enr_check_response(request, false);
+    if (outcome == CLIENT_FAILED)
+        return code ? code : enr_error("the node did not issue an idempotency key");
+    if (request->json)
+        fputs(request->response.body, stdout);
+    else if (outcome == CLIENT_REFUSED)
+        printf("Refused: %s.\n", client_string(request->response.json, "message"));
+    return outcome == CLIENT_REFUSED ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+}
