@@ -123,7 +123,7 @@ static bool is_self(const node_Api *api, const node_Peer *peer)
 }
 
 static void submit_call(node_Api *api, http_Request *request, const api_Key *key,
-                     economy_calls_EconomyCall *call, uint64_t *number)
+                        economy_calls_EconomyCall *call, uint64_t *number)
 {
     Deferred *deferred = api_defer(api, request);
     deferred->key = *key;
@@ -272,7 +272,8 @@ static void post_keys(http_Request *request, void *user)
 {
     uint64_t amount = 0;
     api_Key key;
-    if ((!http_query(request, "amount") || api_integer(request, "amount", 1, UINT64_MAX, &amount)) &&
+    if ((!http_query(request, "amount") ||
+         api_integer(request, "amount", 1, UINT64_MAX, &amount)) &&
         api_issue_key(user, request, amount, &key))
         http_respond_json(request, 200, &node_api_KeyResponse_type,
                           &(node_api_KeyResponse){dol_str(key.text)});
@@ -402,12 +403,17 @@ static void post_refund(http_Request *request, void *user)
 
 void api_add_payment_routes(node_Api *api)
 {
-    static const http_Route routes[] = {
-        {"POST", "/v1/pay", true, post_pay},           {"POST", "/v1/reserve", true, post_reserve},
-        {"POST", "/v1/payments", true, post_payments}, {"GET", "/v1/price", false, get_price},
-        {"POST", "/v1/bid", true, post_bid},           {"POST", "/v1/ask", true, post_ask},
-        {"POST", "/v1/cancel", true, post_cancel},
-{"POST", "/v1/confirm", true, post_confirm},{"POST", "/v1/dispute", true, post_dispute},{"POST", "/v1/refund", true, post_refund},{"POST", "/v1/keys", true, post_keys},
-{"GET", "/v1/payments/*", true, get_payment}};
+    static const http_Route routes[] = {{"POST", "/v1/pay", true, post_pay},
+                                        {"POST", "/v1/reserve", true, post_reserve},
+                                        {"POST", "/v1/payments", true, post_payments},
+                                        {"GET", "/v1/price", false, get_price},
+                                        {"POST", "/v1/bid", true, post_bid},
+                                        {"POST", "/v1/ask", true, post_ask},
+                                        {"POST", "/v1/cancel", true, post_cancel},
+                                        {"POST", "/v1/confirm", true, post_confirm},
+                                        {"POST", "/v1/dispute", true, post_dispute},
+                                        {"POST", "/v1/refund", true, post_refund},
+                                        {"POST", "/v1/keys", true, post_keys},
+                                        {"GET", "/v1/payments/*", true, get_payment}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

@@ -30,7 +30,8 @@ static const char pay_usage[] =
 
 static void print_success(const JsonValue *response)
 {
-    const char *outcome = client_string(response, "status"), *price = client_string(response, "price");
+    const char *outcome = client_string(response, "status"),
+               *price = client_string(response, "price");
     if (!strcmp(outcome, "paid"))
         printf("Paid %s credits.\n", price);
     else if (!strcmp(outcome, "reserved"))
@@ -84,8 +85,9 @@ static const char payment_usage[] =
     "Looks up the outcome of this node's payment, reservation or order with an idempotency key.\n"
     "If no request has used the key, the ledger blocks it, so that no delayed request can pay.\n"
     "\n"
-    "Exit status: 0 if the request succeeded, 1 if it was refused or not found, 2 on a usage error\n"
-    "or if the node is not running, 3 if the outcome is still unknown after S seconds (default: 30).\n";
+    "Exit status: 0 if the request succeeded, 1 if it was refused or not found, 2 on a usage\n"
+    "error or if the node is not running, 3 if the outcome is still unknown after S seconds\n"
+    "(default: 30).\n";
 
 int cmd_payment(int argc, char **argv)
 {

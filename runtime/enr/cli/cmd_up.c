@@ -203,12 +203,13 @@ static up_Payment payment_result(const JsonValue *response)
     return strcmp(outcome, "refused") ? UP_UNKNOWN : UP_NOT_PAID;
 }
 
-static up_Payment post_payment(up_Process *payer, const char *path, const char *key, const char *body,
-                               unsigned timeout_s)
+static up_Payment post_payment(up_Process *payer, const char *path, const char *key,
+                               const char *body, unsigned timeout_s)
 {
     client_Response response = client_send(&(client_Request){.directory = payer->directory,
                                                              .method = "POST",
-                                                             .path = path, .key = key,
+                                                             .path = path,
+                                                             .key = key,
                                                              .body = body,
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});

@@ -31,23 +31,23 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
 /* Checks request->response as enr_request does, and returns the exit status. */
 int enr_check_response(enr_Request *request, bool is_post);
 
-#define ENR_PAYMENT_OPTIONS \
-    "options:\n" \
-    "      --key KEY       idempotency key: a request with this key takes effect at most once\n" \
-    "      --timeout S     stop retrying after S seconds (default: 30)\n" \
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
-    "  -j, --json          print the node's response as JSON\n" \
-    "  -h, --help          show this help\n" \
-    "\n" \
-    "Exit status: 0 on success, 1 if the request was refused, 2 on a usage error or if the node is\n" \
-    "not running, 3 if the outcome is unknown ('enr payment KEY' looks it up).\n"
+#define ENR_PAYMENT_OPTIONS                                                                        \
+    "options:\n"                                                                                   \
+    "      --key KEY       idempotency key: a request with this key takes effect at most once\n"   \
+    "      --timeout S     stop retrying after S seconds (default: 30)\n"                          \
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"              \
+    "  -j, --json          print the node's response as JSON\n"                                    \
+    "  -h, --help          show this help\n"                                                       \
+    "\n"                                                                                           \
+    "Exit status: 0 on success, 1 if the request was refused, 2 on a usage error or if the node\n" \
+    "is not running, 3 if the outcome is unknown ('enr payment KEY' looks it up).\n"
 
 /* Like enr_begin, with the options of ENR_PAYMENT_OPTIONS. */
 bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, int max_args,
                        enr_Request *request, int *code);
-/* Sends a payment request until its outcome is known, or looks up the key if `path` is NULL. Returns
-   the exit status. It prints everything except the text for a success: the caller must print that
-   if the status is ENR_EXIT_OK and --json was not given. */
+/* Sends a payment request until its outcome is known, or looks up the key if `path` is NULL.
+   Returns the exit status. It prints everything except the text for a success: the caller must
+   print that if the status is ENR_EXIT_OK and --json was not given. */
 int enr_send_payment(enr_Request *request, const char *path);
 /* Polls the node for up to a minute until it has drained, and returns an exit status. *blocker
    becomes NULL, or a phrase such as "is still a voter". */

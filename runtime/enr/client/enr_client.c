@@ -20,7 +20,7 @@ typedef struct Member {
 struct enr_Client {
     char *directory;
     char error[ERROR_BYTES];
-    client_Response response; /* to the last request */
+    client_Response response;   /* to the last request */
     char key[CLIENT_KEY_BYTES]; /* of the last payment call */
     unsigned payment_timeout_s;
     void (*on_change)(void *user, const char *node, enr_MemberState state);

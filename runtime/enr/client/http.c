@@ -84,12 +84,12 @@ static bool send_all(int fd, const char *data, size_t len)
 static bool send_request(int fd, const client_Request *request)
 {
     char head[2000];
-    int len = snprintf(head, sizeof head,
-                       "%s %s HTTP/1.1\r\nHost: enr\r\nConnection: close\r\n"
-                       "%s%s%sContent-Length: %zu\r\n\r\n",
-                       request->method, request->path, request->key ? "Idempotency-Key: " : "",
-                       request->key ? request->key : "", request->key ? "\r\n" : "",
-                       request->body_len);
+    int len =
+        snprintf(head, sizeof head,
+                 "%s %s HTTP/1.1\r\nHost: enr\r\nConnection: close\r\n"
+                 "%s%s%sContent-Length: %zu\r\n\r\n",
+                 request->method, request->path, request->key ? "Idempotency-Key: " : "",
+                 request->key ? request->key : "", request->key ? "\r\n" : "", request->body_len);
     return len > 0 && (size_t)len < sizeof head && send_all(fd, head, (size_t)len) &&
            send_all(fd, request->body, request->body_len);
 }
@@ -162,8 +162,9 @@ client_Response client_send(const client_Request *request)
     if (fd < 0)
         return (client_Response){.connect_error = errno};
     response.sent = send_request(fd, request);
-    char *raw =
-        response.sent ? receive_all(fd, client_now_ms() + (int64_t)request->timeout_s * 1000) : NULL;
+    char *raw = response.sent
+                    ? receive_all(fd, client_now_ms() + (int64_t)request->timeout_s * 1000)
+                    : NULL;
     close(fd);
     const char *head_end = raw ? strstr(raw, "\r\n\r\n") : NULL;
     int status = 0;

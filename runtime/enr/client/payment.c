@@ -59,7 +59,8 @@ static client_Outcome outcome_of(const client_Response *response)
 client_Outcome client_pay(client_Payment *payment, client_Response *response)
 {
     char lookup[MAX_PATH_BYTES];
-    assert(payment->timeout_s > 0 && (*payment->key ? client_is_key(payment->key) : !!payment->path));
+    assert(payment->timeout_s > 0 &&
+           (*payment->key ? client_is_key(payment->key) : !!payment->path));
     int64_t deadline_ms = client_now_ms() + (int64_t)payment->timeout_s * 1000;
     *response = (client_Response){0};
     if (!*payment->key && !fetch_key(payment, response))

@@ -12,7 +12,7 @@
 enum {
     MAX_BYTES = 1 << 20,         /* maximum size of a file or a response */
     BILLING_INTERVAL_MS = 10000, /* between payments, and between saves */
-    PAYMENT_TIMEOUT_MS = 60000 /* for the node's response */
+    PAYMENT_TIMEOUT_MS = 60000   /* for the node's response */
 };
 
 static const char spent_file[] = "gateway.spent", owed_file[] = "gateway.owed";
@@ -304,7 +304,8 @@ static void on_end(void *user, CURLcode code)
     /* True if the payment may have reached the ledger. A failed connection attempt or an HTTP error
        from the node proves that it did not. */
     bool tried = code != CURLE_COULDNT_CONNECT && (code != CURLE_OK || status == 200);
-    bool refused = code == CURLE_OK && status == 200 && has_field(&gateway->receipt, "status", "refused");
+    bool refused =
+        code == CURLE_OK && status == 200 && has_field(&gateway->receipt, "status", "refused");
     if (refused || (!tried && !gateway->outcome_unknown)) {
         log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.payment_failed",
                   "The payment to the providers failed and will be retried: %.*s",

@@ -295,9 +295,9 @@ struct gateway_Gateway {
     client_Address node_socket; /* all zeros before billing_begin */
     Transfer payment;
     char key[CLIENT_KEY_BYTES]; /* the idempotency key of the pending payment */
-    node_Bytes payments;  /* pending payment: one line "NODE CREDITS" per payee */
-    bool outcome_unknown; /* the outcome of the pending payment is unknown */
-    node_Bytes receipt;   /* the node's response to `payment` */
+    node_Bytes payments;        /* pending payment: one line "NODE CREDITS" per payee */
+    bool outcome_unknown;       /* the outcome of the pending payment is unknown */
+    node_Bytes receipt;         /* the node's response to `payment` */
     Cache cache;
     bool losers; /* attempts_sweep has work to do */
     Request *first, *last;

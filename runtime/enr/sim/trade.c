@@ -123,8 +123,9 @@ static void count_traffic(sim_World *world, const sim_Purchase *deal,
 /* Whether the seller may have been paid even though the result is not Paid.
 
    If the result is Unknown, this depends on the regions. Within one region, the buyer has at most
-   reserved the credits, unless it has waited for the whole lifetime of the reservation. Across regions, the buyer may already have sent a transfer. After a region
-   has split, any purchase may cross regions without the buyer knowing. */
+   reserved the credits, unless it has waited for the whole lifetime of the reservation. Across
+   regions, the buyer may already have sent a transfer. After a region has split, any purchase may
+   cross regions without the buyer knowing. */
 static bool may_be_paid(const sim_World *world, const sim_Purchase *deal,
                         economy_calls_PaymentResult end)
 {

@@ -60,8 +60,11 @@ static const char *const responses[] = {
     STATUS("1000", "100", EVENT("1") "," EVENT("2")),
     STATUS("2000", "1100", EVENT("1") "," EVENT("2") "," EVENT("3")),
     STATUS("3000", "100", EVENT("1")), /* the node has restarted */
-    "{\"key\": \"k1\"}\n", NULL, "{\"status\": \"unknown\"}\n",
-    "{\"status\": \"paid\", \"price\": 5}\n", NULL};
+    "{\"key\": \"k1\"}\n",
+    NULL,
+    "{\"status\": \"unknown\"}\n",
+    "{\"status\": \"paid\", \"price\": 5}\n",
+    NULL};
 
 static void serve_responses(int listener)
 {
@@ -167,8 +170,9 @@ int main(int argc, char **argv)
            enr_spend(client, NULL, reservation, &price) == ENR_OK && price >= 70);
     expect("a reservation cannot be spent twice",
            enr_spend(client, NULL, reservation, NULL) == ENR_REFUSED);
-    expect("too few credits", enr_pay(client, NULL, seen.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
-                                  *enr_last_error(client));
+    expect("too few credits",
+           enr_pay(client, NULL, seen.other, UINT64_C(1) << 50, NULL) == ENR_REFUSED &&
+               *enr_last_error(client));
     expect("an invalid name", enr_pay(client, NULL, "x&amount=1", 5, NULL) == ENR_INVALID);
     /* The tax is 2 %. */
     expect("placement", enr_placement_cost(client, seen.other, 1000, &cost) == ENR_OK &&

@@ -82,7 +82,7 @@ static void lie(dol_Context *ctx, void *data)
     ledger_messages_LedgerRequest orders[20], old;
     uint8_t proof[CORE_PROOF_BYTES];
     uint32_t count = 0;
-    enr_accounts_Payment stolen = {{dol_str(members[THIEF].me.id)}, {100}};
+    enr_accounts_Payment stolen = {.to = {dol_str(members[THIEF].me.id)}, .amount = {100}};
     dol_unpack(ctx, &ledger_messages_Batch_type, lie->entry, &batch);
     assert_true(batch.requests.len < 10);
     for (uint32_t i = 0; i < batch.requests.len; i++) {
