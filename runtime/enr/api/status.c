@@ -2,6 +2,7 @@
    can change them. */
 #include "enr/api/api_internal.h"
 #include "enr/core/upgrade.h"
+#include "enr/node/generation.h"
 #include "enr/node/membership.h"
 
 #include "enr/node/paths.h"
@@ -112,9 +113,11 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
             node_clock_offset_ms(node, peer) > mesh_clocks_MAX_SKEW_MS)
             skewed.data[skewed.len++] = dol_str(peer->name);
     }
-    return node_api_node_findings(ctx, dol_str(node_membership_of(node_self(&node->peers))),
-                                  node_is_refused(node), node->wrong_clock,
-                                  core_missing_format(node->mesh) != 0, skewed);
+    const node_Peer *recovered = node_recovered_peer(node);
+    return node_api_node_findings(
+        ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
+        &(dol_Option_String){recovered != NULL, dol_str(recovered ? recovered->name : "")},
+        node->wrong_clock, core_missing_format(node->mesh) != 0, skewed);
 }
 
 /* Fills in everything except response.node. */

@@ -129,6 +129,18 @@ static bool is_refused(const node_Config *config)
     return refused;
 }
 
+/* Whether this node is an admin, and a node of an earlier generation has not followed yet. */
+static bool may_admit_successors(const char *directory)
+{
+    node_RosterCopy copy;
+    bool may = false;
+    if (node_read_roster(directory, &copy) && node_self(&copy.peers)->rights & NODE_RIGHT_ADMIN)
+        for (size_t i = 0; i < copy.network.successor_count; i++)
+            may |= !node_peer_by_id(&copy.peers, copy.network.successors[i].id, NODE_ID);
+    node_close_roster(&copy);
+    return may;
+}
+
 static int print_invitation(const char *config_path, trust_actions_InvitationKind kind)
 {
     char addresses[NODE_INVITE_BYTES];
@@ -142,6 +154,10 @@ static int print_invitation(const char *config_path, trust_actions_InvitationKin
     printf("To add a machine, run this command on it. The token is single-use and "
            "expires in an hour:\n\n    enr join %s %s\n\n",
            addresses, token);
+    if (may_admit_successors(config.directory))
+        printf("On a node of the previous generation, stop the node and run this command "
+               "instead:\n\n    enr follow %s %s\n\n",
+               addresses, token);
     free(token);
     return ENR_EXIT_OK;
 }
@@ -207,9 +223,7 @@ int cmd_invite(int argc, char **argv)
                                           : trust_actions_InvitationKind_Default);
 }
 
-/* Pasted arguments often contain line breaks or a carriage return. No valid address or token
-   contains white space, so removing it is safe. */
-static char *remove_white_space(char *text)
+char *enr_remove_white_space(char *text)
 {
     char *end = text;
     for (const char *from = text; *from; from++)
@@ -228,8 +242,8 @@ int cmd_join(int argc, char **argv)
     if (argc - optind != 2)
         return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'");
     signal(SIGPIPE, SIG_IGN);
-    const char *addresses = remove_white_space(argv[optind]);
-    const char *token = remove_white_space(argv[optind + 1]);
+    const char *addresses = enr_remove_white_space(argv[optind]);
+    const char *token = enr_remove_white_space(argv[optind + 1]);
     if (prepare_addresses(&options, addresses) || !node_join(&options.setup, addresses, token))
         return ENR_EXIT_ERROR;
     if (options.no_start)

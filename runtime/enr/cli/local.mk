@@ -18,6 +18,8 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
     runtime/enr/cli/payment.c \
+    runtime/enr/cli/cmd_recover.c \
+    runtime/enr/cli/recovery_report.c runtime/enr/cli/recovery_report.h \
     runtime/enr/cli/cmd_status.c \
     runtime/enr/cli/cmd_trade.c \
     runtime/enr/cli/cmd_identity.c \

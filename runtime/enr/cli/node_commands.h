@@ -53,6 +53,9 @@ int enr_send_payment(enr_Request *request, const char *path);
    becomes NULL, or a phrase such as "is still a voter". */
 int enr_await_drain(enr_Request *request, const char **blocker);
 
+/* Removes the white space from a pasted address or token, in place, and returns the string. */
+char *enr_remove_white_space(char *text);
+
 #define ENR_NODE_CHARS "abcdefghijklmnopqrstuvwxyz0123456789-."
 /* Whether a string can be a node's name, id or id prefix. Such a string needs no URL encoding. */
 bool enr_is_node(const char *text);

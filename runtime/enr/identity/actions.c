@@ -85,14 +85,20 @@ static void draft_certificate(dol_Context *ctx, void *data)
 {
     Call *call = data;
     char *id = dol_alloc(ctx, NODE_ID + 1), *key = dol_alloc(ctx, NODE_ID + 1);
-    node_invitee_id(call->roster->peers->me->id, call->key, id);
+    const node_Peers *peers = call->roster->peers;
+    bool is_successor = node_certified_id(peers->network, peers->me->id, call->key, id);
+    if (is_successor) { /* its wallet is in the founder's region */
+        call->request.region = peers->network->region;
+        call->request.founds_region = false;
+    }
     node_id_of(call->key, key);
     if (!call->me) {
         call->error = not_listed;
         return;
     }
-    dol_Result_trust_statements_Certificate_String result = trust_actions_certificate_for(
-        ctx, &call->roster->value, call->me, call->kind, dol_str(id), dol_str(key), &call->request);
+    dol_Result_trust_statements_Certificate_String result =
+        trust_actions_certificate_for(ctx, &call->roster->value, call->me, call->kind, dol_str(id),
+                                      dol_str(key), is_successor, &call->request);
     call->statement.tag = trust_statements_Statement_Certify;
     if (result.ok)
         call->statement.as.Certify = result.as.value;

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { MAX_FILE_BYTES = 1 << 16 };
+enum { MAX_FILE_BYTES = 1 << 20 };
 
 static const char header[] = "enr network 2\n", purpose[] = "enr: network";
 
@@ -19,6 +19,21 @@ static void write_hex(node_Bytes *text, const char *name, const void *data, size
     node_bytes_append(text, hex, 2 * size);
     node_bytes_append(text, "\n", 1);
     free(hex);
+}
+
+static void write_generation(const node_Network *network, node_Bytes *text)
+{
+    char line[128];
+    write_hex(text, "origin ", network->origin, sizeof network->origin);
+    int len = snprintf(line, sizeof line, "generation %" PRIu64 "\nfounder-id %s\n",
+                       network->recoveries + 1, network->founder_id);
+    node_bytes_append(text, line, (size_t)len);
+    for (size_t i = 0; i < network->successor_count; i++) {
+        const node_Successor *node = &network->successors[i];
+        len = snprintf(line, sizeof line, "successor %s %s %" PRIu64 "\n", node->id, node->key,
+                       node->credits);
+        node_bytes_append(text, line, (size_t)len);
+    }
 }
 
 static void write_signed_part(const node_Network *network, node_Bytes *text)
@@ -32,6 +47,8 @@ static void write_signed_part(const node_Network *network, node_Bytes *text)
     node_bytes_append(text, lines, (size_t)len);
     write_hex(text, "root ", &network->root, sizeof network->root);
     write_hex(text, "founder ", &network->founder, sizeof network->founder);
+    if (network->recoveries)
+        write_generation(network, text);
 }
 
 void node_write_network(const node_Network *network, node_Bytes *text)
@@ -40,12 +57,16 @@ void node_write_network(const node_Network *network, node_Bytes *text)
     write_hex(text, "signature ", network->signature, sizeof network->signature);
 }
 
-static void compute_id(node_Network *network)
+static void derive_fields(node_Network *network)
 {
     node_Bytes text = {0};
     node_write_network(network, &text);
     crypto_generichash(network->id, sizeof network->id, text.data, text.len, NULL, 0);
     node_bytes_free(&text);
+    if (!network->recoveries) {
+        memcpy(network->origin, network->id, NODE_NETWORK);
+        node_id_of(&network->founder, network->founder_id);
+    }
 }
 
 void node_sign_network(node_Network *network, const node_Identity *root)
@@ -55,7 +76,7 @@ void node_sign_network(node_Network *network, const node_Identity *root)
     write_signed_part(network, &text);
     node_sign_hybrid(root, purpose, text.data, text.len, network->signature);
     node_bytes_free(&text);
-    compute_id(network);
+    derive_fields(network);
 }
 
 /* Reads a line that consists of `name` and hexadecimal digits, and advances *text past it. */
@@ -67,6 +88,55 @@ static bool read_hex(const char **text, const char *name, void *data, size_t siz
     size_t len = strcspn(hex, "\n");
     *text = hex + len + (hex[len] == '\n');
     return node_from_hex(hex, len, data, size);
+}
+
+/* Reads the lines that only a recovered network has, and advances *text past them. */
+static bool read_generation(const char **text, node_Network *network)
+{
+    uint64_t generation = 0, left = network->balance;
+    int len = 0;
+    if (strncmp(*text, "origin ", 7) != 0)
+        return true;
+    if (!read_hex(text, "origin ", network->origin, sizeof network->origin))
+        return false;
+    sscanf(*text, "generation %" SCNu64 " founder-id %32[0-9a-f] %n", &generation,
+           network->founder_id, &len);
+    if (!len || generation < 2 || strlen(network->founder_id) != NODE_ID)
+        return false;
+    network->recoveries = generation - 1;
+    for (*text += len; !strncmp(*text, "successor ", 10); *text += len) {
+        if (network->successor_count == NODE_MAX_SUCCESSORS)
+            return false;
+        node_Successor *node = &network->successors[network->successor_count++];
+        len = 0;
+        sscanf(*text, "successor %32[0-9a-f] %32[0-9a-f] %" SCNu64 " %n", node->id, node->key,
+               &node->credits, &len);
+        if (!len || strlen(node->id) != NODE_ID || node->credits > left)
+            return false;
+        left -= node->credits;
+    }
+    return left == 0;
+}
+
+const node_Successor *node_successor_of(const node_Network *network, const node_PublicKey *key)
+{
+    char fingerprint[NODE_ID + 1];
+    node_id_of(key, fingerprint);
+    for (size_t i = 0; i < network->successor_count; i++)
+        if (!strcmp(network->successors[i].key, fingerprint))
+            return &network->successors[i];
+    return NULL;
+}
+
+bool node_certified_id(const node_Network *network, const char inviter[NODE_ID],
+                       const node_PublicKey *key, char id[NODE_ID + 1])
+{
+    const node_Successor *successor = node_successor_of(network, key);
+    if (successor)
+        memcpy(id, successor->id, sizeof successor->id);
+    else
+        node_invitee_id(inviter, key, id);
+    return successor != NULL;
 }
 
 const char *node_read_network(const char *text, node_Network *network)
@@ -85,6 +155,7 @@ const char *node_read_network(const char *text, node_Network *network)
     text += len;
     if (!len || !read_hex(&text, "root ", &network->root, sizeof network->root) ||
         !read_hex(&text, "founder ", &network->founder, sizeof network->founder) ||
+        !read_generation(&text, network) ||
         !read_hex(&text, "signature ", network->signature, sizeof network->signature) || *text)
         return "a line is missing or malformed";
     if (network->reserve > max_credits || network->balance > max_credits - network->reserve)
@@ -94,7 +165,7 @@ const char *node_read_network(const char *text, node_Network *network)
     bool valid =
         node_signed_hybrid(&network->root, purpose, part.data, part.len, network->signature);
     node_bytes_free(&part);
-    compute_id(network);
+    derive_fields(network);
     return valid ? NULL : "the root's signature is invalid";
 }
 

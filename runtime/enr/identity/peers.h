@@ -33,6 +33,8 @@ typedef struct node_Peer {
     const struct trust_roster_Member *member;
     uint64_t next_presentation_ms; /* see node_present */
     bool refuses_us; /* it has refused the local node as a former member since its last link */
+    bool is_in_other_network;    /* according to the last failed connection */
+    bool is_in_later_generation; /* it has said so since its last link */
 
     /* The peer's version of enr and its newest format, from its latest link; or "" and 0. */
     char version[NODE_MAX_VERSION_BYTES + 1];

@@ -84,9 +84,10 @@ static void run_rules(dol_Context *ctx, void *data)
 {
     Evaluation *call = data;
     const node_Network *network = call->roster->peers->network;
-    char *founder = dol_alloc(ctx, NODE_ID + 1);
-    node_id_of(&network->founder, founder);
-    trust_statements_Genesis genesis = {.founder = {.id = dol_str(founder),
+    char *key = dol_alloc(ctx, NODE_ID + 1);
+    node_id_of(&network->founder, key);
+    trust_statements_Genesis genesis = {.founder = {.id = dol_str(network->founder_id),
+                                                    .key = {true, dol_str(key)},
                                                     .name = dol_str(network->founder_name),
                                                     .region = network->region,
                                                     .rights = {true, true, true},

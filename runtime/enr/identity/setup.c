@@ -111,7 +111,12 @@ bool node_begin_setup(const node_Setup *setup, node_Identity *identity)
     if (access(path, F_OK) == 0)
         return failed(setup->directory, "ledger.wal",
                       "another node has used this directory; pass another --data-dir");
-    return provide_key(setup->directory, "node.key", identity);
+    if (!setup->old_key)
+        return provide_key(setup->directory, "node.key", identity);
+    if (node_read_key(setup->old_key, identity))
+        return true;
+    fprintf(stderr, "enr: %s: %s\n", setup->old_key, strerror(errno));
+    return false;
 }
 
 bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id)
@@ -149,6 +154,22 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
         good = node_finish_setup(&founder, &network, me.id);
     }
     node_identity_end(&me);
+    node_identity_end(&root);
+    return good;
+}
+
+bool node_found_generation(const char *directory, node_Network *network)
+{
+    node_Identity root = {0};
+    node_Bytes text = {0};
+    bool good = provide_key(directory, "root.key", &root);
+    if (good) {
+        node_sign_network(network, &root);
+        node_write_network(network, &text);
+        good = write_file(directory, "network", text.data, text.len) &&
+               write_file(directory, "founding", "", 0);
+    }
+    node_bytes_free(&text);
     node_identity_end(&root);
     return good;
 }

@@ -13,6 +13,9 @@ typedef struct node_Setup {
     const char *name;             /* NULL selects the host name */
     uint64_t region;
     bool founds_region; /* implied for the founder of a network */
+    /* Set only by `enr follow`: the path of the node's key, and the generation that it leaves. */
+    const char *old_key;
+    const node_Network *old_network;
 } node_Setup;
 
 /* Stores the name that the node requests. Fails if setup->name is invalid. */
@@ -26,6 +29,9 @@ bool node_finish_setup(const node_Setup *setup, const node_Network *network, con
 /* Creates a network, its root key and its first node, which gets `balance` credits. The region's
    revival pool gets `reserve` credits. */
 bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t reserve);
+
+/* Signs a recovered network with a new root key, and writes the files that its founder needs. */
+bool node_found_generation(const char *directory, node_Network *network);
 
 /* The roster of a data directory, opened read-only. It must not be moved. */
 typedef struct node_RosterCopy {

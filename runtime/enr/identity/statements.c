@@ -143,9 +143,10 @@ static bool decode_own(dol_Context *ctx, const node_Network *network, const tlog
     if (!node_from_hex(parsed.public_key.data, parsed.public_key.len, (uint8_t *)key, sizeof *key))
         return false;
     node_id_of(key, fingerprint);
-    node_invitee_id(entry->author, key, id);
+    bool is_successor = node_certified_id(network, entry->author, key, id);
     if (statement->tag == trust_statements_Statement_Certify &&
-        !dol_string_equal(statement->as.Certify.id, dol_str(id)))
+        (!dol_string_equal(statement->as.Certify.id, dol_str(id)) ||
+         statement->as.Certify.is_successor != is_successor))
         return false;
     return dol_string_equal(node_introduced_key(statement), dol_str(fingerprint)) &&
            node_is_possession(key, network->id, entry->author, parsed.possession);

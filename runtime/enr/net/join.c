@@ -109,9 +109,10 @@ static void build_request(Joining *joining, const node_Setup *setup, const node_
     char *proof = node_prove_possession(me, joining->token.network, inviter);
     int len = snprintf(head, sizeof head,
                        "%c{\"secret\":\"%s\",\"name\":\"%s\",\"is_name_required\":%s,\"region\":"
-                       "%" PRIu64 ",\"founds_region\":%s,\"possession\":\"",
-                       NODE_JOIN, secret, name, setup->name ? "true" : "false", setup->region,
-                       setup->founds_region ? "true" : "false");
+                       "%" PRIu64 ",\"founds_region\":%s,\"follows\":%s,\"possession\":\"",
+                       NODE_JOIN, secret, name, setup->name && !setup->old_key ? "true" : "false",
+                       setup->region, setup->founds_region ? "true" : "false",
+                       setup->old_key ? "true" : "false");
     node_bytes_append(&joining->request, head, (size_t)len);
     node_bytes_append(&joining->request, proof, strlen(proof));
     node_bytes_append(&joining->request, "\"}", 2);
@@ -204,6 +205,8 @@ bool node_join(const node_Setup *setup, const char *addresses, const char *token
     }
     if (!node_from_hex(token, strlen(token), (uint8_t *)&parsed, sizeof parsed))
         return fail("invalid token; copy it from the output of 'enr invite'");
+    if (setup->old_network && !memcmp(parsed.network, setup->old_network->id, NODE_NETWORK))
+        return fail("this node already belongs to the generation that issued the token");
     if (!node_choose_name(setup, name))
         return false;
     const char *why = node_resolve(addresses, &resolved);

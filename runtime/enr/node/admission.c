@@ -3,6 +3,7 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/node/audit.h"
+#include "enr/node/generation.h"
 #include "enr/node/links.h"
 #include "enr/node/membership.h"
 #include "enr/node/paths.h"
@@ -28,6 +29,8 @@ enum {
     REFUSED_INTERVAL_MS = 15000, /* replaces the interval after a peer has refused the logs */
     FRAMING_BYTES = 64 << 10     /* an allowance for message headers and TLS records */
 };
+
+static const char superseded[] = "superseded";
 
 static void send_message(node_Stream *stream, node_StreamMessageType type, const void *data,
                          size_t len)
@@ -291,6 +294,11 @@ static bool take_slot(node_Node *node, node_Stream *stream)
 static bool on_present(node_Node *node, node_Stream *stream, const uint8_t *data, size_t len)
 {
     const node_Peer *peer = peer_of(node, stream);
+    if (!node_stream_user(stream) && len == NODE_NETWORK) { /* see node_ask_for_generation */
+        if (node->network.recoveries && memcmp(data, node->network.id, NODE_NETWORK) != 0)
+            refuse(node, stream, "presentation", superseded);
+        return false;
+    }
     /* An expired key could backdate its entries, and a final cutoff or a fork excludes all new
      * ones. */
     if (peer && peer->member &&
@@ -327,6 +335,10 @@ static void end_presentation(node_Node *node, node_Stream *stream, const uint8_t
 static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, size_t len)
 {
     peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
+    if (dol_string_equal((dol_String){(const char *)why, len}, dol_str(superseded))) {
+        node_on_superseded(node, peer);
+        return;
+    }
     peer->refuses_us =
         !dol_string_equal((dol_String){(const char *)why, len}, dol_str("unknown key"));
     if (peer->revoked || node->is_refusal_logged)
@@ -344,6 +356,14 @@ void node_present(node_Node *node, node_Peer *peer, const node_Route *route)
         return;
     *next_ms = node_now(node) + PRESENTATION_INTERVAL_MS;
     node_stream_connect(node_links_listener(node->links), route, peer ? peer->id : NULL, true);
+}
+
+void node_ask_for_generation(node_Node *node, node_Peer *peer, const node_Route *route)
+{
+    if (peer->is_in_later_generation || node_now(node) < peer->next_presentation_ms)
+        return;
+    node_present(node, peer, route);
+    peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
 }
 
 void node_present_to_former_members(node_Node *node)
@@ -372,7 +392,8 @@ bool node_on_stranger_ready(void *user, node_Stream *stream)
     const node_Peer *peer = peer_of(node, stream);
     if (!peer || (peer->revoked && !node_self(&node->peers)->revoked))
         return false;
-    send_message(stream, NODE_PRESENT, "", 0);
+    send_message(stream, NODE_PRESENT, node->network.id,
+                 peer->is_in_other_network ? NODE_NETWORK : 0);
     return true;
 }
 

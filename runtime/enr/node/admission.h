@@ -20,5 +20,7 @@ void node_present(node_Node *node, node_Peer *peer, const node_Route *route);
 /* If this node has been revoked, periodically presents its logs to the other revoked voters, to
    which it has no links. Voters that a thief has revoked can thus exchange their votes. */
 void node_present_to_former_members(node_Node *node);
+/* Asks a peer that is in another network whether that is a later generation of this one. */
+void node_ask_for_generation(node_Node *node, node_Peer *peer, const node_Route *route);
 
 #endif

@@ -123,7 +123,7 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
     node_paths_on_link(node, peer);
     node_replication_link_changed(node, peer);
     if (node_is_connected(peer))
-        peer->refuses_us = false;
+        peer->refuses_us = peer->is_in_other_network = peer->is_in_later_generation = false;
     if (!is_new_session)
         return;
     peer->has_clock = false; /* the peer may have restarted with a new Raft log */
@@ -142,6 +142,10 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
         node_show_address(&route->address, address, sizeof address);
         node_audit_refusal(node, node_stream_end_name(end), peer ? peer->id : address);
     }
+    if (peer && dialed && (end == NODE_END_OTHER_NETWORK || end == NODE_END_REJECTED))
+        peer->is_in_other_network = end == NODE_END_OTHER_NETWORK;
+    if (peer && dialed && end == NODE_END_OTHER_NETWORK)
+        node_ask_for_generation(node, peer, route);
     /* The peer may not have heard of this node's admission yet. */
     if (dialed && end == NODE_END_REJECTED)
         node_present(node, peer, route);

@@ -8,6 +8,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/broadcast.c \
     runtime/enr/node/clock.c \
     runtime/enr/node/events.c \
+    runtime/enr/node/generation.c runtime/enr/node/generation.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
     runtime/enr/node/raft.c \

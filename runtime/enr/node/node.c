@@ -4,6 +4,7 @@
 #include "enr/node/authorize.h"
 #include "enr/node/membership.h"
 #include "enr/node/audit.h"
+#include "enr/node/generation.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
 #include "enr/node/resources.h"
@@ -266,8 +267,7 @@ static bool start_core(node_Node *node)
                                   .tamper = tampers ? on_tamper : NULL,
                                   .sign = node_core_sign,
                                   .verify = node_core_verify};
-    char founder[NODE_ID + 1];
-    node_id_of(&node->network.founder, founder);
+    const char *founder = node->network.founder_id;
     enr_types_NodeRecord known[] = {record_of(node, founder), record_of(node, node->me.id)};
     known[0].region.value = node->network.region;
     /* A region that is created after the network was founded starts without credits. It receives
@@ -277,6 +277,7 @@ static bool start_core(node_Node *node)
                                         .known = {known, late ? 2 : 1, 0},
                                         .balance = {node->network.balance},
                                         .reserve = {node->network.reserve},
+                                        .recovered = node_recovered_balances(&node->network),
                                         .late = late,
                                         .format = node->config.format,
                                         .no_remote_balances = !node->config.remote_balances,
@@ -290,6 +291,7 @@ static bool start_core(node_Node *node)
     }
     if (node->core)
         node->mesh = core_node_new(node->core, &genesis, now, node);
+    free(genesis.recovered.entries);
     if (node->mesh)
         return true;
     dol_String why = node->core ? core_error(node->core) : dol_str("out of memory");
@@ -333,6 +335,8 @@ static bool begin(node_Node *node, const char *path)
         (node->lock = node_lock_directory(node->config.directory)) < 0)
         return false;
     if (!node_upgrade_begin(node))
+        return false;
+    if (!node_resume_switch(node, path))
         return false;
     if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;

@@ -1,5 +1,6 @@
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/recovery/driver.c \
+    runtime/enr/recovery/plan.c runtime/enr/recovery/plan.h \
     runtime/enr/recovery/snapshots.c runtime/enr/recovery/snapshots.h
 endif

@@ -36,7 +36,7 @@ static bool is_signed(dol_Context *ctx, const node_Peers *peers,
 static void decode(dol_Context *ctx, void *data)
 {
     Reading *reading = data;
-    dol_unpack(ctx, &recovery_subsystem_Call_type, reading->bytes, &reading->stored);
+    core_decode(ctx, &recovery_subsystem_Call_type, reading->bytes, &reading->stored);
     dol_Map_enr_types_RegionId_recovery_snapshot_SignedSnapshot *map = &reading->stored.snapshots;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < map->len; i++)

@@ -89,8 +89,8 @@ static void run_merge(dol_Context *ctx, void *data)
     recovery_subsystem_Call stored;
     for (uint32_t i = 0; i < count; i++)
         ids[i].value = dol_str(sim_node(recovery->world, i)->name);
-    dol_unpack(ctx, &recovery_subsystem_Call_type,
-               (dol_String){survivor->saved_snapshots, survivor->saved_snapshots_len}, &stored);
+    core_decode(ctx, &recovery_subsystem_Call_type,
+                (dol_String){survivor->saved_snapshots, survivor->saved_snapshots_len}, &stored);
     recovery->plan = core_plan_recovery(ctx, &stored, (dol_List_enr_types_NodeId){ids, count, 0},
                                         sim_supply(recovery->world));
 }

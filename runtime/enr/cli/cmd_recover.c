@@ -1,0 +1,332 @@
+/* enr recover and follow: the commands that move a node to the next generation of its network. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+#include "enr/cli/recovery_report.h"
+#include "enr/common/private.h"
+#include "enr/identity/generation.h"
+#include "enr/net/join.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { MAX_CONFIG_BYTES = 1 << 20 };
+
+static const char recover_usage[] =
+    "usage: enr recover [OPTION]...\n"
+    "\n"
+    "Starts the next generation of the network from this node's signed snapshots. Use it when a\n"
+    "region has lost its quorum for good, because a majority of its voters is destroyed or\n"
+    "revoked. The command shows what may be lost, and asks before it changes anything.\n"
+    "\n"
+    "Stop the node first, and run the command on one node only. That node becomes the only member\n"
+    "and gets a new root key. The other nodes keep their credits if they run 'enr follow'. The old\n"
+    "files are kept in the subdirectory generation-N.\n"
+    "\n"
+    "options:\n"
+    "      --dry-run        only show the plan; the node may be running\n"
+    "  -y, --yes            do not ask\n"
+    "      --skip-region N  ignore the snapshot of a region that you distrust; may be repeated\n"
+    "  -j, --json           print JSON; needs --dry-run or --yes\n"
+    "  -c, --config FILE    configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -h, --help           show this help\n"
+    "\n"
+    "Exit status: 0 on success, 1 if you decline, 2 on an error.\n";
+
+static const char follow_usage[] =
+    "usage: enr follow ADDRESS TOKEN [--force] [--config FILE]\n"
+    "\n"
+    "Moves this node to the generation that another node has started with 'enr recover'. Stop the\n"
+    "node first. Run 'enr invite' on an admin of the new generation to get the address and a token.\n"
+    "The node keeps its key, id, name and settings, and gets its recovered credits. The old files\n"
+    "are kept in the subdirectory generation-N. If the command fails, it can be repeated.\n"
+    "\n"
+    "options:\n"
+    "      --force         follow even if this node does not know the founder's key as a member's\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -h, --help          show this help\n";
+
+typedef struct Options {
+    char path[NODE_PATH];
+    node_Config config;
+    bool is_dry_run, is_confirmed, is_json, is_forced;
+} Options;
+
+/* Locks the data directory, and completes an interrupted switch. Returns the descriptor of the
+   lock, or -1 if the command must exit with *code. */
+static int lock_directory(const Options *options, int *code)
+{
+    char archive[NODE_PATH];
+    int lock = node_lock_directory(options->config.directory);
+    *code = ENR_EXIT_ERROR;
+    if (lock < 0) {
+        enr_error("nothing was changed; stop the node, and repeat the command");
+        return -1;
+    }
+    if (!node_is_switch_pending(&options->config))
+        return lock;
+    if (node_finish_switch(&options->config, archive)) {
+        puts(options->is_json ? "{\"recovered\":true,\"resumed\":true}"
+                              : "Completed the interrupted switch to the next generation. Start "
+                                "the node.");
+        *code = ENR_EXIT_OK;
+    }
+    close(lock);
+    return -1;
+}
+
+/* ---- enr recover ---- */
+
+/* Returns an exit status, or -1 after printing the help. */
+static int parse_recover(int argc, char **argv, Options *options, recovery_Plan *plan)
+{
+    enum { DRY_RUN = 256, SKIP_REGION };
+    static const struct option names[] = {{"dry-run", no_argument, NULL, DRY_RUN},
+                                          {"yes", no_argument, NULL, 'y'},
+                                          {"skip-region", required_argument, NULL, SKIP_REGION},
+                                          {"json", no_argument, NULL, 'j'},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    enr_default_config(options->path);
+    for (int c; (c = getopt_long(argc, argv, "yjc:h", names, NULL)) != -1;) {
+        switch (c) {
+        case DRY_RUN: options->is_dry_run = true; break;
+        case 'y': options->is_confirmed = true; break;
+        case SKIP_REGION:
+            if (plan->skipped_count == RECOVERY_MAX_SKIPPED ||
+                !enr_read_number(optarg, UINT64_MAX, &plan->skipped[plan->skipped_count++]))
+                return enr_error("invalid --skip-region '%s': expected a region number, at most "
+                                 "%d times",
+                                 optarg, RECOVERY_MAX_SKIPPED);
+            break;
+        case 'j': options->is_json = true; break;
+        case 'c': snprintf(options->path, sizeof options->path, "%s", optarg); break;
+        case 'h': fputs(recover_usage, stdout); return -1;
+        default: return ENR_EXIT_ERROR;
+        }
+    }
+    if (optind < argc)
+        return enr_error("unexpected argument '%s'; see 'enr recover --help'", argv[optind]);
+    if (options->is_json && !options->is_dry_run && !options->is_confirmed)
+        return enr_error("--json cannot ask for confirmation; add --dry-run or --yes");
+    return sodium_init() >= 0 && node_read_config(options->path, &options->config) ? ENR_EXIT_OK
+                                                                                   : ENR_EXIT_ERROR;
+}
+
+static bool ask_operator(void)
+{
+    char answer[16];
+    fputs("\nIf the lost voters can come back, wait for them instead: that loses nothing.\n"
+          "Type 'yes' to start the next generation: ",
+          stdout);
+    fflush(stdout);
+    if (!fgets(answer, sizeof answer, stdin))
+        *answer = 0;
+    answer[strcspn(answer, "\r\n")] = 0;
+    if (!strcmp(answer, "yes"))
+        return true;
+    puts("\nNothing was changed. To recover without this question, pass --yes.");
+    return false;
+}
+
+static int start_generation(const Options *options, recovery_Plan *plan)
+{
+    char staging[NODE_PATH], archive[NODE_PATH];
+    if (!options->is_json)
+        enr_print_recovery(plan);
+    if (!options->is_confirmed && !ask_operator())
+        return ENR_EXIT_VIOLATION;
+    if (!node_stage_generation(&options->config, staging) ||
+        !node_found_generation(staging, &plan->next) ||
+        !node_switch_generation(&options->config, archive)) {
+        node_discard_staging(&options->config);
+        return enr_error("recovery is not complete; remove the cause, and repeat the command");
+    }
+    if (options->is_json)
+        enr_print_recovery_json(plan, archive);
+    else
+        printf("\nStarted generation %" PRIu64 ". The old files are in %s.\n\n"
+               "1. Start this node: enr node --config %s\n"
+               "2. Run 'enr invite' here, once for each surviving or new machine. On a surviving\n"
+               "   node, stop it and run the printed 'enr follow' command.\n"
+               "3. Move %s/root.key to a safe place off this machine. The old root key is void.\n",
+               plan->next.recoveries + 1, archive, options->path, options->config.directory);
+    return ENR_EXIT_OK;
+}
+
+static int recover(const Options *options, recovery_Plan *plan)
+{
+    int code = ENR_EXIT_OK, lock = options->is_dry_run ? -1 : lock_directory(options, &code);
+    if (lock < 0 && !options->is_dry_run)
+        return code;
+    if (!recovery_make_plan(&options->config, plan)) {
+        code = ENR_EXIT_ERROR;
+    } else if (!options->is_dry_run) {
+        code = start_generation(options, plan);
+    } else if (options->is_json) {
+        enr_print_recovery_json(plan, NULL);
+    } else {
+        enr_print_recovery(plan);
+        puts("\nThis was a dry run. Nothing was changed.");
+    }
+    recovery_free_plan(plan);
+    if (lock >= 0)
+        close(lock);
+    return code;
+}
+
+int cmd_recover(int argc, char **argv)
+{
+    Options options = {0};
+    recovery_Plan *plan = node_alloc(1, sizeof *plan);
+    int code = parse_recover(argc, argv, &options, plan);
+    if (!code)
+        code = recover(&options, plan);
+    free(plan);
+    return code == -1 ? ENR_EXIT_OK : code;
+}
+
+/* ---- enr follow ---- */
+
+/* Returns the first line of the table [node] that sets `region`, or NULL. */
+static const char *find_region_setting(const char *text)
+{
+    bool is_in_node = false;
+    for (const char *line = text; *line; line += strcspn(line, "\n"), line += *line == '\n') {
+        const char *start = line + strspn(line, " \t");
+        if (*start == '[')
+            is_in_node = !strncmp(start, "[node]", 6);
+        else if (is_in_node && !strncmp(start, "region", 6) &&
+                 start[6 + strspn(start + 6, " \t")] == '=')
+            return line;
+    }
+    return NULL;
+}
+
+/* Replaces the configuration that the join has staged. The node keeps its own, with the region of
+   the next generation. */
+static bool stage_config(const Options *options, const char *staging, uint64_t region)
+{
+    char path[NODE_PATH + NODE_FILE], setting[40];
+    node_Bytes old = {0}, edited = {0};
+    snprintf(path, sizeof path, "%s/enr.toml", staging);
+    unlink(path);
+    if (region == options->config.record.region.value)
+        return true;
+    const char *slash = strrchr(options->path, '/');
+    const char *text =
+        node_read_file(options->path, MAX_CONFIG_BYTES, &old) ? (char *)old.data : "";
+    const char *line = find_region_setting(text);
+    snprintf(setting, sizeof setting, "region = %" PRIu64, region);
+    if (line) {
+        const char *rest = line + strcspn(line, "\r\n");
+        node_bytes_append(&edited, text, (size_t)(line - text));
+        node_bytes_append(&edited, setting, strlen(setting));
+        node_bytes_append(&edited, rest, strlen(rest));
+        snprintf(path, sizeof path, "%s/%.255s", staging, slash ? slash + 1 : options->path);
+    }
+    bool good = line && node_write_file(path, edited.data, edited.len, 0600);
+    if (!good)
+        enr_error("cannot edit %s; set '%s' in its table [node], and repeat the command",
+                  options->path, setting);
+    node_bytes_free(&old);
+    node_bytes_free(&edited);
+    return good;
+}
+
+/* Anybody can run `enr recover` on a copy of a data directory, including a thief. */
+static bool check_lineage(const Options *options, const node_RosterCopy *old,
+                          const node_Network *next)
+{
+    const node_Peer *founder = node_peer_by_mldsa(&old->peers, next->founder.mldsa);
+    if (memcmp(next->origin, old->network.origin, NODE_NETWORK) != 0 ||
+        next->recoveries < old->network.recoveries)
+        enr_error("the inviter does not belong to a later generation of this node's network");
+    else if (!options->is_forced && founder && founder->revoked)
+        enr_error("the new generation was started by node %s, which is no longer a member. Its key "
+                  "may be stolen. If you trust its operator, repeat the command with --force",
+                  founder->name);
+    else if (!options->is_forced && !founder)
+        enr_error("the new generation was started by a key that this node does not know. If that "
+                  "node joined or replaced its key while this one was offline, repeat the command "
+                  "with --force");
+    else
+        return true;
+    return false;
+}
+
+static void print_followed(const Options *options, const node_Network *next,
+                           const node_Identity *me, const char *archive)
+{
+    const node_Successor *successor = node_successor_of(next, &me->key);
+    printf("This node now belongs to generation %" PRIu64 ", which node %s has started. Its "
+           "recovered\nbalance is %" PRIu64 " credits. The old files are in %s.\n"
+           "Start the node with:\n\n    enr node --config %s\n\n",
+           next->recoveries + 1, next->founder_name, successor ? successor->credits : 0, archive,
+           options->path);
+}
+
+static bool follow(const Options *options, const node_RosterCopy *old, const char *addresses,
+                   const char *token)
+{
+    char staging[NODE_PATH], archive[NODE_PATH], name[NODE_NAME_MAX + 1];
+    node_Identity me = {0};
+    node_Network *next = node_alloc(1, sizeof *next);
+    const char *old_name = node_self(&old->peers)->name;
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(old_name, "."), old_name);
+    const node_Setup setup = {.directory = staging,
+                              .address_settings = "",
+                              .http = "",
+                              .name = *name ? name : NULL,
+                              .old_key = options->config.key_file,
+                              .old_network = &old->network};
+    bool good = node_stage_generation(&options->config, staging) &&
+                node_join(&setup, addresses, token) && !node_load_network(staging, next) &&
+                check_lineage(options, old, next) && stage_config(options, staging, next->region) &&
+                node_read_key(options->config.key_file, &me) &&
+                node_switch_generation(&options->config, archive);
+    if (good)
+        print_followed(options, next, &me, archive);
+    node_discard_staging(&options->config);
+    node_identity_end(&me);
+    free(next);
+    return good;
+}
+
+int cmd_follow(int argc, char **argv)
+{
+    enum { FORCE = 256 };
+    static const struct option names[] = {{"force", no_argument, NULL, FORCE},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    Options options = {0};
+    enr_default_config(options.path);
+    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
+        switch (c) {
+        case FORCE: options.is_forced = true; break;
+        case 'c': snprintf(options.path, sizeof options.path, "%s", optarg); break;
+        case 'h': fputs(follow_usage, stdout); return ENR_EXIT_OK;
+        default: return ENR_EXIT_ERROR;
+        }
+    }
+    if (argc - optind != 2)
+        return enr_error("'enr follow' expects an address and a token, as printed by 'enr invite'");
+    if (sodium_init() < 0 || !node_read_config(options.path, &options.config))
+        return ENR_EXIT_ERROR;
+    int code, lock = lock_directory(&options, &code);
+    if (lock < 0)
+        return code;
+    signal(SIGPIPE, SIG_IGN);
+    node_RosterCopy old;
+    bool good = node_read_roster(options.config.directory, &old) &&
+                follow(&options, &old, enr_remove_white_space(argv[optind]),
+                       enr_remove_white_space(argv[optind + 1]));
+    node_close_roster(&old);
+    close(lock);
+    return good ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+}
