@@ -1,6 +1,7 @@
 /* enr sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/cli/cli.h"
 #include "enr/core/authorization.h"
+#include "enr/sim/household.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -15,6 +16,7 @@
 
 static const char usage[] =
     "usage: enr sim [OPTION]...\n"
+    "       enr sim --household [--days N] [--seed N] [--quiet]\n"
     "\n"
     "Simulates a network in virtual time and prints its events. The simulation is deterministic:\n"
     "the same options produce the same run.\n"
@@ -50,8 +52,12 @@ static const char usage[] =
     "TARGET is a node name such as n07, a role (nexus, leaf or poteau-mitan), a number of nodes\n"
     "or a percentage.\n"
     "\n"
-    "Exit status: 0 on success, 1 if credits were created or lost or a node had an internal\n"
-    "error, 2 on a usage error.\n";
+    "--household simulates five machines that sleep at night, change addresses, boot with wrong\n"
+    "clocks and lose power, for --days N (default: 2). It checks that no payment is lost, and that\n"
+    "every awake machine can pay within 30 seconds whenever a majority is awake.\n"
+    "\n"
+    "Exit status: 0 on success, 1 if credits were created or lost, a node had an internal error\n"
+    "or a check of --household failed, 2 on a usage error.\n";
 
 enum {
     MAX_FAULTS = 64,
@@ -89,8 +95,8 @@ static const struct {
     [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread;
-    bool quiet, help, no_consensus, cost;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread, days;
+    bool quiet, help, no_consensus, cost, household;
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
 } Options;
@@ -143,6 +149,8 @@ static int read_options(int argc, char **argv, Options *o)
         BOOT_1970,
         CHANGE_ADDRESS,
         SPEED_SPREAD,
+        HOUSEHOLD,
+        DAYS,
         PARTITION,
         PARTITION_IN,
         PARTITION_OUT,
@@ -172,6 +180,8 @@ static int read_options(int argc, char **argv, Options *o)
         {"boot-1970", required_argument, NULL, BOOT_1970},
         {"change-address", required_argument, NULL, CHANGE_ADDRESS},
         {"speed-spread", required_argument, NULL, SPEED_SPREAD},
+{"household", no_argument, NULL, HOUSEHOLD},
+{"days", required_argument, NULL, DAYS},
         {"partition", required_argument, NULL, PARTITION},
         {"no-consensus", no_argument, NULL, NO_CONSENSUS},
         {"cost", no_argument, NULL, COST},
@@ -179,8 +189,11 @@ static int read_options(int argc, char **argv, Options *o)
         {"help", no_argument, NULL, 'h'},
         {NULL, 0, NULL, 0}};
     int c, code = ENR_EXIT_OK;
-    *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .loss = 1};
+    bool has_days = false, describes_network = false;
+    *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .days = 2, .loss = 1};
     while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
+        has_days |= c == DAYS;
+        describes_network |= c != HOUSEHOLD && c != DAYS && c != 's' && c != 'q' && c != 'h';
         switch (c) {
         case 'n': code = read_integer("nodes", 10000, &o->nodes); break;
         case 'r': code = read_integer("regions", 1000, &o->regions); break;
@@ -202,6 +215,8 @@ static int read_options(int argc, char **argv, Options *o)
         case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
         case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
         case HOSTILE: code = add_fault(o, ENR_HOSTILE, optarg); break;
+        case HOUSEHOLD: o->household = true; break;
+        case DAYS: code = read_integer("days", 10000, &o->days); break;
         case NO_CONSENSUS: o->no_consensus = true; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
@@ -211,6 +226,10 @@ static int read_options(int argc, char **argv, Options *o)
     }
     if (!code && optind < argc)
         code = enr_error("unexpected argument '%s'; see 'enr sim --help'", argv[optind]);
+    if (!code && o->household && describes_network)
+        code = enr_error("--household accepts only --days, --seed and --quiet");
+    if (!code && has_days && (!o->household || !o->days))
+        code = enr_error("--days requires --household, and must be at least 1");
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
@@ -484,6 +503,25 @@ static void print_cost(const Simulation *run, const struct rusage *before)
             (double)o->seconds / seconds, seconds, memory / (double)o->nodes);
 }
 
+static int run_household(const Options *o)
+{
+#ifdef SIM_CONSENSUS
+    sim_HouseholdResult result = sim_run_household(o->seed, o->days, o->quiet ? NULL : stdout);
+    printf("faults    %" PRIu64 " suspends, %" PRIu64 " shutdowns, %" PRIu64 " power cuts, %" PRIu64
+           " wrong clocks, %" PRIu64 " new addresses\n",
+           result.suspends, result.shutdowns, result.power_cuts, result.wrong_clocks,
+           result.address_changes);
+    printf("payments  %" PRIu64 " paid, %" PRIu64 " audits, longest wait %.1f s (limit: %d s)\n",
+           result.payments, result.audits, (double)result.longest_wait / SIM_SECOND,
+           SIM_HOUSEHOLD_DEADLINE_S);
+    printf("result    %s%s\n", *result.violation ? "FAILED on " : "passed", result.violation);
+    return *result.violation ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
+#else
+    (void)o;
+    return enr_error("--household needs Raft, but enr was built without it");
+#endif
+}
+
 int cmd_sim(int argc, char **argv)
 {
     Simulation run = {0};
@@ -495,6 +533,8 @@ int cmd_sim(int argc, char **argv)
         fputs(usage, stdout);
         return ENR_EXIT_OK;
     }
+    if (o->household)
+        return run_household(o);
     sim_Config config = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
     config.seed = o->seed;
     config.trade_every = o->trade * SIM_SECOND;

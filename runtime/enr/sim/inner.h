@@ -239,7 +239,8 @@ void sim_restore_snapshots(sim_World *world, sim_Node *node);
 /* The driver of path selection. sim_start_paths must be called whenever a node has started. */
 void sim_start_paths(sim_World *world, sim_Node *node);
 void sim_stop_paths(sim_World *world, const sim_Node *node);
-/* Breaks the node's connections without notice, so that both ends learn of it by a timeout. */
+/* Breaks the node's connections without notice, so that both ends learn of it by a timeout. As soon
+   as the node runs, it searches for new paths. */
 void sim_break_connections(sim_World *world, const sim_Node *node);
 /* Gives the machine a new address on every network. Requires world->pairs. */
 void sim_change_address(sim_World *world, sim_Node *node);

@@ -5,6 +5,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/events.c \
     runtime/enr/sim/faults.c \
     runtime/enr/sim/hostile.c \
+    runtime/enr/sim/household.c runtime/enr/sim/household.h \
     runtime/enr/sim/inner.h \
     runtime/enr/sim/machines.c \
     runtime/enr/sim/market.c \

@@ -43,7 +43,7 @@ typedef struct Packet {
         CONNECTED,
         DISCONNECTED,
         TIMED_OUT,
-        ANNOUNCED,
+        ANNOUNCED, MOVED,
         USED,
         UNANSWERED
     } type;
@@ -241,6 +241,8 @@ void sim_break_connections(sim_World *world, const sim_Node *node)
         schedule(world, LINK_TIMEOUT_US, peer, node, timeout);
         schedule(world, LINK_TIMEOUT_US, node, peer, timeout);
     }
+    if (world->pairs)
+        schedule(world, 0, node, node, (Packet){.type = MOVED});
 }
 
 void sim_change_address(sim_World *world, sim_Node *node)
@@ -248,9 +250,6 @@ void sim_change_address(sim_World *world, sim_Node *node)
     assert(world->pairs);
     pair_of(world, node, node)->announced = ++node->address;
     sim_break_connections(world, node);
-    if (node->mesh && node->paused_until <= world->now)
-        sim_call(world, node, CORE_CHANNEL_paths,
-                 &(paths_subsystem_Call){.tag = paths_subsystem_Call_LocalAddressesChanged});
 }
 
 void sim_stop_paths(sim_World *world, const sim_Node *node)
@@ -347,6 +346,10 @@ void sim_on_path_event(sim_World *world, sim_Node *node, const sim_Event *event)
             return; /* a new connection has replaced the broken one */
         result.tag = EVENT(Disconnected);
         break;
+    case MOVED:
+        sim_call(world, node, CORE_CHANNEL_paths,
+                 &(paths_subsystem_Call){.tag = paths_subsystem_Call_LocalAddressesChanged});
+        return;
     case ANNOUNCED: report_addresses(world, node, peer); return;
     case USED: result.tag = EVENT(Used); break;
     case UNANSWERED:
