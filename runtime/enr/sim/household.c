@@ -19,6 +19,7 @@ enum {
     SERVER = MACHINES - 1,
     STEP_US = 250 * SIM_MS,
     RETRY_US = SIM_SECOND,
+    MIN_TRACED_WAIT_US = 10 * SIM_SECOND,
     OPENING_CREDITS = 1000000,
     PAYMENT_CREDITS = 100,
     TAX_PERCENT = 2,
@@ -204,7 +205,8 @@ static void boot(Household *home, sim_Node *node)
     sim_World *world = home->world;
     if (!one_in(home, 3)) {
         bool is_ahead = one_in(home, 2);
-        trace(home, "%s boots with its clock %s", node->name, is_ahead ? "a year ahead" : "in 1970");
+        trace(home, "%s boots with its clock %s", node->name,
+              is_ahead ? "a year ahead" : "in 1970");
         home->result.wrong_clocks++;
         sim_set_clock(world, node, is_ahead ? YEAR_MS : INT64_MIN);
         sim_schedule(world, sim_now(world) + between(home, SIM_SECOND, HOUR), SIM_SYNC_CLOCK, node);
@@ -255,9 +257,11 @@ static void on_ended(void *user, sim_World *world, uint32_t node, uint64_t reque
     machine->spent += PAYMENT_CREDITS;
     home->machines[machine->payee].earned += PAYMENT_CREDITS;
     home->result.payments++;
-    if (machine->waiting_since != SIM_NEVER &&
-        sim_now(world) - machine->waiting_since > home->result.longest_wait)
-        home->result.longest_wait = sim_now(world) - machine->waiting_since;
+    sim_Time wait = machine->waiting_since == SIM_NEVER ? 0 : sim_now(world) - machine->waiting_since;
+    if (wait > home->result.longest_wait)
+        home->result.longest_wait = wait;
+    if (wait >= MIN_TRACED_WAIT_US)
+        trace(home, "%s pays after %.1f s", machine->node->name, (double)wait / SIM_SECOND);
     machine->waiting_since = SIM_NEVER;
 }
 
@@ -291,8 +295,7 @@ static void attempt_payment(Household *home, Machine *machine)
                                     .amount = {PAYMENT_CREDITS}};
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_PayOut};
     call.as.PayOut.request = machine->request = ++home->serial;
-    call.as.PayOut.key.some = true;
-    call.as.PayOut.key.value.id.high = machine->key;
+    call.as.PayOut.id = machine->key;
     call.as.PayOut.payments = (dol_List_enr_accounts_Payment){&payment, 1, 0};
     machine->starts = machine->node->starts;
     sim_call(home->world, machine->node, CORE_CHANNEL_economy, &call);

@@ -43,7 +43,8 @@ typedef struct Packet {
         CONNECTED,
         DISCONNECTED,
         TIMED_OUT,
-        ANNOUNCED, MOVED,
+        ANNOUNCED,
+        MOVED,
         USED,
         UNANSWERED
     } type;

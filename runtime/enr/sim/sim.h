@@ -158,6 +158,9 @@ typedef struct sim_Listener {
     void (*fault)(void *user, sim_World *world, uint32_t node, dol_String why);
     void (*read)(void *user, sim_World *world, uint32_t node, uint64_t request,
                  const ledger_queries_ReadResult *result);
+    /* If set, receives the results of calls to the economy instead of the built-in workload. */
+    void (*ended)(void *user, sim_World *world, uint32_t node, uint64_t request,
+                  const economy_calls_PaymentResult *result);
 } sim_Listener;
 
 /* Returns NULL if memory is exhausted or a node fails to start. In the latter case, *why is set to

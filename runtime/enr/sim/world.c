@@ -33,7 +33,10 @@ static void on_propose(void *user, const mesh_messages_GroupRequest *proposal, d
 static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult end)
 {
     sim_Node *node = user;
-    if (!sim_traded(node->world, node, request, &end))
+    const sim_Listener *listener = &node->world->listener;
+    if (listener->ended)
+        listener->ended(listener->user, node->world, node->index, request, &end);
+    else if (!sim_traded(node->world, node, request, &end))
         sim_ended(node->world, node, request, end);
 }
 

@@ -1,10 +1,11 @@
 /* Faults of one machine, as a library for LD_PRELOAD. Each fault is an integer in the file
    $MACHINE.KIND, which a test may change while the process runs:
 
-     clock  seconds by which the wall clock is ahead (or behind, if negative)
-     slept  seconds spent in suspend, which CLOCK_BOOTTIME counts and CLOCK_MONOTONIC does not
-     eio    if not 0, fsync and fdatasync fail with EIO
-     slow   milliseconds that fsync and fdatasync take
+     clock    seconds by which the wall clock is ahead (or behind, if negative)
+     slept    seconds spent in suspend, which CLOCK_BOOTTIME counts and CLOCK_MONOTONIC does not
+     skipped  seconds of a suspend that took no real time: CLOCK_BOOTTIME and the wall clock jump
+     eio      if not 0, fsync and fdatasync fail with EIO
+     slow     milliseconds that fsync and fdatasync take
 
    AddressSanitizer reads the clock while it holds its allocator's lock, so this file uses system
    calls and loops in place of the library functions that the sanitizer intercepts. */
@@ -50,19 +51,22 @@ static long long fault(const char *suffix)
 
 int clock_gettime(clockid_t id, struct timespec *at)
 {
-    static atomic_llong read_at_ms, ahead_s, slept_s;
+    static atomic_llong read_at_ms, ahead_s, slept_s, skipped_s;
     struct timespec now;
     syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
     long long now_ms = now.tv_sec * 1000LL + now.tv_nsec / 1000000;
     if (now_ms - read_at_ms > REREAD_INTERVAL_MS) {
         ahead_s = fault(".clock");
         slept_s = fault(".slept");
+        skipped_s = fault(".skipped");
         read_at_ms = now_ms;
     }
     if (syscall(SYS_clock_gettime, id, at) < 0)
         return -1;
     if (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE)
-        at->tv_sec += ahead_s;
+        at->tv_sec += ahead_s + skipped_s;
+    if (id == CLOCK_BOOTTIME)
+        at->tv_sec += skipped_s;
     if (id == CLOCK_MONOTONIC || id == CLOCK_MONOTONIC_COARSE)
         at->tv_sec -= slept_s;
     return 0;

@@ -35,7 +35,7 @@ faulty_machines() {
 }
 
 # Gives a machine one of the faults in machine.c. Its node notices the fault within 100 ms.
-fault() { # N clock|slept|eio|slow [VALUE]
+fault() { # N clock|slept|skipped|eio|slow [VALUE]
     echo "${3:-1}" >"$scratch/machine$1.new"
     mv "$scratch/machine$1.new" "$scratch/machine$1.$2"
 }
@@ -146,6 +146,18 @@ sees() { # N PEER
 
 has_voters() { # N COUNT
     is "$1" "(.node.voters | length) == $2"
+}
+
+is_full_voter() { # N
+    is "$1" '.is_voter and (.node.draining | not)'
+}
+
+has_finding() { # N CODE
+    is "$1" "any(.findings[]; .code == \"$2\")"
+}
+
+has_right_clock() { # N
+    is "$1" '(.now / 1000 - now | fabs) < 30 and all(.findings[]; .code | contains("clock") | not)'
 }
 
 pays() { # PAYER PAYEE [CREDITS]
