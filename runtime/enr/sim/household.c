@@ -257,7 +257,8 @@ static void on_ended(void *user, sim_World *world, uint32_t node, uint64_t reque
     machine->spent += PAYMENT_CREDITS;
     home->machines[machine->payee].earned += PAYMENT_CREDITS;
     home->result.payments++;
-    sim_Time wait = machine->waiting_since == SIM_NEVER ? 0 : sim_now(world) - machine->waiting_since;
+    sim_Time wait =
+        machine->waiting_since == SIM_NEVER ? 0 : sim_now(world) - machine->waiting_since;
     if (wait > home->result.longest_wait)
         home->result.longest_wait = wait;
     if (wait >= MIN_TRACED_WAIT_US)
@@ -295,7 +296,8 @@ static void attempt_payment(Household *home, Machine *machine)
                                     .amount = {PAYMENT_CREDITS}};
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_PayOut};
     call.as.PayOut.request = machine->request = ++home->serial;
-    call.as.PayOut.id = machine->key;
+    call.as.PayOut.key.some = true;
+    call.as.PayOut.key.value.id.high = machine->key;
     call.as.PayOut.payments = (dol_List_enr_accounts_Payment){&payment, 1, 0};
     machine->starts = machine->node->starts;
     sim_call(home->world, machine->node, CORE_CHANNEL_economy, &call);

@@ -185,6 +185,5 @@ int main(void)
         cmocka_unit_test(test_a_restarted_voter_follows_a_nexus_that_has_slept),
         cmocka_unit_test(test_the_scheduler_sees_a_replica_after_a_wrong_boot),
         cmocka_unit_test(test_a_power_cut_and_new_addresses)};
-    cmocka_set_message_output(CM_OUTPUT_TAP);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
