@@ -78,7 +78,7 @@ $(enr_objects): enr.gen/node/node.h
 
 # The modules whose functions the C code calls. The first one names the generated files.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
-    mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
+    ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
     recovery/merge \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \

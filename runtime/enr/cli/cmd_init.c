@@ -1,4 +1,5 @@
 /* enr init, invite and join: the commands that create a network and add nodes to it. */
+#include "enr/core/core.h"
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/net/interfaces.h"
@@ -7,6 +8,7 @@
 #include <ctype.h>
 #include <getopt.h>
 #include <signal.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 #define SETUP_OPTIONS                                                                   \
@@ -23,6 +25,9 @@ static const char init_usage[] =
     "\n"
     "options:\n" SETUP_OPTIONS "      --region N          id of the first region (default: 0)\n"
     "      --balance N         initial credits of the first node (default: 1000000)\n"
+    "      --max-leaves N      split a region with more nodes besides its leader (default: 50)\n"
+    "      --min-leaves N      merge a split-off region with fewer such nodes (default: 5)\n"
+    "      --merge-delay S     seconds for which the region must be too small (default: 3600)\n"
     "  -h, --help              show this help\n";
 
 static const char join_usage[] =
@@ -57,10 +62,28 @@ typedef struct SetupOptions {
     bool no_start;
 } SetupOptions;
 
+/* A split needs five voters that stay and three nodes that leave, so eight nodes. */
+enum { MIN_MAX_LEAVES = 6 };
+
+/* Reads `optarg` as one of the settings for splits and merges. Reports an error on failure. */
+static bool read_size(bool joins, uint32_t *size)
+{
+    uint64_t number;
+    if (joins || !enr_read_number(optarg, UINT32_MAX, &number)) {
+        enr_error(
+            "invalid value '%s': --max-leaves, --min-leaves and --merge-delay take an integer, "
+            "and only with 'enr init'",
+            optarg);
+        return false;
+    }
+    *size = (uint32_t)number;
+    return true;
+}
+
 /* Returns an exit status, or -1 after printing the help. */
 static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *options)
 {
-    enum { HTTP = 256, BALANCE, NO_START, REGION, NEW_REGION };
+    enum { HTTP = 256, BALANCE, NO_START, REGION, NEW_REGION, MAX_LEAVES, MIN_LEAVES, MERGE_DELAY };
     static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
                                           {"name", required_argument, NULL, 'n'},
                                           {"address", required_argument, NULL, 'a'},
@@ -69,6 +92,9 @@ static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *
                                           {"no-start", no_argument, NULL, NO_START},
                                           {"region", required_argument, NULL, REGION},
                                           {"new-region", no_argument, NULL, NEW_REGION},
+                                          {"max-leaves", required_argument, NULL, MAX_LEAVES},
+                                          {"min-leaves", required_argument, NULL, MIN_LEAVES},
+                                          {"merge-delay", required_argument, NULL, MERGE_DELAY},
                                           {"help", no_argument, NULL, 'h'},
                                           {NULL, 0, NULL, 0}};
     const char *home = getenv("HOME");
@@ -77,6 +103,10 @@ static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *
     *setup = (node_Setup){.directory = options->directory,
                           .address_settings = options->settings,
                           .http = "127.0.0.1:7947"};
+    const ledger_region_size_RegionSizes defaults = core_default_region_sizes();
+    node_RegionSizes *sizes = &setup->sizes;
+    *sizes = (node_RegionSizes){(uint32_t)defaults.min_leaves, (uint32_t)defaults.max_leaves,
+                                (uint32_t)(defaults.merge_delay.ms / 1000)};
     snprintf(options->directory, sizeof options->directory, "%s/.enr", home ? home : ".");
     for (int c; (c = getopt_long(argc, argv, "d:n:a:h", names, NULL)) != -1;) {
         switch (c) {
@@ -94,12 +124,25 @@ static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *
             if (!enr_read_number(optarg, UINT32_MAX, &setup->region))
                 return enr_error("invalid --region '%s': expected a region number", optarg);
             break;
+        case MAX_LEAVES:
+        case MIN_LEAVES:
+        case MERGE_DELAY:
+            if (!read_size(joins, c == MAX_LEAVES   ? &sizes->max_leaves
+                                  : c == MIN_LEAVES ? &sizes->min_leaves
+                                                    : &sizes->merge_delay_s))
+                return ENR_EXIT_ERROR;
+            break;
         case NEW_REGION: setup->founds_region = true; break;
         case NO_START: options->no_start = true; break;
         case 'h': fputs(joins ? join_usage : init_usage, stdout); return -1;
         default: return ENR_EXIT_ERROR;
         }
     }
+    if (sizes->max_leaves < MIN_MAX_LEAVES || sizes->max_leaves / 2 < sizes->min_leaves)
+        return enr_error(
+            "--max-leaves must be at least %d and at least twice --min-leaves (%" PRIu32
+            "), so that both halves of a split are large enough",
+            MIN_MAX_LEAVES, sizes->min_leaves);
     snprintf(options->config, sizeof options->config, "%s/enr.toml", options->directory);
     return ENR_EXIT_OK;
 }

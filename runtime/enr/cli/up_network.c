@@ -62,8 +62,12 @@ static bool create_node(up_Network *up, uint64_t index)
     const char *error = node_address_settings(address, index ? inviter : NULL, settings);
     if (error)
         return enr_error("%s", error) == ENR_EXIT_OK;
-    const node_Setup setup = {node->directory,         settings, http, name, region_of(up, index),
-                              founds_region(up, index)};
+    const node_Setup setup = {.directory = node->directory,
+                              .address_settings = settings,
+                              .http = http,
+                              .name = name,
+                              .region = region_of(up, index),
+                              .founds_region = founds_region(up, index)};
     if (!index)
         return node_found_network(&setup, founder_balance(up), up->balance);
     char *token =

@@ -198,4 +198,12 @@ dol_String core_pack(core_Context *core, const dol_Type *type, const void *value
 dol_String core_pack_frame(core_Context *core, core_ChannelId channel, dol_String from,
                            dol_String to, const void *message);
 
+/* Returns the limits on the size of a region that the ENR document specifies. */
+static inline ledger_region_size_RegionSizes core_default_region_sizes(void)
+{
+    return (ledger_region_size_RegionSizes){ledger_region_size_DEFAULT_MIN_LEAVES,
+                                            ledger_region_size_DEFAULT_MAX_LEAVES,
+                                            {ledger_region_size_DEFAULT_MERGE_DELAY_MS}};
+}
+
 #endif

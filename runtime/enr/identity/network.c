@@ -36,6 +36,15 @@ static void write_generation(const node_Network *network, node_Bytes *text)
     }
 }
 
+static void write_sizes(const node_RegionSizes *sizes, node_Bytes *text)
+{
+    char line[64];
+    int len = snprintf(line, sizeof line, "sizes %" PRIu32 " %" PRIu32 " %" PRIu32 "\n",
+                       sizes->min_leaves, sizes->max_leaves, sizes->merge_delay_s);
+    if (sizes->max_leaves)
+        node_bytes_append(text, line, (size_t)len);
+}
+
 static void write_signed_part(const node_Network *network, node_Bytes *text)
 {
     char lines[300];
@@ -45,6 +54,7 @@ static void write_signed_part(const node_Network *network, node_Bytes *text)
                        header, network->founder_name, network->region, network->created_ms,
                        network->balance, network->reserve);
     node_bytes_append(text, lines, (size_t)len);
+    write_sizes(&network->sizes, text);
     write_hex(text, "root ", &network->root, sizeof network->root);
     write_hex(text, "founder ", &network->founder, sizeof network->founder);
     if (network->recoveries)
@@ -139,6 +149,15 @@ bool node_certified_id(const node_Network *network, const char inviter[NODE_ID],
     return successor != NULL;
 }
 
+/* Reads the optional line `sizes`, and advances *text past it. */
+static void read_sizes(const char **text, node_RegionSizes *sizes)
+{
+    int len = 0;
+    sscanf(*text, "sizes %" SCNu32 " %" SCNu32 " %" SCNu32 " %n", &sizes->min_leaves,
+           &sizes->max_leaves, &sizes->merge_delay_s, &len);
+    *text += len;
+}
+
 const char *node_read_network(const char *text, node_Network *network)
 {
     const uint64_t max_credits = UINT64_C(4000000000000000000); /* as in specs/enr/core.dol */
@@ -153,6 +172,7 @@ const char *node_read_network(const char *text, node_Network *network)
            network->founder_name, &network->region, &network->created_ms, &network->balance,
            &network->reserve, &len);
     text += len;
+    read_sizes(&text, &network->sizes);
     if (!len || !read_hex(&text, "root ", &network->root, sizeof network->root) ||
         !read_hex(&text, "founder ", &network->founder, sizeof network->founder) ||
         !read_generation(&text, network) ||

@@ -19,6 +19,11 @@ typedef struct node_Successor {
     uint64_t credits;
 } node_Successor;
 
+/* When regions split and merge; see specs/ledger/region_size.dol. */
+typedef struct node_RegionSizes {
+    uint32_t min_leaves, max_leaves, merge_delay_s;
+} node_RegionSizes;
+
 typedef struct node_Network {
     uint8_t id[NODE_NETWORK];
     node_PublicKey root;
@@ -36,6 +41,7 @@ typedef struct node_Network {
     /* Their credits add up to `balance`. They include the founder. */
     size_t successor_count;
     node_Successor successors[NODE_MAX_SUCCESSORS];
+    node_RegionSizes sizes;                   /* all zero selects the defaults */
     uint8_t signature[NODE_HYBRID_SIGNATURE]; /* of the root, over the other fields except `id` */
 } node_Network;
 

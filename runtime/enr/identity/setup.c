@@ -143,7 +143,8 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
     node_Network network = {.region = setup->region,
                             .created_ms = node_system_time_ms(),
                             .balance = balance,
-                            .reserve = reserve};
+                            .reserve = reserve,
+                            .sizes = setup->sizes};
     node_Setup founder = *setup;
     founder.founds_region = true;
     bool good = node_choose_name(setup, network.founder_name) && node_begin_setup(setup, &me) &&

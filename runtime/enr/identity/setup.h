@@ -16,6 +16,7 @@ typedef struct node_Setup {
     /* Set only by `enr follow`: the path of the node's key, and the generation that it leaves. */
     const char *old_key;
     const node_Network *old_network;
+    node_RegionSizes sizes; /* only for the founder of a network */
 } node_Setup;
 
 /* Stores the name that the node requests. Fails if setup->name is invalid. */

@@ -67,7 +67,7 @@ static bool check_certificate(node_Node *node)
     else if (me->member && me->region != region)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "enr.toml sets node.region to %" PRIu64 ", but this node's certificate is "
-                       "for region %" PRIu64 ". A node cannot change its region.",
+                       "for region %" PRIu64 ". Only a split or a merge changes its region.",
                        region, me->region);
     else
         return true;

@@ -254,6 +254,14 @@ static enr_types_NodeRecord record_of(const node_Node *node, const char *name)
     return record;
 }
 
+static ledger_region_size_RegionSizes region_sizes(const node_RegionSizes *sizes)
+{
+    if (!sizes->max_leaves)
+        return core_default_region_sizes();
+    return (ledger_region_size_RegionSizes){
+        sizes->min_leaves, sizes->max_leaves, {sizes->merge_delay_s * UINT64_C(1000)}};
+}
+
 static bool start_core(node_Node *node)
 {
     bool tampers = node->companion && node->companion->tamper;
@@ -278,6 +286,7 @@ static bool start_core(node_Node *node)
                                         .balance = {node->network.balance},
                                         .reserve = {node->network.reserve},
                                         .recovered = node_recovered_balances(&node->network),
+                                        .sizes = {true, region_sizes(&node->network.sizes)},
                                         .late = late,
                                         .format = node->config.format,
                                         .no_remote_balances = !node->config.remote_balances,

@@ -28,6 +28,9 @@ struct node_Raft {
     node_LogStore store;
     bool is_recovered; /* the last call of recover_log succeeded */
     bool founding;
+    /* The initial voters of a split-off region whose group this node is about to create. */
+    uint64_t founders[CONSENSUS_MAX_MEMBERS];
+    size_t founder_count;
     bool started;            /* node_raft_start has read the file VOTERS_FILE */
     uint64_t rejoin_at;      /* when a failed member is started again, or 0 */
     uint64_t saved_revision; /* core_voters_revision of the file VOTERS_FILE */
@@ -108,6 +111,12 @@ static void store(node_Node *node, const ConsensusReady *work)
 
 /* ---- recovery ---- */
 
+/* After a split or a merge, this is not the region in enr.toml. */
+static uint64_t current_region(const node_Node *node)
+{
+    return (node->mesh ? &core_state(node->mesh)->mesh.record : &node->config.record)->region.value;
+}
+
 static node_LogOwner log_owner(const node_Node *node)
 {
     size_t members = 0;
@@ -177,8 +186,7 @@ static bool recover_log(node_Node *node)
     node_LogStore *store = &node->raft->store;
     const node_LogOwner owner = log_owner(node);
     uint64_t previous = store->member;
-    node_Recovery recovery =
-        node_log_store_recover(store, node->config.record.region.value, &owner);
+    node_Recovery recovery = node_log_store_recover(store, current_region(node), &owner);
     log_recovery(node, recovery);
     node->raft->is_recovered = !node_recovery_failed(recovery);
     if (store->member != previous)
@@ -336,21 +344,21 @@ static bool join_group(node_Node *node)
                                             .max_bytes = 16 << 20,
                                             .kept_entries = 256};
     node_Raft *raft = node->raft;
-    uint64_t founders[CONSENSUS_MAX_MEMBERS];
     if (!raft->is_recovered && !recover_log(node))
         return false;
     core_VoterStart start = {.node = node->mesh,
-                             .group = node->config.record.region.value + 1,
+                             .group = raft->store.region + 1,
                              .id = own_id(node),
                              .seed = node_load_le(node->me.key.ed25519, 8),
                              .log = {raft->store.found.data, raft->store.found.len},
-                             .founders = founders};
+                             .founders = raft->founders};
     if (!node_log_store_open(&raft->store)) {
         node_log_event(node, LOG_LEVEL_ERROR, "wal.open_failed", "Cannot open %s for writing: %s",
                        raft->store.report.name, strerror(errno));
         return false;
     }
-    start.founder_count = raft->founding ? initial_voters(node, founders) : 0;
+    start.founder_count =
+        raft->founding ? initial_voters(node, raft->founders) : raft->founder_count;
     if (start.founder_count)
         start.snapshot = core_snapshot(node->mesh);
     ConsensusResult result = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
@@ -367,7 +375,21 @@ static bool join_group(node_Node *node)
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry)
 {
-    core_voter_request(&node->raft->voter, proposal, entry);
+    node_Raft *raft = node->raft;
+    if (proposal->tag != mesh_messages_GroupRequest_Found) {
+        core_voter_request(&raft->voter, proposal, entry);
+        return;
+    }
+    raft->founder_count = 0;
+    for (uint32_t i = 0; i < proposal->as.Found.len && i < CONSENSUS_MAX_MEMBERS; i++) {
+        dol_String id = proposal->as.Found.data[i].value;
+        const node_Peer *peer = node_peer_by_id(&node->peers, id.data, id.len);
+        if (!peer) {
+            raft->founder_count = 0; /* the nexus adds this node instead */
+            return;
+        }
+        raft->founders[raft->founder_count++] = node_member(peer->id, 0);
+    }
 }
 
 bool node_raft_transfer_leader(node_Node *node)
@@ -392,7 +414,8 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
 {
     core_Voter *voter = &node->raft->voter;
     if (!core_voter_admits(voter, node->mesh, dol_str(from->id)) || !from->has_clock ||
-        node->raft->rejoin_at || (!voter->member && !join_group(node)))
+        node->raft->rejoin_at || node->raft->store.region != current_region(node) ||
+        (!voter->member && !join_group(node)))
         return;
     core_MessageResult result =
         core_voter_message(voter, node_now(node), node_member(from->id, from->generation),
@@ -454,6 +477,51 @@ void node_raft_founded(node_Node *node, uint64_t region, const char *founder)
                core_pack(node->core, &mesh_messages_MeshCall_type, &call));
 }
 
+/* Switches to the log of the node's new region, once the member of the old region has stopped. */
+static void follow_region(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    if (raft->store.region == current_region(node))
+        return;
+    raft->voter.left = raft->voter.member != NULL;
+    if (raft->store.writing)
+        return;
+    core_voter_end(&raft->voter);
+    node_log_store_close(&raft->store);
+    raft->rejoin_at = 0;
+    node_log_event(node, LOG_LEVEL_INFO, "node.moved",
+                   "This node is in region %" PRIu64 " after a split or a merge.",
+                   current_region(node));
+    if (recover_log(node) && raft->store.found.len)
+        join_group(node);
+}
+
+/* Creates the group of a split-off region, with the node's replica as the first snapshot. A message
+   from another founder may already have started a member, whose log is still empty. */
+static void found_group(node_Node *node)
+{
+    node_Raft *raft = node->raft;
+    const node_LogOwner owner = log_owner(node);
+    ConsensusStatus status = {0};
+    if (!raft->founder_count || raft->store.writing || raft->store.region != current_region(node))
+        return;
+    if (raft->voter.member)
+        consensus_status(raft->voter.member, &status);
+    /* A founder whose log was corrupt may have voted already, so it must not reuse its member id.
+     */
+    if (!status.voter_count && raft->store.report.state != NODE_LOG_DAMAGED) {
+        core_voter_end(&raft->voter);
+        node_log_store_close(&raft->store);
+        if (recover_log(node) &&
+            (raft->store.is_new || node_log_store_discard(&raft->store, &owner))) {
+            node_log_store_found(&raft->store);
+            announce_member(node);
+            join_group(node);
+        }
+    }
+    raft->founder_count = 0;
+}
+
 static void report_disk(node_Node *node)
 {
     mesh_messages_MeshCall call;
@@ -473,6 +541,8 @@ bool node_raft_work(node_Node *node)
     report_disk(node);
     if (raft->started)
         save_voters(node);
+    follow_region(node);
+    found_group(node);
     if (raft->rejoin_at && node_now(node) >= raft->rejoin_at)
         raft->rejoin_at = join_group(node) ? 0 : node_now(node) + REJOIN_DELAY_MS;
     if (!raft->voter.member)
@@ -548,7 +618,9 @@ void node_raft_start(node_Node *node)
         if (!votes)
             end_founding(node); /* other nodes bootstrap the ledger */
     }
-    if (node->raft->founding || node->raft->store.found.len)
+    if (node->raft->store.region != current_region(node))
+        follow_region(node);
+    else if (node->raft->founding || node->raft->store.found.len)
         join_group(node);
 }
 

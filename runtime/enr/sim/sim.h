@@ -41,8 +41,9 @@ typedef struct sim_Config {
     uint32_t speed_spread;
     /* Use a single writer per region instead of Raft, even if the build includes Raft. */
     bool no_consensus;
-    bool fixed_regions;        /* regions neither split nor merge, as in a real network */
-    bool no_remote_balances;   /* see NodeOptions */
+    bool fixed_regions;                   /* regions neither split nor merge */
+    ledger_region_size_RegionSizes sizes; /* all zero selects the defaults */
+    bool no_remote_balances;              /* see NodeOptions */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */

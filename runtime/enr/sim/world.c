@@ -108,7 +108,6 @@ static void see_to_region(sim_World *world, sim_Node *node)
     if (id == world->logs[node->region].id)
         return;
     node->region = find_region(world, id);
-    world->records[node->index].region.value = id;
 }
 
 void sim_read(sim_World *world, uint32_t region, uint64_t index, dol_String entry)
@@ -273,7 +272,8 @@ static bool begin(sim_World *world, sim_Node *node)
         .recovered = world->plan.recovered,
         .no_remote_balances = world->plan.no_remote_balances,
         .seed = sim_draw(&world->births),
-        .flexible = world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
+        .sizes = {world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
+                  world->plan.sizes.max_leaves ? world->plan.sizes : core_default_region_sizes()},
     };
     node->wake = SIM_NEVER;
     node->starts++;
@@ -289,6 +289,7 @@ static bool begin(sim_World *world, sim_Node *node)
         return false;
     }
     see_to_wake(world, node);
+    see_to_region(world, node);
     if (world->plan.pay_every)
         sim_schedule(world, world->now + sim_below(&world->customers, world->plan.pay_every),
                      SIM_BUY, node);

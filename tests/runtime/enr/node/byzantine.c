@@ -162,7 +162,8 @@ static void create(const char *directory, unsigned index)
     snprintf(address, sizeof address, "127.0.0.1:%u", first_port() + 2 * index);
     snprintf(http, sizeof http, "127.0.0.1:%u", first_port() + 2 * index + 1);
     assert_null(node_address_settings(address, index ? founder : NULL, settings));
-    const node_Setup setup = {one->directory, settings, http, NULL, 0, false};
+    const node_Setup setup = {
+        .directory = one->directory, .address_settings = settings, .http = http};
     if (index) {
         char *token =
             node_issue_invitation(members[0].directory, trust_actions_InvitationKind_Default);

@@ -9,7 +9,7 @@ from peer import Member, Refused, varint
 
 def announcement(node_id, sign, incarnation, healthy=True):
     """Returns an update in the name of `node_id`. sign(update) returns the signature's bytes."""
-    fields = {"node": node_id, "incarnation": incarnation, "term": 0, "region": 0, "role": "Leaf",
+    fields = {"node": node_id, "incarnation": incarnation, "term": 0, "role": "Leaf",
               "health_passing": healthy}
     fields["signature"] = struct.unpack("<8Q", bytes(sign({"Announced": fields})))
     return {"Announced": fields}
@@ -55,7 +55,7 @@ def a_guest_cannot_send_certificates_of_voters(lab):
     a = lab.found()
     guest = Member.join(lab, [a], rights=("--guest",))
     with Refused([a], "unauthorized"):
-        guest.send_frame(a, "mesh", {"Voters": {"founders": [a.id], "certificates": []}})
+        guest.send_frame(a, "mesh", {"Voters": {"certificates": []}})
 
 
 @check

@@ -25,8 +25,7 @@ def claim_leadership(member, node, voters):
             proof = member.sign("VOTERS", member.pack_message("mesh", endorsement))
             certificate = {"claim": claim,
                            "signatures": [{"by": signer, "proof": proof} for signer in signers]}
-            member.send_frame(node, "mesh", {"Voters": {"founders": [member.id],
-                                                        "certificates": [certificate]}})
+            member.send_frame(node, "mesh", {"Voters": {"certificates": [certificate]}})
     member.flush(node)
 
 
@@ -121,7 +120,7 @@ def a_huge_frame_is_refused_before_it_is_unpacked(lab):
     """Unpacked, the 16 MB of this message would take hundreds of megabytes."""
     a = lab.found()
     member = Member.join(lab, [a])
-    tag = member.pack_message("mesh", {"Voters": {"founders": [], "certificates": []}})[:1]
+    tag = member.pack_message("mesh", {"Voters": {"certificates": []}})[:1]
     before = a.megabytes()
     with Refused([a], "too_large"):
         member.send_frame(a, "mesh", tag + varint(8_000_000) + sized(b"x") * 8_000_000 + varint(0))

@@ -371,7 +371,6 @@ static void forge_claim(sim_World *world, const sim_Node *named, uint64_t incarn
                                   .as.Announced = {.node = {dol_str(named->name)},
                                                    .incarnation = incarnation,
                                                    .term = 1000,
-                                                   .region = {1},
                                                    .role = enr_types_NodeRole_Nexus,
                                                    .health_passing = true}};
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
@@ -508,8 +507,8 @@ static void forge_region(sim_World *world, const sim_Node *from, const sim_Node 
     forge(world, from->index, leaf, CORE_CHANNEL_ledger, &message);
 }
 
-/* A nexus and one colluding voter forge a new region, but are one voter short of a quorum. Three
-   colluding voters out of five would be undetectable. */
+/* A nexus and one colluding voter forge a handoff. A leaf founds no region from it, even
+   when a third voter joins them, because no certificate names the new region. */
 static void test_forged_region(void **state)
 {
     (void)state;
@@ -531,7 +530,7 @@ static void test_forged_region(void **state)
     forge_region(world, friends[0], leaf);
     assert_false(core_state(leaf->mesh)->ledger.replica.some);
     forge_region(world, friends[1], leaf);
-    assert_true(core_state(leaf->mesh)->ledger.replica.some);
+    assert_false(core_state(leaf->mesh)->ledger.replica.some);
     sim_free(world);
 }
 

@@ -17,6 +17,7 @@ enum {
     MAX_LEAVES = 50,
     MAX_REGIONS = 8,
     NODES = 80,
+    MINUTE = 60 * SIM_SECOND,
     ON_THE_WAY = 10 * SIM_SECOND,
     ORPHANED = 8 * SIM_SECOND
 };
@@ -27,10 +28,10 @@ static uint64_t seeds(void)
     return setting("SEEDS", SEEDS);
 }
 
-static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32_t loss,
-                        sim_Time pay_every)
+static sim_Config plan_of(uint32_t leaves, uint32_t regions, uint64_t seed, uint32_t loss,
+                          sim_Time pay_every)
 {
-    const sim_Config plan = {
+    return (sim_Config){
         .leaves = leaves,
         .nexuses = regions,
         .poteau_mitans = 1,
@@ -41,10 +42,21 @@ static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = loss, .twice = 1000},
         .skew = 200,
         .drift = 50};
+}
+
+static sim_World *begin_with(const sim_Config *plan)
+{
     char *why;
-    sim_World *world = sim_new(&plan, NULL, &why);
+    sim_World *world = sim_new(plan, NULL, &why);
     assert_non_null(world);
     return world;
+}
+
+static sim_World *begin(uint32_t leaves, uint32_t regions, uint64_t seed, uint32_t loss,
+                        sim_Time pay_every)
+{
+    const sim_Config plan = plan_of(leaves, regions, seed, loss, pay_every);
+    return begin_with(&plan);
 }
 
 /* Checks that no credit was created or lost, and that each balance is consistent with the node's
@@ -143,24 +155,29 @@ static void test_busy_division(void **state)
     }
 }
 
-/* Most nodes of a region die, one at a time. After an hour, the region merges into another region,
-   where the nodes that return find their credits. */
-static void test_join(void **state)
+/* Kills all but three nodes of a region, one at a time. Stores the dead and returns their count. */
+static uint32_t decimate(sim_World *world, uint32_t region, uint32_t *dead)
 {
-    (void)state;
-    enum { SMALL = 2, MINUTE = 60 * SIM_SECOND };
-    sim_Time odd[NODES] = {0};
-    uint32_t dead[24], count = 0;
-    sim_World *world = begin(20, 3, 1, 10000, 30 * SIM_SECOND);
-    sim_run(world, 30 * SIM_SECOND);
-    for (uint32_t i = 0; i < sim_count(world) && count < 4; i++)
-        if (sim_node(world, i)->region == SMALL && sim_leader(world, SMALL)->index != i) {
+    uint32_t count = 0, kept = 0;
+    for (uint32_t i = 1; i < sim_count(world); i++)
+        if (sim_node(world, i)->region == region && ++kept > 3) {
             sim_inject_fault(world, KIND(KillNode), &i, 1, 0, 0, SIM_NEVER);
             dead[count++] = i;
             sim_run(world, sim_now(world) + MINUTE);
         }
-    assert_int_equal(check_order(world, 10 * (sim_Time)MINUTE), 3);
-    while (sim_now(world) < 75 * (sim_Time)MINUTE) {
+    return count;
+}
+
+/* A region that an operator has created stays, however small it becomes. */
+static void test_root_stays(void **state)
+{
+    (void)state;
+    sim_Time odd[NODES] = {0};
+    uint32_t dead[NODES];
+    sim_World *world = begin(12, 3, 1, 10000, 30 * SIM_SECOND);
+    sim_run(world, 30 * SIM_SECOND);
+    assert_true(decimate(world, 2, dead));
+    while (sim_now(world) < 65 * (sim_Time)MINUTE) {
         node_status_NodeStatus node_status;
         sim_run(world, sim_now(world) + 10 * SIM_SECOND);
         audit(world, odd);
@@ -171,20 +188,52 @@ static void test_join(void **state)
         else if (sim_now(world) > 62 * (sim_Time)MINUTE)
             assert_true(node_status.subsidised.len > 4);
     }
-    assert_int_equal(check_order(world, 5 * (sim_Time)MINUTE), 2);
-    while (count)
-        sim_start(world, sim_node(world, dead[--count]));
-    sim_run(world, sim_now(world) + 5 * (sim_Time)MINUTE);
-    audit(world, odd);
-    assert_int_equal(check_order(world, 4 * (sim_Time)MINUTE), 2);
+    assert_int_equal(check_order(world, 5 * (sim_Time)MINUTE), 3);
     sim_free(world);
+}
+
+static void run_audited(sim_World *world, unsigned minutes, sim_Time *odd)
+{
+    for (unsigned i = 0; i < minutes * 12; i++) {
+        sim_run(world, sim_now(world) + 5 * SIM_SECOND);
+        audit(world, odd);
+    }
+}
+
+/* Nodes of a split-off region die, so it merges back after the delay. The nodes find their credits
+   when they return, and the region splits again. Other regions trade with it throughout. */
+static void test_join(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= (seeds() + 3) / 4; seed++) {
+        sim_Time odd[NODES] = {0};
+        uint32_t dead[NODES], child = 0;
+        sim_Config plan = plan_of(20, 2, seed, 10000, 10 * SIM_SECOND);
+        plan.sizes = (ledger_region_size_RegionSizes){3, 9, {5 * 60 * 1000}};
+        sim_World *world = begin_with(&plan);
+        run_audited(world, 1, odd);
+        assert_int_equal(check_order(world, MINUTE), 4);
+        for (uint32_t i = 0; i < sim_count(world); i++)
+            child = sim_node(world, i)->region > child ? sim_node(world, i)->region : child;
+        uint32_t count = decimate(world, child, dead);
+        run_audited(world, 3, odd);
+        assert_int_equal(check_order(world, 2 * (sim_Time)MINUTE), 4);
+        run_audited(world, 3, odd);
+        assert_int_equal(check_order(world, 2 * (sim_Time)MINUTE), 3);
+        while (count)
+            sim_start(world, sim_node(world, dead[--count]));
+        run_audited(world, 3, odd);
+        assert_int_equal(check_order(world, 2 * (sim_Time)MINUTE), 4);
+        assert_int_equal(sim_counts(world)->faults, 0);
+        sim_free(world);
+    }
 }
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_division),
-                                       cmocka_unit_test(test_busy_division),
-                                       cmocka_unit_test(test_join)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_division), cmocka_unit_test(test_busy_division),
+        cmocka_unit_test(test_root_stays), cmocka_unit_test(test_join)};
     if (argc > 1)
         choose_test(tests, DOL_COUNT(tests), argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
