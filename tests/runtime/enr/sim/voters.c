@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "enr/common/member_id.h"
 #include "enr/core/authorization.h"
 #include "enr/sim/inner.h"
 
@@ -137,14 +138,19 @@ static char *put_number(char *at, uint64_t number)
     return at;
 }
 
+static uint64_t member_id(const sim_Node *founder)
+{
+    return (uint64_t)(founder->index + 1) << NODE_GENERATION_BITS;
+}
+
 /* Sends a heartbeat or, if `snapshot` is not empty, a snapshot in which the sender is the only
    voter. */
 static void send_raft(sim_World *world, const sim_Node *from, const sim_Node *to, uint64_t term,
                       dol_String snapshot)
 {
     const uint64_t header[] = {
-        1, snapshot.len ? SNAPSHOT : HEARTBEAT, 0, 1, to->index + 1, term, 0, 0, 0, 0, 0};
-    const uint64_t metadata[] = {1000000, term, 1, from->index + 1, 0, 0, 0, snapshot.len};
+        1, snapshot.len ? SNAPSHOT : HEARTBEAT, 0, 1, member_id(to), term, 0, 0, 0, 0, 0};
+    const uint64_t metadata[] = {1000000, term, 1, member_id(from), 0, 0, 0, snapshot.len};
     char *message = malloc(200 + snapshot.len), *at = message;
     assert_non_null(message);
     for (size_t i = 0; i < DOL_COUNT(header); i++)
