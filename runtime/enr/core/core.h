@@ -143,7 +143,7 @@ bool core_restore(core_Node *node, uint64_t now, dol_String snapshot);
 
 /* Signs and sends a packed value of the channel's message_type, as if the node's own logic had sent
    it. Lets a test make a node Byzantine. Returns false if the bytes are not a valid message. */
-bool core_send(core_Node *node, core_ChannelId channel, dol_String to, dol_String message);
+bool core_send(core_Node *node, core_ChannelId channel, dol_String to, core_Packed message);
 
 /* ---- Queries ---- */
 

@@ -315,10 +315,15 @@ uint8_t core_format_of(dol_String encoded)
     return is_marked ? (uint8_t)encoded.data[sizeof marker] : MESH_FORMAT;
 }
 
+core_Packed core_packed_of(dol_String encoded)
+{
+    core_Packed packed = {encoded, core_format_of(encoded)};
+    if (packed.format != MESH_FORMAT)
+        packed.bytes = (dol_String){encoded.data + MARKER_BYTES, encoded.len - MARKER_BYTES};
+    return packed;
+}
+
 void core_decode(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out)
 {
-    core_Packed packed = {bytes, core_format_of(bytes)};
-    if (packed.format != MESH_FORMAT)
-        packed.bytes = (dol_String){bytes.data + MARKER_BYTES, bytes.len - MARKER_BYTES};
-    core_unpack(ctx, type, packed, SIZE_MAX, out);
+    core_unpack(ctx, type, core_packed_of(bytes), SIZE_MAX, out);
 }

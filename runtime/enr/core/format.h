@@ -72,5 +72,7 @@ dol_String core_signed_bytes(dol_Context *ctx, const dol_Type *type, const void 
 /* Reads untrusted bytes into *out. */
 void core_decode(dol_Context *ctx, const dol_Type *type, dol_String bytes, void *out);
 uint8_t core_format_of(dol_String encoded);
+/* Separates an encoded value into its format and its packed bytes. */
+core_Packed core_packed_of(dol_String encoded);
 
 #endif

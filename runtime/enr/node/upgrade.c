@@ -33,9 +33,11 @@ void node_upgrade_tick(node_Node *node)
     char error[NODE_FORMAT_ERROR_BYTES];
     const uint8_t active = core_ledger_format(node->mesh),
                   missing = core_missing_format(node->mesh);
-    /* A failed write is tried again. Until it succeeds, an older version of enr can start, but
+    node_RaftStatus raft;
+    node_raft_status(node, &raft);
+    /* Only a voter's replica comes from the log. A failed write is tried again. Until it succeeds, an older version of enr can start, but
        stops voting at the entry that activates the format. */
-    if (active > node->directory_format &&
+    if (raft.votes && active > node->directory_format &&
         node_raise_directory_format(node->config.directory, active, error)) {
         node->directory_format = active;
         node_log_event(node, LOG_LEVEL_INFO, "upgrade.activated",

@@ -27,7 +27,7 @@ void sim_send_arbitrary(sim_World *world, sim_Node *node)
         to = nexus;
     for (int i = 0; i < MAX_ATTEMPTS && to != node; i++) {
         dol_String message = sim_arbitrary_message(&generator, channel, tag);
-        if (core_send(node->mesh, channel->id, dol_str(to->name), message)) {
+        if (core_send(node->mesh, channel->id, dol_str(to->name), (core_Packed){message, core_history().newest})) {
             world->faults[fault].effects++;
             return;
         }
@@ -41,7 +41,7 @@ void sim_send_now(sim_World *world, const sim_Node *from, const sim_Node *to,
     sim_Event frame = {0};
     dol_String packed = core_pack(world->core, core_channel(channel)->message_type, message);
     world->intercepted = &frame;
-    bool sent = core_send(from->mesh, channel, dol_str(to->name), packed);
+    bool sent = core_send(from->mesh, channel, dol_str(to->name), core_packed_of(packed));
     world->intercepted = NULL;
     assert(sent);
     (void)sent;

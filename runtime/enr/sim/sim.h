@@ -34,6 +34,7 @@ typedef struct sim_Config {
     sim_Time pay_every;   /* mean time between two purchases of one node; 0 for none */
     sim_Time trade_every; /* mean time between two market orders of one node */
     sim_Link link;
+    uint8_t format; /* the nodes' newest format, or 0 for that of the build */
     uint32_t skew;  /* maximum initial clock offset, in ms */
     uint32_t drift; /* maximum clock drift, in parts per million */
     /* How many times slower the slowest machine is than the fastest, in handling events and in
@@ -106,6 +107,7 @@ typedef struct sim_Node {
     char name[16];
     uint32_t region; /* region index, in order of creation */
     uint32_t index;
+    uint8_t format; /* if not 0, replaces sim_Config.format at the next start */
     uint32_t side; /* id of the partition that isolates the node, or 0 */
     /* For each kind of fault, the id of the active fault that affects this node, or 0. */
     uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];

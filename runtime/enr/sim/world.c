@@ -272,6 +272,7 @@ static bool begin(sim_World *world, sim_Node *node)
         .recovered = world->plan.recovered,
         .no_remote_balances = world->plan.no_remote_balances,
         .seed = sim_draw(&world->births),
+        .format = node->format ? node->format : world->plan.format,
         .sizes = {world->consensus_mode != &sim_writer && !world->plan.fixed_regions,
                   world->plan.sizes.max_leaves ? world->plan.sizes : core_default_region_sizes()},
     };

@@ -114,7 +114,7 @@ static int receive(Receiver *r, uint64_t now, const char *from, const core_Chann
         .from = {dol_str(from)},
         .to = r->record.id,
         .channel = (uint8_t)channel->id,
-        .format = MESH_FORMAT,
+        .format = core_history().newest,
         .payload = {(uint8_t *)(uintptr_t)payload.data, (uint32_t)payload.len, 0}};
     r->refusal = ACCEPTED;
     core_frame(r->node, now, core_pack(r->core, &mesh_channel_Frame_type, &frame));
@@ -133,7 +133,7 @@ static dol_String valid_message(Receiver *r, sim_Generator *generator, const cor
     for (int i = 0; i < 10000; i++) {
         dol_String message = sim_arbitrary_message(generator, rule->channel, tag);
         if (message.len <= rule->max_bytes &&
-            core_send(r->node, rule->channel->id, dol_str("voter"), message))
+            core_send(r->node, rule->channel->id, dol_str("voter"), (core_Packed){message, core_history().newest}))
             return message;
     }
     fail_msg("cannot generate a %s", rule->message);

@@ -88,6 +88,7 @@ class Node:
         self.directory = os.path.join(lab.directory, f"n{len(lab.nodes) + 1}")
         self.config = os.path.join(self.directory, "enr.toml")
         self.process = self.id = self.joined = None
+        self.program = ENR
         lab.nodes.append(self)
 
     def options(self):
@@ -106,10 +107,11 @@ class Node:
                   opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
             file.write(content)
 
-    def start(self, wait=True, max_files=None):
+    def start(self, wait=True, max_files=None, environment=None):
         """Starts the node and waits until it responds or exits. Returns whether it is running."""
         with open(self.directory + ".log", "ab") as log:
-            self.process = subprocess.Popen([ENR, "node", "--config", self.config],
+            self.process = subprocess.Popen([self.program, "node", "--config", self.config],
+                                            env={**os.environ, **(environment or {})},
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         if wait:
             self.await_start()

@@ -55,8 +55,8 @@ typedef struct Conversion {
 static void convert_value(dol_Context *ctx, void *data)
 {
     Conversion *c = data;
-    (c->packs ? dol_json_read : dol_unpack)(ctx, c->type, c->input, c->value);
-    c->output = (c->packs ? dol_pack : dol_json_write)(ctx, c->type, c->value);
+    (c->packs ? dol_json_read : core_decode)(ctx, c->type, c->input, c->value);
+    c->output = (c->packs ? core_encode : dol_json_write)(ctx, c->type, c->value);
 }
 
 static bool convert(peer_State *state, const peer_Request *request, node_Bytes *response,
@@ -99,7 +99,7 @@ static void classify(dol_Context *ctx, void *data)
 {
     Classification *c = data;
     void *message = dol_alloc(ctx, c->channel->message_type->size);
-    dol_unpack(ctx, c->channel->message_type, c->message, message);
+    core_decode(ctx, c->channel->message_type, c->message, message);
     c->priority = (uint8_t)c->channel->priority(ctx, message);
 }
 

@@ -1,0 +1,21 @@
+# RUN
+# SLOW
+# NEEDS: python3
+# Upgrades real nodes to a second build of enr, which has the changes of next_format.py. Set
+# $ENR_NEXT to such a build to skip the compilation.
+. runtime/enr/security/lab.inc
+if [ -z "${ENR_NEXT:-}" ]; then
+    copy=$scratch/sources
+    mkdir "$copy" &&
+        tar -C "$srcdir" --exclude=./.git --exclude='./build' --exclude='./build-ci' \
+            --exclude='./dolc-*' -cf - . | tar -C "$copy" -xf - &&
+        chmod -R u+w "$copy" && python3 -B runtime/enr/upgrade/next_format.py "$copy" &&
+        (cd "$copy" && unset MAKEFLAGS && ./configure --disable-shared CFLAGS=-O0 && make -j2 enr) \
+            >"$scratch/build.log" 2>&1 || {
+        tail -n 30 "$scratch/build.log"
+        echo "not ok the second version builds"
+        exit 1
+    }
+    ENR_NEXT=$copy/enr
+fi
+ENR_NEXT=$ENR_NEXT ENR_NEXT_HAS_CHANGES=1 python3 -B runtime/enr/upgrade/rolling.py
