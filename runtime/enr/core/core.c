@@ -267,14 +267,18 @@ static void send_packed(dol_Context *ctx, void *data)
     Input *in = data;
     const core_Channel *channel = core_channel((unsigned)in->number);
     void *message = dol_alloc(ctx, channel->message_type->size);
-    core_unpack(ctx, channel->message_type, (core_Packed){in->bytes, (uint8_t)in->count}, SIZE_MAX, message);
+    core_unpack(ctx, channel->message_type, (core_Packed){in->bytes, (uint8_t)in->count}, SIZE_MAX,
+                message);
     core_send_message(in->node->core, ctx, channel->id, *(const enr_types_NodeId *)in->value,
                       message);
 }
 
 bool core_send(core_Node *node, core_ChannelId channel, dol_String to, core_Packed message)
 {
-    Input input = {.number = channel, .bytes = message.bytes, .count = message.format, .value = &(enr_types_NodeId){to}};
+    Input input = {.number = channel,
+                   .bytes = message.bytes,
+                   .count = message.format,
+                   .value = &(enr_types_NodeId){to}};
     assert(core_channel(channel));
     return transact(node, 0, send_packed, &input);
 }

@@ -35,8 +35,9 @@ void node_upgrade_tick(node_Node *node)
                   missing = core_missing_format(node->mesh);
     node_RaftStatus raft;
     node_raft_status(node, &raft);
-    /* Only a voter's replica comes from the log. A failed write is tried again. Until it succeeds, an older version of enr can start, but
-       stops voting at the entry that activates the format. */
+    /* Only a voter's replica comes from the log. A failed write is tried again. Until it succeeds,
+       an older version of enr can start, but stops voting at the entry that activates the format.
+     */
     if (raft.votes && active > node->directory_format &&
         node_raise_directory_format(node->config.directory, active, error)) {
         node->directory_format = active;

@@ -27,7 +27,8 @@ void sim_send_arbitrary(sim_World *world, sim_Node *node)
         to = nexus;
     for (int i = 0; i < MAX_ATTEMPTS && to != node; i++) {
         dol_String message = sim_arbitrary_message(&generator, channel, tag);
-        if (core_send(node->mesh, channel->id, dol_str(to->name), (core_Packed){message, core_history().newest})) {
+        if (core_send(node->mesh, channel->id, dol_str(to->name),
+                      (core_Packed){message, core_history().newest})) {
             world->faults[fault].effects++;
             return;
         }

@@ -108,7 +108,7 @@ typedef struct sim_Node {
     uint32_t region; /* region index, in order of creation */
     uint32_t index;
     uint8_t format; /* if not 0, replaces sim_Config.format at the next start */
-    uint32_t side; /* id of the partition that isolates the node, or 0 */
+    uint32_t side;  /* id of the partition that isolates the node, or 0 */
     /* For each kind of fault, the id of the active fault that affects this node, or 0. */
     uint32_t faults[chaos_scenarios_ChaosAction_action_type_case_count];
     sim_Time paused_until;    /* the node is paused until this time */

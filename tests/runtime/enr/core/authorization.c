@@ -133,7 +133,8 @@ static dol_String valid_message(Receiver *r, sim_Generator *generator, const cor
     for (int i = 0; i < 10000; i++) {
         dol_String message = sim_arbitrary_message(generator, rule->channel, tag);
         if (message.len <= rule->max_bytes &&
-            core_send(r->node, rule->channel->id, dol_str("voter"), (core_Packed){message, core_history().newest}))
+            core_send(r->node, rule->channel->id, dol_str("voter"),
+                      (core_Packed){message, core_history().newest}))
             return message;
     }
     fail_msg("cannot generate a %s", rule->message);

@@ -3,7 +3,8 @@
 # Follows "a subsystem of enr" in CONTRIBUTING.md on a copy of the sources: adds the example's files
 # and one row to each table, and runs the result in the simulator.
 set -u
-[ -f "$builddir/tests/runtime/enr/node/format" ] || { echo "enr node is not in this build"; exit 77; }
+[ -f "$builddir/tests/runtime/enr/upgrade/list_types" ] ||
+    { echo "enr node is not in this build"; exit 77; }
 verdict() { # name, exit code
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; exit 1; fi
 }
@@ -17,6 +18,9 @@ line() { grep -F "$1" "$srcdir/CONTRIBUTING.md" | sed 's/^ *//'; }
 sed -i -e "/^use scheduler/i $(line 'use greeter.subsystem')" -e "\$i $(line 'has greeter:')" \
     specs/node/subsystems.dol
 line 'SUBSYSTEM(greeter' >>enr/core/subsystems.def
+newest=$(($("$builddir/tests/runtime/enr/upgrade/list_types" newest) + 1))
+sed -i "/^const NEWEST_FORMAT/s/[0-9]*\$/$newest/" specs/mesh/formats.dol
+line '   NEW_TYPE(7, greeter' | sed "s/7/$newest/" >>enr/core/history.def
 
 modules=$(printf 'print:\n\t@echo $(enr_modules)\n' | make -s -C "$builddir" -f Makefile -f - \
     --no-print-directory print | tail -n 1)
@@ -37,9 +41,9 @@ $cc -Wall -Werror -fsyntax-only "$srcdir/docs/examples/greeter/driver.c" \
     "$srcdir/runtime/enr/node/subsystem.c"
 verdict "the driver compiles" $?
 
-known=$srcdir/tests/runtime/enr/node/format.txt
-$cc -w -o format "$srcdir/tests/runtime/enr/node/format.c" "$srcdir/runtime/enr/common/bytes.c" \
-    ./*.o "$builddir/.libs/libdol.a" -lcmocka -lm && ./format print >format.txt &&
-    head -n "$(wc -l <"$known")" format.txt | cmp - "$known" &&
-    grep -q '^== channel 6: greeter' format.txt
-verdict "the formats of all other channels are unchanged" $?
+upgrade=$srcdir/tests/runtime/enr/upgrade
+echo 'const char *node_message_name(unsigned type) { return 0; }' >no_daemon.c
+$cc -w -o list_types "$upgrade/list_types.c" no_daemon.c ./*.o "$builddir/.libs/libdol.a" -lm &&
+    ./list_types layout $((newest - 1)) | cmp - "$upgrade/formats/$((newest - 1))/layout.txt" &&
+    ./list_types layout $newest | grep -q '^channel [0-9]*: greeter'
+verdict "the previous format is unchanged" $?

@@ -384,7 +384,7 @@ static void test_shared_entry(void **state)
     assert_int_equal(bo->orders, 4);
 }
 
-/* A frame from a newer node may use a channel, or a channel version, that this build lacks. */
+/* A frame from a newer node may use a channel, or a format, that this build lacks. */
 static void test_unknown_channel(void **state)
 {
     Single *bo = *state;
@@ -395,12 +395,13 @@ static void test_unknown_channel(void **state)
     frame.channel = CORE_CHANNEL_mesh;
     frame.format = UINT8_MAX;
     assert_true(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
-    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 2);
+    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 1);
+    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_NewerFormat), 1);
     frame.format = MESH_FORMAT;
     frame.payload =
         (dol_List_UInt8){&(uint8_t){mesh_messages_MeshMessage_Ping}, 1, 0}; /* cut off */
     assert_false(core_frame(bo->node, 1000, core_pack(bo->core, &mesh_channel_Frame_type, &frame)));
-    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 2);
+    assert_int_equal(core_refusals(bo->node, mesh_channel_Refusal_UnknownType), 1);
     assert_int_equal(core_hash(bo->node), before);
 }
 

@@ -7,6 +7,7 @@ import sys
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCES = HERE.parents[3]
 FORMATS = HERE / "formats"
+RULES = SOURCES / "tests/specs/ledger/rules.out"
 sys.path.append(str(HERE.parent / "security"))
 
 

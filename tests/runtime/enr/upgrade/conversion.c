@@ -1,4 +1,5 @@
-/* Tests core/format.h with an invented history of the real types. Its definition of core_history keeps the linker from using that of the library. */
+/* Tests core/format.h with an invented history of the real types. Its definition of core_history
+ * keeps the linker from using that of the library. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,7 +12,10 @@
 #include "enr/sim/arbitrary.h"
 
 #define BYTES(literal) ((dol_String){literal, sizeof literal - 1})
-#define PAYLOAD(bytes) {(uint8_t[]){bytes}, 1, 0}
+#define PAYLOAD(bytes)           \
+    {                            \
+        (uint8_t[]){bytes}, 1, 0 \
+    }
 
 core_History core_history(void)
 {
@@ -175,7 +179,13 @@ static void arbitrary_messages_survive(void **state)
         assert_true(by_format[format] > 0);
 }
 
-#define IN_CONTEXT(body) {#body, run, NULL, NULL, &(Test){body}}
+#define IN_CONTEXT(body)                \
+    {                                   \
+#body, run, NULL, NULL, &(Test) \
+        {                               \
+            body                        \
+        }                               \
+    }
 
 int main(void)
 {

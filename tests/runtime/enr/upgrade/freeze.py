@@ -16,7 +16,7 @@ os.environ["builddir"] = os.path.abspath(sys.argv[1])
 os.environ["ENR"] = os.path.join(os.environ["builddir"], "enr")
 sys.dont_write_bytecode = True
 
-from common import FORMATS, list_types
+from common import FORMATS, RULES, list_types
 from lab import Lab, expect, until
 
 
@@ -51,6 +51,7 @@ def record(lab, target):
     recording = os.path.join(lab.directory, "recording")
     founder.start(environment={"ENR_RECORD": recording})
     trade(founder, guest)
+    expect(until(lambda: founder.read("snapshots"), 300), "no snapshot is signed")
     expected = {"id": founder.id, "guest": guest.id, "balances": founder.balances(),
                 "ports": [founder.port, founder.http]}
     founder.stop()
@@ -70,6 +71,7 @@ def main():
     target.mkdir(parents=True)
     (target / "layout.txt").write_text(list_types("layout", newest))
     (target / "names.txt").write_text(list_types("names"))
+    shutil.copyfile(RULES, target / "rules.txt")
     lab = Lab()
     try:
         record(lab, target)

@@ -15,10 +15,9 @@
 enum { MAX_TYPES = 4096 };
 
 /* The types that are encoded, besides the messages and calls of the channels. */
-static const dol_Type *const roots[] = {&ledger_messages_Batch_type,
-                                        &ledger_replica_LedgerReplica_type,
-                                        &node_options_NodeOptions_type,
-                                        &gateway_balancer_Record_type};
+static const dol_Type *const roots[] = {
+    &ledger_messages_Batch_type, &ledger_replica_LedgerReplica_type, &node_options_NodeOptions_type,
+    &gateway_balancer_Record_type};
 
 /* The types that nodes exchange as JSON. A node rejects an unknown field, but ignores a log entry
    of an unknown kind, so these types may gain cases but no fields. */

@@ -3,7 +3,8 @@
    If $NEXT_MIGRATES is set, that format has a migration. It creates the files migrated.1 and
    migrated.2, and is killed between the two if $NEXT_MIGRATES is "crash".
 
-   Its definitions of core_history and node_migrations keep the linker from using those of the libraries. */
+   Its definitions of core_history and node_migrations keep the linker from using those of the
+   libraries. */
 #include "enr/node/node.h"
 #include "enr/storage/directory_format.h"
 

@@ -7,7 +7,7 @@ import re
 import subprocess
 import tarfile
 
-from common import FORMATS, HERE, SOURCES, list_types
+from common import FORMATS, HERE, RULES, SOURCES, list_types
 from lab import Node, check, enr, expect, main, until
 
 FIRST, NEWEST = 6, int(list_types("newest"))
@@ -37,6 +37,13 @@ def layouts_are_unchanged(_):
                                      list_types("layout", number).splitlines(), lineterm="", n=6)
         difference = "\n".join(lines)
         expect(not difference, f"{difference}\nFormat {number} has changed. {ADVICE}")
+
+
+@check
+def the_golden_file_of_the_rules_is_unchanged(_):
+    for number in ALL:
+        expect(fixture(number, "rules.txt").read_text() == RULES.read_text(),
+               f"{RULES} has changed since format {number}. {ADVICE}")
 
 
 @check

@@ -1,5 +1,6 @@
 /* Upgrades a simulated region to an invented format, in which the ledger's command Place and the
-   field Ledger.format are new. Its definition of core_history keeps the linker from using that of the library. */
+   field Ledger.format are new. Its definition of core_history keeps the linker from using that of
+   the library. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -30,10 +31,10 @@ static void run_for(sim_World *world, unsigned seconds)
 
 static void state_format(sim_World *world, const sim_Node *from, sim_Node *to)
 {
-    sim_call(
-        world, to, CORE_CHANNEL_mesh,
-        &(mesh_messages_MeshCall){.tag = mesh_messages_MeshCall_Linked,
-                                  .as.Linked = {{dol_str(from->name)}, core_own_format(from->mesh)}});
+    sim_call(world, to, CORE_CHANNEL_mesh,
+             &(mesh_messages_MeshCall){
+                 .tag = mesh_messages_MeshCall_Linked,
+                 .as.Linked = {{dol_str(from->name)}, core_own_format(from->mesh)}});
 }
 
 /* Does what the hellos on the links of a real node do. */
