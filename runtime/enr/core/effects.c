@@ -29,7 +29,10 @@ void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, 
     if (id == CORE_CHANNEL_mesh)
         core_sign_updates(ctx, node, message);
     core_sign_message(ctx, node, id, message, proof);
-    uint8_t reader = mesh_formats_Formats_shared_with(ctx, &core_state(node)->mesh.formats, to);
+    const mesh_formats_Formats *formats = &core_state(node)->mesh.formats;
+    uint8_t reader = dol_string_equal(to.value, node->name)
+                         ? formats->own
+                         : mesh_formats_Formats_shared_with(ctx, formats, to);
     core->effects.send(
         node->user, to.value,
         core_make_frame(ctx, core_channel(id), node->name, to.value, message, reader));

@@ -289,6 +289,7 @@ static bool start_core(node_Node *node)
                                         .sizes = {true, region_sizes(&node->network.sizes)},
                                         .late = late,
                                         .format = node->config.format,
+                                        .has_links = true,
                                         .no_remote_balances = !node->config.remote_balances,
                                         .gates = {true, node->config.gates}};
     randombytes_buf(&genesis.seed, sizeof genesis.seed);

@@ -82,8 +82,10 @@ def expect_refusal(node, program, reason):
     expect(files(node) == before, "the data directory has changed")
 
 
-def expect_no_trouble(node):
-    for reason in "malformed", "bad_signature", "newer_format", "unknown_type":
+def expect_no_trouble(node, was_rolled_back=False):
+    """After a rollback, messages that were packed for the newer version may still arrive."""
+    reasons = ["malformed", "bad_signature", "unknown_type"]
+    for reason in reasons + ([] if was_rolled_back else ["newer_format"]):
         expect(not node.metric("messages_refused_total", reason), f"{reason} messages arrive")
     expect(not re.search(r"core\.error|entry_rejected|entry_skipped|upgrade\.required|wal\.corrupt",
                          node.log()), "a node has logged an error")
@@ -99,8 +101,8 @@ def three_voters_upgrade_under_load(lab):
     keep_paying(payers)
 
     # Until the last voter is upgraded, the old rules apply and any node can be rolled back.
-    for node, program in (a, NEXT), (b, NEXT), (b, ENR), (b, NEXT):
-        expect_no_trouble(node)
+    for step, (node, program) in enumerate([(a, NEXT), (b, NEXT), (b, ENR), (b, NEXT)]):
+        expect_no_trouble(node, was_rolled_back=step == 3)
         expect(restart(node, program), "a node does not start")
         keep_paying(payers)
     expect(until(lambda: a.status()["is_leader"]), "the upgraded node does not lead")
