@@ -1,10 +1,13 @@
 enr_SOURCES += \
+    runtime/enr/chaos/history.c runtime/enr/chaos/history.h \
+    runtime/enr/chaos/history_sim.c \
     runtime/enr/chaos/report.c \
     runtime/enr/chaos/report_html.c \
     runtime/enr/chaos/runner.c runtime/enr/chaos/runner.h
 if NODE
 enr_SOURCES += \
     runtime/enr/chaos/crash_test.c \
+    runtime/enr/chaos/history_real.c \
     runtime/enr/chaos/inject.c \
     runtime/enr/chaos/netns.c \
     runtime/enr/chaos/real.c runtime/enr/chaos/real.h

@@ -196,17 +196,19 @@ static void fetch_statuses(Real *real, Observation *observation)
     }
 }
 
-/* Checks that replicas with the same applied index have the same accounts hash. `hashes` caches the
-   last hash seen for each index, modulo its length. */
-static void compare_replicas(Real *real, const JsonValue *status, uint64_t applied)
+/* Checks that replicas of a region with the same applied index have the same accounts hash.
+   `hashes` caches the last hash seen for each index, modulo its length. */
+static void compare_replicas(Real *real, const JsonValue *status, uint64_t region, uint64_t applied)
 {
     char hash[20];
     snprintf(hash, sizeof hash, "%.16s", client_string(status, "accounts_hash"));
     if (!*hash || !applied)
         return;
     size_t slot = applied % DOL_COUNT(real->hashes);
-    if (real->hashes[slot].applied == applied && strcmp(real->hashes[slot].accounts, hash) != 0)
+    if (real->hashes[slot].region == region && real->hashes[slot].applied == applied &&
+        strcmp(real->hashes[slot].accounts, hash) != 0)
         real->contradictions++;
+    real->hashes[slot].region = region;
     real->hashes[slot].applied = applied;
     memcpy(real->hashes[slot].accounts, hash, sizeof hash);
 }
@@ -251,6 +253,17 @@ static bool side_has_quorum(const Real *real, const node_status_NodeStatus *newe
     return newest && healthy * 2 > newest->voters.len;
 }
 
+/* Returns the status with the highest term in a region, or NULL if there is none. */
+static const node_status_NodeStatus *newest_in(const node_status_NodeStatus *statuses,
+                                               uint32_t count, uint64_t region)
+{
+    const node_status_NodeStatus *newest = NULL;
+    for (const node_status_NodeStatus *status = statuses; status < statuses + count; status++)
+        if (status->region.value == region && (!newest || status->term > newest->term))
+            newest = status;
+    return newest;
+}
+
 static void observe(dol_Context *ctx, void *data)
 {
     Observation *observation = data;
@@ -258,19 +271,17 @@ static void observe(dol_Context *ctx, void *data)
     node_status_NodeStatus statuses[UP_MAX_NODES];
     chaos_runner_NodeTruth nodes[UP_MAX_NODES];
     chaos_observation_Traffic traffic[2] = {{0}};
-    const node_status_NodeStatus *newest = NULL;
     uint32_t seen = 0;
     bool cut_off = false;
     for (uint32_t i = 0; i < real->up.count; i++) {
         if (!read_status(ctx, &observation->statuses[i], &statuses[seen]))
             continue;
-        compare_replicas(real, observation->statuses[i].json, statuses[seen].applied);
-        if (!newest || statuses[seen].term > newest->term)
-            newest = &statuses[seen];
+        compare_replicas(real, observation->statuses[i].json, statuses[seen].region.value,
+                         statuses[seen].applied);
         seen++;
     }
     for (uint32_t side = 0; side < 2; side++) {
-        bool writes = side_has_quorum(real, newest, side);
+        bool writes = side_has_quorum(real, newest_in(statuses, seen, 0), side);
         if (writes && !atomic_exchange(&real->writes[side], writes))
             atomic_store(&real->writes_since[side], real_now(real));
         atomic_store(&real->writes[side], writes);
@@ -285,11 +296,14 @@ static void observe(dol_Context *ctx, void *data)
     for (uint32_t i = 0; i < real->up.count; i++) {
         const real_Machine *machine = &real->machines[i];
         uint32_t side = atomic_load(&machine->side);
+        uint64_t region = up_region_of(&real->up, i);
+        bool writes = side_has_quorum(real, newest_in(statuses, seen, region), side);
         cut_off |= side;
         nodes[i] = (chaos_runner_NodeTruth){.id = {dol_str(machine->node->id)},
+                                            .region = {region},
                                             .alive = machine->alive,
                                             .side = side,
-                                            .cut_off = !atomic_load(&real->writes[side]),
+                                            .cut_off = !writes,
                                             .served = {atomic_load(&machine->served)}};
     }
     if (!cut_off)
@@ -312,6 +326,7 @@ static bool step(Real *real)
     observation.truth.at.ms = real_now(real);
     observation.truth.epoch.ms = real->epoch;
     observation.truth.supply.amount = up_supply(&real->up);
+    observation.truth.is_staggered = real->up.regions > 1;
     bool ok = dol_call(real->ctx, real->system, observe, &observation);
     if (ok) {
         for (uint32_t i = 0; i < observation.injections.len; i++)
@@ -327,8 +342,10 @@ static bool step(Real *real)
 
 /* ---- the run ---- */
 
-/* Finds the nexus that all nodes follow. Returns false if they do not agree on one. */
-static bool find_nexus(Real *real, char nexus[NODE_ID + 1])
+typedef char Nexuses[UP_MAX_NODES][NODE_ID + 1]; /* by region */
+
+/* Finds the nexus of each region. Returns false if the nodes of a region do not agree on one. */
+static bool find_nexuses(Real *real, Nexuses nexuses)
 {
     Observation observation = {.real = real};
     bool agreed = true;
@@ -336,7 +353,8 @@ static bool find_nexus(Real *real, char nexus[NODE_ID + 1])
     for (uint32_t i = 0; i < real->up.count; i++) {
         const JsonValue *section = client_member(observation.statuses[i].json, "node");
         const char *name = client_string(section, "nexus");
-        if (i == 0)
+        char *nexus = nexuses[up_region_of(&real->up, i)];
+        if (!*nexus)
             snprintf(nexus, NODE_ID + 1, "%s", name);
         agreed = agreed && *name && !strcmp(nexus, name);
         client_response_free(&observation.statuses[i]);
@@ -344,21 +362,21 @@ static bool find_nexus(Real *real, char nexus[NODE_ID + 1])
     return agreed;
 }
 
-/* Waits until the nexus is stable. Any voter may win the first election, but at the first
+/* Waits until every nexus is stable. Any voter may win the first election, but at the first
    leadership review the winner hands over to the node that the election rule prefers. A fault aimed
    at the nexus before that handover would hit a node that is about to become a leaf. */
 static bool await_nexus(Real *real)
 {
-    char nexus[NODE_ID + 1] = "", before[NODE_ID + 1] = "";
-    uint64_t seconds = 0; /* how long the nexus has been unchanged */
+    Nexuses before = {0};
+    uint64_t seconds = 0; /* how long the nexuses have been unchanged */
     for (int second = 0; second < STARTUP_TIMEOUT_S; second++) {
         if (up_interrupted)
             return false;
         sleep(1);
-        if (!find_nexus(real, nexus))
-            memset(nexus, 0, sizeof nexus);
-        seconds = *nexus && !memcmp(nexus, before, sizeof nexus) ? seconds + 1 : 0;
-        memcpy(before, nexus, sizeof nexus);
+        Nexuses nexuses = {0};
+        bool agreed = find_nexuses(real, nexuses);
+        seconds = agreed && !memcmp(nexuses, before, sizeof before) ? seconds + 1 : 0;
+        memcpy(before, nexuses, sizeof before);
         if (seconds * 1000 > ledger_upkeep_MAINTENANCE_INTERVAL_MS)
             return true;
     }
@@ -388,12 +406,15 @@ static void trace_memory(const Real *real)
                    sum / count, max);
 }
 
-static void run_steps(Real *real, uint64_t seconds)
+/* If `clients` is not NULL, they replace the buyers. */
+static void run_steps(Real *real, uint64_t seconds, real_Clients *clients)
 {
     Buyer buyers[UP_MAX_NODES];
     uv_thread_t throttler;
     uv_thread_create(&throttler, real_slow_down, real);
-    for (uint32_t i = 0; i < real->up.count; i++) {
+    if (clients)
+        real_start_clients(clients);
+    for (uint32_t i = 0; !clients && i < real->up.count; i++) {
         buyers[i] = (Buyer){real, &real->machines[i]};
         uv_thread_create(&real->machines[i].customer, buy, &buyers[i]);
     }
@@ -408,7 +429,7 @@ static void run_steps(Real *real, uint64_t seconds)
     }
     trace_memory(real);
     atomic_store(&real->over, true);
-    for (uint32_t i = 0; i < real->up.count; i++)
+    for (uint32_t i = 0; !clients && i < real->up.count; i++)
         uv_thread_join(&real->machines[i].customer);
     uv_thread_join(&throttler);
     /* End the remaining faults, because some of their effects are counted only when they end. */
@@ -462,16 +483,27 @@ static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
     return true;
 }
 
-bool scenario_run_real(const scenario_Info *scenario, uint64_t seed, uint32_t nodes,
-                       scenario_Result *result)
+static bool run(Real *real, const scenario_Info *scenario, uint64_t seed, const char *history)
+{
+    real_Clients *clients = history ? real_open_history(real, history, seed) : NULL;
+    if (history && !clients)
+        return false;
+    run_steps(real, scenario->seconds, clients);
+    return !clients || real_finish_history(clients);
+}
+
+bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
+                       const scenario_RealOptions *options, scenario_Result *result)
 {
     Real *real = node_alloc(1, sizeof *real);
     uint64_t effects[SCENARIO_MAX_ACTIONS];
+    uint32_t nodes = options->nodes;
     bool ok = false;
     *result = (scenario_Result){.seed = seed};
     real->up.count = nodes;
-    real->up.regions = 1;
-    real->up.balance = 100000;
+    real->up.regions = options->regions;
+    real->up.no_remote_balances = options->history != NULL;
+    real->up.balance = options->history ? 10000000 : 100000;
     real->up.use_netns = true;
     real_Byzantine *byzantine = mmap(NULL, nodes * sizeof *byzantine, PROT_READ | PROT_WRITE,
                                      MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -483,9 +515,7 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed, uint32_t no
     }
     up_catch_interrupts();
     if (byzantine != MAP_FAILED && up_make_directory(&real->up)) {
-        ok = begin(real, scenario, seed);
-        if (ok)
-            run_steps(real, scenario->seconds);
+        ok = begin(real, scenario, seed) && run(real, scenario, seed, options->history);
         if (up_interrupted)
             ok = enr_error("the run was interrupted") == ENR_EXIT_OK;
         up_stop_nodes(&real->up);

@@ -68,7 +68,7 @@ typedef struct Real {
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
     struct {
-        uint64_t applied;
+        uint64_t region, applied;
         char accounts[20];
     } hashes[4096]; /* see compare_replicas */
 } Real;
@@ -91,6 +91,17 @@ void real_remove_machines(const Real *real);
 /* Sends a wirefilter(1) command to the link of a machine. Returns whether the command succeeded. */
 __attribute__((format(printf, 3, 4))) bool real_set_link(const Real *real, uint32_t node,
                                                          const char *format, ...);
+
+/* ---- history_real.c: the workload of chaos/history.h ---- */
+
+typedef struct real_Clients real_Clients;
+
+/* Creates the file and records the opening balances. Returns NULL after reporting an error. */
+real_Clients *real_open_history(Real *real, const char *path, uint64_t seed);
+void real_start_clients(real_Clients *clients);
+/* Call it once real->over is set and the faults have ended. Completes the history and frees
+   `clients`. Returns false after reporting an error. */
+bool real_finish_history(real_Clients *clients);
 
 /* ---- inject.c ---- */
 

@@ -69,9 +69,16 @@ scenario_Info *scenario_list(const scenario_Checker *checker, uint32_t *count);
 bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_Options *options,
                   scenario_Result *result);
 
-/* Like scenario_run, but with `nodes` real processes in network namespaces. Requires root. */
-bool scenario_run_real(const scenario_Info *scenario, uint64_t seed, uint32_t nodes,
-                       scenario_Result *result);
+typedef struct scenario_RealOptions {
+    uint32_t nodes, regions;
+    /* If not NULL, the workload of history.h replaces the purchases, and is recorded in this file.
+       It is required for more than one region. */
+    const char *history;
+} scenario_RealOptions;
+
+/* Like scenario_run, but with real processes in network namespaces. Requires root. */
+bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
+                       const scenario_RealOptions *options, scenario_Result *result);
 
 /* ---- shared by both kinds of runs ---- */
 

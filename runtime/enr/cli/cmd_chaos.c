@@ -1,5 +1,6 @@
 /* enr chaos: runs scenarios with many seeds in parallel and prints a table of the results. */
 #include "enr/cli/cli.h"
+#include "enr/chaos/history.h"
 #include "enr/chaos/runner.h"
 
 #include <ctype.h>
@@ -27,6 +28,9 @@ static const char usage[] =
     "      --real              run each scenario once, with real processes in network\n"
     "                          namespaces; needs root, ip, nft, vde_switch and wirefilter\n"
     "      --nodes N           with --real: number of nodes (default: 7)\n"
+    "      --history FILE      with --real and one scenario: make payments and reads, and record\n"
+    "                          them for a linearizability checker\n"
+    "      --regions N         with --history: number of regions (default: 1)\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --json FILE         write the results as JSON\n"
     "      --junit FILE        write the results as JUnit XML\n"
@@ -39,9 +43,9 @@ static const char usage[] =
 enum { MAX_JOBS = 64, MAX_SHOWN_FAILURES = 3 };
 
 typedef struct Options {
-    uint64_t seeds, first, jobs, nodes;
+    uint64_t seeds, first, jobs, nodes, regions;
     bool single, shrink, real, no_consensus, list, help;
-    const char *json, *junit, *html; /* output paths, or NULL */
+    const char *json, *junit, *html, *history; /* output paths, or NULL */
 } Options;
 
 /* A checker loaded from a user's file. It must outlive the scenarios that point to it. */
@@ -75,7 +79,19 @@ static bool read_range(const char *option, uint64_t min, uint64_t max, uint64_t 
 
 static int read_options(int argc, char **argv, Options *o)
 {
-    enum { SEED = 256, FIRST, NO_CONSENSUS, JSON, JUNIT, HTML, SHRINK, REAL, NODES };
+    enum {
+        SEED = 256,
+        FIRST,
+        NO_CONSENSUS,
+        JSON,
+        JUNIT,
+        HTML,
+        SHRINK,
+        REAL,
+        NODES,
+        REGIONS,
+        HISTORY
+    };
     static const struct option names[] = {{"all", no_argument, NULL, 'a'},
                                           {"seeds", required_argument, NULL, 's'},
                                           {"seed", required_argument, NULL, SEED},
@@ -85,6 +101,8 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"list", no_argument, NULL, 'l'},
                                           {"real", no_argument, NULL, REAL},
                                           {"nodes", required_argument, NULL, NODES},
+                                          {"regions", required_argument, NULL, REGIONS},
+                                          {"history", required_argument, NULL, HISTORY},
                                           {"shrink", no_argument, NULL, SHRINK},
                                           {"json", required_argument, NULL, JSON},
                                           {"junit", required_argument, NULL, JUNIT},
@@ -93,8 +111,11 @@ static int read_options(int argc, char **argv, Options *o)
                                           {NULL, 0, NULL, 0}};
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
     int c;
-    *o = (Options){
-        .seeds = 10, .first = 1, .jobs = processors > 0 ? (uint64_t)processors : 1, .nodes = 7};
+    *o = (Options){.seeds = 10,
+                   .first = 1,
+                   .jobs = processors > 0 ? (uint64_t)processors : 1,
+                   .nodes = 7,
+                   .regions = 1};
     while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
         bool ok = true;
         switch (c) {
@@ -110,6 +131,8 @@ static int read_options(int argc, char **argv, Options *o)
         case SHRINK: o->shrink = true; break;
         case REAL: o->real = true; break;
         case NODES: ok = read_range("nodes", 3, 50, &o->nodes); break;
+        case REGIONS: ok = read_range("regions", 1, 25, &o->regions); break;
+        case HISTORY: o->history = optarg; break;
         case JSON: o->json = optarg; break;
         case JUNIT: o->junit = optarg; break;
         case HTML: o->html = optarg; break;
@@ -122,6 +145,10 @@ static int read_options(int argc, char **argv, Options *o)
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink requires the --seed of a failing run");
+    if (o->history && !o->real)
+        return enr_error("--history requires --real; for the simulator, use 'enr sim --history'");
+    if (o->regions > 1 && (!o->history || o->nodes < 2 * o->regions))
+        return enr_error("--regions requires --history, and two nodes for each region");
     if (o->single)
         o->seeds = 1;
     return ENR_EXIT_OK;
@@ -426,13 +453,18 @@ static int run_real(const Chaos *chaos)
 {
     int code = ENR_EXIT_OK;
 #ifdef ENR_NODE
+    const Options *o = &chaos->options;
+    const scenario_RealOptions options = {(uint32_t)o->nodes, (uint32_t)o->regions, o->history};
+    if (o->history && (chaos->chosen_count != 1 || chaos->chosen->seconds > HISTORY_MAX_SECONDS))
+        return enr_error("--history requires exactly one scenario, of at most %d s",
+                         HISTORY_MAX_SECONDS);
     for (uint32_t i = 0; i < chaos->chosen_count; i++) {
         const scenario_Info *s = &chaos->chosen[i];
         scenario_Result result;
         printf("%s, with %" PRIu64 " processes, %" PRIu64 " s\n", s->name, chaos->options.nodes,
                s->seconds);
         fflush(stdout);
-        if (!scenario_run_real(s, chaos->options.first, (uint32_t)chaos->options.nodes, &result))
+        if (!scenario_run_real(s, chaos->options.first, &options, &result))
             return ENR_EXIT_ERROR;
         for (uint32_t k = 0; k < s->expectation_count; k++)
             if (result.taken[k] >= 0)

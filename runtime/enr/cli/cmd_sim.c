@@ -1,5 +1,6 @@
 /* enr sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/cli/cli.h"
+#include "enr/chaos/history.h"
 #include "enr/core/authorization.h"
 #include "enr/sim/household.h"
 
@@ -30,6 +31,8 @@ static const char usage[] =
     "      --trade N           each node places a market order about every N seconds\n"
     "      --service N         have the scheduler keep N replicas of a service running\n"
     "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
+    "      --history FILE      make payments and reads instead of purchases, and record them for\n"
+    "                          a linearizability checker\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --cost              print the CPU time and memory used to standard error\n"
     "  -q, --quiet             print only the summary\n"
@@ -97,6 +100,7 @@ static const struct {
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread, days;
     bool quiet, help, no_consensus, cost, household;
+    const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
 } Options;
@@ -112,6 +116,8 @@ typedef struct Failure {
 typedef struct Simulation {
     Options options;
     sim_World *world;
+    History history;
+    history_Clients *clients; /* NULL without --history */
     Failure *failures;
     uint32_t failure_count;
     uint64_t faults;
@@ -136,6 +142,14 @@ static int read_integer(const char *option, uint64_t max, uint64_t *value)
     return enr_error("--%s must be an integer up to %" PRIu64 ", not '%s'", option, max, optarg);
 }
 
+static bool suits_history(const Options *o)
+{
+    for (uint32_t i = 0; i < o->fault_count; i++)
+        if (o->faults[i].kind == ENR_HOSTILE)
+            return false;
+    return !o->trade && o->seconds <= HISTORY_MAX_SECONDS;
+}
+
 static int read_options(int argc, char **argv, Options *o)
 {
     enum {
@@ -157,6 +171,7 @@ static int read_options(int argc, char **argv, Options *o)
         HOSTILE,
         NO_CONSENSUS,
         COST,
+        HISTORY,
         TRADE,
         SERVICE
     };
@@ -184,6 +199,7 @@ static int read_options(int argc, char **argv, Options *o)
         {"days", required_argument, NULL, DAYS},
         {"partition", required_argument, NULL, PARTITION},
         {"no-consensus", no_argument, NULL, NO_CONSENSUS},
+        {"history", required_argument, NULL, HISTORY},
         {"cost", no_argument, NULL, COST},
         {"quiet", no_argument, NULL, 'q'},
         {"help", no_argument, NULL, 'h'},
@@ -218,6 +234,7 @@ static int read_options(int argc, char **argv, Options *o)
         case HOUSEHOLD: o->household = true; break;
         case DAYS: code = read_integer("days", 10000, &o->days); break;
         case NO_CONSENSUS: o->no_consensus = true; break;
+        case HISTORY: o->history = optarg; break;
         case COST: o->cost = true; break;
         case 'q': o->quiet = true; break;
         case 'h': o->help = true; break;
@@ -230,6 +247,10 @@ static int read_options(int argc, char **argv, Options *o)
         code = enr_error("--household accepts only --days, --seed and --quiet");
     if (!code && has_days && (!o->household || !o->days))
         code = enr_error("--days requires --household, and must be at least 1");
+    if (!code && o->history && !suits_history(o))
+        code = enr_error("--history records only its own payments, so it excludes --trade, "
+                         "--hostile and runs of more than %d seconds",
+                         HISTORY_MAX_SECONDS);
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
@@ -270,6 +291,33 @@ static void on_fault(void *user, sim_World *world, uint32_t node, dol_String why
         fprintf(stderr, "enr: %9.3f  internal error in %s: %.*s\n",
                 (double)sim_now(world) / SIM_SECOND, sim_node(world, node)->name, (int)why.len,
                 why.data);
+}
+
+/* ---- the history ---- */
+
+static void on_ended(void *user, sim_World *world, uint32_t node, uint64_t request,
+                     const economy_calls_PaymentResult *result)
+{
+    (void)world, (void)request;
+    history_on_payment(((Simulation *)user)->clients, node, result);
+}
+
+static void on_read(void *user, sim_World *world, uint32_t node, uint64_t request,
+                    const ledger_queries_ReadResult *result)
+{
+    (void)world, (void)request;
+    history_on_read(((Simulation *)user)->clients, node, result);
+}
+
+static int begin_history(Simulation *run, sim_World *world)
+{
+    const Options *o = &run->options;
+    if (!o->history)
+        return ENR_EXIT_OK;
+    if (!history_open(&run->history, o->history, o->seed, sim_count(world)))
+        return ENR_EXIT_ERROR;
+    run->clients = history_clients_new(&run->history, world);
+    return run->clients ? ENR_EXIT_OK : enr_error("out of memory");
 }
 
 /* ---- faults ---- */
@@ -417,11 +465,15 @@ static bool report(Simulation *run)
     uint64_t issued = sim_supply(world), found = sim_circulating(world);
     bool ok = issued == found && !sim_contradictions(world);
     const uint64_t *ended = counts->ended;
-    printf("payments  %" PRIu64 " requested, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
-           " timed out, %" PRIu64 " expired\n",
-           counts->asked, ended[economy_calls_PaymentResult_Paid],
-           ended[economy_calls_PaymentResult_Refused], ended[economy_calls_PaymentResult_Unknown],
-           ended[economy_calls_PaymentResult_Expired]);
+    if (run->clients)
+        printf("history   %" PRIu64 " operations\n", run->history.operations);
+    else
+        printf("payments  %" PRIu64 " requested, %" PRIu64 " paid, %" PRIu64 " refused, %" PRIu64
+               " timed out, %" PRIu64 " expired\n",
+               counts->asked, ended[economy_calls_PaymentResult_Paid],
+               ended[economy_calls_PaymentResult_Refused],
+               ended[economy_calls_PaymentResult_Unknown],
+               ended[economy_calls_PaymentResult_Expired]);
     if (counts->offers)
         printf("markets   %" PRIu64 " orders, %" PRIu64 " trades for %" PRIu64
                " credits, of which %" PRIu64 " were fees\n",
@@ -448,7 +500,10 @@ static void simulate(Simulation *run, uint32_t *nodes)
     sim_Random random = {o->seed ^ UINT64_C(0x6661756c7473)};
     for (sim_Time now = 0, end = o->seconds * SIM_SECOND; now < end;) {
         now += STEP_US;
-        sim_run(run->world, now < end ? now : end);
+        if (run->clients)
+            history_run(run->clients, now < end ? now : end);
+        else
+            sim_run(run->world, now < end ? now : end);
         for (uint32_t i = 0; i < o->fault_count; i++) {
             enr_Fault *fault = &o->faults[i];
             if (!fault->number && fault->at <= now)
@@ -461,6 +516,8 @@ static void simulate(Simulation *run, uint32_t *nodes)
                 (run->failures[i].was_leader && !run->failures[i].replaced))
                 check_recovery(run, &run->failures[i]);
     }
+    if (run->clients)
+        history_finish(run->clients);
 }
 
 /* Asks the kernel to back the heap with huge pages. Consecutive events touch the memory of
@@ -547,6 +604,11 @@ int cmd_sim(int argc, char **argv)
     for (uint32_t i = 0; i < o->fault_count; i++)
         config.fixed_regions |= o->faults[i].kind == ENR_HOSTILE;
     sim_Listener listener = {.user = &run, .leader = on_leader, .fault = on_fault};
+    if (o->history) {
+        history_configure(&config);
+        listener.ended = on_ended;
+        listener.read = on_read;
+    }
     struct rusage before = {0};
     char *why;
     (void)getrusage(RUSAGE_SELF, &before);
@@ -556,7 +618,8 @@ int cmd_sim(int argc, char **argv)
     run.failures = calloc(o->nodes * o->fault_count + 1, sizeof *run.failures);
     if (!world || !nodes || !run.failures) {
         code = enr_error("cannot create the network: %s", why ? why : "out of memory");
-    } else if ((code = check_faults(world, o)) == ENR_EXIT_OK) {
+    } else if ((code = check_faults(world, o)) == ENR_EXIT_OK &&
+               (code = begin_history(&run, world)) == ENR_EXIT_OK) {
         run.world = world;
         if (!o->quiet)
             printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
@@ -570,5 +633,6 @@ int cmd_sim(int argc, char **argv)
     free(nodes);
     free(run.failures);
     sim_free(world);
-    return code;
+    history_clients_free(run.clients);
+    return history_close(&run.history) ? code : ENR_EXIT_ERROR;
 }

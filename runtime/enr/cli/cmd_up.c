@@ -214,9 +214,10 @@ static up_Payment post_payment(up_Process *payer, const char *path, const char *
                                                              .body_len = strlen(body),
                                                              .timeout_s = timeout_s});
     /* Status 0 means that no response arrived, so the payment may have been made. Any other status
-       except 200 means that the node rejected the request. */
+       except 200 means that the node rejected the request, but an earlier attempt with the same key
+       may have been paid. */
     bool attempted = response.sent && (response.status == 200 || response.status == 0);
-    up_Payment result = attempted ? payment_result(response.json) : UP_NOT_PAID;
+    up_Payment result = attempted ? payment_result(response.json) : key ? UP_UNKNOWN : UP_NOT_PAID;
     client_response_free(&response);
     return result;
 }

@@ -22,7 +22,8 @@ typedef struct up_Network {
     uint64_t count, seconds, port, kills, balance;
     uint64_t regions; /* number of regions; the nodes are divided evenly among them */
     bool quiet, idle;
-    bool use_netns; /* each node runs in its own network namespace, at 10.77.0.N */
+    bool no_remote_balances; /* sets credits.remote_balances to false */
+    bool use_netns;          /* each node runs in its own network namespace, at 10.77.0.N */
     char directory[100];
     up_Process nodes[UP_MAX_NODES];
     uint64_t paid, unpaid;
@@ -40,6 +41,7 @@ void up_remove_directory(const up_Network *up);
    is created, to enter that node's network namespace. Returns false after an interrupt or after
    reporting an error. The caller stops the nodes in either case. */
 bool up_build_network(up_Network *up, bool (*enter)(void *user, uint64_t index), void *user);
+uint64_t up_region_of(const up_Network *up, uint64_t index);
 uint64_t up_supply(const up_Network *up); /* returns the total credits of the network */
 /* Forks a process for a node. The child receives SIGTERM when the parent exits. Returns true in the
    child and false in the parent, where node->pid is -1 if fork failed. */

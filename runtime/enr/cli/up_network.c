@@ -14,14 +14,14 @@
 
 enum { STEP_TIMEOUT_S = 60, POLL_INTERVAL_MS = 50 };
 
-static uint64_t region_of(const up_Network *up, uint64_t index)
+uint64_t up_region_of(const up_Network *up, uint64_t index)
 {
     return index * up->regions / up->count;
 }
 
 static bool founds_region(const up_Network *up, uint64_t index)
 {
-    return !index || region_of(up, index) != region_of(up, index - 1);
+    return !index || up_region_of(up, index) != up_region_of(up, index - 1);
 }
 
 static void address_of(const up_Network *up, uint64_t index, char address[NODE_ADDRESS_BYTES])
@@ -66,7 +66,7 @@ static bool create_node(up_Network *up, uint64_t index)
                               .address_settings = settings,
                               .http = http,
                               .name = name,
-                              .region = region_of(up, index),
+                              .region = up_region_of(up, index),
                               .founds_region = founds_region(up, index)};
     if (!index)
         return node_found_network(&setup, founder_balance(up), up->balance);
@@ -75,6 +75,16 @@ static bool create_node(up_Network *up, uint64_t index)
     bool joined = token && node_join(&setup, inviter, token);
     free(token);
     return joined;
+}
+
+static bool configure_node(const up_Network *up, const up_Process *node)
+{
+    if (!up->no_remote_balances)
+        return true;
+    FILE *file = fopen(node->config, "a");
+    bool ok = file && fputs("\n[credits]\nremote_balances = false\n", file) >= 0;
+    return (file && fclose(file) == 0 && ok) ||
+           enr_error("cannot write %s: %s", node->config, strerror(errno)) == ENR_EXIT_OK;
 }
 
 /* Polls until a step succeeds. Returns false after a timeout, which it reports, or an interrupt. */
@@ -104,7 +114,7 @@ static bool is_settled(up_Network *up, uint64_t index)
 {
     uint64_t size = 0, alive = 0;
     for (uint64_t i = 0; i < up->count; i++)
-        size += region_of(up, i) == region_of(up, index);
+        size += up_region_of(up, i) == up_region_of(up, index);
     client_Response status = up_status(&up->nodes[index]);
     const JsonValue *peers = client_array(status.json, "peers"),
                     *state = client_member(status.json, "node");
@@ -122,7 +132,7 @@ static bool fund(up_Network *up, uint64_t index)
 {
     up_Process *founder = &up->nodes[0];
     const up_Process *payee = &up->nodes[index];
-    if (region_of(up, index))
+    if (up_region_of(up, index))
         return up_pay(founder, payee, up->balance, UP_TIMEOUT_S) == UP_PAID;
     return up_transfer(founder, payee, up->balance, index) == UP_PAID;
 }
@@ -133,7 +143,7 @@ bool up_build_network(up_Network *up, bool (*enter)(void *user, uint64_t index),
     signal(SIGPIPE, SIG_IGN);
     for (uint64_t i = 0; i < up->count; i++) {
         up_Process *node = &up->nodes[i];
-        if ((enter && !enter(user, i)) || !create_node(up, i))
+        if ((enter && !enter(user, i)) || !create_node(up, i) || !configure_node(up, node))
             return false;
         if (!node_own_id(node->directory, node->id) || !up_start(node))
             return enr_error("cannot start a node: %s", strerror(errno)) == ENR_EXIT_OK;
