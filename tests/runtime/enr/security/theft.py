@@ -1,5 +1,7 @@
 """Admins and voters revoke each other after a theft, and the root key settles the dispute."""
 import os
+import pathlib
+import shutil
 
 from lab import check, expect, main, until
 from members import await_links, await_payment, await_revoked, fails, succeeds
@@ -22,6 +24,19 @@ def revoke_two_voters(a, b, c):
     return output
 
 
+def deliver_logs(source, target):
+    """An unmodified node does not contact a node that it has voted out, but an attacker would."""
+    backup = source.directory + ".backup"
+    succeeds(source.enr("backup", backup))
+    target.stop()
+    for log in pathlib.Path(backup, "logs").glob("*.shared"):
+        if not log.name.startswith(target.id):
+            copy = pathlib.Path(target.directory, "logs", log.name)
+            shutil.rmtree(copy, ignore_errors=True)
+            log.rename(copy)
+    expect(target.start(), "the node does not start")
+
+
 @check
 def revoked_voters_cannot_vote_out_an_admin_that_has_the_root_key(lab):
     a, b, c = lab.network()
@@ -38,7 +53,9 @@ def one_root_command_undoes_the_votes_of_revoked_voters(lab):
     output = revoke_two_voters(a, b, c)
     command = ("revoke", f"{b.id},{c.id}", "--root-key")
     expect(" ".join(command) in output, output)
-    expect(until(lambda: a.peer(a.id)["revoked"]), "the votes do not arrive")
+    await_revoked(a, c)
+    deliver_logs(c, a)
+    expect(until(lambda: a.peer(a.id)["revoked"]), "the votes have no effect")
     succeeds(a.enr(*command, root))
     await_revoked(b, a)
     await_revoked(c, a)
