@@ -139,7 +139,7 @@ static void test_leader_verifies_requests(void **state)
     submit(&f, 'd', request);
     request = request_of(&f, 'd', 'd');
     for (size_t i = 0; i < DOL_COUNT(payments); i++)
-        payments[i] = (enr_accounts_Payment){id_of('e'), {1000}};
+        payments[i] = (enr_accounts_Payment){.to = id_of('e'), .amount = {1000}};
     request.command =
         (enr_commands_LedgerCommand){.tag = enr_commands_LedgerCommand_PayAll,
                                      .as.PayAll = {id_of('d'), {payments, DOL_COUNT(payments), 0}}};
@@ -257,7 +257,7 @@ static void reply(Fixture *f, char from)
 
 static void test_only_the_certified_nexus_confirms_a_payment(void **state)
 {
-    enr_accounts_Payment payment = {id_of('a'), {10}};
+    enr_accounts_Payment payment = {.to = id_of('a'), .amount = {10}};
     const economy_calls_EconomyCall pay = {
         .tag = economy_calls_EconomyCall_PayOut,
         .as.PayOut = {.request = 1, .payments = {&payment, 1, 0}}};
