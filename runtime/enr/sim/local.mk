@@ -60,6 +60,12 @@ tests_runtime_enr_sim_clocks_SOURCES = tests/runtime/enr/sim/clocks.c
 tests_runtime_enr_sim_clocks_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_clocks_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_clocks_OBJECTS)
+unit_programs += tests/runtime/enr/sim/bank
+tests_runtime_enr_sim_bank_SOURCES = tests/runtime/enr/sim/bank.c \
+    tests/runtime/enr/sim/settings.h
+tests_runtime_enr_sim_bank_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_bank_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_bank_OBJECTS)
 unit_programs += tests/runtime/enr/sim/disks
 tests_runtime_enr_sim_disks_SOURCES = tests/runtime/enr/sim/disks.c
 tests_runtime_enr_sim_disks_CPPFLAGS = $(enr_cppflags)

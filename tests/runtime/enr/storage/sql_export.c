@@ -54,7 +54,8 @@ static void make_entry(dol_Context *ctx, void *data)
     static enr_accounts_Payment payments[PAYMENTS];
     File *file = data;
     for (uint64_t i = 0; i < PAYMENTS; i++)
-        payments[i] = (enr_accounts_Payment){.to = {dol_str("0123456789abcdef")}, .amount = {1000 + i}};
+        payments[i] =
+            (enr_accounts_Payment){.to = {dol_str("0123456789abcdef")}, .amount = {1000 + i}};
     ledger_messages_LedgerRequest order = {.by = {dol_str("payer")},
                                            .number = 1,
                                            .authority = {.tag = enr_commands_Authority_Writer},
