@@ -8,7 +8,7 @@
 . runtime/enr/cluster/payments.inc
 start_founder 1 || setup_failed "the founder starts"
 admit 2 1 && start 2 && admit 3 1 && start 3 || setup_failed "nodes 2 and 3 join"
-admit 4 1 --region 1 --found && start 4 || setup_failed "node 4 founds a region"
+admit 4 1 --region 1 --new-region && start 4 || setup_failed "node 4 founds a region"
 admit 5 1 --region 1 && start 5 || setup_failed "node 5 joins"
 eventually has_voters 1 3 && eventually has_voters 4 2 || setup_failed "the voters are complete"
 for i in 2 3 4 5; do

@@ -6,8 +6,8 @@
 . runtime/enr/cluster/nodes.inc
 . runtime/enr/cluster/payments.inc
 start_founder 1 || setup_failed "the founder starts"
-admit 2 1 --region 1 --found && start 2 || setup_failed "node 2 founds a region"
-admit 3 1 --region 2 --found && start 3 || setup_failed "node 3 founds a region"
+admit 2 1 --region 1 --new-region && start 2 || setup_failed "node 2 founds a region"
+admit 3 1 --region 2 --new-region && start 3 || setup_failed "node 3 founds a region"
 admit 4 1 && start 4 || setup_failed "node 4 joins"
 for i in 2 3 4; do
     eventually sees 1 $i || setup_failed "node 1 sees node $i"
