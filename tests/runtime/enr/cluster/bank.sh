@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq python3
+# NEEDS: jq curl python3
 # The bank test with real processes: five nodes in two regions pay each other while nodes are
 # killed, paused and partitioned. See bank.py.
 . runtime/enr/cluster/nodes.inc
@@ -11,8 +11,10 @@ admit 2 1 && start 2 && admit 3 1 && start 3 || setup_failed "nodes 2 and 3 join
 admit 4 1 --region 1 --new-region && start 4 || setup_failed "node 4 founds a region"
 admit 5 1 --region 1 && start 5 || setup_failed "node 5 joins"
 eventually has_voters 1 3 && eventually has_voters 4 2 || setup_failed "the voters are complete"
+# A batch has no surcharge, so its tax is an integer and the founder carries no fraction of a credit.
 for i in 2 3 4 5; do
-    eventually pays 1 $i 10000 || setup_failed "node $i is paid"
+    eventually sees 1 $i && eventually batch_ends paid 1 "$(id_of $i) 10000" "funds-$i" ||
+        setup_failed "node $i is paid"
 done
 
 PYTHONPATH=runtime/enr/node python3 -B runtime/enr/cluster/bank.py "$scratch" 5 &

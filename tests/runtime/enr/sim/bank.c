@@ -213,7 +213,7 @@ static void test_every_credit_is_accounted_for(void **state)
 {
     uint32_t paid_late = 0, refused_late = 0, paid_remotely = 0;
     (void)state;
-    for (uint64_t seed = 1; seed <= setting("SEEDS", 3); seed++) {
+    for (uint64_t seed = 1; seed <= setting("SEEDS", 5); seed++) {
         Bank *bank = calloc(1, sizeof *bank);
         const sim_Config plan = {
             .leaves = NODES - REGIONS,
