@@ -339,9 +339,7 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .drift = 50,
         .networks =
             scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ChangeAddress),
-        .no_consensus = options->no_consensus,
-        .fixed_regions = scenario_has_action(
-            run->system, chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages)};
+        .no_consensus = options->no_consensus};
     sim_Listener listener = {.user = run, .leader = on_leader, .fault = on_fault};
     char *why;
     sim_World *world = sim_new(&config, &listener, &why);

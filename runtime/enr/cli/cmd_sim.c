@@ -601,8 +601,6 @@ int cmd_sim(int argc, char **argv)
     for (uint32_t i = 0; i < o->fault_count; i++)
         config.networks |= o->faults[i].kind == ENR_CHANGE_ADDRESS;
     config.no_consensus = o->no_consensus;
-    for (uint32_t i = 0; i < o->fault_count; i++)
-        config.fixed_regions |= o->faults[i].kind == ENR_HOSTILE;
     sim_Listener listener = {.user = &run, .leader = on_leader, .fault = on_fault};
     if (o->history) {
         history_configure(&config);
