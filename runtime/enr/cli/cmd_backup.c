@@ -98,6 +98,13 @@ static bool copy_signed_logs(const char *from, const char *to)
     return ok;
 }
 
+static uint64_t current_region(const node_Config *config)
+{
+    node_PosixDisk disk;
+    return node_log_latest_region(node_posix_disk(&disk, config->directory), config->directory,
+                                  config->record.region.value);
+}
+
 int cmd_backup(int argc, char **argv)
 {
     static const char *const files[] = {"enr.toml", "node.id", "node.key.new"};
@@ -114,7 +121,7 @@ int cmd_backup(int argc, char **argv)
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config.directory, to, files[i], false);
     if (!ok || !copy_signed_logs(config.directory, to) ||
-        !copy_replica(config.directory, to, config.record.region.value, &report))
+        !copy_replica(config.directory, to, current_region(&config), &report))
         return ENR_EXIT_ERROR;
     printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
            report.last);

@@ -179,9 +179,10 @@ int cmd_log(int argc, char **argv)
         return enr_error("expected 'enr log verify'; see 'enr log --help'");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_EXIT_ERROR;
-    node_PosixDisk disk;
-    node_log_check(node_posix_disk(&disk, config.directory), config.record.region.value, &report,
-                   NULL);
+    node_PosixDisk posix;
+    node_Disk *disk = node_posix_disk(&posix, config.directory);
+    node_log_check(disk, node_log_latest_region(disk, config.directory, config.record.region.value),
+                   &report, NULL);
     if (json)
         print_log_json(&report);
     else if (report.state == NODE_LOG_NEW)

@@ -3,7 +3,9 @@
 #include "enr/core/core.h"
 
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -172,6 +174,26 @@ static bool is_copy(node_Disk *disk, const node_LogReport *report, const Durable
            stamp.identity != mark->stamp.identity ||
            (report->last == mark->number &&
             stamp.changed_ms > mark->stamp.changed_ms + MAX_STAMP_DELAY_MS);
+}
+
+uint64_t node_log_latest_region(node_Disk *disk, const char *directory, uint64_t fallback)
+{
+    DIR *listing = opendir(directory);
+    uint64_t region = fallback, latest_ms = 0;
+    if (!listing)
+        return fallback;
+    for (const struct dirent *file; (file = readdir(listing)) != NULL;) {
+        DurableIndex mark;
+        node_FileStamp stamp;
+        if (!fnmatch("ledger*.durable", file->d_name, 0) &&
+            read_durable_index(disk, file->d_name, &mark) &&
+            disk->stamp(disk, file->d_name, &stamp) && stamp.changed_ms >= latest_ms) {
+            region = mark.region;
+            latest_ms = stamp.changed_ms;
+        }
+    }
+    closedir(listing);
+    return region;
 }
 
 void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, node_Bytes *payload)

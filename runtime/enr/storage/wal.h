@@ -65,6 +65,10 @@ typedef struct node_Log {
    records to `payload`, which may be NULL. */
 void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, node_Bytes *payload);
 
+/* Returns the region whose log in a data directory was written last, or `fallback` if there is no
+   log. After a split or a merge, a voter's current log is not that of its configured region. */
+uint64_t node_log_latest_region(node_Disk *disk, const char *directory, uint64_t fallback);
+
 /* Opens the log for appending as Raft member `member`, and truncates it after the last valid record
    of `report`. On failure, returns false and sets errno. */
 bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report, uint64_t member);

@@ -38,6 +38,10 @@ eventually pays 1 8 5000 && eventually has_at_least 1 8 5000 && eventually pays 
     eventually has_at_least 8 2 10900
 verdict "payments cross between the two regions" $?
 
+run 7 log verify && grep -q 'records are valid' "$scratch/out" &&
+    run 7 backup "$scratch/backup" && ls "$scratch"/backup/ledger*.wal >/dev/null
+verdict "'enr log verify' and 'enr backup' find the log of the new region" $?
+
 for i in 6 7 8; do crash $i; done
 rm "$scratch/home8/.enr/voters"
 for i in 6 7 8; do start $i || setup_failed "node $i restarts"; done
