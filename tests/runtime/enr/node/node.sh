@@ -80,10 +80,15 @@ verdict "a node with a corrupt log recovers the ledger from its peers" $?
 grep -q ' wal.quarantined: ' "$root_dir/node2/journal" && ls "$root_dir/node2"/ledger.wal.damaged-* >/dev/null
 verdict "the damaged log is kept" $?
 until_says "$root_dir/node1" '"nexus":"'
-enr balance --config "$root_dir/node1/enr.toml" >"$scratch/first"
+replica_of() { # NODE
+    enr balance --stale --config "$root_dir/$1/enr.toml" |
+        awk '/^Stale/ { is_replica = /replica/; next } { lines = lines $0 "\n" }
+            END { if (is_replica) printf "%s", lines }'
+}
 for _ in $(seq 50); do
-    enr balance --config "$root_dir/node2/enr.toml" >"$scratch/second"
-    cmp -s "$scratch/first" "$scratch/second" && break
+    replica_of node1 >"$scratch/first"
+    replica_of node2 >"$scratch/second"
+    [ -s "$scratch/first" ] && cmp -s "$scratch/first" "$scratch/second" && break
     sleep 0.2
 done
 [ -s "$scratch/first" ] && cmp -s "$scratch/first" "$scratch/second"

@@ -78,12 +78,13 @@ check 1 'enr gates' 'All gates are open'
 check 1 'enr price BUYER SELLER' '100 for the seller'
 check 3 'enr price BUYER SELLER' '100 for the seller' # by another node
 check 1 'enr pay NODE 25' 'Paid 25 credits'
+check 3 'enr balance NODE' "^$NODE  *25 "
+check 1 'enr balance --stale' '^Stale read: .* s old'
 check 1 'enr reserve NODE 25' 'Reserved 25 credits'
 RESERVATION=$(sed -n 's/^ *enr pay //p' "$scratch/out")
 check 1 'enr pay RESERVATION' 'Paid 25 credits'
 check 1 'enr ask cpu 5 12' '5 units are open'
 check 1 'enr bid cpu 5 12' '5 units are open' # a self-trade cancels the ask
-sleep 1 # a follower learns of the order with the next heartbeat
 check 1 'enr market' 'bid  *5 units for  *12 credits'
 check 1 'enr log verify' 'records are valid'
 echo 'enr top' >>"$scratch/done"
