@@ -30,7 +30,8 @@ dolc compile $(printf 'specs/%s.dol ' $modules) specs/*/subsystem.dol -I specs -
 verdict "the specifications compile" $?
 
 cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
-rm enr/core/voter.c enr/sim/group.c # the single-writer mode needs no consensus engine
+# The single-writer mode needs no consensus engine and no disk.
+rm enr/core/voter.c enr/sim/group.c enr/sim/disk.c
 $cc -w -c gen/node/node.c enr/core/*.c &&
     $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o \
         "$builddir/.libs/libdol.a" -lm &&

@@ -7,8 +7,9 @@
 if [ -z "${ENR_NEXT:-}" ]; then
     copy=$scratch/sources
     mkdir "$copy" &&
-        tar -C "$srcdir" --exclude=./.git --exclude='./build' --exclude='./build-ci' \
-            --exclude='./dolc-*' -cf - . | tar -C "$copy" -xf - &&
+        (cd "$srcdir" && cp -pR Makefile.am Makefile.in aclocal.m4 config.h.in configure \
+            configure.ac ./*.pc.in build-aux compiler docs editors include m4 runtime specs stdlib \
+            tests "$copy") &&
         chmod -R u+w "$copy" && python3 -B runtime/enr/upgrade/next_format.py "$copy" &&
         (cd "$copy" && unset MAKEFLAGS && ./configure --disable-shared CFLAGS=-O0 && make -j2 enr) \
             >"$scratch/build.log" 2>&1 || {
