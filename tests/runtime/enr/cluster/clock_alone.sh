@@ -35,6 +35,6 @@ verdict "ledger time has not jumped" $?
 stop 1
 run 1 audit verify
 verdict "its logs are intact" $?
-run 1 audit --json && tail -n 1 "$scratch/out" >"$scratch/last" &&
-    ! grep -q "$(date -u -d '+365 days' +%Y-%m)" "$scratch/last" && grep -q "$(date -u +%Y-)" "$scratch/last"
+run 1 audit --author "$(id_of 1)" --kind node.stopped --since 10m --until "$(date -u -d tomorrow +%F)" &&
+    grep -q node.stopped "$scratch/out"
 verdict "its latest log entry has the right time" $?

@@ -9,7 +9,9 @@
 
    AddressSanitizer reads the clock while it holds its allocator's lock, so this file uses system
    calls and loops in place of the library functions that the sanitizer intercepts. */
+#ifndef _GNU_SOURCE
 #define _GNU_SOURCE
+#endif
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>

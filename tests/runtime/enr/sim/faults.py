@@ -65,7 +65,7 @@ def object_of(source):
 class Bench:
     """A copy of the sources, in which one fault at a time is planted."""
 
-    def __init__(self, arguments, number):
+    def __init__(self, arguments, number, programs=None):
         self.build = os.path.abspath(arguments.build)
         self.work = os.path.join(os.path.abspath(arguments.work), f"bench{number}")
         shutil.rmtree(self.work, ignore_errors=True)
@@ -73,9 +73,11 @@ class Bench:
         for part in ["specs", "runtime", "tests/runtime/enr/sim", "stdlib"]:
             shutil.copytree(os.path.join(arguments.source, part), os.path.join(self.work, part),
                             ignore=shutil.ignore_patterns("target"))
-        self.shared = self.find("runtime/enr/core/*.c") + self.find("runtime/enr/sim/*.c")
+        self.shared = self.simulator_sources()
         self.programs = {name: [f"tests/runtime/enr/sim/{name}.c"] for name in TESTS}
         self.programs["enr"] = [f"runtime/enr/{name}.c" for name in ENR]
+        if programs is not None:
+            self.programs = programs
         self.specs_are_faulty = False  # whether node.o contains a planted fault
         self.compile_specs()
         self.compile_c(self.shared + [file for files in self.programs.values() for file in files])
@@ -83,6 +85,16 @@ class Bench:
     def find(self, pattern):
         paths = glob.glob(os.path.join(glob.escape(self.work), pattern))
         return sorted(os.path.relpath(path, self.work) for path in paths)
+
+    def simulator_sources(self):
+        """Returns the C files that the makefiles list in libsim_la_SOURCES."""
+        sources = []
+        for name in self.find("runtime/enr/*/local.mk"):
+            with open(os.path.join(self.work, name), encoding="utf-8") as file:
+                makefile = file.read().replace("\\\n", " ")
+            for line in re.findall(r"^libsim_la_SOURCES \+= (.*)", makefile, flags=re.M):
+                sources += [word for word in line.split() if word.endswith(".c")]
+        return sources
 
     def root_modules(self):
         """Returns the DOL files that the makefile passes to dolc, in the same order."""
