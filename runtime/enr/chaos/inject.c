@@ -299,6 +299,29 @@ static uint64_t resume_node(Real *real, const real_Effect *effect, uint32_t node
     return 0;
 }
 
+#define IMAGE_FILES "ledger* logs voters"
+
+/* The node is stopped during the copy, so that the copy is consistent. */
+static bool save_image(Real *real, const real_Effect *effect, uint32_t node)
+{
+    bool was_paused = real->machines[node].paused;
+    pause_node(real, effect, node);
+    bool ok = real_run("cd %s && rm -rf image && mkdir image && for file in " IMAGE_FILES
+                       "; do [ ! -e $file ] || cp -a $file image || exit; done",
+                       real->up.nodes[node].directory);
+    if (!was_paused)
+        resume_node(real, effect, node);
+    return ok;
+}
+
+static uint64_t restore_image(Real *real, const real_Effect *effect, uint32_t node)
+{
+    bool was_alive = kill_node(real, &(real_Effect){0}, node);
+    real_run("cd %s && [ -d image ] && rm -rf " IMAGE_FILES " && mv image/* . && rmdir image",
+             real->up.nodes[node].directory);
+    return was_alive ? restart(real, effect, node) : 0;
+}
+
 static bool slow(Real *real, const real_Effect *effect, uint32_t node)
 {
     atomic_fetch_add(&real->machines[node].stopped_ms,
@@ -522,6 +545,8 @@ static const Injection injections[] = {
                             end_byzantine, false},
     [KIND(TakeLinkDown)] = {"has lost its link", "has its link again", link_down, link_up, true},
     [KIND(SuspendNode)] = {"is suspended", "wakes up", suspend, wake, true},
+    [KIND(RestoreImage)] = {"is saved as a copy of files", "is restored to its saved state",
+                            save_image, restore_image, false},
     [KIND(CutPower)] = {"loses power", "has power again", kill_node, restart, false},
     [KIND(BootWithWrongClock)] = {"boots with a wrong clock", "has the correct time again",
                                   boot_with_wrong_clock, jump_back, true},

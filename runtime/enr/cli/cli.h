@@ -44,6 +44,8 @@ bool enr_load_rule(const char *path, gateway_Rule *rule);
 typedef enum enr_FaultKind {
     ENR_KILL,
     ENR_CORRUPT_LOG,
+    ENR_RESTORE_IMAGE,
+    ENR_RESTORE_COPY,
     ENR_PAUSE,
     ENR_SUSPEND,
     ENR_POWER_CUT,

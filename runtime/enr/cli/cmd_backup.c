@@ -20,7 +20,9 @@ static const char backup_usage[] =
     "usage: enr backup DIR [--config FILE]\n"
     "\n"
     "Copies the node's key, its signed logs and its ledger to the new directory DIR. The node\n"
-    "may be running. The backup contains the private key, so protect it like the node itself.\n";
+    "may be running. The backup contains the private key, so protect it like the node itself.\n"
+    "To restore a node that has peers, use the backup as its data directory. The node rejoins as\n"
+    "a new member of its Raft group, and fetches the current ledger.\n";
 
 static const char restore_usage[] =
     "usage: enr restore DIR [--config FILE]\n"
@@ -98,16 +100,10 @@ static bool copy_signed_logs(const char *from, const char *to)
     return ok;
 }
 
-static uint64_t current_region(const node_Config *config)
-{
-    node_PosixDisk disk;
-    return node_log_latest_region(node_posix_disk(&disk, config->directory), config->directory,
-                                  config->record.region.value);
-}
-
 int cmd_backup(int argc, char **argv)
 {
-    static const char *const files[] = {"enr.toml", "node.id", "node.key.new"};
+    static const char *const files[] = {"enr.toml", "node.id",   "node.key.new",
+                                        "voters",   "snapshots", "format"};
     node_Config config;
     node_LogReport report;
     const char *to;
@@ -120,11 +116,22 @@ int cmd_backup(int argc, char **argv)
               copy_file(config.directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config.directory, to, files[i], false);
-    if (!ok || !copy_signed_logs(config.directory, to) ||
-        !copy_replica(config.directory, to, current_region(&config), &report))
+    if (!ok || !copy_signed_logs(config.directory, to))
         return ENR_EXIT_ERROR;
-    printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
-           report.last);
+    uint64_t regions[NODE_MAX_LOGS], last = 0;
+    size_t count = node_log_regions(config.directory, config.record.region.value, regions);
+    for (size_t i = 0; i < count; i++) {
+        check_log(config.directory, regions[i], &report);
+        if (report.state == NODE_LOG_NEW)
+            continue;
+        if (!copy_replica(config.directory, to, regions[i], &report))
+            return ENR_EXIT_ERROR;
+        last = report.last;
+    }
+    if (last)
+        printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to, last);
+    else
+        printf("Backed up the node to %s. It has no replica of the ledger.\n", to);
     return ENR_EXIT_OK;
 }
 
@@ -183,6 +190,8 @@ int cmd_restore(int argc, char **argv)
         return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
     if (!copy_replica(from, config.directory, region, &report) || !remove_derived_files(&config))
         return ENR_EXIT_ERROR;
+    if (!node_log_trust(&disk.disk, &report))
+        return enr_error("%s/%s: %s", config.directory, report.name, strerror(errno));
     printf("Restored the ledger up to record %" PRIu64 ". Later payments are lost.\n", report.last);
     return ENR_EXIT_OK;
 }

@@ -6,6 +6,7 @@
 #include "enr/gateway/gateway.h"
 #endif
 #include "enr/storage/wal.h"
+#include "enr/common/private.h"
 #include "enr/node/node.h"
 #include "enr/storage/posix_disk.h"
 
@@ -22,6 +23,7 @@ void enr_default_config(char path[NODE_PATH])
     else
         snprintf(path, NODE_PATH, "%s/.enr/enr.toml", home ? home : ".");
 }
+#include <unistd.h>
 
 /* ---- enr node ---- */
 
@@ -144,9 +146,14 @@ int cmd_replay(int argc, char **argv)
 
 static const char log_usage[] =
     "usage: enr log verify [--config FILE] [--json]\n"
+    "       enr log trust [--config FILE]\n"
     "\n"
     "Verifies the length, checksum and sequence of every record in the node's write-ahead log.\n"
     "The node may be running.\n"
+    "\n"
+    "A node whose data directory was copied or restored does not vote until enough other voters\n"
+    "have responded. If they are lost, stop the node and run 'enr log trust' to declare that the\n"
+    "copy is current. If it is not, confirmed payments can be lost.\n"
     "\n"
     "Exit status: 0 on success, 1 if the log is damaged, 2 if it is unreadable or was written by\n"
     "another version of enr.\n";
@@ -166,6 +173,46 @@ static void print_log_json(const node_LogReport *report)
     jw_end_object(&w);
 }
 
+static bool is_intact(const node_LogReport *report)
+{
+    return report->state == NODE_LOG_GOOD || report->state == NODE_LOG_TORN;
+}
+
+static int trust_logs(const char *directory, const uint64_t *regions, size_t count)
+{
+    node_PosixDisk posix;
+    node_Disk *disk = node_posix_disk(&posix, directory);
+    node_LogReport report;
+    bool has_log = false;
+    int lock = node_lock_directory(directory), code = ENR_EXIT_OK;
+    if (lock < 0)
+        return ENR_EXIT_ERROR;
+    for (size_t i = 0; i < count && !code; i++) {
+        node_log_check(disk, regions[i], &report, NULL);
+        has_log |= is_intact(&report);
+        if (is_intact(&report) && !node_log_trust(disk, &report))
+            code = enr_error("%s/%s: %s", directory, report.name, strerror(errno));
+    }
+    close(lock);
+    if (!has_log)
+        return enr_error("this node has no intact log; see 'enr log verify'");
+    if (!code)
+        puts("The log counts as current. Start the node.");
+    return code;
+}
+
+/* Stores the report of the first log that is not intact, or else of the last log. */
+static void check_logs(const char *directory, const uint64_t *regions, size_t count,
+                       node_LogReport *report)
+{
+    node_PosixDisk posix;
+    for (size_t i = 0; i < count; i++) {
+        node_log_check(node_posix_disk(&posix, directory), regions[i], report, NULL);
+        if (!is_intact(report) && report->state != NODE_LOG_NEW)
+            return;
+    }
+}
+
 int cmd_log(int argc, char **argv)
 {
     char path[NODE_PATH];
@@ -175,14 +222,16 @@ int cmd_log(int argc, char **argv)
     int arg_count = enr_read_config_option(argc, argv, log_usage, path, &json);
     if (arg_count == -1)
         return ENR_EXIT_OK;
-    if (arg_count != 1 || strcmp(argv[optind], "verify") != 0)
-        return enr_error("expected 'enr log verify'; see 'enr log --help'");
+    bool trusts = arg_count == 1 && !strcmp(argv[optind], "trust");
+    if (!trusts && (arg_count != 1 || strcmp(argv[optind], "verify") != 0))
+        return enr_error("expected 'enr log verify' or 'enr log trust'; see 'enr log --help'");
     if (sodium_init() < 0 || !node_read_config(path, &config))
         return ENR_EXIT_ERROR;
-    node_PosixDisk posix;
-    node_Disk *disk = node_posix_disk(&posix, config.directory);
-    node_log_check(disk, node_log_latest_region(disk, config.directory, config.record.region.value),
-                   &report, NULL);
+    uint64_t regions[NODE_MAX_LOGS];
+    size_t count = node_log_regions(config.directory, config.record.region.value, regions);
+    if (trusts)
+        return trust_logs(config.directory, regions, count);
+    check_logs(config.directory, regions, count, &report);
     if (json)
         print_log_json(&report);
     else if (report.state == NODE_LOG_NEW)

@@ -41,6 +41,8 @@ static const char usage[] =
     "faults, each written TARGET@START+DURATION, in seconds:\n"
     "      --kill F            kill the nodes, then restart them (never, without +DURATION)\n"
     "      --corrupt-log F     like --kill, and also flip a bit in the write-ahead log\n"
+    "      --restore-image F   save the disks, and restart the nodes from them after DURATION\n"
+    "      --restore-copy F    the same with a copy of the data directory\n"
     "      --pause F           stop the nodes' processes; frames wait for them\n"
     "      --suspend F         suspend the machines; frames to them are lost\n"
     "      --power-cut F       cut the power; the machines then boot with old clocks\n"
@@ -81,6 +83,8 @@ static const struct {
 } kinds[] = {
     [ENR_KILL] = {"kill", KIND(KillNode), 0, NULL, 0},
     [ENR_CORRUPT_LOG] = {"corrupt-log", KIND(KillNode), 1, NULL, 0},
+    [ENR_RESTORE_IMAGE] = {"restore-image", KIND(RestoreImage), 0, "saved as a disk image", 0},
+    [ENR_RESTORE_COPY] = {"restore-copy", KIND(RestoreImage), 1, "saved as a copy of files", 0},
     [ENR_PAUSE] = {"pause", KIND(PauseNode), 0, NULL, 0},
     [ENR_SUSPEND] = {"suspend", KIND(SuspendNode), 0, "suspended", 0},
     [ENR_POWER_CUT] = {"power-cut", KIND(CutPower), 0, "without power", 0},
@@ -156,6 +160,8 @@ static int read_options(int argc, char **argv, Options *o)
         LOSS = 256,
         KILL,
         CORRUPT_LOG,
+        RESTORE_IMAGE,
+        RESTORE_COPY,
         PAUSE,
         SUSPEND,
         POWER_CUT,
@@ -188,6 +194,8 @@ static int read_options(int argc, char **argv, Options *o)
         {"partition-in", required_argument, NULL, PARTITION_IN},
         {"partition-out", required_argument, NULL, PARTITION_OUT},
         {"hostile", required_argument, NULL, HOSTILE},
+        {"restore-image", required_argument, NULL, RESTORE_IMAGE},
+        {"restore-copy", required_argument, NULL, RESTORE_COPY},
         {"pause", required_argument, NULL, PAUSE},
         {"suspend", required_argument, NULL, SUSPEND},
         {"power-cut", required_argument, NULL, POWER_CUT},
@@ -220,6 +228,8 @@ static int read_options(int argc, char **argv, Options *o)
         case SERVICE: code = read_integer("service", 10000, &o->service); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
+        case RESTORE_IMAGE: code = add_fault(o, ENR_RESTORE_IMAGE, optarg); break;
+        case RESTORE_COPY: code = add_fault(o, ENR_RESTORE_COPY, optarg); break;
         case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
         case SUSPEND: code = add_fault(o, ENR_SUSPEND, optarg); break;
         case POWER_CUT: code = add_fault(o, ENR_POWER_CUT, optarg); break;
@@ -372,6 +382,8 @@ static void heal(Simulation *run, const enr_Fault *fault)
         const sim_Node *node = sim_node(run->world, i);
         if (node->faults[KIND(KillNode)] == fault->number)
             trace(run, "%s restarts", node->name);
+        if (node->faults[KIND(RestoreImage)] == fault->number)
+            trace(run, "%s is restored to its saved state", node->name);
         if (node->faults[KIND(SendArbitraryMessages)] == fault->number)
             trace(run, "%s is revoked", node->name);
     }

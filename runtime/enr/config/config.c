@@ -430,6 +430,7 @@ static bool apply_settings(const Reader *r, node_Config *config)
     if (config->format > from->node.max_format)
         config->format = from->node.max_format;
     config->remote_balances = from->credits.remote_balances;
+    config->restart_wait_ms = from->node.restart_wait.ms;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
         good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);

@@ -84,7 +84,8 @@ typedef struct ConsensusOptions {
     /* A leader sends a heartbeat to its followers every heartbeat_ticks. A follower starts an
        election if it receives nothing from the leader for a random time between election_ticks and
        2 * election_ticks. A leader steps down if no majority responds within election_ticks. The
-       values must satisfy 1 <= heartbeat_ticks < election_ticks <= 10000. */
+       values must satisfy 1 <= heartbeat_ticks < election_ticks <= 10000. On a member with a slow
+       disk, both timeouts last at least five times as long as its latest write. */
     uint32_t heartbeat_ticks;
     uint32_t election_ticks;
 
@@ -157,7 +158,9 @@ void consensus_tick(Consensus *member, uint64_t ticks);
 uint64_t consensus_ticks_until_due(const Consensus *member);
 
 typedef struct ConsensusSummary {
-    uint64_t term;
+    uint64_t to, term;
+    /* In a heartbeat, an index that the recipient has acknowledged to the sender; otherwise 0. */
+    uint64_t acknowledged;
     uint64_t snapshot_index; /* 0 if the message contains no snapshot */
     ConsensusBytes snapshot; /* points into the message */
 } ConsensusSummary;
@@ -196,6 +199,14 @@ ConsensusResult consensus_propose(Consensus *member, const void *bytes, size_t s
    `round` must be below 2^60, and greater than 0 and all earlier rounds of this member. Nothing is
    written to the log, no clock is trusted, and an idle group stays idle. */
 ConsensusResult consensus_read(Consensus *member, uint64_t round);
+
+/* Makes the member a follower that ignores all messages and starts no election, while the driver
+   finds out whether its log is outdated. */
+void consensus_hold(Consensus *member);
+/* Ends consensus_hold, and sets the limits that make up for forgotten votes and entries. The member
+   moves to `term` if that is later than its own, and casts no new vote in it. It votes for no
+   candidate, including itself, whose log ends before `floor`. Zeros mean no limit. */
+void consensus_resume(Consensus *member, uint64_t term, const ConsensusPlace *floor);
 
 /* Reports that the driver's failure detector considers member `id` dead. If `id` is the leader and
    the other voters also suspect it, an election starts within election_ticks. At worst, a false
@@ -277,7 +288,8 @@ ConsensusResult consensus_evict(Consensus *member, uint64_t voter);
    have passed; ConsensusStatus.leader shows the outcome. Returns CONSENSUS_BUSY if `voter` lags by
    more than a heartbeat.
 
-   A leader whose disk has confirmed no write for 2 * election_ticks starts a transfer by itself. */
+   A leader starts a transfer by itself if its disk has confirmed no write for 2 * election_ticks
+   while another member has stored more. */
 ConsensusResult consensus_transfer_leader(Consensus *member, uint64_t voter);
 
 typedef enum ConsensusRole {
@@ -306,6 +318,9 @@ typedef struct ConsensusStatus {
     /* The ticks since the applied state was last known to be the group's latest, or UINT64_MAX if
        it never was. The time that messages spend in transit is not counted. */
     uint64_t age_ticks;
+
+    ConsensusPlace stored; /* the last entry that is on disk */
+    bool has_diverged;     /* a leader has contradicted an entry that was committed here */
 } ConsensusStatus;
 
 void consensus_status(const Consensus *member, ConsensusStatus *status);

@@ -53,6 +53,17 @@ bool core_are_certified_voters(core_Node *node, const dol_String *voters, uint32
     return run(query_voters, (Query){.node = node, .voters = list}).result;
 }
 
+static void list_voters(dol_Context *ctx, void *data)
+{
+    Query *query = data;
+    query->voters = mesh_authorization_certified_voters(ctx, &core_state(query->node)->mesh);
+}
+
+dol_List_enr_types_NodeId core_certified_voters(core_Node *node)
+{
+    return run(list_voters, (Query){.node = node}).voters;
+}
+
 static void unpack_snapshot(dol_Context *ctx, void *data)
 {
     Query *query = data;

@@ -13,6 +13,7 @@ libsim_la_SOURCES += \
     runtime/enr/core/entry_cache.c runtime/enr/core/entry_cache.h
 if CONSENSUS
 libsim_la_SOURCES += \
+    runtime/enr/core/restart.c runtime/enr/core/restart.h \
     runtime/enr/core/voter.c runtime/enr/core/voter.h
 endif
 if NODE

@@ -32,9 +32,8 @@ enum {
     /* How long a voter refuses an entry that it cannot verify although the leader reports it as
        committed. By then, a majority that also refuses it has elected another leader. */
     COMMITTED_TIMEOUT_MS = 60000,
-    /* One message may raise the term by MAX_TERM_STEP. A larger step is taken only after the group
-       has asked for it for TERM_JUMP_DELAY_MS, so that a voter can always catch up. */
-    MAX_TERM_STEP = 1 << 16,
+    /* A step of more than CORE_MAX_TERM_STEP is taken only after the group has asked for it for
+       this long, so that a voter can always catch up. */
     TERM_JUMP_DELAY_MS = 5000,
     STALLED_WRITE_MS = 10000,  /* a write that takes this long marks the node as impaired */
     REVIEW_INTERVAL_MS = 1000, /* between the steps of a membership change */
@@ -105,13 +104,19 @@ ConsensusResult core_voter_begin(core_Voter *voter, const core_VoterDriver *driv
     *voter = (core_Voter){.driver = driver,
                           .user = user,
                           .node = start->node,
+                          .group = start->group,
+                          .id = start->id,
+                          .restart.nonce = start->nonce,
                           .ticked = now,
                           .heard = now,
                           .last_request = &voter->requests};
-    if (start->log.size)
-        return consensus_open(&options, start->log, &voter->member);
-    return consensus_new(&options, start->founders, start->founder_count, bytes_of(start->snapshot),
-                         &voter->member);
+    if (!start->log.size)
+        return consensus_new(&options, start->founders, start->founder_count,
+                             bytes_of(start->snapshot), &voter->member);
+    ConsensusResult result = consensus_open(&options, start->log, &voter->member);
+    if (result == CONSENSUS_OK)
+        core_restart_begin(voter, now, start->is_copy, start->wait_ms);
+    return result;
 }
 
 /* Dequeues the oldest request, or returns NULL. The caller frees it. */
@@ -271,6 +276,21 @@ static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t c
     return found;
 }
 
+/* Whether each of the ids belongs to the group already, or has been announced by its node. */
+static bool are_known(const core_Voter *voter, const ConsensusStatus *status, const uint64_t *ids,
+                      size_t count)
+{
+    const core_VoterDriver *driver = voter->driver;
+    for (size_t i = 0; driver->knows_id && i < count; i++) {
+        bool is_known = driver->knows_id(voter->user, driver->name_of(voter->user, ids[i]));
+        for (size_t k = 0; k < status->voter_count; k++)
+            is_known |= status->voters[k] == ids[i];
+        if (!is_known)
+            return false;
+    }
+    return true;
+}
+
 /* On the leader, performs the next step of the change to the desired set of voters. The voters'
    member ids are looked up again at every step, because a node that loses its log in between gets a
    new id. */
@@ -289,7 +309,9 @@ static void review_voters(core_Voter *voter, uint64_t now)
                        ? present_ids(voter, voter->wanted->payload, voter->wanted->count, ids)
                        : present_ids(voter, status.voters, status.voter_count, ids);
     bool same = count == status.voter_count && !memcmp(ids, status.voters, count * sizeof *ids);
-    if (!same || status.learner_count || voter->changing)
+    if (!are_known(voter, &status, ids, count))
+        voter->changing = true; /* so that the review is repeated */
+    else if (!same || status.learner_count || voter->changing)
         voter->changing = consensus_members(voter->member, ids, count, NULL, 0) != CONSENSUS_OK;
 }
 
@@ -346,9 +368,9 @@ static bool is_plausible_term(core_Voter *voter, uint64_t now, uint64_t term)
     if (term <= status.term)
         return true;
     uint64_t wall_ms = core_wall_ms(voter->node, now);
-    if (term > (wall_ms > now ? wall_ms : now) / TICK_MS + 2 * (uint64_t)MAX_TERM_STEP)
+    if (term > (wall_ms > now ? wall_ms : now) / TICK_MS + 2 * (uint64_t)CORE_MAX_TERM_STEP)
         return false;
-    if (term - status.term > MAX_TERM_STEP) {
+    if (term - status.term > CORE_MAX_TERM_STEP) {
         if (!voter->term_jump_since)
             voter->term_jump_since = now;
         if (now - voter->term_jump_since < TERM_JUMP_DELAY_MS)
@@ -358,15 +380,39 @@ static bool is_plausible_term(core_Voter *voter, uint64_t now, uint64_t term)
     return true;
 }
 
-/* Raft would store a snapshot before the ledger reads it, so the snapshot is checked first. */
-static bool is_plausible(core_Voter *voter, uint64_t now, ConsensusBytes message)
+/* Passes a message to the Raft member. Raft would store a snapshot before the ledger reads it, so
+   the snapshot is checked first. */
+static ConsensusResult step(core_Voter *voter, uint64_t now, uint64_t sender,
+                            ConsensusBytes message)
 {
     ConsensusSummary summary;
-    return consensus_inspect(message, &summary) == CONSENSUS_OK &&
-           is_plausible_term(voter, now, summary.term) &&
-           (!summary.snapshot_index ||
-            core_is_valid_snapshot(voter->node, string_of(summary.snapshot),
-                                   summary.snapshot_index));
+    ConsensusStatus status;
+    if (core_restart_owns(message))
+        return core_restart_message(voter, now, sender, message) ? CONSENSUS_OK
+                                                                 : CONSENSUS_BAD_MESSAGE;
+    voter->heard = now;
+    if (consensus_inspect(message, &summary) != CONSENSUS_OK)
+        return CONSENSUS_BAD_MESSAGE;
+    if (summary.to != voter->id)
+        return CONSENSUS_OK; /* the group still lists a former member id of this node */
+    if (!is_plausible_term(voter, now, summary.term) ||
+        (summary.snapshot_index &&
+         !core_is_valid_snapshot(voter->node, string_of(summary.snapshot), summary.snapshot_index)))
+        return CONSENSUS_BAD_MESSAGE;
+    ConsensusResult result = consensus_step(voter->member, sender, message.data, message.size);
+    if (result != CONSENSUS_BAD_MESSAGE)
+        return result;
+    consensus_status(voter->member, &status);
+    if (summary.acknowledged <= status.stored.index)
+        return result;
+    core_restart_recheck(voter, now);
+    return CONSENSUS_OK;
+}
+
+void core_voter_rolled_back(core_Voter *voter, uint64_t now)
+{
+    assert(voter->member);
+    core_restart_mark_outdated(voter, now);
 }
 
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
@@ -375,10 +421,7 @@ core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t 
     advance_clock(voter, now);
     if (voter->left || (sender == voter->ignored && now < voter->ignored_until))
         return MESH_HEARD;
-    voter->heard = now;
-    ConsensusResult result = is_plausible(voter, now, message)
-                                 ? consensus_step(voter->member, sender, message.data, message.size)
-                                 : CONSENSUS_BAD_MESSAGE;
+    ConsensusResult result = step(voter, now, sender, message);
     if (result == CONSENSUS_BROKEN)
         voter->left = voter->failed = true;
     if (result == CONSENSUS_BAD_MESSAGE || result == CONSENSUS_BROKEN) {
@@ -489,8 +532,9 @@ static bool save_eviction(core_Voter *voter, const ConsensusStatus *status)
 
 void core_voter_stored(core_Voter *voter, uint64_t now, uint64_t write)
 {
-    assert(voter->member);
-    voter->stored_write = write;
+    advance_clock(voter, now);
+    if (write) /* 0 is a write that the driver has made for itself */
+        voter->stored_write = write;
     voter->writing_since = now;
     consensus_stored(voter->member, write);
 }
@@ -518,6 +562,8 @@ bool core_voter_work(core_Voter *voter, uint64_t now)
     const ConsensusReady *work;
     ConsensusStatus status;
     advance_clock(voter, now);
+    if (!voter->left)
+        core_restart_work(voter, now);
     if (now >= voter->review)
         review_voters(voter, now);
     while (!voter->left && (work = consensus_ready(voter->member)) != NULL) {
@@ -565,5 +611,7 @@ uint64_t core_voter_due(const core_Voter *voter)
     uint64_t quiet = consensus_ticks_until_due(voter->member);
     uint64_t due =
         voter->ticked + (quiet < LEADER_TIMEOUT_MS / TICK_MS ? quiet * TICK_MS : LEADER_TIMEOUT_MS);
+    if (core_restart_due(&voter->restart) < due)
+        due = core_restart_due(&voter->restart);
     return voter->changing && voter->review < due ? voter->review : due;
 }

@@ -10,11 +10,17 @@
 
 #include "enr/consensus/consensus.h"
 #include "enr/core/core.h"
+#include "enr/core/restart.h"
+
+enum { CORE_MAX_TERM_STEP = 1 << 16 /* by how much one message may raise the term */ };
 
 typedef struct core_VoterDriver {
     /* Returns a node's current member id, or 0 if the node is unknown. A node that loses its log
        gets a new id. */
     uint64_t (*id_of)(void *user, dol_String name);
+    /* Whether the node has announced its member id. Until then, `id_of` may return an id that only
+       identifies the node. May be NULL, which means yes. */
+    bool (*knows_id)(void *user, dol_String name);
     /* Returns the name of the node that has, or once had, this id. */
     dol_String (*name_of)(void *user, uint64_t id);
     /* Returns the result of core_check_entry. `rejected_for_ms` is the time since the voter first
@@ -32,6 +38,11 @@ typedef struct core_VoterDriver {
     void (*call)(void *user, const ledger_queries_LedgerCall *call);
     /* Called when the leader starts to replace a member that lost its log. May be NULL. */
     void (*renews)(void *user, dol_String name);
+    /* The next three callbacks serve restart.h, and may be NULL in a group of one. `tag` returns a
+       MAC under a secret that only this node has and that survives a restart. */
+    void (*send)(void *user, uint64_t to, ConsensusBytes message);
+    uint64_t (*tag)(void *user, ConsensusBytes bytes);
+    void (*restart)(void *user, core_RestartEvent event);
     uint32_t message_bytes; /* see ConsensusOptions */
     /* The log is compacted when it has grown by `max_entries` entries or `max_bytes` bytes. The
        latest `kept_entries` entries are retained. */
@@ -50,6 +61,8 @@ typedef struct core_Voter {
     const core_VoterDriver *driver;
     void *user;
     core_Node *node;
+    uint64_t group, id;
+    core_Restart restart;
     uint64_t ticked; /* the time up to which the Raft member's clock has been advanced */
     uint64_t heard;  /* the time of the latest message from the group */
     /* the number and total size of the commands applied since the last snapshot */
@@ -83,6 +96,11 @@ typedef struct core_VoterStart {
     core_Node *node;
     uint64_t group, id, seed; /* see ConsensusOptions */
     ConsensusBytes log;
+    bool is_copy; /* `log` was copied or restored */
+    /* If `log` is not known to be a copy, how long the member waits for the other voters before it
+       votes without their confirmation. */
+    uint64_t wait_ms;
+    uint64_t nonce; /* differs at each start */
     const uint64_t *founders;
     size_t founder_count;
     dol_String snapshot;
@@ -120,6 +138,8 @@ typedef enum core_MessageResult {
 /* Processes a Raft message. `sender` is the member id of a node that core_voter_admits. */
 core_MessageResult core_voter_message(core_Voter *voter, uint64_t now, uint64_t sender,
                                       ConsensusBytes message);
+/* Reports proof that the node's data directory was rolled back. */
+void core_voter_rolled_back(core_Voter *voter, uint64_t now);
 /* Confirms a write; see consensus_stored. */
 void core_voter_stored(core_Voter *voter, uint64_t now, uint64_t write);
 /* Performs pending work. Call it after each event, repeatedly until it returns false. */

@@ -41,6 +41,8 @@ typedef struct node_Peer {
     uint8_t format;
     uint8_t reported_format; /* the value of `format` that the core knows */
 
+    uint64_t instance, previous_instance, next_duplicate_warning_ms; /* see node/duplicates.h */
+
     uint32_t generation;    /* of its Raft log: see node_member */
     bool has_clock;         /* whether the peer has sent its time and `generation` */
     uint64_t clock_base_ms; /* the peer's wall clock minus node_now, modulo 2^64 */

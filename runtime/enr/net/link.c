@@ -41,6 +41,8 @@ static void new_session(Link *link)
 {
     randombytes_buf(&link->session, sizeof link->session);
     link->session |= 1;
+    if (link->peer_session)
+        link->ended_peer_session = link->peer_session;
     link->peer_session = 0;
 }
 
@@ -326,9 +328,18 @@ static bool receive_hello(Connection *connection, const uint8_t *hello, size_t l
             "the peer runs a version of enr that has no format in common with this one");
         return true;
     }
+    /* A session returns if two machines use the peer's key. Its state is gone, so a new session
+       of this node must tell the peer to start again. */
+    if (session == link->ended_peer_session && link->peer_session) {
+        link->must_reset = true;
+        node_stream_close(stream);
+        return true;
+    }
     if (session != link->peer_session) {
-        if (link->peer_session)
+        if (link->peer_session) {
+            link->ended_peer_session = link->peer_session;
             end_session(link);
+        }
         if (!node_stream_user(stream))
             return true; /* a callback has closed the connection */
         link->peer_session = session;

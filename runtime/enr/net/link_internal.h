@@ -70,12 +70,13 @@ struct Link {
     uint8_t mldsa[CRYPTO_MLDSA_KEY]; /* the key with which the peer has connected */
     /* Random nonzero ids of each side's numbering of messages. `peer_session` is 0 until known. */
     uint64_t session, peer_session;
+    uint64_t ended_peer_session; /* the value of `peer_session` before the current one, or 0 */
     bool is_new_session; /* the argument for the next call of `changed` on a connected link */
     Connection *connections;
     Lane lanes[LANES];
     uint64_t asked_at; /* the tick at which the handler was last asked to dial */
     bool needs_bulk;
-    bool must_reset; /* at the next tick, because the peer has abused the bulk lane */
+    bool must_reset; /* at the next tick */
 
     /* Datagrams are sent with `keys`. The peer may still be using `previous_keys`. */
     LinkKeys *keys, *previous_keys;

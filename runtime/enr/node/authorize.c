@@ -19,6 +19,7 @@ const char *node_message_name(unsigned type)
         ROW(LOG);
         ROW(PROBE);
         ROW(RELAY);
+        ROW(INSTANCE);
     case NODE_PRESENT:
     case NODE_PROCEED:
     case NODE_JOIN:

@@ -4,6 +4,7 @@
 #include "enr/node/admission.h"
 #include "enr/node/audit.h"
 #include "enr/node/authorize.h"
+#include "enr/node/duplicates.h"
 #include "enr/node/paths.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
@@ -96,6 +97,7 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_PRICED: node_on_price_response(node, peer, data, len); break;
     case NODE_LOG: node_replication_message(node, peer, data, len); break;
     case NODE_CLOCK: node_on_clock(node, peer, data, len); break;
+    case NODE_INSTANCE: node_on_instance(node, peer, data, len); break;
     case NODE_BROADCAST: node_on_broadcast(node, peer, data, len); break;
     case NODE_RELAY: node_paths_on_relay(node, peer, data, len); break;
     case NODE_PROBE: /* only valid as a datagram */
@@ -128,6 +130,7 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
         return;
     peer->has_clock = false; /* the peer may have restarted with a new Raft log */
     node_send_clock(node, peer);
+    node_send_instance(node, peer);
 }
 
 static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool dialed,

@@ -5,8 +5,10 @@ libnode_la_SOURCES += \
     runtime/enr/node/admission.c runtime/enr/node/admission.h \
     runtime/enr/node/audit.c runtime/enr/node/audit.h \
     runtime/enr/node/replication.c runtime/enr/node/replication.h \
+    runtime/enr/node/background_file.c runtime/enr/node/background_file.h \
     runtime/enr/node/broadcast.c \
     runtime/enr/node/clock.c \
+    runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \
     runtime/enr/node/events.c \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \

@@ -39,6 +39,7 @@ static bool open_roster(node_Node *node)
         return false;
     }
     node->logs = node->roster.logs;
+    tlog_suspect_rollback(node->logs);
     return true;
 }
 

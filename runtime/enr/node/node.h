@@ -102,6 +102,7 @@ typedef struct node_Node {
     bool is_refusal_logged;  /* a peer has refused this node's logs */
     bool must_recheck_links; /* a peer has lost its membership or replaced its key */
     bool must_restart;
+    uint64_t instance; /* see node/duplicates.h */
     node_Links *links;
     node_ByteStreams *bytestreams;
     node_Transport transport; /* used if gossip.bus is set */
@@ -242,6 +243,8 @@ void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *propos
 void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
 /* Tells the core which node founded a region. Only the first call for a region has an effect. */
 void node_raft_founded(node_Node *node, uint64_t region, const char *founder);
+/* Reports proof that the data directory was rolled back. */
+void node_raft_rolled_back(node_Node *node);
 bool node_raft_work(node_Node *node); /* returns whether it must be called again */
 /* Starts a leadership transfer to a live voter. Returns false if this node is not the leader or the
    transfer cannot start. */

@@ -2,6 +2,7 @@
    in the write-ahead log. */
 #include "enr/core/group.h"
 #include "enr/core/voter.h"
+#include "enr/node/background_file.h"
 #include "enr/node/node.h"
 #include "enr/storage/log_store.h"
 #include "enr/storage/posix_disk.h"
@@ -27,6 +28,7 @@ struct node_Raft {
     node_PosixDisk disk;
     node_LogStore store;
     bool is_recovered; /* the last call of recover_log succeeded */
+    bool must_discard; /* the log is discarded when the member has stopped */
     bool founding;
     /* The initial voters of a split-off region whose group this node is about to create. */
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
@@ -34,6 +36,7 @@ struct node_Raft {
     bool started;            /* node_raft_start has read the file VOTERS_FILE */
     uint64_t rejoin_at;      /* when a failed member is started again, or 0 */
     uint64_t saved_revision; /* core_voters_revision of the file VOTERS_FILE */
+    node_BackgroundFile voters_file;
     /* A worker thread performs the writes, one at a time. */
     uv_work_t work;
     uv_timer_t retry;
@@ -208,6 +211,8 @@ static uint64_t id_of(void *user, dol_String name)
     ConsensusStatus status;
     if (!peer)
         return 0;
+    if (peer == node_self(&node->peers))
+        return own_id(node);
     uint64_t id = node_member(peer->id, peer->generation);
     if (peer->has_clock)
         return id;
@@ -218,6 +223,13 @@ static uint64_t id_of(void *user, dol_String name)
         if (node_is_member(peer->id, status.voters[i]))
             return status.voters[i];
     return id;
+}
+
+static bool knows_id(void *user, dol_String name)
+{
+    const node_Node *node = user;
+    const node_Peer *peer = node_peer_by_id(&node->peers, name.data, name.len);
+    return peer && (peer->has_clock || peer == node_self(&node->peers));
 }
 
 static dol_String name_of(void *user, uint64_t id)
@@ -285,16 +297,64 @@ static void on_member_reset(void *user, dol_String name)
                    node_name_of(&node->peers, name.data));
 }
 
+static void send_message(void *user, uint64_t to, ConsensusBytes message)
+{
+    node_Node *node = user;
+    node_Peer *peer = node_peer_member(&node->peers, to);
+    if (peer)
+        node_send_stream(node, peer, NODE_RAFT, message.data, message.size);
+}
+
+static uint64_t tag(void *user, ConsensusBytes bytes)
+{
+    const node_Node *node = user;
+    uint8_t key[crypto_kdf_KEYBYTES], mac[crypto_generichash_BYTES_MIN];
+    crypto_kdf_derive_from_key(key, sizeof key, 0, "receipts", node->me.secret);
+    crypto_generichash(mac, sizeof mac, bytes.data, bytes.size, key, sizeof key);
+    sodium_memzero(key, sizeof key);
+    return node_load_le(mac, 8);
+}
+
+static void on_restart(void *user, core_RestartEvent event)
+{
+    node_Node *node = user;
+    node_LogStore *store = &node->raft->store;
+    switch (event) {
+    case CORE_RESTART_OUTDATED:
+        node_log_event(node, LOG_LEVEL_WARN, "raft.log_outdated",
+                       "A peer has proved that this node has lost data, as after the restore of a "
+                       "backup or a disk image.");
+        node_log_store_set_copy(store, true);
+        break;
+    case CORE_RESTART_BLOCKED:
+        node_log_event(
+            node, LOG_LEVEL_ERROR, "raft.log_unverified",
+            "This node's log may be outdated, so it does not vote until the other voters "
+            "respond. Start them. If they are lost, see 'enr log --help'.");
+        break;
+    case CORE_RESTART_REPLACED: node->raft->must_discard = true; break;
+    case CORE_RESTART_VERIFIED:
+        node_log_event(node, LOG_LEVEL_INFO, "raft.log_verified",
+                       "This node's log has all entries that the other voters have reported.");
+        node_log_store_set_copy(store, false);
+        break;
+    case CORE_RESTART_DIVERGED:
+        node_log_event(node, LOG_LEVEL_ERROR, "raft.log_diverged",
+                       "The leader lacks payments that were confirmed to this node, because voters "
+                       "were restored from disk images while it was down. Run 'enr backup' here to "
+                       "keep them, then stop the node and delete %s.",
+                       store->report.name);
+        break;
+    }
+    begin_write(node);
+}
+
 static bool do_work(void *user, const ConsensusReady *work)
 {
     node_Node *node = user;
     const node_Raft *raft = node->raft;
-    for (size_t i = 0; i < work->message_count; i++) {
-        const ConsensusMessage *message = &work->messages[i];
-        node_Peer *peer = node_peer_member(&node->peers, message->to);
-        if (peer)
-            node_send_stream(node, peer, NODE_RAFT, message->bytes.data, message->bytes.size);
-    }
+    for (size_t i = 0; i < work->message_count; i++)
+        send_message(node, work->messages[i].to, work->messages[i].bytes);
     if (work->restored &&
         !node_input(node, NODE_IN_SNAPSHOT, 0,
                     (dol_String){(const char *)work->snapshot.data, work->snapshot.size})) {
@@ -334,12 +394,16 @@ static bool do_work(void *user, const ConsensusReady *work)
 static bool join_group(node_Node *node)
 {
     static const core_VoterDriver driver = {.id_of = id_of,
+                                            .knows_id = knows_id,
                                             .name_of = name_of,
                                             .check = check_entry,
                                             .work = do_work,
                                             .leader = on_leader,
                                             .call = on_call,
                                             .renews = on_member_reset,
+                                            .send = send_message,
+                                            .tag = tag,
+                                            .restart = on_restart,
                                             .max_entries = 4096,
                                             .max_bytes = 16 << 20,
                                             .kept_entries = 256};
@@ -351,6 +415,8 @@ static bool join_group(node_Node *node)
                              .id = own_id(node),
                              .seed = node_load_le(node->me.key.ed25519, 8),
                              .log = {raft->store.found.data, raft->store.found.len},
+                             .is_copy = raft->store.is_copy,
+                             .wait_ms = node->config.restart_wait_ms,
                              .founders = raft->founders};
     if (!node_log_store_open(&raft->store)) {
         node_log_event(node, LOG_LEVEL_ERROR, "wal.open_failed", "Cannot open %s for writing: %s",
@@ -361,6 +427,13 @@ static bool join_group(node_Node *node)
         raft->founding ? initial_voters(node, raft->founders) : raft->founder_count;
     if (start.founder_count)
         start.snapshot = core_snapshot(node->mesh);
+    if (start.is_copy)
+        node_log_event(
+            node, LOG_LEVEL_WARN, "raft.log_copied",
+            "%s is a copy, so it may be outdated. This node asks the other voters before "
+            "it votes.",
+            raft->store.report.name);
+    randombytes_buf(&start.nonce, sizeof start.nonce);
     ConsensusResult result = core_voter_begin(&raft->voter, &driver, node, &start, node_now(node));
     if (result == CONSENSUS_OK)
         node_bytes_free(&raft->store.found);
@@ -427,6 +500,29 @@ void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *da
                        from->name);
 }
 
+static void rejoin_as_new_member(node_Node *node)
+{
+    node_LogStore *store = &node->raft->store;
+    const node_LogOwner owner = log_owner(node);
+    node->raft->must_discard = false;
+    if (!node_log_store_discard(store, &owner)) {
+        node_log_event(node, LOG_LEVEL_ERROR, "storage.remove_failed", "Cannot rename %s: %s",
+                       store->report.name, strerror(errno));
+        return;
+    }
+    node_log_event(node, LOG_LEVEL_WARN, "raft.rejoining",
+                   "Renamed the copied or outdated log. This node rejoins the Raft group as a new "
+                   "member, and receives the ledger from the leader.");
+}
+
+void node_raft_rolled_back(node_Node *node)
+{
+    core_Voter *voter = &node->raft->voter;
+    /* A log that was started in this run is not affected. */
+    if (voter->member && !voter->left && node->raft->store.report.member == own_id(node))
+        core_voter_rolled_back(voter, node_now(node));
+}
+
 /* Stops the Raft member. The log is kept, and the node resumes from it if it becomes a voter
    again. */
 static void leave_group(node_Node *node)
@@ -436,6 +532,8 @@ static void leave_group(node_Node *node)
         raft->rejoin_at = node_now(node) + REJOIN_DELAY_MS;
     core_voter_end(&raft->voter);
     node_log_store_close(&raft->store);
+    if (raft->must_discard)
+        rejoin_as_new_member(node);
     recover_log(node);
     node_log_event(node, LOG_LEVEL_INFO, "raft.left_group", "This node is no longer a voter.");
 }
@@ -444,15 +542,13 @@ static void leave_group(node_Node *node)
    again, because the node can also fetch them from its peers. */
 static void save_voters(node_Node *node)
 {
-    char path[NODE_PATH];
     if (node->raft->saved_revision == core_voters_revision(node->mesh))
         return;
     node->raft->saved_revision = core_voters_revision(node->mesh);
-    node_data_path(&node->config, VOTERS_FILE, path);
     dol_String bytes = core_save_voters(node->mesh);
-    if (bytes.len && !node_write_file(path, bytes.data, bytes.len, 0600))
-        node_log_event(node, LOG_LEVEL_ERROR, "raft.voters_not_saved", "Cannot write %s: %s", path,
-                       strerror(errno));
+    if (bytes.len)
+        node_write_in_background(node, &node->raft->voters_file, VOTERS_FILE, bytes.data,
+                                 bytes.len);
 }
 
 static void restore_voters(node_Node *node)

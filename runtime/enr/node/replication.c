@@ -29,6 +29,8 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
     uint64_t now = node_now(node), *reported_at = &node->replication->reported_at[finding];
     if (finding == TLOG_FOUND_INVALID || finding == TLOG_FOUND_QUOTA)
         node_audit_refusal(node, name ? "log_quota" : "log_invalid", name ? name->author : peer);
+    if (finding == TLOG_FOUND_ROLLBACK || finding == TLOG_FOUND_OWN)
+        node_raft_rolled_back(node);
     if (finding != TLOG_FOUND_FORK && now < *reported_at + REPORT_INTERVAL_MS)
         return;
     *reported_at = now;
@@ -62,6 +64,7 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
         node_log_event(node, LOG_LEVEL_ERROR, "storage.log_failed", "Log replication failed: %s",
                        tlog_error(node->logs));
         break;
+    case TLOG_FOUND_OWN:
     case TLOG_FOUND_INVALID:
     case TLOG_FINDINGS: break;
     }

@@ -62,6 +62,11 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
         fault->effects += sim_is_alive(node);
         sim_suspend(world, node, until);
         break;
+    case KIND(RestoreImage):
+        if (!world->consensus_mode->save_image)
+            return;
+        world->consensus_mode->save_image(world, node);
+        break;
     case KIND(CutPower): fault->effects += crash(world, node, 0); break;
     case KIND(JumpClock):
         fault->effects += sim_is_alive(node);
@@ -121,6 +126,17 @@ uint32_t sim_inject_fault(sim_World *world, sim_FaultKind kind, const uint32_t *
     return number;
 }
 
+/* A node that is down gets the image too, but stays down. */
+static void restore_image(sim_World *world, sim_Fault *fault, sim_Node *node)
+{
+    bool was_alive = sim_is_alive(node);
+    sim_kill(world, node);
+    world->consensus_mode->restore_image(world, node, fault->strength != 0);
+    fault->effects++;
+    if (was_alive)
+        sim_start(world, node);
+}
+
 void sim_heal(sim_World *world, uint32_t number)
 {
     sim_FaultKind kind = world->faults[number].kind;
@@ -133,6 +149,8 @@ void sim_heal(sim_World *world, uint32_t number)
             node->side = 0;
         if (kind == KIND(KillNode))
             sim_start(world, node);
+        if (kind == KIND(RestoreImage))
+            restore_image(world, &world->faults[number], node);
         if (kind == KIND(SendArbitraryMessages))
             sim_revoke(world, node);
         if (kind == KIND(CutPower))

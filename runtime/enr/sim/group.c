@@ -26,7 +26,9 @@ typedef struct RaftMember {
     bool given; /* the member was started with the node's own replica as its first snapshot */
     uint64_t founders[SIM_VOTERS]; /* initial voters of a group that the node is to create */
     size_t founder_count;
+    bool must_discard; /* the log is discarded when the member has stopped */
     sim_Disk disk;
+    sim_Disk image; /* see RestoreImage in specs/chaos/scenarios.dol */
     node_LogStore store;
 } RaftMember;
 
@@ -63,7 +65,9 @@ static void recover_log(sim_World *world, const sim_Node *node)
 static void begin_write(sim_World *world, const sim_Node *node, RaftMember *raft)
 {
     if (node_log_store_begin(&raft->store, world->now / SIM_MS))
-        sim_schedule(world, world->now + SYNC_DELAY_US * (node->slowness ? node->slowness : 1),
+        sim_schedule(world,
+                     world->now + node->write_delay +
+                         SYNC_DELAY_US * (node->slowness ? node->slowness : 1),
                      SIM_STORED, node);
 }
 
@@ -98,6 +102,18 @@ static bool flip_bit(sim_World *world, const sim_Node *node)
     RaftMember *raft = raft_of(world, node);
     return !raft->store.is_new &&
            sim_disk_flip_bit(&raft->disk, raft->store.report.name, &world->disks);
+}
+
+static void save_image(sim_World *world, const sim_Node *node)
+{
+    RaftMember *raft = raft_of(world, node);
+    sim_disk_copy(&raft->image, &raft->disk, true);
+}
+
+static void restore_image(sim_World *world, const sim_Node *node, bool copies_files)
+{
+    RaftMember *raft = raft_of(world, node);
+    sim_disk_copy(&raft->disk, &raft->image, !copies_files);
 }
 
 /* ---- voter callbacks; `user` is the node ---- */
@@ -166,17 +182,38 @@ static bool take(sim_World *world, sim_Node *node, bool good)
     return !lost;
 }
 
+static void send_message(void *user, uint64_t to, ConsensusBytes message)
+{
+    sim_Node *node = user;
+    sim_post(node->world, SIM_GROUP, node, node_of(node->world, to),
+             (dol_String){(const char *)message.data, message.size});
+}
+
+static uint64_t tag(void *user, ConsensusBytes bytes)
+{
+    (void)user;
+    return sim_digest(bytes.data, bytes.size);
+}
+
+static void on_restart(void *user, core_RestartEvent event)
+{
+    sim_Node *node = user;
+    RaftMember *raft = raft_of(node->world, node);
+    if (event == CORE_RESTART_OUTDATED || event == CORE_RESTART_VERIFIED)
+        node_log_store_set_copy(&raft->store, event == CORE_RESTART_OUTDATED);
+    raft->must_discard |= event == CORE_RESTART_REPLACED;
+    node->world->contradictions += event == CORE_RESTART_DIVERGED;
+    begin_write(node->world, node, raft);
+}
+
 static bool do_work(void *user, const ConsensusReady *work)
 {
     sim_Node *node = user;
     sim_World *world = node->world;
     RaftMember *raft = raft_of(world, node);
     uint64_t clock = sim_clock(world, node);
-    for (size_t i = 0; i < work->message_count; i++) {
-        const ConsensusMessage *message = &work->messages[i];
-        dol_String bytes = {(const char *)message->bytes.data, message->bytes.size};
-        sim_post(world, SIM_GROUP, node, node_of(world, message->to), bytes);
-    }
+    for (size_t i = 0; i < work->message_count; i++)
+        send_message(node, work->messages[i].to, work->messages[i].bytes);
     /* A node that has moved to another region ignores the ledger of its old region. */
     bool follows = raft->region == node->region;
     if (work->restored && follows && !raft->given) {
@@ -208,6 +245,9 @@ static const core_VoterDriver driver = {.id_of = id_named,
                                         .check = check_entry,
                                         .work = do_work,
                                         .leader = tell_leader,
+                                        .send = send_message,
+                                        .tag = tag,
+                                        .restart = on_restart,
                                         .call = on_call,
                                         .message_bytes = 1100,
                                         .max_entries = 96,
@@ -232,6 +272,11 @@ static void leave_group(sim_World *world, const sim_Node *node)
     core_voter_end(&raft->voter);
     raft->leads = false;
     node_log_store_close(&raft->store);
+    if (raft->must_discard) {
+        const node_LogOwner owner = log_owner(world, node);
+        world->counts.quarantined += node_log_store_discard(&raft->store, &owner);
+        raft->must_discard = false;
+    }
     recover_log(world, node);
 }
 
@@ -250,6 +295,9 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
                                    .id = id_of(node),
                                    .seed = world->plan.seed,
                                    .log = {raft->store.found.data, raft->store.found.len},
+                                   .is_copy = raft->store.is_copy,
+                                   .wait_ms = CORE_RESTART_WAIT_MS,
+                                   .nonce = sim_draw(&world->disks),
                                    .founders = voters,
                                    .founder_count = count,
                                    .snapshot = snapshot};
@@ -461,6 +509,7 @@ static void end(sim_World *world)
         core_voter_end(&raft->voter);
         node_log_store_close(&raft->store);
         sim_disk_free(&raft->disk);
+        sim_disk_free(&raft->image);
     }
     free(world->kept);
 }
@@ -475,4 +524,6 @@ const sim_ConsensusMode sim_consensus = {"a consensus group for each region",
                                          leader,
                                          has_majority,
                                          flip_bit,
+                                         save_image,
+                                         restore_image,
                                          end};

@@ -87,6 +87,10 @@ typedef struct sim_ConsensusMode {
     /* Flips a random bit in the log of a stopped node. Returns false if the node has no log. NULL
        if the backend has no disks. */
     bool (*flip_bit)(sim_World *world, const sim_Node *node);
+    /* Saves an image of the node's disk. NULL if the backend has no disks. */
+    void (*save_image)(sim_World *world, const sim_Node *node);
+    /* Replaces the disk of a stopped node by the saved image, or by a copy of its files. */
+    void (*restore_image)(sim_World *world, const sim_Node *node, bool copies_files);
     void (*end)(sim_World *world);
 } sim_ConsensusMode;
 

@@ -71,6 +71,11 @@ tests_runtime_enr_sim_disks_SOURCES = tests/runtime/enr/sim/disks.c
 tests_runtime_enr_sim_disks_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_sim_disks_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_disks_OBJECTS)
+unit_programs += tests/runtime/enr/sim/restore
+tests_runtime_enr_sim_restore_SOURCES = tests/runtime/enr/sim/restore.c
+tests_runtime_enr_sim_restore_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_restore_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_sim_restore_OBJECTS)
 unit_programs += tests/runtime/enr/sim/partition
 tests_runtime_enr_sim_partition_SOURCES = tests/runtime/enr/sim/partition.c \
     tests/runtime/enr/sim/settings.h

@@ -120,6 +120,7 @@ typedef struct sim_Node {
     sim_Time suspended_until; /* the machine receives no packets until this time */
     uint32_t slowness;        /* from 1 to sim_Config.speed_spread, or 0 if that is 0 */
     uint32_t address;         /* how often the machine's address has changed */
+    sim_Time write_delay;     /* added to the duration of each write to the log */
     uint64_t starts;          /* how often it has been started */
     sim_Time served;          /* when it last bought or sold something */
     /* `spent` and `earned` count the credits of confirmed purchases. `maybe_spent` and

@@ -266,4 +266,6 @@ const sim_ConsensusMode sim_writer = {"one writer for each region",
                                       leader,
                                       has_writer,
                                       NULL,
+                                      NULL,
+                                      NULL,
                                       end};

@@ -126,11 +126,11 @@ void node_log_store_add(node_LogStore *store, uint64_t number, bool replace, con
     node_bytes_append(&store->last->bytes, data, len);
 }
 
-void node_log_store_trust(node_LogStore *store)
+void node_log_store_set_copy(node_LogStore *store, bool is_copy)
 {
-    if (store->is_copy)
+    if (store->is_copy != is_copy)
         node_log_store_add(store, 0, false, NULL, 0);
-    store->is_copy = false;
+    store->is_copy = is_copy;
 }
 
 bool node_log_store_begin(node_LogStore *store, uint64_t time)

@@ -35,7 +35,7 @@ typedef struct node_LogStore {
     node_LogReport report;   /* the state in which recovery found the log */
     bool is_new;             /* the selected log has no records */
     bool is_open;
-    bool is_copy;           /* see node_LogReport; stays set until node_log_store_trust */
+    bool is_copy;           /* see node_LogReport; changed by node_log_store_set_copy */
     node_Bytes found;       /* the recovered payload, for consensus_open; the driver may free it */
     uint64_t durable;       /* the number of the last record that is known to be on disk */
     uint64_t bytes;         /* the size of the log up to that record */
@@ -73,8 +73,8 @@ void node_log_store_close(node_LogStore *store);
    commit), so that many payments share one sync. */
 void node_log_store_add(node_LogStore *store, uint64_t number, bool replace, const void *data,
                         size_t len);
-/* Clears `is_copy`, and queues a write that makes the change durable. */
-void node_log_store_trust(node_LogStore *store);
+/* Changes `is_copy`, and queues a write that makes the change durable. */
+void node_log_store_set_copy(node_LogStore *store, bool is_copy);
 
 /* A write has three steps. node_log_store_begin returns false if the queue is empty or a write is
    in progress; `time` is stored in the durable index. node_log_store_write blocks on the disk, and

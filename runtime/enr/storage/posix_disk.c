@@ -1,9 +1,14 @@
 #include "enr/storage/posix_disk.h"
 
+#include "enr/storage/wal.h"
+
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -134,4 +139,24 @@ node_Disk *node_posix_disk(node_PosixDisk *posix, const char *directory)
                                        .preallocate_bytes = PREALLOCATE_BYTES},
                               .directory = directory};
     return &posix->disk;
+}
+
+size_t node_log_regions(const char *directory, uint64_t home, uint64_t regions[NODE_MAX_LOGS])
+{
+    static const char prefix[] = "ledger-";
+    node_PosixDisk posix;
+    size_t count = 1;
+    regions[0] = home;
+    node_log_first_region(node_posix_disk(&posix, directory), &regions[0]);
+    DIR *list = opendir(directory);
+    for (struct dirent *entry; list && count < NODE_MAX_LOGS && (entry = readdir(list));) {
+        char *end;
+        if (strncmp(entry->d_name, prefix, sizeof prefix - 1) != 0)
+            continue;
+        regions[count] = strtoull(entry->d_name + sizeof prefix - 1, &end, 10);
+        count += !strcmp(end, ".wal") && regions[count] != regions[0];
+    }
+    if (list)
+        closedir(list);
+    return count;
 }

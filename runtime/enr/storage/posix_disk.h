@@ -12,4 +12,10 @@ typedef struct node_PosixDisk {
 /* Initializes `posix` and returns its interface. `directory` is borrowed. Nothing needs freeing. */
 node_Disk *node_posix_disk(node_PosixDisk *posix, const char *directory);
 
+enum { NODE_MAX_LOGS = 64 };
+/* Stores the regions for which the directory may have a write-ahead log, and returns their count,
+   which is at least 1. `home` is the region in the node's settings. A node has logs of other
+   regions after a split. */
+size_t node_log_regions(const char *directory, uint64_t home, uint64_t regions[NODE_MAX_LOGS]);
+
 #endif

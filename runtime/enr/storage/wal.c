@@ -3,7 +3,6 @@
 #include "enr/core/core.h"
 
 #include <assert.h>
-#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <inttypes.h>
@@ -165,6 +164,15 @@ static bool find_log(node_Disk *disk, node_LogReport *report, DurableIndex *mark
     return read_durable_index(disk, report->index_name, mark);
 }
 
+bool node_log_first_region(node_Disk *disk, uint64_t *region)
+{
+    DurableIndex mark;
+    if (!read_durable_index(disk, "ledger.durable", &mark))
+        return false;
+    *region = mark.region;
+    return true;
+}
+
 /* Whether another program has created or overwritten the durable index. If the log is ahead of the
    index, a crash may have interrupted a write of the index, which explains a later change time. */
 static bool is_copy(node_Disk *disk, const node_LogReport *report, const DurableIndex *mark)
@@ -174,26 +182,6 @@ static bool is_copy(node_Disk *disk, const node_LogReport *report, const Durable
            stamp.identity != mark->stamp.identity ||
            (report->last == mark->number &&
             stamp.changed_ms > mark->stamp.changed_ms + MAX_STAMP_DELAY_MS);
-}
-
-uint64_t node_log_latest_region(node_Disk *disk, const char *directory, uint64_t fallback)
-{
-    DIR *listing = opendir(directory);
-    uint64_t region = fallback, latest_ms = 0;
-    if (!listing)
-        return fallback;
-    for (const struct dirent *file; (file = readdir(listing)) != NULL;) {
-        DurableIndex mark;
-        node_FileStamp stamp;
-        if (!fnmatch("ledger*.durable", file->d_name, 0) &&
-            read_durable_index(disk, file->d_name, &mark) &&
-            disk->stamp(disk, file->d_name, &stamp) && stamp.changed_ms >= latest_ms) {
-            region = mark.region;
-            latest_ms = stamp.changed_ms;
-        }
-    }
-    closedir(listing);
-    return region;
 }
 
 void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, node_Bytes *payload)
@@ -361,6 +349,18 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
         log->number++;
         memcpy(log->check, header + CHECKED_BYTES, NODE_CHECK);
     }
+    return good;
+}
+
+bool node_log_trust(node_Disk *disk, const node_LogReport *report)
+{
+    node_Log log;
+    assert(report->state == NODE_LOG_GOOD || report->state == NODE_LOG_TORN);
+    if (!node_log_open(&log, disk, report, report->member))
+        return false;
+    log.is_copy = false;
+    bool good = node_log_write(&log, false, NULL, 0, report->time);
+    node_log_close(&log);
     return good;
 }
 

@@ -65,9 +65,8 @@ typedef struct node_Log {
    records to `payload`, which may be NULL. */
 void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, node_Bytes *payload);
 
-/* Returns the region whose log in a data directory was written last, or `fallback` if there is no
-   log. After a split or a merge, a voter's current log is not that of its configured region. */
-uint64_t node_log_latest_region(node_Disk *disk, const char *directory, uint64_t fallback);
+/* Stores the region of ledger.wal. Returns false if that log has no valid durable index. */
+bool node_log_first_region(node_Disk *disk, uint64_t *region);
 
 /* Opens the log for appending as Raft member `member`, and truncates it after the last valid record
    of `report`. On failure, returns false and sets errno. */
@@ -78,6 +77,10 @@ void node_log_close(node_Log *log);
    record is durable when this returns true. On failure, returns false and sets errno; the call may
    be retried. Blocks on the disk, so do not call it from the event loop. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
+
+/* Declares that a copied log is current. The log must be intact and not open. On failure, returns
+   false and sets errno. */
+bool node_log_trust(node_Disk *disk, const node_LogReport *report);
 
 /* Renames the log to NAME.damaged-TIME and removes the durable index, so that a new log can
    start. On failure, returns false and sets errno. */

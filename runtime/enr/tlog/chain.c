@@ -24,7 +24,7 @@ void tlog_chain_advance(tlog_Chain *chain)
     sodium_memzero(&next, sizeof next);
 }
 
-bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain)
+bool tlog_chain_write(const tlog_Store *store, const tlog_Chain *chain)
 {
     char path[TLOG_PATH_BYTES];
     uint8_t state[STATE_BYTES];
@@ -32,7 +32,12 @@ bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain)
     memcpy(state + 8, &chain->key, TLOG_HASH_BYTES);
     bool ok = tlog_write(tlog_path(path, store->directory, "chain"), state, sizeof state, true);
     sodium_memzero(state, sizeof state);
-    return ok || tlog_fail_io(store, "write", path);
+    return ok;
+}
+
+bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain)
+{
+    return tlog_chain_write(store, chain) || tlog_fail_io(store, "write to", store->directory);
 }
 
 static void erase(node_Bytes *secret)

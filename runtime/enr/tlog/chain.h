@@ -23,5 +23,7 @@ void tlog_chain_advance(tlog_Chain *chain); /* starts the next period */
    set the store's error on failure. */
 bool tlog_chain_load(tlog_Store *store, const char *data_directory, tlog_Chain *chain);
 bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain);
+/* Like tlog_chain_save, but only sets errno on failure, so it can run on another thread. */
+bool tlog_chain_write(const tlog_Store *store, const tlog_Chain *chain);
 
 #endif

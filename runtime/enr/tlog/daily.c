@@ -9,10 +9,11 @@
 enum { DATE_BYTES = 16, MAX_FILE_BYTES = 256 << 20 };
 
 struct tlog_DailyRoot {
-    char date[DATE_BYTES];
     node_Bytes checkpoints, text;
     uint8_t seed[CRYPTO_SLHDSA_SEED], key[CRYPTO_SLHDSA_KEY], signature[CRYPTO_SLHDSA_SIGNATURE];
+    char directory[TLOG_PATH_BYTES];
     bool is_signed;
+    int error; /* errno of a failed write, or 0 */
 };
 
 static char *root_path(char path[TLOG_PATH_BYTES], const tlog_Store *store, const char *date,
@@ -74,7 +75,8 @@ tlog_DailyRoot *tlog_daily_begin(const tlog_Store *store, uint64_t now_ms)
         access(root_path(path, store, date, "root"), F_OK) == 0)
         return NULL;
     tlog_DailyRoot *root = node_alloc(1, sizeof *root);
-    memcpy(root->date, date, sizeof date);
+    root_path(root->directory, store, date, "");
+    *strrchr(root->directory, '/') = '\0';
     memcpy(root->seed, store->options.me->slhdsa_seed, sizeof root->seed);
     memcpy(root->key, store->options.me->key.slhdsa, sizeof root->key);
     for (size_t i = 0; i < store->count; i++)
@@ -84,32 +86,32 @@ tlog_DailyRoot *tlog_daily_begin(const tlog_Store *store, uint64_t now_ms)
     return root;
 }
 
-void tlog_daily_sign(tlog_DailyRoot *root)
-{
-    root->is_signed =
-        crypto_slhdsa_sign(root->seed, root->text.data, root->text.len, root->signature);
-}
-
-static bool write_part(tlog_Store *store, const char *date, const char *file, const void *data,
-                       size_t len)
+static bool write_part(const tlog_DailyRoot *root, const char *file, const void *data, size_t len)
 {
     char path[TLOG_PATH_BYTES];
-    return tlog_write(root_path(path, store, date, file), data, len, true) ||
-           tlog_fail_io(store, "write", path);
+    return tlog_write(tlog_path(path, root->directory, file), data, len, true);
 }
 
 /* The file `root` is written last, and marks the directory as complete. */
-bool tlog_daily_finish(tlog_Store *store, tlog_DailyRoot *root)
+void tlog_daily_sign(tlog_DailyRoot *root)
 {
     node_Bytes pem = format_pem(root->key);
-    const char *date = root->date;
-    bool ok =
-        (root->is_signed || tlog_fail(store, "cannot sign the daily root")) &&
-        write_part(store, date, "checkpoints", root->checkpoints.data, root->checkpoints.len) &&
-        write_part(store, date, "key.pem", pem.data, pem.len) &&
-        write_part(store, date, "root.sig", root->signature, sizeof root->signature) &&
-        write_part(store, date, "root", root->text.data, root->text.len);
+    root->is_signed =
+        crypto_slhdsa_sign(root->seed, root->text.data, root->text.len, root->signature);
+    if (root->is_signed &&
+        !(write_part(root, "checkpoints", root->checkpoints.data, root->checkpoints.len) &&
+          write_part(root, "key.pem", pem.data, pem.len) &&
+          write_part(root, "root.sig", root->signature, sizeof root->signature) &&
+          write_part(root, "root", root->text.data, root->text.len)))
+        root->error = errno;
     node_bytes_free(&pem);
+}
+
+bool tlog_daily_finish(tlog_Store *store, tlog_DailyRoot *root)
+{
+    errno = root->error;
+    bool ok = (root->is_signed || tlog_fail(store, "cannot sign the daily root")) &&
+              (!root->error || tlog_fail_io(store, "write to", root->directory));
     node_bytes_free(&root->checkpoints);
     node_bytes_free(&root->text);
     sodium_memzero(root->seed, sizeof root->seed);

@@ -16,9 +16,10 @@ typedef struct tlog_DailyRoot tlog_DailyRoot;
 
 /* Collects the checkpoints. Returns NULL if the day of `now_ms` already has a root. */
 tlog_DailyRoot *tlog_daily_begin(const tlog_Store *store, uint64_t now_ms);
-/* Signs for about 400 ms. Does not use the store, so it can run on another thread. */
+/* Signs for about 400 ms, and writes the files. Does not use the store, so it can run on another
+ * thread. */
 void tlog_daily_sign(tlog_DailyRoot *root);
-/* Writes the signed root and frees it. Sets the store's error on failure. */
+/* Frees the root. If tlog_daily_sign has failed, sets the store's error and returns false. */
 bool tlog_daily_finish(tlog_Store *store, tlog_DailyRoot *root);
 
 /* Verifies the root of a date against the store's logs. Sets the store's error on failure. */

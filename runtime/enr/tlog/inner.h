@@ -43,11 +43,14 @@ struct tlog_Store {
     tlog_Subscription subscriptions[TLOG_MAX_SUBSCRIPTIONS];
     size_t subscription_count;
     tlog_Evidence *evidence;
-    node_Bytes damaged; /* labels of the logs that failed to load, each followed by a NUL */
-    uint64_t version;   /* changes whenever a size, a limit or the evidence changes */
+    node_Bytes damaged;    /* labels of the logs that failed to load, each followed by a NUL */
+    uint64_t version;      /* changes whenever a size, a limit or the evidence changes */
+    uint64_t suspect_life; /* gets no further shared entries; see tlog_suspect_rollback */
+    bool is_copy;          /* the file `life` was written in another directory */
     bool is_delivering, must_notify;
     bool has_read_error;               /* entries could not be delivered; `error` says why */
     bool skips_fsync;                  /* during a large import */
+    bool saves_audit_later;            /* the owner saves the audit logs; see tlog_log_begin_save */
     bool skips_quotas;                 /* during tlog_import */
     void (*on_change)(void *observer); /* called after `version` has changed; may be NULL */
     void *observer;

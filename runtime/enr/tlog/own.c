@@ -3,9 +3,13 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
+
+enum { MAX_START_JITTER_S = 1 << 16, LIFE_FILE_BYTES = 8 + TLOG_TYPES + 8 };
 
 static bool read_published(const tlog_Log *log, uint64_t *number)
 {
@@ -60,17 +64,35 @@ static uint64_t choose_life(const tlog_Store *store)
 {
     uint64_t start_s = (uint32_t)(node_system_time_ms() / 1000),
              latest_s = latest_start_s(store, UINT32_MAX);
-    if (start_s <= latest_s && latest_s < UINT32_MAX)
+    /* If the clock is behind, two runs from one disk image would otherwise choose the same life. */
+    if (start_s <= latest_s && latest_s < UINT32_MAX - MAX_START_JITTER_S)
+        start_s = latest_s + 1 + randombytes_uniform(MAX_START_JITTER_S);
+    else if (start_s <= latest_s && latest_s < UINT32_MAX)
         start_s = latest_s + 1;
     while (latest_start_s(store, start_s) == start_s)
         start_s = (uint32_t)(start_s + 1);
     return start_s << 32 | tlog_key_tag(&store->options.me->key);
 }
 
+/* Ends the current life. Its entries stay in its logs, even those that are still unpublished. */
+static void end_life(tlog_Store *store)
+{
+    char path[TLOG_PATH_BYTES];
+    for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
+        tlog_Name name = own_name(store, store->life, type);
+        const tlog_Log *log = tlog_find(store, &name);
+        if (log && unlink(tlog_path(path, log->directory, "published")) == 0)
+            node_sync_directory(path);
+    }
+    store->life = 0;
+}
+
 /* Returns the log that the node writes. Starts a life if there is none. */
 static tlog_Log *own_log(tlog_Store *store, tlog_Type type)
 {
     assert(store->options.me);
+    if (type == TLOG_SHARED && store->life && store->life == store->suspect_life)
+        end_life(store);
     if (!store->life)
         store->life = choose_life(store);
     tlog_Name name = own_name(store, store->life, type);
@@ -109,13 +131,23 @@ static bool create_files(const tlog_Log *log)
     return ok;
 }
 
-/* The file `life` names the current life and the types of its logs that exist. It is written after
-   a log's first commit and before that log is published, so a log that it names but that is missing
-   was lost. */
+/* Identifies the file `lock` by its inode number and creation time, which no copy preserves. */
+static uint64_t origin_of(const tlog_Store *store)
+{
+    struct statx info = {0};
+    statx(store->lock, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &info);
+    return info.stx_ino << 32 ^ (uint64_t)info.stx_btime.tv_sec << 20 ^ info.stx_btime.tv_nsec;
+}
+
+/* The file `life` names the current life, the types of its logs that exist, and origin_of. It is
+   written after a log's first commit and before that log is published, so a log that it names but
+   that is missing was lost. */
 static bool save_life(tlog_Store *store)
 {
     char path[TLOG_PATH_BYTES];
-    uint8_t bytes[8 + TLOG_TYPES];
+    uint8_t bytes[LIFE_FILE_BYTES];
+    bool is_suspect = store->is_copy && store->life == store->suspect_life;
+    node_store_le(bytes + 8 + TLOG_TYPES, is_suspect ? 0 : origin_of(store), 8);
     node_store_le(bytes, store->life, 8);
     for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
         tlog_Name name = own_name(store, store->life, type);
@@ -134,6 +166,7 @@ static bool append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *b
     node_Bytes note = {0};
     if (!tlog_may_append(store, log, bundle, uses_reserve))
         return tlog_fail(store, "this node's shared log has reached its quota; use another node");
+    log->saves_later = store->saves_audit_later && type == TLOG_AUDIT;
     tlog_log_extend(log, bundle->data, bundle->len);
     bool is_signed = (first || create_files(log)) &&
                      tlog_log_stage(log, first, bundle->data, bundle->len) &&
@@ -240,7 +273,9 @@ static bool move_unpublished(tlog_Store *store, tlog_Log *log)
     if (published < size) {
         ok = (tlog_log_read(log, published, size, collect, &bundle) ||
               tlog_fail_io(store, "read", log->directory)) &&
-             tlog_append_bundle(store, log->checkpoint.name.type, &bundle);
+             tlog_append_bundle(store, log->checkpoint.name.type, &bundle) &&
+             (tlog_log_save_now(own_log(store, log->checkpoint.name.type)) ||
+              tlog_fail_io(store, "write", store->directory));
         if (ok && !published)
             tlog_discard(store, log);
         else if (ok)
@@ -296,9 +331,10 @@ static bool observe(void *user, uint64_t index, const uint8_t *data, size_t len)
 /* Whether the node can continue the life that the file `life` names. */
 static bool can_resume(tlog_Store *store, const node_Bytes *file)
 {
-    if (file->len != 8 + TLOG_TYPES)
+    if (file->len != LIFE_FILE_BYTES)
         return false;
     store->saved_life = node_load_le(file->data, 8);
+    store->is_copy = node_load_le(file->data + 8 + TLOG_TYPES, 8) != origin_of(store);
     for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
         tlog_Name name = own_name(store, store->saved_life, type);
         const tlog_Log *log = tlog_find(store, &name);
@@ -327,4 +363,11 @@ bool tlog_resume_life(tlog_Store *store)
             log->published = size;
     }
     return close_former_lives(store);
+}
+
+void tlog_suspect_rollback(tlog_Store *store)
+{
+    if (store->is_copy ||
+        tlog_heads(store, store->id, NULL, 0) < logs_policy_MAX_PRECAUTIONARY_LIVES)
+        store->suspect_life = store->life;
 }

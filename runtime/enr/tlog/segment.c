@@ -101,6 +101,7 @@ static tlog_Outcome extend(tlog_Store *store, tlog_Log *log, const tlog_Segment 
         tlog_log_drop_staged(log);
         return TLOG_UNCONNECTED;
     }
+    log->saves_later = store->saves_audit_later && checkpoint->name.type == TLOG_AUDIT;
     log->skips_fsync = store->skips_fsync && !log->checkpoint.size;
     bool ok =
         tlog_log_stage(log, first, entries.data, entries.len) &&
@@ -200,7 +201,9 @@ tlog_Outcome tlog_accept_segment(tlog_Store *store, const tlog_Segment *segment)
     case logs_policy_Relation_Conflict:
         if (tlog_is_own(store, name))
             return start_new_life(store);
-        tlog_expose(store, log, segment->note.data, segment->note.len, checkpoint.size);
+        /* A node that is restored from a disk image continues its audit log unknowingly. */
+        if (name->type == TLOG_SHARED)
+            tlog_expose(store, log, segment->note.data, segment->note.len, checkpoint.size);
         break;
     case logs_policy_Relation_Known:
     case logs_policy_Relation_Void: break;

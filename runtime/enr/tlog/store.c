@@ -150,6 +150,8 @@ bool tlog_is_wrong_branch(const tlog_Log *log)
 void tlog_discard(tlog_Store *store, tlog_Log *log)
 {
     char path[TLOG_PATH_BYTES];
+    tlog_log_save_now(log); /* so that no save writes to the directory later */
+    log->is_unsaved = false;
     if (store->options.me) {
         unlink(tlog_path(path, log->directory, "checkpoint"));
         node_sync_directory(path);
@@ -386,8 +388,10 @@ void tlog_close(tlog_Store *store)
 {
     if (!store)
         return;
-    for (size_t i = 0; i < store->count; i++)
+    for (size_t i = 0; i < store->count; i++) {
+        tlog_log_save_now(store->logs[i]);
         tlog_log_free(store->logs[i]);
+    }
     while (store->evidence) {
         tlog_Evidence *next = store->evidence->next;
         node_bytes_free(&store->evidence->encoded);

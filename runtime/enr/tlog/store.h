@@ -94,6 +94,10 @@ void tlog_refresh(tlog_Store *store);
 bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len);
 /* Like tlog_append, but may use the space that is reserved for key changes and revocations. */
 bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json, size_t json_len);
+/* Makes the node's next shared entry start a new life, because the data directory may have been
+   restored from a disk image, and a peer may have other entries at the next positions. After
+   MAX_PRECAUTIONARY_LIVES of specs/logs/policy.dol, it does so only if the files are a copy. */
+void tlog_suspect_rollback(tlog_Store *store);
 /* Signs all later entries with another key, in a new life. `me` must outlive the store. Opening the
    store with a new key has the same effect. */
 void tlog_change_key(tlog_Store *store, const node_Identity *me);

@@ -104,6 +104,13 @@ static bool may_accept(const tlog_Sync *sync, const tlog_Name *name, const Peer 
            (!strcmp(name->author, peer->id) && is_kept_by(sync, name, me));
 }
 
+/* The node's own checkpoint must not leave it before it is durable. After a power cut, its peers
+   would otherwise have entries that it lacks. */
+static bool is_withheld(const tlog_Sync *sync, const tlog_Log *log)
+{
+    return log->is_unsaved && !strcmp(log->checkpoint.name.author, sync->store->id);
+}
+
 /* ---- digests ---- */
 
 static unsigned bucket_of(const char *author)
@@ -180,7 +187,7 @@ static void send_heads(Heads *heads)
 
 static void add_head(Heads *heads, const tlog_Log *log)
 {
-    if (!tlog_valid_size(log))
+    if (!tlog_valid_size(log) || is_withheld(heads->sync, log))
         return;
     tlog_Position head = position_at(log, tlog_valid_size(log));
     tlog_put_position(&heads->bytes, &head);
@@ -371,6 +378,8 @@ static void send_segment(tlog_Sync *sync, Peer *peer, tlog_Log *log, uint64_t fi
 {
     node_Bytes bytes = {0};
     uint64_t end;
+    if (is_withheld(sync, log))
+        return;
     if (tlog_encode_segment(sync->store, log, first, &bytes, &end))
         send_message(sync, peer, SEGMENT, bytes.data, bytes.len);
     else
@@ -443,6 +452,8 @@ static bool on_segment(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
         (*at)->key = memcpy(node_alloc(1, sizeof segment.key), &segment.key, sizeof segment.key);
     if (outcome == TLOG_ROLLED_BACK)
         report(sync, TLOG_FOUND_ROLLBACK, peer, name);
+    else if (outcome == TLOG_STORED && !strcmp(name->author, sync->store->id))
+        report(sync, TLOG_FOUND_OWN, peer, name);
     else if (outcome == TLOG_OVER_QUOTA)
         report(sync, TLOG_FOUND_QUOTA, peer, name);
     else if (outcome == TLOG_IO_ERROR)
@@ -516,6 +527,8 @@ void tlog_sync_flush(tlog_Sync *sync)
     tlog_refresh(store);
     for (size_t i = 0; i < store->count; i++) {
         tlog_Log *log = store->logs[i];
+        if (is_withheld(sync, log))
+            continue;
         if (log->announced < tlog_valid_size(log))
             announce(sync, log);
         log->announced = tlog_valid_size(log);

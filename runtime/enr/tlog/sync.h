@@ -12,6 +12,7 @@ typedef enum tlog_Finding {
     TLOG_FOUND_FORK,      /* the author of the log is exposed; `peer` is NULL */
     TLOG_FOUND_TRUNCATED, /* `peer` has fewer entries of its own audit log than this node has */
     TLOG_FOUND_ROLLBACK,  /* `peer` has entries of this node's log that this node has lost */
+    TLOG_FOUND_OWN,       /* lost entries of one of this node's former lives were fetched */
     TLOG_FOUND_QUOTA,     /* the author of the log has exceeded its quota */
     TLOG_FOUND_IO_ERROR,  /* see tlog_error; `peer` and `name` may be NULL */
     TLOG_FINDINGS

@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <fcntl.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -136,12 +138,18 @@ bool tlog_log_read_tile(const tlog_Log *log, int level, uint64_t index, node_Byt
     return read_tile(log, level, index, tile_width(level, index, log->checkpoint.size), tile);
 }
 
+static bool defers_syncs(const tlog_Log *log)
+{
+    return log->saves_later && log->checkpoint.size;
+}
+
 static bool write_tile(const tlog_Log *log, int level, uint64_t index, const void *data, size_t len)
 {
     char path[TLOG_PATH_BYTES];
     tile_path(path, log, level, index, tile_width(level, index, log->tree.size));
     /* Hash tiles need not be durable, because tlog_log_repair derives them from the entries. */
-    return tlog_write(path, data, len, level == TLOG_ENTRIES && !log->skips_fsync);
+    return tlog_write(path, data, len,
+                      level == TLOG_ENTRIES && !log->skips_fsync && !defers_syncs(log));
 }
 
 /* Writes the hash tiles that differ between a tree of `old_size` leaves and the current tree. */
@@ -314,16 +322,21 @@ static bool write_file(const tlog_Log *log, const char *name, const void *data, 
 bool tlog_log_commit(tlog_Log *log, const uint8_t *note, size_t len)
 {
     uint64_t old_size = log->checkpoint.size;
+    bool is_deferred = defers_syncs(log);
     if (!write_hash_tiles(log, old_size) ||
         (!old_size && !write_file(log, "key", &log->key, sizeof log->key)) ||
-        !write_file(log, "checkpoint", note, len))
+        (!is_deferred && !write_file(log, "checkpoint", note, len)))
         return false;
+    if (is_deferred && !log->is_unsaved)
+        log->saved_size = log->tidy_size = old_size;
+    log->is_unsaved = is_deferred;
     log->checkpoint.size = log->tree.size;
     log->checkpoint.root = tlog_tree_root(&log->tree, log->tree.size);
     log->committed_bytes = log->bytes;
     log->note.len = 0;
     node_bytes_append(&log->note, note, len);
-    remove_partial_tiles(log, old_size);
+    if (!is_deferred)
+        remove_partial_tiles(log, old_size);
     return true;
 }
 
@@ -338,8 +351,10 @@ bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t
     assert(0 < size && size <= log->checkpoint.size);
     node_Bytes tile;
     uint64_t index = (size - 1) / TLOG_TILE_WIDTH;
-    if (!read_tile(log, TLOG_ENTRIES, index, tile_width(TLOG_ENTRIES, index, size), &tile))
+    if (!tlog_log_save_now(log) ||
+        !read_tile(log, TLOG_ENTRIES, index, tile_width(TLOG_ENTRIES, index, size), &tile))
         return false;
+    log->saves_later = false;
     tlog_Tree whole = log->tree;
     tlog_tree_truncate(&log->tree, size);
     bool ok = write_tile(log, TLOG_ENTRIES, index, tile.data, tile.len) &&
@@ -348,4 +363,94 @@ bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t
     if (!ok)
         log->tree = whole; /* tlog_tree_truncate has changed only the lengths */
     return ok;
+}
+
+/* ---- saving in the background ---- */
+
+struct tlog_Save {
+    tlog_Log *log;
+    pthread_mutex_t lock; /* held while writing, so that a cancellation waits for the write */
+    bool is_cancelled;
+    uint64_t size;
+    node_Bytes tiles; /* the paths of the new entry bundles, each followed by a NUL */
+    node_Bytes note;
+    char path[TLOG_PATH_BYTES]; /* of the checkpoint */
+    int error;
+};
+
+tlog_Save *tlog_log_begin_save(tlog_Log *log)
+{
+    char path[TLOG_PATH_BYTES];
+    if (!log->is_unsaved || log->save)
+        return NULL;
+    tlog_Save *save = log->save = node_alloc(1, sizeof *save);
+    save->log = log;
+    save->size = log->checkpoint.size;
+    pthread_mutex_init(&save->lock, NULL);
+    for (uint64_t i = log->saved_size / TLOG_TILE_WIDTH; i * TLOG_TILE_WIDTH < save->size; i++) {
+        tile_path(path, log, TLOG_ENTRIES, i, tile_width(TLOG_ENTRIES, i, save->size));
+        node_bytes_append(&save->tiles, path, strlen(path) + 1);
+    }
+    node_bytes_append(&save->note, log->note.data, log->note.len);
+    tlog_path(save->path, log->directory, "checkpoint");
+    return save;
+}
+
+/* Syncs a tile and the directories above it that may be new. */
+static bool sync_tile(const char *tile)
+{
+    char path[TLOG_PATH_BYTES];
+    int file = open(tile, O_RDONLY | O_CLOEXEC);
+    bool ok = file >= 0 && fsync(file) == 0;
+    if (file >= 0)
+        close(file);
+    snprintf(path, sizeof path, "%s", tile);
+    for (; ok && strcmp(strrchr(path, '/'), "/entries") != 0; *strrchr(path, '/') = '\0')
+        ok = node_sync_directory(path);
+    return ok;
+}
+
+void tlog_save_write(tlog_Save *save)
+{
+    pthread_mutex_lock(&save->lock);
+    bool ok = !save->is_cancelled;
+    TLOG_EACH_NAME(tile, save->tiles)
+    ok = ok && sync_tile(tile);
+    ok = ok && tlog_write(save->path, save->note.data, save->note.len, true);
+    save->error = ok ? 0 : errno;
+    pthread_mutex_unlock(&save->lock);
+}
+
+bool tlog_save_finish(tlog_Save *save)
+{
+    tlog_Log *log = save->log;
+    int error = save->is_cancelled ? 0 : save->error;
+    if (!save->is_cancelled)
+        log->save = NULL;
+    if (!save->is_cancelled && !error) {
+        log->saved_size = save->size;
+        log->is_unsaved = save->size < log->checkpoint.size;
+        if (save->size == log->tree.size)
+            remove_partial_tiles(log, log->tidy_size);
+    }
+    pthread_mutex_destroy(&save->lock);
+    node_bytes_free(&save->tiles);
+    node_bytes_free(&save->note);
+    free(save);
+    errno = error;
+    return !error;
+}
+
+bool tlog_log_save_now(tlog_Log *log)
+{
+    if (log->save) {
+        pthread_mutex_lock(&log->save->lock);
+        log->save->is_cancelled = true;
+        pthread_mutex_unlock(&log->save->lock);
+        log->save = NULL;
+    }
+    tlog_Save *save = tlog_log_begin_save(log);
+    if (save)
+        tlog_save_write(save);
+    return !save || tlog_save_finish(save);
 }

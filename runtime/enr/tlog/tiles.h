@@ -11,6 +11,8 @@
 
 enum { TLOG_TILE_HEIGHT = 8, TLOG_TILE_WIDTH = 1 << TLOG_TILE_HEIGHT };
 
+typedef struct tlog_Save tlog_Save;
+
 typedef struct tlog_Log {
     char *directory;
     node_PublicKey key;
@@ -20,6 +22,12 @@ typedef struct tlog_Log {
     uint64_t bytes;             /* total size of the entries in `tree` */
     uint64_t committed_bytes;
     bool skips_fsync; /* the caller syncs the file system afterwards */
+    /* Commits after the first become durable only through tlog_log_begin_save. */
+    bool saves_later;
+    uint64_t saved_size; /* the size in the file `checkpoint`, while `is_unsaved` is set */
+    uint64_t tidy_size;  /* the size from which partial tiles are still to be removed */
+    bool is_unsaved;
+    tlog_Save *save; /* in progress, or NULL */
 
     /* The remaining fields belong to the store. */
     tlog_Limit limit;
@@ -63,6 +71,17 @@ bool tlog_log_commit(tlog_Log *log, const uint8_t *note, size_t len);
 void tlog_log_drop_staged(tlog_Log *log);
 /* Removes the entries from index `size` on. `note` must be the signed checkpoint of that size. */
 bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t len);
+
+/* Makes the commits of a log with `saves_later` durable, in three steps. tlog_log_begin_save
+   returns NULL if there is nothing to save or a save is in progress. tlog_save_write blocks on the
+   disk, and may run in another thread while the log is in use. tlog_save_finish frees the save. The
+   log must outlive it. */
+tlog_Save *tlog_log_begin_save(tlog_Log *log);
+void tlog_save_write(tlog_Save *save);
+bool tlog_save_finish(tlog_Save *save);
+/* Saves the log at once, and cancels the save in progress. Call it before the log's files are
+   changed by other means than a commit. */
+bool tlog_log_save_now(tlog_Log *log);
 
 /* Calls `visit` for the committed entries from `first` up to `end`, until it returns false. Each
    entry is checked against the tree. `visit` may append to the log. */

@@ -371,9 +371,18 @@ pub fn put_message(out: &mut Vec<u8>, group: u64, message: &Message, idle: bool)
     }
 }
 
-/// Returns the term of a message, and the index and data of its snapshot (0 and empty if it has
-/// none). Copies nothing, and does not validate the rest of the message.
-pub fn inspect(bytes: &[u8]) -> Read<(u64, u64, &[u8])> {
+/// The parts of a message that ConsensusSummary describes.
+#[derive(Default)]
+pub struct Summary<'a> {
+    pub to: u64,
+    pub term: u64,
+    pub acknowledged: u64,
+    pub snapshot_index: u64,
+    pub snapshot_data: &'a [u8],
+}
+
+/// Summarizes a message. Copies nothing, and does not validate the rest of the message.
+pub fn inspect(bytes: &[u8]) -> Read<Summary<'_>> {
     let mut reader = Reader(bytes);
     require(reader.byte()? == VERSION)?;
     let kind = *KINDS.get(reader.byte()? as usize).ok_or(Refused)?;
@@ -382,15 +391,16 @@ pub fn inspect(bytes: &[u8]) -> Read<(u64, u64, &[u8])> {
     for number in &mut numbers {
         *number = reader.number()?;
     }
-    let term = numbers[2];
+    let acknowledged = if kind == MessageType::MsgHeartbeat { numbers[5] } else { 0 };
+    let summary = Summary { to: numbers[1], term: numbers[2], acknowledged, ..Default::default() };
     if kind != MessageType::MsgSnapshot {
-        return Ok((term, 0, &[]));
+        return Ok(summary);
     }
     let (index, _term) = (reader.ordinal()?, reader.ordinal()?);
     Members::get(&mut reader)?;
     let size = reader.number()?;
     require(index > 0 && size == reader.0.len() as u64)?;
-    Ok((term, index, reader.0))
+    Ok(Summary { snapshot_index: index, snapshot_data: reader.0, ..summary })
 }
 
 #[inline(always)] // inlined because a Message is large and would otherwise be moved several times

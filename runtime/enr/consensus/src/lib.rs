@@ -7,6 +7,8 @@ mod codec;
 mod journal;
 mod member;
 mod read;
+mod restart;
+mod slow_disk;
 mod store;
 
 use bytes::Bytes;
@@ -53,7 +55,9 @@ pub struct CPlace {
 
 #[repr(C)]
 pub struct CSummary {
+    to: u64,
     term: u64,
+    acknowledged: u64,
     snapshot_index: u64,
     snapshot_data: CBytes,
 }
@@ -101,6 +105,8 @@ pub struct CStatus {
     learner_count: usize,
     read_round: u64,
     age_ticks: u64,
+    stored: CPlace,
+    has_diverged: bool,
 }
 
 /// A member and its latest results. The pointers in the other fields refer to `work`.
@@ -293,11 +299,24 @@ pub unsafe extern "C" fn consensus_ticks_until_due(member: *const Consensus) -> 
 
 #[no_mangle]
 pub unsafe extern "C" fn consensus_inspect(message: CBytes, summary: *mut CSummary) -> Outcome {
-    let Ok((term, snapshot_index, data)) = codec::inspect(slice(message.data, message.size)) else {
+    let Ok(codec::Summary { to, term, acknowledged, snapshot_index, snapshot_data }) =
+        codec::inspect(slice(message.data, message.size))
+    else {
         return Outcome::BadMessage;
     };
-    *summary = CSummary { term, snapshot_index, snapshot_data: CBytes::of(data) };
+    let snapshot_data = CBytes::of(snapshot_data);
+    *summary = CSummary { to, term, acknowledged, snapshot_index, snapshot_data };
     Outcome::Ok
+}
+
+#[no_mangle]
+pub unsafe extern "C" fn consensus_hold(member: *mut Consensus) {
+    (*member).call((), |member| member.hold());
+}
+
+#[no_mangle]
+pub unsafe extern "C" fn consensus_resume(member: *mut Consensus, term: u64, floor: *const CPlace) {
+    (*member).call((), |member| member.resume(term, ((*floor).term, (*floor).index)));
 }
 
 #[no_mangle]
@@ -427,6 +446,7 @@ pub unsafe extern "C" fn consensus_transfer_leader(member: *mut Consensus, voter
 pub unsafe extern "C" fn consensus_status(member: *const Consensus, status: *mut CStatus) {
     let member = &(*member).member;
     let (raft, group) = (member.raft(), member.group());
+    let (term, index) = member.stored_position();
     *status = CStatus {
         role: match raft.state {
             raft::StateRole::Follower => 0,
@@ -447,5 +467,7 @@ pub unsafe extern "C" fn consensus_status(member: *const Consensus, status: *mut
         learner_count: group.learners.len(),
         read_round: member.reads.complete,
         age_ticks: member.age(),
+        stored: CPlace { index, term },
+        has_diverged: member.restart.has_diverged,
     };
 }

@@ -4,6 +4,8 @@
 use crate::codec::*;
 use crate::journal;
 use crate::read::Reads;
+use crate::restart::Restart;
+use crate::slow_disk::SlowDisk;
 use crate::store::Store;
 use bytes::Bytes;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot, SnapshotMetadata};
@@ -101,6 +103,7 @@ pub struct Member {
     /// The commit index at this leader's last two heartbeats, oldest first.
     pub beats: [u64; 2],
     pub reads: Reads,
+    pub restart: Restart,
     pool: Pool,
 
     // --- time: while the group sleeps, the engine's clock is slower by options.idle_factor
@@ -121,10 +124,11 @@ pub struct Member {
     suspicion: (u64, u64),
 
     // --- the disk
-    write: u64,     // number of the latest write
-    confirmed: u64, // number of the latest confirmed write
-    awaited: u64,   // when the wait for the next confirmation began
-    round: u64,     // number of the engine's latest `Ready`
+    pub write: u64,     // number of the latest write
+    pub confirmed: u64, // number of the latest confirmed write
+    pub awaited: u64,   // when the wait for the next confirmation began
+    round: u64,         // number of the engine's latest `Ready`
+    pub disk: SlowDisk,
     // Outgoing messages, grouped by the number of the write that must be confirmed before they are
     // sent.
     waiting: VecDeque<(u64, Vec<Message>)>,
@@ -199,6 +203,8 @@ impl Member {
             applied,
             beats: [0; 2],
             reads: Reads::default(),
+            restart: Restart::default(),
+            disk: SlowDisk::default(),
             pool: Pool::default(),
             rejection: None,
             suspicion: (0, 0),
@@ -252,6 +258,11 @@ impl Member {
         let is = (raft.term, raft.state);
         if self.was != is {
             self.was = is;
+            self.disk.timer_start = self.now;
+            self.disk.candidacies = match is.1 {
+                StateRole::Leader => 0,
+                role => self.disk.candidacies.saturating_add((role == StateRole::Candidate).into()),
+            };
             self.wake();
             (self.passed, self.delay) = (0, 0);
             self.woken = self.now;
@@ -321,12 +332,20 @@ impl Member {
     fn tick_engine(&mut self) {
         let raft = self.raft();
         let due = raft.election_elapsed + 1 >= raft.randomized_election_timeout();
-        if !self.leads() && due && self.unsaved() {
+        let is_saving = self.unsaved() || self.confirmed < self.disk.vote_write;
+        if !self.leads() && due && (is_saving || self.is_timeout_early() || !self.may_campaign()) {
             // Postpone the election while this member has writes that are not yet on disk. The
             // engine cannot start an election before its log is stored, and a member with a slow
             // disk should not lead.
             self.node.raft.election_elapsed += 1;
             return;
+        }
+        if self.leads() && raft.election_elapsed + 1 >= raft.election_timeout() {
+            if self.is_timeout_early() {
+                self.node.raft.election_elapsed -= 1; // postpones the check of the quorum
+            } else {
+                self.disk.timer_start = self.now;
+            }
         }
         if self.node.tick() && !self.leads() {
             self.elections += 1;
@@ -345,13 +364,6 @@ impl Member {
                 self.resign();
             }
         }
-    }
-
-    /// Whether a write has been unconfirmed for two election timeouts. A leader applies only
-    /// entries that it has stored, so a stuck disk stalls its clients. No election would replace
-    /// that leader, because it still sends heartbeats.
-    fn is_disk_stuck(&self) -> bool {
-        self.confirmed < self.write && self.now - self.awaited >= 2 * self.options.election
     }
 
     /// Returns the ticks until `tick_engine` has something to do.
@@ -489,6 +501,10 @@ impl Member {
             return Outcome::BadMessage;
         }
         self.note_stamp(&message);
+        if self.restart.is_held {
+            return Outcome::Ok;
+        }
+        self.check_divergence(&message);
         let objects = self.truncate_rejected(&mut message);
         if !objects || !message.entries.is_empty() {
             self.take(message, idle);
@@ -504,7 +520,7 @@ impl Member {
     fn take(&mut self, mut message: Message, idle: bool) {
         let from = message.from;
         if message.msg_type == MessageType::MsgTimeoutNow
-            && (self.raft().leader_id != from || self.unsaved())
+            && (self.raft().leader_id != from || self.unsaved() || !self.may_campaign())
         {
             // ignore a leadership transfer that is stale, or that arrives before the log is stored
             return;
@@ -516,7 +532,7 @@ impl Member {
         if vote && self.group().voters.is_empty() {
             return; // this member does not belong to the group yet, so it has no vote
         }
-        if vote && self.is_vetoed(&message) {
+        if vote && (self.is_vetoed(&message) || self.is_below_floor(&message)) {
             return;
         }
         // Ignore idle heartbeats from a suspected leader. That leader may be able to send but not
@@ -547,6 +563,9 @@ impl Member {
         self.settle();
         if self.raft().term == term && (self.leads() || self.raft().leader_id == from) {
             self.heard.insert(from, self.now);
+            if !self.leads() {
+                (self.disk.timer_start, self.disk.candidacies) = (self.now, 0);
+            }
             let raft = self.raft();
             let done = raft.raft_log.committed == raft.raft_log.last_index();
             if idle && heartbeat && !self.leads() && done && self.options.idle_factor > 1 {
@@ -690,7 +709,10 @@ impl Member {
         work.committed = ready.take_committed_entries();
         self.node.advance_append_async(ready);
         let hard = self.node.raft.hard_state();
-        self.node.mut_store().hard = hard;
+        let old = std::mem::replace(&mut self.node.mut_store().hard, hard);
+        if (old.term, old.vote) != (self.raft().term, self.raft().vote) {
+            self.disk.vote_write = self.round;
+        }
 
         if must_store {
             self.store_round(work, added);
@@ -701,6 +723,8 @@ impl Member {
         if self.confirmed == self.write {
             self.release(late);
         } else if !late.is_empty() {
+            let (early, late) = late.into_iter().partition(|it| self.may_overtake_writes(it));
+            self.release(early);
             self.waiting.push_back((self.write, late));
         }
         if std::mem::take(&mut self.restore) {
@@ -817,6 +841,7 @@ impl Member {
         if write <= self.confirmed || write > self.write {
             return;
         }
+        self.disk.write_ticks = self.now - self.awaited;
         (self.confirmed, self.awaited) = (write, self.now);
         // The engine's `Ready` rounds since the latest write had nothing to store. If that write is
         // the one being confirmed, report those rounds as persisted too.

@@ -65,6 +65,35 @@ static void test_dead_replica_is_replaced(void **state)
     }
 }
 
+/* The nexus is killed and restarted every two seconds for two minutes, while nodes pay. */
+static void test_restarts_of_the_nexus_lose_nothing(void **state)
+{
+    (void)state;
+    sim_World *world = start_network(1);
+    uint64_t paid = sim_counts(world)->ended[economy_calls_PaymentResult_Paid], restarts = 0;
+    for (int i = 0; i < 60; i++) {
+        sim_Node *nexus = sim_leader(world, 0);
+        if (nexus) {
+            sim_kill(world, nexus);
+            sim_start(world, nexus);
+            restarts++;
+        }
+        run_for(world, 2);
+    }
+    run_for(world, 30);
+    assert_true(restarts >= 20 &&
+                sim_counts(world)->ended[economy_calls_PaymentResult_Paid] > paid);
+    assert_settled(world, REPLICAS);
+    assert_int_equal(sim_contradictions(world), 0);
+    assert_int_equal(sim_circulating(world), sim_supply(world));
+    for (uint32_t i = 0; i < NODES; i++) {
+        uint64_t balance;
+        assert_true(sim_owned(world, sim_node(world, i), &balance));
+        assert_true(sim_explains(world, sim_node(world, i), balance));
+    }
+    sim_free(world);
+}
+
 /* The failure detector never notices this restart, so the new inventory has to reveal it. */
 static void test_instant_restart(void **state)
 {
@@ -159,6 +188,7 @@ static void test_failing_node_yields(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_dead_replica_is_replaced),
+                                       cmocka_unit_test(test_restarts_of_the_nexus_lose_nothing),
                                        cmocka_unit_test(test_instant_restart),
                                        cmocka_unit_test(test_failing_node_yields),
                                        cmocka_unit_test(test_repeated_deaths_under_loss),

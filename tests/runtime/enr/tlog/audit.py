@@ -177,8 +177,13 @@ def a_rolled_back_node_is_noticed_and_stays_a_member(lab):
            "the rollback is not handled as one")
 
 
-@check
-def a_cloned_node_is_exposed_and_isolated(lab):
+def shared_entries(node, author):
+    return entries(node, "--log", "shared", "--author", author.id)
+
+
+def write_twice(lab, write):
+    """Restores a node's logs twice from one copy. After each restore, `write` starts the node and
+    appends an entry, which reaches only one of its two peers. Returns the peers and the node."""
     a, clone = pair(lab)
     c = lab.member(a)
     expect(until(lambda: clone.accepts(c) and c.accepts(clone)), "the nodes do not connect")
@@ -186,18 +191,42 @@ def a_cloned_node_is_exposed_and_isolated(lab):
     clone.stop()
     snapshot = pathlib.Path(lab.directory, "copy")
     shutil.copytree(pathlib.Path(clone.directory, "logs"), snapshot)
-
-    def written(node):
-        return entries(node, "--log", "shared", "--author", clone.id)
-    for peer in a, c:  # each peer receives another certificate at the same index
+    for peer in a, c:
         replace_logs(clone, snapshot)
-        expect((peer.runs() or peer.start()) and clone.start(), "a node does not start")
-        joined = lab.join(clone, start=False).joined
-        expect(joined.returncode == 0, joined.output)
-        expect(until(lambda: written(peer) == written(clone)), "the entry is not replicated")
+        expect(peer.runs() or peer.start(), "a node does not start")
+        write(clone, peer)
+        expect(until(lambda: all(entry in shared_entries(peer, clone)
+                                 for entry in shared_entries(clone, clone))),
+               "the entry is not replicated")
         clone.stop()
         peer.stop()
     expect(a.start() and c.start(), "a node does not start")
+    return a, c, clone
+
+
+@check
+def a_restored_node_does_not_fork_although_its_peer_lacks_the_lost_entries(lab):
+    def invite(node, _):
+        expect(node.start(), "the node does not start")
+        joined = lab.join(node, start=False).joined
+        expect(joined.returncode == 0, joined.output)
+    a, c, node = write_twice(lab, invite)
+    expect(node.start() and until(lambda: shared_entries(a, node) == shared_entries(c, node) ==
+                                  shared_entries(node, node)), "the logs do not converge")
+    expect(until(lambda: a.accepts(node) and c.accepts(node)), "the node is isolated")
+    expect(all("log.forked" not in n.log() for n in (a, c, node)), "a fork is reported")
+
+
+@check
+def a_node_that_forks_its_log_is_exposed_and_isolated(lab):
+    def forge(node, peer):
+        subprocess.run([os.environ["ENR_APPEND_NOTE"], node.directory, json.dumps(peer.id)],
+                       check=True)
+        expect(node.start(), "the node does not start")
+    a, c, clone = write_twice(lab, forge)
+
+    def written(node):
+        return shared_entries(node, clone)
     expect(until(lambda: all("log.forked" in n.log() and n.peer(clone.id)["revoked"]
                              for n in (a, c))), "the clone is not exposed")
     expect("conflicting checkpoints" in a.enr("audit", "verify").stdout, "verify is silent")

@@ -1,0 +1,208 @@
+/* Three voters that are restored from old disks, lose power, or have slow disks. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/sim/sim.h"
+
+#define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
+enum { SEEDS = 4, VOTERS = 3, BLOCKS = 0, FILES = 1 /* the strength of RestoreImage */ };
+
+static const uint32_t everybody[VOTERS] = {0, 1, 2};
+
+static void run_for(sim_World *world, uint64_t seconds)
+{
+    sim_run(world, sim_now(world) + seconds * SIM_SECOND);
+}
+
+static sim_World *begin(uint64_t seed)
+{
+    char *why;
+    sim_Config plan = sim_default_config(VOTERS, 1);
+    plan.seed = seed;
+    plan.balance = 100000;
+    plan.pay_every = SIM_SECOND;
+    sim_World *world = sim_new(&plan, NULL, &why);
+    assert_non_null(world);
+    run_for(world, 15);
+    assert_non_null(sim_leader(world, 0));
+    return world;
+}
+
+static sim_Node *follower(sim_World *world, uint32_t number)
+{
+    return sim_node(world, (sim_leader(world, 0)->index + number) % VOTERS);
+}
+
+static uint32_t save_image(sim_World *world, const sim_Node *node, uint64_t how)
+{
+    return sim_inject_fault(world, KIND(RestoreImage), &node->index, 1, how, 0, SIM_NEVER);
+}
+
+static uint64_t paid_in(sim_World *world, uint64_t seconds)
+{
+    uint64_t before = sim_counts(world)->ended[economy_calls_PaymentResult_Paid];
+    run_for(world, seconds);
+    return sim_counts(world)->ended[economy_calls_PaymentResult_Paid] - before;
+}
+
+static void end_intact(sim_World *world)
+{
+    assert_true(paid_in(world, 20) > 3);
+    assert_int_equal(sim_contradictions(world), 0);
+    assert_int_equal(sim_circulating(world), sim_supply(world));
+    assert_int_equal(sim_counts(world)->faults + sim_counts(world)->damaged, 0);
+    sim_free(world);
+}
+
+/* One follower is down while the others confirm payments. Then the power fails. The other follower
+   returns with an old disk, and the leader, which alone has the payments, returns `delay_s` later.
+ */
+static sim_World *restore_without_leader(uint64_t seed, uint64_t how, uint64_t delay_s)
+{
+    sim_World *world = begin(seed);
+    sim_Node *leader = sim_leader(world, 0), *restored = follower(world, 1),
+             *behind = follower(world, 2);
+    uint32_t image = save_image(world, restored, how);
+    sim_kill(world, behind);
+    assert_true(paid_in(world, 10) > 3);
+    sim_kill(world, leader);
+    sim_kill(world, restored);
+    sim_heal(world, image);
+    sim_start(world, restored);
+    sim_start(world, behind);
+    run_for(world, delay_s);
+    sim_start(world, leader);
+    run_for(world, 20);
+    return world;
+}
+
+static void test_a_copy_waits_for_the_leader(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++)
+        end_intact(restore_without_leader(seed, FILES, 90));
+}
+
+static void test_a_block_image_waits_for_a_late_leader(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++)
+        end_intact(restore_without_leader(seed, BLOCKS, 8));
+}
+
+/* The documented limit, and the control for the two tests above: the two running voters cannot
+   distinguish this run from a power cut that has destroyed the leader. */
+static void test_a_block_image_outlasts_the_wait(void **state)
+{
+    (void)state;
+    sim_World *world = restore_without_leader(1, BLOCKS, 40);
+    assert_true(sim_contradictions(world) > 0);
+    sim_free(world);
+}
+
+static void test_a_restored_voter_becomes_a_new_member(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 2 * SEEDS; seed++) {
+        sim_World *world = begin(seed);
+        sim_Node *restored = follower(world, seed / 2 % 2); /* the leader or a follower */
+        uint32_t image = save_image(world, restored, seed % 2);
+        run_for(world, 10);
+        sim_heal(world, image);
+        run_for(world, 30);
+        assert_int_equal(sim_counts(world)->quarantined, 1);
+        sim_kill(world, sim_node(world, (restored->index + 1) % VOTERS));
+        run_for(world, 15);
+        end_intact(world); /* which needs the vote of the new member */
+    }
+}
+
+/* If both became new members, the group would lose its majority. */
+static void test_two_restored_followers_catch_up(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = begin(seed);
+        uint32_t first = save_image(world, follower(world, 1), seed % 2),
+                 second = save_image(world, follower(world, 2), seed % 2);
+        run_for(world, 10);
+        sim_heal(world, first);
+        sim_heal(world, second);
+        run_for(world, 30);
+        end_intact(world);
+    }
+}
+
+static void test_all_directories_are_moved(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = begin(seed);
+        sim_heal(world, sim_inject_fault(world, KIND(RestoreImage), everybody, VOTERS, FILES, 0,
+                                         SIM_NEVER));
+        run_for(world, 15);
+        end_intact(world);
+    }
+}
+
+static void set_write_delay(sim_World *world, sim_Time delay)
+{
+    for (uint32_t i = 0; i < VOTERS; i++)
+        sim_node(world, i)->write_delay = delay;
+}
+
+/* The disks are slow enough that many cuts interrupt a write. */
+static void test_power_cuts_damage_no_log(void **state)
+{
+    (void)state;
+    sim_World *world = begin(1);
+    sim_Random random = {1};
+    set_write_delay(world, 150 * SIM_MS);
+    for (int cut = 0; cut < 100; cut++) {
+        sim_run(world, sim_now(world) + sim_below(&random, 5 * SIM_SECOND));
+        sim_heal(world,
+                 sim_inject_fault(world, KIND(KillNode), everybody, VOTERS, 0, 0, SIM_NEVER));
+    }
+    sim_kill(world, sim_node(world, 0)); /* a majority is enough after the last cut */
+    run_for(world, 20);
+    assert_int_equal(sim_counts(world)->quarantined, 0);
+    end_intact(world);
+}
+
+static uint64_t term_of(const sim_Node *node)
+{
+    return core_state(node->mesh)->mesh.leadership.term;
+}
+
+static void test_slow_disks_cause_no_election(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = begin(seed);
+        sim_Node *leader = sim_leader(world, 0);
+        uint64_t term = term_of(leader);
+        set_write_delay(world, 1200 * SIM_MS);
+        assert_true(paid_in(world, 40) > 10);
+        assert_int_equal(term_of(leader), term);
+        sim_kill(world, leader);
+        run_for(world, 30);
+        end_intact(world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_copy_waits_for_the_leader),
+                                       cmocka_unit_test(test_a_block_image_waits_for_a_late_leader),
+                                       cmocka_unit_test(test_a_block_image_outlasts_the_wait),
+                                       cmocka_unit_test(test_a_restored_voter_becomes_a_new_member),
+                                       cmocka_unit_test(test_two_restored_followers_catch_up),
+                                       cmocka_unit_test(test_all_directories_are_moved),
+                                       cmocka_unit_test(test_power_cuts_damage_no_log),
+                                       cmocka_unit_test(test_slow_disks_cause_no_election)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
