@@ -1,96 +1,36 @@
-/* POST /v1/throughput, which sends bytes to the service "sink" of net/echo.h on a peer. */
+/* POST /v1/throughput, which measures the throughput to a peer. */
 #include "enr/api/api_internal.h"
+#include "enr/node/bandwidth.h"
 
 #include <stdlib.h>
 
-enum {
-    MAX_SENT_BYTES = 32 << 20,
-    MAX_SENDING_US = 1000000,
-    TIMEOUT_MS = 15000, /* includes connecting the bulk lane and draining the window */
-    CHUNK_BYTES = 32 << 10
-};
+enum { MAX_SENT_BYTES = 32 << 20 };
 
-typedef struct Measurement {
+typedef struct Pending {
     http_Request *request;
     const node_Peer *peer;
-    node_ByteStream *stream; /* NULL once the measurement has ended */
-    uv_timer_t timer;
-    uint64_t started_us, sent;
-    uint8_t count[8]; /* the response of the sink */
-    size_t count_len;
-} Measurement;
+    node_Measurement *measurement; /* NULL once it has ended */
+} Pending;
 
-static uint64_t now_us(void)
+static void on_measured(void *user, const char *error, uint64_t bytes, uint64_t duration_us)
 {
-    return uv_hrtime() / 1000;
-}
-
-static void stop(Measurement *measurement)
-{
-    if (measurement->stream)
-        node_bytestream_close(measurement->stream);
-    measurement->stream = NULL;
-    uv_timer_stop(&measurement->timer);
-}
-
-static void fail(Measurement *measurement, const char *why)
-{
-    stop(measurement);
-    http_fail(measurement->request, 503, "not_connected", "cannot measure the throughput to %s: %s",
-              measurement->peer->name, why);
-}
-
-static void send_bytes(Measurement *measurement)
-{
-    static const uint8_t zeros[CHUNK_BYTES];
-    while (node_bytestream_room(measurement->stream)) {
-        uint64_t left = MAX_SENT_BYTES - measurement->sent;
-        if (!measurement->sent)
-            measurement->started_us = now_us();
-        measurement->sent += node_bytestream_write(measurement->stream, zeros,
-                                                   left < CHUNK_BYTES ? left : CHUNK_BYTES);
-        if (measurement->sent == MAX_SENT_BYTES ||
-            now_us() - measurement->started_us >= MAX_SENDING_US)
-            node_bytestream_shutdown(measurement->stream);
-    }
-}
-
-static void on_stream(void *user, node_ByteStream *stream)
-{
-    Measurement *measurement = user;
-    size_t size = sizeof measurement->count;
-    send_bytes(measurement);
-    measurement->count_len += node_bytestream_read(
-        stream, measurement->count + measurement->count_len, size - measurement->count_len);
-    if (measurement->count_len == size &&
-        node_load_le(measurement->count, sizeof measurement->count) == measurement->sent) {
-        node_api_ThroughputResponse response = {measurement->sent,
-                                                now_us() - measurement->started_us};
-        stop(measurement);
-        http_respond_json(measurement->request, 200, &node_api_ThroughputResponse_type, &response);
-    } else if (node_bytestream_error(stream)) {
-        fail(measurement, node_bytestream_error(stream));
-    } else if (measurement->count_len == size || node_bytestream_at_end(stream)) {
-        fail(measurement, "the peer did not confirm the bytes that were sent");
-    }
-}
-
-static void on_timeout(uv_timer_t *timer)
-{
-    fail(timer->data, "the peer did not respond in time");
-}
-
-static void on_timer_closed(uv_handle_t *timer)
-{
-    free(timer->data);
+    Pending *pending = user;
+    pending->measurement = NULL;
+    if (error)
+        http_fail(pending->request, 503, "not_connected", "cannot measure the throughput to %s: %s",
+                  pending->peer->name, error);
+    else
+        http_respond_json(pending->request, 200, &node_api_ThroughputResponse_type,
+                          &(node_api_ThroughputResponse){bytes, duration_us});
 }
 
 static void on_request_closed(void *data, bool completed)
 {
-    Measurement *measurement = data;
+    Pending *pending = data;
     (void)completed;
-    stop(measurement);
-    uv_close((uv_handle_t *)&measurement->timer, on_timer_closed);
+    if (pending->measurement)
+        node_cancel_measurement(pending->measurement);
+    free(pending);
 }
 
 void api_post_throughput(http_Request *request, void *user)
@@ -105,13 +45,9 @@ void api_post_throughput(http_Request *request, void *user)
                   peer->name);
         return;
     }
-    Measurement *measurement = node_alloc(1, sizeof *measurement);
-    measurement->request = request;
-    measurement->peer = peer;
-    uv_timer_init(&api->node->loop, &measurement->timer);
-    measurement->timer.data = measurement;
-    uv_timer_start(&measurement->timer, on_timeout, TIMEOUT_MS, 0);
-    measurement->stream =
-        node_bytestream_open(api->node->bytestreams, peer, "sink", on_stream, measurement);
-    http_on_close(request, on_request_closed, measurement);
+    Pending *pending = node_alloc(1, sizeof *pending);
+    *pending = (Pending){.request = request, .peer = peer};
+    pending->measurement =
+        node_measure_bandwidth(api->node, peer, MAX_SENT_BYTES, on_measured, pending);
+    http_on_close(request, on_request_closed, pending);
 }

@@ -6,6 +6,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/audit.c runtime/enr/node/audit.h \
     runtime/enr/node/replication.c runtime/enr/node/replication.h \
     runtime/enr/node/background_file.c runtime/enr/node/background_file.h \
+    runtime/enr/node/bandwidth.c runtime/enr/node/bandwidth.h \
     runtime/enr/node/broadcast.c \
     runtime/enr/node/clock.c \
     runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \

@@ -1,6 +1,7 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
 #include "enr/common/private.h"
 #include "enr/node/node.h"
+#include "enr/node/bandwidth.h"
 #include "enr/node/authorize.h"
 #include "enr/node/membership.h"
 #include "enr/node/audit.h"
@@ -168,14 +169,16 @@ static void export_state(node_Node *node)
         node->viewed = node_status.applied;
 }
 
-/* Passes the machine's free resources to the core, for its gradient reports. */
+/* Passes the machine's free resources to the core, for its gradient reports. The core responds by
+   choosing the peer whose bandwidth is due to be measured. */
 static void measure(node_Node *node)
 {
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
     if (node->seconds++ % MEASURE_INTERVAL_S)
         return;
     call.as.Measured.gradient = node_measure(node->config.directory);
-    node_submit(node, CORE_CHANNEL_economy, &call);
+    if (node_submit(node, CORE_CHANNEL_economy, &call))
+        node_probe_bandwidth(node);
 }
 
 static void on_export_problem(void *node, bool is_rebuilt, const char *why)
