@@ -15,19 +15,19 @@ sell() { # Sets $trade to the number of a new trade for 500 credits.
         trade=$(sed -n 's/.*until the buyer confirms trade \([0-9]*\)\./\1/p' "$scratch/out")
 }
 
-sell && eventually is 1 '(.node.open_trades | length) == 1' && owns 3 1000
+sell && eventually is 1 '.node.holdings.reserved.amount == 500' && owns 3 1000
 verdict "the seller is not paid at the match" $?
 eventually grep -q "trade $trade" "$scratch/log2"
 verdict "the buyer learns the number of the trade" $?
-run 1 market && grep -q "buys 5 units of Gpu from .* for 500 credits, trade $trade\$" "$scratch/out"
+run 2 market && grep -q "buys 5 units of Gpu from .* for 500 credits, trade $trade\$" "$scratch/out"
 verdict "the market lists the trade" $?
 run 3 confirm "$trade"
 [ $? = 1 ] && grep -q '^Refused' "$scratch/out"
 verdict "the seller cannot confirm" $?
-run 3 refund "$trade" && eventually is 1 '.node.open_trades == [] and .node.holdings.reserved.amount == 0'
+run 3 refund "$trade" && eventually is 1 '.node.holdings.reserved.amount == 0'
 verdict "the seller can refund the buyer" $?
 
-sell && run 3 dispute "$trade" && eventually owns 3 500 && run 1 market &&
+sell && run 3 dispute "$trade" && eventually owns 3 500 && run 2 market &&
     grep -q "trade $trade, disputed" "$scratch/out"
 verdict "a dispute costs a bond" $?
 # The seller pays a fee of 3 and a tax of 9.

@@ -117,8 +117,10 @@ try:
     expect("its node can be paid by others", lambda: pay(0, 6) == "paid")
     expect("it has the credits", lambda: ledger(EAST)["balances"].get(names[6], {}).get("amount", 0) >= PRICE)
     expect("it can pay others", lambda: ask(6, "POST", f"/v1/pay?to={names[1]}&amount=10").get("status") == "paid")
+    expect("it can pay a region from which it has received nothing", lambda: ask(
+        6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("status") == "paid")
     expect("nobody there can send more than has come", lambda: ask(
-        6, "POST", f"/v1/pay?to={names[4]}&amount=10").get("status") == "refused")
+        6, "POST", f"/v1/pay?to={names[4]}&amount={PRICE}").get("status") == "refused")
 finally:
     for node in nodes:
         node.terminate()
