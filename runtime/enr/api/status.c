@@ -116,6 +116,7 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
     const node_Peer *recovered = node_recovered_peer(node);
     return node_api_node_findings(
         ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
+        mesh_mesh_Mesh_has_quorum(ctx, &core_state(node->mesh)->mesh),
         &(dol_Option_String){recovered != NULL, dol_str(recovered ? recovered->name : "")},
         node->wrong_clock, core_missing_format(node->mesh) != 0, skewed);
 }

@@ -56,9 +56,9 @@ static void format_age(const recovery_Plan *plan, uint64_t at_ms, char *text, si
 }
 
 /* Returns whether one of the signers is revoked. */
-static bool print_snapshot(const recovery_Plan *plan,
-                           const recovery_snapshot_SignedSnapshot *stored)
+static bool print_snapshot(const recovery_Plan *plan, uint32_t index)
 {
+    const recovery_snapshot_SignedSnapshot *stored = snapshot_at(plan, index);
     const recovery_snapshot_BalanceSnapshot *snapshot = &stored->snapshot;
     char date[32] = "at founding", age[32];
     struct tm parts;
@@ -66,8 +66,8 @@ static bool print_snapshot(const recovery_Plan *plan,
     if (snapshot->at.ms && gmtime_r(&(time_t){(time_t)(snapshot->at.ms / 1000)}, &parts))
         strftime(date, sizeof date, "%Y-%m-%d %H:%M:%S", &parts);
     format_age(plan, snapshot->at.ms, age, sizeof age);
-    printf("%-7" PRIu64 " %-20s %-9s %-9" PRIu64, snapshot->region.value, date, age,
-           snapshot->index);
+    printf("%-7" PRIu64 " %-20s %-9s %-9" PRIu64 " %-13" PRIu64, snapshot->region.value, date, age,
+           snapshot->index, plan->credits[index]);
     for (uint32_t i = 0; i < stored->signatures.len; i++) {
         const node_Peer *signer = signer_at(plan, stored, i);
         printf("%s %s%s", i ? "," : "", signer->name, signer->revoked ? " (revoked)" : "");
@@ -129,10 +129,10 @@ void enr_print_recovery(const recovery_Plan *plan)
 {
     bool has_revoked = false;
     printf("Recovery starts generation %" PRIu64 " of the network from these signed snapshots:\n\n"
-           "REGION  TAKEN (UTC)          AGE       INDEX     SIGNED BY\n",
+           "REGION  TAKEN (UTC)          AGE       INDEX     CREDITS       SIGNED BY\n",
            plan->next.recoveries + 1);
     for (uint32_t i = 0; i < plan->stored.snapshots.len; i++)
-        has_revoked |= print_snapshot(plan, snapshot_at(plan, i));
+        has_revoked |= print_snapshot(plan, i);
     print_balances(plan);
     print_losses(plan);
     if (has_revoked)
@@ -142,13 +142,14 @@ void enr_print_recovery(const recovery_Plan *plan)
 
 /* ---- JSON ---- */
 
-static void write_snapshot(jw_Writer *w, const recovery_Plan *plan,
-                           const recovery_snapshot_SignedSnapshot *stored)
+static void write_snapshot(jw_Writer *w, const recovery_Plan *plan, uint32_t index)
 {
+    const recovery_snapshot_SignedSnapshot *stored = snapshot_at(plan, index);
     const recovery_snapshot_BalanceSnapshot *snapshot = &stored->snapshot;
     jw_begin_object(w, NULL);
     jw_u64(w, "region", snapshot->region.value);
     jw_u64(w, "index", snapshot->index);
+    jw_u64(w, "credits", plan->credits[index]);
     jw_u64(w, "at", snapshot->at.ms);
     if (has_age(plan, snapshot->at.ms))
         jw_u64(w, "age_ms", age_ms(plan, snapshot->at.ms));
@@ -178,7 +179,7 @@ void enr_print_recovery_json(const recovery_Plan *plan, const char *archive)
     jw_u64(&w, "generation", plan->next.recoveries + 1);
     jw_begin_array(&w, "snapshots");
     for (uint32_t i = 0; i < plan->stored.snapshots.len; i++)
-        write_snapshot(&w, plan, snapshot_at(plan, i));
+        write_snapshot(&w, plan, i);
     jw_end_array(&w);
     jw_begin_array(&w, "lost_regions");
     for (uint32_t i = 0; i < plan->lost_regions.len; i++)

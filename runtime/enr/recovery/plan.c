@@ -87,6 +87,11 @@ static void merge(dol_Context *ctx, void *data)
     for (size_t i = 0; i < next->successor_count; i++)
         next->successors[i].credits = balance_of(plan, next->successors[i].id);
 
+    plan->credits = dol_alloc(ctx, plan->stored.snapshots.len * sizeof *plan->credits);
+    for (uint32_t i = 0; i < plan->stored.snapshots.len; i++)
+        plan->credits[i] = recovery_snapshot_Balances_total(
+                               ctx, &plan->stored.snapshots.entries[i].value.snapshot.balances)
+                               .amount;
     plan->lost_regions.data = dol_alloc(ctx, peers->count * sizeof(uint64_t));
     for (size_t i = 0; i < peers->count; i++)
         if (!has_region(plan, peers->list[i]->region))

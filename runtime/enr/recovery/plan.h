@@ -15,8 +15,9 @@ typedef struct recovery_Plan {
     size_t skipped_count;
 
     node_RosterCopy old;
-    dol_Context *ctx;               /* owns `stored`, `lost_regions` and `merged` */
+    dol_Context *ctx;               /* owns the memory of the following fields */
     recovery_subsystem_Call stored; /* the snapshots in use */
+    uint64_t *credits;              /* the total of each snapshot, without transfers in flight */
     uint32_t rejected;              /* the number of snapshots with an invalid signature */
     /* The regions of the roster whose accounts are in no snapshot. */
     dol_List_UInt64 lost_regions;

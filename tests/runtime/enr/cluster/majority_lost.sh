@@ -12,6 +12,8 @@ data=$(data_of 3) old_id=$(id_of 3)
 cp "$data/network" "$scratch/network1"
 founder=$(plan 3 ".balances[\"$(id_of 1)\"]")
 
+eventually is 3 '.findings | any(.code == "no_quorum")' && run 3 status && said "enr recover"
+verdict "the status points to the command" $?
 ! run 3 recover --yes && said "stop the node"
 verdict "a running node is not recovered" $?
 stop 3
@@ -37,6 +39,10 @@ start 3 && [ "$(id_of 3)" = "$old_id" ] && eventually has_balance 3 3 1000 &&
 verdict "the survivor keeps its id, and the ledger has the signed balances" $?
 admit 4 3 && start 4 && pay_each_other 3 4 && eventually has_voters 4 2
 verdict "the network takes new members and payments" $?
+
+run 3 revoke "$(id_of 1)" && eventually would_recover 4 2 1000 &&
+    eventually would_recover 4 1 null
+verdict "an old node that is revoked before it follows loses its claim" $?
 
 # A crash right after the commit leaves the new files in next.archiving.
 eventually would_recover 4 4 "$(balance 4 4)" || setup_failed "the new member has a snapshot"

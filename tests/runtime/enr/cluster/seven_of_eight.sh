@@ -21,6 +21,7 @@ has_signed_balances() {
 eventually has_signed_balances && would_recover 8 5 5000 && [ ! -e "$(data_of 8)/ledger.wal" ]
 verdict "a node without a replica has the signed balances" $?
 
+run 5 backup "$scratch/backup5" && run 6 backup "$scratch/backup6" || setup_failed "two backups"
 destroy 1 2 3 4 5 6 7
 crash 8
 run 8 recover --yes --json &&
@@ -35,3 +36,10 @@ admit 1 8 && start 1 && admit 2 8 && start 2 && eventually has_voters 8 3
 verdict "new members join and vote" $?
 pay_each_other 8 1 && eventually pays 1 2 10 && has_balance 2 2 10
 verdict "the network takes payments" $?
+mv "$scratch/backup5" "$(data_of 5)"
+follow 5 8 && start 5 && eventually pays 5 8 4000
+verdict "the backup of a destroyed node follows, and spends its credits" $?
+mv "$scratch/backup6" "$(data_of 6)"
+run 8 revoke "$(id_of 6)" && ! follow 6 8 && [ ! -e "$(data_of 6)/generation-1" ]
+verdict "an old key that the new generation has revoked cannot follow" $?
+cat "$scratch/out" >&2
