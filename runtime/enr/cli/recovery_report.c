@@ -66,7 +66,7 @@ static bool print_snapshot(const recovery_Plan *plan, uint32_t index)
     if (snapshot->at.ms && gmtime_r(&(time_t){(time_t)(snapshot->at.ms / 1000)}, &parts))
         strftime(date, sizeof date, "%Y-%m-%d %H:%M:%S", &parts);
     format_age(plan, snapshot->at.ms, age, sizeof age);
-    printf("%-7" PRIu64 " %-20s %-9s %-9" PRIu64 " %-13" PRIu64, snapshot->region.value, date, age,
+    printf("%-11" PRIu64 " %-20s %-9s %-9" PRIu64 " %-13" PRIu64, snapshot->region.value, date, age,
            snapshot->index, plan->credits[index]);
     for (uint32_t i = 0; i < stored->signatures.len; i++) {
         const node_Peer *signer = signer_at(plan, stored, i);
@@ -129,7 +129,7 @@ void enr_print_recovery(const recovery_Plan *plan)
 {
     bool has_revoked = false;
     printf("Recovery starts generation %" PRIu64 " of the network from these signed snapshots:\n\n"
-           "REGION  TAKEN (UTC)          AGE       INDEX     CREDITS       SIGNED BY\n",
+           "REGION      TAKEN (UTC)          AGE       INDEX     CREDITS       SIGNED BY\n",
            plan->next.recoveries + 1);
     for (uint32_t i = 0; i < plan->stored.snapshots.len; i++)
         has_revoked |= print_snapshot(plan, i);

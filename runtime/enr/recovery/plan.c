@@ -59,6 +59,19 @@ static bool has_region(const recovery_Plan *plan, uint64_t region)
     return false;
 }
 
+static void list_lost_regions(dol_Context *ctx, recovery_Plan *plan)
+{
+    const node_Peers *peers = &plan->old.peers;
+    dol_List_UInt64 *lost = &plan->lost_regions;
+    lost->data = dol_alloc(ctx, (plan->merged.absent.len + peers->count) * sizeof *lost->data);
+    for (uint32_t i = 0; i < plan->merged.absent.len; i++)
+        lost->data[lost->len++] =
+            ((const enr_types_RegionId *)NODE_ITEM(plan->merged.absent, i))->value;
+    for (size_t i = 0; i < peers->count; i++)
+        if (!has_region(plan, peers->list[i]->region))
+            lost->data[lost->len++] = peers->list[i]->region;
+}
+
 static uint64_t balance_of(const recovery_Plan *plan, const char *id)
 {
     const dol_Map_enr_types_NodeId_enr_core_Credits *map = &plan->merged.balances;
@@ -92,10 +105,7 @@ static void merge(dol_Context *ctx, void *data)
         plan->credits[i] = recovery_snapshot_Balances_total(
                                ctx, &plan->stored.snapshots.entries[i].value.snapshot.balances)
                                .amount;
-    plan->lost_regions.data = dol_alloc(ctx, peers->count * sizeof(uint64_t));
-    for (size_t i = 0; i < peers->count; i++)
-        if (!has_region(plan, peers->list[i]->region))
-            plan->lost_regions.data[plan->lost_regions.len++] = peers->list[i]->region;
+    list_lost_regions(ctx, plan);
 }
 
 /* ---- the plan ---- */

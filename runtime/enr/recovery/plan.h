@@ -19,7 +19,7 @@ typedef struct recovery_Plan {
     recovery_subsystem_Call stored; /* the snapshots in use */
     uint64_t *credits;              /* the total of each snapshot, without transfers in flight */
     uint32_t rejected;              /* the number of snapshots with an invalid signature */
-    /* The regions of the roster whose accounts are in no snapshot. */
+    /* The known regions whose accounts are in no snapshot. */
     dol_List_UInt64 lost_regions;
     recovery_merge_RecoveryPlan merged;
     node_Network next; /* lacks the root, the signature and the id */

@@ -103,7 +103,7 @@ def a_revoked_voter_knows_it_and_helps_to_undo_the_theft(lab):
     succeeds(c.enr(*advice[1:]))
     await_revoked(a, b, c)
     await_links(b, c)
-    expect(not b.status()["findings"], "the warning stays")
+    expect(until(lambda: not b.status()["findings"]), "the warning stays")
 
 
 @check

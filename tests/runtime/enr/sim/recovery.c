@@ -12,8 +12,6 @@
 
 enum { MAX_NODES = 100 };
 
-typedef dol_Map_enr_types_RegionId_recovery_snapshot_SignedSnapshot Snapshots;
-
 static void run_for(sim_World *world, uint64_t seconds)
 {
     sim_run(world, sim_now(world) + seconds * SIM_SECOND);
@@ -203,6 +201,41 @@ static void test_recovery_under_load_conserves_the_supply(void **state)
     finish(world);
 }
 
+static void assert_recovers_everything(sim_World *world, uint32_t regions)
+{
+    sim_Node *survivor = sim_node(world, 0);
+    assert_int_equal(state_of(survivor)->snapshots.len, regions);
+    Recovery recovery = recover(world, survivor);
+    assert_int_equal(recovery.plan.missing.amount + recovery.plan.duplicated.amount, 0);
+    assert_int_equal(recovery.plan.absent.len, 0);
+    for (uint32_t i = 0; i < sim_count(world); i++)
+        assert_int_equal(opening_balance(&recovery, sim_node(world, i)->name), owned(world, i));
+    dol_context_free(recovery.ctx);
+    sim_start(world, survivor);
+}
+
+static void test_recovery_after_a_split_and_a_merge(void **state)
+{
+    (void)state;
+    sim_Config config = quiet(13, 1);
+    config.fixed_regions = false;
+    config.sizes = (ledger_region_size_RegionSizes){4, 9, {20000}};
+    sim_World *world = start(config, 60);
+    assert_int_equal(sim_regions(world), 2);
+    assert_recovers_everything(world, 2);
+    /* The split-off region shrinks until it merges, one node at a time so that it keeps a quorum.
+     */
+    for (uint32_t i = 1; state_of(sim_node(world, 0))->snapshots.len > 1; i++) {
+        assert_true(i < sim_count(world));
+        if (sim_node(world, i)->region == 1) {
+            sim_kill(world, sim_node(world, i));
+            run_for(world, 90);
+        }
+    }
+    assert_recovers_everything(world, 1);
+    finish(world);
+}
+
 /* ---- replication ---- */
 
 /* Payments arrive too often for the ledger to become idle. */
@@ -321,6 +354,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_was_offline_catches_up),
         cmocka_unit_test(test_only_a_majority_of_voters_can_sign),
         cmocka_unit_test(test_recovery_under_load_conserves_the_supply),
+        cmocka_unit_test(test_recovery_after_a_split_and_a_merge),
         cmocka_unit_test(test_one_of_100_nodes_recovers_the_balances),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
