@@ -87,7 +87,6 @@ static uint64_t balance_of(const recovery_Plan *plan, const char *id)
 static void merge(dol_Context *ctx, void *data)
 {
     recovery_Plan *plan = data;
-    const node_Peers *peers = &plan->old.peers;
     node_Network *next = &plan->next;
     uint64_t supply = plan->old.network.balance + plan->old.network.reserve;
     dol_List_enr_types_NodeId ids = {dol_alloc(ctx, next->successor_count * sizeof *ids.data), 0,

@@ -346,12 +346,39 @@ static void test_only_a_majority_of_voters_can_sign(void **state)
     finish(world);
 }
 
+static void test_false_offers_do_not_block_fetches(void **state)
+{
+    (void)state;
+    sim_World *world = start(quiet(9, 1), 15);
+    sim_Node *victim = non_voter(world), *nexus = sim_leader(world, 0), *liar = sim_node(world, 0);
+    recovery_subsystem_Message lie = {.tag = recovery_subsystem_Message_Versions};
+    dol_Map_enr_types_RegionId_Tuple_UInt64_UInt64_entry newest = {
+        .value = {UINT64_MAX, UINT64_MAX}};
+    lie.as.Versions.versions.entries = &newest;
+    lie.as.Versions.versions.len = 1;
+    sim_kill(world, victim);
+    pay(world, nexus, victim, 5);
+    run_for(world, 15);
+    sim_start(world, victim);
+    uint64_t index = first_snapshot(victim)->snapshot.index;
+    /* The liar never receives the fetches, so it cannot respond with a genuine snapshot. */
+    sim_inject_fault(world, chaos_scenarios_ChaosAction_action_type_PartitionNetwork, &liar->index,
+                     1, SIM_INCOMING, 0, SIM_NEVER);
+    for (int i = 0; i < 40; i++) {
+        sim_send_now(world, liar, victim, CORE_CHANNEL_recovery, &lie);
+        sim_run(world, sim_now(world) + 250 * SIM_MS);
+    }
+    assert_true(first_snapshot(victim)->snapshot.index > index);
+    finish(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_busy_ledger_is_signed),
         cmocka_unit_test(test_an_idle_network_sends_nothing),
         cmocka_unit_test(test_a_node_that_was_offline_catches_up),
+        cmocka_unit_test(test_false_offers_do_not_block_fetches),
         cmocka_unit_test(test_only_a_majority_of_voters_can_sign),
         cmocka_unit_test(test_recovery_under_load_conserves_the_supply),
         cmocka_unit_test(test_recovery_after_a_split_and_a_merge),
