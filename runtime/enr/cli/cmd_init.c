@@ -179,7 +179,8 @@ static bool may_admit_successors(const char *directory)
     bool may = false;
     if (node_read_roster(directory, &copy) && node_self(&copy.peers)->rights & NODE_RIGHT_ADMIN)
         for (size_t i = 0; i < copy.network.successor_count; i++)
-            may |= !node_peer_by_id(&copy.peers, copy.network.successors[i].id, NODE_ID);
+            may |= !node_peer_by_id(&copy.peers, copy.network.successors[i].id, NODE_ID) &&
+                   !node_is_revoked_in_advance(&copy.roster, copy.network.successors[i].id);
     node_close_roster(&copy);
     return may;
 }

@@ -87,6 +87,10 @@ static void draft_certificate(dol_Context *ctx, void *data)
     char *id = dol_alloc(ctx, NODE_ID + 1), *key = dol_alloc(ctx, NODE_ID + 1);
     const node_Peers *peers = call->roster->peers;
     bool is_successor = node_certified_id(peers->network, peers->me->id, call->key, id);
+    if (is_successor && node_is_revoked_in_advance(call->roster, id)) {
+        call->error = "this key cannot follow: it was revoked in the new generation";
+        return;
+    }
     if (is_successor) { /* its wallet is in the founder's region */
         call->request.region = peers->network->region;
         call->request.founds_region = false;

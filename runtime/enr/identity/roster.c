@@ -236,6 +236,22 @@ bool node_roster_open(node_Roster *roster, const char *directory, node_Peers *pe
     return true;
 }
 
+bool node_is_revoked_in_advance(const node_Roster *roster, const char *id)
+{
+    dol_List_trust_statements_Record records = node_records_list(roster->records);
+    for (uint32_t i = 0; i < records.len; i++) {
+        const trust_statements_Record *record = &records.data[i];
+        if (record->statement.tag != trust_statements_Statement_Revoke ||
+            !dol_string_equal(record->statement.as.Revoke.id, dol_str(id)))
+            continue;
+        const node_Peer *author = node_peer_by_id(roster->peers, record->position.author.data,
+                                                  record->position.author.len);
+        if (record->by_root || (author && !author->revoked && author->rights & NODE_RIGHT_ADMIN))
+            return true;
+    }
+    return false;
+}
+
 void node_roster_close(node_Roster *roster)
 {
     tlog_close(roster->logs);

@@ -9,23 +9,6 @@
 
 /* ---- successors ---- */
 
-/* Whether the root or an admin has revoked an id that the roster does not list. */
-static bool is_revoked_in_advance(node_RosterCopy *old, const char *id)
-{
-    dol_List_trust_statements_Record records = node_records_list(old->roster.records);
-    for (uint32_t i = 0; i < records.len; i++) {
-        const trust_statements_Record *record = &records.data[i];
-        if (record->statement.tag != trust_statements_Statement_Revoke ||
-            !dol_string_equal(record->statement.as.Revoke.id, dol_str(id)))
-            continue;
-        const node_Peer *author =
-            node_peer_by_id(&old->peers, record->position.author.data, record->position.author.len);
-        if (record->by_root || (author && !author->revoked && author->rights & NODE_RIGHT_ADMIN))
-            return true;
-    }
-    return false;
-}
-
 /* Lists the members, and the nodes that could have followed the previous recovery but have not. */
 static void list_successors(recovery_Plan *plan)
 {
@@ -42,7 +25,7 @@ static void list_successors(recovery_Plan *plan)
     const node_Network *old = &plan->old.network;
     for (size_t i = 0; i < old->successor_count && next->successor_count < NODE_MAX_SUCCESSORS; i++)
         if (!node_peer_by_id(peers, old->successors[i].id, NODE_ID) &&
-            !is_revoked_in_advance(&plan->old, old->successors[i].id))
+            !node_is_revoked_in_advance(&plan->old.roster, old->successors[i].id))
             next->successors[next->successor_count++] = old->successors[i];
 }
 

@@ -40,6 +40,6 @@ mv "$scratch/backup5" "$(data_of 5)"
 follow 5 8 && start 5 && eventually pays 5 8 4000
 verdict "the backup of a destroyed node follows, and spends its credits" $?
 mv "$scratch/backup6" "$(data_of 6)"
-run 8 revoke "$(id_of 6)" && ! follow 6 8 && said "do not admit\|revoked" &&
+run 8 revoke "$(id_of 6)" && ! follow 6 8 && said "was revoked" &&
     [ ! -e "$(data_of 6)/generation-1" ]
 verdict "an old key that the new generation has revoked cannot follow" $?
