@@ -48,4 +48,7 @@ void node_roster_close(node_Roster *roster); /* also closes the logs; accepts al
    this call is needed only to notice expiry. */
 void node_roster_refresh(node_Roster *roster);
 
+/* Whether the root or an admin has revoked an id. Use it for a node that the roster lacks. */
+bool node_is_revoked_in_advance(const node_Roster *roster, const char *id);
+
 #endif
