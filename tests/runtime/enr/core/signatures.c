@@ -251,7 +251,7 @@ static void reply(Fixture *f, char from)
     ledger_messages_LedgerMessage message = {.tag = ledger_messages_LedgerMessage_Reply};
     message.as.Reply.number = core_state(f->node)->economy.payments.number;
     message.as.Reply.outcome = (enr_sessions_Outcome){
-        .tag = enr_sessions_Outcome_Done, .as.Done.tag = enr_accounts_LedgerReceipt_Done};
+        .tag = enr_sessions_Outcome_Recorded, .as.Recorded.tag = enr_idempotency_CallOutcome_Paid};
     deliver(f, from, CORE_CHANNEL_ledger, &message);
 }
 
