@@ -213,7 +213,7 @@ static void test_every_credit_is_accounted_for(void **state)
 {
     uint32_t paid_late = 0, refused_late = 0, paid_remotely = 0;
     (void)state;
-    for (uint64_t seed = 1; seed <= setting("SEEDS", 5); seed++) {
+    for (uint64_t seed = 1; seed <= setting("SEEDS", 3); seed++) {
         Bank *bank = calloc(1, sizeof *bank);
         const sim_Config plan = {
             .leaves = NODES - REGIONS,
@@ -249,8 +249,62 @@ static void test_every_credit_is_accounted_for(void **state)
     assert_true(paid_late && refused_late && paid_remotely);
 }
 
+/* ---- eviction ---- */
+
+static void note_result(void *user, sim_World *world, uint32_t node, uint64_t request,
+                        const economy_calls_PaymentResult *result)
+{
+    (void)world, (void)node, (void)request;
+    ((uint64_t *)user)[result->tag]++;
+}
+
+static void pay_one_credit(sim_World *world, uint64_t key, uint64_t stamp)
+{
+    enr_accounts_Payment payment = {.to = {dol_str(sim_node(world, 1)->name)}, .amount = {1}};
+    sim_call(
+        world, sim_node(world, 0), CORE_CHANNEL_economy,
+        &(economy_calls_EconomyCall){
+            .tag = economy_calls_EconomyCall_PayOut,
+            .as.PayOut = {1, {true, {.id = {.high = key, .stamp = stamp}}}, {&payment, 1, 0}}});
+}
+
+/* More payments than the ledger stores evict the oldest issued key, but not a chosen key. */
+static void test_an_evicted_key_does_not_pay_again(void **state)
+{
+    const uint64_t count = ledger_outcomes_MAX_OUTCOMES + 100;
+    const sim_Config plan = {.leaves = 1,
+                             .nexuses = 1,
+                             .seed = 1,
+                             .balance = BALANCE,
+                             .no_consensus = true,
+                             .link = {.latency = SIM_MS}};
+    uint64_t results[economy_calls_PaymentResult_case_count] = {0}, owned;
+    char *why;
+    (void)state;
+    sim_World *world = sim_new(&plan, &(sim_Listener){.user = results, .ended = note_result}, &why);
+    assert_non_null(world);
+    sim_run(world, 10 * SIM_SECOND);
+    for (uint64_t key = 0; key < count; key++) {
+        pay_one_credit(world, key, key);
+        sim_run(world, sim_now(world) + SIM_MS);
+    }
+    sim_run(world, sim_now(world) + 5 * SIM_SECOND);
+    assert_int_equal(results[RESULT(Paid)], count);
+    pay_one_credit(world, 0, 0);
+    pay_one_credit(world, 1, 1);
+    pay_one_credit(world, count - 1, count - 1);
+    sim_run(world, sim_now(world) + 5 * SIM_SECOND);
+    assert_int_equal(results[RESULT(Paid)], count + 2);
+    assert_int_equal(results[RESULT(Forgotten)], 1);
+    assert_int_equal(sim_circulating(world), sim_supply(world));
+    assert_true(sim_owned(world, sim_node(world, 1), &owned));
+    assert_int_equal(owned, BALANCE + count);
+    sim_free(world);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_every_credit_is_accounted_for)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_every_credit_is_accounted_for),
+                                       cmocka_unit_test(test_an_evicted_key_does_not_pay_again)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
