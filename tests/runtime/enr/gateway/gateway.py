@@ -514,7 +514,7 @@ def providers_are_paid():
         for _ in range(5):
             assert ask(gateway, chat())[0].status == 200
         # 5 responses of 8 tokens, at one credit per token.
-        assert until(lambda: f"{name}  40\n" in enr("balance", "--config", config), 60), \
+        assert until(lambda: f"{name}  40 " in enr("balance", "--config", config), 60), \
             enr("balance", "--config", config) + gateway.said()
     finally:
         for process in processes:
