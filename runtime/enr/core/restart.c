@@ -300,9 +300,13 @@ static void continue_poll(core_Voter *voter, uint64_t now, const ConsensusStatus
     uint64_t certified[CONSENSUS_MAX_MEMBERS];
     size_t certified_count = certified_voters(voter, certified);
     bool is_late = now >= restart->deadline;
-    bool is_complete = covers_majorities(voter, status->voters, status->voter_count) &&
-                       covers_majorities(voter, status->old_voters, status->old_voter_count) &&
-                       covers_majorities(voter, certified, certified_count);
+    /* A former voter that is added again need not wait for the other former voters in its log. */
+    bool is_former =
+        !restart->is_suspect && certified_count && !has_id(certified, certified_count, voter->id);
+    bool is_complete =
+        covers_majorities(voter, certified, certified_count) &&
+        (is_former || (covers_majorities(voter, status->voters, status->voter_count) &&
+                       covers_majorities(voter, status->old_voters, status->old_voter_count)));
     if (restart->is_suspect && is_dispensable(restart, status)) {
         voter->left = true;
         report(voter, CORE_RESTART_REPLACED);

@@ -310,7 +310,7 @@ static void test_revocation_cures_a_fork(void **state)
 static void test_endorsements(void **state)
 {
     enr_types_NodeId voters[] = {id_of('a'), id_of('b'), id_of('c')};
-    const mesh_certificates_LeadershipClaim claims[] = {
+    mesh_certificates_LeadershipClaim claims[] = {
         {.voters = {voters, 3, 0}, .term = 1, .nexus = id_of('d')},
         {.voters = {voters, 3, 0}, .term = 2, .nexus = id_of('a')},
         {.epoch = 1, .voters = {voters, 1, 0}, .term = 1, .nexus = id_of('a')},
@@ -320,6 +320,7 @@ static void test_endorsements(void **state)
     begin(&f, 'b');
     for (size_t i = 0; i < DOL_COUNT(claims); i++) {
         f.sent = 0;
+        claims[i].layout.some = true;
         deliver(&f, claims[i].nexus.value.data[0], CORE_CHANNEL_mesh,
                 &(mesh_messages_MeshMessage){.tag = mesh_messages_MeshMessage_Endorse,
                                              .as.Endorse.claim = claims[i]});
