@@ -752,4 +752,7 @@ void node_raft_status(const node_Node *node, node_RaftStatus *status)
     status->entries = from.entries;
     for (size_t i = 0; i < from.voter_count; i++)
         status->votes |= from.voters[i] == own_id(node);
+    /* The group needs an outgoing voter until the change is complete, so `enr drain` must wait. */
+    for (size_t i = 0; i < from.old_voter_count; i++)
+        status->votes |= from.old_voters[i] == own_id(node);
 }

@@ -30,10 +30,12 @@ impl Member {
     pub fn is_timeout_early(&self) -> bool {
         let (disk, election) = (&self.disk, self.options.election);
         let mut ticks = WRITES_PER_TIMEOUT * disk.write_ticks.min(MAX_WRITE_TIMEOUTS * election);
-        if self.raft().state == StateRole::Candidate && disk.candidacies > 1 {
-            ticks += election << (disk.candidacies - 1).min(MAX_BACKOFF_DOUBLINGS);
+        if self.raft().state == StateRole::Candidate && disk.candidacies > 2 {
+            ticks += election << (disk.candidacies - 2).min(MAX_BACKOFF_DOUBLINGS);
         }
-        self.now - disk.timer_start < ticks
+        // Keep the random part of the timeout, or two candidates would split the vote repeatedly.
+        let random = self.raft().randomized_election_timeout() as u64 - election;
+        self.now - disk.timer_start < ticks + ticks * random / (2 * election)
     }
 
     /// Whether this leader's disk has held back its log for two election timeouts, while another
