@@ -17,7 +17,7 @@ C_LAYERS = {
     "consensus": "",
     "crypto": "",
     "client": "util",
-    "core": "dol consensus",
+    "core": "dol common consensus",
     "sim": "dol common storage consensus core",
     "http": "util dol common client",
     "config": "util dol common core identity",

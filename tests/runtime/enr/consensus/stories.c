@@ -306,7 +306,7 @@ static void independence(World *w)
         found(w, 3);
         world_found(w, 4, NULL, 0), world_found(w, 5, NULL, 0);
         uint64_t voters[] = {3, 4, 5};
-        for (int i = 0; i < 600; i++) {
+        for (int i = 0; i < 2400; i++) {
             unsigned leader = world_leader(w);
             if (leader && !consensus_members(world_member(w, leader), voters, 3, NULL, 0)) {
                 world_crash(w, 1), world_crash(w, 2), world_crash(w, leader);
