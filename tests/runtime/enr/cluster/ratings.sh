@@ -35,7 +35,7 @@ verdict "a node cannot make itself nexus" $?
 
 tc qdisc add dev "port$first" root tbf rate 8mbit burst 16k latency 50ms ||
     { echo "ok bandwidth # SKIP the kernel cannot limit the rate of a link"; exit; }
-for n in 1 2 3; do fault $n slept 700; done
+for n in 1 2 3; do fault $n skipped 700; done
 eventually rating_is "$last" "$first" '.bandwidth != null and .bandwidth < 10000000' ||
     ! query "$last" .node.ratings >"$scratch/out"
 verdict "the other voters measure a slow link" $?
