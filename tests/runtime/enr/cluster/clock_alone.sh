@@ -33,8 +33,10 @@ verdict "a node that it admitted with the wrong clock pays" $?
 ! grep -q ' ledger.pool_redistributed: ' "$scratch/log1"
 verdict "ledger time has not jumped" $?
 stop 1
+start 1 || setup_failed "the founder restarts"
+stop 1
 run 1 audit verify
 verdict "its logs are intact" $?
-run 1 audit --author "$(id_of 1)" --kind node.stopped --since 10m --until "$(date -u -d tomorrow +%F)" &&
-    grep -q node.stopped "$scratch/out"
+run 1 audit --author "$(id_of 1)" --kind node.started --since 10m --until "$(date -u -d tomorrow +%F)" &&
+    grep -q node.started "$scratch/out"
 verdict "its latest log entry has the right time" $?
