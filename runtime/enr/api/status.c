@@ -133,7 +133,7 @@ static void build_response(dol_Context *ctx, void *data)
     snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
     response->id = dol_str(node->me.id);
     response->name = dol_str(node_self(&node->peers)->name);
-    response->now = node_system_time_ms();
+    response->now = node_wall_ms(node);
     response->up_ms = node_now(node) - node->base;
     response->is_leader = raft.leads;
     response->is_voter = raft.votes;

@@ -25,6 +25,10 @@ enr sim --seconds 20 --kill n03@0+4 --corrupt-log nexus@8+2 --partition-in n05@1
     [ "$(grep -cE 'is killed|restarts|logs corrupted|n05 is unable to receive' \
         "$scratch/more")" = 6 ]
 verdict "faults at second 0, restarts, damaged logs and one-way partitions" $?
+enr sim --nodes 5 --seconds 200 --speed-spread 20 --suspend nexus@10+40 --change-address nexus@60 \
+    --boot-1970 1@80+10 --boot-ahead 100%@100+10 --power-cut 100%@130+10 >"$scratch/more" &&
+    [ "$(grep -cE 'is suspended|new address|in 1970|a year ahead|without power' "$scratch/more")" = 5 ]
+verdict "suspend, a new address, wrong clocks and a power cut" $?
 
 # The same node, compiled with another optimisation level.
 flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"

@@ -127,6 +127,8 @@ class Bench:
     def link(self, program):
         objects = ["node.o"] + [object_of(file) for file in self.shared + self.programs[program]]
         libraries = [os.path.join(self.build, name) for name in LIBRARIES]
+        if shutil.which("tcc"):  # its code calls its own runtime library
+            libraries += re.findall(r"\S*libtcc1\.a", run(["tcc", "-print-search-dirs"]).stdout)
         self.must(["cc", "-o", program, *objects, "-rdynamic", *libraries, "-lcmocka", "-lpthread",
                    "-ldl", "-lm"])
 
