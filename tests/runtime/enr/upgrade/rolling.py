@@ -61,7 +61,7 @@ def keep_paying(payers):
 
 def restart(node, program, **environment):
     node.stop()
-    node.program = program
+    node.program, node.early_refusals = program, {}
     return node.start(environment=environment)
 
 
@@ -82,11 +82,19 @@ def expect_refusal(node, program, reason):
     expect(files(node) == before, "the data directory has changed")
 
 
+def discount_joins(nodes):
+    """Gossip about a new member is refused if it arrives before the member's certificate."""
+    for node in nodes:
+        node.early_refusals = {
+            "bad_signature": node.metric("messages_refused_total", "bad_signature")}
+
+
 def expect_no_trouble(node, was_rolled_back=False):
     """After a rollback, messages that were packed for the newer version may still arrive."""
     reasons = ["malformed", "bad_signature", "unknown_type"]
     for reason in reasons + ([] if was_rolled_back else ["newer_format"]):
-        expect(not node.metric("messages_refused_total", reason), f"{reason} messages arrive")
+        count = node.metric("messages_refused_total", reason)
+        expect(count == node.early_refusals.get(reason, 0), f"{reason} messages arrive")
     expect(not re.search(r"core\.error|entry_rejected|entry_skipped|upgrade\.required|wal\.corrupt",
                          node.log()), "a node has logged an error")
 
@@ -99,6 +107,7 @@ def three_voters_upgrade_under_load(lab):
     expect(until(lambda: all(node.accepts(payee) for node in nodes)), "the payee is unknown")
     payers = [Payer(lab, node, payee) for node in nodes]
     keep_paying(payers)
+    discount_joins(nodes + [payee])
 
     # Until the last voter is upgraded, the old rules apply and any node can be rolled back.
     for step, (node, program) in enumerate([(a, NEXT), (b, NEXT), (b, ENR), (b, NEXT)]):
@@ -149,6 +158,7 @@ def an_old_node_joins_a_new_network_but_votes_only_after_its_upgrade(lab):
     old = lab.member(founder)
     expect(until(lambda: founder.pay(old.id, 100) == "paid"), "the old node cannot be paid")
     expect(until(lambda: old.pay(founder.id) == "paid"), "the old node cannot pay")
+    discount_joins([old])
     founder.let_run(11)
     expect(founder.state()["voters"] == [founder.id], "the old node is a voter")
     expect_no_trouble(old)
