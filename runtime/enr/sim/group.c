@@ -1,5 +1,6 @@
 /* Simulated Raft groups: the voters of each region replicate its log. Raft messages use the same
    simulated network as frames, and a crash can lose any write that was not synced. */
+#include "enr/core/upgrade.h"
 #include "enr/core/voter.h"
 #include "enr/sim/disk.h"
 #include "enr/sim/inner.h"
@@ -11,7 +12,9 @@
 enum {
     SYNC_DELAY_US = 2 * SIM_MS,
     WRITE_RETRY_US = SIM_SECOND, /* delay before a failed write is retried */
-    MAX_WRITE_OPERATIONS = 10    /* disk operations in one write of the log */
+    /* As in the daemon, a member that has failed at too new an entry does not restart at once. */
+    REJOIN_DELAY_US = 5 * SIM_SECOND,
+    MAX_WRITE_OPERATIONS = 10 /* disk operations in one write of the log */
 };
 
 /* The state of a simulated node's Raft member, including its disk. */
@@ -21,6 +24,7 @@ typedef struct RaftMember {
     sim_Time due;    /* time of its next tick event */
     uint64_t term;   /* the latest term that was reported to the node */
     uint64_t applied;
+    sim_Time rejoin_at; /* messages do not start a stopped member before this time */
     bool leads;
     bool busy;  /* settle() is running */
     bool given; /* the member was started with the node's own replica as its first snapshot */
@@ -269,6 +273,8 @@ static void see_to_tick(sim_World *world, const sim_Node *node, RaftMember *raft
 static void leave_group(sim_World *world, const sim_Node *node)
 {
     RaftMember *raft = raft_of(world, node);
+    if (raft->voter.failed && core_missing_format(node->mesh))
+        raft->rejoin_at = world->now + REJOIN_DELAY_US;
     core_voter_end(&raft->voter);
     raft->leads = false;
     node_log_store_close(&raft->store);
@@ -437,7 +443,8 @@ static void happen(sim_World *world, const sim_Event *event)
         return;
     if (!raft->voter.member) {
         /* The node has no member yet, but the leader wants to add it to the group. */
-        if (event->kind != SIM_GROUP || !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
+        if (event->kind != SIM_GROUP || world->now < raft->rejoin_at ||
+            !join_group(world, node, NULL, 0, (dol_String){NULL, 0}))
             return;
     }
     switch (event->kind) {
