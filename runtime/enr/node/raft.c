@@ -27,8 +27,9 @@ struct node_Raft {
     core_Voter voter;
     node_PosixDisk disk;
     node_LogStore store;
-    bool is_recovered; /* the last call of recover_log succeeded */
-    bool must_discard; /* the log is discarded when the member has stopped */
+    bool is_recovered;   /* the last call of recover_log succeeded */
+    uint64_t stopped_id; /* of the member that last stopped in this run, whose log is current */
+    bool must_discard;   /* the log is discarded when the member has stopped */
     bool founding;
     /* The initial voters of a split-off region whose group this node is about to create. */
     uint64_t founders[CONSENSUS_MAX_MEMBERS];
@@ -410,14 +411,15 @@ static bool join_group(node_Node *node)
     node_Raft *raft = node->raft;
     if (!raft->is_recovered && !recover_log(node))
         return false;
-    core_VoterStart start = {.node = node->mesh,
-                             .group = raft->store.region + 1,
-                             .id = own_id(node),
-                             .seed = node_load_le(node->me.key.ed25519, 8),
-                             .log = {raft->store.found.data, raft->store.found.len},
-                             .is_copy = raft->store.is_copy,
-                             .wait_ms = node->config.restart_wait_ms,
-                             .founders = raft->founders};
+    core_VoterStart start = {
+        .node = node->mesh,
+        .group = raft->store.region + 1,
+        .id = own_id(node),
+        .seed = node_load_le(node->me.key.ed25519, 8),
+        .log = {raft->store.found.data, raft->store.found.len},
+        .is_copy = raft->store.is_copy,
+        .wait_ms = raft->stopped_id == own_id(node) ? 0 : node->config.restart_wait_ms,
+        .founders = raft->founders};
     if (!node_log_store_open(&raft->store)) {
         node_log_event(node, LOG_LEVEL_ERROR, "wal.open_failed", "Cannot open %s for writing: %s",
                        raft->store.report.name, strerror(errno));
@@ -530,6 +532,7 @@ static void leave_group(node_Node *node)
     node_Raft *raft = node->raft;
     if (raft->voter.failed)
         raft->rejoin_at = node_now(node) + REJOIN_DELAY_MS;
+    raft->stopped_id = raft->voter.restart.is_polling ? 0 : own_id(node);
     core_voter_end(&raft->voter);
     node_log_store_close(&raft->store);
     if (raft->must_discard)

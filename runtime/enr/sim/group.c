@@ -30,7 +30,8 @@ typedef struct RaftMember {
     bool given; /* the member was started with the node's own replica as its first snapshot */
     uint64_t founders[SIM_VOTERS]; /* initial voters of a group that the node is to create */
     size_t founder_count;
-    bool must_discard; /* the log is discarded when the member has stopped */
+    uint64_t stopped_id; /* of the member that last stopped in this run, whose log is current */
+    bool must_discard;   /* the log is discarded when the member has stopped */
     sim_Disk disk;
     sim_Disk image; /* see RestoreImage in specs/chaos/scenarios.dol */
     node_LogStore store;
@@ -275,6 +276,7 @@ static void leave_group(sim_World *world, const sim_Node *node)
     RaftMember *raft = raft_of(world, node);
     if (raft->voter.failed && core_missing_format(node->mesh))
         raft->rejoin_at = world->now + REJOIN_DELAY_US;
+    raft->stopped_id = raft->voter.restart.is_polling ? 0 : raft->store.member;
     core_voter_end(&raft->voter);
     raft->leads = false;
     node_log_store_close(&raft->store);
@@ -302,7 +304,8 @@ static bool join_group(sim_World *world, sim_Node *node, const uint64_t *voters,
                                    .seed = world->plan.seed,
                                    .log = {raft->store.found.data, raft->store.found.len},
                                    .is_copy = raft->store.is_copy,
-                                   .wait_ms = CORE_RESTART_WAIT_MS,
+                                   .wait_ms =
+                                       raft->stopped_id == id_of(node) ? 0 : CORE_RESTART_WAIT_MS,
                                    .nonce = sim_draw(&world->disks),
                                    .founders = voters,
                                    .founder_count = count,
@@ -428,6 +431,7 @@ static void stop(sim_World *world, sim_Node *node)
     RaftMember *raft = raft_of(world, node);
     core_voter_end(&raft->voter);
     raft->leads = false;
+    raft->stopped_id = 0;
     cut_power(world, raft);
 }
 
