@@ -31,7 +31,7 @@ C_LAYERS = {
     "recovery": DAEMON + " node",
     "paths": DAEMON + " node",
     "scheduler": DAEMON + " node",
-    "api": DAEMON + " node payments",
+    "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
     "cli": DAEMON + " node sim client gateway chaos recovery",
