@@ -126,11 +126,14 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
     node_replication_link_changed(node, peer);
     if (node_is_connected(peer))
         peer->refuses_us = peer->is_in_other_network = peer->is_in_later_generation = false;
-    if (!is_new_session)
-        return;
-    peer->has_clock = false; /* the peer may have restarted with a new Raft log */
-    node_send_clock(node, peer);
-    node_send_instance(node, peer);
+    if (is_new_session)
+        peer->has_clock = false; /* the peer may have restarted with a new Raft log */
+    /* The session may be new to the peer only, for example after this machine was suspended. The
+       peer then drops this node's Raft messages until it receives the clock again. */
+    if (node_is_connected(peer))
+        node_send_clock(node, peer);
+    if (is_new_session)
+        node_send_instance(node, peer);
 }
 
 static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool dialed,
