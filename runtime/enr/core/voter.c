@@ -370,14 +370,15 @@ static bool is_plausible_term(core_Voter *voter, uint64_t now, uint64_t term)
     uint64_t wall_ms = core_wall_ms(voter->node, now);
     if (term > (wall_ms > now ? wall_ms : now) / TICK_MS + 2 * (uint64_t)CORE_MAX_TERM_STEP)
         return false;
-    if (term - status.term > CORE_MAX_TERM_STEP) {
-        if (!voter->term_jump_since)
-            voter->term_jump_since = now;
-        if (now - voter->term_jump_since < TERM_JUMP_DELAY_MS)
-            return false;
+    if (term - status.term <= CORE_MAX_TERM_STEP)
+        return true;
+    /* The delay restarts only in a new term. A pre-vote does not change the term, and the request
+       for the real vote must not wait again. */
+    if (!voter->term_jump_since || voter->term_jump_from != status.term) {
+        voter->term_jump_since = now;
+        voter->term_jump_from = status.term;
     }
-    voter->term_jump_since = 0;
-    return true;
+    return now - voter->term_jump_since >= TERM_JUMP_DELAY_MS;
 }
 
 /* Passes a message to the Raft member. Raft would store a snapshot before the ledger reads it, so

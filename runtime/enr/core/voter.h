@@ -82,6 +82,7 @@ typedef struct core_Voter {
     uint64_t review; /* when a leader next compares the actual and desired voters */
     /* the time of the first of a series of messages with a far higher term, or 0 */
     uint64_t term_jump_since;
+    uint64_t term_jump_from; /* the member's own term at that time */
     /* After consensus_evict, the log must be compacted at this index or later; otherwise 0. */
     uint64_t evicted;
     /* The numbers of the latest write that was requested and confirmed, and the time since which

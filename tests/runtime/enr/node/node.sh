@@ -228,7 +228,7 @@ server=${pids# }
 server=${server%% *}
 limit "$server" 100
 enr pay "$name" 25 --config "$first/enr.toml" >"$scratch/out" 2>&1
-[ $? = 3 ] && grep -q 'may have been paid' "$scratch/out" && until_says "$first" 'acknowledges no entries'
+[ $? = 3 ] && grep -q 'outcome is unknown' "$scratch/out" && until_says "$first" 'acknowledges no entries'
 verdict "nothing is acknowledged while the disk is full" $?
 limit "$server" -1
 until_says "$first" 'writable again'
