@@ -25,6 +25,7 @@ static sim_World *new_world(uint32_t nodes, uint32_t service_replicas)
     config.leaves += config.poteau_mitans;
     config.poteau_mitans = 0;
     config.balance = 100000;
+    config.drift = 0; /* nothing corrects drift, which would add up to minutes in a year */
     config.networks = 1;
     config.service_replicas = service_replicas;
     sim_World *world = sim_new(&config, NULL, &why);
