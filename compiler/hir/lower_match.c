@@ -2,6 +2,8 @@
    conditions. */
 #include "hir/lower_impl.h"
 
+#include <assert.h>
+
 /* ---- patterns -------------------------------------------------------------------------------- */
 
 /* Returns the variant that a pattern names, or NULL. */
@@ -166,6 +168,19 @@ static bool binds_anything(const Pat *p)
     return false;
 }
 
+/* Whether the pattern is, or contains, an or-pattern that binds a name. */
+static bool binds_in_alternatives(const Pat *p)
+{
+    if (p->kind == PAT_OR)
+        return binds_anything(p);
+    for (uint32_t i = 0; i < part_count(p); i++) {
+        const Pat *sub = p->kind == PAT_STRUCT ? p->ctor.fields.data[i].pat : p->ctor.args.data[i];
+        if (sub && binds_in_alternatives(sub))
+            return true;
+    }
+    return false;
+}
+
 /* The action to perform for each name that a pattern binds. */
 typedef struct Binding {
     void (*run)(Fn *fn, struct Binding *b, Def *d, Value *v, Span at);
@@ -203,28 +218,45 @@ static void set_each(Fn *fn, Binding *b, Def *d, Value *v, Span at)
     bind(fn, d, value_of(fn, hx_local(fn, l, at)));
 }
 
-/* Binds the names of an or-pattern. For `A(x) | B(x)`, declares one variable x and assigns it from
-   whichever alternative matches. */
-static void bind_alternatives(Fn *fn, Pat *p, Value *v)
+static void bind_each(Fn *fn, Binding *b, Def *d, Value *v, Span at)
 {
-    Map locals = {0};
-    Binding declare = {declare_each, &locals}, set = {set_each, &locals};
-    each_name(fn, p->alt.alts.data[0], v, &declare);
-    Scope outers[64];
-    uint32_t depth = 0, n = p->alt.alts.len;
-    for (uint32_t i = 0; i < n; i++) {
-        Pat *alt = p->alt.alts.data[i];
-        bool last = i + 1 == n || depth == 63;
-        HStmt *s = last ? NULL : fn_if(fn, pat_test(fn, alt, v), alt->span);
-        Scope outer = s ? fn_enter(fn, &s->if_.then) : (Scope){0};
-        each_name(fn, alt, v, &set);
-        if (!s)
-            break;
-        fn_leave(fn, outer);
-        outers[depth++] = fn_enter(fn, &s->if_.else_);
+    (void)b;
+    bind_value(fn, d, v, at);
+}
+
+/* Assigns the variables of an or-pattern from the first alternative that matches, starting with
+   alternative `i`. */
+static void set_alternatives(Fn *fn, Pat *p, uint32_t i, Value *v, Binding *set)
+{
+    Pat *alt = p->alt.alts.data[i];
+    HExpr *test = i + 1 < p->alt.alts.len ? pat_test(fn, alt, v) : NULL;
+    if (!test) {
+        each_name(fn, alt, v, set);
+        return;
     }
-    while (depth)
-        fn_leave(fn, outers[--depth]);
+    HStmt *s = fn_if(fn, test, alt->span);
+    Scope outer = fn_enter(fn, &s->if_.then);
+    each_name(fn, alt, v, set);
+    fn_leave(fn, outer);
+    outer = fn_enter(fn, &s->if_.else_);
+    set_alternatives(fn, p, i + 1, v, set);
+    fn_leave(fn, outer);
+}
+
+/* Visits the names of an or-pattern at any depth. For `A(x) | B(x)`, one variable x is declared and
+   assigned from whichever alternative matches. */
+static void each_alternative(Fn *fn, Pat *p, Value *v, Binding *b)
+{
+    if (b->run == declare_each) {
+        each_name(fn, p->alt.alts.data[0], v, b); /* all alternatives bind the same names */
+    } else if (b->run == set_each) {
+        set_alternatives(fn, p, 0, v, b);
+    } else {
+        assert(b->run == bind_each);
+        Map locals = {0};
+        each_alternative(fn, p, v, &(Binding){declare_each, &locals});
+        each_alternative(fn, p, v, &(Binding){set_each, &locals});
+    }
 }
 
 static void each_name(Fn *fn, Pat *p, Value *v, Binding *b)
@@ -232,27 +264,16 @@ static void each_name(Fn *fn, Pat *p, Value *v, Binding *b)
     if (binds_name(p)) {
         if (p->def)
             b->run(fn, b, p->def, v, p->span);
-    } else if (p->kind == PAT_OR)
-        each_name(fn, p->alt.alts.data[0], v, b);
-    else
+    } else if (p->kind != PAT_OR) {
         each_part(fn, p, v, b);
-}
-
-static void bind_each(Fn *fn, Binding *b, Def *d, Value *v, Span at)
-{
-    (void)b;
-    bind_value(fn, d, v, at);
+    } else if (binds_anything(p)) {
+        each_alternative(fn, p, v, b);
+    }
 }
 
 void pat_bind(Fn *fn, Pat *p, Value *v)
 {
-    if (p->kind == PAT_OR) {
-        if (binds_anything(p))
-            bind_alternatives(fn, p, v);
-        return;
-    }
-    Binding b = {bind_each, NULL};
-    each_name(fn, p, v, &b);
+    each_name(fn, p, v, &(Binding){bind_each, NULL});
 }
 
 /* Binds a name in a guard directly to the matched part of the subject, without declaring a
@@ -473,7 +494,7 @@ static void arm_body(Fn *fn, Chain *c, const Arm *arm)
 static HExpr *short_guard(Fn *fn, Chain *c, const Arm *arm)
 {
     Binding b = {stand_for, NULL};
-    if (arm->pat->kind == PAT_OR && binds_anything(arm->pat))
+    if (binds_in_alternatives(arm->pat))
         return NULL;
     each_name(fn, arm->pat, c->v, &b);
     HBlock side = {0};
