@@ -203,7 +203,9 @@ bool core_restart_message(core_Voter *voter, uint64_t now, uint64_t sender, Cons
     ConsensusStatus status;
     uint64_t fields[RESPONSE_FIELDS];
     uint8_t type = message.data[0];
-    size_t count = type == QUERY ? QUERY_FIELDS : type == RECEIPT ? RECEIPT_FIELDS : RESPONSE_FIELDS;
+    size_t count = type == QUERY     ? QUERY_FIELDS
+                   : type == RECEIPT ? RECEIPT_FIELDS
+                                     : RESPONSE_FIELDS;
     if (type > RECEIPT || message.size != 1 + count * FIELD_BYTES)
         return false;
     for (size_t i = 0; i < count; i++)
@@ -228,8 +230,8 @@ static bool covers_majorities(const core_Voter *voter, const uint64_t *ids, size
     const core_Restart *restart = &voter->restart;
     size_t responded = 0, others = count - has_id(ids, count, voter->id);
     for (size_t i = 0; i < restart->response_count; i++)
-        responded += restart->responses[i].place.index &&
-                     has_id(ids, count, restart->responses[i].member);
+        responded +=
+            restart->responses[i].place.index && has_id(ids, count, restart->responses[i].member);
     return responded >= count - count / 2 || responded == others;
 }
 
@@ -297,7 +299,7 @@ static size_t certified_voters(core_Voter *voter, uint64_t ids[CONSENSUS_MAX_MEM
 static void continue_poll(core_Voter *voter, uint64_t now, const ConsensusStatus *status)
 {
     core_Restart *restart = &voter->restart;
-    uint64_t certified[CONSENSUS_MAX_MEMBERS];
+    uint64_t certified[CONSENSUS_MAX_MEMBERS] = {0};
     size_t certified_count = certified_voters(voter, certified);
     bool is_late = now >= restart->deadline;
     /* A former voter that is added again need not wait for the other former voters in its log. */

@@ -130,7 +130,10 @@ static void test_failed_payment(void **state)
     assert_non_null(node->core);
     node->mesh = core_node_new(node->core, &genesis, 1, node);
     assert_non_null(node->mesh);
-    node_pay(node, dol_str("\xff"), 5, false, NULL); /* invalid UTF-8 fails in the core */
+    /* Invalid UTF-8 fails in the core. */
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy,
+                                      .as.Buy = {.from = {dol_str("\xff")}, .amount = {5}}};
+    node_submit_payment(node, &call, &call.as.Buy.request, NULL);
     assert_int_equal(node->counts.faults, 1);
     assert_int_equal(node->counts.unpaid, 1);
     assert_null(node->payments);
