@@ -95,7 +95,7 @@ static bool parse_region(const node_Api *api, http_Request *request,
     if (core_has_region(api->node->mesh, region->value.value))
         return true;
     http_fail(request, 404, "unknown_region",
-              "parameter \"region\": the network has no region %" PRIu64
+              "parameter \"region\" is invalid: the network has no region %" PRIu64
               "; 'enr members' lists the region of each node",
               region->value.value);
     return false;

@@ -58,8 +58,8 @@ static const char usage[] =
     "or a percentage.\n"
     "\n"
     "--household simulates five machines that sleep at night, change addresses, boot with wrong\n"
-    "clocks and lose power, for --days N (default: 2). It checks that no payment is lost, and that\n"
-    "every awake machine can pay within 30 seconds whenever a majority is awake.\n"
+    "clocks and lose power, for --days N (default: 2). It checks that no payment is lost, and\n"
+    "that every awake machine can pay within 30 seconds whenever a majority is awake.\n"
     "\n"
     "Exit status: 0 on success, 1 if credits were created or lost, a node had an internal error\n"
     "or a check of --household failed, 2 on a usage error.\n";

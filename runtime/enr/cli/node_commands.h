@@ -70,14 +70,14 @@ typedef struct enr_ReadCommand {
     void (*print)(const JsonValue *status, const JsonValue *reading);
 } enr_ReadCommand;
 
-#define ENR_READ_OPTIONS                                                                            \
-    "options:\n"                                                                                    \
-    "      --region N      read the ledger of region N instead of the node's own region\n"          \
-    "      --stale         read this node's own copy, which may be out of date, and show its age\n" \
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"               \
-    "  -j, --json          print the node's response as JSON\n"                                     \
-    "  -h, --help          show this help\n"                                                        \
-    "\n"                                                                                            \
+#define ENR_READ_OPTIONS                                                                        \
+    "options:\n"                                                                                \
+    "      --region N      read the ledger of region N instead of the node's own region\n"      \
+    "      --stale         read this node's copy, which may be out of date, and show its age\n" \
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"           \
+    "  -j, --json          print the node's response as JSON\n"                                 \
+    "  -h, --help          show this help\n"                                                    \
+    "\n"                                                                                        \
     "Exit status: 0 on success, 2 on a usage error or if the node or the ledger is unavailable.\n"
 
 int enr_run_read(int argc, char **argv, const enr_ReadCommand *command);
