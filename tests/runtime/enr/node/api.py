@@ -33,8 +33,8 @@ def until(condition):
     sys.exit("not ok timed out")
 
 
-def data_dir():
-    return until(lambda: glob.glob(f"{scratch}/enr-up-*/node1"))[0]
+def data_dir(node=1):
+    return until(lambda: glob.glob(f"{scratch}/enr-up-*/node{node}"))[0]
 
 
 def send(method, url, body=None, headers=None):
@@ -86,6 +86,20 @@ def status():
     return call("GET", "/v1/status")[1]
 
 
+def order_of_node2(url):
+    connection = Connection(data_dir(2), 60)
+    connection.request("POST", url)
+    return json.load(connection.getresponse())
+
+
+def trade(side):
+    """Trades with node 2, and returns the id of the trade. Node 1 takes the given side."""
+    offer = "?resource=gpu&units=1&price=100"
+    opposite = "/v1/ask" if side == "bid" else "/v1/bid"
+    until(lambda: order_of_node2(opposite + offer).get("status") == "traded")
+    return post(f"/v1/{side}{offer}")["trades"][0]["id"]
+
+
 def expect(name, value, **fields):
     check(name, all(value.get(key) == wanted for key, wanted in fields.items()), value)
     return value
@@ -133,6 +147,14 @@ for side in "bid", "ask":
 expect("cancel twice", post(f"/v1/cancel?order={order}"), status="refused", reason="unknown_id")
 expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
        status="refused", reason="insufficient_credits")
+bought = trade("bid")
+expect("a buyer cannot refund", post(f"/v1/refund?trade={bought}"), status="refused")
+expect("confirm", post(f"/v1/confirm?trade={bought}"), status="traded")
+expect("confirm twice", post(f"/v1/confirm?trade={bought}"), status="refused")
+sold = trade("ask")
+expect("a seller cannot confirm", post(f"/v1/confirm?trade={sold}"), status="refused")
+repeats("dispute", f"/v1/dispute?trade={sold}", f"/v1/refund?trade={sold}", "traded")
+repeats("refund", f"/v1/refund?trade={sold}", f"/v1/confirm?trade={sold}", "traded")
 for stale, source in ("false", "leader"), ("true", "replica"):
     expect("market", call("GET", f"/v1/market?stale={stale}")[1], source=source, region=0)
     wallets = call("GET", f"/v1/balances?stale={stale}&node={other}&region=0")[1]["balances"]
