@@ -14,7 +14,7 @@
 typedef struct StatusCall {
     const node_Node *node;
     node_Bytes gateway_json;
-    char accounts_hash[17];
+    char accounts_hash[17], instance[17];
     node_api_StatusResponse response;
 } StatusCall;
 
@@ -131,10 +131,12 @@ static void build_response(dol_Context *ctx, void *data)
     uint64_t hash = core_accounts(node->mesh);
     node_raft_status(node, &raft);
     snprintf(call->accounts_hash, sizeof call->accounts_hash, "%016" PRIx64, hash);
+    snprintf(call->instance, sizeof call->instance, "%016" PRIx64, node->instance);
     response->id = dol_str(node->me.id);
     response->name = dol_str(node_self(&node->peers)->name);
     response->now = node_wall_ms(node);
     response->up_ms = node_now(node) - node->base;
+    response->instance = dol_str(call->instance);
     response->is_leader = raft.leads;
     response->is_voter = raft.votes;
     response->findings = api_findings(ctx, node);

@@ -29,9 +29,8 @@ struct enr_Client {
     void *change_user, *event_user, *gossip_user;
     Member *members; /* as last reported to on_change */
     size_t member_count;
-    /* The node's start time. A new value means that the node has restarted and reset its sequence
-       numbers. */
-    uint64_t node_started_ms;
+    /* A new value means that the node has restarted and reset its sequence numbers. */
+    uint64_t node_instance;
     uint64_t last_event, last_broadcast; /* highest sequence numbers reported so far */
 };
 
@@ -394,10 +393,10 @@ enr_Result enr_poll(enr_Client *client)
     if (!client_member(status, "peers") || !client_member(status, "events") ||
         !client_member(status, "broadcasts"))
         return fail(client, ENR_UNREACHABLE, malformed);
-    uint64_t started_ms = client_u64(status, "now") - client_u64(status, "up_ms");
-    if (started_ms != client->node_started_ms)
+    uint64_t instance = strtoull(client_string(status, "instance"), NULL, 16);
+    if (instance != client->node_instance)
         client->last_event = client->last_broadcast = 0;
-    client->node_started_ms = started_ms;
+    client->node_instance = instance;
     /* Take ownership of the response, because a handler may call the client again, which would free
        client->response. */
     client_Response response = client->response;

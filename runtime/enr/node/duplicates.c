@@ -8,10 +8,14 @@ enum {
 static void send_message(node_Node *node, node_Peer *peer, bool is_duplicate)
 {
     uint8_t message[MESSAGE_BYTES] = {[8] = is_duplicate};
-    while (!node->instance)
-        randombytes_buf(&node->instance, sizeof node->instance);
     node_store_le(message, node->instance, 8);
     node_send_stream(node, peer, NODE_INSTANCE, message, sizeof message);
+}
+
+void node_choose_instance(node_Node *node)
+{
+    while (!node->instance)
+        randombytes_buf(&node->instance, sizeof node->instance);
 }
 
 void node_send_instance(node_Node *node, node_Peer *peer)

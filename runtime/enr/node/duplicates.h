@@ -8,6 +8,7 @@
 
 #include "enr/node/node.h"
 
+void node_choose_instance(node_Node *node);
 void node_send_instance(node_Node *node, node_Peer *peer);
 void node_on_instance(node_Node *node, node_Peer *peer, const uint8_t *data, size_t len);
 

@@ -3,6 +3,7 @@
 #include "enr/node/node.h"
 #include "enr/node/bandwidth.h"
 #include "enr/node/authorize.h"
+#include "enr/node/duplicates.h"
 #include "enr/node/membership.h"
 #include "enr/node/audit.h"
 #include "enr/node/generation.h"
@@ -433,6 +434,7 @@ static int run_once(const char *config_path, const char *record, const node_Plug
     }
     if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
         return 2;
+    node_choose_instance(node);
     signal(SIGPIPE, SIG_IGN);
     /* so that exceeding the file size limit fails the write, as a full disk does */
     signal(SIGXFSZ, SIG_IGN);

@@ -16,6 +16,8 @@
 
 typedef struct Observed {
     unsigned alive, events;
+    unsigned repeats;       /* events that had the time and the string of an earlier one */
+    char history[200][300]; /* the first events */
     char other[ENR_ID_BYTES];
     const char *me;
 } Observed;
@@ -31,7 +33,16 @@ static void on_change(void *user, const char *node, enr_MemberState member_state
 static void on_event(void *user, uint64_t at, const char *text)
 {
     Observed *seen = user;
-    seen->events += at > 0 && *text;
+    const size_t capacity = sizeof seen->history / sizeof *seen->history;
+    char line[sizeof *seen->history];
+    if (!at || !*text)
+        return;
+    snprintf(line, sizeof line, "%llu %.250s", (unsigned long long)at, text);
+    for (size_t i = 0; i < seen->events && i < capacity; i++)
+        seen->repeats += !strcmp(seen->history[i], line);
+    if (seen->events < capacity)
+        memcpy(seen->history[seen->events], line, sizeof line);
+    seen->events++;
 }
 
 static void on_gossip(void *user, const char *node, const void *data, size_t len)
@@ -49,17 +60,17 @@ static void expect(const char *name, int ok)
 
 #define NAME "0123456789abcdef0123456789abcdef"
 #define EVENT(number) "{\"number\": " number ", \"at\": 7, \"text\": \"[\\\"\"}"
-#define STATUS(now, up, events)                                                         \
-    "{\"id\": \"" NAME "\", \"now\": " now ", \"up_ms\": " up ", \"peers\": [\n"        \
-    "  {\"id\": \"" NAME "\", \"address\": \"[::1]:7\", \"state\": \"Alive\"}],\n"      \
-    "\"gateway\": {\"providers\": [{\"name\": \"node\", \"presence\": \"events\"}]},\n" \
-    "\"node\": {\"events\": []},\n\"events\": [" events "],\n"                          \
+#define STATUS(now, instance, events)                                                         \
+    "{\"id\": \"" NAME "\", \"now\": " now ", \"instance\": \"" instance "\", \"peers\": [\n" \
+    "  {\"id\": \"" NAME "\", \"address\": \"[::1]:7\", \"state\": \"Alive\"}],\n"            \
+    "\"gateway\": {\"providers\": [{\"name\": \"node\", \"presence\": \"events\"}]},\n"       \
+    "\"node\": {\"events\": []},\n\"events\": [" events "],\n"                                \
     "\"broadcasts\": [\n  {\"number\": 1, \"from\": \"" NAME "\", \"data\": \"6100622263\"}]}\n"
 
 static const char *const responses[] = {
-    STATUS("1000", "100", EVENT("1") "," EVENT("2")),
-    STATUS("2000", "1100", EVENT("1") "," EVENT("2") "," EVENT("3")),
-    STATUS("3000", "100", EVENT("1")), /* the node has restarted */
+    STATUS("1000", "a1", EVENT("1") "," EVENT("2")),
+    STATUS("500", "a1", EVENT("1") "," EVENT("2") "," EVENT("3")), /* its clock was set back */
+    STATUS("3000", "b2", EVENT("1")),                              /* the node has restarted */
     "{\"key\": \"k1\"}\n",
     NULL,
     "{\"status\": \"unknown\"}\n",
@@ -142,9 +153,9 @@ int main(int argc, char **argv)
     enr_on_connection_change(client, on_change, &seen);
     enr_on_event(client, on_event, &seen);
     expect("connections", enr_poll(client) == ENR_OK && seen.alive == 3 && seen.events > 0);
-    unsigned events = seen.events;
+    unsigned repeats = seen.repeats;
     expect("nothing is reported twice",
-           enr_poll(client) == ENR_OK && seen.alive == 3 && seen.events < events + 3);
+           enr_poll(client) == ENR_OK && seen.alive == 3 && seen.repeats == repeats);
     unsigned received = 0;
     enr_on_gossip(client, on_gossip, &received);
     expect("a broadcast is delivered", enr_broadcast(client, "a\0b\"c", 5) == ENR_OK &&
