@@ -13,7 +13,8 @@ verdict() { # NAME STATUS
 awk '/^```/ { fence = !fence; inside = fence && $0 == "```"; next } inside { sub(/  *#.*/, ""); print }' \
     ../docs/enr/how-to/operations.md | sort -u >"$scratch/commands"
 : >"$scratch/done"
-NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- DIR=$scratch/backup FILE=$scratch/record
+NODE=- BUYER=- SELLER=- TOKEN=- RESERVATION=- TRADE=-
+DIR=$scratch/backup FILE=$scratch/record
 shell() { # machine, shell command
     on "$1" sh -c "$2"
 }
@@ -21,7 +22,8 @@ run() { # machine, command of the document
     grep -qxF -- "$2" "$scratch/commands" || echo "not ok '$2' is the document"
     printf '%s\n' "$2" >>"$scratch/done"
     command=$(printf '%s\n' "$2" | sed "s/\bNODE\b/$NODE/; s/\bBUYER\b/$BUYER/; s/\bSELLER\b/$SELLER/
-        s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s|\bDIR\b|$DIR|; s|\bFILE\b|$FILE|")
+        s/\bTOKEN\b/$TOKEN/; s/\bRESERVATION\b/$RESERVATION/; s/\bTRADE\b/$TRADE/
+        s|\bDIR\b|$DIR|; s|\bFILE\b|$FILE|")
     shell "$1" "$command"
 }
 check() { # MACHINE COMMAND EXPECTED_OUTPUT
@@ -90,8 +92,12 @@ check 1 'enr log verify' 'records are valid'
 echo 'enr top' >>"$scratch/done"
 shell 1 'timeout 3 enr top' | grep -q "^$NODE  *[a-z0-9-]*  *Alive"
 verdict 'enr top' $?
-sleep 2 # the SQL export lags by up to 1 s
-check 1 "$(grep '^sqlite3' "$scratch/commands")" "^$NODE|50$"
+query=$(grep '^sqlite3' "$scratch/commands")
+for _ in $(seq 300); do # the SQL export lags behind the ledger
+    shell 1 "$query" 2>/dev/null | grep -q "^$NODE|50$" && break
+    sleep 0.2
+done
+check 1 "$query" "^$NODE|50$"
 
 # --- maintenance
 check 1 'enr drain' 'can be stopped'
@@ -167,6 +173,11 @@ for removal in 'enr leave' 'enr revoke NODE --root-key FILE'; do
     fi
 done
 FILE=$scratch/record
+
+# --- a trade between two nodes; it comes late because its fee and tax change the balances
+shell 2 'enr ask gpu 1 12' >/dev/null
+TRADE=$(shell 1 'enr bid gpu 1 12' | sed -n 's/.*run: enr confirm //p')
+check 1 'enr confirm TRADE' 'the seller is paid'
 
 # --- another region
 TOKEN=$(shell 1 'enr invite' | sed -n 's/^ *enr join [^ ]* //p')
