@@ -155,6 +155,15 @@ node_Addresses paths_addresses_of(const paths_Peer *peer)
     return usable;
 }
 
+/* Stores the addresses of this node's announcement, which a newer one is about to replace. */
+static void remember_addresses(node_Paths *paths, const paths_Names *names)
+{
+    paths->former = (node_Addresses){0};
+    for (size_t i = 0; i < names->count; i++)
+        if (names->list[i].addresses.count)
+            node_addresses_add(&paths->former, &names->list[i].addresses.list[0]);
+}
+
 static void on_entry(void *user, const tlog_Entry *entry)
 {
     node_Node *node = user;
@@ -164,6 +173,8 @@ static void on_entry(void *user, const tlog_Entry *entry)
     paths_Peer *peer = paths_peer(node->paths, author);
     if (entry->life < peer->life || (entry->life == peer->life && entry->index < peer->index))
         return;
+    if (author == node_self(&node->peers))
+        remember_addresses(node->paths, &peer->names);
     peer->life = entry->life;
     peer->index = entry->index;
     JsonError error;
@@ -257,6 +268,28 @@ static bool is_in_use(const node_Node *node, const struct sockaddr_in6 *address)
     return false;
 }
 
+void paths_dial_any_member(node_Paths *paths, const struct sockaddr_in6 *address)
+{
+    if (!node_addresses_contain(&paths->local, address) && !is_in_use(paths->node, address))
+        node_link_dial(paths->node->links, NULL, &(node_Route){.address = *address});
+}
+
+/* Whether this machine now has an address that a disconnected peer has announced. The two may have
+   swapped addresses, in which case neither has another address of the other to dial. */
+static bool has_address_of_missing_peer(const node_Paths *paths)
+{
+    const node_Peers *peers = &paths->node->peers;
+    for (size_t i = 0; i < peers->count; i++) {
+        const paths_Peer *peer = peers->list[i]->paths;
+        if (!peer || !peer->is_added || node_is_connected(peer->peer))
+            continue;
+        for (size_t k = 0; k < peer->names.count; k++)
+            if (node_addresses_contain(&paths->local, &peer->names.list[k].addresses.list[0]))
+                return true;
+    }
+    return false;
+}
+
 static void dial_seeds(node_Paths *paths, uint64_t interval_ms)
 {
     node_Node *node = paths->node;
@@ -267,10 +300,11 @@ static void dial_seeds(node_Paths *paths, uint64_t interval_ms)
     for (size_t i = 0; i < paths->seeds.count; i++) {
         const node_Addresses *addresses = &paths->seeds.list[i].addresses;
         for (size_t k = 0; k < addresses->count; k++)
-            if (!node_addresses_contain(&paths->local, &addresses->list[k]) &&
-                !is_in_use(node, &addresses->list[k]))
-                node_link_dial(node->links, NULL, &(node_Route){.address = addresses->list[k]});
+            paths_dial_any_member(paths, &addresses->list[k]);
     }
+    if (has_address_of_missing_peer(paths))
+        for (size_t i = 0; i < paths->former.count; i++)
+            paths_dial_any_member(paths, &paths->former.list[i]);
 }
 
 void paths_addresses_every_second(node_Paths *paths)

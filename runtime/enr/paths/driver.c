@@ -242,10 +242,14 @@ static paths_candidate_DialError dial_error(node_StreamEnd end, const char *why)
 void node_paths_on_dial_failed(node_Node *node, node_Peer *peer, const node_Route *route,
                                node_StreamEnd end, const char *why)
 {
-    if (node->paths)
-        paths_report((paths_Event){track(node, peer), .tag = EVENT(DialFailed),
-                                   .path = paths_path_of(node->paths, route),
-                                   .error = dial_error(end, why)});
+    if (!node->paths)
+        return;
+    paths_report((paths_Event){track(node, peer), .tag = EVENT(DialFailed),
+                               .path = paths_path_of(node->paths, route),
+                               .error = dial_error(end, why)});
+    /* DHCP may have given the peer's address to another member. */
+    if (end == NODE_END_WRONG_KEY && !route->transport)
+        paths_dial_any_member(node->paths, &route->address);
 }
 
 /* ---- traffic ---- */

@@ -96,6 +96,7 @@ struct node_Paths {
     node_Bytes events; /* an array of paths_Event */
     uv_timer_t flush, relay_timer;
     uint8_t probe_key[crypto_shorthash_KEYBYTES];
+    node_Addresses former; /* the numeric addresses in this node's previous announcement */
     node_Addresses local;
     uint64_t announced_at, announce_interval_ms;
     paths_Names seeds;
@@ -127,6 +128,9 @@ void paths_on_probe(paths_Peer *from, const paths_Path *source, const uint8_t *d
 
 /* Reads the announced addresses from the shared logs, and the seeds from the configuration. */
 void paths_addresses_begin(node_Paths *paths);
+/* Dials an address and accepts whichever member responds. Does nothing if the address belongs to
+   this machine or to a connected peer. */
+void paths_dial_any_member(node_Paths *paths, const struct sockaddr_in6 *address);
 /* Follows the machine's addresses, resolves host names and dials the seeds. */
 void paths_addresses_every_second(node_Paths *paths);
 /* Returns the announced addresses of a peer that this node can use, in order of preference. */
