@@ -1,10 +1,13 @@
 /* enr backup and enr restore: copy a node's data directory, and restore its ledger from a copy. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/common/private.h"
 #include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
+#include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
 #include "enr/tlog/backup.h"
+#include "enr/tlog/files.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -28,7 +31,8 @@ static const char restore_usage[] =
     "usage: enr restore DIR [--config FILE]\n"
     "\n"
     "Restores the ledger of a single-node network from the backup in DIR. A node in a larger\n"
-    "network needs no restore: it fetches the current ledger from its peers.\n";
+    "network needs no restore: it fetches the current ledger from its peers.\n"
+    "The node must be stopped, and DIR must be a backup of this node.\n";
 
 static bool copy_file(const char *from, const char *to, const char *name, bool required)
 {
@@ -100,34 +104,66 @@ static bool copy_signed_logs(const char *from, const char *to)
     return ok;
 }
 
-int cmd_backup(int argc, char **argv)
+/* Copies the node's files into the directory `to`. Stores the number of the last record of the
+   ledger in *last, which stays unchanged if the node has no replica. */
+static bool copy_node(const node_Config *config, const char *to, uint64_t *last)
 {
     static const char *const files[] = {"enr.toml", "node.id",   "node.key.new",
                                         "voters",   "snapshots", "format"};
-    node_Config config;
     node_LogReport report;
+    bool ok = copy_file(config->directory, to, "node.key", true) &&
+              copy_file(config->directory, to, "network", true);
+    for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
+        ok = copy_file(config->directory, to, files[i], false);
+    if (!ok || !copy_signed_logs(config->directory, to))
+        return false;
+    uint64_t regions[NODE_MAX_LOGS];
+    size_t count = node_log_regions(config->directory, config->record.region.value, regions);
+    for (size_t i = 0; i < count; i++) {
+        check_log(config->directory, regions[i], &report);
+        if (report.state == NODE_LOG_NEW)
+            continue;
+        if (!copy_replica(config->directory, to, regions[i], &report))
+            return false;
+        *last = report.last;
+    }
+    return true;
+}
+
+/* Like copy_node, but creates `to`, and only once the copy is complete. An interrupted copy would
+   look like the backup of a node without a replica. */
+static bool write_backup(const node_Config *config, const char *to, uint64_t *last)
+{
+    char partial[NODE_PATH];
+    struct stat info;
+    size_t len = strlen(to);
+    while (len > 1 && to[len - 1] == '/')
+        len--;
+    snprintf(partial, sizeof partial, "%.*s.partial-XXXXXX", (int)len, to);
+    bool exists = lstat(to, &info) == 0;
+    if (exists || !mkdtemp(partial)) {
+        enr_error("%s: %s", to, strerror(exists ? EEXIST : errno));
+        return false;
+    }
+    if (copy_node(config, partial, last)) {
+        if (rename(partial, to) == 0 && node_sync_directory(partial))
+            return true;
+        enr_error("%s: %s", to, strerror(errno));
+    }
+    tlog_remove_tree(partial);
+    return false;
+}
+
+int cmd_backup(int argc, char **argv)
+{
+    node_Config config;
     const char *to;
+    uint64_t last = 0;
     int code;
     if (!parse_arguments(argc, argv, backup_usage, &config, &to, &code))
         return code;
-    if (mkdir(to, 0700) != 0)
-        return enr_error("%s: %s", to, strerror(errno));
-    bool ok = copy_file(config.directory, to, "node.key", true) &&
-              copy_file(config.directory, to, "network", true);
-    for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
-        ok = copy_file(config.directory, to, files[i], false);
-    if (!ok || !copy_signed_logs(config.directory, to))
+    if (!write_backup(&config, to, &last))
         return ENR_EXIT_ERROR;
-    uint64_t regions[NODE_MAX_LOGS], last = 0;
-    size_t count = node_log_regions(config.directory, config.record.region.value, regions);
-    for (size_t i = 0; i < count; i++) {
-        check_log(config.directory, regions[i], &report);
-        if (report.state == NODE_LOG_NEW)
-            continue;
-        if (!copy_replica(config.directory, to, regions[i], &report))
-            return ENR_EXIT_ERROR;
-        last = report.last;
-    }
     if (last)
         printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to, last);
     else
@@ -163,18 +199,28 @@ static bool remove_derived_files(const node_Config *config)
     return true;
 }
 
-int cmd_restore(int argc, char **argv)
+/* Whether the file `name` is readable in both directories and has the same contents. */
+static bool has_same_file(const char *directory, const char *other, const char *name)
 {
-    node_Config config;
+    node_PosixDisk posix;
+    node_Bytes first = {0}, second = {0};
+    node_Disk *disk = node_posix_disk(&posix, directory);
+    bool is_same = disk->read(disk, name, MAX_FILE_BYTES, &first);
+    disk = node_posix_disk(&posix, other);
+    is_same = is_same && disk->read(disk, name, MAX_FILE_BYTES, &second) &&
+              first.len == second.len && !memcmp(first.data, second.data, first.len);
+    node_bytes_free(&first);
+    node_bytes_free(&second);
+    return is_same;
+}
+
+/* Returns the exit status. The caller must have locked the data directory. */
+static int restore_ledger(const node_Config *config, const char *from)
+{
+    char id[NODE_ID + 1], backup_id[NODE_ID + 1];
     node_LogReport report;
-    const char *from;
-    int code;
-    if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
-        return code;
-    uint64_t region = config.record.region.value;
-    if (!is_alone(&config))
-        return enr_error("this node has peers: start it, and it fetches the ledger from them");
-    check_log(config.directory, region, &report);
+    uint64_t region = config->record.region.value;
+    check_log(config->directory, region, &report);
     if (report.state == NODE_LOG_GOOD || report.state == NODE_LOG_TORN)
         return enr_error("this node's ledger is intact; nothing was changed");
     if (report.state == NODE_LOG_FOREIGN)
@@ -184,14 +230,40 @@ int cmd_restore(int argc, char **argv)
     check_log(from, region, &report);
     if (report.state != NODE_LOG_GOOD && report.state != NODE_LOG_TORN)
         return enr_error("%s does not contain a usable ledger", from);
+    if (!has_same_file(config->directory, from, "network"))
+        return enr_error(
+            "%s is not a backup of this network, or predates 'enr recover'; nothing was changed",
+            from);
+    if (node_own_id(config->directory, id) && node_own_id(from, backup_id) &&
+        strcmp(id, backup_id) != 0)
+        return enr_error(
+            "%s is not a backup of this node; nothing was changed. To run the node that it belongs to, use it as the data directory",
+            from);
     node_PosixDisk disk;
-    if (!node_log_quarantine(node_posix_disk(&disk, config.directory), &damaged,
+    if (!node_log_quarantine(node_posix_disk(&disk, config->directory), &damaged,
                              (uint64_t)time(NULL)))
         return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
-    if (!copy_replica(from, config.directory, region, &report) || !remove_derived_files(&config))
+    if (!copy_replica(from, config->directory, region, &report) || !remove_derived_files(config))
         return ENR_EXIT_ERROR;
     if (!node_log_trust(&disk.disk, &report))
-        return enr_error("%s/%s: %s", config.directory, report.name, strerror(errno));
+        return enr_error("%s/%s: %s", config->directory, report.name, strerror(errno));
     printf("Restored the ledger up to record %" PRIu64 ". Later payments are lost.\n", report.last);
     return ENR_EXIT_OK;
+}
+
+int cmd_restore(int argc, char **argv)
+{
+    node_Config config;
+    const char *from;
+    int code;
+    if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
+        return code;
+    if (!is_alone(&config))
+        return enr_error("this node has peers: start it, and it fetches the ledger from them");
+    int lock = node_lock_directory(config.directory);
+    if (lock < 0)
+        return ENR_EXIT_ERROR;
+    code = restore_ledger(&config, from);
+    close(lock);
+    return code;
 }

@@ -111,6 +111,16 @@ bool node_sync_directory(const char *path)
     return good;
 }
 
+bool node_finish_file(const char *temporary, const char *path, bool is_complete)
+{
+    if (is_complete && rename(temporary, path) == 0)
+        return true;
+    int saved_errno = errno;
+    unlink(temporary);
+    errno = saved_errno;
+    return false;
+}
+
 bool node_write_file(const char *path, const void *data, size_t len, unsigned mode)
 {
     char temporary[PATH_BYTES];
@@ -133,9 +143,6 @@ bool node_write_file(const char *path, const void *data, size_t len, unsigned mo
     good = good && fsync(file) == 0;
     int saved_errno = errno;
     close(file);
-    if (!good) {
-        errno = saved_errno;
-        return false;
-    }
-    return rename(temporary, path) == 0 && node_sync_directory(path);
+    errno = saved_errno;
+    return node_finish_file(temporary, path, good) && node_sync_directory(path);
 }

@@ -29,6 +29,9 @@ bool node_read_file(const char *path, size_t max_bytes, node_Bytes *bytes);
 /* Replaces a file atomically and durably: after a crash it has either its old or its new contents.
    On failure, returns false and sets errno. */
 bool node_write_file(const char *path, const void *data, size_t len, unsigned mode);
+/* Renames a complete temporary file to `path`, and returns true. If the file is incomplete or the
+   rename fails, removes the file and returns false; errno still describes the original failure. */
+bool node_finish_file(const char *temporary, const char *path, bool is_complete);
 /* Calls fsync on the directory that contains `path`, so that a creation, rename or removal of the
    file survives a crash. */
 bool node_sync_directory(const char *path);

@@ -68,7 +68,7 @@ bool tlog_write(const char *path, const void *data, size_t len, bool is_durable)
     if (!file)
         return false;
     bool ok = fwrite(data, 1, len, file) == len;
-    return fclose(file) == 0 && ok && rename(temporary, path) == 0;
+    return node_finish_file(temporary, path, fclose(file) == 0 && ok);
 }
 
 static int is_listed(const struct dirent *entry)
