@@ -76,6 +76,15 @@ static bool lock_and_restrict(int fd, const char *path)
     return true;
 }
 
+bool node_is_directory_gone(int lock, const char *path)
+{
+    struct stat locked, named;
+    if (stat(path, &named) != 0)
+        return errno == ENOENT;
+    return fstat(lock, &locked) == 0 &&
+           (locked.st_dev != named.st_dev || locked.st_ino != named.st_ino);
+}
+
 int node_lock_directory(const char *path)
 {
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

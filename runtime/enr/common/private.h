@@ -17,4 +17,8 @@ bool node_make_private_directory(const char *path);
    that keeps the lock until it is closed, or -1. */
 int node_lock_directory(const char *path);
 
+/* Whether the directory that node_lock_directory returned as `lock` is no longer at `path`, because
+   it was deleted, moved or unmounted. */
+bool node_is_directory_gone(int lock, const char *path);
+
 #endif

@@ -157,13 +157,6 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
         node_present(node, peer, route);
 }
 
-void node_on_connection(uv_stream_t *server, int status)
-{
-    node_Node *node = server->data;
-    if (status == 0)
-        node_stream_accept(node_links_listener(node->links), server);
-}
-
 /* ---- startup and shutdown ---- */
 
 void node_links_begin(node_Node *node)

@@ -10,7 +10,5 @@ void node_links_end(node_Node *node); /* call it before the loop ends */
 
 /* Implements core_Effects.send: sends a frame to the node with the id `to`. `user` is the node. */
 void node_send_frame(void *user, dol_String to, dol_String frame);
-/* The callback of the listening TCP socket, whose `data` is the node. */
-void node_on_connection(uv_stream_t *server, int status);
 
 #endif

@@ -209,10 +209,28 @@ static bool open_sql_export(node_Node *node)
     return node->view != NULL;
 }
 
+/* Stops the node if its data directory is gone, and returns whether it is. No command could reach
+   the node's socket, and the node would write into any new directory at the same path. */
+static bool stop_without_directory(node_Node *node)
+{
+    if (!node_is_directory_gone(node->lock, node->config.directory))
+        return false;
+    node_log_event(node, LOG_LEVEL_ERROR, "node.directory_lost",
+                   "The data directory %s was deleted, moved or unmounted, so the node stops. Put "
+                   "the directory or a backup there, and start the node again.",
+                   node->config.directory);
+    node->has_lost_directory = true;
+    uv_stop(&node->loop);
+    return true;
+}
+
 static void on_second(uv_timer_t *timer)
 {
     node_Node *node = timer->data;
+    if (stop_without_directory(node))
+        return;
     node_follow_clock(node);
+    node_resume_listening(node);
     node_membership_tick(node);
     node_upgrade_tick(node);
     node_expire_requests(node);
@@ -454,7 +472,9 @@ static int run_once(const char *config_path, const char *record, const node_Plug
         node_upgrade_tick(node);
         node_log_event(node, LOG_LEVEL_INFO, "node.stopped", "Shutting down.");
     }
-    int code = !good ? 2 : node->must_restart && !node->leaving ? -1 : 0;
+    int code = !good || node->has_lost_directory      ? 2
+               : node->must_restart && !node->leaving ? -1
+                                                      : 0;
     end(node);
     free(node);
     return code;

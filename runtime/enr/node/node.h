@@ -102,6 +102,7 @@ typedef struct node_Node {
     bool is_refusal_logged;  /* a peer has refused this node's logs */
     bool must_recheck_links; /* a peer has lost its membership or replaced its key */
     bool must_restart;
+    bool has_lost_directory;
     uint64_t instance; /* see node/duplicates.h */
     node_Links *links;
     node_ByteStreams *bytestreams;
@@ -115,6 +116,7 @@ typedef struct node_Node {
     uv_idle_t busy;    /* keeps the loop from blocking while the inbox is not empty */
     node_Inbox inbox;
     uv_tcp_t tcp;
+    bool tcp_is_closed; /* after a failure to accept, until node_resume_listening succeeds */
     uv_timer_t waker, second;
     uv_signal_t signals[2];
     uint64_t base, started; /* node_now and node_uptime_ms when the node started */

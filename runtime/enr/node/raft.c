@@ -79,7 +79,14 @@ static void on_written(uv_work_t *work, int status)
     uint64_t number;
     bool was_failing = raft->store.failures > 0;
     if (!node_log_store_finish(&raft->store, &number)) {
-        if (!was_failing)
+        if (!was_failing && raft->store.error == ENOENT)
+            node_log_event(
+                node, LOG_LEVEL_ERROR, "wal.write_failed",
+                "%s or %s was deleted or replaced, so this node acknowledges no entries. "
+                "Restart it to fetch the ledger from the other voters. If there are none, "
+                "see 'enr restore --help'.",
+                raft->store.log.name, raft->store.log.index_name);
+        else if (!was_failing)
             node_log_event(node, LOG_LEVEL_ERROR, "wal.write_failed",
                            "Cannot write to the write-ahead log: %s. This node acknowledges no "
                            "entries until a retry succeeds.",

@@ -225,6 +225,29 @@ void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, no
 
 /* ---- writing ---- */
 
+/* Whether `name` still refers to the open file with this identity. Writes to a deleted file
+   succeed, but a restart would not find them. */
+static bool is_linked(node_Disk *disk, const char *name, uint64_t identity)
+{
+    node_FileStamp stamp;
+    if (!disk->stamp(disk, name, &stamp))
+        return false;
+    if (stamp.identity != identity)
+        errno = ENOENT;
+    return stamp.identity == identity;
+}
+
+/* Makes `file`, which must be open under the log's name, the file that the log appends to. */
+static bool use_file(node_Log *log, int file)
+{
+    node_FileStamp stamp;
+    log->file = file;
+    if (file < 0 || !log->disk->stamp(log->disk, log->name, &stamp))
+        return false;
+    log->identity = stamp.identity;
+    return true;
+}
+
 static bool write_durable_index(node_Log *log, uint64_t number, const uint8_t check[NODE_CHECK],
                                 uint64_t time)
 {
@@ -242,7 +265,7 @@ static bool write_durable_index(node_Log *log, uint64_t number, const uint8_t ch
     memcpy(mark + 56, check, NODE_CHECK);
     disk->checksum(mark, INDEX_CHECKED_BYTES, NULL, 0, mark + INDEX_CHECKED_BYTES);
     return disk->write(disk, log->mark, mark, INDEX_BYTES, number % 2 * SLOT_BYTES) &&
-           disk->sync(disk, log->mark);
+           disk->sync(disk, log->mark) && is_linked(disk, log->index_name, stamp.identity);
 }
 
 bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report, uint64_t member)
@@ -250,6 +273,7 @@ bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report,
     bool fresh = report->state == NODE_LOG_NEW;
     *log = (node_Log){.disk = disk, .file = -1, .member = member, .region = report->region};
     memcpy(log->name, report->name, sizeof log->name);
+    memcpy(log->index_name, report->index_name, sizeof log->index_name);
     if (!fresh) {
         log->size = report->bytes;
         log->number = report->last;
@@ -258,9 +282,9 @@ bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report,
     }
     /* Create the durable index first, because a log without one is treated as corrupt. */
     log->mark = disk->open(disk, report->index_name);
-    if (log->mark >= 0 && (!fresh || write_durable_index(log, 0, log->check, report->time)))
-        log->file = disk->open(disk, log->name);
-    if (log->file >= 0 && disk->truncate(disk, log->file, log->size) && disk->sync_directory(disk))
+    if (log->mark >= 0 && (!fresh || write_durable_index(log, 0, log->check, report->time)) &&
+        use_file(log, disk->open(disk, log->name)) && disk->truncate(disk, log->file, log->size) &&
+        disk->sync_directory(disk))
         return true;
     node_log_close(log);
     return false;
@@ -301,13 +325,15 @@ static bool replace_file(node_Log *log, const uint8_t header[HEADER_BYTES], cons
         return false;
     if (!write_record(disk, file, 0, header, data, len) ||
         !disk->rename(disk, temporary, log->name)) {
+        int saved_errno = errno;
         disk->close(disk, file);
+        disk->remove(disk, temporary);
+        errno = saved_errno;
         return false;
     }
     disk->close(disk, log->file);
-    log->file = file;
     log->allocated = 0; /* so that closing the log does not truncate the new file */
-    return disk->sync_directory(disk);
+    return use_file(log, file) && disk->sync_directory(disk);
 }
 
 /* Extends the file with zeros if the preallocated space is too small for a record of `len` bytes.
@@ -343,7 +369,8 @@ bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, u
         preallocate(log, HEADER_BYTES + len);
     bool good = replace ? replace_file(log, header, data, len)
                         : write_record(log->disk, log->file, log->size, header, data, len);
-    good = good && write_durable_index(log, log->number + 1, header + CHECKED_BYTES, time);
+    good = good && is_linked(log->disk, log->name, log->identity) &&
+           write_durable_index(log, log->number + 1, header + CHECKED_BYTES, time);
     if (good) {
         log->size = (replace ? 0 : log->size) + HEADER_BYTES + len;
         log->number++;

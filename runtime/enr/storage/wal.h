@@ -56,9 +56,10 @@ typedef struct node_Log {
     int file, mark;
     uint64_t size, number, member, region;
     uint64_t allocated; /* file size, including the preallocated zeros */
+    uint64_t identity;  /* node_FileStamp.identity of `file` */
     bool is_copy;       /* stored in the durable index by each write */
     uint8_t check[NODE_CHECK];
-    char name[NODE_FILE_NAME_BYTES];
+    char name[NODE_FILE_NAME_BYTES], index_name[NODE_FILE_NAME_BYTES];
 } node_Log;
 
 /* Reads and verifies the log of a region, without changing it. Appends the payloads of the valid
@@ -75,7 +76,8 @@ void node_log_close(node_Log *log);
 
 /* Appends a record to the log or, if `replace` is set, replaces the whole log with that record. The
    record is durable when this returns true. On failure, returns false and sets errno; the call may
-   be retried. Blocks on the disk, so do not call it from the event loop. */
+   be retried. errno is ENOENT if another program has deleted or replaced the log or its durable
+   index. Blocks on the disk, so do not call it from the event loop. */
 bool node_log_write(node_Log *log, bool replace, const void *data, size_t len, uint64_t time);
 
 /* Declares that a copied log is current. The log must be intact and not open. On failure, returns
