@@ -237,7 +237,8 @@ static int restore_ledger(const node_Config *config, const char *from)
     if (node_own_id(config->directory, id) && node_own_id(from, backup_id) &&
         strcmp(id, backup_id) != 0)
         return enr_error(
-            "%s is not a backup of this node; nothing was changed. To run the node that it belongs to, use it as the data directory",
+            "%s is not a backup of this node; nothing was changed. To run the node that it "
+            "belongs to, use it as the data directory",
             from);
     node_PosixDisk disk;
     if (!node_log_quarantine(node_posix_disk(&disk, config->directory), &damaged,
