@@ -269,7 +269,9 @@ static size_t present_ids(const core_Voter *voter, const uint64_t *ids, size_t c
             continue;
         dol_String name = driver->name_of(voter->user, ids[i]);
         uint64_t id = driver->id_of(voter->user, name);
-        if (id && id != ids[i] && !voter->changing && driver->renews)
+        /* An id that the group does not list was looked up before the node had announced its id. */
+        if (id && id != ids[i] && !voter->changing && driver->renews &&
+            listed_id(voter, id) == ids[i])
             driver->renews(voter->user, name);
         present[found++] = id ? id : ids[i];
     }
