@@ -38,16 +38,18 @@ done
 
 pay() { # PAYER_DIRECTORY PAYMENT: retries until the payment succeeds
     PYTHONPATH=runtime/enr/node python3 -B - "$1" "$2" <<'P'
-import json, sys, time
+import json, sys, time, uuid
 from unix_http import Connection
 root_dir, line = sys.argv[1:]
+key = uuid.uuid4().hex
 for _ in range(100):
     connection = Connection(root_dir)
-    connection.request("POST", "/v1/payments", line + "\n")
+    connection.request("POST", "/v1/payments", line + "\n", {"Idempotency-Key": key})
     end = json.load(connection.getresponse()).get("status")
     if end == "paid":
         sys.exit(0)
-    # Retrying is safe: without a leader, the request never reached the ledger.
+    if end == "refused":  # a refusal is final for its key
+        key = uuid.uuid4().hex
     time.sleep(0.2)
 sys.exit(1)
 P

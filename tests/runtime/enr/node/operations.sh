@@ -139,11 +139,12 @@ rm "$scratch/thief"/ledger.*
 sed -i 's/10.0.0.2/10.0.0.4/' "$scratch/thief/enr.toml"
 shell 4 "enr node --config $scratch/thief/enr.toml" 2>"$scratch/out" &
 for _ in $(seq 300); do
-    grep -q 'does not accept this node' "$scratch/out" && break
+    shell 4 "enr status --json --config $scratch/thief/enr.toml" 2>/dev/null >"$scratch/status"
+    grep -q '"not_a_member"' "$scratch/status" && break
     sleep 0.2
 done
-shell 4 "enr pay $BUYER 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1
-[ $? != 0 ] && shell 4 "enr status --config $scratch/thief/enr.toml" | grep -q 'has no leader'
+! shell 4 "enr pay $BUYER 5 --timeout 5 --config $scratch/thief/enr.toml" >>"$scratch/out" 2>&1 &&
+    grep -q '"not_a_member"' "$scratch/status" && [ "$(credits 2)" = "$before" ]
 verdict "nobody can pay with the old key" $?
 halt 4
 NODE=$(shell 3 'enr status' | head -n 1)
@@ -188,7 +189,9 @@ halt 4
 rm -r "$scratch/home4/.enr"
 
 # --- a single node
-shell 4 'enr init' >/dev/null
+check 4 'enr init --max-leaves 20 --min-leaves 3 --merge-delay 600' 'enr join'
+grep -qx 'sizes 3 20 600' "$scratch/home4/.enr/network"
+verdict "the limits are part of the network" $?
 run 4 'ENR_RECORD=FILE enr node' 2>>"$scratch/journal4" &
 until_says 4 '"is_leader":true'
 check 4 'enr backup DIR' 'Backed up the node'

@@ -43,16 +43,19 @@ done
 
 shown=${page##*:}
 shown=$(((${shown%/*} - port + 1) / 2)) # the node that serves the page
-stopped="$scratch/enr-up-.*/node$((shown % 3 + 1))/enr.toml"
+name=node$((shown % 3 + 1))
+stopped="$scratch/enr-up-.*/$name/enr.toml"
 pkill -STOP -f "$stopped"
 for _ in $(seq 300); do
-    grep -q 'The gate towards' "$scratch"/enr-up-*/node$shown/journal && break
+    # Only the latest event counts, because a slow start may have closed and reopened the gate.
+    grep "The gate towards $name" "$scratch"/enr-up-*/node$shown/journal | tail -n 1 |
+        grep -q 'is closed' && break
     sleep 0.1
 done
 render 1100
 pkill -CONT -f "$stopped"
 if grep -q '<line [^>]*class="gate"' "$scratch/page" &&
-    grep -q 'Gate closed.</td>' "$scratch/page" &&
+    grep -q 'Gate closed\.[^<]*</td>' "$scratch/page" &&
     grep -q 'The gate towards node[123] is closed' "$scratch/page"; then
     echo "ok a closed gate"
 else
