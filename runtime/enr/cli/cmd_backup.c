@@ -2,6 +2,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/private.h"
+#include "enr/storage/directory_format.h"
 #include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 #include "enr/identity/rekey.h"
@@ -24,6 +25,8 @@ static const char backup_usage[] =
     "\n"
     "Copies the node's key, its signed logs and its ledger to the new directory DIR. The node\n"
     "may be running. The backup contains the private key, so protect it like the node itself.\n"
+    "It does not contain root.key and audit.key, which belong on another machine.\n"
+    "\n"
     "To restore a node that has peers, use the backup as its data directory. The node rejoins as\n"
     "a new member of its Raft group, and fetches the current ledger.\n";
 
@@ -34,15 +37,15 @@ static const char restore_usage[] =
     "network needs no restore: it fetches the current ledger from its peers.\n"
     "The node must be stopped, and DIR must be a backup of this node.\n";
 
-static bool copy_file(const char *from, const char *to, const char *name, bool required)
+/* Copies the file `source` to the file `name` in the directory `to`. */
+static bool copy_as(const char *source, const char *to, const char *name, bool required)
 {
     char path[NODE_PATH];
     node_Bytes bytes;
-    snprintf(path, sizeof path, "%s/%s", from, name);
-    if (!node_read_file(path, MAX_FILE_BYTES, &bytes)) {
+    if (!node_read_file(source, MAX_FILE_BYTES, &bytes)) {
         if (errno == ENOENT && !required)
             return true;
-        enr_error("%s: %s", path, strerror(errno));
+        enr_error("%s: %s", source, strerror(errno));
         return false;
     }
     snprintf(path, sizeof path, "%s/%s", to, name);
@@ -51,6 +54,25 @@ static bool copy_file(const char *from, const char *to, const char *name, bool r
         enr_error("%s: %s", path, strerror(errno));
     node_bytes_free(&bytes);
     return ok;
+}
+
+static bool copy_file(const char *from, const char *to, const char *name, bool required)
+{
+    char path[NODE_PATH];
+    snprintf(path, sizeof path, "%s/%s", from, name);
+    return copy_as(path, to, name, required);
+}
+
+/* Copies the node's key to node.key in the backup, wherever the setting node.key_file puts it. */
+static bool copy_key(const node_Config *config, const char *to)
+{
+    char path[NODE_PATH + sizeof ".new"];
+    node_data_path(config, "node.key", path);
+    if (strcmp(path, config->key_file) != 0)
+        puts("The backup stores the key as node.key. To use it, set node.key_file to that name.");
+    snprintf(path, sizeof path, "%s.new", config->key_file);
+    return copy_as(config->key_file, to, "node.key", true) &&
+           copy_as(path, to, "node.key.new", false);
 }
 
 static void check_log(const char *directory, uint64_t region, node_LogReport *report)
@@ -108,11 +130,9 @@ static bool copy_signed_logs(const char *from, const char *to)
    ledger in *last, which stays unchanged if the node has no replica. */
 static bool copy_node(const node_Config *config, const char *to, uint64_t *last)
 {
-    static const char *const files[] = {"enr.toml", "node.id",   "node.key.new",
-                                        "voters",   "snapshots", "format"};
+    static const char *const files[] = {"enr.toml", "node.id", "voters", "snapshots", "format"};
     node_LogReport report;
-    bool ok = copy_file(config->directory, to, "node.key", true) &&
-              copy_file(config->directory, to, "network", true);
+    bool ok = copy_key(config, to) && copy_file(config->directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config->directory, to, files[i], false);
     if (!ok || !copy_signed_logs(config->directory, to))
@@ -217,9 +237,12 @@ static bool has_same_file(const char *directory, const char *other, const char *
 /* Returns the exit status. The caller must have locked the data directory. */
 static int restore_ledger(const node_Config *config, const char *from)
 {
-    char id[NODE_ID + 1], backup_id[NODE_ID + 1];
+    char id[NODE_ID + 1], backup_id[NODE_ID + 1], error[NODE_FORMAT_ERROR_BYTES];
     node_LogReport report;
     uint64_t region = config->record.region.value;
+    if (!node_check_directory_format(config->directory, config->format, error) ||
+        !node_check_directory_format(from, config->format, error))
+        return enr_error("%s", error);
     check_log(config->directory, region, &report);
     if (report.state == NODE_LOG_GOOD || report.state == NODE_LOG_TORN)
         return enr_error("this node's ledger is intact; nothing was changed");

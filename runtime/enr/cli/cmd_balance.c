@@ -10,7 +10,8 @@ static const char usage[] =
     "\n"
     "Lists the balances in a region's ledger, or only the balance of NODE. The result includes\n"
     "every payment that ended before the command started. It works on any node, but needs a\n"
-    "majority of the region's voters.\n"
+    "majority of the region's voters. A balance includes the credits in reservations, bids and\n"
+    "escrow; if there are any, the available credits follow in parentheses.\n"
     "\n" ENR_READ_OPTIONS;
 
 void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES])
@@ -116,8 +117,13 @@ static void print_balances(const JsonValue *status, const JsonValue *reading)
     const JsonValue *balances = client_member(reading, "balances");
     for (uint32_t i = 0; balances && i < balances->len; i++) {
         const char *id = balances->items[2 * i].text;
-        printf("%-34s%-12s %s\n", id, client_string(&balances->items[2 * i + 1], "total"),
-               enr_name_of(status, id));
+        const JsonValue *wallet = &balances->items[2 * i + 1];
+        const char *name = enr_name_of(status, id);
+        printf("%-34s%-12s %s", id, client_string(wallet, "total"),
+               strcmp(name, id) ? name : "(not a member)");
+        if (client_u64(wallet, "available") != client_u64(wallet, "total"))
+            printf(" (%s available)", client_string(wallet, "available"));
+        putchar('\n');
     }
     if (!balances || !balances->len)
         printf("No node has credits in region %s.\n", client_string(reading, "region"));

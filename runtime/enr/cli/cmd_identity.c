@@ -55,7 +55,8 @@ static const char leave_usage[] =
     "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
     "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
     "Without --force, the command refuses if the node has credits in any region, is the last\n"
-    "admin, or cannot read its balances.\n"
+    "admin, or cannot read its balances. It ignores up to 12 credits, which 'enr pay' cannot\n"
+    "spend.\n"
     "\n"
     "Exit status: 0 on success, 1 if it refuses or no other node can take over the node's roles,\n"
     "2 on a usage error or if the node does not respond.\n";
@@ -310,7 +311,20 @@ static bool is_admin(const JsonValue *peer)
     return false;
 }
 
-/* Reads the node's balance in one region, and reports an error unless it is zero. */
+/* `enr pay` must leave LedgerTerms.min_balance in the wallet, and reserves the tax rounded up. It
+   therefore cannot empty a wallet. */
+enum { MIN_BALANCE_CREDITS = 10, MAX_REMAINDER_CREDITS = MIN_BALANCE_CREDITS + 2 };
+
+/* Returns an amount that `enr pay` can pay from a larger balance than MAX_REMAINDER_CREDITS. It
+   leaves 4% for the tax and the surcharge. */
+static uint64_t payable_credits(uint64_t balance)
+{
+    uint64_t spendable = balance - MIN_BALANCE_CREDITS - 1;
+    return spendable - spendable / 25;
+}
+
+/* Reads the node's balance in one region, and reports an error if leaving would lose credits. The
+   remainder that `enr pay` cannot spend does not count. */
 static bool is_wallet_empty(const enr_Request *status, const char *region)
 {
     char path[200];
@@ -318,17 +332,25 @@ static bool is_wallet_empty(const enr_Request *status, const char *region)
     enr_Request read = {.config = status->config};
     snprintf(path, sizeof path, "/v1/balances?node=%.32s&region=%.20s", id, region);
     bool is_known = enr_request(&read, "GET", path) == ENR_EXIT_OK;
-    uint64_t credits =
-        client_u64(client_member(client_member(read.response.json, "balances"), id), "total");
+    const JsonValue *wallet = client_member(client_member(read.response.json, "balances"), id);
+    uint64_t credits = client_u64(wallet, "total");
+    bool is_home =
+        !strcmp(region, client_string(client_member(status->response.json, "node"), "region"));
+    if (is_home && credits <= MAX_REMAINDER_CREDITS)
+        credits = 0;
     if (!is_known)
         enr_error("the node's balance in region %s is unknown, and any credits would be lost; try "
                   "again, or pass --force",
                   region);
-    else if (credits &&
-             !strcmp(region, client_string(client_member(status->response.json, "node"), "region")))
-        enr_error("the node's %" PRIu64 " credits would be lost; pay them to another node with "
-                  "'enr pay', or pass --force",
+    else if (credits && is_home && client_u64(wallet, "available") < credits)
+        enr_error("the node's %" PRIu64 " credits would be lost, and some are reserved or frozen; "
+                  "end its orders and trades ('enr market'), wait for its reservations to expire, "
+                  "or pass --force",
                   credits);
+    else if (credits && is_home)
+        enr_error("the node's %" PRIu64 " credits would be lost; run 'enr pay NODE %" PRIu64
+                  "' and repeat this command, or pass --force",
+                  credits, payable_credits(credits));
     else if (credits)
         enr_error("the node's remote balance of %" PRIu64 " credits in region %s would be lost; "
                   "pass --force to give it up",

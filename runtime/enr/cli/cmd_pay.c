@@ -25,6 +25,7 @@ static const char pay_usage[] =
     "'enr pay' pays another node for work. 'enr reserve' reserves the credits at the current\n"
     "price; the reservation expires after five minutes unless it is spent with 'enr pay'.\n"
     "NODE is a node's name, its id, or at least four leading digits of its id.\n"
+    "The payer also pays a surcharge and a 2% tax, and 10 credits must remain in its wallet.\n"
     "The command retries until the outcome is known, and never pays twice.\n"
     "\n" ENR_PAYMENT_OPTIONS;
 
@@ -34,11 +35,9 @@ static void print_success(const JsonValue *response)
                *price = client_string(response, "price");
     if (!strcmp(outcome, "paid"))
         printf("Paid %s credits.\n", price);
-    else if (!strcmp(outcome, "reserved"))
+    else
         printf("Reserved %s credits for five minutes. To spend them:\n\n    enr pay %s\n", price,
                client_string(response, "reservation"));
-    else
-        printf("The market accepted the request for order %s.\n", client_string(response, "order"));
 }
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
@@ -89,6 +88,22 @@ static const char payment_usage[] =
     "error or if the node is not running, 3 if the outcome is still unknown after S seconds\n"
     "(default: 30).\n";
 
+/* Prints a stored outcome. The reservation, order or trade may have ended since. */
+static void print_outcome(const JsonValue *response)
+{
+    const char *outcome = client_string(response, "status");
+    if (!strcmp(outcome, "paid"))
+        print_success(response);
+    else if (!strcmp(outcome, "reserved"))
+        printf("Reserved %s credits as reservation %s, which may since have been spent or have "
+               "expired.\n",
+               client_string(response, "price"), client_string(response, "reservation"));
+    else
+        printf("The market accepted the request for order or trade %s; 'enr market' shows what is "
+               "still open.\n",
+               client_string(response, "order"));
+}
+
 int cmd_payment(int argc, char **argv)
 {
     enr_Request request;
@@ -102,7 +117,7 @@ int cmd_payment(int argc, char **argv)
     strcpy(request.payment.key, argv[optind]);
     code = enr_send_payment(&request, NULL);
     if (!code && !request.json)
-        print_success(request.response.json);
+        print_outcome(request.response.json);
     client_response_free(&request.response);
     return code;
 }

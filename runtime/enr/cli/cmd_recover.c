@@ -1,6 +1,7 @@
 /* enr recover and follow: the commands that move a node to the next generation of its network. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/storage/directory_format.h"
 #include "enr/cli/recovery_report.h"
 #include "enr/common/private.h"
 #include "enr/identity/generation.h"
@@ -59,9 +60,13 @@ typedef struct Options {
    lock, or -1 if the command must exit with *code. */
 static int lock_directory(const Options *options, int *code)
 {
-    char archive[NODE_PATH];
-    int lock = node_lock_directory(options->config.directory);
+    char archive[NODE_PATH], error[NODE_FORMAT_ERROR_BYTES];
     *code = ENR_EXIT_ERROR;
+    if (!node_check_directory_format(options->config.directory, options->config.format, error)) {
+        enr_error("%s", error);
+        return -1;
+    }
+    int lock = node_lock_directory(options->config.directory);
     if (lock < 0) {
         enr_error("nothing was changed; stop the node, and repeat the command");
         return -1;

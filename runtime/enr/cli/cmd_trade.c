@@ -47,8 +47,9 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
         dropped -= client_u64(trade, "units");
     }
     if (unlisted)
-        printf("%s others: %" PRIu64 "%s for %s credits in total; 'enr market' lists the trades.\n",
-               buys ? "Bought from" : "Sold to", unlisted, trades->len ? " more" : "",
+        printf("%s %" PRIu64 "%s %s for %s credits in total; 'enr market' lists the trades.\n",
+               buys ? "Bought" : "Sold", unlisted, trades->len ? " more" : "",
+               unit_of(client_string(response, "unlisted_units")),
                client_string(response, "unlisted_price"));
     if (dropped)
         printf("%" PRIu64
@@ -225,14 +226,14 @@ static void print_open_trades(const JsonValue *status, const JsonValue *trades)
     if (trades->len)
         puts("Trades in escrow:");
     for (uint32_t i = 0; i < trades->len; i++) {
-        const JsonValue *trade = &trades->items[i], *delivery = client_member(trade, "delivery");
-        const char *count = client_string(delivery, "quantity");
-        printf("  %s buys %s %s of %s", enr_name_of(status, client_string(trade, "holder")), count,
-               unit_of(count), client_string(delivery, "resource"));
-        printf(" from %s for %s credits, trade %s%s\n",
-               enr_name_of(status, client_string(trade, "payee")),
-               client_string(client_member(trade, "amount"), "amount"), client_string(trade, "id"),
-               client_u64(client_member(trade, "surcharge"), "amount") ? ", disputed" : "");
+        const JsonValue *trade = &trades->items[i];
+        const char *count = client_string(trade, "units");
+        printf("  %s buys %s %s of %s from %s for %s credits, trade %s%s\n",
+               enr_name_of(status, client_string(trade, "buyer")), count, unit_of(count),
+               client_string(trade, "resource"),
+               enr_name_of(status, client_string(trade, "seller")),
+               client_string(trade, "total_price"), client_string(trade, "id"),
+               client_is_true(trade, "disputed") ? ", disputed" : "");
     }
 }
 

@@ -91,7 +91,7 @@ static void print_usage(FILE *out)
         else
             fprintf(out, "\n%s:\n", c->summary);
     }
-    fputs("\nSee 'enr COMMAND --help', enr(1) and docs/enr.md for details.\n", out);
+    fputs("\nSee 'enr COMMAND --help', enr(1) and docs/enr/README.md for details.\n", out);
 }
 
 static bool is_option(const char *arg, const char *name)

@@ -2,9 +2,12 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <getopt.h>
+#include "enr/identity/network.h"
 
-enum { DEFAULT_TIMEOUT_S = 30, MAX_TIMEOUT_S = 24 * 60 * 60 };
+#include <getopt.h>
+#include <stdlib.h>
+
+enum { DEFAULT_TIMEOUT_S = 30, MAX_TIMEOUT_S = 24 * 60 * 60, STATUS_TIMEOUT_S = 2 };
 
 /* If argv[*at] is the option `name`, returns its value and advances *at to the last argument that
    the option uses. A missing value is returned as "". */
@@ -73,6 +76,36 @@ static void print_key(const char *key, bool json)
     fputs(quote, stdout);
 }
 
+/* Prints the node's warnings, such as a missing quorum, which explain an unknown outcome. */
+static void print_causes(const enr_Request *request)
+{
+    client_Response status = client_send(&(client_Request){.directory = request->config.directory,
+                                                           .method = "GET",
+                                                           .path = "/v1/status",
+                                                           .timeout_s = STATUS_TIMEOUT_S});
+    enr_print_findings(status.json);
+    client_response_free(&status);
+}
+
+static bool is_recovered_network(const char *directory)
+{
+    node_Network *network = malloc(sizeof *network);
+    bool is_recovered = network && sodium_init() >= 0 && !node_load_network(directory, network) &&
+                        network->recoveries;
+    free(network);
+    return is_recovered;
+}
+
+static void print_refusal(const enr_Request *request)
+{
+    const JsonValue *response = request->response.json;
+    printf("Refused: %s.\n", client_string(response, "message"));
+    if (!strcmp(client_string(response, "reason"), "not_found") &&
+        is_recovered_network(request->config.directory))
+        puts("The ledger has no keys from before 'enr recover'. An earlier payment with this key "
+             "may be included in the balances.");
+}
+
 static void print_unknown(const enr_Request *request)
 {
     const JsonValue *response = request->response.json;
@@ -87,6 +120,7 @@ static void print_unknown(const enr_Request *request)
         print_key(request->payment.key, false);
         puts(".");
     } else {
+        print_causes(request);
         fputs("The outcome is unknown: the request may have taken effect, or may still. To find "
               "out:\n\n    enr payment ",
               stdout);
@@ -110,6 +144,6 @@ int enr_send_payment(enr_Request *request, const char *path)
     if (request->json)
         fputs(request->response.body, stdout);
     else if (outcome == CLIENT_REFUSED)
-        printf("Refused: %s.\n", client_string(request->response.json, "message"));
+        print_refusal(request);
     return outcome == CLIENT_REFUSED ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }

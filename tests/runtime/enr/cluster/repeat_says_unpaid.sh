@@ -31,6 +31,9 @@ exits 3 pay --timeout 2 "$payee" 7
 lost_key=$(sed -n 's/^ *enr payment //p' "$scratch/out")
 [ -n "$lost_key" ]
 verdict "enr pay makes a key" $?
+eventually has_finding 2 no_quorum && exits 3 payment 77 --timeout 1 &&
+    grep -q 'majority .* is unreachable' "$scratch/out"
+verdict "an unknown outcome is reported with its cause" $?
 
 on 2 enr pay --timeout 55 --key 79 "$(id_of 1)" 100 >"$scratch/late" 2>&1 &
 payer=$!

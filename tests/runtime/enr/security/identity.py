@@ -135,6 +135,7 @@ def an_unlisted_id_can_be_revoked(lab):
 def a_voter_leaves(lab):
     a, b, c = lab.network()
     fails(a.enr("leave"), "last admin")
+    expect(until(lambda: "Paid" in a.enr("pay", c.id, "50").output), "the voter is not paid")
     fails(c.enr("leave"), "credits would be lost")
     result = c.enr("leave", "--force", "--json")
     succeeds(result)
@@ -155,7 +156,8 @@ def a_guest_leaves_unless_it_has_credits(lab):
     a = lab.found()
     poor, rich = (lab.member(a, rights=("--guest",)) for _ in range(2))
     await_payment(a, rich)
-    expect(until(lambda: "5 credits would be lost" in rich.enr("leave").output), "no refusal")
+    succeeds(a.enr("pay", rich.id, "20"))
+    expect(until(lambda: "25 credits would be lost" in rich.enr("leave").output), "no refusal")
     expect(until(lambda: poor.state()["nexus"]), "the guest does not learn the nexus")
     succeeds(poor.enr("leave"))
     await_revoked(poor, a)
