@@ -23,7 +23,8 @@ run 1 restore "$scratch/backup"
 verdict "the only node is restored" $?
 start 1 && eventually is 1 .is_leader && ! has_logged 1 raft.log_copied
 verdict "it leads" $?
-mv "$(data_of 1)/node.key" "$scratch/moved.key"
-sed -i "s|^key_file.*|key_file = \"$scratch/moved.key\"|" "$(data_of 1)/enr.toml"
+data=$(data_of 1)
+mv "$data/node.key" "$scratch/moved.key"
+sed -i "s|^key_file.*|key_file = \"$scratch/moved.key\"|" "$data/enr.toml"
 run 1 backup "$scratch/second" && cmp "$scratch/moved.key" "$scratch/second/node.key"
 verdict "a backup includes a key from outside the data directory" $?
