@@ -31,7 +31,7 @@ verdict "the specifications compile" $?
 
 cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
 # The single-writer mode needs no consensus engine and no disk.
-rm enr/core/voter.c enr/sim/group.c enr/sim/disk.c
+rm enr/core/restart.c enr/core/voter.c enr/sim/group.c enr/sim/disk.c
 $cc -w -c gen/node/node.c enr/core/*.c &&
     $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o \
         "$builddir/.libs/libdol.a" -lm &&

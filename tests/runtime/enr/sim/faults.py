@@ -20,7 +20,7 @@ import time
 # The sources of `enr` in a build without the daemon, relative to runtime/enr.
 ENR = ["cli/cmd_chaos", "cli/cmd_criteria", "cli/cmd_route", "cli/cmd_sim", "cli/faults",
        "cli/json_writer", "cli/main", "cli/user_module", "chaos/report", "chaos/report_html",
-       "chaos/runner"]
+       "chaos/runner", "chaos/history", "chaos/history_sim"]
 LIBRARIES = [".libs/libutil-core.a", ".libs/libdol.a", "runtime/enr/engines/libengines.a"]
 TESTS = ["single", "network", "partition", "regions"]
 LIMIT = 300  # seconds for one judge

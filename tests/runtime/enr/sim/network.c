@@ -1,4 +1,5 @@
 /* Tests of the simulated network, with several seeds. */
+#include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -163,8 +164,12 @@ static void audit(sim_World *world)
     for (uint32_t i = 0; i < sim_count(world); i++) {
         const sim_Node *owner = sim_node(world, i);
         uint64_t amount;
-        assert_true(!sim_is_alive(owner) || !sim_owned(world, owner, &amount) ||
-                    sim_explains(world, owner, amount));
+        if (sim_is_alive(owner) && sim_owned(world, owner, &amount) &&
+            !sim_explains(world, owner, amount))
+            fail_msg("at %" PRIu64 " ms, %s has %" PRIu64 " credits; it earned %" PRIu64
+                     " (perhaps %" PRIu64 " more) and spent %" PRIu64 " (perhaps %" PRIu64 " more)",
+                     sim_now(world) / SIM_MS, owner->name, amount, owner->earned,
+                     owner->maybe_earned, owner->spent, owner->maybe_spent);
     }
 }
 
@@ -210,9 +215,10 @@ static void test_market(void **state)
         sim_Config plan = plan_of_24;
         plan.seed = seed;
         plan.pay_every = 0;
-        plan.trade_every = 3 * SIM_SECOND;
+        plan.trade_every = 2 * SIM_SECOND; /* some of these calls only confirm a trade */
         sim_World *world = run_with_deaths(plan);
-        assert_true(sim_counts(world)->fills > 300 && sim_counts(world)->fees > 50);
+        assert_in_range(sim_counts(world)->fills, 301, UINT32_MAX);
+        assert_in_range(sim_counts(world)->fees, 51, UINT32_MAX);
         sim_free(world);
     }
 }
@@ -329,6 +335,29 @@ static void offer(sim_World *world, const sim_Node *node, bool buys)
     sim_run(world, sim_now(world) + SIM_SECOND);
 }
 
+/* Confirms the delivery of the only open trade in the buyer's region. */
+static void confirm_trade(sim_World *world, const sim_Node *buyer)
+{
+    const ledger_ledger_Ledger *ledger =
+        &core_state(nexus_of(world, buyer->region)->mesh)->ledger.replica.value.machine.ledger;
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Amend,
+                                      .as.Amend.action = economy_calls_MarketAction_Confirm};
+    uint32_t trades = 0;
+    const dol_List reservations = {ledger->reservations.entries, ledger->reservations.len,
+                                   ledger->reservations.cap};
+    for (uint32_t i = 0; i < reservations.len; i++) {
+        const dol_Map_enr_types_ReservationId_enr_accounts_Reservation_entry *entry =
+            dol_get(reservations, i, sizeof *entry);
+        if (entry->value.delivery.some) {
+            call.as.Amend.id = entry->value.id;
+            trades++;
+        }
+    }
+    assert_int_equal(trades, 1);
+    sim_call(world, sim_node(world, buyer->index), CORE_CHANNEL_economy, &call);
+    sim_run(world, sim_now(world) + SIM_SECOND);
+}
+
 static uint64_t owned(sim_World *world, const sim_Node *node)
 {
     uint64_t amount;
@@ -359,6 +388,8 @@ static void test_order_survives(void **state)
     sim_run(world, sim_now(world) + 10 * SIM_SECOND);
     assert_int_equal(owned(world, buyer), had);
     offer(world, seller, false);
+    assert_int_equal(owned(world, seller), earned); /* the price is in escrow */
+    confirm_trade(world, buyer);
     assert_int_equal(owned(world, buyer), had - 50);
     assert_int_equal(owned(world, seller), earned + 50 - 1); /* the tax is 2 % */
     sim_free(world);
@@ -568,7 +599,7 @@ static void test_return(void **state)
     sim_free(world);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_determinism),
@@ -587,5 +618,7 @@ int main(void)
         cmocka_unit_test(test_false_loss),
         cmocka_unit_test(test_pairs_survive_drift),
     };
+    if (argc > 1)
+        choose_test(tests, DOL_COUNT(tests), argv[1]);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

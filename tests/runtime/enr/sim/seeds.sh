@@ -7,16 +7,17 @@ set -u
 count=${SEEDS:-1000}
 engine=$builddir/runtime/enr/engines/libengines.a
 set -- "$srcdir/tests/runtime/enr/sim/seeds.c" "$builddir/enr.gen/node/node.c" \
-    "$srcdir"/runtime/dol/*.c
+    "$srcdir"/runtime/dol/*.c "$srcdir/runtime/enr/common/bytes.c" \
+    "$srcdir/runtime/enr/storage/log_store.c" "$srcdir/runtime/enr/storage/wal.c"
 for file in "$srcdir"/runtime/enr/core/*.c "$srcdir"/runtime/enr/sim/*.c; do
-    case ${file##*/} in
-    group.c | voter.c) ;; # these need the consensus engine
+    case ${file#"$srcdir/runtime/enr/"} in
+    sim/group.c | core/restart.c | core/voter.c) ;; # these need the consensus engine
     *) set -- "$@" "$file" ;;
     esac
 done
 [ -f "$engine" ] &&
     set -- -DSIM_CONSENSUS "$@" "$srcdir/runtime/enr/sim/group.c" \
-        "$srcdir/runtime/enr/core/voter.c" "$engine"
+        "$srcdir/runtime/enr/core/restart.c" "$srcdir/runtime/enr/core/voter.c" "$engine"
 
 for compiler in "gcc -O0" "gcc -O2" "clang -O0" "clang -O2"; do
     if $compiler -std=c11 -D_GNU_SOURCE -w -ffp-contract=off \

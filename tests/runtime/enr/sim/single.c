@@ -225,12 +225,30 @@ static void note_receiver(void *user, dol_String to, dol_String frame)
     ((Single *)user)->receiver = to.data[0];
 }
 
+typedef struct Entry {
+    dol_String bytes;
+    uint32_t requests;
+} Entry;
+
+static void count_requests(dol_Context *ctx, void *data)
+{
+    Entry *entry = data;
+    ledger_messages_Batch batch;
+    dol_unpack(ctx, &ledger_messages_Batch_type, entry->bytes, &batch);
+    entry->requests = batch.requests.len;
+}
+
 static void note_entry(void *user, const mesh_messages_GroupRequest *proposal, dol_String entry)
 {
     Single *bo = user;
     bo->entries += proposal->tag == mesh_messages_GroupRequest_Append;
-    /* An entry starts with its time, 1000 to 1010 ms in two bytes, and the number of requests. */
-    bo->orders += entry.len ? (unsigned)entry.data[2] : 0;
+    if (entry.len) {
+        dol_Context *ctx = dol_context_new(NULL);
+        Entry counted = {.bytes = entry};
+        assert_true(ctx && dol_call(ctx, NULL, count_requests, &counted));
+        bo->orders += counted.requests;
+        dol_context_free(ctx);
+    }
 }
 
 /* Starts the node at the time 1000. */
