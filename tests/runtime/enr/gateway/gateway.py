@@ -466,7 +466,12 @@ def new_node(home, *command):
 def a_node_runs_its_gateway():
     home = os.path.join(directory, "node")
     _, node = new_node(home, "init")
-    provider = Stub(stub.slow(2))
+    released = threading.Event()
+
+    def respond_when_released(handler, request):
+        released.wait()
+        stub.fine(handler, request)
+    provider = Stub(respond_when_released)
     gateway = Gateway(home, [("studio", provider, "max_concurrency = 1")], node=node, command="node")
 
     def status():
@@ -479,10 +484,12 @@ def a_node_runs_its_gateway():
         assert until(lambda: "studio              Working hard: m\n" in status()), status()
         queued = "A request for m is queued. All providers of the model are busy."
         assert until(lambda: queued in status()), status()
+        released.set()
         for thread in threads:
             thread.join()
         assert gateway.stop() == 0
     finally:
+        released.set()
         gateway.process.kill()
         provider.stop()
 

@@ -35,9 +35,15 @@ def request(method, path, body=None, headers=None):
 
 
 def pay(count):
-    """Retries with the same idempotency key until the batch is paid."""
-    headers = {"Idempotency-Key": str(next(keys))}
-    while request("POST", "/v1/payments", f"{payee} 1\n" * count, headers).get("status") != "paid":
+    """Retries until the batch is paid. A refusal is final for its key, so it needs a new one."""
+    key = next(keys)
+    while True:
+        headers = {"Idempotency-Key": str(key)}
+        status = request("POST", "/v1/payments", f"{payee} 1\n" * count, headers).get("status")
+        if status == "paid":
+            break
+        if status == "refused":
+            key = next(keys)
         time.sleep(0.01)
     completions.append(time.monotonic())
     return count
