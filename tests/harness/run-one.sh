@@ -22,7 +22,8 @@
 #
 # A script passes with exit code 0 and is skipped with 77. Its output is shown if it fails. Each
 # line "ok NAME" or "not ok NAME" in the output counts as a separate test. Scripts and unit tests
-# may listen on the 100 ports that start at $DOLC_TEST_PORT.
+# may listen on the 100 ports that start at $DOLC_TEST_PORT. They fail after a timeout of 10
+# minutes, or 30 if they are marked FIRST, or 120 if they are marked SLOW.
 set -u
 results=$DOLC_TEST_WORK/result.$$
 
@@ -32,7 +33,10 @@ report() {
 
 count_tap() { # name, output file, exit code
     grep '^ok ' "$2" >>"$results"
-    if grep -q '^not ok ' "$2"; then
+    if [ "$3" -eq 124 ]; then
+        report "not $1 (timeout)"
+        cat "$2"
+    elif grep -q '^not ok ' "$2"; then
         sed -n "s|^not ok |not $1: |p" "$2" >>"$results"
         cat "$2"
     elif [ "$3" -eq 77 ]; then
@@ -57,24 +61,38 @@ release_ports() {
     rmdir "$DOLC_TEST_WORK/ports.$block"
 }
 
+# Runs a command and stops its process group after the timeout, so that a test that hangs does not
+# block the run. That group gets no signals from the terminal, so they are forwarded.
+with_timeout() { # minutes, command...
+    minutes=$1
+    shift
+    timeout --kill-after=10 "${minutes}m" "$@" &
+    trap 'kill $!; exit 130' INT TERM
+    wait $!
+    code=$?
+    trap - INT TERM
+    return $code
+}
+
 run_unit() {
     out=$DOLC_TEST_WORK/unit.$$
     claim_ports
-    (cd "$builddir" && LD_PRELOAD=${DOLC_TEST_PRELOAD:-} CMOCKA_MESSAGE_OUTPUT=TAP "./$1" \
-        >"$out" 2>&1)
+    (cd "$builddir" && with_timeout 10 env LD_PRELOAD="${DOLC_TEST_PRELOAD:-}" \
+        CMOCKA_MESSAGE_OUTPUT=TAP "./$1" >"$out" 2>&1)
     count_tap "$1" "$out" $?
     release_ports
 }
 
-read_header() { # sets commands, expected_exit, is_script, skip
-    commands= expected_exit=0 is_script=no skip=
+read_header() { # sets commands, expected_exit, is_script, skip, minutes
+    commands= expected_exit=0 is_script=no skip= minutes=10
     while IFS= read -r line; do
         case $line in
         '// RUN: '* | '# RUN: '*) commands="$commands${line#*RUN: }
 " ;;
         '# RUN') is_script=yes ;;
         '// EXIT: '* | '# EXIT: '*) expected_exit=${line#*EXIT: } ;;
-        '// SLOW'* | '# SLOW'*) [ "$DOLC_TEST_SLOW" = yes ] || skip=omit ;;
+        '// FIRST'* | '# FIRST'*) [ "$minutes" -gt 30 ] || minutes=30 ;;
+        '// SLOW'* | '# SLOW'*) minutes=120; [ "$DOLC_TEST_SLOW" = yes ] || skip=omit ;;
         '// LONG'* | '# LONG'*) [ "$DOLC_TEST_LONG" = yes ] || skip=omit ;;
         '// SOURCE-ONLY' | '# SOURCE-ONLY') [ -z "${DOLC_TEST_SANITIZED:-}" ] || skip=omit ;;
         '// NEEDS: '* | '# NEEDS: '*)
@@ -135,7 +153,7 @@ run_file() { # path relative to tests/
     elif [ "$is_script" = yes ]; then
         mkdir -p "$scratch"
         claim_ports
-        scratch="$scratch" sh "$path" >"$scratch.out" 2>&1 </dev/null
+        with_timeout "$minutes" env scratch="$scratch" sh "$path" >"$scratch.out" 2>&1 </dev/null
         count_tap "$1" "$scratch.out" $?
         release_ports
     elif [ -n "$commands" ]; then

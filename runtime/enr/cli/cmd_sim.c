@@ -61,8 +61,8 @@ static const char usage[] =
     "clocks and lose power, for --days N (default: 2). It checks that no payment is lost, and\n"
     "that every awake machine can pay within 30 seconds whenever a majority is awake.\n"
     "\n"
-    "Exit status: 0 on success, 1 if credits were created or lost, a node had an internal error\n"
-    "or a check of --household failed, 2 on a usage error.\n";
+    "Exit status: 0 on success, 1 if credits were created or lost, a node had an internal\n"
+    "error or a check of --household failed, 2 on a usage error.\n";
 
 enum {
     MAX_FAULTS = 64,

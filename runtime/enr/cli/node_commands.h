@@ -78,7 +78,7 @@ typedef struct enr_ReadCommand {
     "  -j, --json          print the node's response as JSON\n"                                 \
     "  -h, --help          show this help\n"                                                    \
     "\n"                                                                                        \
-    "Exit status: 0 on success, 2 on a usage error or if the node or the ledger is unavailable.\n"
+    "Exit status: 0 on success, 2 on a usage error or if the node or ledger is unavailable.\n"
 
 int enr_run_read(int argc, char **argv, const enr_ReadCommand *command);
 enum { ENR_AGE_BYTES = 48 };

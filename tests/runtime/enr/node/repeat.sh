@@ -70,16 +70,23 @@ try:
         killer.start()
         if number == ROUNDS:
             killer.join()
-        end = ask(payer, "POST", path, body, str(number)).get("status")
+        key = str(number)
+        end = ask(payer, "POST", path, body, key).get("status")
         killer.join()
         nodes[victim].wait()
         nodes[victim] = start(victim)
+        deadline = time.monotonic() + 60
         while end != "paid":
+            if time.monotonic() > deadline:
+                sys.exit(f"payment {key} is still {end}")
             doubtful += 1
+            # A refusal is final for its key. A payee that was just restarted can still be suspect.
+            if end == "refused":
+                key = f"{number}.{doubtful}"
             time.sleep(0.2)
-            end = ask(payer, "POST", path, body, str(number)).get("status")
+            end = ask(payer, "POST", path, body, key).get("status")
         # Retry once more, although the result is known.
-        until(lambda: ask(payer, "POST", path, body, str(number)).get("status") == "paid" or None)
+        until(lambda: ask(payer, "POST", path, body, key).get("status") == "paid" or None)
         expected[payee] += PRICE
         spent[payer] += PRICE
     print("ok some payments had to be repeated" if doubtful else "not ok some payments had to be repeated")
@@ -90,7 +97,7 @@ try:
     # The payer rotates its key without its client knowing.
     change = ["enr", "rekey", "--config", f"{root_dir}/node{payer + 1}/enr.toml"]
     until(lambda: subprocess.run(change, stdout=subprocess.DEVNULL).returncode == 0 or None)
-    until(lambda: ask(payer, "POST", path, body, str(number)).get("status") == "paid" or None)
+    until(lambda: ask(payer, "POST", path, body, key).get("status") == "paid" or None)
     same = balances(until(leader))[payee] == expected[payee]
     print("ok" if same else "not ok", "a payment is made once although its payer has a new key")
     refused = "status" not in ask(payer, "POST", path, body, "")
