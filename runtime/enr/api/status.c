@@ -117,6 +117,7 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
     return node_api_node_findings(
         ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
         mesh_mesh_Mesh_has_quorum(ctx, &core_state(node->mesh)->mesh),
+        core_state(node->mesh)->mesh.leadership.nexus.some,
         &(dol_Option_String){recovered != NULL, dol_str(recovered ? recovered->name : "")},
         node->wrong_clock, core_missing_format(node->mesh) != 0, skewed);
 }

@@ -41,7 +41,7 @@ void api_post_throughput(http_Request *request, void *user)
         return;
     if (!node_is_connected(peer) || peer == node_self(&api->node->peers)) {
         http_fail(request, 503, "not_connected",
-                  "parameter \"node\" names %s, which is not a connected peer; run 'enr doctor'",
+                  "parameter \"node\" names %s, which is not a connected peer; name another node",
                   peer->name);
         return;
     }

@@ -20,8 +20,8 @@ static const char usage[] =
     "  -j, --json          print the node's response as JSON\n"
     "  -h, --help          show this help\n"
     "\n"
-    "Exit status: 0 if the peers are reachable, 1 if a peer is unreachable, a clock is wrong or\n"
-    "this node is no longer a member, 2 on a usage error or if the node does not respond.\n";
+    "Exit status: 0 if the peers are reachable, 1 if a peer is unreachable or there is a\n"
+    "warning, 2 on a usage error or if the node does not respond.\n";
 
 enum {
     /* Long enough for a round of connection attempts, and for a silent path to be given up. */

@@ -88,7 +88,8 @@ static int print_status(const JsonValue *status)
                          : client_is_true(status, "is_voter") ? "is a voter"
                                                               : "is not a voter");
     if (nexus && nexus->kind == JSON_STRING)
-        printf("  The region's leader is %s, in term %s.\n", enr_name_of(status, nexus->text),
+        printf("  The region's %sleader is %s, in term %s.\n",
+               enr_finding(status, "no_quorum") ? "last known " : "", enr_name_of(status, nexus->text),
                client_string(node_status, "term"));
     else
         puts("  The region has no leader.");

@@ -34,6 +34,9 @@ verdict "enr pay makes a key" $?
 eventually has_finding 2 no_quorum && exits 3 payment 77 --timeout 1 &&
     grep -q 'majority .* is unreachable' "$scratch/out"
 verdict "an unknown outcome is reported with its cause" $?
+on 2 curl -s http://127.0.0.1:7947/v1/health | jq -e '.problems == ["no_quorum"]' >/dev/null &&
+    exits 1 doctor && ! grep -q 'enr doctor' "$scratch/out"
+verdict "the health lists the cause, and enr doctor does not refer to itself" $?
 
 on 2 enr pay --timeout 55 --key 79 "$(id_of 1)" 100 >"$scratch/late" 2>&1 &
 payer=$!
