@@ -47,6 +47,12 @@ def send(method, url, body=None, headers=None):
     return response, response.read()
 
 
+def exact_integer(text):
+    if int(text) > 2**53:
+        sys.exit(f"not ok JavaScript would round {text}")
+    return int(text)
+
+
 def call(method, url, body=None, headers=None):
     """Returns the status and the body. Raises if the response contradicts openapi.json."""
     response, data = send(method, url, body, headers)
@@ -60,7 +66,7 @@ def call(method, url, body=None, headers=None):
     schema = described["content"][response.getheader("Content-Type").partition(";")[0]].get("schema")
     if not schema:
         return response.status, data.decode()
-    value = json.loads(data)
+    value = json.loads(data, parse_int=exact_integer)
     jsonschema.Draft202012Validator({**schema, "components": spec["components"]}).validate(value)
     return response.status, value
 
@@ -143,6 +149,9 @@ for buyer in me, other:
     expect("price", call("GET", f"/v1/price?from={buyer}&to={third}&amount=9")[1], status="priced")
 for side in "bid", "ask":
     order = expect(side, post(f"/v1/{side}?resource=gpu&units=2&price=3"), open_units=2)["order"]
+    for markets in call("GET", "/v1/market")[1]["markets"], status()["node"]["markets"]:
+        listed = [one["id"] for book in markets.values() for one in book["bids"] + book["asks"]]
+        check("an order's id is a string", set(listed) <= {order}, listed)
     expect("cancel", post(f"/v1/cancel?order={order}"), status="traded")
 expect("cancel twice", post(f"/v1/cancel?order={order}"), status="refused", reason="unknown_id")
 expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
