@@ -311,15 +311,15 @@ static bool is_admin(const JsonValue *peer)
     return false;
 }
 
-/* `enr pay` must leave LedgerTerms.min_balance in the wallet, and reserves the tax rounded up. It
+/* `enr pay` must leave the minimum balance in the wallet, and reserves the tax rounded up. It
    therefore cannot empty a wallet. */
-enum { MIN_BALANCE_CREDITS = 10, MAX_REMAINDER_CREDITS = MIN_BALANCE_CREDITS + 2 };
+#define MAX_REMAINDER_CREDITS (enr_accounts_MIN_BALANCE + 2)
 
 /* Returns an amount that `enr pay` can pay from a larger balance than MAX_REMAINDER_CREDITS. It
    leaves 4% for the tax and the surcharge. */
 static uint64_t payable_credits(uint64_t balance)
 {
-    uint64_t spendable = balance - MIN_BALANCE_CREDITS - 1;
+    uint64_t spendable = balance - enr_accounts_MIN_BALANCE - 1;
     return spendable - spendable / 25;
 }
 

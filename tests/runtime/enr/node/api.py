@@ -154,8 +154,10 @@ for side in "bid", "ask":
         check("an order's id is a string", set(listed) <= {order}, listed)
     expect("cancel", post(f"/v1/cancel?order={order}"), status="traded")
 expect("cancel twice", post(f"/v1/cancel?order={order}"), status="refused", reason="unknown_id")
-expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
-       status="refused", reason="insufficient_credits")
+poor = expect("bid without credits", post("/v1/bid?resource=gpu&units=1&price=99999999999"),
+              status="refused", reason="insufficient_credits")
+minimum = re.search(r"minimum balance of \d+ credits", poor["message"])
+check("the message and http-api.md state the minimum balance", minimum and minimum[0] in api_doc)
 bought = trade("bid")
 expect("a buyer cannot refund", post(f"/v1/refund?trade={bought}"), status="refused")
 expect("confirm", post(f"/v1/confirm?trade={bought}"), status="traded")
