@@ -341,7 +341,8 @@ static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, siz
     }
     peer->refuses_us =
         !dol_string_equal((dol_String){(const char *)why, len}, dol_str("unknown key"));
-    if (peer->revoked || node->is_refusal_logged)
+    if (peer->revoked || node->is_refusal_logged ||
+        !strcmp(node_membership_of(node_self(&node->peers)), "left"))
         return;
     node->is_refusal_logged = true;
     node_log_event(node, LOG_LEVEL_ERROR, "node.refused",

@@ -3,7 +3,9 @@
 #include "enr/core/authorization.h"
 #include "enr/node/audit.h"
 
-enum { LOG_INTERVAL_MS = 10000 };
+#include <string.h>
+
+enum { LOG_INTERVAL_MS = 10000, REMOVED_VOTER_GRACE_MS = 10000 };
 
 const char *node_message_name(unsigned type)
 {
@@ -45,6 +47,10 @@ void node_on_refused(void *user, dol_String from, const char *message, mesh_chan
     /* A newer node may send what this node does not know. That is routine during an upgrade. */
     if (peer && peer->format > node->config.format &&
         (reason == mesh_channel_Refusal_NewerFormat || reason == mesh_channel_Refusal_UnknownType))
+        return;
+    /* A voter that has just been removed sends Raft messages until it learns of its removal. */
+    if (peer && peer->last_raft_ms && now < peer->last_raft_ms + REMOVED_VOTER_GRACE_MS &&
+        reason == mesh_channel_Refusal_Unauthorized && !strcmp(message, "RAFT"))
         return;
     node_audit_refusal(node, core_refusal_name(reason), peer ? peer->id : NULL);
     if (now < node->refusal_logged_at + LOG_INTERVAL_MS)

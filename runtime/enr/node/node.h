@@ -242,7 +242,7 @@ bool node_raft_is_bootstrapping(const node_Node *node);
 uint32_t node_raft_generation(const node_Node *node);
 void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *proposal,
                        dol_String entry);
-void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len);
+void node_raft_message(node_Node *node, node_Peer *from, const uint8_t *data, size_t len);
 /* Tells the core which node founded a region. Only the first call for a region has an effect. */
 void node_raft_founded(node_Node *node, uint64_t region, const char *founder);
 /* Reports proof that the data directory was rolled back. */

@@ -492,10 +492,13 @@ bool node_raft_transfer_leader(node_Node *node)
     return false;
 }
 
-void node_raft_message(node_Node *node, const node_Peer *from, const uint8_t *data, size_t len)
+void node_raft_message(node_Node *node, node_Peer *from, const uint8_t *data, size_t len)
 {
     core_Voter *voter = &node->raft->voter;
-    if (!core_voter_admits(voter, node->mesh, dol_str(from->id)) || !from->has_clock ||
+    if (!core_voter_admits(voter, node->mesh, dol_str(from->id)))
+        return;
+    from->last_raft_ms = node_now(node);
+    if (!from->has_clock ||
         node->raft->rejoin_at || node->raft->store.region != current_region(node) ||
         (!voter->member && !join_group(node)))
         return;

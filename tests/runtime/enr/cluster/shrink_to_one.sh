@@ -9,6 +9,8 @@ run 2 drain
 verdict "one of two voters is drained" $?
 stop 2 && run 1 revoke "$(id_of 2)" && eventually run 1 ask cpu 1 5
 verdict "the last node can write" $?
+! has_logged 1 net.message_refused
+verdict "the last messages of the removed voter cause no warning" $?
 run 1 backup "$scratch/backup" || setup_failed "enr backup"
 ! run 1 restore "$scratch/backup" && grep -q 'already running' "$scratch/out"
 verdict "a running node is not restored" $?
