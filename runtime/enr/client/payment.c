@@ -28,10 +28,15 @@ static bool fetch_key(client_Payment *payment, client_Response *response)
     char path[64] = "/v1/keys";
     if (payment->purchase)
         snprintf(path, sizeof path, "/v1/keys?amount=%" PRIu64, payment->purchase);
-    *response = client_send(&(client_Request){.directory = payment->directory,
-                                              .method = "POST",
-                                              .path = path,
-                                              .timeout_s = payment->timeout_s});
+    client_Request request = {.directory = payment->directory, .method = "POST", .path = path, .timeout_s = FIRST_ATTEMPT_S};
+    *response = client_send(&request);
+    if (response->sent && !response->status && payment->timeout_s > FIRST_ATTEMPT_S) {
+        if (payment->on_delay)
+            payment->on_delay(payment);
+        request.timeout_s = payment->timeout_s - FIRST_ATTEMPT_S;
+        client_response_free(response);
+        *response = client_send(&request);
+    }
     const char *key = client_string(response->json, "key");
     if (response->status != 200 || !client_is_key(key))
         return false;

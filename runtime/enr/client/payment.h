@@ -19,7 +19,8 @@ typedef struct client_Payment {
     uint64_t purchase;     /* the amount if the path is /v1/pay with a payee, and otherwise 0 */
     unsigned timeout_s;    /* for all attempts together */
     char key[CLIENT_KEY_BYTES]; /* if it is empty, it receives a key from the node */
-    /* An optional function that is called once if the outcome is still unknown after a second. */
+    /* An optional function that is called if the node has not issued a key after a second, and if
+       the outcome is still unknown after a second. `key` is empty in the first case. */
     void (*on_delay)(const struct client_Payment *payment);
 } client_Payment;
 

@@ -17,6 +17,10 @@ exits() { # STATUS ARGUMENT...: runs enr on the payer's machine
 eventually sees 2 3 && eventually batch_ends paid 2 "$payee 5" 77 &&
     eventually exits 0 pay --key "it's 78" "$payee" 50 || setup_failed "node 2 pays"
 
+kill -STOP "$(cat "$scratch/pid2")"
+exits 2 pay --timeout 2 "$payee" 7 && grep -q 'does not respond; waiting' "$scratch/out"
+verdict "enr pay says that it waits for a node that hangs" $?
+
 crash 2
 isolate 2
 start 2 || setup_failed "node 2 restarts"
