@@ -29,7 +29,8 @@ dol_List_paths_matrix_ReachabilityRow api_matrix(dol_Context *ctx, const node_No
 static void build_health(dol_Context *ctx, void *data)
 {
     PathsCall *call = data;
-    call->health = node_api_health_response(ctx, api_findings(ctx, call->node), api_matrix(ctx, call->node));
+    call->health =
+        node_api_health_response(ctx, api_findings(ctx, call->node), api_matrix(ctx, call->node));
 }
 
 void api_get_health(http_Request *request, void *user)

@@ -1,5 +1,6 @@
 /* enr chaos: runs scenarios with many seeds in parallel and prints a table of the results. */
 #include "enr/cli/cli.h"
+#include "enr/common/bytes.h"
 #include "enr/chaos/history.h"
 #include "enr/chaos/runner.h"
 
@@ -380,14 +381,17 @@ static bool print_table(const Chaos *chaos)
             lost_quorum += chaos->results[index * seeds + i].lost_quorum;
         }
         passed += ok == seeds;
-        printf("%s: %" PRIu64 " of %" PRIu64 " runs passed\n", s->name, ok, seeds);
+        printf("%s: %" PRIu64 " of %" PRIu64 " %s passed\n", s->name, ok, seeds,
+               NODE_PLURAL(seeds, "run"));
         if (lost_quorum)
-            printf("  in %" PRIu64 " runs a ledger temporarily lost its quorum\n", lost_quorum);
+            printf("  in %" PRIu64 " %s a ledger temporarily lost its quorum\n", lost_quorum,
+                   NODE_PLURAL(lost_quorum, "run"));
         for (uint32_t i = 0; i < s->expectation_count; i++)
             print_expectation(chaos, index, i, taken);
         print_failures(chaos, index);
     }
-    printf("%u of %u scenarios passed\n", passed, chaos->chosen_count);
+    printf("%u of %u %s passed\n", passed, chaos->chosen_count,
+           NODE_PLURAL(chaos->chosen_count, "scenario"));
     free(taken);
     return passed == chaos->chosen_count;
 }

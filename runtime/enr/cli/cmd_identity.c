@@ -352,9 +352,9 @@ static bool is_wallet_empty(const enr_Request *status, const char *region)
                   "' and repeat this command, or pass --force",
                   credits, payable_credits(credits));
     else if (credits)
-        enr_error("the node's remote balance of %" PRIu64 " credits in region %s would be lost; "
+        enr_error("the node's remote balance of %" PRIu64 " %s in region %s would be lost; "
                   "pass --force to give it up",
-                  credits, region);
+                  credits, NODE_PLURAL(credits, "credit"), region);
     client_response_free(&read.response);
     return is_known && !credits;
 }

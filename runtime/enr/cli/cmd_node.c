@@ -239,8 +239,9 @@ int cmd_log(int argc, char **argv)
     else if (report.state == NODE_LOG_UNREADABLE)
         return enr_error("%s/%s: %s", config.directory, report.name, strerror(errno));
     else
-        printf("%" PRIu64 " records are valid (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
-               report.records, report.first, report.last, report.bytes);
+        printf("%" PRIu64 " %s valid (%" PRIu64 " to %" PRIu64 ", %" PRIu64 " bytes).\n",
+               report.records, report.records == 1 ? "record is" : "records are", report.first,
+               report.last, report.bytes);
     if (!json && report.why && report.state != NODE_LOG_NEW)
         printf("%s at byte %" PRIu64 ": %s. Records up to %" PRIu64 " were confirmed.\n",
                report.state == NODE_LOG_TORN      ? "The log has a torn write, as left by a crash,"

@@ -34,9 +34,10 @@ static void print_success(const JsonValue *response)
     const char *outcome = client_string(response, "status"),
                *price = client_string(response, "price");
     if (!strcmp(outcome, "paid"))
-        printf("Paid %s credits.\n", price);
+        printf("Paid %s %s.\n", price, NODE_PLURAL(client_u64(response, "price"), "credit"));
     else
-        printf("Reserved %s credits for five minutes. To spend them:\n\n    enr pay %s\n", price,
+        printf("Reserved %s %s for five minutes. To spend them:\n\n    enr pay %s\n", price,
+               NODE_PLURAL(client_u64(response, "price"), "credit"),
                client_string(response, "reservation"));
 }
 
@@ -95,9 +96,11 @@ static void print_outcome(const JsonValue *response)
     if (!strcmp(outcome, "paid"))
         print_success(response);
     else if (!strcmp(outcome, "reserved"))
-        printf("Reserved %s credits as reservation %s, which may since have been spent or have "
+        printf("Reserved %s %s as reservation %s, which may since have been spent or have "
                "expired.\n",
-               client_string(response, "price"), client_string(response, "reservation"));
+               client_string(response, "price"),
+               NODE_PLURAL(client_u64(response, "price"), "credit"),
+               client_string(response, "reservation"));
     else
         printf("The market accepted the request for order or trade %s; 'enr market' shows what is "
                "still open.\n",
@@ -160,9 +163,10 @@ int cmd_price(int argc, char **argv)
         else if (code)
             puts("No quote: the seller is unreachable, isolated or draining.");
         else
-            printf("%" PRIu64 " credits: %" PRIu64 " for the seller, %" PRIu64
-                   " surcharge, %" PRIu64 " tax.\n",
-                   amount + surcharge + tax, amount, surcharge, tax);
+            printf("%" PRIu64 " %s: %" PRIu64 " for the seller, %" PRIu64 " surcharge, %" PRIu64
+                   " tax.\n",
+                   amount + surcharge + tax, NODE_PLURAL(amount + surcharge + tax, "credit"),
+                   amount, surcharge, tax);
     }
     client_response_free(&request.response);
     return code;

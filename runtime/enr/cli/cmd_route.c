@@ -162,8 +162,8 @@ static void print_counts(const Replay *replay)
     printf("%" PRIu64 " of %" PRIu64 " decisions are different.\n", replay->different,
            replay->line);
     if (replay->sealed || replay->forged)
-        printf("%" PRIu64 " signatures are valid, %" PRIu64 " invalid.\n", replay->sealed,
-               replay->forged);
+        printf("%" PRIu64 " %s valid, %" PRIu64 " invalid.\n", replay->sealed,
+               replay->sealed == 1 ? "signature is" : "signatures are", replay->forged);
 }
 
 int cmd_route(int argc, char **argv)

@@ -1,5 +1,6 @@
 /* enr sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/cli/cli.h"
+#include "enr/common/bytes.h"
 #include "enr/chaos/history.h"
 #include "enr/core/authorization.h"
 #include "enr/sim/household.h"
@@ -264,9 +265,9 @@ static int read_options(int argc, char **argv, Options *o)
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
-        code = enr_error("--nodes %" PRIu64 " is too few for %" PRIu64 " region%s: each region "
+        code = enr_error("--nodes %" PRIu64 " is too few for %" PRIu64 " %s: each region "
                          "needs two nodes",
-                         o->nodes, o->regions, o->regions == 1 ? "" : "s");
+                         o->nodes, o->regions, NODE_PLURAL(o->regions, "region"));
     return code;
 }
 
@@ -498,7 +499,8 @@ static bool report(Simulation *run)
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
            counts->frames, counts->lost, counts->largest);
-    printf("refuted   %" PRIu64 " false suspicions\n", count_refutations(world));
+    printf("refuted   %" PRIu64 " false %s\n", count_refutations(world),
+           NODE_PLURAL(count_refutations(world), "suspicion"));
     print_refusals(world);
     if (counts->faults)
         printf("errors    %" PRIu64 "\n", counts->faults);
@@ -632,8 +634,9 @@ int cmd_sim(int argc, char **argv)
                (code = begin_history(&run, world)) == ENR_EXIT_OK) {
         run.world = world;
         if (!o->quiet)
-            printf("%" PRIu64 " nodes in %" PRIu64 " regions, %s, seed %" PRIu64 "\n", o->nodes,
-                   o->regions, sim_consensus_mode(world), o->seed);
+            printf("%" PRIu64 " nodes in %" PRIu64 " %s, %s, seed %" PRIu64 "\n", o->nodes,
+                   o->regions, NODE_PLURAL(o->regions, "region"), sim_consensus_mode(world),
+                   o->seed);
         simulate(&run, nodes);
         if (o->cost)
             print_cost(&run, &before);

@@ -89,17 +89,18 @@ static int print_status(const JsonValue *status)
                                                               : "is not a voter");
     if (nexus && nexus->kind == JSON_STRING)
         printf("  The region's %sleader is %s, in term %s.\n",
-               enr_finding(status, "no_quorum") ? "last known " : "", enr_name_of(status, nexus->text),
-               client_string(node_status, "term"));
+               enr_finding(status, "no_quorum") ? "last known " : "",
+               enr_name_of(status, nexus->text), client_string(node_status, "term"));
     else
         puts("  The region has no leader.");
     enr_describe_age(client_member(status, "ledger"), age);
     if (credits)
-        printf("  It has %s credits, according to a copy of the ledger that is %s.\n", credits,
-               age);
-    printf("  Its log has %s records (%s bytes); %s entries are applied to the ledger.\n",
-           client_string(log, "records"), client_string(log, "bytes"),
-           client_string(log, "applied"));
+        printf("  It has %s %s, according to a copy of the ledger that is %s.\n", credits,
+               NODE_PLURAL(strtoull(credits, NULL, 10), "credit"), age);
+    printf("  Its log has %s %s (%s bytes); %s %s applied to the ledger.\n",
+           client_string(log, "records"), NODE_PLURAL(client_u64(log, "records"), "record"),
+           client_string(log, "bytes"), client_string(log, "applied"),
+           client_u64(log, "applied") == 1 ? "entry is" : "entries are");
     print_formats(client_member(status, "formats"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         log_print_line("  - %s", client_string(&events->items[i], "text"));

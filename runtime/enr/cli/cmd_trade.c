@@ -26,6 +26,11 @@ static const char *unit_of(const char *count)
     return strcmp(count, "1") ? "units" : "unit";
 }
 
+static const char *credit_of(const char *count)
+{
+    return strcmp(count, "1") ? "credits" : "credit";
+}
+
 /* Prints the fills of an order for `units` units, and what happened to the unfilled units. */
 static void print_trades(const JsonValue *response, const JsonValue *status, bool buys,
                          uint64_t units)
@@ -38,23 +43,23 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
         const char *count = client_string(trade, "units");
-        printf("%s %s: %s %s for %s credits each.\n", buys ? "Bought from" : "Sold to",
+        printf("%s %s: %s %s for %s %s each.\n", buys ? "Bought from" : "Sold to",
                enr_name_of(status, client_string(trade, "with")), count, unit_of(count),
-               client_string(trade, "price"));
+               client_string(trade, "price"), credit_of(client_string(trade, "price")));
         printf(buys ? "  The price is in escrow. After delivery, run: enr confirm %s\n"
                     : "  The price is in escrow until the buyer confirms trade %s.\n",
                client_string(trade, "id"));
         dropped -= client_u64(trade, "units");
     }
     if (unlisted)
-        printf("%s %" PRIu64 "%s %s for %s credits in total; 'enr market' lists the trades.\n",
+        printf("%s %" PRIu64 "%s %s for %s %s in total; 'enr market' lists the trades.\n",
                buys ? "Bought" : "Sold", unlisted, trades->len ? " more" : "",
                unit_of(client_string(response, "unlisted_units")),
-               client_string(response, "unlisted_price"));
+               client_string(response, "unlisted_price"),
+               credit_of(client_string(response, "unlisted_price")));
     if (dropped)
-        printf("%" PRIu64
-               " unfilled units were dropped: the order book already has 100 better orders.\n",
-               dropped);
+        printf("%" PRIu64 " unfilled %s dropped: the order book already has 100 better orders.\n",
+               dropped, dropped == 1 ? "unit was" : "units were");
     if (strcmp(open_units, "0") != 0)
         printf("%s %s open in the market. To cancel the order:\n\n    enr cancel %s\n", open_units,
                strcmp(open_units, "1") ? "units are" : "unit is", order);
@@ -198,9 +203,9 @@ static void print_orders(const JsonValue *status, const char *kind, const JsonVa
     for (uint32_t i = 0; i < orders->len; i++) {
         const JsonValue *order = &orders->items[i];
         const char *count = client_string(order, "quantity");
-        printf("  %-5s%8s %-5s for %8s credits each   %s, order %s\n", kind, count, unit_of(count),
-               amount_of(order), enr_name_of(status, client_string(order, "node")),
-               client_string(order, "id"));
+        printf("  %-5s%8s %-5s for %8s %-7s each   %s, order %s\n", kind, count, unit_of(count),
+               amount_of(order), credit_of(amount_of(order)),
+               enr_name_of(status, client_string(order, "node")), client_string(order, "id"));
     }
 }
 
@@ -228,12 +233,12 @@ static void print_open_trades(const JsonValue *status, const JsonValue *trades)
     for (uint32_t i = 0; i < trades->len; i++) {
         const JsonValue *trade = &trades->items[i];
         const char *count = client_string(trade, "units");
-        printf("  %s buys %s %s of %s from %s for %s credits, trade %s%s\n",
+        printf("  %s buys %s %s of %s from %s for %s %s, trade %s%s\n",
                enr_name_of(status, client_string(trade, "buyer")), count, unit_of(count),
                client_string(trade, "resource"),
                enr_name_of(status, client_string(trade, "seller")),
-               client_string(trade, "total_price"), client_string(trade, "id"),
-               client_is_true(trade, "disputed") ? ", disputed" : "");
+               client_string(trade, "total_price"), credit_of(client_string(trade, "total_price")),
+               client_string(trade, "id"), client_is_true(trade, "disputed") ? ", disputed" : "");
     }
 }
 

@@ -259,7 +259,7 @@ static void run_workload(up_Network *up, const struct timespec *start)
             continue;
         next = seconds_since(start) + 5;
         print_events(up);
-        printf("  %" PRIu64 " payments so far.\n", up->paid);
+        printf("  %" PRIu64 " %s so far.\n", up->paid, NODE_PLURAL(up->paid, "payment"));
         fflush(stdout);
     }
 }
@@ -286,12 +286,13 @@ static int run(up_Network *up)
     enr_page_link(leader->directory, &leader->http, link);
     if (up->kills)
         return up_crash_test(up);
-    printf("%" PRIu64 " nodes running after %.1f s. Status page: %s\nPress Ctrl-C to "
+    printf("%" PRIu64 " %s running after %.1f s. Status page: %s\nPress Ctrl-C to "
            "stop. Data directory: %s\n",
-           up->count, seconds_since(&start), link, up->directory);
+           up->count, NODE_PLURAL(up->count, "node"), seconds_since(&start), link, up->directory);
     fflush(stdout);
     run_workload(up, &built);
-    printf("%" PRIu64 " payments succeeded, %" PRIu64 " failed.\n", up->paid, up->unpaid);
+    printf("%" PRIu64 " %s succeeded, %" PRIu64 " failed.\n", up->paid,
+           NODE_PLURAL(up->paid, "payment"), up->unpaid);
     return ENR_EXIT_OK;
 }
 

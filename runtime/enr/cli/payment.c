@@ -25,10 +25,13 @@ static const char *option_value(int argc, char **argv, int *at, const char *name
 static void report_delay(const client_Payment *payment)
 {
     if (*payment->key)
-        fprintf(stderr, "enr: waiting for this node, its region's ledger or the payee; retrying for up to %u s with the key %s\n",
-            payment->timeout_s, payment->key);
+        fprintf(stderr,
+                "enr: waiting for this node, its region's ledger or the payee; "
+                "retrying for up to %u s with the key %s\n",
+                payment->timeout_s, payment->key);
     else
-        fprintf(stderr, "enr: the node on this machine does not respond; waiting for up to %u s\n", payment->timeout_s);
+        fprintf(stderr, "enr: the node on this machine does not respond; waiting for up to %u s\n",
+                payment->timeout_s);
 }
 
 bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, int max_args,

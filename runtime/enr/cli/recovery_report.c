@@ -91,10 +91,10 @@ static void print_balances(const recovery_Plan *plan)
     printf("%-8s  %-13" PRIu64 " the pool\n", "-", plan->next.reserve);
 }
 
-static void print_amount(uint64_t amount, const char *explanation)
+static void print_amount(uint64_t amount, const char *noun, const char *explanation)
 {
     if (amount)
-        printf("  - %" PRIu64 " %s\n", amount, explanation);
+        printf("  - %" PRIu64 " %s%s %s\n", amount, noun, NODE_PLURAL(amount, ""), explanation);
 }
 
 static void print_losses(const recovery_Plan *plan)
@@ -108,21 +108,22 @@ static void print_losses(const recovery_Plan *plan)
     for (uint32_t i = 0; i < plan->lost_regions.len; i++)
         printf("  - All balances of region %" PRIu64 ", for which no snapshot is used.\n",
                plan->lost_regions.data[i]);
-    print_amount(plan->rejected, "snapshots with an invalid signature, which are ignored.");
-    print_amount(merged->unmatched_transfers,
-                 "transfers between regions, which only one of the two snapshots contains.");
-    print_amount(merged->missing.amount, "credits that are in no snapshot. They go to the pool.");
-    print_amount(merged->duplicated.amount,
-                 "credits that are in two snapshots. They are taken from the pool, and\n"
+    print_amount(plan->rejected, "ignored snapshot", "with an invalid signature.");
+    print_amount(merged->unmatched_transfers, "transfer",
+                 "between regions, which only one of the two snapshots contains.");
+    print_amount(merged->missing.amount, "credit", "in no snapshot. That amount goes to the pool.");
+    print_amount(merged->duplicated.amount, "credit",
+                 "in two snapshots. That amount is taken from the pool, and\n"
                  "    from all balances in proportion if the pool is too small.");
-    print_amount(merged->forfeited.amount,
-                 "credits of revoked, expired or unknown nodes. They go to the pool.");
+    print_amount(merged->forfeited.amount, "credit",
+                 "of revoked, expired or unknown nodes. That amount goes to the pool.");
     if (merged->released.amount || merged->unfrozen.amount || merged->delivered.amount)
         puts("\nIncluded in the balances:");
-    print_amount(merged->released.amount,
-                 "credits of reservations, orders and unconfirmed trades.");
-    print_amount(merged->unfrozen.amount, "credits from the escrow of isolated nodes.");
-    print_amount(merged->delivered.amount, "credits of transfers in flight, paid to their payees.");
+    print_amount(merged->released.amount, "credit",
+                 "of reservations, orders and unconfirmed trades.");
+    print_amount(merged->unfrozen.amount, "credit", "from the escrow of isolated nodes.");
+    print_amount(merged->delivered.amount, "credit",
+                 "of transfers in flight, paid to their payees.");
 }
 
 void enr_print_recovery(const recovery_Plan *plan)

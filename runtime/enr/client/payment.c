@@ -28,7 +28,10 @@ static bool fetch_key(client_Payment *payment, client_Response *response)
     char path[64] = "/v1/keys";
     if (payment->purchase)
         snprintf(path, sizeof path, "/v1/keys?amount=%" PRIu64, payment->purchase);
-    client_Request request = {.directory = payment->directory, .method = "POST", .path = path, .timeout_s = FIRST_ATTEMPT_S};
+    client_Request request = {.directory = payment->directory,
+                              .method = "POST",
+                              .path = path,
+                              .timeout_s = FIRST_ATTEMPT_S};
     *response = client_send(&request);
     if (response->sent && !response->status && payment->timeout_s > FIRST_ATTEMPT_S) {
         if (payment->on_delay)

@@ -36,4 +36,7 @@ bool node_finish_file(const char *temporary, const char *path, bool is_complete)
    file survives a crash. */
 bool node_sync_directory(const char *path);
 
+/* The singular or the regular plural of the string literal `noun`, as `count` requires. */
+#define NODE_PLURAL(count, noun) ((count) == 1 ? noun : noun "s")
+
 #endif

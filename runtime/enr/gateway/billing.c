@@ -87,9 +87,8 @@ static void owe(Gateway *gateway, const char *node, uint64_t credits)
             return;
         }
     log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.debt_dropped",
-              "Node %s is no longer a provider, so the %" PRIu64
-              " credits owed to it will not be paid.",
-              node, credits);
+              "Node %s is no longer a provider, so the %" PRIu64 " %s owed to it will not be paid.",
+              node, credits, NODE_PLURAL(credits, "credit"));
 }
 
 /* Parses a line written by write_owed. Returns false if it is malformed. */

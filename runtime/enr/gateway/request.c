@@ -333,8 +333,8 @@ void request_begin(Request *request)
         return;
     if (client && client->limited && client->spent >= client->budget)
         request_fail(request, 429, "insufficient_quota",
-                     "%s has exhausted its budget of %" PRIu64 " credits", client->name,
-                     client->budget);
+                     "%s has exhausted its budget of %" PRIu64 " %s", client->name, client->budget,
+                     NODE_PLURAL(client->budget, "credit"));
     else
         request_route(request);
 }

@@ -32,7 +32,7 @@ typedef struct node_Peer {
        the roster no longer lists the peer. */
     const struct trust_roster_Member *member;
     uint64_t next_presentation_ms; /* see node_present */
-    uint64_t last_raft_ms; /* when a Raft message of the peer was last admitted, or 0 */
+    uint64_t last_raft_ms;         /* when a Raft message of the peer was last admitted, or 0 */
     bool refuses_us; /* it has refused the local node as a former member since its last link */
     bool is_in_other_network;    /* according to the last failed connection */
     bool is_in_later_generation; /* it has said so since its last link */

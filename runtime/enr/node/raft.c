@@ -498,9 +498,8 @@ void node_raft_message(node_Node *node, node_Peer *from, const uint8_t *data, si
     if (!core_voter_admits(voter, node->mesh, dol_str(from->id)))
         return;
     from->last_raft_ms = node_now(node);
-    if (!from->has_clock ||
-        node->raft->rejoin_at || node->raft->store.region != current_region(node) ||
-        (!voter->member && !join_group(node)))
+    if (!from->has_clock || node->raft->rejoin_at ||
+        node->raft->store.region != current_region(node) || (!voter->member && !join_group(node)))
         return;
     core_MessageResult result =
         core_voter_message(voter, node_now(node), node_member(from->id, from->generation),

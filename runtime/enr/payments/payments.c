@@ -56,10 +56,10 @@ static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
                        name, fill->trade.value);
     else
         node_log_event(node, LOG_LEVEL_INFO, "market.order_filled",
-                       "%s has %s %" PRIu64 " unit%s for %" PRIu64 " credits each: trade %" PRIu64
-                       ".",
-                       name, fill->bought ? "sold" : "bought", fill->quantity,
-                       fill->quantity == 1 ? "" : "s", fill->price.amount, fill->trade.value);
+                       "%s has %s %" PRIu64 " %s for %" PRIu64 " %s each: trade %" PRIu64 ".", name,
+                       fill->bought ? "sold" : "bought", fill->quantity,
+                       NODE_PLURAL(fill->quantity, "unit"), fill->price.amount,
+                       NODE_PLURAL(fill->price.amount, "credit"), fill->trade.value);
 }
 
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult result)

@@ -5,6 +5,8 @@
 # Of two nodes, one is drained, stopped and revoked. Then the other's log is damaged.
 . runtime/enr/cluster/restore.inc
 network 2
+pays 1 2 1 && grep -q '^Paid [0-9]* credit' "$scratch/out" && ! grep -q ' 1 credits' "$scratch/out"
+verdict "one credit is singular" $?
 run 2 drain
 verdict "one of two voters is drained" $?
 stop 2 && run 1 revoke "$(id_of 2)" && eventually run 1 ask cpu 1 5

@@ -320,7 +320,7 @@ def decisions_are_recorded_and_signed(gateway, _):
     assert record["decision"]["provider"] == 0 and record["input"]["request"]["model"] == "m"
     route = ["enr", "route", "--replay", path]
     good = subprocess.run(route, capture_output=True, text=True, check=True)
-    assert good.stdout.endswith("1 signatures are valid, 0 invalid.\n")
+    assert good.stdout.endswith("1 signature is valid, 0 invalid.\n")
     with open(path, "w", encoding="utf-8") as file:
         file.write(line.replace('"tokens":', '"tokens":1'))
     forged = subprocess.run(route, capture_output=True, text=True, check=False)

@@ -130,13 +130,13 @@ for _ in $(seq 40); do
 done
 verdict "the market shows the price" $shown
 enr cancel 12 --config "$root_dir/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '^Refused: the order, trade or reservation does not exist' "$scratch/out"
+[ $? = 1 ] && grep -q '^Refused: this node.s region has no such order, trade or reservation' "$scratch/out"
 verdict "an unknown order cannot be withdrawn" $?
 enr cancel 12 --json --config "$root_dir/node$third/enr.toml" >"$scratch/out"
 [ $? = 1 ] && grep -q '"reason":"unknown_id"' "$scratch/out"
 verdict "the exit status is the same with --json" $?
 enr bid gpu 1 99999999999 --json --config "$root_dir/node$third/enr.toml" >"$scratch/out"
-[ $? = 1 ] && grep -q '"message":"[0-9]* credits are needed, but [0-9]* are available"' "$scratch/out"
+[ $? = 1 ] && grep -q '"message":"too few credits: [0-9]* needed, [0-9]* available\. ' "$scratch/out"
 verdict "a refused bid tells why" $?
 enr bid 'cpu&price=7' 1 3 --config "$root_dir/node$third/enr.toml" >"$scratch/out" 2>&1
 [ $? = 2 ] && grep -q 'needs cpu, memory' "$scratch/out"
