@@ -348,6 +348,17 @@ static void cosign(tlog_Sync *sync, Peer *author, const tlog_Log *log)
     node_bytes_free(&note);
 }
 
+/* An author has announced less of its audit log than the local copy has. It may have missed the
+   head that was sent when it connected, and no digest covers audit logs, so the head is repeated.
+ */
+static void on_truncated(tlog_Sync *sync, Peer *author, const tlog_Log *log)
+{
+    Heads heads = {.sync = sync, .peer = author};
+    report(sync, TLOG_FOUND_TRUNCATED, author, &log->checkpoint.name);
+    add_head(&heads, log);
+    send_heads(&heads);
+}
+
 static bool on_heads(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 {
     for (size_t count = 0; reader.len; count++) {
@@ -365,7 +376,7 @@ static bool on_heads(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
             continue;
         /* Entries of a shared log can overtake its author's message by way of a third node. */
         if (head.size < log->checkpoint.size && head.name.type == TLOG_AUDIT)
-            report(sync, TLOG_FOUND_TRUNCATED, peer, &head.name);
+            on_truncated(sync, peer, log);
         else if (head.size == log->checkpoint.size && contains(log, &head))
             cosign(sync, peer, log);
     }

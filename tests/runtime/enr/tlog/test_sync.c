@@ -325,6 +325,31 @@ static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
     assert_int_equal(tlog_find(m[4].store, &name)->checkpoint.size, 3);
 }
 
+/* The author's process restarts before the witness notices that its link has ended, so the witness
+   does not send the heads that follow a new connection. */
+static void test_a_cut_audit_log_is_restored_without_a_new_link(void **state)
+{
+    Cluster *cluster = *state;
+    Machine *m = cluster->machines, *a = start(cluster, 0);
+    append_many(a, TLOG_AUDIT, 1, 3);
+    for (int i = 1; i < KEYS; i++)
+        link_machines(a, start(cluster, i));
+    settle(cluster);
+    clone_machine(a, &m[4]);
+    append_many(a, TLOG_AUDIT, 2, 3);
+    settle(cluster);
+    tlog_Name name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
+    stop(a);
+    start(cluster, 4);
+    for (int i = 1; i < KEYS; i++)
+        link_machines(&m[4], &m[i]);
+    cluster->queue.len = 0;
+    for (int i = 1; i < KEYS; i++)
+        tlog_sync_connect(m[4].sync, m[i].id);
+    wait_for_digests(cluster);
+    assert_int_equal(tlog_find(m[4].store, &name)->checkpoint.size, 3);
+}
+
 static void pretend_size(tlog_Log *log, uint64_t bytes)
 {
     log->bytes = log->committed_bytes = bytes;
@@ -437,6 +462,7 @@ int main(void)
         CLUSTER_TEST(test_a_rolled_back_node_that_has_appended_does_not_fork),
         CLUSTER_TEST(test_a_rolled_back_node_with_a_longer_log_does_not_fork),
         CLUSTER_TEST(test_two_witnesses_keep_the_audit_log_and_notice_a_cut),
+        CLUSTER_TEST(test_a_cut_audit_log_is_restored_without_a_new_link),
         CLUSTER_TEST(test_a_root_that_matches_no_branch_destroys_nothing),
         CLUSTER_TEST(test_a_shorter_branch_stays_until_it_is_replaced),
         CLUSTER_TEST(test_a_longer_branch_stays_until_it_is_replaced),
