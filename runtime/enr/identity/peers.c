@@ -166,12 +166,24 @@ bool node_unlisted_peer(const char *text, size_t len, node_Peer *peer)
     return strspn(peer->id, "0123456789abcdef") == NODE_ID;
 }
 
+bool node_is_replaced_key(const node_Peers *peers, const node_PublicKey *key)
+{
+    for (size_t i = 0; i < peers->count; i++) {
+        const node_Bytes *old = &peers->list[i]->old_keys;
+        for (size_t at = 0; at < old->len; at += sizeof *key)
+            if (!memcmp(old->data + at, key, sizeof *key))
+                return true;
+    }
+    return false;
+}
+
 bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, const uint8_t *data,
                       size_t len, const uint8_t signature[NODE_SIGNATURE])
 {
     bool valid = node_signed(peer->key.ed25519, purpose, data, len, signature);
-    for (size_t at = 0; !valid && any_key && at < peer->old_keys.len; at += NODE_KEY)
-        valid = node_signed(peer->old_keys.data + at, purpose, data, len, signature);
+    const node_PublicKey *old = (const node_PublicKey *)peer->old_keys.data;
+    for (size_t i = 0; !valid && any_key && i < peer->old_keys.len / sizeof *old; i++)
+        valid = node_signed(old[i].ed25519, purpose, data, len, signature);
     return valid;
 }
 

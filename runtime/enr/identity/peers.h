@@ -20,7 +20,7 @@ typedef struct node_Peer {
     char id[NODE_ID + 1];
     char name[NODE_NAME_MAX + 1];
     node_PublicKey key;  /* the current key */
-    node_Bytes old_keys; /* the Ed25519 keys that it has replaced, concatenated */
+    node_Bytes old_keys; /* the node_PublicKey of each key that it has replaced */
     unsigned rights;     /* a set of NODE_RIGHT_ flags */
     uint64_t region;
     /* Set unless the peer is an active member whose logs are consistent. The flag is cleared again
@@ -87,6 +87,8 @@ node_Peer *node_peer_find(const node_Peers *peers, const char *text, node_Peer *
    unless `text` is a complete id. */
 bool node_unlisted_peer(const char *text, size_t len, node_Peer *peer);
 
+/* Whether a member or former member has replaced this key. */
+bool node_is_replaced_key(const node_Peers *peers, const node_PublicKey *key);
 /* Verifies an Ed25519 signature under the peer's current key. With `any_key`, the keys that the
    peer has replaced are also accepted. */
 bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, const uint8_t *data,

@@ -30,7 +30,7 @@ static bool copy_keys(const node_Roster *roster, node_Peer *peer)
         if (certified == last)
             peer->key = *key;
         else
-            node_bytes_append(&peer->old_keys, key->ed25519, NODE_KEY);
+            node_bytes_append(&peer->old_keys, key, sizeof *key);
     }
     return true;
 }

@@ -326,8 +326,12 @@ static void end_presentation(node_Node *node, node_Stream *stream, const uint8_t
     tlog_import_part(node->logs, data, len, &receipt);
     node_bytes_free(&receipt);
     const node_Peer *peer = peer_of(node, stream);
-    if (!peer || peer->revoked)
-        refuse(node, stream, "presentation", peer ? node_membership_of(peer) : "unknown key");
+    if (peer && peer->revoked)
+        refuse(node, stream, "presentation", node_membership_of(peer));
+    else if (!peer && node_is_replaced_key(&node->peers, node_stream_peer_key(stream)))
+        refuse(node, stream, "presentation", "replaced key");
+    else if (!peer)
+        refuse(node, stream, "presentation", "unknown key");
 }
 
 /* ---- sending a presentation ---- */
