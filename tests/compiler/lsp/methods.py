@@ -11,8 +11,10 @@ source, work = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
 shutil.rmtree(work, ignore_errors=True)
 root = work / "enr"
 shutil.copytree(source / "specs" / "enr", root)
-for name in "ledger", "machine", "inter_region", "exchange", "split_merge", "redistribution":
-    shutil.copy(source / "specs" / "ledger" / (name + ".dol"), root)
+for name in ("ledger/ledger", "ledger/machine", "ledger/inter_region", "ledger/exchange",
+             "ledger/split_merge", "ledger/redistribution", "ledger/batches", "ledger/escrow",
+             "ledger/pool", "mesh/formats", "mesh/layout"):
+    shutil.copy(source / "specs" / (name + ".dol"), root)
 client = Client(["dolc", "lsp", "--stdlib", str(source / "stdlib")])
 legend = client.start(root)["capabilities"]["semanticTokensProvider"]["legend"]
 texts = {uri_of(p): p.read_text(encoding="utf-8") for p in sorted(root.glob("*.dol"))}

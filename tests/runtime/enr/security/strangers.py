@@ -95,7 +95,11 @@ def another_member_cannot_answer_for_a_node(lab):
     expect(until(lambda: a.accepts(b) and a.accepts(other)), "the nodes do not connect")
     other.kill()
     server, stranger = take_address(lab, b, a), Stranger(lab, other)
-    expect_refused_impostor(stranger, server, a)
+    # Later connections may be for `other` itself, because a node also tries the addresses of others.
+    heard = impersonate(stranger, server, proves=True)
+    expect(not heard, f"the impostor has decrypted {len(heard)} messages")
+    expect(until(lambda: a.metric("connections_failed_total", "wrong_key")),
+           "the impostor's key is not refused")
     expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
 
 

@@ -99,8 +99,8 @@ refused 'does not contain .const SCENARIOS' chaos "$scratch/empty.dol"
 plain=$(sed 's/\\-/-/g' "$srcdir/docs/man/enr.1")
 for command in sim chaos criteria; do
     missing=
-    for option in $(enr "$command" --help | grep -oE '^  .*' | cut -c1-24 |
-        grep -oE -- '--[a-z-]+'); do
+    for option in $(enr "$command" --help | grep -oE -- '^  +(-., )?--[a-z0-9-]+' |
+        grep -oE -- '--.*'); do
         printf '%s\n' "$plain" | grep -qE -- "^\.B.*$option( |\"|$)" || missing="$missing $option"
     done
     [ -z "$missing" ] || echo "missing:$missing"
