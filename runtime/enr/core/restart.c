@@ -150,7 +150,8 @@ static void respond(core_Voter *voter, uint64_t to, uint64_t nonce, const Consen
 {
     core_Restart *restart = &voter->restart;
     const core_Receipt none = {0}, *receipt = find_receipt(restart, to);
-    bool is_trusted = !restart->is_polling && !restart->has_floor &&
+    /* During a change of voters, the group may still need the querying member as an old voter. */
+    bool is_trusted = !restart->is_polling && !restart->has_floor && !status->old_voter_count &&
                       has_id(status->voters, status->voter_count, voter->id);
     if (!receipt)
         receipt = &none;
@@ -236,10 +237,12 @@ static bool covers_majorities(const core_Voter *voter, const uint64_t *ids, size
 }
 
 /* Whether the group can add this node as a new member: a majority of its voters, or the other one
-   of two, trust their logs and have at least this member's entries. */
-static bool is_dispensable(const core_Restart *restart, const ConsensusStatus *status)
+   of two, trust their logs and have at least this member's entries. A response can raise the number
+   of voters above `certified_count` but not lower it, so one voter cannot pose as a majority. */
+static bool is_dispensable(const core_Restart *restart, const ConsensusStatus *status,
+                           size_t certified_count)
 {
-    uint64_t trusted = 0, voter_count = 0;
+    uint64_t trusted = 0, voter_count = certified_count;
     for (size_t i = 0; i < restart->response_count; i++) {
         const core_PollResponse *response = &restart->responses[i];
         trusted += response->voter_count && !is_before(response->place, status->stored);
@@ -309,8 +312,8 @@ static void continue_poll(core_Voter *voter, uint64_t now, const ConsensusStatus
         covers_majorities(voter, certified, certified_count) &&
         (is_former || (covers_majorities(voter, status->voters, status->voter_count) &&
                        covers_majorities(voter, status->old_voters, status->old_voter_count)));
-    if (restart->is_suspect && is_dispensable(restart, status)) {
-        voter->left = true;
+    if (restart->is_suspect && is_dispensable(restart, status, certified_count)) {
+        voter->left = restart->is_replaced = true;
         report(voter, CORE_RESTART_REPLACED);
         return;
     }

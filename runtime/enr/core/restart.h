@@ -47,7 +47,7 @@ typedef struct core_Restart {
     bool has_floor;  /* the member votes, but its log has not reached `floor` yet */
     /* A leader may remember acknowledgements that the log lacks. It forgets them in a new term. */
     bool needs_new_term;
-    bool is_outdated, is_blocked, has_diverged; /* the event has been reported */
+    bool is_outdated, is_blocked, is_replaced, has_diverged; /* the event has been reported */
     uint64_t nonce, deadline, next_query, next_poll;
     ConsensusPlace floor;
     core_PollResponse responses[CORE_RESTART_MAX_PEERS];

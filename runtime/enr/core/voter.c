@@ -469,9 +469,13 @@ static void notify_leader(core_Voter *voter, uint64_t now, const ConsensusStatus
     /* If the group has been silent for a long time, report that there is no leader. This member may
        have been removed from the group without being notified. */
     bool timed_out = status->role != CONSENSUS_LEADER && now - voter->heard > LEADER_TIMEOUT_MS;
-    uint64_t leader = timed_out || voter->failed ? 0 : status->leader, ids[CONSENSUS_MAX_MEMBERS];
+    uint64_t leader = timed_out || voter->left ? 0 : status->leader, ids[CONSENSUS_MAX_MEMBERS];
     uint32_t count = all_voters(status, ids);
     uint32_t incoming = status->voter_count < count ? (uint32_t)status->voter_count : count;
+    /* A node without a log says so to the other voter of two, which waits for that to readmit it.
+     */
+    if (voter->restart.is_replaced)
+        incoming = 0;
     uint64_t hash = incoming;
     for (uint32_t i = 0; i < count; i++)
         hash = (hash + ids[i]) * UINT64_C(0x9e3779b97f4a7c15);
@@ -580,11 +584,11 @@ bool core_voter_work(core_Voter *voter, uint64_t now)
         voter->left = voter->failed =
             has_too_new_entry(voter, work) || !voter->driver->work(voter->user, work);
     }
-    if (voter->left && !voter->failed)
+    if (voter->left && !voter->failed && !voter->restart.is_replaced)
         return false;
     consensus_status(voter->member, &status);
     notify_leader(voter, now, &status);
-    if (voter->failed)
+    if (voter->left)
         return false;
     if (notify_reads(voter, &status) || save_eviction(voter, &status))
         return true;

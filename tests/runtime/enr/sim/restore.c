@@ -1,4 +1,4 @@
-/* Three voters that are restored from old disks, lose power, or have slow disks. */
+/* Voters that are restored from old disks, lose power, or have slow disks. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,10 +18,10 @@ static void run_for(sim_World *world, uint64_t seconds)
     sim_run(world, sim_now(world) + seconds * SIM_SECOND);
 }
 
-static sim_World *begin(uint64_t seed)
+static sim_World *begin_with(uint32_t node_count, uint64_t seed)
 {
     char *why;
-    sim_Config plan = sim_default_config(VOTERS, 1);
+    sim_Config plan = sim_default_config(node_count, 1);
     plan.seed = seed;
     plan.balance = 100000;
     plan.pay_every = SIM_SECOND;
@@ -30,6 +30,11 @@ static sim_World *begin(uint64_t seed)
     run_for(world, 15);
     assert_non_null(sim_leader(world, 0));
     return world;
+}
+
+static sim_World *begin(uint64_t seed)
+{
+    return begin_with(VOTERS, seed);
 }
 
 static sim_Node *follower(sim_World *world, uint32_t number)
@@ -149,6 +154,68 @@ static void test_all_directories_are_moved(void **state)
     }
 }
 
+static void move_directory(sim_World *world, uint32_t index)
+{
+    sim_heal(world, save_image(world, sim_node(world, index), FILES));
+}
+
+static void test_one_voter_of_two_restores_the_other(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        sim_World *world = begin_with(2, seed);
+        move_directory(world, seed % 2);
+        run_for(world, 30);
+        assert_int_equal(sim_counts(world)->quarantined, 1);
+        end_intact(world);
+    }
+}
+
+static uint32_t voter_count(const sim_Node *node)
+{
+    return core_state(node->mesh)->mesh.leadership.voters.len;
+}
+
+/* Runs until `delay` after node 0, as the sole voter, has started to add node 1 as a voter. */
+static sim_World *begin_adding_a_voter(sim_Time delay)
+{
+    sim_World *world = begin_with(2, 1);
+    move_directory(world, 1);
+    for (uint32_t count = 1; count <= 2; count++)
+        while (voter_count(sim_node(world, 0)) != count) {
+            assert_true(sim_now(world) < 90 * SIM_SECOND);
+            sim_run(world, sim_now(world) + SIM_MS);
+        }
+    sim_run(world, sim_now(world) + delay);
+    return world;
+}
+
+/* The old voter must keep its log, because the new voter cannot continue alone yet. */
+static void test_a_move_during_a_change_of_voters(void **state)
+{
+    (void)state;
+    for (sim_Time delay = 0; delay < SIM_SECOND; delay += delay + SIM_MS) {
+        sim_World *world = begin_adding_a_voter(delay);
+        move_directory(world, 0);
+        run_for(world, 40);
+        end_intact(world);
+    }
+}
+
+/* The old voter needs the vote of the new voter, which no certificate names yet. */
+static void test_a_crash_during_a_change_of_voters(void **state)
+{
+    (void)state;
+    for (sim_Time delay = 0; delay < SIM_SECOND; delay += delay + SIM_MS) {
+        sim_World *world = begin_adding_a_voter(delay);
+        sim_kill(world, sim_node(world, 0));
+        run_for(world, 15);
+        sim_start(world, sim_node(world, 0));
+        run_for(world, 15);
+        end_intact(world);
+    }
+}
+
 static void set_write_delay(sim_World *world, sim_Time delay)
 {
     for (uint32_t i = 0; i < VOTERS; i++)
@@ -202,6 +269,9 @@ int main(void)
                                        cmocka_unit_test(test_a_restored_voter_becomes_a_new_member),
                                        cmocka_unit_test(test_two_restored_followers_catch_up),
                                        cmocka_unit_test(test_all_directories_are_moved),
+                                       cmocka_unit_test(test_one_voter_of_two_restores_the_other),
+                                       cmocka_unit_test(test_a_move_during_a_change_of_voters),
+                                       cmocka_unit_test(test_a_crash_during_a_change_of_voters),
                                        cmocka_unit_test(test_power_cuts_damage_no_log),
                                        cmocka_unit_test(test_slow_disks_cause_no_election)};
     return cmocka_run_group_tests(tests, NULL, NULL);
