@@ -198,9 +198,11 @@ static bool is_echo(DiagBag *b, DiagCode c, Span at)
 
 /* Whether a diagnostic with the same code and location has already been reported. In three cases
    the message must match as well: the diagnostic has no location, concerns a data file, or comes
-   from the prover. */
+   from the prover. Surviving mutants never repeat, although several can start at one location. */
 static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
 {
+    if (c == DIAG_UNNOTICED)
+        return false;
     const Diag *before = map_get(&b->seen, place_key(c, at));
     bool by_text =
         !at.lo || strncmp(infos[c].code, "E09", 3) == 0 || strncmp(infos[c].code, "W115", 4) == 0;
