@@ -30,7 +30,7 @@ static void report_delay(const client_Payment *payment)
                 "retrying for up to %u s with the key %s\n",
                 payment->timeout_s, payment->key);
     else
-        fprintf(stderr, "enr: the node on this machine does not respond; waiting for up to %u s\n",
+        fprintf(stderr, "enr: the node on this machine does not respond; waiting up to %u s\n",
                 payment->timeout_s);
 }
 
