@@ -82,6 +82,61 @@ static bool matches(const char *pattern, const char *path)
     return pattern[len] ? !strncmp(pattern, path, len) : !strcmp(pattern, path);
 }
 
+/* The fields on which it matters that a client, a proxy and this server see the same value. */
+static const char *const single_fields[] = {"Authorization", "Content-Length", "Host",
+                                            "Idempotency-Key", "Origin"};
+
+typedef struct FieldCheck {
+    bool is_seen[DOL_COUNT(single_fields)];
+    const char *name, *defect;
+} FieldCheck;
+
+/* libmicrohttpd 0.9.75 accepts the lines that RFC 9112 forbids in sections 5.1 and 5.2, but under
+   another name, so that the field seems to be absent. White space before the colon stays in the
+   name. A continuation line is appended to a copy of the name, which then lies behind the value. */
+static const char *defect_of(FieldCheck *check, enum MHD_ValueKind kind, const char *name,
+                             const char *value)
+{
+    static const char token[] = "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                "abcdefghijklmnopqrstuvwxyz";
+    if ((uintptr_t)name > (uintptr_t)value)
+        return "is folded; write it on one line";
+    if (!*name || name[strspn(name, token)])
+        return "has an invalid name; remove any white space around the name";
+    if (strchr(value, '\r'))
+        return "contains a carriage return; end each line with CR LF";
+    for (size_t i = 0; i < DOL_COUNT(single_fields); i++) {
+        if (strcasecmp(name, single_fields[i]) != 0)
+            continue;
+        if (check->is_seen[i] || kind == MHD_FOOTER_KIND)
+            return "is repeated or follows the body; send it once, before the body";
+        check->is_seen[i] = true;
+    }
+    return NULL;
+}
+
+static enum MHD_Result check_field(void *user, enum MHD_ValueKind kind, const char *name,
+                                   const char *value)
+{
+    FieldCheck *check = user;
+    check->name = name;
+    check->defect = defect_of(check, kind, name, value);
+    return check->defect ? MHD_NO : MHD_YES;
+}
+
+/* Responds with an error and returns false if a header is malformed or ambiguous. */
+static bool check_fields(http_Request *request)
+{
+    FieldCheck check = {0};
+    MHD_get_connection_values(request->mhd, MHD_HEADER_KIND | MHD_FOOTER_KIND, check_field, &check);
+    if (!check.defect)
+        return true;
+    /* The length of the body is in doubt, and with it the start of the next request. */
+    http_set_header(request, "Connection", "close");
+    http_fail(request, 400, "invalid_header", "the header \"%.64s\" %s", check.name, check.defect);
+    return false;
+}
+
 void http_dispatch(http_Request *request)
 {
     const http_Options *options = &request->server->options;
@@ -89,6 +144,8 @@ void http_dispatch(http_Request *request)
     char allowed[64] = "";
     if (prefix && !strncmp(url, prefix, strlen(prefix)) && url[strlen(prefix)] == '/')
         request->path += strlen(prefix);
+    if (!check_fields(request))
+        return;
     request->token_owner = authenticate(request);
     if (options->admit && !options->admit(request, options->user))
         return;
