@@ -31,6 +31,7 @@ static const char recover_usage[] =
     "      --dry-run        only show the plan; the node may be running\n"
     "  -y, --yes            do not ask\n"
     "      --skip-region N  ignore the snapshot of a region that you distrust; may be repeated\n"
+    "      --force          use a snapshot that no majority of the known voters has signed\n"
     "  -j, --json           print JSON; needs --dry-run or --yes\n"
     "  -c, --config FILE    configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "  -h, --help           show this help\n"
@@ -88,10 +89,11 @@ static int lock_directory(const Options *options, int *code)
 /* Returns an exit status, or -1 after printing the help. */
 static int parse_recover(int argc, char **argv, Options *options, recovery_Plan *plan)
 {
-    enum { DRY_RUN = 256, SKIP_REGION };
+    enum { DRY_RUN = 256, SKIP_REGION, FORCE };
     static const struct option names[] = {{"dry-run", no_argument, NULL, DRY_RUN},
                                           {"yes", no_argument, NULL, 'y'},
                                           {"skip-region", required_argument, NULL, SKIP_REGION},
+                                          {"force", no_argument, NULL, FORCE},
                                           {"json", no_argument, NULL, 'j'},
                                           {"config", required_argument, NULL, 'c'},
                                           {"help", no_argument, NULL, 'h'},
@@ -108,6 +110,7 @@ static int parse_recover(int argc, char **argv, Options *options, recovery_Plan 
                                  "%d times",
                                  optarg, RECOVERY_MAX_SKIPPED);
             break;
+        case FORCE: options->is_forced = true; break;
         case 'j': options->is_json = true; break;
         case 'c': snprintf(options->path, sizeof options->path, "%s", optarg); break;
         case 'h': fputs(recover_usage, stdout); return -1;
@@ -143,6 +146,10 @@ static int start_generation(const Options *options, recovery_Plan *plan)
     char staging[NODE_PATH], archive[NODE_PATH];
     if (!options->is_json)
         enr_print_recovery(plan);
+    if (plan->lacks_majority && !options->is_forced)
+        return enr_error("a snapshot is not signed by a majority of its region's voters; nothing "
+                         "was changed. Use another node's snapshots or --skip-region, or pass "
+                         "--force if you trust the signers that --dry-run lists");
     if (!options->is_confirmed && !ask_operator())
         return ENR_EXIT_VIOLATION;
     if (!node_stage_generation(&options->config, staging) ||

@@ -108,7 +108,7 @@ static void print_losses(const recovery_Plan *plan)
     for (uint32_t i = 0; i < plan->lost_regions.len; i++)
         printf("  - All balances of region %" PRIu64 ", for which no snapshot is used.\n",
                plan->lost_regions.data[i]);
-    print_amount(plan->rejected, "ignored snapshot", "with an invalid signature.");
+    print_amount(plan->rejected, "ignored snapshot", "without valid signatures of voters.");
     print_amount(merged->unmatched_transfers, "transfer",
                  "between regions, which only one of the two snapshots contains.");
     print_amount(merged->missing.amount, "credit", "in no snapshot. That amount goes to the pool.");
@@ -136,6 +136,12 @@ void enr_print_recovery(const recovery_Plan *plan)
         has_revoked |= print_snapshot(plan, i);
     print_balances(plan);
     print_losses(plan);
+    for (uint32_t i = 0; i < plan->stored.snapshots.len; i++)
+        if (!plan->has_majority[i])
+            printf("\nWarning: the snapshot of region %" PRIu64 " is NOT signed by a majority of "
+                   "the voters that this\nnode last knew. Either the voters have changed since, "
+                   "or its signers have forged it.\n",
+                   snapshot_at(plan, i)->snapshot.region.value);
     if (has_revoked)
         puts("\nWarning: a signer was revoked after this node accepted the snapshot. If a thief\n"
              "controlled a majority of the voters, the balances may be false.");
@@ -157,6 +163,7 @@ static void write_snapshot(jw_Writer *w, const recovery_Plan *plan, uint32_t ind
     else
         jw_null(w, "age_ms");
     jw_bool(w, "used", !is_superseded(plan, snapshot->region.value));
+    jw_bool(w, "has_majority", plan->has_majority[index]);
     jw_begin_array(w, "signers");
     for (uint32_t i = 0; i < stored->signatures.len; i++) {
         const node_Peer *signer = signer_at(plan, stored, i);

@@ -67,6 +67,16 @@ static uint64_t balance_of(const recovery_Plan *plan, const char *id)
     return 0;
 }
 
+static void check_majorities(dol_Context *ctx, recovery_Plan *plan)
+{
+    plan->has_majority = dol_alloc(ctx, plan->stored.snapshots.len * sizeof *plan->has_majority);
+    for (uint32_t i = 0; i < plan->stored.snapshots.len; i++) {
+        plan->has_majority[i] = recovery_snapshot_SignedSnapshot_is_confirmed_by(
+            ctx, &plan->stored.snapshots.entries[i].value, plan->voters);
+        plan->lacks_majority |= !plan->has_majority[i];
+    }
+}
+
 static void merge(dol_Context *ctx, void *data)
 {
     recovery_Plan *plan = data;
@@ -88,6 +98,7 @@ static void merge(dol_Context *ctx, void *data)
                                ctx, &plan->stored.snapshots.entries[i].value.snapshot.balances)
                                .amount;
     list_lost_regions(ctx, plan);
+    check_majorities(ctx, plan);
 }
 
 /* ---- the plan ---- */
@@ -114,7 +125,7 @@ static bool read_snapshots(const node_Config *config, recovery_Plan *plan)
         if (!skip_region(plan, plan->skipped[i]))
             return false;
     if (!why && !plan->stored.snapshots.len)
-        why = plan->rejected ? "no snapshot has valid signatures" : "there is no snapshot to use";
+        why = plan->rejected ? "no snapshot has valid signatures of voters" : "there is no snapshot to use";
     if (why)
         fprintf(stderr,
                 "enr: %s/%s: %s. Copy that file from another node or from a backup, or run "
@@ -161,6 +172,7 @@ bool recovery_make_plan(const node_Config *config, recovery_Plan *plan)
     snprintf(next->founder_name, sizeof next->founder_name, "%.*s", (int)strcspn(me->name, "."),
              me->name);
     list_successors(plan);
+    plan->voters = recovery_read_voters(plan->ctx, config->directory);
     if (dol_call(plan->ctx, NULL, merge, plan))
         return true;
     dol_String error = dol_error_json(plan->ctx);

@@ -19,6 +19,9 @@ typedef struct recovery_Plan {
     recovery_subsystem_Call stored; /* the snapshots in use */
     uint64_t *credits;              /* the total of each snapshot, without transfers in flight */
     uint32_t rejected;              /* the number of snapshots with an invalid signature */
+    recovery_Voters voters;         /* the last certified voters that this node knows */
+    bool *has_majority;             /* for each snapshot: whether a majority of those has signed */
+    bool lacks_majority;            /* whether any element of `has_majority` is false */
     /* The known regions whose accounts are in no snapshot. */
     dol_List_UInt64 lost_regions;
     recovery_merge_RecoveryPlan merged;

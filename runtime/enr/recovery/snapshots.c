@@ -17,20 +17,36 @@ typedef struct Reading {
     uint32_t rejected;
 } Reading;
 
-static bool is_signed(dol_Context *ctx, const node_Peers *peers,
-                      const recovery_snapshot_SignedSnapshot *snapshot)
+static bool has_signer(const dol_List_mesh_certificates_VoterSignature *list, dol_String id)
+{
+    for (uint32_t i = 0; i < list->len; i++)
+        if (dol_string_equal(list->data[i].by.value, id))
+            return true;
+    return false;
+}
+
+/* Any member can add its signature to a snapshot that it passes on, so a signature that does not
+   count is only removed. Returns whether any remain, and all of those are valid. */
+static bool check_signatures(dol_Context *ctx, const node_Peers *peers,
+                             recovery_snapshot_SignedSnapshot *snapshot)
 {
     dol_String bytes = core_snapshot_signed_bytes(ctx, &snapshot->snapshot);
-    for (uint32_t i = 0; i < snapshot->signatures.len; i++) {
-        const mesh_certificates_VoterSignature *signature = &snapshot->signatures.data[i];
+    dol_List_mesh_certificates_VoterSignature *kept = &snapshot->signatures;
+    uint32_t count = kept->len;
+    kept->len = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const mesh_certificates_VoterSignature signature = kept->data[i];
         const node_Peer *peer =
-            node_peer_by_id(peers, signature->by.value.data, signature->by.value.len);
-        if (!peer || signature->proof.len != CORE_PROOF_BYTES ||
+            node_peer_by_id(peers, signature.by.value.data, signature.by.value.len);
+        if (!peer || !(peer->rights & NODE_RIGHT_VOTE) || has_signer(kept, signature.by.value))
+            continue;
+        if (signature.proof.len != CORE_PROOF_BYTES ||
             !node_is_core_signature(peers->network, peer, CORE_PURPOSE_SNAPSHOT, CORE_ANY_KEY,
-                                    bytes, signature->proof.data))
+                                    bytes, signature.proof.data))
             return false;
+        kept->data[kept->len++] = signature;
     }
-    return snapshot->signatures.len > 0;
+    return kept->len > 0;
 }
 
 static void decode(dol_Context *ctx, void *data)
@@ -41,7 +57,7 @@ static void decode(dol_Context *ctx, void *data)
     uint32_t kept = 0;
     for (uint32_t i = 0; i < map->len; i++)
         if (map->entries[i].key.value == map->entries[i].value.snapshot.region.value &&
-            is_signed(ctx, reading->peers, &map->entries[i].value))
+            check_signatures(ctx, reading->peers, &map->entries[i].value))
             map->entries[kept++] = map->entries[i];
     reading->rejected = map->len - kept;
     map->len = kept;
@@ -66,4 +82,29 @@ const char *recovery_read_snapshots(dol_Context *ctx, const char *directory,
     *stored = reading.stored;
     *rejected = reading.rejected;
     return NULL;
+}
+
+typedef struct VotersReading {
+    dol_String bytes;
+    mesh_messages_MeshCall call;
+} VotersReading;
+
+static void decode_voters(dol_Context *ctx, void *data)
+{
+    VotersReading *reading = data;
+    core_decode(ctx, &mesh_messages_MeshCall_type, reading->bytes, &reading->call);
+}
+
+recovery_Voters recovery_read_voters(dol_Context *ctx, const char *directory)
+{
+    char path[NODE_PATH];
+    node_Bytes file;
+    snprintf(path, sizeof path, "%s/voters", directory);
+    if (!node_read_file(path, MAX_FILE_BYTES, &file))
+        return (recovery_Voters){0};
+    VotersReading reading = {.bytes = {(const char *)file.data, file.len}};
+    bool good = dol_call(ctx, NULL, decode_voters, &reading) &&
+                reading.call.tag == mesh_messages_MeshCall_RestoreVoters;
+    node_bytes_free(&file);
+    return good ? reading.call.as.RestoreVoters.regions : (recovery_Voters){0};
 }
