@@ -47,7 +47,7 @@ static const char follow_usage[] =
     "are kept in the subdirectory generation-N. If the command fails, it can be repeated.\n"
     "\n"
     "options:\n"
-    "      --force         follow even if this node does not know the founder's key as a member's\n"
+    "      --force         follow even if this node cannot confirm the generation's origin\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "  -h, --help          show this help\n";
 
@@ -153,7 +153,7 @@ static int start_generation(const Options *options, recovery_Plan *plan)
     if (!options->is_confirmed && !ask_operator())
         return ENR_EXIT_VIOLATION;
     if (!node_stage_generation(&options->config, staging) ||
-        !node_found_generation(staging, &plan->next) ||
+        !node_found_generation(staging, &plan->next, &plan->founder) ||
         !node_switch_generation(&options->config, archive)) {
         node_discard_staging(&options->config);
         return enr_error("recovery is not complete; remove the cause, and repeat the command");
@@ -250,6 +250,20 @@ static bool stage_config(const Options *options, const char *staging, uint64_t r
     return good;
 }
 
+/* Whether `next` has what `enr recover` copies from the old generation. A founder that is only a
+   guest could otherwise pose as another node. */
+static bool is_faithful(const node_RosterCopy *old, const node_Peer *founder,
+                        const node_Network *next)
+{
+    const node_Peer *me = node_self(&old->peers);
+    const node_Successor *successor = node_successor_of(next, &me->key);
+    return next->balance + next->reserve == old->network.balance + old->network.reserve &&
+           (!successor || !strcmp(successor->id, me->id)) &&
+           (!founder || (!strcmp(next->founder_id, founder->id) &&
+                         strlen(next->founder_name) == strcspn(founder->name, ".") &&
+                         !strncmp(next->founder_name, founder->name, strlen(next->founder_name))));
+}
+
 /* Anybody can run `enr recover` on a copy of a data directory, including a thief. */
 static bool check_lineage(const Options *options, const node_RosterCopy *old,
                           const node_Network *next)
@@ -258,6 +272,14 @@ static bool check_lineage(const Options *options, const node_RosterCopy *old,
     if (memcmp(next->origin, old->network.origin, NODE_NETWORK) != 0 ||
         next->recoveries < old->network.recoveries)
         enr_error("the inviter does not belong to a later generation of this node's network");
+    else if (!options->is_forced && !is_faithful(old, founder, next))
+        enr_error("the new generation has another supply of credits, or another id or name for its "
+                  "founder or this node, so it may be forged. If you trust its operator, repeat "
+                  "the command with --force");
+    else if (!options->is_forced && next->recoveries == old->network.recoveries)
+        enr_error("the inviter belongs to a rival of this node's generation, which loses all "
+                  "payments since the last recovery. To move there, repeat the command with "
+                  "--force");
     else if (!options->is_forced && founder && founder->revoked)
         enr_error("the new generation was started by node %s, which is no longer a member. Its key "
                   "may be stolen. If you trust its operator, repeat the command with --force",

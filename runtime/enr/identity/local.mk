@@ -20,6 +20,12 @@ tests_runtime_enr_identity_peers_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_identity_peers_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_identity_peers_OBJECTS)
 if NODE
+unit_programs += tests/runtime/enr/identity/network
+tests_runtime_enr_identity_network_SOURCES = tests/runtime/enr/identity/network.c
+tests_runtime_enr_identity_network_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_identity_network_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_identity_network_OBJECTS)
+
 unit_programs += tests/runtime/enr/identity/generation
 tests_runtime_enr_identity_generation_SOURCES = tests/runtime/enr/identity/generation.c
 tests_runtime_enr_identity_generation_CPPFLAGS = $(enr_cppflags)

@@ -10,7 +10,8 @@
 
 enum { MAX_FILE_BYTES = 1 << 20 };
 
-static const char header[] = "enr network 2\n", purpose[] = "enr: network";
+static const char header[] = "enr network 2\n", purpose[] = "enr: network",
+                  founder_purpose[] = "enr: generation";
 
 static void write_hex(node_Bytes *text, const char *name, const void *data, size_t size)
 {
@@ -64,6 +65,8 @@ static void write_signed_part(const node_Network *network, node_Bytes *text)
 void node_write_network(const node_Network *network, node_Bytes *text)
 {
     write_signed_part(network, text);
+    if (network->recoveries)
+        write_hex(text, "founder-signature ", network->founder_signature, NODE_HYBRID_SIGNATURE);
     write_hex(text, "signature ", network->signature, sizeof network->signature);
 }
 
@@ -79,12 +82,15 @@ static void derive_fields(node_Network *network)
     }
 }
 
-void node_sign_network(node_Network *network, const node_Identity *root)
+void node_sign_network(node_Network *network, const node_Identity *root,
+                       const node_Identity *founder)
 {
     node_Bytes text = {0};
     network->root = root->key;
     write_signed_part(network, &text);
     node_sign_hybrid(root, purpose, text.data, text.len, network->signature);
+    if (network->recoveries)
+        node_sign_hybrid(founder, founder_purpose, text.data, text.len, network->founder_signature);
     node_bytes_free(&text);
     derive_fields(network);
 }
@@ -125,7 +131,8 @@ static bool read_generation(const char **text, node_Network *network)
             return false;
         left -= node->credits;
     }
-    return left == 0;
+    return left == 0 &&
+           read_hex(text, "founder-signature ", network->founder_signature, NODE_HYBRID_SIGNATURE);
 }
 
 const node_Successor *node_successor_of(const node_Network *network, const node_PublicKey *key)
@@ -158,6 +165,21 @@ static void read_sizes(const char **text, node_RegionSizes *sizes)
     *text += len;
 }
 
+static const char *check_signatures(const node_Network *network)
+{
+    const char *error = NULL;
+    node_Bytes part = {0};
+    write_signed_part(network, &part);
+    if (!node_signed_hybrid(&network->root, purpose, part.data, part.len, network->signature))
+        error = "the root's signature is invalid";
+    else if (network->recoveries &&
+             !node_signed_hybrid(&network->founder, founder_purpose, part.data, part.len,
+                                 network->founder_signature))
+        error = "the founder's signature is invalid";
+    node_bytes_free(&part);
+    return error;
+}
+
 const char *node_read_network(const char *text, node_Network *network)
 {
     const uint64_t max_credits = UINT64_C(4000000000000000000); /* as in specs/enr/core.dol */
@@ -180,13 +202,8 @@ const char *node_read_network(const char *text, node_Network *network)
         return "a line is missing or malformed";
     if (network->reserve > max_credits || network->balance > max_credits - network->reserve)
         return "the initial credits exceed the maximum supply";
-    node_Bytes part = {0};
-    write_signed_part(network, &part);
-    bool valid =
-        node_signed_hybrid(&network->root, purpose, part.data, part.len, network->signature);
-    node_bytes_free(&part);
     derive_fields(network);
-    return valid ? NULL : "the root's signature is invalid";
+    return check_signatures(network);
 }
 
 const char *node_load_network(const char *directory, node_Network *network)

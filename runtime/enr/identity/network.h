@@ -41,12 +41,16 @@ typedef struct node_Network {
     /* Their credits add up to `balance`. They include the founder. */
     size_t successor_count;
     node_Successor successors[NODE_MAX_SUCCESSORS];
+    /* Over the same fields as `signature`. The other nodes follow because they know the founder's
+       key, and anybody could name that key under a root of their own. */
+    uint8_t founder_signature[NODE_HYBRID_SIGNATURE];
     node_RegionSizes sizes;                   /* all zero selects the defaults */
-    uint8_t signature[NODE_HYBRID_SIGNATURE]; /* of the root, over the other fields except `id` */
+    uint8_t signature[NODE_HYBRID_SIGNATURE]; /* of the root, over the fields of the file */
 } node_Network;
 
-/* Sets `root`, `signature` and the derived fields, after the caller has set the other fields. */
-void node_sign_network(node_Network *network, const node_Identity *root);
+/* Sets `root`, the signatures and the derived fields, after the caller has set the other fields. */
+void node_sign_network(node_Network *network, const node_Identity *root,
+                       const node_Identity *founder);
 void node_write_network(const node_Network *network, node_Bytes *text);
 /* Parses and verifies the NUL-terminated contents of the file. Returns NULL on success, and
    otherwise a static string that describes the defect. */

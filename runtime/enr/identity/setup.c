@@ -151,7 +151,7 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
                 provide_key(setup->directory, "root.key", &root);
     if (good) {
         network.founder = me.key;
-        node_sign_network(&network, &root);
+        node_sign_network(&network, &root, &me);
         good = node_finish_setup(&founder, &network, me.id);
     }
     node_identity_end(&me);
@@ -159,13 +159,14 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
     return good;
 }
 
-bool node_found_generation(const char *directory, node_Network *network)
+bool node_found_generation(const char *directory, node_Network *network,
+                           const node_Identity *founder)
 {
     node_Identity root = {0};
     node_Bytes text = {0};
     bool good = provide_key(directory, "root.key", &root);
     if (good) {
-        node_sign_network(network, &root);
+        node_sign_network(network, &root, founder);
         node_write_network(network, &text);
         good = write_file(directory, "network", text.data, text.len) &&
                write_file(directory, "founding", "", 0);

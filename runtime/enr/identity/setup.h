@@ -32,7 +32,8 @@ bool node_finish_setup(const node_Setup *setup, const node_Network *network, con
 bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t reserve);
 
 /* Signs a recovered network with a new root key, and writes the files that its founder needs. */
-bool node_found_generation(const char *directory, node_Network *network);
+bool node_found_generation(const char *directory, node_Network *network,
+                           const node_Identity *founder);
 
 /* The roster of a data directory, opened read-only. It must not be moved. */
 typedef struct node_RosterCopy {

@@ -135,20 +135,18 @@ static bool read_snapshots(const node_Config *config, recovery_Plan *plan)
 }
 
 /* The next generation is useless unless this node has the key that founds it. */
-static bool check_founder(const node_Config *config, const node_Peer *me)
+static bool check_founder(const node_Config *config, const node_Peer *me, node_Identity *identity)
 {
-    node_Identity identity = {0};
     if (me->revoked) {
         fprintf(stderr,
                 "enr: this node is no longer a member (%s); run 'enr recover' on a member\n",
                 node_membership_of(me));
         return false;
     }
-    const char *why = !node_read_key(config->key_file, &identity) ? strerror(errno)
-                      : memcmp(&identity.key, &me->key, sizeof me->key) != 0
+    const char *why = !node_read_key(config->key_file, identity) ? strerror(errno)
+                      : memcmp(&identity->key, &me->key, sizeof me->key) != 0
                           ? "not this node's current key"
                           : NULL;
-    node_identity_end(&identity);
     if (why)
         fprintf(stderr, "enr: %s: %s\n", config->key_file, why);
     return !why;
@@ -160,7 +158,7 @@ bool recovery_make_plan(const node_Config *config, recovery_Plan *plan)
     if (!node_read_roster(config->directory, &plan->old))
         return false;
     const node_Peer *me = node_self(&plan->old.peers);
-    if (!check_founder(config, me) || !read_snapshots(config, plan))
+    if (!check_founder(config, me, &plan->founder) || !read_snapshots(config, plan))
         return false;
     node_Network *next = &plan->next;
     *next = plan->old.network;
@@ -183,5 +181,6 @@ bool recovery_make_plan(const node_Config *config, recovery_Plan *plan)
 void recovery_free_plan(recovery_Plan *plan)
 {
     node_close_roster(&plan->old);
+    node_identity_end(&plan->founder);
     dol_context_free(plan->ctx);
 }

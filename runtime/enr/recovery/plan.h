@@ -15,6 +15,7 @@ typedef struct recovery_Plan {
     size_t skipped_count;
 
     node_RosterCopy old;
+    node_Identity founder;          /* this node's key */
     dol_Context *ctx;               /* owns the memory of the following fields */
     recovery_subsystem_Call stored; /* the snapshots in use */
     uint64_t *credits;              /* the total of each snapshot, without transfers in flight */
@@ -25,7 +26,7 @@ typedef struct recovery_Plan {
     /* The known regions whose accounts are in no snapshot. */
     dol_List_UInt64 lost_regions;
     recovery_merge_RecoveryPlan merged;
-    node_Network next; /* lacks the root, the signature and the id */
+    node_Network next; /* lacks the root, the signatures and the id */
 } recovery_Plan;
 
 /* Fills in a plan that is otherwise all zeros. Changes no file, so the node may be running. Returns
