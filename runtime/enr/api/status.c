@@ -104,6 +104,11 @@ static dol_List_node_api_Broadcast list_broadcasts(dol_Context *ctx, const node_
     return (dol_List_node_api_Broadcast){broadcasts, count, 0};
 }
 
+static dol_Option_String name_of(const node_Peer *peer)
+{
+    return (dol_Option_String){peer != NULL, dol_str(peer ? peer->name : "")};
+}
+
 dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node)
 {
     dol_List_String skewed = {dol_alloc(ctx, node->peers.count * sizeof(dol_String)), 0, 0};
@@ -113,12 +118,12 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
             node_clock_offset_ms(node, peer) > mesh_clocks_MAX_SKEW_MS)
             skewed.data[skewed.len++] = dol_str(peer->name);
     }
-    const node_Peer *recovered = node_recovered_peer(node);
+    const dol_Option_String voter = name_of(node_recovered_peer(node, true)),
+                            guest = name_of(node_recovered_peer(node, false));
     return node_api_node_findings(
         ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
         mesh_mesh_Mesh_has_quorum(ctx, &core_state(node->mesh)->mesh),
-        core_state(node->mesh)->mesh.leadership.nexus.some,
-        &(dol_Option_String){recovered != NULL, dol_str(recovered ? recovered->name : "")},
+        core_state(node->mesh)->mesh.leadership.nexus.some, &voter, &guest,
         node->wrong_clock, core_missing_format(node->mesh) != 0, skewed);
 }
 

@@ -343,6 +343,9 @@ static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, siz
         node_on_superseded(node, peer);
         return;
     }
+    /* A guest must not make this node believe that it is no longer a member. */
+    if (!(peer->rights & NODE_RIGHT_VOTE))
+        return;
     peer->refuses_us =
         !dol_string_equal((dol_String){(const char *)why, len}, dol_str("unknown key"));
     if (peer->revoked || node->is_refusal_logged ||

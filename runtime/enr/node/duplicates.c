@@ -38,7 +38,9 @@ void node_on_instance(node_Node *node, node_Peer *peer, const uint8_t *data, siz
     uint64_t instance = len == MESSAGE_BYTES ? node_load_le(data, 8) : 0;
     if (!instance)
         return;
-    if (data[8] && is_warning_due(node, node_peer_by_id(&node->peers, node->me.id, NODE_ID)))
+    /* The report cannot be verified, and its remedy is destructive, so a guest is not believed. */
+    if (data[8] && peer->rights & NODE_RIGHT_VOTE &&
+        is_warning_due(node, node_peer_by_id(&node->peers, node->me.id, NODE_ID)))
         node_log_event(node, LOG_LEVEL_ERROR, "node.duplicate_key",
                        "Node %s reports that another machine runs with the same key as this node. "
                        "Stop the clone, delete its data directory, and run 'enr join' there.",

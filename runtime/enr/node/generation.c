@@ -38,19 +38,22 @@ dol_Map_enr_types_NodeId_enr_core_Credits node_recovered_balances(const node_Net
 
 void node_on_superseded(node_Node *node, node_Peer *peer)
 {
-    bool is_known = node_recovered_peer(node) != NULL;
+    bool is_known = node_recovered_peer(node, true) != NULL;
     peer->is_in_later_generation = true;
-    if (!is_known && !peer->revoked)
+    if (!is_known && node_recovered_peer(node, true))
         node_log_event(node, LOG_LEVEL_ERROR, "recovery.superseded",
                        "Node %s has moved to a later generation of the network, which refuses "
                        "this node. Run 'enr status' to see how to follow it.",
                        peer->name);
 }
 
-const node_Peer *node_recovered_peer(const node_Node *node)
+const node_Peer *node_recovered_peer(const node_Node *node, bool may_vote)
 {
-    for (size_t i = 0; i < node->peers.count; i++)
-        if (node->peers.list[i]->is_in_later_generation && !node->peers.list[i]->revoked)
-            return node->peers.list[i];
+    for (size_t i = 0; i < node->peers.count; i++) {
+        const node_Peer *peer = node->peers.list[i];
+        if (peer->is_in_later_generation && !peer->revoked &&
+            may_vote == ((peer->rights & NODE_RIGHT_VOTE) != 0))
+            return peer;
+    }
     return NULL;
 }

@@ -16,7 +16,7 @@ dol_Map_enr_types_NodeId_enr_core_Credits node_recovered_balances(const node_Net
 /* Records that a peer says that it has moved to a later generation. The node only warns its
    operator, so that no member can stop a network by running `enr recover`. */
 void node_on_superseded(node_Node *node, node_Peer *peer);
-/* Returns a member that has moved to a later generation, or NULL. */
-const node_Peer *node_recovered_peer(const node_Node *node);
+/* Returns a member with or without the right `vote` that has said so, or NULL. */
+const node_Peer *node_recovered_peer(const node_Node *node, bool may_vote);
 
 #endif
