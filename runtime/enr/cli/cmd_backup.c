@@ -7,6 +7,7 @@
 #include "enr/storage/wal.h"
 #include "enr/identity/rekey.h"
 #include "enr/identity/setup.h"
+#include "enr/recovery/snapshots.h"
 #include "enr/tlog/backup.h"
 #include "enr/tlog/files.h"
 
@@ -99,10 +100,9 @@ static bool copy_replica(const char *from, const char *to, uint64_t region, node
 
 /* Parses the single directory argument and reads the configuration. Returns false if the command
    must exit at once, with the exit status in *code. */
-static bool parse_arguments(int argc, char **argv, const char *usage, node_Config *config,
-                            const char **directory, int *code)
+static bool parse_arguments(int argc, char **argv, const char *usage, char path[NODE_PATH],
+                            node_Config *config, const char **directory, int *code)
 {
-    char path[NODE_PATH];
     int arg_count = enr_read_config_option(argc, argv, usage, path, NULL);
     *code = arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     if (arg_count != 1) {
@@ -116,10 +116,43 @@ static bool parse_arguments(int argc, char **argv, const char *usage, node_Confi
     return sodium_init() >= 0 && node_read_config(path, config);
 }
 
-static bool copy_signed_logs(const char *from, const char *to)
+static bool has_key(const char *directory, const char *name, const node_PublicKey *key)
+{
+    char path[NODE_PATH];
+    node_Identity identity = {0};
+    snprintf(path, sizeof path, "%s/%s", directory, name);
+    bool is_same = node_read_key(path, &identity) && !memcmp(&identity.key, key, sizeof *key);
+    node_identity_end(&identity);
+    return is_same;
+}
+
+/* A running node does not read its key and its snapshots again, so it works even if those files are
+   damaged. The backup would then be useless, and might replace a good one. */
+static bool check_copies(const node_Config *config, const char *to, const node_Peers *peers)
+{
+    const node_PublicKey *key = &node_self(peers)->key;
+    if (!has_key(to, "node.key", key) && !has_key(to, "node.key.new", key)) {
+        enr_error("%s is not this node's current key; copy it from an earlier backup",
+                  config->key_file);
+        return false;
+    }
+    dol_Context *ctx = node_new_context();
+    recovery_subsystem_Call stored;
+    uint32_t rejected;
+    const char *why = recovery_read_snapshots(ctx, to, peers, &stored, &rejected);
+    if (why || rejected)
+        enr_error("%s/%s: %s. Remove it and restart the node, which replaces it", config->directory,
+                  RECOVERY_SNAPSHOTS_FILE, why ? why : "a signature is invalid");
+    dol_context_free(ctx);
+    return !why && !rejected;
+}
+
+/* Copies the signed logs, and checks the files that were copied before against them. */
+static bool copy_signed_logs(const node_Config *config, const char *to)
 {
     node_RosterCopy copy;
-    bool ok = node_read_roster(from, &copy);
+    bool ok =
+        node_read_whole_roster(config->directory, &copy) && check_copies(config, to, &copy.peers);
     if (ok && !(ok = tlog_backup(copy.roster.logs, to)))
         enr_error("%s", tlog_error(copy.roster.logs));
     node_close_roster(&copy);
@@ -128,14 +161,16 @@ static bool copy_signed_logs(const char *from, const char *to)
 
 /* Copies the node's files into the directory `to`. Stores the number of the last record of the
    ledger in *last, which stays unchanged if the node has no replica. */
-static bool copy_node(const node_Config *config, const char *to, uint64_t *last)
+static bool copy_node(const char *config_path, const node_Config *config, const char *to,
+                      uint64_t *last)
 {
-    static const char *const files[] = {"enr.toml", "node.id", "voters", "snapshots", "format"};
+    static const char *const files[] = {"node.id", "voters", "snapshots", "format"};
     node_LogReport report;
-    bool ok = copy_key(config, to) && copy_file(config->directory, to, "network", true);
+    bool ok = copy_key(config, to) && copy_as(config_path, to, "enr.toml", true) &&
+              copy_file(config->directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config->directory, to, files[i], false);
-    if (!ok || !copy_signed_logs(config->directory, to))
+    if (!ok || !copy_signed_logs(config, to))
         return false;
     uint64_t regions[NODE_MAX_LOGS];
     size_t count = node_log_regions(config->directory, config->record.region.value, regions);
@@ -152,7 +187,7 @@ static bool copy_node(const node_Config *config, const char *to, uint64_t *last)
 
 /* Like copy_node, but creates `to`, and only once the copy is complete. An interrupted copy would
    look like the backup of a node without a replica. */
-static bool write_backup(const node_Config *config, const char *to, uint64_t *last)
+static bool write_backup(const char *config_path, const node_Config *config, const char *to, uint64_t *last)
 {
     char partial[NODE_PATH];
     struct stat info;
@@ -165,7 +200,7 @@ static bool write_backup(const node_Config *config, const char *to, uint64_t *la
         enr_error("%s: %s", to, strerror(exists ? EEXIST : errno));
         return false;
     }
-    if (copy_node(config, partial, last)) {
+    if (copy_node(config_path, config, partial, last)) {
         if (rename(partial, to) == 0 && node_sync_directory(partial))
             return true;
         enr_error("%s: %s", to, strerror(errno));
@@ -177,12 +212,13 @@ static bool write_backup(const node_Config *config, const char *to, uint64_t *la
 int cmd_backup(int argc, char **argv)
 {
     node_Config config;
+    char path[NODE_PATH];
     const char *to;
     uint64_t last = 0;
     int code;
-    if (!parse_arguments(argc, argv, backup_usage, &config, &to, &code))
+    if (!parse_arguments(argc, argv, backup_usage, path, &config, &to, &code))
         return code;
-    if (!write_backup(&config, to, &last))
+    if (!write_backup(path, &config, to, &last))
         return ENR_EXIT_ERROR;
     if (last)
         printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to, last);
@@ -191,23 +227,26 @@ int cmd_backup(int argc, char **argv)
     return ENR_EXIT_OK;
 }
 
-/* Whether this is the network's only node, so that no other replica of the ledger can exist. */
-static bool is_alone(const node_Config *config)
+/* Fails unless this is the network's only node, so that no other replica of the ledger exists. */
+static bool check_alone(const node_Config *config)
 {
     node_RosterCopy copy;
     bool alone = node_read_roster(config->directory, &copy);
-    for (size_t i = 0; alone && i < copy.peers.count; i++)
+    for (size_t i = 0; alone && i < copy.peers.count; i++) {
         alone = copy.peers.list[i]->revoked || copy.peers.list[i] == node_self(&copy.peers);
+        if (!alone)
+            enr_error("this node has peers: start it, and it fetches the ledger from them");
+    }
     node_close_roster(&copy);
     return alone;
 }
 
-/* Removes the SQLite export and the certified voters, which may be ahead of the restored ledger.
-   The node recreates them. */
+/* Removes the SQLite export, the certified voters and the signed snapshots, which may be ahead of
+   the restored ledger. The node recreates them. */
 static bool remove_derived_files(const node_Config *config)
 {
     static const char *const files[] = {"ledger.sqlite", "ledger.sqlite-wal", "ledger.sqlite-shm",
-                                        "voters"};
+                                        "voters", RECOVERY_SNAPSHOTS_FILE};
     char path[NODE_PATH];
     for (size_t i = 0; i < DOL_COUNT(files); i++) {
         node_data_path(config, files[i], path);
@@ -234,10 +273,23 @@ static bool has_same_file(const char *directory, const char *other, const char *
     return is_same;
 }
 
+/* Returns the number of certified voters that a directory has recorded for a region, or 0. */
+static uint32_t count_voters(const char *directory, uint64_t region)
+{
+    dol_Context *ctx = node_new_context();
+    recovery_Voters known = recovery_read_voters(ctx, directory);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < known.len; i++)
+        if (known.entries[i].key.value == region && known.entries[i].value.latest.some)
+            count = known.entries[i].value.latest.value.claim.voters.len;
+    dol_context_free(ctx);
+    return count;
+}
+
 /* Returns the exit status. The caller must have locked the data directory. */
 static int restore_ledger(const node_Config *config, const char *from)
 {
-    char id[NODE_ID + 1], backup_id[NODE_ID + 1], error[NODE_FORMAT_ERROR_BYTES];
+    char id[NODE_ID + 1], error[NODE_FORMAT_ERROR_BYTES];
     node_LogReport report;
     uint64_t region = config->record.region.value;
     if (!node_check_directory_format(config->directory, config->format, error) ||
@@ -257,17 +309,24 @@ static int restore_ledger(const node_Config *config, const char *from)
         return enr_error(
             "%s is not a backup of this network, or predates 'enr recover'; nothing was changed",
             from);
-    if (node_own_id(config->directory, id) && node_own_id(from, backup_id) &&
-        strcmp(id, backup_id) != 0)
+    if (!node_own_id(config->directory, id) || !node_is_member(id, report.member))
         return enr_error(
             "%s is not a backup of this node; nothing was changed. To run the node that it "
             "belongs to, use it as the data directory",
             from);
+    /* One of two voters can evict the other, which is revoked. */
+    if (count_voters(from, region) > 2)
+        return enr_error("the ledger in %s needs a majority of voters that are gone; nothing was "
+                         "changed. Use a later backup, or 'enr recover'",
+                         from);
+    /* The ledger comes last, because the command refuses to run again once that is intact. */
+    if (!remove_derived_files(config))
+        return ENR_EXIT_ERROR;
     node_PosixDisk disk;
     if (!node_log_quarantine(node_posix_disk(&disk, config->directory), &damaged,
                              (uint64_t)time(NULL)))
         return enr_error("cannot rename the damaged ledger: %s", strerror(errno));
-    if (!copy_replica(from, config->directory, region, &report) || !remove_derived_files(config))
+    if (!copy_replica(from, config->directory, region, &report))
         return ENR_EXIT_ERROR;
     if (!node_log_trust(&disk.disk, &report))
         return enr_error("%s/%s: %s", config->directory, report.name, strerror(errno));
@@ -278,12 +337,13 @@ static int restore_ledger(const node_Config *config, const char *from)
 int cmd_restore(int argc, char **argv)
 {
     node_Config config;
+    char path[NODE_PATH];
     const char *from;
     int code;
-    if (!parse_arguments(argc, argv, restore_usage, &config, &from, &code))
+    if (!parse_arguments(argc, argv, restore_usage, path, &config, &from, &code))
         return code;
-    if (!is_alone(&config))
-        return enr_error("this node has peers: start it, and it fetches the ledger from them");
+    if (!check_alone(&config))
+        return ENR_EXIT_ERROR;
     int lock = node_lock_directory(config.directory);
     if (lock < 0)
         return ENR_EXIT_ERROR;

@@ -4,6 +4,7 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/identity/rekey.h"
+#include "enr/tlog/backup.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -188,6 +189,28 @@ bool node_read_roster(const char *directory, node_RosterCopy *copy)
     node_peers_begin(&copy->peers, &copy->network, &copy->me);
     return node_roster_open(&copy->roster, directory, &copy->peers, false, error) ||
            failed(directory, "logs", error);
+}
+
+static bool has_file(const char *directory, const char *file)
+{
+    char path[NODE_PATH];
+    snprintf(path, sizeof path, "%s/%s", directory, file);
+    return access(path, F_OK) == 0;
+}
+
+bool node_read_whole_roster(const char *directory, node_RosterCopy *copy)
+{
+    if (!node_read_roster(directory, copy))
+        return false;
+    if (!tlog_check_loaded(copy->roster.logs)) {
+        fprintf(stderr, "enr: %s/%s. To go on without that log, move it out of logs/\n", directory,
+                tlog_error(copy->roster.logs));
+        return false;
+    }
+    const node_Peer *me = node_self(&copy->peers);
+    bool has_run = has_file(directory, "started") || has_file(directory, "snapshots");
+    return (me && me->member && !(has_run && tlog_is_empty(copy->roster.logs))) ||
+           failed(directory, "logs", "signed logs are missing; copy them from a backup");
 }
 
 void node_close_roster(node_RosterCopy *copy)

@@ -45,6 +45,9 @@ typedef struct node_RosterCopy {
 
 /* Reads the roster, also while the node is running. Close it even if the function fails. */
 bool node_read_roster(const char *directory, node_RosterCopy *copy);
+/* Like node_read_roster, but also fails if logs are damaged or gone, because the roster may then
+   lack members and revocations. */
+bool node_read_whole_roster(const char *directory, node_RosterCopy *copy);
 void node_close_roster(node_RosterCopy *copy);
 
 /* Checks the node's rights and issues an invitation, also while the node is stopped. Returns the

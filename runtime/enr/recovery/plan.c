@@ -155,7 +155,7 @@ static bool check_founder(const node_Config *config, const node_Peer *me, node_I
 bool recovery_make_plan(const node_Config *config, recovery_Plan *plan)
 {
     plan->ctx = node_new_context();
-    if (!node_read_roster(config->directory, &plan->old))
+    if (!node_read_whole_roster(config->directory, &plan->old))
         return false;
     const node_Peer *me = node_self(&plan->old.peers);
     if (!check_founder(config, me, &plan->founder) || !read_snapshots(config, plan))

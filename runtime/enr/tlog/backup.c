@@ -77,14 +77,24 @@ static bool copy_log(tlog_Store *store, const tlog_Log *log, const char *parent)
     return ok;
 }
 
+bool tlog_check_loaded(tlog_Store *store)
+{
+    return !store->damaged.len || tlog_fail(store, "logs/%s is damaged; run 'enr audit verify'",
+                                            (char *)store->damaged.data);
+}
+
+bool tlog_is_empty(const tlog_Store *store)
+{
+    return !store->count;
+}
+
 bool tlog_backup(tlog_Store *store, const char *directory)
 {
     char logs[TLOG_PATH_BYTES];
     if (strlen(directory) > TLOG_MAX_DIRECTORY_BYTES)
         return tlog_fail(store, "the path of the backup is too long");
-    if (store->damaged.len)
-        return tlog_fail(store, "logs/%s is damaged; run 'enr audit verify'",
-                         (char *)store->damaged.data);
+    if (!tlog_check_loaded(store))
+        return false;
     tlog_path(logs, directory, "logs");
     for (size_t i = 0; i < store->count; i++)
         if (store->logs[i]->checkpoint.size && !copy_log(store, store->logs[i], logs))
