@@ -187,7 +187,8 @@ static bool copy_node(const char *config_path, const node_Config *config, const 
 
 /* Like copy_node, but creates `to`, and only once the copy is complete. An interrupted copy would
    look like the backup of a node without a replica. */
-static bool write_backup(const char *config_path, const node_Config *config, const char *to, uint64_t *last)
+static bool write_backup(const char *config_path, const node_Config *config, const char *to,
+                         uint64_t *last)
 {
     char partial[NODE_PATH];
     struct stat info;

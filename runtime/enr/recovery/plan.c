@@ -125,7 +125,8 @@ static bool read_snapshots(const node_Config *config, recovery_Plan *plan)
         if (!skip_region(plan, plan->skipped[i]))
             return false;
     if (!why && !plan->stored.snapshots.len)
-        why = plan->rejected ? "no snapshot has valid signatures of voters" : "there is no snapshot to use";
+        why = plan->rejected ? "no snapshot has valid signatures of voters"
+                             : "there is no snapshot to use";
     if (why)
         fprintf(stderr,
                 "enr: %s/%s: %s. Copy that file from another node or from a backup, or run "
