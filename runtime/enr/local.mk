@@ -80,7 +80,7 @@ $(enr_objects): enr.gen/node/node.h
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
-    recovery/merge \
+    recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/status logs/audit logs/policy trust/actions trust/delegation trust/roster trust/statements
 
