@@ -123,8 +123,8 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
     return node_api_node_findings(
         ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
         mesh_mesh_Mesh_has_quorum(ctx, &core_state(node->mesh)->mesh),
-        core_state(node->mesh)->mesh.leadership.nexus.some, &voter, &guest,
-        node->wrong_clock, core_missing_format(node->mesh) != 0, skewed);
+        core_state(node->mesh)->mesh.leadership.nexus.some, &voter, &guest, node->wrong_clock,
+        core_missing_format(node->mesh) != 0, skewed);
 }
 
 /* Fills in everything except response.node. */

@@ -93,13 +93,14 @@ typedef struct FieldCheck {
 
 /* libmicrohttpd 0.9.75 accepts the lines that RFC 9112 forbids in sections 5.1 and 5.2, but under
    another name, so that the field seems to be absent. White space before the colon stays in the
-   name. A continuation line is appended to a copy of the name, which then lies behind the value. */
+   name. A continuation line is appended to a copy of the name, which then lies behind the value.
+   That layout is no interface, so only versions with this parser rely on it. */
 static const char *defect_of(FieldCheck *check, enum MHD_ValueKind kind, const char *name,
                              const char *value)
 {
     static const char token[] = "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
                                 "abcdefghijklmnopqrstuvwxyz";
-    if ((uintptr_t)name > (uintptr_t)value)
+    if (MHD_VERSION < 0x00097800 && (uintptr_t)name > (uintptr_t)value)
         return "is folded; write it on one line";
     if (!*name || name[strspn(name, token)])
         return "has an invalid name; remove any white space around the name";

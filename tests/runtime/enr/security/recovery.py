@@ -48,7 +48,7 @@ def a_snapshot_needs_a_majority_of_the_voters(lab):
     await_snapshot(a, guest, 1000)
     a.stop()
     stored = guest.unpack(SNAPSHOTS, a.read("snapshots"))
-    signed = stored["snapshots"][0][1]
+    (signed,) = stored["snapshots"].values()
     snapshot = signed["snapshot"]
 
     def sign(*signatures):

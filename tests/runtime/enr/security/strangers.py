@@ -95,12 +95,18 @@ def another_member_cannot_answer_for_a_node(lab):
     expect(until(lambda: a.accepts(b) and a.accepts(other)), "the nodes do not connect")
     other.kill()
     server, stranger = take_address(lab, b, a), Stranger(lab, other)
-    # Later connections may be for `other` itself, because a node also tries the addresses of others.
-    heard = impersonate(stranger, server, proves=True)
-    expect(not heard, f"the impostor has decrypted {len(heard)} messages")
-    expect(until(lambda: a.metric("connections_failed_total", "wrong_key")),
-           "the impostor's key is not refused")
-    expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
+    expect(until(lambda: not a.peer(other.id)["connected"]), "a killed node stays connected")
+
+    def is_settled():
+        """After a refusal, the node may call `other` itself at this address."""
+        refusals = a.metric("connections_failed_total", "wrong_key")
+        heard = impersonate(stranger, server, proves=True)
+        expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
+        expect(not heard or (refusals and a.peer(other.id)["connected"]),
+               f"the impostor has decrypted {len(heard)} messages that were not for its own id")
+        return heard or a.metric("connections_failed_total", "wrong_key") >= 2
+
+    expect(until(is_settled), "the impostor's key is not refused")
 
 
 @check

@@ -294,11 +294,10 @@ static void test_a_rolled_back_node_with_a_longer_log_does_not_fork(void **state
     roll_back(*state, 2, 300);
 }
 
-static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
+/* Machine 0 writes three entries. Machine 4 is its copy from the time after the first entry. */
+static Machine *write_audit_log(Cluster *cluster)
 {
-    Cluster *cluster = *state;
     Machine *m = cluster->machines, *a = start(cluster, 0);
-    unsigned copies = 0, findings = 0;
     append_many(a, TLOG_AUDIT, 1, 3);
     for (int i = 1; i < KEYS; i++)
         link_machines(a, start(cluster, i));
@@ -306,6 +305,26 @@ static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
     clone_machine(a, &m[4]);
     append_many(a, TLOG_AUDIT, 2, 3);
     settle(cluster);
+    return a;
+}
+
+/* Returns the name of the audit log. */
+static tlog_Name restart_from_copy(Cluster *cluster)
+{
+    Machine *m = cluster->machines, *a = &m[0];
+    tlog_Name name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
+    stop(a);
+    start(cluster, 4);
+    for (int i = 1; i < KEYS; i++)
+        link_machines(&m[4], &m[i]);
+    return name;
+}
+
+static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
+{
+    Cluster *cluster = *state;
+    Machine *m = cluster->machines, *a = write_audit_log(cluster);
+    unsigned copies = 0, findings = 0;
     for (int i = 1; i < KEYS; i++) {
         const tlog_Log *copy = copy_of(&m[i], a, TLOG_AUDIT);
         copies += copy != NULL;
@@ -313,11 +332,7 @@ static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
         assert_int_equal(m[i].seen.len, 0);
     }
     assert_int_equal(copies, 2);
-    tlog_Name name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
-    stop(a);
-    start(cluster, 4);
-    for (int i = 1; i < KEYS; i++)
-        link_machines(&m[4], &m[i]);
+    tlog_Name name = restart_from_copy(cluster);
     settle(cluster);
     for (int i = 1; i < KEYS; i++)
         findings += m[i].findings[TLOG_FOUND_TRUNCATED] > 0;
@@ -330,19 +345,9 @@ static void test_two_witnesses_keep_the_audit_log_and_notice_a_cut(void **state)
 static void test_a_cut_audit_log_is_restored_without_a_new_link(void **state)
 {
     Cluster *cluster = *state;
-    Machine *m = cluster->machines, *a = start(cluster, 0);
-    append_many(a, TLOG_AUDIT, 1, 3);
-    for (int i = 1; i < KEYS; i++)
-        link_machines(a, start(cluster, i));
-    settle(cluster);
-    clone_machine(a, &m[4]);
-    append_many(a, TLOG_AUDIT, 2, 3);
-    settle(cluster);
-    tlog_Name name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
-    stop(a);
-    start(cluster, 4);
-    for (int i = 1; i < KEYS; i++)
-        link_machines(&m[4], &m[i]);
+    Machine *m = cluster->machines;
+    write_audit_log(cluster);
+    tlog_Name name = restart_from_copy(cluster);
     cluster->queue.len = 0;
     for (int i = 1; i < KEYS; i++)
         tlog_sync_connect(m[4].sync, m[i].id);
