@@ -297,11 +297,12 @@ static void print_followed(const Options *options, const node_Network *next,
                            const node_Identity *me, const char *archive)
 {
     const node_Successor *successor = node_successor_of(next, &me->key);
+    uint64_t credits = successor ? successor->credits : 0;
     printf("This node now belongs to generation %" PRIu64 ", which node %s has started. Its "
-           "recovered\nbalance is %" PRIu64 " credits. The old files are in %s.\n"
+           "recovered\nbalance is %" PRIu64 " %s. The old files are in %s.\n"
            "Start the node with:\n\n    enr node --config %s\n\n",
-           next->recoveries + 1, next->founder_name, successor ? successor->credits : 0, archive,
-           options->path);
+           next->recoveries + 1, next->founder_name, credits, NODE_PLURAL(credits, "credit"),
+           archive, options->path);
 }
 
 static bool follow(const Options *options, const node_RosterCopy *old, const char *addresses,

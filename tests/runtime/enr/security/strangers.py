@@ -98,12 +98,13 @@ def another_member_cannot_answer_for_a_node(lab):
     expect(until(lambda: not a.peer(other.id)["connected"]), "a killed node stays connected")
 
     def is_settled():
-        """After a refusal, the node may call `other` itself at this address."""
+        """After a refusal, the node dials the address for any member, because DHCP may have
+        reassigned it. `other` then receives only the node's proof and greeting."""
         refusals = a.metric("connections_failed_total", "wrong_key")
         heard = impersonate(stranger, server, proves=True)
         expect(not a.peer(b.id)["connected"], "the node that is down counts as connected")
-        expect(not heard or (refusals and a.peer(other.id)["connected"]),
-               f"the impostor has decrypted {len(heard)} messages that were not for its own id")
+        expect(not heard or (refusals and len(heard) == 2),
+               f"the impostor has decrypted {len(heard)} messages after {refusals} refusals")
         return heard or a.metric("connections_failed_total", "wrong_key") >= 2
 
     expect(until(is_settled), "the impostor's key is not refused")
