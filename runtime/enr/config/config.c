@@ -431,6 +431,7 @@ static bool apply_settings(const Reader *r, node_Config *config)
         config->format = from->node.max_format;
     config->remote_balances = from->credits.remote_balances;
     config->restart_wait_ms = from->node.restart_wait.ms;
+    config->daily_root_delay_ms = from->node.daily_root_delay.ms;
     config->history = from->node.history_mb * 1000000;
     if (from->gateway.some)
         good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);

@@ -31,8 +31,9 @@ typedef struct node_Config {
     enr_core_SeptalGateConfig gates;
     double budget; /* maximum price that the node pays, as a multiple of the base price */
     bool remote_balances;
-    uint64_t restart_wait_ms; /* see core_VoterStart */
-    uint64_t history;         /* maximum size of ledger.sqlite in bytes */
+    uint64_t restart_wait_ms;     /* see core_VoterStart */
+    uint64_t daily_root_delay_ms; /* the uptime before which the node signs no daily root */
+    uint64_t history;             /* maximum size of ledger.sqlite in bytes */
     uint8_t format; /* the node's newest format: that of the build, or node.max_format if less */
 } node_Config;
 

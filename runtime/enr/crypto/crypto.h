@@ -37,7 +37,8 @@ bool crypto_mldsa_verify(const uint8_t public_key[CRYPTO_MLDSA_KEY], const void 
 /* ---- SLH-DSA-SHA2-128s (FIPS 205), with an empty context string ----
 
    The seed is SK.seed, SK.prf and PK.seed, of 16 bytes each. Deriving the public key takes about
-   40 ms and signing about 360 ms, so neither should run on an event loop. */
+   40 ms and signing about 360 ms, and ten times as long on a processor without SHA extensions.
+   Neither should run on an event loop. */
 
 void crypto_slhdsa_public(const uint8_t seed[CRYPTO_SLHDSA_SEED],
                           uint8_t public_key[CRYPTO_SLHDSA_KEY]);

@@ -47,7 +47,27 @@ static void derive(const uint8_t seed[NODE_SEED], const char *algorithm, uint8_t
     crypto_generichash(out, size, (const uint8_t *)algorithm, strlen(algorithm), seed, NODE_SEED);
 }
 
-void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
+/* Completes the public key from a cache. Returns false if the cache is damaged or is that of
+   another seed, because the fingerprint then differs. */
+static bool use_cache(node_Identity *identity, const node_KeyCache *cache)
+{
+    memcpy(identity->key.slhdsa, cache->slhdsa, sizeof cache->slhdsa);
+    node_id_of(&identity->key, identity->id);
+    return !memcmp(identity->id, cache->fingerprint, NODE_ID);
+}
+
+node_KeyCache node_key_cache(const node_PublicKey *key)
+{
+    node_KeyCache cache;
+    char fingerprint[NODE_ID + 1];
+    node_id_of(key, fingerprint);
+    memcpy(cache.slhdsa, key->slhdsa, sizeof cache.slhdsa);
+    memcpy(cache.fingerprint, fingerprint, NODE_ID);
+    return cache;
+}
+
+static void derive_keys(node_Identity *identity, const uint8_t seed[NODE_SEED],
+                        const node_KeyCache *cache)
 {
     uint8_t derived[NODE_SEED];
     derive(seed, "enr: Ed25519", derived, sizeof derived);
@@ -60,8 +80,15 @@ void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
         exit(2);
     }
     derive(seed, "enr: SLH-DSA-SHA2-128s", identity->slhdsa_seed, sizeof identity->slhdsa_seed);
+    if (cache && use_cache(identity, cache))
+        return;
     crypto_slhdsa_public(identity->slhdsa_seed, identity->key.slhdsa);
     node_id_of(&identity->key, identity->id);
+}
+
+void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
+{
+    derive_keys(identity, seed, NULL);
 }
 
 void node_identity_end(node_Identity *identity)
@@ -97,6 +124,11 @@ bool node_new_key(const char *path, node_Identity *identity)
 
 bool node_read_key(const char *path, node_Identity *identity)
 {
+    return node_read_cached_key(path, NULL, identity);
+}
+
+bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Identity *identity)
+{
     uint8_t seed[NODE_SEED];
     node_Bytes text;
     if (!node_check_private(path)) {
@@ -112,7 +144,7 @@ bool node_read_key(const char *path, node_Identity *identity)
     sodium_memzero(text.data, text.len);
     node_bytes_free(&text);
     if (good)
-        node_identity_begin(identity, seed);
+        derive_keys(identity, seed, cache);
     else
         errno = EINVAL;
     sodium_memzero(seed, sizeof seed);

@@ -27,7 +27,8 @@ typedef struct node_Identity {
     char id[NODE_ID + 1]; /* the fingerprint of `key`, unless node_own_key has replaced it */
 } node_Identity;
 
-/* Derives the keys from a seed, which takes about 40 ms. Exits if memory runs out. */
+/* Derives the keys from a seed, which is slow: see crypto_slhdsa_public. Exits if memory runs
+   out. */
 void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED]);
 void node_identity_end(node_Identity *identity); /* erases the secrets; accepts all zeros */
 
@@ -43,6 +44,16 @@ void node_invitee_id(const char inviter[NODE_ID], const node_PublicKey *key, cha
 bool node_new_key(const char *path, node_Identity *identity);
 /* Reads a key file. On failure, returns false and sets errno (EINVAL if the file is malformed). */
 bool node_read_key(const char *path, node_Identity *identity);
+
+/* The part of a public key that is slow to derive. The struct's bytes are also its encoding. */
+typedef struct node_KeyCache {
+    uint8_t slhdsa[CRYPTO_SLHDSA_KEY];
+    char fingerprint[NODE_ID]; /* of the whole public key */
+} node_KeyCache;
+
+node_KeyCache node_key_cache(const node_PublicKey *key);
+/* Like node_read_key, but fast if `cache` belongs to the key. Any other cache is ignored. */
+bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Identity *identity);
 
 /* Signs `data`. The string `purpose` provides domain separation: the signature verifies only with
    the same purpose. */

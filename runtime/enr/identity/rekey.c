@@ -25,11 +25,34 @@ bool node_own_id(const char *directory, char id[NODE_ID + 1])
     return good;
 }
 
+static node_KeyCache read_key_cache(const node_Config *config)
+{
+    char path[NODE_PATH];
+    node_KeyCache cache = {0};
+    node_Bytes bytes;
+    node_data_path(config, "key.cache", path);
+    if (node_read_file(path, sizeof cache, &bytes)) {
+        memcpy(&cache, bytes.data, bytes.len);
+        node_bytes_free(&bytes);
+    }
+    return cache;
+}
+
+void node_update_key_cache(const node_Config *config, const node_PublicKey *key)
+{
+    char path[NODE_PATH];
+    node_KeyCache stored = read_key_cache(config), current = node_key_cache(key);
+    node_data_path(config, "key.cache", path);
+    if (memcmp(&stored, &current, sizeof current) != 0)
+        node_write_file(path, &current, sizeof current, 0600);
+}
+
 bool node_own_key(const node_Config *config, node_Identity *identity)
 {
+    node_KeyCache cache = read_key_cache(config);
     /* Without the file, the id is that of the key, which is correct only for a founder that has
        its first key. */
-    return node_read_key(config->key_file, identity) &&
+    return node_read_cached_key(config->key_file, &cache, identity) &&
            (node_own_id(config->directory, identity->id) || errno == ENOENT);
 }
 

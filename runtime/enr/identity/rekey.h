@@ -13,6 +13,8 @@
 bool node_own_id(const char *directory, char id[NODE_ID + 1]);
 /* Reads the node's key and id. Fails like node_read_key. */
 bool node_own_key(const node_Config *config, node_Identity *identity);
+/* Rewrites the file key.cache unless it belongs to `key`. A failure only slows the next start. */
+void node_update_key_cache(const node_Config *config, const node_PublicKey *key);
 
 /* Generates a key and commits the rotation to it. Returns NULL or an error message. On success, the
    node must restart before it appends anything else to its shared log. */

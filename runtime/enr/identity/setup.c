@@ -120,8 +120,10 @@ bool node_begin_setup(const node_Setup *setup, node_Identity *identity)
     return false;
 }
 
-bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id)
+bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id,
+                       const node_PublicKey *key)
 {
+    node_KeyCache cache = node_key_cache(key);
     char head[sizeof template + 200];
     node_Bytes genesis = {0}, config = {0};
     node_write_network(network, &genesis);
@@ -131,6 +133,7 @@ bool node_finish_setup(const node_Setup *setup, const node_Network *network, con
     /* The marker `founding` makes the node bootstrap its region's ledger. */
     bool good = write_file(setup->directory, "network", genesis.data, genesis.len) &&
                 write_file(setup->directory, "node.id", id, NODE_ID) &&
+                write_file(setup->directory, "key.cache", &cache, sizeof cache) &&
                 (!setup->founds_region || write_file(setup->directory, "founding", "", 0)) &&
                 write_file(setup->directory, "enr.toml", config.data, config.len);
     node_bytes_free(&genesis);
@@ -153,7 +156,7 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
     if (good) {
         network.founder = me.key;
         node_sign_network(&network, &root, &me);
-        good = node_finish_setup(&founder, &network, me.id);
+        good = node_finish_setup(&founder, &network, me.id, &me.key);
     }
     node_identity_end(&me);
     node_identity_end(&root);

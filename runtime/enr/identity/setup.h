@@ -24,8 +24,9 @@ bool node_choose_name(const node_Setup *setup, char name[NODE_NAME_MAX + 1]);
 /* Creates the directory and the node's key. The key of an unfinished attempt is reused. Fails if
    enr.toml exists. The caller ends the identity in either case. */
 bool node_begin_setup(const node_Setup *setup, node_Identity *identity);
-/* Writes the files `network`, `node.id` and enr.toml. */
-bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id);
+/* Writes the files `network`, `node.id`, `key.cache` and enr.toml. */
+bool node_finish_setup(const node_Setup *setup, const node_Network *network, const char *id,
+                       const node_PublicKey *key);
 
 /* Creates a network, its root key and its first node, which gets `balance` credits. The region's
    revival pool gets `reserve` credits. */

@@ -148,7 +148,7 @@ static bool install(const node_Setup *requested, const node_Identity *me,
     }
     node_roster_close(&roster);
     node_peers_end(&peers);
-    return good && node_finish_setup(&setup, network, id);
+    return good && node_finish_setup(&setup, network, id, &me->key);
 }
 
 static bool accept_response(Joining *joining, const node_Setup *setup, const node_Identity *me)

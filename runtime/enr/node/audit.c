@@ -1,7 +1,8 @@
 #include "enr/node/audit.h"
 
+#include "enr/node/daily_root.h"
 #include "enr/tlog/chain.h"
-#include "enr/tlog/daily.h"
+#include "enr/tlog/inner.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -10,7 +11,6 @@
 enum {
     TICK_MS = 1000,
     TICKS_PER_MINUTE = 60000 / TICK_MS,
-    DAILY_ROOT_DELAY_TICKS = 10, /* keeps the signing away from the work of starting up */
     MAX_COUNTERS = 64,           /* the named sources, and one counter for each reason */
     MAX_PENDING_BYTES = 4 << 20, /* bounds the memory while the disk refuses writes */
     MAX_MESSAGE_BYTES = 400
@@ -31,8 +31,7 @@ struct node_Audit {
     size_t counter_count, named_count;
     uint64_t refusal_budget; /* a token bucket of `refusals` entries */
     tlog_Chain chain;
-    uv_work_t work;
-    tlog_DailyRoot *root; /* the root that a worker thread is signing, or NULL */
+    node_DailyRoots roots;
     bool is_chain_unsaved;
     /* While `is_saving` is set, a worker thread writes the logs in `saves` and, if
        `saves_chain` is set, `saved_chain`. */
@@ -238,35 +237,6 @@ static void start_saving(node_Node *node)
     uv_queue_work(&node->loop, &audit->save_work, save_in_thread, on_saved);
 }
 
-/* ---- the daily root ---- */
-
-static void sign_root(uv_work_t *work)
-{
-    tlog_daily_sign(((node_Node *)work->data)->audit->root);
-}
-
-static void on_root_signed(uv_work_t *work, int status)
-{
-    node_Node *node = work->data;
-    (void)status;
-    if (!tlog_daily_finish(node->logs, node->audit->root))
-        log_failure(node);
-    node->audit->root = NULL;
-}
-
-static void start_daily_root(node_Node *node)
-{
-    node_Audit *audit = node->audit;
-    uint64_t wall_ms = node_system_time_ms();
-    /* A root with a wrong date would take the place of the real root of that day. */
-    if (node->wrong_clock || wall_ms < mesh_wall_clock_MIN_VALID_WALL_MS)
-        return;
-    if (audit->root || !(audit->root = tlog_daily_begin(node->logs, wall_ms)))
-        return;
-    audit->work.data = node;
-    uv_queue_work(&node->loop, &audit->work, sign_root, on_root_signed);
-}
-
 /* ---- the timer ---- */
 
 static void on_tick(uv_timer_t *timer)
@@ -286,8 +256,7 @@ static void on_tick(uv_timer_t *timer)
         write_pending(node);
         start_saving(node);
     }
-    if (phase == DAILY_ROOT_DELAY_TICKS)
-        start_daily_root(node);
+    node_daily_roots_tick(node, &audit->roots, audit->ticks * TICK_MS);
 }
 
 /* The file lets `enr audit verify` tell a deleted audit log from a node that has never run. */
@@ -328,6 +297,7 @@ void node_audit_end(node_Node *node)
 {
     if (!node->audit)
         return;
+    node_daily_roots_end(&node->audit->roots);
     add_refusals(node);
     add_frames(node);
     if (node->audit->is_chain_unsaved && !tlog_chain_save(node->logs, &node->audit->chain))

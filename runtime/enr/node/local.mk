@@ -9,6 +9,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/bandwidth.c runtime/enr/node/bandwidth.h \
     runtime/enr/node/broadcast.c \
     runtime/enr/node/clock.c \
+    runtime/enr/node/daily_root.c runtime/enr/node/daily_root.h \
     runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \
     runtime/enr/node/events.c \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \

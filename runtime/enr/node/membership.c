@@ -32,6 +32,7 @@ static bool open_roster(node_Node *node)
                                        : strerror(errno));
         return false;
     }
+    node_update_key_cache(&node->config, &node->me.key);
     node_peers_begin(&node->peers, &node->network, &node->me);
     if (!node_roster_open(&node->roster, node->config.directory, &node->peers, true, error)) {
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot open the logs: %s",

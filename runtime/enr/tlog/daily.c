@@ -92,12 +92,16 @@ static bool write_part(const tlog_DailyRoot *root, const char *file, const void 
     return tlog_write(tlog_path(path, root->directory, file), data, len, true);
 }
 
-/* The file `root` is written last, and marks the directory as complete. */
 void tlog_daily_sign(tlog_DailyRoot *root)
 {
-    node_Bytes pem = format_pem(root->key);
     root->is_signed =
         crypto_slhdsa_sign(root->seed, root->text.data, root->text.len, root->signature);
+}
+
+/* The file `root` is written last, and marks the directory as complete. */
+void tlog_daily_write(tlog_DailyRoot *root)
+{
+    node_Bytes pem = format_pem(root->key);
     if (root->is_signed &&
         !(write_part(root, "checkpoints", root->checkpoints.data, root->checkpoints.len) &&
           write_part(root, "key.pem", pem.data, pem.len) &&
@@ -107,16 +111,19 @@ void tlog_daily_sign(tlog_DailyRoot *root)
     node_bytes_free(&pem);
 }
 
-bool tlog_daily_finish(tlog_Store *store, tlog_DailyRoot *root)
+bool tlog_daily_is_stored(tlog_Store *store, const tlog_DailyRoot *root)
 {
     errno = root->error;
-    bool ok = (root->is_signed || tlog_fail(store, "cannot sign the daily root")) &&
-              (!root->error || tlog_fail_io(store, "write to", root->directory));
+    return (root->is_signed || tlog_fail(store, "cannot sign the daily root")) &&
+           (!root->error || tlog_fail_io(store, "write to", root->directory));
+}
+
+void tlog_daily_free(tlog_DailyRoot *root)
+{
     node_bytes_free(&root->checkpoints);
     node_bytes_free(&root->text);
     sodium_memzero(root->seed, sizeof root->seed);
     free(root);
-    return ok;
 }
 
 /* ---- verifying ---- */

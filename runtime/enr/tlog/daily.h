@@ -16,11 +16,13 @@ typedef struct tlog_DailyRoot tlog_DailyRoot;
 
 /* Collects the checkpoints. Returns NULL if the day of `now_ms` already has a root. */
 tlog_DailyRoot *tlog_daily_begin(const tlog_Store *store, uint64_t now_ms);
-/* Signs for about 400 ms, and writes the files. Does not use the store, so it can run on another
- * thread. */
+/* Signing takes up to several seconds. Neither function uses the store, so they can run on other
+   threads. */
 void tlog_daily_sign(tlog_DailyRoot *root);
-/* Frees the root. If tlog_daily_sign has failed, sets the store's error and returns false. */
-bool tlog_daily_finish(tlog_Store *store, tlog_DailyRoot *root);
+void tlog_daily_write(tlog_DailyRoot *root);
+/* Whether signing and writing have succeeded. Sets the store's error otherwise. */
+bool tlog_daily_is_stored(tlog_Store *store, const tlog_DailyRoot *root);
+void tlog_daily_free(tlog_DailyRoot *root);
 
 /* Verifies the root of a date against the store's logs. Sets the store's error on failure. */
 bool tlog_daily_verify(tlog_Store *store, const char *date);

@@ -27,9 +27,18 @@ def audit_directory(node, author):
     return min(pathlib.Path(node.directory, "logs").glob(author.id + ".*.audit"))
 
 
-def pair(lab):
+def found_with_daily_root(lab):
+    """Returns a founder that signs its daily root right after it starts."""
+    node = lab.found(start=False)
+    node.write("enr.toml", node.read("enr.toml").decode().replace(
+        "[node]\n", '[node]\ndaily_root_delay = "0s"\n'))
+    expect(node.start(), "the founder does not start")
+    return node
+
+
+def pair(lab, a=None):
     """Returns two nodes, once the second has a copy of the first's audit log."""
-    a = lab.found()
+    a = a or lab.found()
     b = lab.member(a)
     expect(until(lambda: any(e["author"] == a.id for e in entries(b, "--kind", "member.joined"))),
            "the witness has no copy")
@@ -38,7 +47,7 @@ def pair(lab):
 
 @check
 def entries_are_filtered_and_an_edit_is_located(lab):
-    a, b = pair(lab)
+    a, b = pair(lab, found_with_daily_root(lab))
     expect(until(lambda: summary(a)["cosignatures"] and summary(a)["daily_roots"]),
            lambda: str(summary(a)))
     a.stop()
@@ -63,6 +72,19 @@ def entries_are_filtered_and_an_edit_is_located(lab):
            "SLH-DSA signature is invalid" in result.stdout, result.output)
     expect(a.start() and "log.damaged" in a.log(), "the node does not report the damage")
     expect(until(lambda: joined in entries(a)), "the witness does not return the log")
+
+
+@check
+def a_wrong_key_cache_is_replaced(lab):
+    a, other = lab.found(), lab.found(start=False)
+    a.stop()
+    right, first_id = a.read("key.cache"), a.id
+    for wrong in bytes([right[0] ^ 1]) + right[1:], other.read("key.cache"), b"", right * 2:
+        a.write("key.cache", wrong, "wb")
+        expect(a.start() and a.id == first_id, "the node does not start as itself")
+        a.stop()
+        expect(a.read("key.cache") == right, "the cache is not rewritten")
+    expect(summary(a)["problems"] == 0, lambda: a.enr("audit", "verify").output)
 
 
 @check

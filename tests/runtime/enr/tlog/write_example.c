@@ -33,7 +33,10 @@ static bool write_logs(tlog_Store *store, const char *directory, unsigned count)
         return false;
     tlog_DailyRoot *root = tlog_daily_begin(store, 0);
     tlog_daily_sign(root);
-    return tlog_daily_finish(store, root) && tlog_daily_verify(store, "1970-01-01");
+    tlog_daily_write(root);
+    bool is_stored = tlog_daily_is_stored(store, root);
+    tlog_daily_free(root);
+    return is_stored && tlog_daily_verify(store, "1970-01-01");
 }
 
 int main(int argc, char **argv)
