@@ -203,6 +203,13 @@ void settle(Cluster *cluster)
     fail_msg("the machines exchange messages forever");
 }
 
+void drop_messages(Cluster *cluster)
+{
+    for (size_t i = 0; i < cluster->queue.len / sizeof(Message); i++)
+        node_bytes_free(&((Message *)cluster->queue.data)[i].bytes);
+    node_bytes_free(&cluster->queue);
+}
+
 void wait_for_digests(Cluster *cluster)
 {
     for (uint64_t ms = 0; ms < 5 * logs_policy_DIGEST_INTERVAL_MS; ms += TLOG_TICK_MS) {

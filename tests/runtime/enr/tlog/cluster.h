@@ -51,6 +51,8 @@ void link_machines(Machine *a, Machine *b);
 void unlink_machines(Machine *a, Machine *b);
 /* Delivers messages until none is left. No time passes. */
 void settle(Cluster *cluster);
+/* Discards the messages that are not delivered yet. */
+void drop_messages(Cluster *cluster);
 /* Lets enough ticks pass for a few rounds of digests. */
 void wait_for_digests(Cluster *cluster);
 

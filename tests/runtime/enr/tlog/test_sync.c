@@ -348,7 +348,7 @@ static void test_a_cut_audit_log_is_restored_without_a_new_link(void **state)
     Machine *m = cluster->machines;
     write_audit_log(cluster);
     tlog_Name name = restart_from_copy(cluster);
-    cluster->queue.len = 0;
+    drop_messages(cluster);
     for (int i = 1; i < KEYS; i++)
         tlog_sync_connect(m[4].sync, m[i].id);
     wait_for_digests(cluster);
