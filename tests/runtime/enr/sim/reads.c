@@ -154,6 +154,46 @@ static void test_only_the_nexus_may_answer(void **state)
     sim_free(f.world);
 }
 
+static void test_a_replayed_answer_completes_no_later_read(void **state)
+{
+    Fixture f;
+    (void)state;
+    start(&f, 4, 1, false);
+    sim_Node *reader = follower(&f);
+    ask(&f, reader, reader);
+    ledger_messages_LedgerMessage old = {.tag = ledger_messages_LedgerMessage_Answer};
+    old.as.Answer.id = core_state(reader->mesh)->ledger.reader.pending.entries[0].key;
+    run_ms(&f, 200);
+    sim_kill(f.world, reader);
+    sim_start(f.world, reader);
+    run_ms(&f, 2000);
+    ask(&f, reader, reader);
+    sim_send_now(f.world, sim_leader(f.world, 0), reader, CORE_CHANNEL_ledger, &old);
+    assert_int_equal(f.answered, 1);
+    run_ms(&f, 200);
+    assert_int_equal(f.answered, 2);
+    sim_free(f.world);
+}
+
+static void test_a_flood_of_queries_is_bounded_and_delays_no_other_node(void **state)
+{
+    Fixture f;
+    (void)state;
+    start(&f, 4, 1, false);
+    sim_Node *nexus = sim_leader(f.world, 0), *reader = sim_node(f.world, 0);
+    ledger_messages_LedgerMessage flood = {.tag = ledger_messages_LedgerMessage_Query};
+    flood.as.Query.region.value = sim_region_id(f.world, 0);
+    flood.as.Query.query.as.Wallet.value = dol_str("nobody");
+    for (; flood.as.Query.id < 2000; flood.as.Query.id++)
+        sim_send_now(f.world, follower(&f), nexus, CORE_CHANNEL_ledger, &flood);
+    assert_int_equal(core_state(nexus->mesh)->ledger.read_index.waiting.entries[0].value.len, 256);
+    ask(&f, reader, reader);
+    run_ms(&f, 240);
+    assert_int_equal(f.answered, 1);
+    assert_int_equal(core_state(nexus->mesh)->ledger.read_index.waiting.len, 0);
+    sim_free(f.world);
+}
+
 /* Reads over the limit are delayed, not lost. */
 static void test_large_answers_are_rate_limited(void **state)
 {
@@ -177,6 +217,8 @@ int main(void)
         cmocka_unit_test(test_a_partitioned_nexus_does_not_answer),
         cmocka_unit_test(test_a_read_outlasts_an_election),
         cmocka_unit_test(test_only_the_nexus_may_answer),
+        cmocka_unit_test(test_a_replayed_answer_completes_no_later_read),
+        cmocka_unit_test(test_a_flood_of_queries_is_bounded_and_delays_no_other_node),
         cmocka_unit_test(test_large_answers_are_rate_limited)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -176,6 +176,29 @@ static uint32_t voter_count(const sim_Node *node)
     return core_state(node->mesh)->mesh.leadership.voters.len;
 }
 
+/* A voter is cut off until it has no leader, and all other nodes claim to have lost their logs. */
+static void test_a_false_report_of_an_empty_log_evicts_nobody(void **state)
+{
+    const mesh_messages_MeshMessage lie = {.tag = mesh_messages_MeshMessage_EmptyLog};
+    (void)state;
+    for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+        sim_World *world = begin_with(nodes, 1);
+        sim_Node *victim = sim_leader(world, 0);
+        uint32_t voters = voter_count(victim);
+        uint32_t fault = sim_inject_fault(world, KIND(PartitionNetwork), &victim->index, 1,
+                                          SIM_BOTH_WAYS, 0, SIM_NEVER);
+        run_for(world, 15);
+        assert_false(core_state(victim->mesh)->mesh.leadership.certain);
+        for (uint32_t i = 1; i < nodes; i++)
+            sim_send_now(world, sim_node(world, (victim->index + i) % nodes), victim,
+                         CORE_CHANNEL_mesh, &lie);
+        run_for(world, 3);
+        assert_int_equal(voter_count(victim), voters);
+        sim_heal(world, fault);
+        end_intact(world);
+    }
+}
+
 /* Runs until `delay` after node 0, as the sole voter, has started to add node 1 as a voter. */
 static sim_World *begin_adding_a_voter(sim_Time delay)
 {
@@ -263,16 +286,18 @@ static void test_slow_disks_cause_no_election(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_copy_waits_for_the_leader),
-                                       cmocka_unit_test(test_a_block_image_waits_for_a_late_leader),
-                                       cmocka_unit_test(test_a_block_image_outlasts_the_wait),
-                                       cmocka_unit_test(test_a_restored_voter_becomes_a_new_member),
-                                       cmocka_unit_test(test_two_restored_followers_catch_up),
-                                       cmocka_unit_test(test_all_directories_are_moved),
-                                       cmocka_unit_test(test_one_voter_of_two_restores_the_other),
-                                       cmocka_unit_test(test_a_move_during_a_change_of_voters),
-                                       cmocka_unit_test(test_a_crash_during_a_change_of_voters),
-                                       cmocka_unit_test(test_power_cuts_damage_no_log),
-                                       cmocka_unit_test(test_slow_disks_cause_no_election)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_copy_waits_for_the_leader),
+        cmocka_unit_test(test_a_block_image_waits_for_a_late_leader),
+        cmocka_unit_test(test_a_block_image_outlasts_the_wait),
+        cmocka_unit_test(test_a_restored_voter_becomes_a_new_member),
+        cmocka_unit_test(test_two_restored_followers_catch_up),
+        cmocka_unit_test(test_all_directories_are_moved),
+        cmocka_unit_test(test_one_voter_of_two_restores_the_other),
+        cmocka_unit_test(test_a_false_report_of_an_empty_log_evicts_nobody),
+        cmocka_unit_test(test_a_move_during_a_change_of_voters),
+        cmocka_unit_test(test_a_crash_during_a_change_of_voters),
+        cmocka_unit_test(test_power_cuts_damage_no_log),
+        cmocka_unit_test(test_slow_disks_cause_no_election)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
