@@ -194,12 +194,131 @@ static void a_voter_that_is_rolled_back_too_late_stops_and_is_replaced(void **st
     end(region.world);
 }
 
+static void run_ms(sim_World *world, unsigned ms)
+{
+    sim_run(world, sim_now(world) + ms * (sim_Time)SIM_MS);
+}
+
+/* Upgrades the voters, but makes one follower state the old format to the others. Returns that
+   follower. The activation is due once link_to_all is called for it. */
+static sim_Node *upgrade_all_but_one(const Region *region)
+{
+    sim_World *world = region->world;
+    sim_Node *last = region->voters[2];
+    restart(world, region->voters[0], NEW);
+    restart(world, region->voters[1], NEW);
+    sim_kill(world, last);
+    last->format = NEW;
+    sim_start(world, last);
+    for (uint32_t i = 0; i < NODES; i++)
+        if (sim_node(world, i) != last)
+            state_format(world, sim_node(world, i), last);
+    run_for(world, 20);
+    assert_ptr_equal(sim_leader(world, 0), region->voters[0]);
+    assert_int_equal(active_format(world), OLD);
+    return last;
+}
+
+static void drain(sim_World *world, sim_Node *node)
+{
+    sim_call(world, node, CORE_CHANNEL_mesh,
+             &(mesh_messages_MeshCall){.tag = mesh_messages_MeshCall_Drain, .as.Drain.on = true});
+}
+
+static void a_nexus_cannot_activate_a_format_that_a_voter_lacks(void **state)
+{
+    const Region region = begin();
+    sim_World *world = region.world;
+    (void)state;
+    restart(world, region.voters[0], NEW);
+    restart(world, region.voters[1], NEW);
+    assert_ptr_equal(sim_leader(world, 0), region.voters[0]);
+    mesh_messages_MeshCall lie = {.tag = mesh_messages_MeshCall_Linked,
+                                  .as.Linked = {{dol_str(region.voters[2]->name)}, NEW}};
+    sim_call(world, region.voters[0], CORE_CHANNEL_mesh, &lie);
+    run_for(world, 30);
+    assert_int_equal(core_ledger_format(region.voters[1]->mesh), OLD);
+    link_to_all(world, region.voters[2]);
+    run_for(world, 15);
+    assert_int_equal(active_format(world), OLD);
+    assert_int_equal(core_missing_format(region.voters[2]->mesh), 0);
+    end(world);
+}
+
+static void false_accusations_do_not_delay_the_activation(void **state)
+{
+    const Region region = begin();
+    sim_World *world = region.world;
+    sim_Node *victim = upgrade_all_but_one(&region);
+    mesh_messages_Update accusation = {
+        .tag = mesh_messages_Update_Accused,
+        .as.Accused = {.node = {dol_str(victim->name)}, .by = {dol_str(region.spare->name)}}};
+    const mesh_messages_MeshMessage gossip = {mesh_messages_MeshMessage_Gossip,
+                                              .as.Gossip = {{&accusation, 1, 0}}};
+    (void)state;
+    link_to_all(world, victim);
+    for (unsigned ms = 0; ms < 6000; ms += 5) {
+        accusation.as.Accused.incarnation =
+            core_incarnation(region.voters[0]->mesh, dol_str(victim->name));
+        sim_send_now(world, region.spare, region.voters[0], CORE_CHANNEL_mesh, &gossip);
+        run_ms(world, 5);
+    }
+    assert_int_equal(active_format(world), NEW);
+    end(world);
+}
+
+/* The nexus wants the old spare as a voter when the activation becomes due. With a slow disk, the
+   spare is a learner by then. */
+static void an_old_node_does_not_become_a_voter_during_the_activation(void **state)
+{
+    (void)state;
+    for (int is_learner = 0; is_learner < 2; is_learner++) {
+        const Region region = begin();
+        sim_World *world = region.world;
+        sim_Node *last = upgrade_all_but_one(&region);
+        region.spare->write_delay = is_learner ? 5500 * SIM_MS : 0;
+        drain(world, region.voters[1]);
+        while (is_learner && !core_ledger_format(region.spare->mesh)) {
+            assert_true(sim_now(world) < 120 * SIM_SECOND);
+            run_ms(world, 10);
+        }
+        link_to_all(world, last);
+        for (unsigned ms = 0; ms < 15000; ms += 100) {
+            run_ms(world, 100);
+            assert_false(is_voter(world, region.spare));
+        }
+        assert_int_equal(active_format(world), NEW);
+        end(world);
+    }
+}
+
+/* A voter that never takes over would otherwise block every attempt. */
+static void a_transfer_of_leadership_does_not_drop_the_activation(void **state)
+{
+    const Region region = begin();
+    sim_World *world = region.world;
+    (void)state;
+    link_to_all(world, upgrade_all_but_one(&region));
+    drain(world, region.voters[0]);
+    while (sim_leader(world, 0) == region.voters[0]) {
+        assert_true(sim_now(world) < 120 * SIM_SECOND);
+        run_ms(world, 10);
+    }
+    run_ms(world, 500);
+    assert_int_equal(active_format(world), NEW);
+    end(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_new_command_waits_for_the_last_voter),
         cmocka_unit_test(a_stopped_voter_delays_the_activation),
         cmocka_unit_test(an_old_node_is_not_chosen_as_voter),
-        cmocka_unit_test(a_voter_that_is_rolled_back_too_late_stops_and_is_replaced)};
+        cmocka_unit_test(a_voter_that_is_rolled_back_too_late_stops_and_is_replaced),
+        cmocka_unit_test(a_nexus_cannot_activate_a_format_that_a_voter_lacks),
+        cmocka_unit_test(false_accusations_do_not_delay_the_activation),
+        cmocka_unit_test(an_old_node_does_not_become_a_voter_during_the_activation),
+        cmocka_unit_test(a_transfer_of_leadership_does_not_drop_the_activation)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
