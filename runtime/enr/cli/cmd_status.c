@@ -265,6 +265,14 @@ static void escape_response(client_Response *response)
     escape_strings(response->arena, (JsonValue *)response->json);
 }
 
+/* Like a progress bar, the notice is only for people. */
+static void report_delay(const client_Request *request)
+{
+    if (isatty(STDERR_FILENO))
+        fprintf(stderr, "enr: waiting up to %u s for a response from the node on this machine\n",
+                request->timeout_s);
+}
+
 int enr_request(enr_Request *request, const char *method, const char *path)
 {
     return enr_request_with_body(request, method, path, NULL, 0);
@@ -280,7 +288,8 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
                                               .path = path,
                                               .body = body,
                                               .body_len = len,
-                                              .timeout_s = ENR_REQUEST_TIMEOUT_S});
+                                              .timeout_s = ENR_REQUEST_TIMEOUT_S,
+                                              .on_delay = report_delay});
     return enr_check_response(request, !strcmp(method, "POST"));
 }
 
@@ -294,7 +303,8 @@ int enr_check_response(enr_Request *request, bool is_post)
     if (!response->sent)
         return enr_error("cannot connect to the node; start it with 'enr node'");
     if (!response->status) {
-        enr_error("no response from the node%s", is_post ? "; the request may have succeeded" : "");
+        enr_error("no response from the node%s. Check that its process is running, and see its log",
+                  is_post ? "; the request may have succeeded" : "");
         return is_post ? ENR_EXIT_UNKNOWN : ENR_EXIT_ERROR;
     }
     if (response->json)

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20 };
+enum { MIN_BUFFER_BYTES = 1 << 16, MAX_RESPONSE_BYTES = 64 << 20, DELAY_MS = 2000 };
 
 int64_t client_now_ms(void)
 {
@@ -162,9 +162,10 @@ client_Response client_send(const client_Request *request)
     if (fd < 0)
         return (client_Response){.connect_error = errno};
     response.sent = send_request(fd, request);
-    char *raw = response.sent
-                    ? receive_all(fd, client_now_ms() + (int64_t)request->timeout_s * 1000)
-                    : NULL;
+    int64_t deadline_ms = client_now_ms() + (int64_t)request->timeout_s * 1000;
+    if (response.sent && request->on_delay && !poll(&(struct pollfd){fd, POLLIN, 0}, 1, DELAY_MS))
+        request->on_delay(request);
+    char *raw = response.sent ? receive_all(fd, deadline_ms) : NULL;
     close(fd);
     const char *head_end = raw ? strstr(raw, "\r\n\r\n") : NULL;
     int status = 0;

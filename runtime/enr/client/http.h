@@ -34,6 +34,8 @@ typedef struct client_Request {
     const void *body;
     size_t body_len;
     unsigned timeout_s; /* for receiving the whole response */
+    /* Called once if the response has not begun after two seconds. May be NULL. */
+    void (*on_delay)(const struct client_Request *request);
 } client_Request;
 
 typedef struct client_Response {

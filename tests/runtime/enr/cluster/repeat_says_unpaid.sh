@@ -20,6 +20,14 @@ eventually sees 2 3 && eventually batch_ends paid 2 "$payee 5" 77 &&
 kill -STOP "$(cat "$scratch/pid2")"
 exits 2 pay --timeout 2 "$payee" 7 && grep -q 'does not respond; waiting' "$scratch/out"
 verdict "enr pay says that it waits for a node that hangs" $?
+python3 -c '
+import os, pty, subprocess, sys
+terminal, stderr = pty.openpty()
+command = subprocess.Popen(sys.argv[1:], stderr=stderr)
+notice = os.read(terminal, 200)
+command.kill()
+sys.exit(b"waiting up to" not in notice)' env HOME="$scratch/home2" enr status
+verdict "so do other commands, on a terminal" $?
 
 crash 2
 isolate 2
