@@ -89,7 +89,7 @@ tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(test_hosts) $(fuzz_main)
 tests_fuzz_fuzz_link_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_link_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_link_LDADD = $(node_libs)
-fuzz fuzz-corpus fuzz-coverage: enr
+fuzz_node_program = enr
 $(tests_fuzz_fuzz_link_OBJECTS): enr.gen/node/node.h
 tests_fuzz_fuzz_live_SOURCES = tests/fuzz/fuzz_live.c $(fuzz_main)
 tests_fuzz_fuzz_live_CPPFLAGS = $(enr_cppflags)
@@ -103,7 +103,7 @@ $(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): enr.gen/node/no
 endif
 
 # Generated files may be missing unless "make all" was run before.
-fuzz fuzz-corpus fuzz-coverage: $(BUILT_SOURCES)
+fuzz fuzz-corpus fuzz-coverage: $(BUILT_SOURCES) $(fuzz_node_program)
 
 fuzz: $(fuzz_programs)
 	@$(SHELL) $(top_srcdir)/tests/fuzz/fuzz.sh "$(abs_top_srcdir)" $(FUZZ_SECONDS) $(fuzz_programs)

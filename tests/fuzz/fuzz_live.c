@@ -83,8 +83,8 @@ static void found_network(Live *live)
 {
     snprintf(live->root, sizeof live->root, "/tmp/enr-live-XXXXXX");
     expect(mkdtemp(live->root) != NULL, "a temporary directory");
-    snprintf(live->directory, sizeof live->directory, "%s/host", live->root);
-    snprintf(live->config, sizeof live->config, "%s/enr.toml", live->directory);
+    snprintf(live->directory, sizeof live->directory, "%.39s/host", live->root);
+    snprintf(live->config, sizeof live->config, "%.59s/enr.toml", live->directory);
     run_script(live, "enr init -d host -a $1 --http $2 >/dev/null; printf '%s\\n' '[[services]]' "
                      "'name = \"a\"' 'command = [\"sleep\", \"9999\"]' 'port = 1' >>host/enr.toml");
     expect(uv_sem_init(&live->started, 0) == 0 &&
@@ -231,6 +231,7 @@ static void begin(Live *live)
     found_network(live);
     invite_guest(live);
     atexit(end);
+    uv_update_time(&live->loop); /* or the setup would count towards the handshake's timeout */
     live->links = node_links_new(&live->loop, &live->guest, live->network,
                                  &(node_LinkHandler){.user = live,
                                                      .find_member = find_member,

@@ -270,8 +270,13 @@ static const node_Identity *identity(int index)
 
 World *world_new(void)
 {
+    if (sodium_init() < 0)
+        abort();
+    /* The keys come first, because the time to derive them would count towards the timeouts. */
+    for (int i = 0; i < HOSTS; i++)
+        identity(i);
     World *world = node_alloc(1, sizeof *world);
-    if (sodium_init() < 0 || uv_loop_init(&world->loop) < 0)
+    if (uv_loop_init(&world->loop) < 0)
         abort();
     for (int i = 0; i < HOSTS; i++) {
         Host *host = &world->hosts[i];
