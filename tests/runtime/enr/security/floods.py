@@ -76,7 +76,9 @@ def forged_datagrams_do_not_silence_a_node(lab):
     victim = lab.member(a)
     member = Member.join(lab, [a, victim])
     genuine = member.seal(victim, "FRAME", bytes(200))
-    cpu_before = cpu_seconds(victim)
+    # A node that is slow to start is rightly suspected between its join and its start.
+    expect(until(lambda: a.peer(victim.id)["state"] == "Alive"), "the victim is not alive")
+    cpu_before, logged_before = cpu_seconds(victim), len(a.log())
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as udp:
         for burst in range(600):
             forged = genuine[:12] + struct.pack("<Q", 1_000_000 + burst) + genuine[20:]
@@ -92,7 +94,8 @@ def forged_datagrams_do_not_silence_a_node(lab):
     expect(SANITIZED or cost_us < 50, f"a forged datagram costs {cost_us:.0f} µs of CPU time")
     expect(until(lambda: a.pay(victim.id) == "paid"), "the victim cannot be paid")
     name = a.peer(victim.id)["name"]
-    expect(f"member.suspect: Node {name} " not in a.log(), "the victim was suspected")
+    expect(f"member.suspect: Node {name} " not in a.log()[logged_before:],
+           "the victim was suspected")
     member.flush(victim)
 
 
