@@ -89,5 +89,6 @@ bool node_install_new_key(const node_Config *config, const node_PublicKey *expec
     if (!matches)
         return false;
     node_delete_invitations(config->directory);
+    node_update_key_cache(config, expected);
     return rename(path, config->key_file) == 0 && node_sync_directory(path);
 }

@@ -100,8 +100,14 @@ static void verify_cosignature(Check check, const tlog_Log *log, const char *dir
     tlog_Verification *result = check.result;
     node_PublicKey key;
     tlog_Checkpoint cosigned;
-    if (!open_cosignature(directory, witness, &key, &cosigned) ||
-        tlog_name_compare(&cosigned.name, &log->checkpoint.name) != 0 ||
+    char path[TLOG_PATH_BYTES];
+    bool is_open = open_cosignature(directory, witness, &key, &cosigned);
+    /* After a witness has changed its key, a running node removes the note and writes both files.
+       It may have done so between the two reads. */
+    if (!is_open && access(tlog_path(path, directory, witness), F_OK) != 0 && errno == ENOENT)
+        return;
+    is_open = is_open || open_cosignature(directory, witness, &key, &cosigned);
+    if (!is_open || tlog_name_compare(&cosigned.name, &log->checkpoint.name) != 0 ||
         !result->is_key_of(result->user, witness, &key))
         problem(check, "the cosignature of node %.8s is invalid", witness);
     else if (cosigned.size > current_size(check.store, log))

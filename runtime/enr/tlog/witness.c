@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 bool tlog_has_id(const tlog_Ids *ids, const char *id)
 {
@@ -99,6 +100,9 @@ tlog_Outcome tlog_accept_cosignature(tlog_Store *store, const char *witness,
         node_read_file(cosignature_path(path, log, witness, ".key"), sizeof *key, &known) &&
         known.len == sizeof *key && !memcmp(known.data, key, sizeof *key);
     node_bytes_free(&known);
+    /* A note that stayed beside a new key would look forged. */
+    if (!has_key)
+        unlink(cosignature_path(path, log, witness, ""));
     /* The note need not be durable: the author asks again for a cosignature that it lacks. */
     if ((has_key ||
          tlog_write(cosignature_path(path, log, witness, ".key"), key, sizeof *key, true)) &&
