@@ -1,5 +1,5 @@
 # RUN
-# LONG
+# SLOW
 # Tests the ENR vectors and the values of the standard library with compiled C.
 set -u
 . "$srcdir/tests/harness/enr.inc"
