@@ -53,3 +53,6 @@ done
 run 3 recover --yes && start 3 || setup_failed "the thief recovers"
 ! follow 5 3 && said "may be stolen"
 verdict "a node does not follow a founder that it knows to be revoked" $?
+stop 4
+! follow 4 3 && said "rival" && [ ! -e "$(data_of 4)/generation-2" ]
+verdict "a node does not follow a rival of its own generation" $?

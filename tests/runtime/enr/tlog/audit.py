@@ -75,6 +75,16 @@ def entries_are_filtered_and_an_edit_is_located(lab):
 
 
 @check
+def a_shutdown_abandons_the_daily_root(lab):
+    a = found_with_daily_root(lab)
+    a.let_run(1.1)  # signing starts after a second, and the root is written a second later
+    a.stop()
+    expect(a.process.returncode == 0, f"the exit status is {a.process.returncode}")
+    expect(summary(a)["problems"] == 0, lambda: a.enr("audit", "verify").output)
+    expect(a.start() and until(lambda: summary(a)["daily_roots"]), "no root after a restart")
+
+
+@check
 def a_wrong_key_cache_is_replaced(lab):
     a, other = lab.found(), lab.found(start=False)
     a.stop()
