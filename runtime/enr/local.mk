@@ -82,7 +82,8 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
     recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
-    gateway/status logs/audit logs/policy trust/actions trust/delegation trust/roster trust/statements
+    gateway/retry gateway/status logs/audit logs/policy \
+    trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.
 enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)

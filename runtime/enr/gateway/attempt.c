@@ -3,193 +3,112 @@
    response wins. */
 #include "enr/gateway/inner.h"
 
-#include <inttypes.h>
-#include <string.h>
+#include <strings.h>
 
-/* ---- feedback to the circuit breaker and the latency estimate ---- */
-
-/* An event in the life of an attempt. DROPPED counts as neither success nor failure. */
-typedef enum Outcome { SENT, SUCCEEDED, FAILED, DROPPED } Outcome;
-
-typedef struct Feedback {
-    Provider *provider;
-    uint64_t now, taken, tokens, credits;
-    Outcome end;
-} Feedback;
-
-static void apply_feedback(dol_Context *ctx, void *data)
+/* Ends an attempt. The caller then passes the provider's free slot on with requests_retry. */
+static void release(Attempt *attempt, Outcome outcome)
 {
-    Feedback *feedback = data;
-    gateway_balancer_Provider *seen = &feedback->provider->seen;
-    gateway_breaker_Breaker *breaker = &seen->breaker;
-    switch (feedback->end) {
-    case SENT: *breaker = gateway_breaker_Breaker_sent(ctx, breaker); break;
-    case FAILED:
-        *breaker =
-            gateway_breaker_Breaker_failed(ctx, breaker, &(prelude_Timestamp){feedback->now});
-        break;
-    case DROPPED: *breaker = gateway_breaker_Breaker_dropped(ctx, breaker); break;
-    case SUCCEEDED:
-        *breaker = gateway_breaker_Breaker_succeeded(ctx, breaker);
-        seen->speed =
-            gateway_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){feedback->taken});
-        feedback->credits = gateway_estimate_cost(ctx, feedback->tokens,
-                                                  feedback->provider->config->price_per_1k_tokens);
-        break;
+    Request *request = attempt->request;
+    assert(attempt->provider);
+    feedback_ended(attempt, outcome);
+    if (request->from == attempt) {
+        events_add_to(&attempt->events, usage_output_tokens(attempt), &request->transcript);
+        request->from = NULL;
     }
-}
-
-/* Parses the JSON object that starts at `text` and may be followed by other text. */
-static const JsonValue *parse_leading_object(Arena *arena, const char *text)
-{
-    const JsonValue *object = NULL;
-    JsonError error;
-    for (const char *end = text; !object && (end = strchr(end, '}')); end++)
-        object = json_parse(arena, text, (size_t)(end + 1 - text), MAX_JSON_DEPTH, &error);
-    return object;
-}
-
-/* Returns total_tokens from the last "usage" object in the response, or 0. Only the tail of the
-   response is retained, and that is not valid JSON, so this searches for the key and parses just
-   that object. */
-static uint64_t used_tokens(const Attempt *attempt)
-{
-    static const char key[] = "\"usage\"";
-    Arena *arena = arena_new(0, NULL, NULL);
-    uint64_t tokens = 0;
-    for (const char *at = attempt->tail; arena && *at; at++) {
-        if (strncmp(at, key, strlen(key)) != 0)
-            continue;
-        const char *value = at + strlen(key) + strspn(at + strlen(key), ": \t\r\n");
-        const JsonValue *usage = *value == '{' ? parse_leading_object(arena, value) : NULL;
-        if (usage)
-            tokens = gateway_json_unsigned(json_get(usage, "total_tokens"));
-    }
-    arena_free(arena);
-    return tokens;
-}
-
-/* Ends an attempt, updates the provider's statistics and circuit breaker, and bills a success. */
-static void release(Attempt *attempt, Outcome end)
-{
-    Provider *provider = attempt->provider;
-    assert(provider && provider->seen.busy > 0 && end != SENT);
-    Gateway *gateway = provider->gateway;
-    Feedback feedback = {provider, gateway_now(gateway), 0, 0, 0, end};
-    feedback.taken = feedback.now - attempt->asked;
-    transfer_stop(gateway, &attempt->transfer);
+    transfer_stop(request->gateway, &attempt->transfer);
     node_bytes_free(&attempt->response);
     node_bytes_free(&attempt->body);
+    node_bytes_free(&attempt->head.fields);
+    events_free(&attempt->events);
     attempt->provider = NULL;
-    provider->seen.busy--;
-    provider->failures += end == FAILED;
-    if (end == SUCCEEDED) {
-        feedback.tokens = used_tokens(attempt);
-        provider->requests++;
-        provider->tokens += feedback.tokens;
-    }
-    dol_call(gateway->rules, NULL, apply_feedback, &feedback);
-    if (feedback.credits)
-        billing_spend(gateway, attempt->request->client, provider, feedback.credits);
+}
+
+static void drop(Attempt *attempt)
+{
+    Provider *provider = attempt->provider;
+    release(attempt, DROPPED);
+    requests_retry(provider->gateway, provider);
 }
 
 void attempts_stop(Request *request)
 {
-    for (int i = 0; i < MAX_ATTEMPTS; i++) {
-        Provider *provider = request->attempts[i].provider;
-        if (!provider)
-            continue;
-        release(&request->attempts[i], DROPPED);
-        requests_retry(request->gateway, provider);
-    }
+    for (int i = 0; i < MAX_ATTEMPTS; i++)
+        if (request->attempts[i].provider)
+            drop(&request->attempts[i]);
+}
+
+void attempts_sweep(Gateway *gateway)
+{
+    if (!gateway->losers)
+        return;
+    gateway->losers = false;
+    for (Request *request = gateway->first; request; request = request->next)
+        for (int i = 0; i < MAX_ATTEMPTS; i++)
+            if (request->attempts[i].provider && request->attempts[i].lost)
+                drop(&request->attempts[i]);
 }
 
 /* ---- the response ---- */
 
-static void keep_tail(Attempt *attempt, const char *data, size_t len)
+static bool is_forwarded_header(const char *name)
 {
-    size_t max = sizeof attempt->tail - 1;
-    if (len > max) {
-        data += len - max;
-        len = max;
-    }
-    size_t keep = attempt->tail_len + len > max ? max - len : attempt->tail_len;
-    memmove(attempt->tail, attempt->tail + attempt->tail_len - keep, keep);
-    memcpy(attempt->tail + keep, data, len);
-    attempt->tail_len = keep + len;
-    attempt->tail[attempt->tail_len] = 0;
-}
-
-/* Whether a request that got this HTTP status should be retried with another provider. This is true
-   if the provider is broken or overloaded, no longer has the model, or rejects the gateway's API
-   key. */
-static bool is_retryable(long status)
-{
-    return status >= 500 || status == 429 || status == 404 || status == 401 || status == 403 ||
-           status == 408;
+    static const char limits[] = "x-ratelimit-";
+    return !strcasecmp(name, "X-Request-Id") || !strcasecmp(name, "Request-Id") ||
+           !strncasecmp(name, limits, strlen(limits));
 }
 
 static void take_head(Attempt *attempt)
 {
+    enum { MAX_RETRY_AFTER_S = 24 * 60 * 60 };
+    CURL *easy = attempt->transfer.easy;
+    Head *head = &attempt->head;
     const char *type = NULL;
     curl_off_t pause = 0;
     attempt->status = (unsigned)transfer_status(&attempt->transfer);
     if (attempt->status < 200 || attempt->status > 999)
         attempt->status = 502; /* an informational or invalid status cannot be forwarded */
-    curl_easy_getinfo(attempt->transfer.easy, CURLINFO_CONTENT_TYPE, &type);
-    curl_easy_getinfo(attempt->transfer.easy, CURLINFO_RETRY_AFTER, &pause);
-    snprintf(attempt->type, sizeof attempt->type, "%s", type ? type : "application/json");
+    curl_easy_getinfo(easy, CURLINFO_CONTENT_TYPE, &type);
+    curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &pause);
+    snprintf(head->type, sizeof head->type, "%s", type ? type : "application/json");
     if (pause > 0)
-        snprintf(attempt->retry_after, sizeof attempt->retry_after, "%" PRId64, (int64_t)pause);
+        head->retry_after_s = pause < MAX_RETRY_AFTER_S ? (uint64_t)pause : MAX_RETRY_AFTER_S;
+    for (struct curl_header *at = NULL; (at = curl_easy_nextheader(easy, CURLH_HEADER, -1, at));)
+        if (is_forwarded_header(at->name) && *at->value && !strpbrk(at->value, "\r\n")) {
+            node_bytes_append(&head->fields, at->name, strlen(at->name) + 1);
+            node_bytes_append(&head->fields, at->value, strlen(at->value) + 1);
+        }
+    attempt->reads_events =
+        attempt->status == 200 && attempt->request->body.stream && gateway_is_stream(head->type);
 }
 
-/* Copies the attempt's response status and headers to the request. */
-static void adopt_headers(const Attempt *attempt)
+/* Moves the attempt's response status and headers to the request. */
+static void adopt_head(Attempt *attempt)
 {
     Request *request = attempt->request;
     request->provider = attempt->provider;
     request->status = attempt->status;
-    memcpy(request->type, attempt->type, sizeof request->type);
-    memcpy(request->retry_after, attempt->retry_after, sizeof request->retry_after);
+    node_bytes_free(&request->head.fields);
+    request->head = attempt->head;
+    attempt->head.fields = (node_Bytes){0};
 }
 
-/* Moves the attempt's complete response to the request. */
-static void adopt_response(Attempt *attempt)
+static void adopt_body(Request *request, node_Bytes *body)
 {
-    Request *request = attempt->request;
-    adopt_headers(attempt);
     node_bytes_free(&request->response);
-    request->response = attempt->response;
-    attempt->response = (node_Bytes){0};
+    request->response = *body;
+    *body = (node_Bytes){0};
 }
 
-/* Returns the length of the longest prefix that consists of complete server-sent events. */
-static size_t complete_events(const node_Bytes *text)
-{
-    const uint8_t *data = text->data;
-    for (size_t i = text->len; i >= 2; i--)
-        if (data[i - 1] == '\n' &&
-            (data[i - 2] == '\n' || (i >= 4 && !memcmp(data + i - 4, "\r\n\r\n", 4))))
-            return i;
-    return 0;
-}
-
-/* Forwards received data to the client. Unless `all` is set, an incomplete server-sent event is
-   held back. The client's stream thus always ends at an event boundary, so if the provider fails,
-   the gateway can append an error event or another provider's events. */
-static void forward(Attempt *attempt, bool all)
+static void forward(Attempt *attempt)
 {
     Request *request = attempt->request;
-    node_Bytes *from = &attempt->response;
-    size_t len = all || !request->stream || from->len > MAX_STREAM_BUFFER_BYTES
-                     ? from->len
-                     : complete_events(from);
-    if (!len)
+    node_Bytes *from = attempt->reads_events ? &attempt->events.out : &attempt->response;
+    if (!from->len)
         return;
-    request->buffered_bytes = http_stream_write(request->http, from->data, len);
-    if (request->copy.len < MAX_STREAM_BUFFER_BYTES)
-        node_bytes_append(&request->copy, from->data, len);
-    node_bytes_consume(from, len);
+    request->buffered_bytes = http_stream_write(request->http, from->data, from->len);
+    if (request->gateway->cache.buckets && request->copy.len < MAX_STREAM_BUFFER_BYTES)
+        node_bytes_append(&request->copy, from->data, from->len);
+    from->len = 0;
 }
 
 /* Selects this attempt as the winner and starts streaming its response to the client. From now on,
@@ -198,7 +117,8 @@ static void start_streaming(Attempt *attempt)
 {
     Request *request = attempt->request;
     if (!request->streaming) {
-        adopt_headers(attempt);
+        adopt_head(attempt);
+        node_bytes_free(&request->response); /* the error of an earlier provider */
         request_begin_stream(request);
     }
     request->from = attempt;
@@ -209,19 +129,17 @@ static void start_streaming(Attempt *attempt)
             request->attempts[i].lost = request->gateway->losers = true;
 }
 
-void attempts_sweep(Gateway *gateway)
+static void forward_output(Attempt *attempt)
 {
-    if (!gateway->losers)
-        return;
-    gateway->losers = false;
-    for (Request *request = gateway->first; request; request = request->next)
-        for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            Provider *provider = request->attempts[i].provider;
-            if (!provider || !request->attempts[i].lost)
-                continue;
-            release(&request->attempts[i], DROPPED);
-            requests_retry(gateway, provider);
-        }
+    Request *request = attempt->request;
+    bool has_output = attempt->reads_events
+                          ? attempt->events.has_output
+                          : attempt->status == 200 && !request->streaming &&
+                                attempt->response.len > MAX_BUFFERED_RESPONSE_BYTES;
+    if (!request->from && has_output)
+        start_streaming(attempt);
+    if (request->from == attempt)
+        forward(attempt);
 }
 
 static bool on_data(void *user, const char *data, size_t len)
@@ -237,32 +155,87 @@ static bool on_data(void *user, const char *data, size_t len)
     }
     if (!attempt->status)
         take_head(attempt);
-    node_bytes_append(&attempt->response, data, len);
-    keep_tail(attempt, data, len);
-    if (!request->from && !is_retryable(attempt->status) &&
-        ((request->stream && gateway_is_stream(attempt->type)) ||
-         attempt->response.len > MAX_BUFFERED_RESPONSE_BYTES))
-        start_streaming(attempt);
-    if (request->from == attempt)
-        forward(attempt, false);
+    attempt->received_bytes += len;
+    if (attempt->reads_events)
+        events_feed(&attempt->events, data, len);
+    else if (attempt->response.len <= MAX_BUFFERED_RESPONSE_BYTES)
+        node_bytes_append(&attempt->response, data, len);
+    forward_output(attempt);
     return true;
 }
+
+/* ---- the end of an attempt ---- */
 
 static void complete_response(Attempt *attempt)
 {
     Request *request = attempt->request;
     Gateway *gateway = request->gateway;
     bool streaming = request->from == attempt;
-    if (streaming)
-        forward(attempt, true);
-    else
-        adopt_response(attempt);
+    if (attempt->reads_events)
+        events_close(&attempt->events, usage_estimate(request, usage_output_tokens(attempt)));
+    if (streaming) {
+        forward(attempt);
+    } else {
+        adopt_head(attempt);
+        adopt_body(request, &attempt->response);
+    }
     release(attempt, SUCCEEDED);
     gateway->responses++;
     if (request->status == 200)
-        cache_put(gateway, request->key, request->type,
+        cache_put(gateway, request->key, request->head.type,
                   streaming ? &request->copy : &request->response);
     request_end(request, request->status);
+}
+
+/* Returns why a buffered response with status 200 is no completion, or NULL. */
+static const char *read_response(Attempt *attempt)
+{
+    JsonError error;
+    if (attempt->request->streaming)
+        return "it did not continue the interrupted stream";
+    if (strncasecmp(attempt->head.type, "application/json", strlen("application/json")) != 0)
+        return attempt->response.len ? NULL : "its response was empty";
+    Span response = span_scan(attempt->response.data, attempt->response.len, &error);
+    if (!response.text)
+        return "its response was not valid JSON";
+    if (!span_is_empty(span_get(response, "error"))) {
+        node_bytes_append(&attempt->events.error, response.text, response.len);
+        return "its response contained an error";
+    }
+    usage_read(&attempt->events.usage, response);
+    return NULL;
+}
+
+/* Returns why the response is incomplete, or NULL. A transport error after the end of a completion
+   is harmless. */
+static const char *defect_of(Attempt *attempt, const char *transport_error)
+{
+    if (attempt->reads_events) {
+        bool is_whole = events_end(&attempt->events);
+        forward_output(attempt);
+        return is_whole ? NULL : transport_error ? transport_error : attempt->events.failure;
+    }
+    if (transport_error || attempt->status != 200 || attempt->request->from == attempt)
+        return transport_error;
+    return read_response(attempt);
+}
+
+/* Keeps the provider's error for the client, in case all retries fail. */
+static void save_error(Attempt *attempt, bool has_defect)
+{
+    Request *request = attempt->request;
+    if (request->streaming) {
+        if (request->from == attempt)
+            adopt_body(request, &attempt->events.error);
+    } else if (attempt->events.error.len) {
+        adopt_head(attempt);
+        adopt_body(request, &attempt->events.error);
+        request->status = 502;
+        snprintf(request->head.type, sizeof request->head.type, "application/json");
+    } else if (!has_defect && attempt->status >= 400) {
+        adopt_head(attempt);
+        adopt_body(request, &attempt->response);
+    }
 }
 
 static bool is_running(const Request *request)
@@ -273,52 +246,56 @@ static bool is_running(const Request *request)
     return false;
 }
 
-/* Retries the request after provider `failed` has failed, unless a hedged attempt is still running.
-   If a partly streamed response cannot be resumed, the client receives an error that quotes `name`
-   and `why`. */
-static void retry(Request *request, const Provider *failed, const char *name, const char *why)
+/* Ends a failed attempt. Retries the request, unless a hedged attempt is still running. */
+static void fail(Attempt *attempt, Outcome outcome, const char *why)
 {
-    bool streaming = request->stage == STREAMING;
-    if (streaming) {
+    Request *request = attempt->request;
+    const Provider *provider = attempt->provider;
+    dol_String name = provider->config->name;
+    bool was_streaming = request->from == attempt;
+    log_write(&request->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
+              "A request to provider %.*s failed: %s", (int)name.len, name.data, why);
+    if (was_streaming)
         snprintf(request->stream_error, sizeof request->stream_error,
-                 "provider %s failed mid-response: %s", name, why);
-        request->from = NULL;
-    }
-    if (streaming && !(request->stream && request_resume(request, failed))) {
-        request_break(request, request->stream_error);
-    } else if (!is_running(request)) {
+                 "provider %.*s failed mid-response: %s", (int)name.len, name.data, why);
+    release(attempt, outcome);
+    if ((!was_streaming || request_resume(request, provider)) && !is_running(request)) {
         request->gateway->retried++;
         request_route(request);
     }
 }
 
-/* Handles the end of a transfer. `why` describes the transport error or timeout, or is NULL. */
-static void finish(Attempt *attempt, const char *why)
+static void fail_by_status(Attempt *attempt, gateway_retry_Verdict verdict)
 {
-    Request *request = attempt->request;
+    char why[40];
     Provider *provider = attempt->provider;
-    bool streaming = request->from == attempt;
-    char name[64];
-    snprintf(name, sizeof name, "%.*s", (int)provider->config->name.len,
-             provider->config->name.data);
-    /* A crashed provider closes the connection, which can look like a normal end of the stream. */
-    if (streaming && !why && request->stream && !strstr(attempt->tail, "data: [DONE]"))
-        why = "the stream ended without [DONE]";
-    /* True if the attempt was meant to resume an interrupted stream, but the provider did not
-     * return a stream. */
-    bool resumes = !streaming && *request->stream_error;
-    if (!why && !resumes && !is_retryable(attempt->status)) {
+    snprintf(why, sizeof why, "it returned status %u", attempt->status);
+    if (verdict == gateway_retry_Verdict_Suspect) {
+        attempt->request->tried[provider - provider->gateway->providers] = SUSPECTED;
+        provider->failures++;
+    }
+    fail(attempt,
+         verdict == gateway_retry_Verdict_Broken      ? FAILED
+         : verdict == gateway_retry_Verdict_Throttled ? THROTTLED
+                                                      : DROPPED,
+         why);
+}
+
+/* Handles the end of a transfer. `transport_error` also describes a timeout, and may be NULL. */
+static void finish(Attempt *attempt, const char *transport_error)
+{
+    Provider *provider = attempt->provider;
+    const char *defect = defect_of(attempt, transport_error);
+    gateway_retry_Verdict verdict = feedback_verdict(attempt);
+    bool is_refused_prefill = attempt->request->streaming && attempt->request->from != attempt;
+    if (!defect && verdict == gateway_retry_Verdict_Deliver && !is_refused_prefill) {
         complete_response(attempt);
     } else {
-        const char *reason = why       ? why
-                             : resumes ? "it did not continue the interrupted stream"
-                                       : "it returned an error status";
-        log_write(&provider->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
-                  "A request to provider %s failed: %s", name, reason);
-        if (!streaming && !why && !resumes)
-            adopt_response(attempt); /* save the error for the client, in case all retries fail */
-        release(attempt, why || attempt->status >= 500 ? FAILED : DROPPED);
-        retry(request, provider, name, reason);
+        save_error(attempt, defect != NULL);
+        if (defect)
+            fail(attempt, FAILED, defect);
+        else
+            fail_by_status(attempt, verdict);
     }
     requests_retry(provider->gateway, provider);
 }
@@ -330,48 +307,64 @@ static void on_end(void *user, CURLcode code)
         return; /* attempts_sweep releases it */
     if (!attempt->status && code == CURLE_OK)
         take_head(attempt);
-    finish(attempt, code != CURLE_OK ? curl_easy_strerror(code) : NULL);
+    finish(attempt, code != CURLE_OK ? transfer_error(code) : NULL);
+}
+
+/* A provider sends nothing of a response that is not streamed until it has generated all of it, so
+   its silence counts only if it also fails its health check. */
+static bool has_timed_out(const Attempt *attempt, uint64_t now)
+{
+    const Gateway *gateway = attempt->request->gateway;
+    return attempt->last_data_ms + gateway->config.idle_timeout.ms <= now &&
+           (attempt->request->body.stream || attempt->status || !attempt->provider->seen.healthy);
 }
 
 void attempts_tick(Request *request)
 {
-    const Gateway *gateway = request->gateway;
-    uint64_t now = gateway_now(gateway);
+    uint64_t now = gateway_now(request->gateway);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
         Attempt *attempt = &request->attempts[i];
         if (attempt->paused)
             attempt->last_data_ms = now;
-        if (attempt->provider && attempt->last_data_ms + gateway->config.idle_timeout.ms <= now)
+        if (!attempt->provider || attempt->lost)
+            continue;
+        if (attempt->events.failure) /* the provider has not closed the stream after its error */
+            finish(attempt, NULL);
+        else if (has_timed_out(attempt, now))
             finish(attempt, "no data within gateway.idle_timeout");
     }
 }
 
 /* ---- the request ---- */
 
-/* Returns the body to send to the provider, which is normally the client's body. If a stream is
-   being resumed, the body also contains the partial completion. If `model` is a fallback model, it
-   replaces the model name that the client requested. */
-static const node_Bytes *body_for(Attempt *attempt, const char *model)
+/* Returns the body to send to the provider, which is normally the client's body. */
+static const node_Bytes *prepare_body(Attempt *attempt)
 {
     const Request *request = attempt->request;
-    bool resumes = request->resumed.len != 0;
-    const node_Bytes *body = resumes ? &request->resumed : &request->body;
-    if (!strcmp(model, request->model))
-        return body;
-    uint32_t at = resumes ? request->resumed_model_at : request->model_at;
-    uint32_t after = gateway_string_end(body, at);
-    node_bytes_append(&attempt->body, body->data, at);
-    gateway_append_json_string(&attempt->body, model, strlen(model));
-    node_bytes_append(&attempt->body, body->data + after, body->len - after);
-    return &attempt->body;
+    const Body *body = &request->body;
+    const Transcript *transcript = &request->transcript;
+    /* Not every provider accepts stream_options, so it is added only if the tokens have a price. */
+    bool asks_for_usage = body->stream && !body->wants_usage &&
+                          (body->api == API_CHAT || body->api == API_COMPLETIONS) &&
+                          attempt->provider->config->price_per_1k_tokens;
+    const BodyChanges changes = {
+        .model = provider_model(attempt->provider, body),
+        .asks_for_usage = asks_for_usage,
+        .prefill = {(const char *)transcript->text.data, transcript->text.len},
+        .prefill_tokens = transcript->tokens};
+    attempt->events = (Events){.request = body,
+                               .hides_usage = asks_for_usage,
+                               .earlier = request->streaming ? transcript : NULL};
+    return body_rewrite(body, &changes, &attempt->body) ? &attempt->body : &request->text;
 }
 
 static Attempt *unused_attempt(Request *request)
 {
     Attempt *attempt = request->attempts;
-    while (attempt->provider)
+    while (attempt->provider) {
         attempt++;
-    assert(attempt < request->attempts + MAX_ATTEMPTS);
+        assert(attempt < request->attempts + MAX_ATTEMPTS);
+    }
     return attempt;
 }
 
@@ -383,24 +376,24 @@ bool attempt_start(Request *request, Provider *provider)
     uint64_t now = gateway_now(gateway),
              end = request->arrived + gateway->config.request_timeout.ms;
     char url[600];
-    const char *const headers[] = {"Content-Type: application/json",
-                                   "Expect:",
-                                   "X-Enr-Gateway: 1",
-                                   request->stream ? "Accept: text/event-stream"
-                                                   : "Accept: application/json",
-                                   provider->key,
-                                   NULL};
+    const char *const headers[] = {
+        "Content-Type: application/json",
+        "Expect:",
+        "X-Enr-Gateway: 1",
+        request->body.stream ? "Accept: text/event-stream" : "Accept: application/json",
+        request->body.api == API_MESSAGES ? "anthropic-version: 2023-06-01" : "anthropic-version:",
+        provider->key,
+        NULL};
     *attempt = (Attempt){.request = request,
                          .provider = provider,
                          .asked = now,
                          .last_data_ms = now,
                          .transfer = {.user = attempt, .on_data = on_data, .on_end = on_end}};
-    const node_Bytes *body = body_for(attempt, provider_model(provider, request->model));
+    const node_Bytes *body = prepare_body(attempt);
     snprintf(url, sizeof url, "%s%s", provider->url, request->path);
     request->stage = DISPATCHED;
-    request->tried[provider - gateway->providers] = true;
-    provider->seen.busy++;
-    dol_call(gateway->rules, NULL, apply_feedback, &(Feedback){.provider = provider, .end = SENT});
+    request->tried[provider - gateway->providers] = TRIED;
+    feedback_sent(attempt);
     if (transfer_start(gateway, &attempt->transfer,
                        &(TransferOptions){url, (char *)body->data, body->len,
                                           end > now ? end - now : 1, headers, NULL}))

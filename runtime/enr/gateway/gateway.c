@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,40 +47,9 @@ bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *typ
     return ok;
 }
 
-void gateway_appendf(node_Bytes *text, const char *format, ...)
-{
-    char room[1000];
-    va_list args;
-    va_start(args, format);
-    int len = vsnprintf(room, sizeof room, format, args);
-    va_end(args);
-    node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
-}
-
-void gateway_append_json_string(node_Bytes *text, const char *value, size_t len)
-{
-    node_bytes_append(text, "\"", 1);
-    for (size_t i = 0; i < len; i++) {
-        unsigned char c = (unsigned char)value[i];
-        if (c < 0x20 || c == '"' || c == '\\')
-            gateway_appendf(text, "\\u%04x", c);
-        else
-            node_bytes_append(text, &c, 1);
-    }
-    node_bytes_append(text, "\"", 1);
-}
-
 uint64_t gateway_json_unsigned(const JsonValue *v)
 {
     return v && v->kind == JSON_NUMBER && *v->text != '-' ? strtoull(v->text, NULL, 10) : 0;
-}
-
-uint32_t gateway_string_end(const node_Bytes *text, uint32_t at)
-{
-    assert(at < text->len && text->data[at] == '"');
-    for (at++; text->data[at] != '"'; at++)
-        at += text->data[at] == '\\';
-    return at + 1;
 }
 
 /* ---- files named in the configuration ---- */

@@ -2,14 +2,16 @@
 
    server.c receives a request from a client. request.c validates it and asks the routing rule
    (specs/gateway/balancer.dol) for a provider. attempt.c sends it to that provider and forwards
-   the response. */
+   the response. body.h and events.h parse requests and streamed responses. */
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
 #include "util/json.h"
 #include "enr/client/payment.h"
+#include "enr/gateway/events.h"
 #include "enr/gateway/gateway.h"
 #include "enr/gateway/seal.h"
+#include "enr/gateway/text.h"
 #include "enr/common/bytes.h"
 #include "enr/config/config.h"
 #include "enr/http/server.h"
@@ -25,10 +27,7 @@ enum {
     MAX_BODY_BYTES = 32 << 20,             /* of a request body */
     MAX_BUFFERED_RESPONSE_BYTES = 8 << 20, /* a longer response is streamed to the client */
     MAX_STREAM_BUFFER_BYTES = 1 << 20,     /* backpressure limit for a slow client */
-    MAX_JSON_DEPTH = 200,
-    MODEL_NAME_BYTES = 200, /* buffer size for a model name, with the NUL */
-    /* Only this many bytes at the end of a response are retained to extract its token counts. */
-    TAIL_BYTES = 2048
+    MAX_JSON_DEPTH = 200
 };
 
 typedef struct gateway_Gateway Gateway;
@@ -39,6 +38,7 @@ typedef struct Provider Provider;
 typedef struct Transfer {
     CURL *easy; /* NULL if no transfer is running */
     struct curl_slist *headers;
+    unsigned sends; /* how often libcurl has sent the request */
     void *user;
     /* Receives part of the response body. Returning false pauses the transfer; the same data is
        delivered again after transfer_resume. */
@@ -62,6 +62,7 @@ void transfer_resume(Transfer *transfer); /* after on_data has returned false */
 void transfer_stop(Gateway *gateway, Transfer *transfer);
 /* Returns the HTTP status of the response, or 0 if none has arrived yet. */
 long transfer_status(const Transfer *transfer);
+const char *transfer_error(CURLcode code);
 bool transfers_begin(Gateway *gateway);
 void transfers_end(Gateway *gateway);
 
@@ -88,6 +89,7 @@ typedef struct Provider {
     node_Bytes response; /* response body of the health check */
     bool second;         /* the health check is in its second step, which lists the loaded models */
     bool known;          /* the first health check has finished */
+    bool has_list;       /* `models` has been configured or fetched */
     uint64_t asked;      /* start of the latest health check, in ms */
     uint64_t requests, failures, tokens, credits;
     uint64_t owed; /* credits owed to the provider's node and not yet included in a payment */
@@ -96,10 +98,13 @@ typedef struct Provider {
 bool providers_begin(Gateway *gateway);
 void providers_end(Gateway *gateway);
 void providers_tick(Gateway *gateway); /* starts the health checks that are due */
-/* Returns the model that the provider would use to serve a request for model `name`. That is either
-   `name` itself or the provider's fallback model. Returns NULL if the provider cannot serve the
-   request. */
-const char *provider_model(const Provider *provider, const char *name);
+/* Returns the model with which the provider would serve a request. That is either the requested
+   model or the provider's fallback model. Returns NULL if the provider cannot serve the request. */
+const char *provider_model(const Provider *provider, const Body *request);
+/* Whether both providers would serve a request with the same model. */
+bool providers_agree(const Provider *a, const Provider *b, const Body *request);
+/* Records that the provider has served a model, and so has it in memory. */
+void provider_mark_loaded(Provider *provider, const char *name);
 /* Looks up `name` in the provider's model list, ignoring the fallback. Returns NULL if absent. */
 const Model *provider_find(const Provider *provider, const char *name);
 
@@ -115,6 +120,7 @@ typedef struct Client {
     char name[64], key[200];
     bool limited;
     uint64_t budget, spent; /* credits */
+    uint64_t reserved;      /* the expected cost of the requests in flight, up to `budget` */
 } Client;
 
 /* Loads the API keys, each client's spending and the unpaid debts. Returns false after reporting
@@ -126,7 +132,7 @@ void billing_tick(Gateway *gateway);
    the gateway has no API keys. */
 void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits);
 
-/* ---- cache.c: LRU cache of responses, keyed by a hash of the path and body ---- */
+/* ---- cache.c: LRU cache of responses, keyed by a hash of the client, path and body ---- */
 
 enum { CACHE_KEY_BYTES = 32 };
 
@@ -156,6 +162,13 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char 
 
 typedef struct Request Request;
 
+/* The headers of a provider's response that reach the client. */
+typedef struct Head {
+    char type[100];
+    uint64_t retry_after_s; /* or 0 */
+    node_Bytes fields;      /* alternating names and values, each NUL-terminated */
+} Head;
+
 typedef struct Attempt {
     Request *request;
     Provider *provider; /* NULL if this attempt is unused */
@@ -163,13 +176,15 @@ typedef struct Attempt {
     uint64_t asked,
         last_data_ms; /* in ms: when the attempt started, and when it last received data */
     unsigned status;
-    char type[100], retry_after[20];
+    Head head;
     bool paused;
     bool lost;           /* another attempt of the same hedged request responded first */
-    node_Bytes body;     /* request body rewritten to name the fallback model, or empty */
+    node_Bytes body;     /* the request's body if it was rewritten for the provider, or empty */
+    bool reads_events;   /* the response goes to `events` instead of `response` */
+    Events events;       /* its usage and its error are also used for other responses */
     node_Bytes response; /* received but not yet forwarded */
-    char tail[TAIL_BYTES];
-    size_t tail_len;
+    uint64_t received_bytes;
+    uint64_t reserved; /* the attempt's part of Client.reserved */
 } Attempt;
 
 /* Sends a request to a provider. Returns false if out of memory. */
@@ -177,6 +192,24 @@ bool attempt_start(Request *request, Provider *provider);
 void attempts_stop(Request *request);  /* aborts all attempts of the request */
 void attempts_tick(Request *request);  /* fails attempts that exceed idle_timeout */
 void attempts_sweep(Gateway *gateway); /* aborts the attempts marked `lost` */
+
+/* ---- feedback.c: health, speed and tokens ---- */
+
+/* An event in the life of an attempt. DROPPED counts as neither success nor failure. */
+typedef enum Outcome { SENT, SUCCEEDED, FAILED, THROTTLED, DROPPED } Outcome;
+
+/* Takes a slot of the provider, and reserves the expected cost in the client's budget. */
+void feedback_sent(Attempt *attempt);
+/* Returns the slot and the reservation, updates the provider's statistics, and charges the client.
+ */
+void feedback_ended(Attempt *attempt, Outcome outcome);
+gateway_retry_Verdict feedback_verdict(const Attempt *attempt);
+
+/* Estimates, for providers that report no usage and for requests that have not ended. */
+uint64_t usage_context_tokens(const Request *request); /* the prompt and max_tokens */
+uint64_t usage_output_tokens(const Attempt *attempt);
+/* The usage of the whole request, if its latest provider has added `output_tokens`. */
+Usage usage_estimate(const Request *request, uint64_t output_tokens);
 
 /* ---- request.c: validation, routing and queueing ---- */
 
@@ -190,6 +223,9 @@ typedef enum Stage {
 
 enum { MAX_ATTEMPTS = 2 /* concurrent attempts per request: the original and a hedge */ };
 
+/* SUSPECTED is TRIED, with a response whose verdict was `Suspect`. */
+typedef enum Trial { UNTRIED, TRIED, SUSPECTED } Trial;
+
 struct Request {
     struct Request *previous, *next; /* list of all requests, oldest first */
     Gateway *gateway;
@@ -198,37 +234,34 @@ struct Request {
     bool streaming;   /* http_stream_begin has been called */
     const char *path; /* such as "/chat/completions"; owned by `http` */
     Client *client;
-    node_Bytes body;
-    char model[MODEL_NAME_BYTES];
-    uint32_t model_at;      /* byte offset of the model name's opening quote in `body` */
-    bool stream, forwarded; /* `forwarded`: sent by another gateway */
-    bool hedged;            /* hedging was tried; it happens at most once */
+    node_Bytes text; /* of the body */
+    Body body;
+    bool forwarded; /* sent by another gateway */
+    bool hedged;    /* hedging was tried; it happens at most once */
     bool cached;
     uint64_t tokens;            /* estimated context length: prompt plus completion */
     uint64_t arrived, tried_at; /* times of arrival and of the latest routing decision, in ms */
     uint64_t turn;
-    /* for each provider, whether it was already tried for this request or is excluded */
-    bool *tried;
+    Trial *tried; /* for each provider; an excluded provider counts as tried */
     uint8_t key[CACHE_KEY_BYTES];
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
     Attempt *from; /* the attempt being streamed, or NULL */
     const Provider *provider;
     unsigned status;
-    char type[100], retry_after[20];
-    node_Bytes response;
+    Head head;
+    node_Bytes response;   /* the body, or the latest error of a provider */
     size_t buffered_bytes; /* written to the stream but not yet sent to the client */
-    /* A copy of the response streamed so far, used to cache or resume it. It stops growing at
+    /* A copy of the response streamed so far, used to cache it. It stops growing at
        MAX_STREAM_BUFFER_BYTES. */
     node_Bytes copy;
     /* The following fields are set when a provider fails in the middle of a stream. */
     char stream_error[300]; /* error sent if no provider can resume */
-    node_Bytes resumed;     /* `body` with the partial completion appended, or empty */
-    uint32_t resumed_model_at;
+    Transcript transcript;
 };
 
 /* Validates a fully received request, then serves it from the cache or routes it. */
-void request_begin(Request *request);
+void request_begin(Request *request, Api api);
 /* Aborts the remaining attempts and completes the response: ends the stream, or sends the
    buffered body with `status`. */
 void request_end(Request *request, unsigned status);
@@ -241,7 +274,7 @@ void request_begin_stream(Request *request);
    events is aborted instead. */
 void request_break(Request *request, const char *why);
 /* Prepares the request so that another provider can continue the response after the provider
-   `before` has failed mid-stream. Returns false if the response cannot be resumed. */
+   `before` has failed mid-stream. If none may or need do so, ends the stream and returns false. */
 bool request_resume(Request *request, const Provider *before);
 /* Asks the routing rule for a provider, then sends, queues or rejects the request. */
 void request_route(Request *request);
@@ -258,6 +291,8 @@ void server_end(Gateway *gateway);
 /* ---- status.c: the GET endpoints; `user` is the Gateway ---- */
 
 void status_handle_models(http_Request *http, void *user);
+void status_handle_model(http_Request *http, void *user);
+void status_handle_health(http_Request *http, void *user);
 void status_handle_status(http_Request *http, void *user);
 void status_handle_metrics(http_Request *http, void *user);
 /* Appends the GatewayStatus as JSON. Returns false if it cannot be computed. */
@@ -325,14 +360,7 @@ static inline bool gateway_is_stream(const char *type)
 /* Appends a DOL value as JSON. Returns false, and appends nothing, if serialisation fails. */
 bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
                          const void *value);
-__attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, const char *format,
-                                                           ...);
 /* Returns the value of a non-negative JSON number, or 0 if `v` is NULL or anything else. */
 uint64_t gateway_json_unsigned(const JsonValue *v);
-/* Quoted and escaped. */
-void gateway_append_json_string(node_Bytes *text, const char *value, size_t len);
-/* Returns the offset just past the string whose opening quote is at `at`. `text` must be valid
-   JSON. */
-uint32_t gateway_string_end(const node_Bytes *text, uint32_t at);
 
 #endif

@@ -15,12 +15,13 @@ enum {
 /* ---- model names ---- */
 
 /* Whether the requested model name `asked` matches the name `own` in the provider's model list. For
-   Ollama, "llama3" also matches "llama3:latest". */
+   Ollama, and for a gateway that may be in front of it, "llama3" also matches "llama3:latest". */
 static bool is_name(const Provider *provider, const char *own, const char *asked)
 {
     size_t len = strlen(asked);
-    return !strcmp(own, asked) || (provider->config->kind == gateway_config_ProviderKind_Ollama &&
-                                   !strncmp(own, asked, len) && !strcmp(own + len, ":latest"));
+    bool has_tags = provider->config->kind == gateway_config_ProviderKind_Ollama ||
+                    provider->config->kind == gateway_config_ProviderKind_Gateway;
+    return !strncmp(own, asked, len) && (!own[len] || (has_tags && !strcmp(own + len, ":latest")));
 }
 
 const Model *provider_find(const Provider *provider, const char *name)
@@ -31,11 +32,26 @@ const Model *provider_find(const Provider *provider, const char *name)
     return NULL;
 }
 
-const char *provider_model(const Provider *provider, const char *name)
+/* The vectors of another model would be useless, and nothing would reveal the mistake. */
+const char *provider_model(const Provider *provider, const Body *request)
 {
-    if (provider_find(provider, name))
-        return name;
-    return *provider->fallback_model ? provider->fallback_model : NULL;
+    if (provider_find(provider, request->model))
+        return request->model;
+    return *provider->fallback_model && request->api != API_VECTORS ? provider->fallback_model
+                                                                    : NULL;
+}
+
+bool providers_agree(const Provider *a, const Provider *b, const Body *request)
+{
+    const char *first = provider_model(a, request), *second = provider_model(b, request);
+    return first && second && !strcmp(first, second);
+}
+
+void provider_mark_loaded(Provider *provider, const char *name)
+{
+    const Model *model = provider_find(provider, name);
+    if (model)
+        provider->models[model - provider->models].loaded = true;
 }
 
 /* ---- parsing responses ---- */
@@ -84,6 +100,7 @@ static bool take_list(Provider *provider, const JsonValue *response)
     free(provider->models);
     provider->models = models;
     provider->model_count = count;
+    provider->has_list = true;
     return true;
 }
 
@@ -269,6 +286,7 @@ bool providers_begin(Gateway *gateway)
                      config->models.data[k].data);
             add_model(&provider->models, &provider->model_count, name, true, 0);
         }
+        provider->has_list = config->models.len != 0;
         provider_probe(provider);
     }
     return true;

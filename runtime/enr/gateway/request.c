@@ -9,16 +9,25 @@
 #include <string.h>
 
 enum {
-    BYTES_PER_TOKEN = 4, /* typical of English; other languages need more tokens */
-    RETRY_MS = 1000      /* interval at which a queued request is routed again */
+    RETRY_MS = 1000,      /* interval at which a queued request is routed again */
+    UNHEALTHY_RETRY_S = 2 /* the interval of an unhealthy provider's health checks */
 };
 
 /* ---- responding to the client ---- */
 
 static void set_headers(const Request *request)
 {
-    if (*request->retry_after)
-        http_set_header(request->http, "Retry-After", request->retry_after);
+    const node_Bytes *fields = &request->head.fields;
+    for (size_t at = 0; at < fields->len;) {
+        const char *name = (const char *)fields->data + at, *value = name + strlen(name) + 1;
+        http_set_header(request->http, name, value);
+        at += strlen(name) + strlen(value) + 2;
+    }
+    if (request->head.retry_after_s) {
+        char seconds[24];
+        snprintf(seconds, sizeof seconds, "%" PRIu64, request->head.retry_after_s);
+        http_set_header(request->http, "Retry-After", seconds);
+    }
     if (request->cached)
         http_set_header(request->http, "X-Enr-Cache", "hit");
     if (request->provider) {
@@ -45,7 +54,8 @@ void request_begin_stream(Request *request)
     assert(!request->streaming);
     request->streaming = true;
     set_headers(request);
-    http_stream_begin(request->http, request->status, request->type, on_sent, request);
+    http_set_header(request->http, "X-Accel-Buffering", "no"); /* for nginx as a reverse proxy */
+    http_stream_begin(request->http, request->status, request->head.type, on_sent, request);
 }
 
 void request_end(Request *request, unsigned status)
@@ -57,22 +67,31 @@ void request_end(Request *request, unsigned status)
         http_stream_end(request->http);
     } else {
         set_headers(request);
-        http_respond(request->http, status, request->type, request->response.data,
+        http_respond(request->http, status, request->head.type, request->response.data,
                      request->response.len);
     }
     node_bytes_free(&request->response);
 }
 
-void request_break(Request *request, const char *why)
+/* Appends the provider's own error if it has sent one, and otherwise an error that says `why`. */
+static bool append_error(Request *request, const char *why, node_Bytes *event)
 {
     gateway_openai_ErrorResponse response = {
         .error = {.message = dol_str(why), .type = dol_str("provider_error"), .code = 502}};
+    if (!request->response.len)
+        return gateway_append_json(request->gateway, event, &gateway_openai_ErrorResponse_type,
+                                   &response);
+    node_bytes_append(event, request->response.data, request->response.len);
+    return true;
+}
+
+void request_break(Request *request, const char *why)
+{
     node_Bytes event = {0};
     assert(request->streaming);
-    gateway_appendf(&event, "data: ");
-    if (gateway_is_stream(request->type) &&
-        gateway_append_json(request->gateway, &event, &gateway_openai_ErrorResponse_type,
-                            &response)) {
+    /* Anthropic's clients ignore an event without a name. */
+    gateway_appendf(&event, "%sdata: ", request->body.api == API_MESSAGES ? "event: error\n" : "");
+    if (gateway_is_stream(request->head.type) && append_error(request, why, &event)) {
         gateway_appendf(&event, "\n\n");
         http_stream_write(request->http, event.data, event.len);
     } else {
@@ -101,27 +120,6 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     http_fail(request->http, status, type, "%s", why);
 }
 
-/* ---- parsing the request ---- */
-
-static bool read_body(Request *request, const JsonValue *body)
-{
-    const JsonValue *model = json_get(body, "model"), *stream = json_get(body, "stream");
-    const JsonValue *max = json_get(body, "max_completion_tokens");
-    if (body->kind != JSON_OBJECT || !model || model->kind != JSON_STRING || !model->len ||
-        model->len >= MODEL_NAME_BYTES) {
-        request_fail(request, 400, "invalid_request_error",
-                     "'model' must be the name of a model; GET /v1/models lists them");
-        return false;
-    }
-    memcpy(request->model, model->text, model->len + 1);
-    request->model_at = model->offset;
-    request->stream = stream && stream->kind == JSON_TRUE;
-    uint64_t completion = gateway_json_unsigned(max ? max : json_get(body, "max_tokens"));
-    request->tokens =
-        request->body.len / BYTES_PER_TOKEN + (completion < UINT32_MAX ? completion : 0);
-    return true;
-}
-
 /* ---- calling the routing rule ---- */
 
 typedef struct RoutingCall {
@@ -140,21 +138,22 @@ static void fill_input(RoutingCall *call)
     size_t count = gateway->provider_count;
     for (size_t i = 0; i < count; i++) {
         const Provider *provider = &gateway->providers[i];
-        const Model *model = provider_find(provider, request->model);
+        const Model *model = provider_find(provider, request->body.model);
         gateway_balancer_Provider *seen = &gateway->asked[i];
         *seen = provider->seen;
+        /* A provider that has never listed its models is unhealthy, and may have any model. */
         seen->offers =
-            provider_model(provider, request->model) &&
+            (provider_model(provider, &request->body) || !provider->has_list) &&
             !(request->forwarded && provider->config->kind == gateway_config_ProviderKind_Gateway);
         seen->loaded = model ? model->loaded : seen->offers;
         seen->size = model ? model->size : 0;
-        seen->tried = request->tried[i];
+        seen->tried = request->tried[i] != UNTRIED;
     }
     call->input =
         (gateway_balancer_RoutingInput){.at = {now},
                                         .strategy = gateway->config.strategy,
                                         .shared = gateway->config.shared,
-                                        .request = {.model = dol_str(request->model),
+                                        .request = {.model = dol_str(request->body.model),
                                                     .tokens = request->tokens,
                                                     .waited = {now - request->arrived}},
                                         .overflow = gateway->config.spillover_delay,
@@ -197,6 +196,8 @@ static void refuse(Request *request, const RoutingCall *call)
         request_end(request, request->status);
         return;
     }
+    if (call->decision.reason == gateway_balancer_Reason_AllUnhealthy)
+        request->head.retry_after_s = UNHEALTHY_RETRY_S;
     request_fail(request,
                  unknown ? 404
                  : wrong ? 400
@@ -240,8 +241,11 @@ static const char *run_rule(RoutingCall *call)
     }
     dol_Option_UInt64 chosen = call->decision.provider;
     /* A faulty custom rule must not cause endless retries of the same provider. */
-    return chosen.some && (chosen.value >= gateway->provider_count || request->tried[chosen.value])
-               ? "the routing rule chose a provider that does not exist or was already tried"
+    return chosen.some &&
+                   (chosen.value >= gateway->provider_count || request->tried[chosen.value] ||
+                    !provider_model(&gateway->providers[chosen.value], &request->body))
+               ? "the routing rule chose a provider that does not exist, lacks the model or was "
+                 "already tried"
                : NULL;
 }
 
@@ -249,6 +253,24 @@ static void send_to(Request *request, uint64_t provider)
 {
     if (!attempt_start(request, &request->gateway->providers[provider]))
         request_fail(request, 500, "server_error", "the gateway is out of memory");
+}
+
+/* Rejects the request if its client's budget is spent, and queues it while the client's other
+   requests have reserved the rest. A stream that has begun is always completed. */
+static bool is_affordable(Request *request)
+{
+    const Client *client = request->client;
+    if (!client || !client->limited || request->streaming)
+        return true;
+    if (client->spent >= client->budget)
+        request_fail(request, 429, "insufficient_quota",
+                     "%s has exhausted its budget of %" PRIu64 " %s", client->name, client->budget,
+                     NODE_PLURAL(client->budget, "credit"));
+    else if (client->reserved >= client->budget - client->spent)
+        wait_in_queue(request);
+    else
+        return true;
+    return false;
 }
 
 void request_route(Request *request)
@@ -264,6 +286,8 @@ void request_route(Request *request)
                      seconds);
         return;
     }
+    if (!is_affordable(request))
+        return;
     if (!all_known(gateway)) {
         /* Wait for every provider's first health check. Otherwise a fallback provider could be
            chosen merely because its check finished first. */
@@ -302,40 +326,31 @@ static bool respond_from_cache(Request *request)
         return false;
     crypto_generichash_init(&hash, NULL, 0, CACHE_KEY_BYTES);
     crypto_generichash_update(&hash, (const uint8_t *)request->path, strlen(request->path) + 1);
-    crypto_generichash_update(&hash, request->body.data, request->body.len);
+    if (request->client) /* a hit would tell a client what another client has asked */
+        crypto_generichash_update(&hash, (const uint8_t *)request->client->key,
+                                  strlen(request->client->key) + 1);
+    crypto_generichash_update(&hash, request->text.data, request->text.len);
     crypto_generichash_final(&hash, request->key, CACHE_KEY_BYTES);
     const Cached *cached = cache_get(gateway, request->key);
     if (!cached)
         return false;
     node_bytes_append(&request->response, cached->response.data, cached->response.len);
-    memcpy(request->type, cached->type, sizeof request->type);
+    memcpy(request->head.type, cached->type, sizeof request->head.type);
     request->cached = true;
     request_end(request, 200);
     return true;
 }
 
-void request_begin(Request *request)
+void request_begin(Request *request, Api api)
 {
-    JsonError error;
-    const Client *client = request->client;
-    Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *body = arena ? json_parse(arena, (char *)request->body.data, request->body.len,
-                                               MAX_JSON_DEPTH, &error)
-                                  : NULL;
-    bool good = body && read_body(request, body);
-    if (!body)
-        request_fail(request, 400, "invalid_request_error",
-                     "the body is not valid JSON: %s, at byte %" PRIu32,
-                     arena ? error.message : "out of memory", arena ? error.offset : 0);
-    arena_free(arena);
+    char error[BODY_ERROR_BYTES];
     request->turn = request->gateway->turns++;
-    if (!good || respond_from_cache(request))
+    if (!body_read(&request->body, api, request->text.data, request->text.len, error)) {
+        request_fail(request, 400, "invalid_request_error", "%s", error);
         return;
-    if (client && client->limited && client->spent >= client->budget)
-        request_fail(request, 429, "insufficient_quota",
-                     "%s has exhausted its budget of %" PRIu64 " %s", client->name, client->budget,
-                     NODE_PLURAL(client->budget, "credit"));
-    else
+    }
+    request->tokens = usage_context_tokens(request);
+    if (!respond_from_cache(request))
         request_route(request);
 }
 
@@ -354,7 +369,7 @@ void requests_retry(Gateway *gateway, const Provider *provider)
     for (Request *request = gateway->first; request; request = request->next) {
         if (provider->seen.busy >= provider->seen.slots)
             return;
-        if (request->stage == QUEUED && provider_model(provider, request->model))
+        if (request->stage == QUEUED && provider_model(provider, &request->body))
             request_route(request);
     }
 }
@@ -364,7 +379,7 @@ void requests_tick(Gateway *gateway)
     uint64_t now = gateway_now(gateway), timeout = gateway->config.hedge_delay.ms;
     for (Request *request = gateway->first; request; request = request->next) {
         attempts_tick(request);
-        if (request->stage == DISPATCHED && timeout && !request->hedged &&
+        if (request->stage == DISPATCHED && timeout && !request->hedged && !request->streaming &&
             request->tried_at + timeout <= now)
             hedge(request);
         if (request->stage == QUEUED && request->tried_at + RETRY_MS <= now)

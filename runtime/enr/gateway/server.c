@@ -40,18 +40,49 @@ static bool is_loopback_origin(const char *origin)
     return false;
 }
 
-/* Decides whether to serve a request. If no API keys are configured, rejects requests whose Origin
-   header names another site. Otherwise any web page could use the gateway through the user's
+static bool is_allowed_origin(const Gateway *gateway, const char *origin)
+{
+    for (uint32_t i = 0; i < gateway->config.allowed_origins.len; i++)
+        if (dol_string_equal(gateway->config.allowed_origins.data[i], dol_str(origin)))
+            return true;
+    return is_loopback_origin(origin);
+}
+
+/* A preflight request carries no API key (Fetch Standard, section 3.3.2). */
+static void respond_to_preflight(http_Request *http)
+{
+    const char *headers = http_header(http, "Access-Control-Request-Headers");
+    http_set_header(http, "Access-Control-Allow-Methods", "GET, POST");
+    if (headers && *headers)
+        http_set_header(http, "Access-Control-Allow-Headers", headers);
+    http_set_header(http, "Access-Control-Max-Age", "600");
+    http_respond(http, 204, "text/plain", "", 0);
+}
+
+/* Decides whether to serve a request, and implements CORS. If no API keys are configured, rejects
+   requests from other web pages, which could otherwise use the gateway through the user's
    browser. */
 static bool admit(http_Request *http, void *user)
 {
     const Gateway *gateway = user;
     const char *origin = http_header(http, "Origin");
-    if (gateway->client_count || !origin || is_loopback_origin(origin))
+    if (!origin)
         return true;
-    http_fail(http, 403, "forbidden_origin",
-              "cross-origin requests require an API key; set gateway.keys_file");
-    return false;
+    bool is_preflight = http_header(http, "Access-Control-Request-Method") != NULL;
+    if (!is_allowed_origin(gateway, origin)) {
+        if (gateway->client_count && !is_preflight)
+            return true;
+        http_fail(http, 403, "forbidden_origin",
+                  "web pages of this origin may not use the gateway; add the origin to "
+                  "gateway.allowed_origins");
+        return false;
+    }
+    http_set_header(http, "Access-Control-Allow-Origin", origin);
+    http_set_header(http, "Access-Control-Expose-Headers", "*");
+    http_set_header(http, "Vary", "Origin");
+    if (is_preflight)
+        respond_to_preflight(http);
+    return !is_preflight;
 }
 
 /* ---- inference requests ---- */
@@ -66,12 +97,22 @@ static void free_request(void *data, bool completed)
     attempts_stop(request);
     *(request->previous ? &request->previous->next : &gateway->first) = request->next;
     *(request->next ? &request->next->previous : &gateway->last) = request->previous;
-    node_bytes_free(&request->body);
+    node_bytes_free(&request->text);
     node_bytes_free(&request->copy);
-    node_bytes_free(&request->resumed);
+    node_bytes_free(&request->head.fields);
+    transcript_free(&request->transcript);
     node_bytes_free(&request->response);
     free(request->tried);
     free(request);
+}
+
+static Api api_of(const char *path)
+{
+    return !strcmp(path, "/chat/completions") ? API_CHAT
+           : !strcmp(path, "/completions")    ? API_COMPLETIONS
+           : !strcmp(path, "/responses")      ? API_RESPONSES
+           : !strcmp(path, "/messages")       ? API_MESSAGES
+                                              : API_VECTORS;
 }
 
 static void handle_inference(http_Request *http, void *user)
@@ -83,7 +124,7 @@ static void handle_inference(http_Request *http, void *user)
     request->path = http_path(http);
     request->client = http_token_owner(http);
     request->forwarded = http_header(http, "X-Enr-Gateway") != NULL;
-    request->body = *http_body(http);
+    request->text = *http_body(http);
     *http_body(http) = (node_Bytes){0};
     request->arrived = gateway_now(gateway);
     request->tried = node_alloc(gateway->provider_count, sizeof *request->tried);
@@ -91,7 +132,7 @@ static void handle_inference(http_Request *http, void *user)
     *(gateway->last ? &gateway->last->next : &gateway->first) = request;
     gateway->last = request;
     http_on_close(http, free_request, request);
-    request_begin(request);
+    request_begin(request, api_of(request->path));
 }
 
 /* ---- start and stop ---- */
@@ -100,7 +141,12 @@ static const http_Route routes[] = {
     {"POST", "/chat/completions", true, handle_inference},
     {"POST", "/completions", true, handle_inference},
     {"POST", "/embeddings", true, handle_inference},
+    {"POST", "/rerank", true, handle_inference},
+    {"POST", "/responses", true, handle_inference},
+    {"POST", "/messages", true, handle_inference},
     {"GET", "/models", true, status_handle_models},
+    {"GET", "/models/*", true, status_handle_model},
+    {"GET", "/health", false, status_handle_health},
     {"GET", "/status", true, status_handle_status},
     {"GET", "/metrics", true, status_handle_metrics},
 };
@@ -126,6 +172,7 @@ bool server_begin(Gateway *gateway)
                                   .disconnect_check_ms = DISCONNECT_CHECK_MS,
                                   .optional_prefix = "/v1",
                                   .allow_anonymous = !gateway->client_count,
+                                  .token_header = "X-Api-Key",
                                   .admit = admit,
                                   .send_error = send_error,
                                   .user = gateway};

@@ -26,6 +26,14 @@ static bool is_loaded(const Gateway *gateway, const char *name)
     return false;
 }
 
+static gateway_openai_ModelEntry entry_of(const Provider *provider, const char *name)
+{
+    return (gateway_openai_ModelEntry){.id = dol_str(name),
+                                       .object = dol_str("model"),
+                                       .owned_by = provider->config->name,
+                                       .loaded = is_loaded(provider->gateway, name)};
+}
+
 void status_handle_models(http_Request *http, void *user)
 {
     const Gateway *gateway = user;
@@ -44,15 +52,40 @@ void status_handle_models(http_Request *http, void *user)
         for (size_t k = 0; k < provider->model_count; k++) {
             const char *name = provider->models[k].name;
             if (!is_listed(entries, count, name))
-                entries[count++] = (gateway_openai_ModelEntry){.id = dol_str(name),
-                                                               .object = dol_str("model"),
-                                                               .owned_by = provider->config->name,
-                                                               .loaded = is_loaded(gateway, name)};
+                entries[count++] = entry_of(provider, name);
         }
     }
     gateway_openai_ModelList list = {.object = dol_str("list"), .data = {entries, count, 0}};
     http_respond_json(http, 200, &gateway_openai_ModelList_type, &list);
     free(entries);
+}
+
+void status_handle_model(http_Request *http, void *user)
+{
+    const Gateway *gateway = user;
+    const char *name = http_path(http) + strlen("/models/");
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        if (provider_find(&gateway->providers[i], name)) {
+            gateway_openai_ModelEntry entry = entry_of(&gateway->providers[i], name);
+            http_respond_json(http, 200, &gateway_openai_ModelEntry_type, &entry);
+            return;
+        }
+    http_fail(http, 404, "invalid_request_error",
+              "no provider has that model; GET /v1/models lists the models");
+}
+
+/* ---- GET /health ---- */
+
+void status_handle_health(http_Request *http, void *user)
+{
+    const Gateway *gateway = user;
+    for (size_t i = 0; i < gateway->provider_count; i++)
+        if (gateway->providers[i].known && gateway->providers[i].seen.healthy) {
+            http_respond_json(http, 200, &gateway_openai_Health_type,
+                              &(gateway_openai_Health){dol_str("ok")});
+            return;
+        }
+    http_fail(http, 503, "server_error", "no provider is healthy; see GET /status");
 }
 
 /* ---- GET /status ---- */
@@ -67,7 +100,7 @@ static const char *task_of(const Gateway *gateway, const Provider *provider)
     for (const Request *request = gateway->first; request; request = request->next)
         for (int i = 0; i < MAX_ATTEMPTS; i++)
             if (request->attempts[i].provider == provider)
-                return request->model;
+                return request->body.model;
     return "a request";
 }
 
@@ -114,7 +147,7 @@ static uint64_t expected_wait(const Gateway *gateway, const Request *request, ui
     uint64_t slots = 0, latency = 0;
     for (size_t i = 0; i < gateway->provider_count; i++) {
         const Provider *provider = &gateway->providers[i];
-        if (!provider->seen.healthy || !provider_model(provider, request->model))
+        if (!provider->seen.healthy || !provider_model(provider, &request->body))
             continue;
         slots += provider->seen.slots;
         latency += provider->seen.speed.latency * provider->seen.slots;
@@ -134,13 +167,13 @@ static dol_List_gateway_status_QueuedRequest queued_requests(dol_Context *ctx,
         if (request->stage != QUEUED)
             continue;
         for (const Request *other = gateway->first; other != request; other = other->next)
-            position += other->stage == QUEUED && !strcmp(other->model, request->model);
+            position += other->stage == QUEUED && !strcmp(other->body.model, request->body.model);
         char *reason = dol_alloc(ctx, REASON_BYTES);
         snprintf(reason, REASON_BYTES,
                  "All providers of the model are busy. Estimated wait: %" PRIu64 " s.",
                  (expected_wait(gateway, request, position) + 999) / 1000);
         queued[count++] =
-            (gateway_status_QueuedRequest){.model = dol_str(request->model),
+            (gateway_status_QueuedRequest){.model = dol_str(request->body.model),
                                            .waited_ms = gateway_now(gateway) - request->arrived,
                                            .queue_position = position,
                                            .reason = dol_str(reason)};

@@ -2,8 +2,9 @@
 #include "enr/gateway/inner.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
-enum { CONNECT_TIMEOUT_MS = 3000 };
+enum { CONNECT_TIMEOUT_MS = 3000, MAX_SENDS = 2 };
 
 /* A socket that libcurl has asked the loop to watch. */
 typedef struct Socket {
@@ -98,7 +99,36 @@ static size_t take(char *data, size_t size, size_t count, void *user)
     return transfer->on_data(transfer->user, data, len) ? len : CURL_WRITEFUNC_PAUSE;
 }
 
+/* If a reused connection closes without a response, libcurl sends the request again on each of its
+   other connections. A request that crashes a worker would crash them all. */
+static int limit_sends(void *user, char *remote_ip, char *local_ip, int remote_port, int local_port)
+{
+    Transfer *transfer = user;
+    (void)remote_ip, (void)local_ip, (void)remote_port, (void)local_port;
+    return ++transfer->sends <= MAX_SENDS ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT;
+}
+
 /* ---- interface ---- */
+
+const char *transfer_error(CURLcode code)
+{
+    return code == CURLE_ABORTED_BY_CALLBACK ? "it closed the connection without a response"
+                                             : curl_easy_strerror(code);
+}
+
+static bool is_local(const char *url)
+{
+    CURLU *parts = curl_url();
+    char *host = NULL;
+    bool is_loopback =
+        parts && !curl_url_set(parts, CURLUPART_URL, url, 0) &&
+        !curl_url_get(parts, CURLUPART_HOST, &host, 0) &&
+        (!strcasecmp(host, "localhost") || !strcmp(host, "[::1]") || !strcmp(host, "0.0.0.0") ||
+         (!strncmp(host, "127.", 4) && !host[strspn(host, "0123456789.")]));
+    curl_free(host);
+    curl_url_cleanup(parts);
+    return is_loopback;
+}
 
 static void drop(Transfer *transfer)
 {
@@ -128,10 +158,13 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)options->deadline);
-    if (options->unix_socket) {
+    transfer->sends = 0;
+    curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, limit_sends);
+    curl_easy_setopt(easy, CURLOPT_PREREQDATA, transfer);
+    if (options->unix_socket)
         curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, options->unix_socket);
+    if (options->unix_socket || is_local(options->url))
         curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore $http_proxy */
-    }
     if (options->body) {
         curl_easy_setopt(easy, CURLOPT_POSTFIELDS, options->body);
         curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)options->len);

@@ -47,11 +47,15 @@ static void *authenticate(const http_Request *request)
 {
     static const char scheme[] = "Bearer ";
     const char *header = http_header(request, "Authorization");
+    const char *other = request->server->options.token_header;
+    const char *text = !header ? (other ? http_header(request, other) : NULL)
+                       : strncasecmp(header, scheme, strlen(scheme)) ? NULL
+                                                                     : header + strlen(scheme);
     http_Token given;
     void *owner = NULL;
-    if (!header || strncasecmp(header, scheme, strlen(scheme)) != 0)
+    if (!text)
         return NULL;
-    hash_token(header + strlen(scheme), &given);
+    hash_token(text, &given);
     for (const http_Token *token = request->server->tokens; token; token = token->next)
         if (sodium_memcmp(given.hash, token->hash, sizeof given.hash) == 0)
             owner = token->owner;
@@ -61,7 +65,7 @@ static void *authenticate(const http_Request *request)
 static void run_route(http_Request *request, const http_Route *route, void *user)
 {
     const http_Options *options = &request->server->options;
-    if (route->needs_token && !options->allow_anonymous && !request->token_owner) {
+    if (request->lacks_token) {
         http_set_header(request, "WWW-Authenticate", "Bearer");
         http_fail(request, 401, "unauthorized",
                   "%s %s: %s; send a valid one in the header \"Authorization: Bearer TOKEN\"",
@@ -138,16 +142,34 @@ static bool check_fields(http_Request *request)
     return false;
 }
 
+static const char *path_without_prefix(const http_Request *request)
+{
+    const char *url = request->path, *prefix = request->server->options.optional_prefix;
+    bool has_prefix = prefix && !strncmp(url, prefix, strlen(prefix)) && url[strlen(prefix)] == '/';
+    return has_prefix ? url + strlen(prefix) : url;
+}
+
+void http_authenticate(http_Request *request)
+{
+    const char *path = path_without_prefix(request);
+    request->token_owner = authenticate(request);
+    request->lacks_token = !request->token_owner && !request->server->options.allow_anonymous;
+    for (const http_RouteTable *table = request->server->tables; table; table = table->next)
+        for (const http_Route *route = table->routes; route < table->routes + table->count; route++)
+            if (matches(route->path, path) && !strcmp(route->method, request->method)) {
+                request->lacks_token &= route->needs_token;
+                return;
+            }
+}
+
 void http_dispatch(http_Request *request)
 {
     const http_Options *options = &request->server->options;
-    const char *url = request->path, *prefix = options->optional_prefix;
+    const char *url = request->path;
     char allowed[64] = "";
-    if (prefix && !strncmp(url, prefix, strlen(prefix)) && url[strlen(prefix)] == '/')
-        request->path += strlen(prefix);
+    request->path = path_without_prefix(request);
     if (!check_fields(request))
         return;
-    request->token_owner = authenticate(request);
     if (options->admit && !options->admit(request, options->user))
         return;
     for (const http_RouteTable *table = request->server->tables; table; table = table->next)

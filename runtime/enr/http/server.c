@@ -89,7 +89,7 @@ static enum MHD_Result receive_body(http_Request *request, const char *data, siz
         return MHD_NO;
     }
     request->body_too_large |= request->body.len + len > server->options.max_body_bytes;
-    if (request->body_too_large)
+    if (request->body_too_large || request->lacks_token)
         node_bytes_free(&request->body);
     else
         node_bytes_append(&request->body, data, len);
@@ -108,8 +108,13 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *mhd, const 
     if (server->stopping && !(request && request->dispatched))
         return MHD_NO;
     if (!request) {
-        *slot = new_request(server, mhd);
-        return MHD_YES;
+        request = *slot = new_request(server, mhd);
+        request->method = method;
+        request->path = url;
+        http_authenticate(request);
+        /* Only a client that awaits "100 Continue" can read a response before it sends its body. */
+        if (!request->lacks_token || !http_header(request, "Expect"))
+            return MHD_YES;
     }
     if (*upload_len) {
         size_t len = *upload_len;
@@ -118,8 +123,6 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *mhd, const 
     }
     if (!request->dispatched) {
         request->dispatched = true;
-        request->method = method;
-        request->path = url;
         node_bytes_append(&request->body, "", 1);
         request->body.len--;
         http_dispatch(request);

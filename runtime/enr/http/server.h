@@ -1,7 +1,7 @@
 /* An HTTP/1.1 server built on libmicrohttpd and a libuv event loop. Call every function on the
    loop's thread.
 
-   The server reads the whole request, checks the bearer token and calls the handler of the matching
+   The server checks the bearer token, reads the whole request and calls the handler of the matching
    route. The handler may respond at once, or return and respond later. A handler that responds
    later must call http_on_close, to be notified when the request is freed. */
 #ifndef ENR_HTTP_SERVER_H
@@ -39,6 +39,8 @@ typedef struct http_Options {
     /* A prefix such as "/v1" that is removed from the path, if present, before routing; or NULL. */
     const char *optional_prefix;
     bool allow_anonymous; /* ignore needs_token */
+    /* A header that may carry the token if Authorization is absent, or NULL. */
+    const char *token_header;
     /* An optional hook that runs before routing. To reject a request, it sends a response and
        returns false. */
     bool (*admit)(http_Request *request, void *user);

@@ -64,7 +64,7 @@ struct http_Request {
     uint64_t arrived_ms;
     node_Bytes body;
     void *token_owner;
-    bool body_too_large, dispatched, suspended, aborted;
+    bool body_too_large, lacks_token, dispatched, suspended, aborted;
     void (*on_close)(void *data, bool completed);
     void *close_data;
 
@@ -81,6 +81,8 @@ struct http_Request {
 int http_listen(const http_Options *options);
 /* Removes the file enr.sock from `directory`. */
 void http_unlink_socket(const char *directory);
+/* Checks the token as soon as the headers have arrived. Sets token_owner and lacks_token. */
+void http_authenticate(http_Request *request);
 /* Calls the handler of a request that has been read completely, or responds with an error. */
 void http_dispatch(http_Request *request);
 /* Passes the response to libmicrohttpd. */

@@ -146,8 +146,15 @@ def the_last_provider_error_is_forwarded(gateway, _):
 @setting(("silent", stub.silent, {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
          settings='idle_timeout = "1s"')
 def idle_timeout_triggers_a_retry(gateway, silent, fine):
-    response, _ = ask(gateway, chat())
+    response, _ = ask(gateway, chat(stream=True))
     assert response.status == 200 and len(silent.seen) == len(fine.seen) == 1
+
+    def hangs_altogether(handler, request):
+        silent.silent_probe = True
+        stub.silent(handler, request)
+    silent.answer = hangs_altogether
+    response, _ = ask(gateway, chat())
+    assert response.status == 200 and len(silent.seen) == len(fine.seen) == 2
 
 
 @setting(("silent", stub.silent, {}), settings='request_timeout = "1s"')
@@ -383,8 +390,10 @@ def responses_are_cached(gateway, a):
         assert first[0].getheader("Content-Type") == again[0].getheader("Content-Type")
     ask(gateway, chat(temperature=1))
     assert len(a.seen) == 3
-    # Only the two uncached, non-streamed responses report usage: 8 tokens each.
-    assert b'enr_gateway_credits_total{provider="a"} 16\n' in ask(gateway, None, "/metrics", "GET")[1]
+    # Two uncached responses report 8 tokens each. The stream reports none, so it counts as its five
+    # events and a quarter of the request's bytes.
+    credits = 16 + 5 + len(json.dumps(chat(stream=True))) // 4
+    assert b'enr_gateway_credits_total{provider="a"} %d\n' % credits in ask(gateway, None, "/metrics", "GET")[1]
     a.answer = stub.wrong
     assert [ask(gateway, chat("m", n=2))[0].status for _ in range(2)] == [500, 500]
     a.answer = stub.fine

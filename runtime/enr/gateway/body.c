@@ -1,0 +1,236 @@
+#include "enr/gateway/body.h"
+
+#include "enr/gateway/text.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* ---- the top-level fields ---- */
+
+typedef enum Field {
+    MODEL,
+    STREAM,
+    STREAM_OPTIONS,
+    CHOICES,
+    MAX_TOKENS,
+    MAX_COMPLETION_TOKENS,
+    MAX_OUTPUT_TOKENS,
+    MESSAGES,
+    PROMPT,
+    INPUT,
+    DOCUMENTS,
+    FIELDS
+} Field;
+
+static const char *const field_names[FIELDS] = {"model",
+                                                "stream",
+                                                "stream_options",
+                                                "n",
+                                                "max_tokens",
+                                                "max_completion_tokens",
+                                                "max_output_tokens",
+                                                "messages",
+                                                "prompt",
+                                                "input",
+                                                "documents"};
+
+enum { KEY_BYTES = 64 };
+
+/* Returns the field that a provider may take a key for, or FIELDS. Go's encoding/json, which Ollama
+   uses, ignores case, and also reads U+017F as "s" and U+212A as "k". */
+static Field field_of(Span key)
+{
+    char decoded[KEY_BYTES], folded[KEY_BYTES];
+    size_t len = 0;
+    Span name = span_unquoted(key);
+    if (name.len < KEY_BYTES && !memchr(name.text, '\\', name.len))
+        snprintf(decoded, sizeof decoded, "%.*s", (int)name.len, name.text);
+    else if (!span_decode(key, decoded, sizeof decoded))
+        return FIELDS;
+    for (const char *at = decoded; *at; at++) {
+        bool is_long_s = !strncmp(at, "\xc5\xbf", 2), is_kelvin = !strncmp(at, "\xe2\x84\xaa", 3);
+        folded[len++] = is_long_s                  ? 's'
+                        : is_kelvin                ? 'k'
+                        : *at >= 'A' && *at <= 'Z' ? (char)(*at - 'A' + 'a')
+                                                   : *at;
+        at += is_long_s ? 1 : is_kelvin ? 2 : 0;
+    }
+    folded[len] = 0;
+    Field field = 0;
+    while (field < FIELDS && strcmp(folded, field_names[field]) != 0)
+        field++;
+    return field;
+}
+
+/* Fails if the gateway and a provider could disagree about the value of a field. */
+static bool find_fields(Span json, Span fields[FIELDS], char error[BODY_ERROR_BYTES])
+{
+    enum { MAX_MEMBERS = 1000 };
+    unsigned count = 0;
+    for (Span item = {0}; span_starts_with(json, '{') && span_next(json, &item);) {
+        Span key = item;
+        Field field = field_of(key);
+        span_next(json, &item);
+        if (++count > MAX_MEMBERS) {
+            snprintf(error, BODY_ERROR_BYTES, "the body has more than %d fields", MAX_MEMBERS);
+            return false;
+        }
+        if (field == FIELDS)
+            continue;
+        if (fields[field].text || !span_is(span_unquoted(key), field_names[field])) {
+            snprintf(error, BODY_ERROR_BYTES,
+                     "'%s' is repeated or has another spelling; send it once, in lower case",
+                     field_names[field]);
+            return false;
+        }
+        fields[field] = item;
+    }
+    return true;
+}
+
+/* ---- the length of the prompt ---- */
+
+static bool is_media(Span part)
+{
+    static const char *const types[] = {"image_url",  "image", "input_image", "input_audio",
+                                        "input_file", "file",  "document",    "video_url"};
+    Span type = span_unquoted(span_get(part, "type"));
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+        if (span_is(type, types[i]))
+            return true;
+    return false;
+}
+
+static void discount_media(Body *body, Span messages)
+{
+    for (Span message = {0}; span_starts_with(messages, '[') && span_next(messages, &message);) {
+        Span content = span_get(message, "content");
+        for (Span part = {0}; span_starts_with(content, '[') && span_next(content, &part);)
+            if (is_media(part)) {
+                body->text_bytes -= part.len;
+                body->media_count++;
+            }
+    }
+}
+
+/* Returns the length of the longest input of a batch. A list of token ids is one input. */
+static uint64_t longest_input(Span inputs)
+{
+    uint64_t longest = 0, id;
+    for (Span input = {0}; span_next(inputs, &input) && !span_number(input, &id);)
+        longest = input.len > longest ? input.len : longest;
+    return longest ? longest : inputs.len;
+}
+
+static void measure(Body *body, const Span fields[FIELDS])
+{
+    Span input = fields[body->api == API_COMPLETIONS ? PROMPT
+                        : fields[DOCUMENTS].text     ? DOCUMENTS
+                                                     : INPUT];
+    bool is_batch = body->api == API_VECTORS || body->api == API_COMPLETIONS;
+    body->text_bytes = body->json.len;
+    if (!is_batch)
+        discount_media(body, fields[body->api == API_RESPONSES ? INPUT : MESSAGES]);
+    body->context_bytes = body->text_bytes - (is_batch ? input.len - longest_input(input) : 0);
+}
+
+bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES])
+{
+    JsonError syntax;
+    Span fields[FIELDS] = {{0}};
+    *body = (Body){.api = api, .json = span_scan(text, len, &syntax)};
+    if (!body->json.text) {
+        snprintf(error, BODY_ERROR_BYTES, "the body is not valid JSON: %s, at byte %" PRIu32,
+                 syntax.message, syntax.offset);
+        return false;
+    }
+    if (!find_fields(body->json, fields, error))
+        return false;
+    if (!span_decode(fields[MODEL], body->model, sizeof body->model) || !*body->model) {
+        snprintf(error, BODY_ERROR_BYTES,
+                 "'model' must be the name of a model; GET /v1/models lists them");
+        return false;
+    }
+    body->model_field = fields[MODEL];
+    body->messages = fields[MESSAGES];
+    body->prompt = fields[PROMPT];
+    body->stream_options = fields[STREAM_OPTIONS];
+    body->stream = span_is(fields[STREAM], "true");
+    body->wants_usage = span_is(span_get(body->stream_options, "include_usage"), "true");
+    body->choices = span_is_empty(fields[CHOICES]);
+    span_number(fields[CHOICES], &body->choices);
+    for (Field field = MAX_TOKENS; field <= MAX_OUTPUT_TOKENS; field++)
+        span_number(fields[field], &body->max_tokens);
+    measure(body, fields);
+    return true;
+}
+
+/* ---- editing ---- */
+
+/* Returns the string that the completion continues, or an absent value if it starts a message. */
+static Span continued_text(const Body *body)
+{
+    Span last = {0};
+    if (body->api == API_COMPLETIONS)
+        return body->prompt;
+    while (span_next(body->messages, &last))
+        continue;
+    if (!span_is(span_get(last, "role"), "\"assistant\""))
+        return (Span){0};
+    Span content = span_get(last, "content");
+    return content.text ? content : last;
+}
+
+bool body_accepts_prefill(const Body *body)
+{
+    if (body->choices != 1 || (body->api != API_CHAT && body->api != API_COMPLETIONS))
+        return false;
+    if (body->api == API_CHAT &&
+        (!span_starts_with(body->messages, '[') || span_is_empty(body->messages)))
+        return false;
+    Span text = continued_text(body);
+    return text.text ? span_starts_with(text, '"') : body->api == API_CHAT;
+}
+
+static void add_prefill(const Body *body, const BodyChanges *changes, SpanEdits *edits)
+{
+    assert(body_accepts_prefill(body));
+    Span text = continued_text(body);
+    node_Bytes *addition = span_extend(edits, text.text ? text : body->messages);
+    if (!text.text)
+        gateway_appendf(addition, ",{\"role\":\"assistant\",\"content\":\"");
+    node_bytes_append(addition, changes->prefill.text, changes->prefill.len);
+    if (!text.text)
+        gateway_appendf(addition, "\"}");
+    if (body->api == API_CHAT) {
+        /* Without these fields, vLLM and SGLang would start a new message. */
+        gateway_appendf(span_set(edits, body->json, "add_generation_prompt"), "false");
+        gateway_appendf(span_set(edits, body->json, "continue_final_message"), "true");
+    }
+    assert(!body->max_tokens || changes->prefill_tokens < body->max_tokens);
+    for (Field field = MAX_TOKENS; body->max_tokens && field <= MAX_COMPLETION_TOKENS; field++) {
+        Span limit = span_get(body->json, field_names[field]);
+        if (limit.text)
+            gateway_appendf(span_replace(edits, limit), "%" PRIu64,
+                            body->max_tokens - changes->prefill_tokens);
+    }
+}
+
+bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out)
+{
+    SpanEdits edits = {0};
+    if (strcmp(changes->model, body->model) != 0)
+        gateway_append_json_string(span_replace(&edits, body->model_field), changes->model);
+    if (changes->asks_for_usage && span_starts_with(body->stream_options, '{'))
+        gateway_appendf(span_set(&edits, body->stream_options, "include_usage"), "true");
+    else if (changes->asks_for_usage)
+        gateway_appendf(span_set(&edits, body->json, "stream_options"), "{\"include_usage\":true}");
+    if (changes->prefill.len)
+        add_prefill(body, changes, &edits);
+    if (!edits.count)
+        return false;
+    span_apply(&edits, body->json, out);
+    return true;
+}

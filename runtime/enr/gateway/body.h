@@ -1,0 +1,51 @@
+/* The one reader of inference requests. It finds what routing and billing need, and edits a request
+   for a provider. Everything else in a body is forwarded byte for byte. */
+#ifndef ENR_GATEWAY_BODY_H
+#define ENR_GATEWAY_BODY_H
+
+#include "enr/gateway/span.h"
+
+enum { MODEL_NAME_BYTES = 200, BODY_ERROR_BYTES = 200 }; /* buffer sizes, with the NUL */
+
+typedef enum Api {
+    API_CHAT,        /* OpenAI's chat completions */
+    API_COMPLETIONS, /* OpenAI's legacy completions */
+    API_RESPONSES,   /* OpenAI's Responses */
+    API_MESSAGES,    /* Anthropic's Messages */
+    API_VECTORS      /* embeddings and rerank, which generate no text */
+} Api;
+
+/* The spans point into the request's text, which must outlive the Body. */
+typedef struct Body {
+    Api api;
+    Span json, model_field, messages, prompt, stream_options;
+    char model[MODEL_NAME_BYTES];
+    bool stream;
+    bool wants_usage;    /* stream_options.include_usage */
+    uint64_t choices;    /* `n`, or 0 if it is invalid */
+    uint64_t max_tokens; /* of each choice, or 0 for no limit */
+    uint64_t text_bytes; /* of the whole body, without images, audio and files */
+    /* What the model must hold at once: `text_bytes`, or the longest input of a batch. */
+    uint64_t context_bytes;
+    uint64_t media_count;
+} Body;
+
+/* Returns false if the request is invalid, and describes the defect for the client. */
+bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES]);
+
+/* Whether the request has a form to which the start of its completion can be appended. */
+bool body_accepts_prefill(const Body *body);
+
+typedef struct BodyChanges {
+    const char *model;
+    bool asks_for_usage; /* at the end of a stream */
+    /* The start of the completion, as the contents of a JSON string, and its length in tokens,
+       which must be less than max_tokens. A prefill requires body_accepts_prefill. */
+    Span prefill;
+    uint64_t prefill_tokens;
+} BodyChanges;
+
+/* Appends the changed request to `out`. Returns false, and appends nothing, if nothing changes. */
+bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out);
+
+#endif
