@@ -155,7 +155,7 @@ static bool on_data(void *user, const char *data, size_t len)
     }
     if (!attempt->status)
         take_head(attempt);
-    attempt->received_bytes += len;
+    attempt->output_bytes += len;
     if (attempt->reads_events)
         events_feed(&attempt->events, data, len);
     else if (attempt->response.len <= MAX_BUFFERED_RESPONSE_BYTES)
@@ -203,6 +203,8 @@ static const char *read_response(Attempt *attempt)
         return "its response contained an error";
     }
     usage_read(&attempt->events.usage, response);
+    if (attempt->request->body.api != API_VECTORS)
+        attempt->output_bytes = response_text_bytes(response);
     return NULL;
 }
 
@@ -220,6 +222,14 @@ static const char *defect_of(Attempt *attempt, const char *transport_error)
     return read_response(attempt);
 }
 
+/* If llama.cpp cannot parse its own output, it quotes that output in an error, which is free. */
+static bool may_leak_output(const Attempt *attempt)
+{
+    const Client *client = attempt->request->client;
+    return attempt->status == 500 && client && client->limited &&
+           attempt->provider->config->price_per_1k_tokens;
+}
+
 /* Keeps the provider's error for the client, in case all retries fail. */
 static void save_error(Attempt *attempt, bool has_defect)
 {
@@ -232,7 +242,7 @@ static void save_error(Attempt *attempt, bool has_defect)
         adopt_body(request, &attempt->events.error);
         request->status = 502;
         snprintf(request->head.type, sizeof request->head.type, "application/json");
-    } else if (!has_defect && attempt->status >= 400) {
+    } else if (!has_defect && attempt->status >= 400 && !may_leak_output(attempt)) {
         adopt_head(attempt);
         adopt_body(request, &attempt->response);
     }
@@ -307,6 +317,8 @@ static void on_end(void *user, CURLcode code)
         return; /* attempts_sweep releases it */
     if (!attempt->status && code == CURLE_OK)
         take_head(attempt);
+    attempt->request->crashes +=
+        attempt->transfer.sends && code != CURLE_OK && code != CURLE_OPERATION_TIMEDOUT;
     finish(attempt, code != CURLE_OK ? transfer_error(code) : NULL);
 }
 

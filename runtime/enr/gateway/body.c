@@ -17,6 +17,7 @@ typedef enum Field {
     MAX_TOKENS,
     MAX_COMPLETION_TOKENS,
     MAX_OUTPUT_TOKENS,
+    N_PREDICT,
     MESSAGES,
     PROMPT,
     INPUT,
@@ -24,17 +25,18 @@ typedef enum Field {
     FIELDS
 } Field;
 
-static const char *const field_names[FIELDS] = {"model",
-                                                "stream",
-                                                "stream_options",
-                                                "n",
-                                                "max_tokens",
-                                                "max_completion_tokens",
-                                                "max_output_tokens",
-                                                "messages",
-                                                "prompt",
-                                                "input",
-                                                "documents"};
+static const char *const field_names[FIELDS] = {[MODEL] = "model",
+                                                [STREAM] = "stream",
+                                                [STREAM_OPTIONS] = "stream_options",
+                                                [CHOICES] = "n",
+                                                [MAX_TOKENS] = "max_tokens",
+                                                [MAX_COMPLETION_TOKENS] = "max_completion_tokens",
+                                                [MAX_OUTPUT_TOKENS] = "max_output_tokens",
+                                                [N_PREDICT] = "n_predict",
+                                                [MESSAGES] = "messages",
+                                                [PROMPT] = "prompt",
+                                                [INPUT] = "input",
+                                                [DOCUMENTS] = "documents"};
 
 enum { KEY_BYTES = 64 };
 
@@ -115,12 +117,15 @@ static void discount_media(Body *body, Span messages)
     }
 }
 
-/* Returns the length of the longest input of a batch. A list of token ids is one input. */
-static uint64_t longest_input(Span inputs)
+/* Counts the inputs of a batch, and returns the longest length. A list of token ids is one input.
+ */
+static uint64_t longest_input(Span inputs, uint64_t *count)
 {
     uint64_t longest = 0, id;
-    for (Span input = {0}; span_next(inputs, &input) && !span_number(input, &id);)
+    for (Span input = {0}; span_next(inputs, &input) && !span_number(input, &id);) {
+        *count += longest != 0;
         longest = input.len > longest ? input.len : longest;
+    }
     return longest ? longest : inputs.len;
 }
 
@@ -133,14 +138,33 @@ static void measure(Body *body, const Span fields[FIELDS])
     body->text_bytes = body->json.len;
     if (!is_batch)
         discount_media(body, fields[body->api == API_RESPONSES ? INPUT : MESSAGES]);
-    body->context_bytes = body->text_bytes - (is_batch ? input.len - longest_input(input) : 0);
+    body->context_bytes =
+        body->text_bytes - (is_batch ? input.len - longest_input(input, &body->inputs) : 0);
+}
+
+/* Providers differ in which of several limits wins, and in what they make of -1 or "5". */
+static void read_limits(Body *body, const Span fields[FIELDS])
+{
+    body->is_limit_clear = true;
+    for (Field field = MAX_TOKENS; field <= N_PREDICT; field++) {
+        uint64_t limit = 0;
+        if (!fields[field].text || span_is(fields[field], "null"))
+            continue;
+        if (!span_number(fields[field], &limit) || !limit) {
+            body->is_limit_clear = false;
+            body->max_tokens = 0;
+            return;
+        }
+        body->is_limit_clear &= !body->max_tokens || limit == body->max_tokens;
+        body->max_tokens = limit > body->max_tokens ? limit : body->max_tokens;
+    }
 }
 
 bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES])
 {
     JsonError syntax;
     Span fields[FIELDS] = {{0}};
-    *body = (Body){.api = api, .json = span_scan(text, len, &syntax)};
+    *body = (Body){.api = api, .inputs = 1, .json = span_scan(text, len, &syntax)};
     if (!body->json.text) {
         snprintf(error, BODY_ERROR_BYTES, "the body is not valid JSON: %s, at byte %" PRIu32,
                  syntax.message, syntax.offset);
@@ -161,8 +185,7 @@ bool body_read(Body *body, Api api, const void *text, size_t len, char error[BOD
     body->wants_usage = span_is(span_get(body->stream_options, "include_usage"), "true");
     body->choices = span_is_empty(fields[CHOICES]);
     span_number(fields[CHOICES], &body->choices);
-    for (Field field = MAX_TOKENS; field <= MAX_OUTPUT_TOKENS; field++)
-        span_number(fields[field], &body->max_tokens);
+    read_limits(body, fields);
     measure(body, fields);
     return true;
 }
@@ -185,7 +208,8 @@ static Span continued_text(const Body *body)
 
 bool body_accepts_prefill(const Body *body)
 {
-    if (body->choices != 1 || (body->api != API_CHAT && body->api != API_COMPLETIONS))
+    if (body->choices != 1 || !body->is_limit_clear ||
+        (body->api != API_CHAT && body->api != API_COMPLETIONS))
         return false;
     if (body->api == API_CHAT &&
         (!span_starts_with(body->messages, '[') || span_is_empty(body->messages)))

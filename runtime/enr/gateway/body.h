@@ -23,7 +23,9 @@ typedef struct Body {
     bool stream;
     bool wants_usage;    /* stream_options.include_usage */
     uint64_t choices;    /* `n`, or 0 if it is invalid */
-    uint64_t max_tokens; /* of each choice, or 0 for no limit */
+    uint64_t inputs;     /* the number of prompts, which is 1 unless the request is a batch */
+    uint64_t max_tokens; /* the largest limit of each choice, or 0 if there may be none */
+    bool is_limit_clear; /* all providers agree on `max_tokens` */
     uint64_t text_bytes; /* of the whole body, without images, audio and files */
     /* What the model must hold at once: `text_bytes`, or the longest input of a batch. */
     uint64_t context_bytes;

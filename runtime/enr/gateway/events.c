@@ -22,18 +22,39 @@ static void append(node_Bytes *bytes, Span span)
         node_bytes_append(bytes, span.text, span.len);
 }
 
+/* Anthropic's input_tokens excludes the cached part of the prompt. */
+static bool read_input_tokens(Span counts, uint64_t *tokens)
+{
+    uint64_t read = 0, written = 0;
+    if (!span_number(span_get(counts, "input_tokens"), tokens))
+        return false;
+    span_number(span_get(counts, "cache_read_input_tokens"), &read);
+    span_number(span_get(counts, "cache_creation_input_tokens"), &written);
+    *tokens = add(*tokens, add(read, written));
+    return true;
+}
+
 /* Anthropic reports the input at the start of a stream and the output at its end. */
 void usage_read(Usage *usage, Span response)
 {
     Span counts = span_get(response, "usage");
     bool has_prompt = span_number(span_get(counts, "prompt_tokens"), &usage->prompt) ||
-                      span_number(span_get(counts, "input_tokens"), &usage->prompt);
+                      read_input_tokens(counts, &usage->prompt);
     bool has_completion = span_number(span_get(counts, "completion_tokens"), &usage->completion) ||
                           span_number(span_get(counts, "output_tokens"), &usage->completion);
     if (has_prompt || has_completion)
         usage->total = add(usage->prompt, usage->completion);
     usage->is_known |= span_number(span_get(counts, "total_tokens"), &usage->total) || has_prompt ||
                        has_completion;
+}
+
+uint64_t response_text_bytes(Span response)
+{
+    Span choices = span_get(response, "choices");
+    uint64_t bytes = 0;
+    for (Span choice = {0}; span_next(choices, &choice);)
+        bytes += span_unquoted(span_get(choice, "text")).len + span_get(choice, "message").len;
+    return choices.text ? bytes : response.len;
 }
 
 static void count_output(Events *events, size_t bytes)
@@ -201,6 +222,8 @@ static bool read_data(Events *events)
 static void read_line(Events *events, Span line)
 {
     size_t at = strlen("data:");
+    if (line.len >= 3 && !memcmp(line.text, "\xef\xbb\xbf", 3)) /* a byte order mark */
+        line = (Span){line.text + 3, line.len - 3};
     if (line.len < at || memcmp(line.text, "data:", at) != 0)
         return;
     at += line.len > at && line.text[at] == ' ';
@@ -249,8 +272,7 @@ bool events_end(Events *events)
         events_feed(events, "\n\n", 2);
     if (was_intact && !events->error.len)
         events->failure = NULL;
-    bool is_finished = choices && events->finished_choices >= choices &&
-                       !span_starts_with(events->request->prompt, '[');
+    bool is_finished = choices && events->finished_choices / choices >= events->request->inputs;
     if (!events->failure && !events->has_output)
         events->failure = "its stream was empty";
     else if (!events->failure && !events->is_done && !is_finished)

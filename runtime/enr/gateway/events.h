@@ -20,6 +20,9 @@ typedef struct Usage {
 /* Updates *usage from the member "usage" of a response or an event, if there is one. */
 void usage_read(Usage *usage, Span response);
 
+/* Returns the size of the generated part of a response that is not streamed. */
+uint64_t response_text_bytes(Span response);
+
 /* What a client has received of a completion. */
 typedef struct Transcript {
     node_Bytes id, created, model; /* JSON values of the first event; empty if it lacks them */

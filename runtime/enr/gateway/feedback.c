@@ -26,6 +26,17 @@ static Estimate estimate(const Request *request, uint64_t chunks, uint64_t bytes
     return e;
 }
 
+static uint64_t product(uint64_t a, uint64_t b)
+{
+    return b && a > UINT64_MAX / b ? UINT64_MAX : a * b;
+}
+
+/* Returns the limit on the output of all choices and prompts, or 0 if there is none. */
+static uint64_t output_limit(const Body *body)
+{
+    return product(product(body->max_tokens, body->choices), body->inputs);
+}
+
 uint64_t usage_context_tokens(const Request *request)
 {
     uint64_t limit = request->body.max_tokens;
@@ -37,10 +48,10 @@ uint64_t usage_output_tokens(const Attempt *attempt)
     const Request *request = attempt->request;
     uint64_t bytes = attempt->reads_events              ? attempt->events.chunk_bytes
                      : request->body.api == API_VECTORS ? 0
-                                                        : attempt->received_bytes;
+                                                        : attempt->output_bytes;
     uint64_t tokens = estimate(request, attempt->events.chunks, bytes).completion;
-    uint64_t limit = request->body.max_tokens;
-    return limit && request->body.choices == 1 && tokens > limit ? limit : tokens;
+    uint64_t limit = output_limit(&request->body);
+    return limit && tokens > limit ? limit : tokens;
 }
 
 Usage usage_estimate(const Request *request, uint64_t output_tokens)
@@ -50,22 +61,31 @@ Usage usage_estimate(const Request *request, uint64_t output_tokens)
     return (Usage){.prompt = prompt, .completion = completion, .total = prompt + completion};
 }
 
+static uint64_t tokens_to_reserve(const Request *request)
+{
+    uint64_t limit = output_limit(&request->body);
+    return estimate(request, 0, 0).prompt + (limit < UINT64_MAX / 2 ? limit : UINT64_MAX / 2);
+}
+
 /* A provider that fails is paid for the output that the client has received. A client that
-   disconnects also pays for its prompt. */
+   disconnects also pays for its prompt, unless the prompt has not reached the provider. */
 static uint64_t tokens_to_charge(const Attempt *attempt, Outcome outcome)
 {
     const Request *request = attempt->request;
+    const Body *body = &request->body;
     const Usage *usage = &attempt->events.usage;
-    if (attempt->status != 200 || (outcome != SUCCEEDED && request->from != attempt))
+    bool is_abandoned = request->is_cancelled && attempt->transfer.sends && !attempt->lost;
+    if (attempt->status && attempt->status != 200)
         return 0;
-    if (outcome == SUCCEEDED && usage->is_known)
+    if (outcome != SUCCEEDED && !is_abandoned)
+        return request->from == attempt ? usage_output_tokens(attempt) : 0;
+    /* Usage is incomplete before the end of a stream. For a batch, llama.cpp reports only the usage
+       of the first completion. */
+    bool is_batch = body->api != API_VECTORS && (body->inputs > 1 || body->choices > 1);
+    if (outcome == SUCCEEDED && usage->is_known && !is_batch)
         return usage->total;
-    uint64_t output = usage_output_tokens(attempt);
-    if (outcome == FAILED)
-        return output;
-    uint64_t estimated = usage_estimate(request, output).total;
-    /* Usage that precedes the end of a stream may be incomplete. */
-    return usage->is_known && usage->total >= usage->prompt + output ? usage->total : estimated;
+    uint64_t estimated = usage_estimate(request, usage_output_tokens(attempt)).total;
+    return usage->total > estimated ? usage->total : estimated;
 }
 
 /* ---- the circuit breaker, the latency estimate and the price ---- */
@@ -112,8 +132,9 @@ void feedback_sent(Attempt *attempt)
 {
     Client *client = attempt->request->client;
     attempt->provider->seen.busy++;
-    uint64_t cost = give_feedback((Feedback){
-        .provider = attempt->provider, .outcome = SENT, .tokens = attempt->request->tokens});
+    uint64_t cost = give_feedback((Feedback){.provider = attempt->provider,
+                                             .outcome = SENT,
+                                             .tokens = tokens_to_reserve(attempt->request)});
     /* The limit keeps the sum of the reservations from overflowing. */
     if (client && client->limited)
         attempt->reserved =

@@ -178,13 +178,13 @@ typedef struct Attempt {
     unsigned status;
     Head head;
     bool paused;
-    bool lost;           /* another attempt of the same hedged request responded first */
-    node_Bytes body;     /* the request's body if it was rewritten for the provider, or empty */
-    bool reads_events;   /* the response goes to `events` instead of `response` */
-    Events events;       /* its usage and its error are also used for other responses */
-    node_Bytes response; /* received but not yet forwarded */
-    uint64_t received_bytes;
-    uint64_t reserved; /* the attempt's part of Client.reserved */
+    bool lost;             /* another attempt of the same hedged request responded first */
+    node_Bytes body;       /* the request's body if it was rewritten for the provider, or empty */
+    bool reads_events;     /* the response goes to `events` instead of `response` */
+    Events events;         /* its usage and its error are also used for other responses */
+    node_Bytes response;   /* received but not yet forwarded */
+    uint64_t output_bytes; /* of `response`; only its generated part once it is complete */
+    uint64_t reserved;     /* the attempt's part of Client.reserved */
 } Attempt;
 
 /* Sends a request to a provider. Returns false if out of memory. */
@@ -239,7 +239,9 @@ struct Request {
     bool forwarded; /* sent by another gateway */
     bool hedged;    /* hedging was tried; it happens at most once */
     bool cached;
-    uint64_t tokens;            /* estimated context length: prompt plus completion */
+    bool is_cancelled; /* the client has disconnected */
+    uint32_t crashes;  /* how many providers have closed their connections while serving it */
+    uint64_t tokens;   /* estimated context length: prompt plus completion */
     uint64_t arrived, tried_at; /* times of arrival and of the latest routing decision, in ms */
     uint64_t turn;
     Trial *tried; /* for each provider; an excluded provider counts as tried */

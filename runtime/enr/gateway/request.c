@@ -286,6 +286,14 @@ void request_route(Request *request)
                      seconds);
         return;
     }
+    if (request->crashes >= gateway_retry_MAX_CRASHES) {
+        request_fail(request, 502, "server_error",
+                     "%" PRIu32
+                     " providers have closed their connections while serving this request, "
+                     "which may be crashing them; see their logs",
+                     request->crashes);
+        return;
+    }
     if (!is_affordable(request))
         return;
     if (!all_known(gateway)) {

@@ -34,7 +34,9 @@ static bool is_loopback_origin(const char *origin)
     static const char *const hosts[] = {"http://127.0.0.1", "http://localhost", "http://[::1]"};
     for (size_t i = 0; i < DOL_COUNT(hosts); i++) {
         size_t len = strlen(hosts[i]);
-        if (!strncmp(origin, hosts[i], len) && (!origin[len] || origin[len] == ':'))
+        if (!strncmp(origin, hosts[i], len) &&
+            (!origin[len] ||
+             (origin[len] == ':' && !origin[len + 1 + strspn(origin + len + 1, "0123456789")])))
             return true;
     }
     return false;
@@ -92,7 +94,8 @@ static void free_request(void *data, bool completed)
     Request *request = data;
     Gateway *gateway = request->gateway;
     (void)completed;
-    gateway->cancelled += request->stage != ENDED;
+    request->is_cancelled = request->stage != ENDED;
+    gateway->cancelled += request->is_cancelled;
     request->stage = ENDED;
     attempts_stop(request);
     *(request->previous ? &request->previous->next : &gateway->first) = request->next;

@@ -311,6 +311,40 @@ def a4_usage_is_found_before_a_long_field():
     assert gateway.total("credits") == 170, f"{gateway.total('credits')} credits instead of 170"
 
 
+@case
+def a5_disconnecting_before_any_output_costs_the_prompt():
+    stub, body = Stub(slow(60), PRICE), chat()
+    gateway = Gateway(stub, files=KEYS)
+    connection = gateway.send(body, headers=ANN)
+    assert until(lambda: stub.calls)
+    connection.close()
+    assert until(lambda: gateway.total("credits") == len(json.dumps(body)) // 4), gateway.total("credits")
+
+
+@case
+def a6_a_batch_is_not_charged_as_its_first_prompt():
+    response = {"choices": [{"text": "x" * 400}] * 3, "usage": {"total_tokens": 7}}
+    gateway = Gateway(Stub(lambda c: c.whole(200, response), PRICE))
+    gateway.ask({"model": "m", "prompt": ["a", "b", "c"]}, "/v1/completions")
+    assert gateway.total("credits") >= 300, f"{gateway.total('credits')} credits for 1,200 bytes"
+
+
+@case
+def a7_every_limit_is_reserved():
+    for limits in {"n_predict": 1000}, {"n": 1000}, {"max_completion_tokens": 2**64 - 1}:
+        stub = Stub(lambda c: (time.sleep(0.2), c.whole(200, {"usage": {"total_tokens": 1000}})), PRICE)
+        gateway = Gateway(stub, files=KEYS)
+        together(4, lambda _: gateway.ask(chat("hi", max_tokens=1, **limits), headers=ANN))
+        assert len(stub.calls) == 1, f"{len(stub.calls)} requests with {limits}"
+
+
+@case
+def a8_an_error_does_not_reveal_unpaid_output():
+    stub = Stub(lambda c: c.whole(500, {"error": {"message": "Failed to parse: " + TEXT}}), PRICE)
+    answer = Gateway(stub, files=KEYS).ask(chat(), headers=ANN)
+    assert answer.status >= 500 and TEXT.encode() not in answer.raw, answer
+
+
 # ---- B. How an answer ends ----
 
 @case
@@ -417,6 +451,13 @@ def d5_a_request_is_sent_to_one_provider_at_most_twice():
     stub.answer = lambda call: (time.sleep(0.1), call.die())  # a worker that crashes on the request
     gateway.ask(chat())
     assert len(stub.calls) <= 8 + 2, f"the provider got the same POST {len(stub.calls) - 8} times"
+
+
+@case
+def d6_a_request_crashes_at_most_three_providers():
+    stubs = [Stub(lambda c: c.die()) for _ in range(5)]
+    answer = Gateway(*stubs).ask(chat())
+    assert answer.status == 502 and sum(bool(s.calls) for s in stubs) == 3, answer
 
 
 # ---- E. The length of a request ----

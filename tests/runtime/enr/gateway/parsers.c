@@ -141,6 +141,9 @@ static void test_prefill(void **state)
         "\"add_generation_prompt\":false,\"continue_final_message\":true}");
     Body batch = read_body(API_COMPLETIONS, "{\"model\":\"m\",\"prompt\":[\"a\",\"b\"]}");
     assert_false(body_accepts_prefill(&batch));
+    Body unclear =
+        read_body(API_COMPLETIONS, "{\"model\":\"m\",\"prompt\":\"a\",\"max_tokens\":5.0}");
+    assert_false(body_accepts_prefill(&unclear));
 }
 
 /* ---- events ---- */
@@ -201,7 +204,9 @@ static void test_a_continued_stream_looks_like_the_first(void **state)
 
 static void test_typed_events(void **state)
 {
-#define START "data: {\"type\":\"message_start\",\"message\":{\"usage\":{\"input_tokens\":5}}}\n\n"
+#define START                                                                       \
+    "data: {\"type\":\"message_start\",\"message\":{\"usage\":{\"input_tokens\":1," \
+    "\"cache_read_input_tokens\":4}}}\n\n"
 #define DELTA "event: x\ndata: {\"type\":\"content_block_delta\",\"delta\":{\"text\":\"a\"}}\n\n"
 #define END                                                                  \
     "data: {\"type\":\"message_delta\",\"usage\":{\"output_tokens\":2}}\n\n" \
