@@ -16,8 +16,10 @@ plan() { # N FILTER: applies a jq filter to what `enr recover` would do
     on "$1" enr recover --dry-run --json 2>/dev/null | jq -r "$2"
 }
 
+# After a change of voters, recovery needs --force until the new voters have signed a snapshot.
 would_recover() { # N OWNER CREDITS
-    [ "$(plan "$1" ".balances[\"$(id_of "$2")\"]")" = "$3" ]
+    [ "$(plan "$1" "select(all(.snapshots[]; .has_majority)) | .balances[\"$(id_of "$2")\"]")" = \
+        "$3" ]
 }
 
 # Prints a node's credits in the ledger of node N's region, by a linearizable read.

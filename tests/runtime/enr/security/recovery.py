@@ -16,7 +16,10 @@ def plan(node):
 
 
 def await_snapshot(node, owner, credits):
-    expect(until(lambda: plan(node)["balances"][owner.id] == credits),
+    def is_recoverable(found):
+        return found["balances"][owner.id] == credits and \
+            all(snapshot["has_majority"] for snapshot in found["snapshots"])
+    expect(until(lambda: is_recoverable(plan(node))),
            lambda: f"no snapshot has {credits} credits: " + node.enr("recover", "--dry-run").output)
 
 
