@@ -18,7 +18,8 @@ balances() { # N
 has_signed_balances() {
     signed=$(plan 8 .balances | jq -cS .) && [ "$signed" = "$(balances 1)" ]
 }
-eventually has_signed_balances && would_recover 8 5 5000 && [ ! -e "$(data_of 8)/ledger.wal" ]
+eventually has_signed_balances && eventually would_recover 8 5 5000 &&
+    [ ! -e "$(data_of 8)/ledger.wal" ]
 verdict "a node without a replica has the signed balances" $?
 
 run 5 backup "$scratch/backup5" && run 6 backup "$scratch/backup6" || setup_failed "two backups"
