@@ -454,7 +454,8 @@ static bool on_segment(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
     bool continues = outcome == TLOG_STORED || outcome == TLOG_ROLLED_BACK ||
                      (outcome == TLOG_UNCONNECTED && on_unconnected(sync, peer, &segment));
     Want **at = find_want(peer, name);
-    if (*at)
+    /* A late or unsolicited segment must not cancel a request that has yet to be sent. */
+    if (*at && ((*at)->requested || continues || outcome == TLOG_UNAUTHORIZED))
         remove_want(peer, at);
     if (continues || outcome == TLOG_UNAUTHORIZED)
         add_want(sync, peer,
@@ -570,6 +571,34 @@ static void remind_witness(tlog_Sync *sync, Peer *witness)
     send_heads(&heads);
 }
 
+/* Anti-entropy for the audit logs of all lives of `author`, which is the peer or the local node.
+   It restarts a transfer that has lost a message. */
+static void repeat_audit_heads(tlog_Sync *sync, Peer *peer, const char *author)
+{
+    Heads heads = {.sync = sync, .peer = peer};
+    size_t end;
+    for (size_t i = tlog_logs_of(sync->store, author, &end); i < end; i++) {
+        const tlog_Log *log = sync->store->logs[i];
+        if (log->checkpoint.name.type == TLOG_AUDIT &&
+            (!strcmp(author, peer->id) || tlog_cosigned_size(log, peer->id) < log->checkpoint.size))
+            add_head(&heads, log);
+    }
+    send_heads(&heads);
+}
+
+static void repeat_heads(tlog_Sync *sync, Peer *peer)
+{
+    bool is_my_witness = tlog_has_id(&sync->witnesses.mine, peer->id);
+    if (is_my_witness)
+        remind_witness(sync, peer);
+    if (sync->ticks % (logs_policy_AUDIT_REPAIR_INTERVAL_MS / TLOG_TICK_MS) != 0)
+        return;
+    if (is_my_witness)
+        repeat_audit_heads(sync, peer, sync->store->id);
+    if (tlog_has_id(&sync->witnesses.witnessed, peer->id))
+        repeat_audit_heads(sync, peer, peer->id);
+}
+
 void tlog_sync_tick(tlog_Sync *sync)
 {
     bool has_wants = false;
@@ -591,8 +620,8 @@ void tlog_sync_tick(tlog_Sync *sync)
     update_digest(sync);
     send_to_sample(sync, 1, DIGEST, &sync->digest, sizeof sync->digest);
     for (Peer *peer = sync->peers; peer; peer = peer->next)
-        if (peer->is_connected && tlog_has_id(&sync->witnesses.mine, peer->id))
-            remind_witness(sync, peer);
+        if (peer->is_connected)
+            repeat_heads(sync, peer);
     if (sync->store->has_read_error)
         report(sync, TLOG_FOUND_IO_ERROR, NULL, NULL);
     sync->store->has_read_error = false;

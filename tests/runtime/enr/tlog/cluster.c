@@ -181,26 +181,30 @@ void unlink_machines(Machine *a, Machine *b)
     tlog_sync_disconnect(b->sync, a->id);
 }
 
+bool deliver_round(Cluster *cluster)
+{
+    for (int i = 0; i < MACHINES; i++)
+        if (cluster->machines[i].sync)
+            tlog_sync_flush(cluster->machines[i].sync);
+    node_Bytes queue = cluster->queue;
+    size_t count = queue.len / sizeof(Message);
+    cluster->queue = (node_Bytes){0};
+    for (size_t i = 0; i < count; i++) {
+        Message *message = (Message *)queue.data + i;
+        if (*link_between(message->from, message->to))
+            tlog_sync_receive(message->to->sync, message->from->id, &message->from->me->key,
+                              message->bytes.data, message->bytes.len);
+        node_bytes_free(&message->bytes);
+    }
+    node_bytes_free(&queue);
+    return count > 0;
+}
+
 void settle(Cluster *cluster)
 {
-    for (int round = 0; round < 200; round++) {
-        for (int i = 0; i < MACHINES; i++)
-            if (cluster->machines[i].sync)
-                tlog_sync_flush(cluster->machines[i].sync);
-        node_Bytes queue = cluster->queue;
-        cluster->queue = (node_Bytes){0};
-        if (!queue.len)
-            return;
-        for (size_t i = 0; i < queue.len / sizeof(Message); i++) {
-            Message *message = (Message *)queue.data + i;
-            if (*link_between(message->from, message->to))
-                tlog_sync_receive(message->to->sync, message->from->id, &message->from->me->key,
-                                  message->bytes.data, message->bytes.len);
-            node_bytes_free(&message->bytes);
-        }
-        node_bytes_free(&queue);
-    }
-    fail_msg("the machines exchange messages forever");
+    for (int round = 0; deliver_round(cluster); round++)
+        if (round == 200)
+            fail_msg("the machines exchange messages forever");
 }
 
 void drop_messages(Cluster *cluster)

@@ -49,6 +49,8 @@ void stop(Machine *machine);
 void clone_machine(Machine *from, Machine *to);
 void link_machines(Machine *a, Machine *b);
 void unlink_machines(Machine *a, Machine *b);
+/* Delivers the queued messages, but not the responses to them. Returns whether there were any. */
+bool deliver_round(Cluster *cluster);
 /* Delivers messages until none is left. No time passes. */
 void settle(Cluster *cluster);
 /* Discards the messages that are not delivered yet. */

@@ -355,6 +355,60 @@ static void test_a_cut_audit_log_is_restored_without_a_new_link(void **state)
     assert_int_equal(tlog_find(m[4].store, &name)->checkpoint.size, 3);
 }
 
+/* Restarts the author from its copy, on which it appends two entries, and links it to only one
+   witness. Returns that witness. */
+static Machine *diverge_audit_log(Cluster *cluster, tlog_Name *name)
+{
+    Machine *m = cluster->machines, *a = write_audit_log(cluster), *witness = &m[1];
+    while (!copy_of(witness, a, TLOG_AUDIT))
+        witness++;
+    *name = copy_of(a, a, TLOG_AUDIT)->checkpoint.name;
+    stop(a);
+    append_many(start(cluster, 4), TLOG_AUDIT, 2, 4);
+    link_machines(&m[4], witness);
+    return witness;
+}
+
+/* The author requests the witness's checkpoint twice, and both responses arrive together. */
+static void test_a_repeated_checkpoint_does_not_cancel_the_restore(void **state)
+{
+    tlog_Name name;
+    Machine *witness = diverge_audit_log(*state, &name), *a = &witness->cluster->machines[4];
+    node_Bytes message = {0};
+    uint64_t end;
+    tlog_put_number(&message, 5 /* SEGMENT */, 1);
+    assert_true(
+        tlog_encode_segment(witness->store, tlog_find(witness->store, &name), 3, &message, &end));
+    tlog_sync_flush(a->sync);
+    drop_messages(*state);
+    for (int i = 0; i < 2; i++)
+        tlog_sync_receive(a->sync, witness->id, &witness->me->key, message.data, message.len);
+    node_bytes_free(&message);
+    settle(*state);
+    assert_int_equal(a->findings[TLOG_FOUND_ROLLBACK], 1);
+    assert_int_equal(tlog_find(a->store, &name)->checkpoint.size, 3);
+}
+
+static void test_an_audit_log_is_restored_whichever_messages_are_lost(void **state)
+{
+    for (int rounds = 0; rounds < 7; rounds++) {
+        tlog_Name name;
+        void *cluster = *state;
+        create_cluster(&cluster);
+        Machine *witness = diverge_audit_log(cluster, &name);
+        const Machine *a = &witness->cluster->machines[4];
+        for (int i = 0; i < rounds; i++)
+            deliver_round(cluster);
+        drop_messages(cluster);
+        wait_for_digests(cluster);
+        wait_for_digests(cluster);
+        assert_int_equal(a->findings[TLOG_FOUND_ROLLBACK], 1);
+        assert_int_equal(tlog_find(a->store, &name)->checkpoint.size, 3);
+        assert_int_equal(copy_of(witness, a, TLOG_AUDIT)->checkpoint.size, 2);
+        remove_cluster(&cluster);
+    }
+}
+
 static void pretend_size(tlog_Log *log, uint64_t bytes)
 {
     log->bytes = log->committed_bytes = bytes;
@@ -468,6 +522,8 @@ int main(void)
         CLUSTER_TEST(test_a_rolled_back_node_with_a_longer_log_does_not_fork),
         CLUSTER_TEST(test_two_witnesses_keep_the_audit_log_and_notice_a_cut),
         CLUSTER_TEST(test_a_cut_audit_log_is_restored_without_a_new_link),
+        CLUSTER_TEST(test_a_repeated_checkpoint_does_not_cancel_the_restore),
+        cmocka_unit_test(test_an_audit_log_is_restored_whichever_messages_are_lost),
         CLUSTER_TEST(test_a_root_that_matches_no_branch_destroys_nothing),
         CLUSTER_TEST(test_a_shorter_branch_stays_until_it_is_replaced),
         CLUSTER_TEST(test_a_longer_branch_stays_until_it_is_replaced),
