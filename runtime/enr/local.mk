@@ -82,7 +82,8 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
     recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
-    gateway/retry gateway/status logs/audit logs/policy \
+    gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
+    gateway/ollama gateway/retry gateway/status logs/audit logs/policy \
     trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.

@@ -103,3 +103,13 @@ unsigned utf8_width(uint32_t cp)
         return 0;
     return in_ranges(double_width, sizeof double_width / sizeof *double_width, cp) ? 2 : 1;
 }
+
+void utf8_replace_invalid(char *s, size_t n)
+{
+    uint32_t cp;
+    for (size_t i = 0, size; i < n; i += size) {
+        size = utf8_decode(s + i, n - i, &cp);
+        if (size == 1 && cp == 0xFFFD)
+            s[i] = '?';
+    }
+}

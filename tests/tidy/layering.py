@@ -25,7 +25,7 @@ C_LAYERS = {
     "net": "util dol common crypto core config identity",
     "tlog": "util dol common crypto core identity",
     "storage": "util dol common core",
-    "gateway": "util dol common core config identity http client",
+    "gateway": DAEMON + " node",
     "node": DAEMON,
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",

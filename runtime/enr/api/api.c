@@ -71,7 +71,7 @@ static void get_page(http_Request *request, void *user)
 {
     (void)user;
     http_set_header(request, "Content-Security-Policy",
-                    "default-src 'none'; connect-src 'self'; img-src data:; "
+                    "default-src 'none'; connect-src 'self' http: https:; img-src data:; "
                     "style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
                     "frame-ancestors 'none'");
     http_respond(request, 200, "text/html; charset=utf-8", node_page, sizeof node_page);

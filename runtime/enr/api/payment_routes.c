@@ -27,9 +27,7 @@ static void on_close(void *data, bool completed)
     Deferred *deferred = data;
     (void)completed;
     if (!deferred->responded)
-        for (node_Payment *payment = deferred->node->payments; payment; payment = payment->next)
-            if (payment->user == deferred)
-                payment->user = NULL;
+        node_forget_payments(deferred->node, deferred);
     free(deferred);
 }
 
@@ -59,16 +57,17 @@ static void convert_result(dol_Context *ctx, void *data)
     call->response = node_api_payment_response(ctx, call->result);
 }
 
-void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result)
+static void on_paid(void *user, const economy_calls_PaymentResult *result)
 {
+    const node_Node *node = ((Deferred *)user)->node;
     const api_Key *key = &((Deferred *)user)->key;
     http_Request *request = take_request(user);
-    ResultCall call = {.result = &result};
+    ResultCall call = {.result = result};
     if (dol_call(node->api->ctx, NULL, convert_result, &call)) {
         /* The ledger may not have recorded the refusal of a fresh key, so a client must not be able
            to retry with that key. */
         call.response.key.some =
-            !key->value.is_fresh || result.tag != economy_calls_PaymentResult_Refused;
+            !key->value.is_fresh || result->tag != economy_calls_PaymentResult_Refused;
         call.response.key.value = dol_str(key->text);
         http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
     } else {
@@ -110,7 +109,7 @@ void api_abandon_deferred(node_Api *api)
         if (payment->user && payment->asked)
             node_api_price_unknown(payment->user);
         else if (payment->user)
-            node_api_paid(api->node, payment->user, unknown);
+            payment->on_result(payment->user, &unknown);
         payment->user = NULL;
     }
 }
@@ -127,7 +126,7 @@ static void submit_call(node_Api *api, http_Request *request, const api_Key *key
 {
     Deferred *deferred = api_defer(api, request);
     deferred->key = *key;
-    node_submit_payment(api->node, call, number, deferred);
+    node_submit_payment(api->node, call, number, on_paid, deferred);
 }
 
 /* Accepts a former member too: the request may be the retry of a payment that the ledger made while

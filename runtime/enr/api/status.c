@@ -13,7 +13,6 @@
 
 typedef struct StatusCall {
     const node_Node *node;
-    node_Bytes gateway_json;
     char accounts_hash[17], instance[17];
     node_api_StatusResponse response;
 } StatusCall;
@@ -162,12 +161,7 @@ static void build_response(dol_Context *ctx, void *data)
     response->reachability = api_matrix(ctx, node);
     response->events = list_events(ctx, node);
     response->broadcasts = list_broadcasts(ctx, node);
-    /* The gateway runs on another thread, and publishes its status as JSON. */
-    response->gateway.some = call->gateway_json.len != 0;
-    if (response->gateway.some)
-        dol_json_read(ctx, &gateway_status_GatewayStatus_type,
-                      (dol_String){(const char *)call->gateway_json.data, call->gateway_json.len},
-                      &response->gateway.value);
+    node_subsystems_add_status(&node->subsystems, ctx, response);
 }
 
 void api_get_status(http_Request *request, void *user)
@@ -176,13 +170,10 @@ void api_get_status(http_Request *request, void *user)
     node_Node *node = api->node;
     StatusCall call = {.node = node};
     api_request_matrix(node);
-    if (node->companion && node->companion->show)
-        node->companion->show(node->companion->user, &call.gateway_json);
     if (core_status(node->mesh, &call.response.node) &&
         dol_call(api->ctx, NULL, build_response, &call))
         http_respond_json(request, 200, &node_api_StatusResponse_type, &call.response);
     else
         http_fail(request, 500, "internal_error", "cannot compute the node's status; try again");
-    node_bytes_free(&call.gateway_json);
     dol_context_reset(api->ctx);
 }

@@ -3,10 +3,12 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/identity/setup.h"
+#include "enr/tlog/inclusion.h"
 #include "enr/tlog/inner.h"
 #include "enr/tlog/verify.h"
 #include "util/out.h"
 
+#include <errno.h>
 #include <getopt.h>
 #include <stdlib.h>
 #include <time.h>
@@ -15,10 +17,12 @@
 static const char usage[] =
     "usage: enr audit [OPTION]...\n"
     "       enr audit verify [--json] [--config FILE]\n"
+    "       enr audit verify PROOFS\n"
     "\n"
     "Lists the entries of the signed logs that this node stores, oldest first: the shared log of\n"
     "every node, its own audit log, and the audit logs that it witnesses. 'enr audit verify'\n"
     "checks their trees, signatures, cosignatures and daily roots. The node may be stopped.\n"
+    "With PROOFS, it checks the output of 'enr audit --proof' instead, on any machine.\n"
     "\n"
     "options:\n"
     "      --log TYPE     only entries of the 'shared' or of the 'audit' logs\n"
@@ -27,6 +31,7 @@ static const char usage[] =
     "      --since TIME   only entries from this time on: a UTC date (2027-01-05), a timestamp\n"
     "                     (2027-01-05T09:30:00Z) or a duration before now (90m, 2d)\n"
     "      --until TIME   only entries before this time\n"
+    "      --proof        print an inclusion proof for each entry\n"
     "      --json         print one JSON object per line\n"
     "  -c, --config FILE  the node's configuration\n"
     "  -h, --help         show this help\n"
@@ -39,7 +44,7 @@ typedef struct Options {
     char config[NODE_PATH];
     const char *log, *author, *kind;
     uint64_t since_ms, until_ms;
-    bool is_json, has_filter;
+    bool is_json, has_filter, prints_proofs;
 } Options;
 
 typedef struct Row {
@@ -104,16 +109,13 @@ static bool parse_time(const char *text, uint64_t *ms)
 /* Returns false if the command must exit at once, with the exit status in *code. */
 static bool parse_options(int argc, char **argv, Options *options, int *code)
 {
-    enum { LOG = 256, AUTHOR, KIND, SINCE, UNTIL };
-    static const struct option names[] = {{"log", required_argument, NULL, LOG},
-                                          {"author", required_argument, NULL, AUTHOR},
-                                          {"kind", required_argument, NULL, KIND},
-                                          {"since", required_argument, NULL, SINCE},
-                                          {"until", required_argument, NULL, UNTIL},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
+    enum { LOG = 256, AUTHOR, KIND, SINCE, UNTIL, PROOF };
+    static const struct option names[] = {
+        {"log", required_argument, NULL, LOG},     {"author", required_argument, NULL, AUTHOR},
+        {"kind", required_argument, NULL, KIND},   {"since", required_argument, NULL, SINCE},
+        {"until", required_argument, NULL, UNTIL}, {"proof", no_argument, NULL, PROOF},
+        {"json", no_argument, NULL, 'j'},          {"config", required_argument, NULL, 'c'},
+        {"help", no_argument, NULL, 'h'},          {NULL, 0, NULL, 0}};
     bool ok = true;
     *code = ENR_EXIT_ERROR;
     enr_default_config(options->config);
@@ -125,6 +127,7 @@ static bool parse_options(int argc, char **argv, Options *options, int *code)
         case KIND: options->kind = optarg; break;
         case SINCE: ok = parse_time(optarg, &options->since_ms); break;
         case UNTIL: ok = parse_time(optarg, &options->until_ms); break;
+        case PROOF: options->prints_proofs = true; break;
         case 'j': options->is_json = true; break;
         case 'c': snprintf(options->config, NODE_PATH, "%s", optarg); break;
         case 'h':
@@ -178,6 +181,13 @@ static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
     if (!has_kind(row.kind, options->kind) || entry.time_ms < options->since_ms ||
         entry.time_ms >= options->until_ms)
         return true;
+    if (options->prints_proofs) {
+        node_Bytes proof = {0};
+        tlog_write_inclusion(listing->log, index, data, len, &proof);
+        fwrite(proof.data, 1, proof.len, stdout);
+        node_bytes_free(&proof);
+        return true;
+    }
     row.time_ms = entry.time_ms;
     row.counter = entry.counter;
     row.json = to_safe_line(entry.json, entry.json_len);
@@ -361,6 +371,45 @@ static int verify(const node_Config *config, const node_Roster *roster, bool is_
     return result.problems ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }
 
+/* A node's id is the fingerprint of its first key. Only the roster knows its later keys. */
+static void print_inclusion(const tlog_Inclusion *proved)
+{
+    char fingerprint[NODE_ID + 1];
+    const char *author = proved->checkpoint.name.author;
+    node_id_of(&proved->key, fingerprint);
+    if (strcmp(fingerprint, author) != 0)
+        printf("Key %s, which may or may not belong to node %s, ", fingerprint, author);
+    else
+        printf("Node %s ", author);
+    log_print_line("has signed entry %" PRIu64 ": %.*s", proved->index, (int)proved->entry_len,
+                   (const char *)proved->entry);
+}
+
+static int verify_proofs(const char *path)
+{
+    FILE *file = fopen(path, "r");
+    if (!file)
+        return enr_error("%s: %s", path, strerror(errno));
+    tlog_Inclusion *proved = node_alloc(1, sizeof *proved);
+    char *line = NULL;
+    size_t size = 0, number = 0, defects = 0;
+    for (ssize_t len; (len = getline(&line, &size, file)) > 0;) {
+        const char *defect = tlog_verify_inclusion(line, (size_t)len, proved);
+        number++;
+        defects += defect != NULL;
+        if (defect)
+            enr_error("%s:%zu: %s", path, number, defect);
+        else
+            print_inclusion(proved);
+    }
+    free(line);
+    free(proved);
+    fclose(file);
+    return !number   ? enr_error("%s has no proofs", path)
+           : defects ? ENR_EXIT_VIOLATION
+                     : ENR_EXIT_OK;
+}
+
 int cmd_audit(int argc, char **argv)
 {
     Options options = {.until_ms = UINT64_MAX};
@@ -370,6 +419,8 @@ int cmd_audit(int argc, char **argv)
     if (!parse_options(argc, argv, &options, &code))
         return code;
     bool verifies = optind < argc && !strcmp(argv[optind], "verify");
+    if (verifies && optind + 2 == argc && !options.has_filter && !options.is_json)
+        return sodium_init() < 0 ? ENR_EXIT_ERROR : verify_proofs(argv[optind + 1]);
     if (optind + verifies < argc)
         return enr_error("unexpected argument '%s'; see 'enr audit --help'",
                          argv[optind + verifies]);

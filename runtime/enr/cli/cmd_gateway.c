@@ -8,8 +8,9 @@
 static const char usage[] =
     "usage: enr gateway [--config FILE]\n"
     "\n"
-    "Serves an OpenAI-compatible API, backed by the language models of many machines, until it\n"
-    "receives SIGTERM or SIGINT. The [gateway] section of the configuration lists the providers.\n"
+    "Runs the gateway without a node until it receives SIGTERM or SIGINT. It serves the model\n"
+    "servers on this machine and the providers in the [gateway] section of the configuration.\n"
+    "To use the models of other members too, run 'enr node' instead.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"

@@ -2,9 +2,6 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
-#ifdef ENR_GATEWAY
-#include "enr/gateway/gateway.h"
-#endif
 #include "enr/storage/wal.h"
 #include "enr/common/private.h"
 #include "enr/node/node.h"
@@ -30,8 +27,8 @@ void enr_default_config(char path[NODE_PATH])
 static const char node_usage[] =
     "usage: enr node [OPTION]...\n"
     "\n"
-    "Runs a node until it receives SIGTERM or SIGINT. If the configuration has a [gateway]\n"
-    "section, the gateway runs too. 'enr init' and 'enr join' write the configuration.\n"
+    "Runs a node and its gateway until it receives SIGTERM or SIGINT. SIGHUP reloads the\n"
+    "gateway's settings. 'enr init' and 'enr join' write the configuration.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -97,30 +94,10 @@ int cmd_node(int argc, char **argv)
     return enr_run_node(path, getenv("ENR_RECORD"), &logger);
 }
 
-#ifdef ENR_GATEWAY
 int enr_run_node(const char *path, const char *record, const log_Logger *logger)
 {
-    gateway_Gateway *gateway;
-    if (!gateway_start(path, enr_load_rule, logger, &gateway))
-        return ENR_EXIT_ERROR;
-    const node_Plugin plugin = {.show = gateway_show, .user = gateway};
-    int code = node_run(path, record, gateway ? &plugin : NULL, logger);
-    gateway_stop(gateway);
-    return code;
+    return node_run(path, record, &(node_Plugin){.load_rule = enr_load_rule}, logger);
 }
-#else
-int enr_run_node(const char *path, const char *record, const log_Logger *logger)
-{
-    node_Config config;
-    if (!node_read_config(path, &config))
-        return ENR_EXIT_ERROR;
-    if (config.gateway.sin6_family)
-        return enr_error("%s has a [gateway] section, but the gateway is not in this build; "
-                         "configure lists the missing libraries",
-                         path);
-    return node_run(path, record, NULL, logger);
-}
-#endif
 
 /* ---- enr replay ---- */
 

@@ -52,7 +52,8 @@ typedef struct Replay {
     const char *path;
     gateway_Rule rule;
     uint64_t line, different, sealed, forged;
-    dol_String text; /* the current line */
+    dol_String text;   /* the current line */
+    char previous[65]; /* the hash of the previous line */
     Count *counts;
     size_t count;
 } Replay;
@@ -77,17 +78,22 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
     return count;
 }
 
-/* Counts the record's signature as valid or invalid. Unsigned records are not counted. */
+/* Checks the record's signature and its link to the previous line. A gateway without a node key
+   signs nothing, and lines of format 6 have no link. */
 static void check_signature(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
 {
 #ifdef ENR_NODE
-    switch (gateway_sealed(ctx, record)) {
-    case SEAL_MISSING: break;
-    case SEAL_GOOD: replay->sealed++; break;
-    case SEAL_WRONG:
-        if (replay->forged++ < MAX_SHOWN)
-            printf("line %" PRIu64 ": the signature does not match this decision\n", replay->line);
-    }
+    gateway_Sealed sealed = gateway_sealed(ctx, record);
+    bool is_linked =
+        !record->previous.len || dol_string_equal(record->previous, dol_str(replay->previous));
+    const char *defect = sealed == SEAL_WRONG ? "the signature does not match this decision"
+                         : sealed == SEAL_MISSING && replay->sealed ? "the signature was removed"
+                         : !is_linked ? "the previous line was changed or removed"
+                                      : NULL;
+    replay->sealed += !defect && sealed == SEAL_GOOD;
+    if (defect && replay->forged++ < MAX_SHOWN)
+        printf("line %" PRIu64 ": %s\n", replay->line, defect);
+    gateway_hash_line(replay->text.data, replay->text.len, replay->previous);
 #else
     (void)ctx, (void)replay, (void)record;
 #endif

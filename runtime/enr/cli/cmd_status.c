@@ -1,5 +1,6 @@
-/* enr status, members, gates and top, and the request helpers of all client commands. */
+/* enr status, members, gates, models and top, and the request helpers of all client commands. */
 #include "enr/cli/cli.h"
+#include "enr/cli/gateway_report.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/log.h"
 #include "util/out.h"
@@ -8,14 +9,17 @@
 #include <ctype.h>
 #include <errno.h>
 #include <getopt.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <termios.h>
 #include <unistd.h>
 
 static const char usage[] =
-    "usage: enr status|members|gates|top [--config FILE] [--json]\n"
+    "usage: enr status|members|gates|models|top [--config FILE] [--json]\n"
     "\n"
-    "Queries the running node on this machine.\n"
+    "Queries the running node on this machine. 'enr top' repeats that until you press q.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -53,7 +57,7 @@ static void print_gateway(const JsonValue *status)
     putchar('\n');
     log_print_line("%s", client_string(gateway, "message"));
     for (uint32_t i = 0; i < providers->len; i++)
-        log_print_line("  %-20s%s", client_string(&providers->items[i], "name"),
+        log_print_line("  %-19s %s", client_string(&providers->items[i], "name"),
                        client_string(&providers->items[i], "presence"));
     for (uint32_t i = 0; waiting && i < waiting->len; i++)
         log_print_line("  A request for %s is queued. %s",
@@ -367,6 +371,57 @@ int cmd_gates(int argc, char **argv)
     return show_status(argc, argv, print_gates);
 }
 
+static int print_models(const JsonValue *status)
+{
+    enr_print_models(client_member(status, "gateway"));
+    return ENR_EXIT_OK;
+}
+
+int cmd_models(int argc, char **argv)
+{
+    return show_status(argc, argv, print_models);
+}
+
+/* ---- enr top ---- */
+
+/* Waits for a second. Returns true if the user has pressed q or Ctrl-C. Signals are held back
+   meanwhile, so that none can leave the terminal without its echo. */
+static bool await_quit(void)
+{
+    enum { REFRESH_MS = 1000, CTRL_C = 3 };
+    struct termios saved;
+    sigset_t all, before;
+    char key = 0;
+    if (tcgetpgrp(STDIN_FILENO) != getpgrp() || tcgetattr(STDIN_FILENO, &saved) != 0)
+        return poll(NULL, 0, REFRESH_MS) < 0;
+    struct termios raw = saved;
+    raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO | ISIG);
+    sigfillset(&all);
+    sigprocmask(SIG_BLOCK, &all, &before);
+    tcsetattr(STDIN_FILENO, TCSANOW, &raw);
+    bool is_closed =
+        poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, REFRESH_MS) > 0 &&
+        read(STDIN_FILENO, &key, 1) != 1;
+    tcsetattr(STDIN_FILENO, TCSANOW, &saved);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    return is_closed || key == 'q' || key == CTRL_C;
+}
+
+static void print_screen(const JsonValue *status)
+{
+    enum { SHOWN_REQUESTS = 4 };
+    const JsonValue *gateway = client_member(status, "gateway");
+    fputs("\033[H\033[2J\033[?7l", stdout); /* clears the screen, and cuts off long lines */
+    printf("Node %s. Press q to quit.\n", client_string(status, "name"));
+    enr_print_findings(status);
+    enr_print_models(gateway);
+    enr_print_recent(gateway, SHOWN_REQUESTS);
+    putchar('\n');
+    print_member_table(status, is_narrow_terminal());
+    fputs("\033[?7h", stdout);
+    fflush(stdout);
+}
+
 int cmd_top(int argc, char **argv)
 {
     enr_Request request;
@@ -374,12 +429,9 @@ int cmd_top(int argc, char **argv)
     if (!enr_begin(argc, argv, usage, 0, 0, &request, &code))
         return code;
     while ((code = enr_request(&request, "GET", "/v1/status")) == ENR_EXIT_OK) {
-        fputs("\033[H\033[2J", stdout); /* clears the screen */
-        print_status(request.response.json);
-        putchar('\n');
-        print_member_table(request.response.json, is_narrow_terminal());
-        fflush(stdout);
-        sleep(1);
+        print_screen(request.response.json);
+        if (await_quit())
+            break;
     }
     client_response_free(&request.response);
     return code;

@@ -18,7 +18,8 @@ static const char usage[] =
     "usage: enr up [OPTION]...\n"
     "\n"
     "Starts a small cluster on this machine, runs random payments between its nodes and prints\n"
-    "the events. Ctrl-C stops the cluster and removes its data.\n"
+    "the events. Its gateway serves the model servers of this machine, and a demo provider.\n"
+    "Ctrl-C stops the cluster and removes its data.\n"
     "\n"
     "options:\n"
     "  -n, --nodes N     number of nodes (default: 5)\n"
@@ -264,12 +265,26 @@ static void run_workload(up_Network *up, const struct timespec *start)
     }
 }
 
+static void print_entry_points(const up_Network *up)
+{
+    client_Response status = up_status(&up->nodes[0]);
+    const char *url = client_string(client_member(status.json, "gateway"), "url");
+    if (*url)
+        printf("Base URL for this machine's models, and for the fake model 'demo': %s\n", url);
+    printf("To watch the cluster, run: enr top --config %s\n", up->nodes[0].config);
+    fflush(stdout);
+    client_response_free(&status);
+}
+
 static int run(up_Network *up)
 {
     struct timespec start, built;
     const up_Process *leader = NULL;
     char link[ENR_LINK_BYTES];
     clock_gettime(CLOCK_MONOTONIC, &start);
+#ifdef ENR_GATEWAY
+    up->demo_port = up_start_demo();
+#endif
     if (!up_build_network(up, NULL, NULL))
         return up_interrupted ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     clock_gettime(CLOCK_MONOTONIC, &built);
@@ -283,13 +298,13 @@ static int run(up_Network *up)
         return enr_error("no leader was elected within %d seconds; see the file 'journal' in "
                          "each node's data directory",
                          START_TIMEOUT_S);
-    enr_page_link(leader->directory, &leader->http, link);
+    enr_page_link(up->nodes[0].directory, &up->nodes[0].http, link);
     if (up->kills)
         return up_crash_test(up);
     printf("%" PRIu64 " %s running after %.1f s. Status page: %s\nPress Ctrl-C to "
            "stop. Data directory: %s\n",
            up->count, NODE_PLURAL(up->count, "node"), seconds_since(&start), link, up->directory);
-    fflush(stdout);
+    print_entry_points(up);
     run_workload(up, &built);
     printf("%" PRIu64 " %s succeeded, %" PRIu64 " failed.\n", up->paid,
            NODE_PLURAL(up->paid, "payment"), up->unpaid);

@@ -22,6 +22,7 @@ typedef struct up_Network {
     uint64_t count, seconds, port, kills, balance;
     uint64_t regions; /* number of regions; the nodes are divided evenly among them */
     bool quiet, idle;
+    uint16_t demo_port;      /* of the demo provider, or 0 */
     bool no_remote_balances; /* sets credits.remote_balances to false */
     bool use_netns;          /* each node runs in its own network namespace, at 10.77.0.N */
     char directory[100];
@@ -34,6 +35,8 @@ extern volatile sig_atomic_t up_interrupted;
 /* After this call, SIGINT and SIGTERM set up_interrupted instead of ending the process. */
 void up_catch_interrupts(void);
 
+/* Starts the demo provider in a process that ends with this process. Returns its port, or 0. */
+uint16_t up_start_demo(void);
 bool up_make_directory(up_Network *up); /* returns false after reporting an error */
 void up_remove_directory(const up_Network *up);
 /* Creates and starts all nodes, waits for the voters, and pays each node up->balance credits. The

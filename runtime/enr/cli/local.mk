@@ -24,6 +24,8 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_trade.c \
     runtime/enr/cli/cmd_identity.c \
     runtime/enr/cli/cmd_init.c \
+    runtime/enr/cli/gateway_report.c runtime/enr/cli/gateway_report.h \
+    runtime/enr/cli/up_demo.c \
     runtime/enr/cli/up_network.c \
     runtime/enr/cli/cmd_up.c runtime/enr/cli/cmd_up.h \
     runtime/enr/cli/node_commands.h

@@ -77,12 +77,25 @@ static bool create_node(up_Network *up, uint64_t index)
     return joined;
 }
 
-static bool configure_node(const up_Network *up, const up_Process *node)
+/* The first node serves the clients, and the last node has the machine's model servers. */
+static bool configure_gateway(const up_Network *up, uint64_t index, FILE *file)
 {
-    if (!up->no_remote_balances)
-        return true;
+    if (index + 1 < up->count)
+        return fprintf(file, "\n[gateway]\ndiscover_ports = []\n%s",
+                       index ? "address = \"\"\n" : "") > 0;
+    return fprintf(file,
+                   "\n[gateway]\naddress = \"\"\n\n[[gateway.providers]]\nname = \"demo\"\n"
+                   "url = \"http://127.0.0.1:%d\"\nmodels = [\"demo\"]\n",
+                   up->demo_port) > 0;
+}
+
+static bool configure_node(const up_Network *up, uint64_t index)
+{
+    const up_Process *node = &up->nodes[index];
     FILE *file = fopen(node->config, "a");
-    bool ok = file && fputs("\n[credits]\nremote_balances = false\n", file) >= 0;
+    bool ok =
+        file && (!up->demo_port || configure_gateway(up, index, file)) &&
+        (!up->no_remote_balances || fputs("\n[credits]\nremote_balances = false\n", file) >= 0);
     return (file && fclose(file) == 0 && ok) ||
            enr_error("cannot write %s: %s", node->config, strerror(errno)) == ENR_EXIT_OK;
 }
@@ -143,7 +156,7 @@ bool up_build_network(up_Network *up, bool (*enter)(void *user, uint64_t index),
     signal(SIGPIPE, SIG_IGN);
     for (uint64_t i = 0; i < up->count; i++) {
         up_Process *node = &up->nodes[i];
-        if ((enter && !enter(user, i)) || !create_node(up, i) || !configure_node(up, node))
+        if ((enter && !enter(user, i)) || !create_node(up, i) || !configure_node(up, i))
             return false;
         if (!node_own_id(node->directory, node->id) || !up_start(node))
             return enr_error("cannot start a node: %s", strerror(errno)) == ENR_EXIT_OK;

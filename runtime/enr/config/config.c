@@ -232,6 +232,26 @@ static const char *new_name_of(const char *key)
     return NULL;
 }
 
+/* Reports a string that is no kind of provider, and lists the kinds. */
+static bool is_known_kind(const Reader *r, const JsonValue *v, const dol_Type *type,
+                          const char *key)
+{
+    char why[300] = "expected one of";
+    if (v->kind != JSON_STRING || type != &gateway_config_ProviderKind_type)
+        return true;
+    for (uint32_t i = 0; i < type->count; i++) {
+        size_t len = strlen(why);
+        if (!strcmp(type->cases[i].name, v->text))
+            return true;
+        snprintf(why + len, sizeof why - len, "%s \"%s\"", i ? "," : "", type->cases[i].name);
+    }
+    report_error(r, v->offset, key,
+                 strcmp(v->text, "Gateway")
+                     ? why
+                     : "this kind no longer exists; remove the provider, and join its machine");
+    return false;
+}
+
 /* Reports an error for each obsolete key name under `v`, and names its replacement. A key that is a
    member of `type` is never reported. `path` is the dotted path of `v`, without array indices.
    Returns true if there were no errors. */
@@ -249,7 +269,8 @@ static bool reject_renamed(const Reader *r, const JsonValue *v, const dol_Type *
         char key[200], why[100];
         snprintf(key, sizeof key, "%s%s%.*s", path, *path ? "." : "", (int)name->len, name->text);
         if (member) {
-            good &= reject_renamed(r, name + 1, member, key);
+            good &=
+                is_known_kind(r, name + 1, member, key) && reject_renamed(r, name + 1, member, key);
         } else if (new_name_of(key)) {
             snprintf(why, sizeof why, "this setting was renamed to '%s'", new_name_of(key));
             report_error(r, name->offset, key, why);
@@ -433,8 +454,9 @@ static bool apply_settings(const Reader *r, node_Config *config)
     config->restart_wait_ms = from->node.restart_wait.ms;
     config->daily_root_delay_ms = from->node.daily_root_delay.ms;
     config->history = from->node.history_mb * 1000000;
-    if (from->gateway.some)
-        good &= parse_address(r, "gateway.address", from->gateway.value.address, &config->gateway);
+    if (from->gateway.some && from->gateway.value.address.len)
+        good &= parse_address(r, "gateway.address", from->gateway.value.address,
+                              &(struct sockaddr_in6){0});
     return good;
 }
 

@@ -17,7 +17,6 @@ typedef struct node_Config {
     char directory[NODE_PATH - NODE_FILE];
     char key_file[NODE_PATH];
     struct sockaddr_in6 address, http;
-    struct sockaddr_in6 gateway; /* all zeros if the node has no gateway */
     /* How long a datagram of each priority may wait in the inbox. */
     uint64_t critical_ttl_ms, market_ttl_ms, background_ttl_ms;
     char bus[200]; /* the address of a message bus, or "" */

@@ -18,7 +18,7 @@ static void release(Attempt *attempt, Outcome outcome)
     transfer_stop(request->gateway, &attempt->transfer);
     node_bytes_free(&attempt->response);
     node_bytes_free(&attempt->body);
-    node_bytes_free(&attempt->head.fields);
+    translator_free(attempt->translator);
     events_free(&attempt->events);
     attempt->provider = NULL;
 }
@@ -39,57 +39,48 @@ void attempts_stop(Request *request)
 
 void attempts_sweep(Gateway *gateway)
 {
-    if (!gateway->losers)
+    if (!gateway->must_sweep)
         return;
-    gateway->losers = false;
-    for (Request *request = gateway->first; request; request = request->next)
+    gateway->must_sweep = false;
+    for (Request *request = gateway->first; request; request = request->next) {
         for (int i = 0; i < MAX_ATTEMPTS; i++)
             if (request->attempts[i].provider && request->attempts[i].lost)
                 drop(&request->attempts[i]);
+        if (request->from && request->from->paused &&
+            request->buffered_bytes < MAX_STREAM_BUFFER_BYTES / 2) {
+            request->from->paused = false;
+            transfer_resume(&request->from->transfer);
+        }
+    }
 }
 
 /* ---- the response ---- */
 
-static bool is_forwarded_header(const char *name)
+static unsigned status_code(const Attempt *attempt)
 {
-    static const char limits[] = "x-ratelimit-";
-    return !strcasecmp(name, "X-Request-Id") || !strcasecmp(name, "Request-Id") ||
-           !strncasecmp(name, limits, strlen(limits));
+    return attempt->transfer.head.status;
 }
 
 static void take_head(Attempt *attempt)
 {
-    enum { MAX_RETRY_AFTER_S = 24 * 60 * 60 };
-    CURL *easy = attempt->transfer.easy;
-    Head *head = &attempt->head;
-    const char *type = NULL;
-    curl_off_t pause = 0;
-    attempt->status = (unsigned)transfer_status(&attempt->transfer);
-    if (attempt->status < 200 || attempt->status > 999)
-        attempt->status = 502; /* an informational or invalid status cannot be forwarded */
-    curl_easy_getinfo(easy, CURLINFO_CONTENT_TYPE, &type);
-    curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &pause);
-    snprintf(head->type, sizeof head->type, "%s", type ? type : "application/json");
-    if (pause > 0)
-        head->retry_after_s = pause < MAX_RETRY_AFTER_S ? (uint64_t)pause : MAX_RETRY_AFTER_S;
-    for (struct curl_header *at = NULL; (at = curl_easy_nextheader(easy, CURLH_HEADER, -1, at));)
-        if (is_forwarded_header(at->name) && *at->value && !strpbrk(at->value, "\r\n")) {
-            node_bytes_append(&head->fields, at->name, strlen(at->name) + 1);
-            node_bytes_append(&head->fields, at->value, strlen(at->value) + 1);
-        }
+    Head *head = &attempt->transfer.head;
+    if (attempt->has_head || !head->status)
+        return;
+    attempt->has_head = true;
     attempt->reads_events =
-        attempt->status == 200 && attempt->request->body.stream && gateway_is_stream(head->type);
+        head->status == 200 && attempt->request->body.stream && gateway_is_stream(head->type);
+    if (attempt->translator)
+        strcpy(head->type, attempt->reads_events ? OLLAMA_STREAM_TYPE : "application/json");
 }
 
 /* Moves the attempt's response status and headers to the request. */
 static void adopt_head(Attempt *attempt)
 {
     Request *request = attempt->request;
-    request->provider = attempt->provider;
-    request->status = attempt->status;
+    strcpy(request->provider, attempt->provider->name);
     node_bytes_free(&request->head.fields);
-    request->head = attempt->head;
-    attempt->head.fields = (node_Bytes){0};
+    request->head = attempt->transfer.head;
+    attempt->transfer.head.fields = (node_Bytes){0};
 }
 
 static void adopt_body(Request *request, node_Bytes *body)
@@ -105,8 +96,8 @@ static void forward(Attempt *attempt)
     node_Bytes *from = attempt->reads_events ? &attempt->events.out : &attempt->response;
     if (!from->len)
         return;
-    request->buffered_bytes = http_stream_write(request->http, from->data, from->len);
-    if (request->gateway->cache.buckets && request->copy.len < MAX_STREAM_BUFFER_BYTES)
+    request->buffered_bytes = request->responder->write(request, from);
+    if (request->is_cacheable && request->copy.len < MAX_STREAM_BUFFER_BYTES)
         node_bytes_append(&request->copy, from->data, from->len);
     from->len = 0;
 }
@@ -116,17 +107,27 @@ static void forward(Attempt *attempt)
 static void start_streaming(Attempt *attempt)
 {
     Request *request = attempt->request;
+    node_bytes_free(&request->response); /* the error of an earlier provider */
     if (!request->streaming) {
+        const char *model = provider_public_model(attempt->provider, request);
+        memcpy(request->streamed_model, model ? model : request->model, MODEL_NAME_BYTES);
         adopt_head(attempt);
-        node_bytes_free(&request->response); /* the error of an earlier provider */
-        request_begin_stream(request);
+        request->streaming = true;
+        request->responder->begin(request);
+    } else {
+        gateway_format(request->reason, sizeof request->reason, "%s continued the response of %s.",
+                       attempt->provider->name, request->provider);
+        strcpy(request->provider, attempt->provider->name);
     }
+    attempt->first_output_us = uv_hrtime() / 1000;
     request->from = attempt;
-    request->stage = STREAMING;
+    request_set_stage(request, STREAMING);
     /* libcurl forbids removing a transfer inside a callback, so attempts_sweep does it later. */
     for (int i = 0; i < MAX_ATTEMPTS; i++)
-        if (request->attempts[i].provider && &request->attempts[i] != attempt)
-            request->attempts[i].lost = request->gateway->losers = true;
+        if (request->attempts[i].provider && &request->attempts[i] != attempt) {
+            request->attempts[i].lost = request->gateway->must_sweep = true;
+            gateway_soon(request->gateway);
+        }
 }
 
 static void forward_output(Attempt *attempt)
@@ -134,7 +135,8 @@ static void forward_output(Attempt *attempt)
     Request *request = attempt->request;
     bool has_output = attempt->reads_events
                           ? attempt->events.has_output
-                          : attempt->status == 200 && !request->streaming &&
+                          : status_code(attempt) == 200 && !request->streaming &&
+                                !attempt->translator &&
                                 attempt->response.len > MAX_BUFFERED_RESPONSE_BYTES;
     if (!request->from && has_output)
         start_streaming(attempt);
@@ -153,12 +155,13 @@ static bool on_data(void *user, const char *data, size_t len)
         attempt->paused = true;
         return false;
     }
-    if (!attempt->status)
-        take_head(attempt);
+    take_head(attempt);
     attempt->output_bytes += len;
-    if (attempt->reads_events)
+    if (attempt->reads_events && attempt->translator)
+        translator_feed(attempt->translator, data, len, &attempt->events);
+    else if (attempt->reads_events)
         events_feed(&attempt->events, data, len);
-    else if (attempt->response.len <= MAX_BUFFERED_RESPONSE_BYTES)
+    else if (attempt->response.len <= MAX_BODY_BYTES)
         node_bytes_append(&attempt->response, data, len);
     forward_output(attempt);
     return true;
@@ -181,10 +184,10 @@ static void complete_response(Attempt *attempt)
     }
     release(attempt, SUCCEEDED);
     gateway->responses++;
-    if (request->status == 200)
+    if (request->head.status == 200 && request->is_cacheable)
         cache_put(gateway, request->key, request->head.type,
                   streaming ? &request->copy : &request->response);
-    request_end(request, request->status);
+    request_end(request);
 }
 
 /* Returns why a buffered response with status 200 is no completion, or NULL. */
@@ -193,7 +196,8 @@ static const char *read_response(Attempt *attempt)
     JsonError error;
     if (attempt->request->streaming)
         return "it did not continue the interrupted stream";
-    if (strncasecmp(attempt->head.type, "application/json", strlen("application/json")) != 0)
+    if (strncasecmp(attempt->transfer.head.type, "application/json", strlen("application/json")) !=
+        0)
         return attempt->response.len ? NULL : "its response was empty";
     Span response = span_scan(attempt->response.data, attempt->response.len, &error);
     if (!response.text)
@@ -202,8 +206,8 @@ static const char *read_response(Attempt *attempt)
         node_bytes_append(&attempt->events.error, response.text, response.len);
         return "its response contained an error";
     }
-    usage_read(&attempt->events.usage, response);
-    if (attempt->request->body.api != API_VECTORS)
+    usage_read(&attempt->events.usage, attempt->request->body.api, response);
+    if (api_generates(attempt->request->body.api))
         attempt->output_bytes = response_text_bytes(response);
     return NULL;
 }
@@ -212,22 +216,26 @@ static const char *read_response(Attempt *attempt)
    is harmless. */
 static const char *defect_of(Attempt *attempt, const char *transport_error)
 {
+    if (attempt->translator && attempt->reads_events)
+        translator_end_stream(attempt->translator, &attempt->events);
+    else if (attempt->translator && !transport_error)
+        translator_convert(attempt->translator, &attempt->response);
     if (attempt->reads_events) {
         bool is_whole = events_end(&attempt->events);
         forward_output(attempt);
         return is_whole ? NULL : transport_error ? transport_error : attempt->events.failure;
     }
-    if (transport_error || attempt->status != 200 || attempt->request->from == attempt)
+    if (transport_error || status_code(attempt) != 200 || attempt->request->from == attempt)
         return transport_error;
     return read_response(attempt);
 }
 
-/* If llama.cpp cannot parse its own output, it quotes that output in an error, which is free. */
 static bool may_leak_output(const Attempt *attempt)
 {
-    const Client *client = attempt->request->client;
-    return attempt->status == 500 && client && client->limited &&
-           attempt->provider->config->price_per_1k_tokens;
+    const Request *request = attempt->request;
+    bool is_metered = request->visitor || (request->client && request->client->limited);
+    return gateway_billing_hides_error(request->gateway->rules, status_code(attempt), is_metered,
+                                       attempt->price);
 }
 
 /* Keeps the provider's error for the client, in case all retries fail. */
@@ -240,9 +248,8 @@ static void save_error(Attempt *attempt, bool has_defect)
     } else if (attempt->events.error.len) {
         adopt_head(attempt);
         adopt_body(request, &attempt->events.error);
-        request->status = 502;
-        snprintf(request->head.type, sizeof request->head.type, "application/json");
-    } else if (!has_defect && attempt->status >= 400 && !may_leak_output(attempt)) {
+        head_set(&request->head, 502, "application/json", 0);
+    } else if (!has_defect && status_code(attempt) >= 400 && !may_leak_output(attempt)) {
         adopt_head(attempt);
         adopt_body(request, &attempt->response);
     }
@@ -260,16 +267,19 @@ static bool is_running(const Request *request)
 static void fail(Attempt *attempt, Outcome outcome, const char *why)
 {
     Request *request = attempt->request;
-    const Provider *provider = attempt->provider;
-    dol_String name = provider->config->name;
+    Provider *provider = attempt->provider;
     bool was_streaming = request->from == attempt;
     log_write(&request->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
-              "A request to provider %.*s failed: %s", (int)name.len, name.data, why);
-    if (was_streaming)
-        snprintf(request->stream_error, sizeof request->stream_error,
-                 "provider %.*s failed mid-response: %s", (int)name.len, name.data, why);
+              "A request to provider %s failed: %s", provider->name, why);
+    if (was_streaming || !request->streaming)
+        gateway_format(request->error, sizeof request->error, "provider %s%s: %s", provider->name,
+                       was_streaming ? " failed mid-response" : "", why);
+    if (outcome == FAILED) {
+        gateway_format(provider->request_error, sizeof provider->request_error, "%s", why);
+        provider->probe.is_in_doubt = true;
+    }
     release(attempt, outcome);
-    if ((!was_streaming || request_resume(request, provider)) && !is_running(request)) {
+    if ((!was_streaming || request_resume(request)) && !is_running(request)) {
         request->gateway->retried++;
         request_route(request);
     }
@@ -279,9 +289,10 @@ static void fail_by_status(Attempt *attempt, gateway_retry_Verdict verdict)
 {
     char why[40];
     Provider *provider = attempt->provider;
-    snprintf(why, sizeof why, "it returned status %u", attempt->status);
+    snprintf(why, sizeof why, "it returned status %u", status_code(attempt));
     if (verdict == gateway_retry_Verdict_Suspect) {
-        attempt->request->tried[provider - provider->gateway->providers] = SUSPECTED;
+        request_trial(attempt->request, provider)->is_suspected = true;
+        strcpy(provider->request_error, why);
         provider->failures++;
     }
     fail(attempt,
@@ -310,64 +321,146 @@ static void finish(Attempt *attempt, const char *transport_error)
     requests_retry(provider->gateway, provider);
 }
 
-static void on_end(void *user, CURLcode code)
+static void on_end(void *user, const char *error)
 {
     Attempt *attempt = user;
-    if (attempt->lost)
-        return; /* attempts_sweep releases it */
-    if (!attempt->status && code == CURLE_OK)
-        take_head(attempt);
-    attempt->request->crashes +=
-        attempt->transfer.sends && code != CURLE_OK && code != CURLE_OPERATION_TIMEDOUT;
-    finish(attempt, code != CURLE_OK ? transfer_error(code) : NULL);
+    const Provider *provider = attempt->provider;
+    if (attempt->lost) {
+        drop(attempt);
+        return;
+    }
+    take_head(attempt);
+    /* One member must not be able to end a request by reporting a crash of each of its servers. */
+    if (provider->origin != ANNOUNCED)
+        attempt->request->crashes += attempt->transfer.sends && error;
+    else if (!provider->catalog_index)
+        attempt->request->crashes += status_code(attempt) == 502;
+    finish(attempt, error);
 }
 
-/* A provider sends nothing of a response that is not streamed until it has generated all of it, so
-   its silence counts only if it also fails its health check. */
-static bool has_timed_out(const Attempt *attempt, uint64_t now)
+/* ---- silence ---- */
+
+static uint64_t expected_silence_ms(const Attempt *attempt)
 {
-    const Gateway *gateway = attempt->request->gateway;
-    return attempt->last_data_ms + gateway->config.idle_timeout.ms <= now &&
-           (attempt->request->body.stream || attempt->status || !attempt->provider->seen.healthy);
+    dol_Context *ctx = attempt->request->gateway->rules;
+    const Model *model = provider_match(attempt->provider, attempt->request);
+    const gateway_rates_Work prompt = {.prompt = usage_expected_work(attempt->request).prompt};
+    if (!model || attempt->first_output_us)
+        return 0;
+    return gateway_rates_Rates_duration_us(ctx, &model->rates, &prompt) / 1000 +
+           (attempt->was_loaded ? 0 : gateway_rates_Rates_expected_load_ms(ctx, &model->rates));
+}
+
+static void check_silence(Attempt *attempt, uint64_t silent_ms)
+{
+    const Request *request = attempt->request;
+    const Gateway *gateway = request->gateway;
+    Provider *provider = attempt->provider;
+    const gateway_health_Silence silence = {
+        .ms = silent_ms,
+        .condition = provider->condition,
+        .is_incremental = request->body.stream || attempt->has_head,
+        .expected_ms = expected_silence_ms(attempt),
+        .has_alternative = !provider->seen.healthy && request_has_alternative(request)};
+    provider->probe.is_in_doubt |=
+        attempt->first_output_us && silent_ms >= gateway_health_UNHEALTHY_INTERVAL_MS;
+    if (gateway_health_Silence_is_too_long(gateway->rules, &silence,
+                                           &gateway->config->idle_timeout))
+        finish(attempt,
+               provider->seen.healthy ? "no data within gateway.idle_timeout" : provider->obstacle);
 }
 
 void attempts_tick(Request *request)
 {
-    uint64_t now = gateway_now(request->gateway);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
         Attempt *attempt = &request->attempts[i];
+        if (!attempt->provider || attempt->lost || !attempt->sent_us)
+            continue;
+        uint64_t now = gateway_now(request->gateway);
         if (attempt->paused)
             attempt->last_data_ms = now;
-        if (!attempt->provider || attempt->lost)
-            continue;
         if (attempt->events.failure) /* the provider has not closed the stream after its error */
             finish(attempt, NULL);
-        else if (has_timed_out(attempt, now))
-            finish(attempt, "no data within gateway.idle_timeout");
+        else if (now - request->arrived >= request->gateway->config->request_timeout.ms)
+            finish(attempt, "no complete response within gateway.request_timeout");
+        else
+            check_silence(attempt, now - attempt->last_data_ms);
     }
 }
 
 /* ---- the request ---- */
 
-/* Returns the body to send to the provider, which is normally the client's body. */
-static const node_Bytes *prepare_body(Attempt *attempt)
+/* Leaves attempt->body empty if the provider gets the client's body. */
+static void prepare_body(Attempt *attempt)
 {
     const Request *request = attempt->request;
+    const Provider *provider = attempt->provider;
     const Body *body = &request->body;
     const Transcript *transcript = &request->transcript;
     /* Not every provider accepts stream_options, so it is added only if the tokens have a price. */
-    bool asks_for_usage = body->stream && !body->wants_usage &&
-                          (body->api == API_CHAT || body->api == API_COMPLETIONS) &&
-                          attempt->provider->config->price_per_1k_tokens;
+    bool asks_for_usage = body->stream && !body->wants_usage && attempt->price &&
+                          (body->api == API_CHAT || body->api == API_COMPLETIONS);
     const BodyChanges changes = {
-        .model = provider_model(attempt->provider, body),
+        .model = provider_model(provider, request),
         .asks_for_usage = asks_for_usage,
+        .limit = attempt->hold && api_generates(body->api) ? usage_paid_limit(body) : 0,
         .prefill = {(const char *)transcript->text.data, transcript->text.len},
         .prefill_tokens = transcript->tokens};
     attempt->events = (Events){.request = body,
                                .hides_usage = asks_for_usage,
                                .earlier = request->streaming ? transcript : NULL};
-    return body_rewrite(body, &changes, &attempt->body) ? &attempt->body : &request->text;
+    body_rewrite(body, &changes, &attempt->body);
+    /* A member translates for its own servers. */
+    if (api_is_ollama(body->api) && provider->origin != ANNOUNCED &&
+        provider->kind != gateway_config_ProviderKind_Ollama)
+        attempt->translator = translator_new(body, &attempt->body);
+}
+
+static bool send_over_http(Attempt *attempt, const node_Bytes *body)
+{
+    const Request *request = attempt->request;
+    const Provider *provider = attempt->provider;
+    const Endpoint *endpoint =
+        attempt->translator ? translator_endpoint(attempt->translator) : request->endpoint;
+    bool is_anthropic = endpoint->api == API_MESSAGES || endpoint->api == API_TOKEN_COUNT;
+    char url[600], beta[sizeof request->beta + 20];
+    const char *const headers[] = {
+        "Content-Type: application/json",
+        "Expect:",
+        request->forwarded ? HOPS_HEADER ": 2" : HOPS_HEADER ": 1",
+        request->body.stream ? "Accept: text/event-stream" : "Accept: application/json",
+        is_anthropic ? "anthropic-version: 2023-06-01" : "anthropic-version:",
+        beta,
+        provider->key,
+        NULL};
+    snprintf(beta, sizeof beta, "anthropic-beta: %s", request->beta);
+    snprintf(url, sizeof url, "%s%s", api_is_ollama(endpoint->api) ? provider->root : provider->url,
+             endpoint->path);
+    return transfer_start(request->gateway, &attempt->transfer,
+                          &(TransferOptions){url, body, headers, 0, provider->loopback_port});
+}
+
+void attempt_funded(Attempt *attempt)
+{
+    Request *request = attempt->request;
+    const node_Bytes *body = attempt->body.len ? &attempt->body : &request->text;
+    if (attempt->sent_us)
+        return;
+    attempt->sent_us = uv_hrtime() / 1000;
+    attempt->last_data_ms = gateway_now(request->gateway);
+    if (attempt->provider->origin == ANNOUNCED)
+        tunnel_start(attempt, body);
+    else if (!send_over_http(attempt, body))
+        request_fail(request, 500, "server_error", "the gateway is out of memory");
+}
+
+void attempt_unfunded(Attempt *attempt, unsigned status, const char *why)
+{
+    Provider *provider = attempt->provider;
+    attempt->request->error_status = status;
+    gateway_format(provider->request_error, sizeof provider->request_error, "%s", why);
+    fail(attempt, DROPPED, why);
+    requests_retry(provider->gateway, provider);
 }
 
 static Attempt *unused_attempt(Request *request)
@@ -380,36 +473,20 @@ static Attempt *unused_attempt(Request *request)
     return attempt;
 }
 
-bool attempt_start(Request *request, Provider *provider)
+void attempt_start(Request *request, Provider *provider)
 {
-    Gateway *gateway = request->gateway;
     assert(request->stage != ENDED);
     Attempt *attempt = unused_attempt(request);
-    uint64_t now = gateway_now(gateway),
-             end = request->arrived + gateway->config.request_timeout.ms;
-    char url[600];
-    const char *const headers[] = {
-        "Content-Type: application/json",
-        "Expect:",
-        "X-Enr-Gateway: 1",
-        request->body.stream ? "Accept: text/event-stream" : "Accept: application/json",
-        request->body.api == API_MESSAGES ? "anthropic-version: 2023-06-01" : "anthropic-version:",
-        provider->key,
-        NULL};
     *attempt = (Attempt){.request = request,
                          .provider = provider,
-                         .asked = now,
-                         .last_data_ms = now,
+                         .price = api_runs_model(request->body.api) ? provider->price : 0,
                          .transfer = {.user = attempt, .on_data = on_data, .on_end = on_end}};
-    const node_Bytes *body = prepare_body(attempt);
-    snprintf(url, sizeof url, "%s%s", provider->url, request->path);
-    request->stage = DISPATCHED;
-    request->tried[provider - gateway->providers] = TRIED;
+    request_set_stage(request, DISPATCHED);
+    request->dispatched_at = gateway_now(request->gateway);
+    request->error_status = 0;
+    node_bytes_append(&request->trials, &(Trial){provider->serial, false}, sizeof(Trial));
     feedback_sent(attempt);
-    if (transfer_start(gateway, &attempt->transfer,
-                       &(TransferOptions){url, (char *)body->data, body->len,
-                                          end > now ? end - now : 1, headers, NULL}))
-        return true;
-    release(attempt, DROPPED);
-    return false;
+    prepare_body(attempt);
+    if (!attempt->hold)
+        attempt_funded(attempt);
 }

@@ -7,6 +7,19 @@
 #include <stdio.h>
 #include <string.h>
 
+const Endpoint *endpoint_find(const char *path)
+{
+    static const Endpoint endpoints[] = {
+#define ENDPOINT(path, api) {path, api},
+#include "enr/gateway/endpoints.def"
+#undef ENDPOINT
+    };
+    for (size_t i = 0; i < sizeof endpoints / sizeof *endpoints; i++)
+        if (!strcmp(endpoints[i].path, path))
+            return &endpoints[i];
+    return NULL;
+}
+
 /* ---- the top-level fields ---- */
 
 typedef enum Field {
@@ -22,6 +35,9 @@ typedef enum Field {
     PROMPT,
     INPUT,
     DOCUMENTS,
+    OPTIONS,
+    IMAGES,
+    NAME,
     FIELDS
 } Field;
 
@@ -36,7 +52,10 @@ static const char *const field_names[FIELDS] = {[MODEL] = "model",
                                                 [MESSAGES] = "messages",
                                                 [PROMPT] = "prompt",
                                                 [INPUT] = "input",
-                                                [DOCUMENTS] = "documents"};
+                                                [DOCUMENTS] = "documents",
+                                                [OPTIONS] = "options",
+                                                [IMAGES] = "images",
+                                                [NAME] = "name"};
 
 enum { KEY_BYTES = 64 };
 
@@ -105,16 +124,34 @@ static bool is_media(Span part)
     return false;
 }
 
-static void discount_media(Body *body, Span messages)
+static void discount_media(Body *body, Span parts, bool are_images)
 {
-    for (Span message = {0}; span_starts_with(messages, '[') && span_next(messages, &message);) {
-        Span content = span_get(message, "content");
-        for (Span part = {0}; span_starts_with(content, '[') && span_next(content, &part);)
-            if (is_media(part)) {
-                body->text_bytes -= part.len;
-                body->media_count++;
-            }
+    for (Span part = {0}; span_starts_with(parts, '[') && span_next(parts, &part);)
+        if (are_images || is_media(part)) {
+            body->text_bytes -= part.len;
+            body->media_count++;
+        }
+}
+
+static void read_message(Body *body, Span message)
+{
+    enum { MAX_OPENING_BYTES = 4096 };
+    Span role = {0}, content = {0};
+    for (Span item = {0}; span_starts_with(message, '{') && span_next(message, &item);) {
+        Span key = span_unquoted(item);
+        span_next(message, &item);
+        if (span_is(key, "role"))
+            role = span_unquoted(item);
+        else if (span_is(key, "content"))
+            content = item;
+        else if (span_is(key, "images") && api_is_ollama(body->api))
+            discount_media(body, item, true);
     }
+    discount_media(body, content, false);
+    body->is_follow_up |= body->opening.len && span_is(role, "assistant");
+    if (!body->opening.len && span_is(role, "user"))
+        body->opening =
+            (Span){content.text, content.len < MAX_OPENING_BYTES ? content.len : MAX_OPENING_BYTES};
 }
 
 /* Counts the inputs of a batch, and returns the longest length. A list of token ids is one input.
@@ -134,10 +171,14 @@ static void measure(Body *body, const Span fields[FIELDS])
     Span input = fields[body->api == API_COMPLETIONS ? PROMPT
                         : fields[DOCUMENTS].text     ? DOCUMENTS
                                                      : INPUT];
-    bool is_batch = body->api == API_VECTORS || body->api == API_COMPLETIONS;
+    bool is_batch =
+        body->api == API_VECTORS || body->api == API_OLLAMA_EMBED || body->api == API_COMPLETIONS;
+    Span messages = is_batch ? (Span){0} : fields[body->api == API_RESPONSES ? INPUT : MESSAGES];
     body->text_bytes = body->json.len;
-    if (!is_batch)
-        discount_media(body, fields[body->api == API_RESPONSES ? INPUT : MESSAGES]);
+    for (Span message = {0}; span_starts_with(messages, '[') && span_next(messages, &message);)
+        read_message(body, message);
+    if (body->api == API_OLLAMA_GENERATE)
+        discount_media(body, fields[IMAGES], true);
     body->context_bytes =
         body->text_bytes - (is_batch ? input.len - longest_input(input, &body->inputs) : 0);
 }
@@ -160,6 +201,27 @@ static void read_limits(Body *body, const Span fields[FIELDS])
     }
 }
 
+/* Ollama streams by default, makes one choice, and has its limit among the options. */
+static void read_ollama_fields(Body *body, const Span fields[FIELDS])
+{
+    Span limit = span_get(fields[OPTIONS], "num_predict");
+    body->options = fields[OPTIONS];
+    body->stream = api_generates(body->api) && !span_is(fields[STREAM], "false");
+    body->choices = 1;
+    body->is_limit_clear = span_number(limit, &body->max_tokens) || span_is_empty(limit) ||
+                           span_starts_with(limit, '-');
+}
+
+static void read_openai_fields(Body *body, const Span fields[FIELDS])
+{
+    body->stream_options = fields[STREAM_OPTIONS];
+    body->stream = span_is(fields[STREAM], "true");
+    body->wants_usage = span_is(span_get(body->stream_options, "include_usage"), "true");
+    body->choices = span_is_empty(fields[CHOICES]);
+    span_number(fields[CHOICES], &body->choices);
+    read_limits(body, fields);
+}
+
 bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES])
 {
     JsonError syntax;
@@ -172,6 +234,8 @@ bool body_read(Body *body, Api api, const void *text, size_t len, char error[BOD
     }
     if (!find_fields(body->json, fields, error))
         return false;
+    if (api == API_OLLAMA_SHOW && span_is_empty(fields[MODEL]))
+        fields[MODEL] = fields[NAME]; /* as older clients send it */
     if (!span_decode(fields[MODEL], body->model, sizeof body->model) || !*body->model) {
         snprintf(error, BODY_ERROR_BYTES,
                  "'model' must be the name of a model; GET /v1/models lists them");
@@ -180,12 +244,10 @@ bool body_read(Body *body, Api api, const void *text, size_t len, char error[BOD
     body->model_field = fields[MODEL];
     body->messages = fields[MESSAGES];
     body->prompt = fields[PROMPT];
-    body->stream_options = fields[STREAM_OPTIONS];
-    body->stream = span_is(fields[STREAM], "true");
-    body->wants_usage = span_is(span_get(body->stream_options, "include_usage"), "true");
-    body->choices = span_is_empty(fields[CHOICES]);
-    span_number(fields[CHOICES], &body->choices);
-    read_limits(body, fields);
+    if (api_is_ollama(api))
+        read_ollama_fields(body, fields);
+    else
+        read_openai_fields(body, fields);
     measure(body, fields);
     return true;
 }
@@ -206,16 +268,20 @@ static Span continued_text(const Body *body)
     return content.text ? content : last;
 }
 
+static bool is_chat(const Body *body)
+{
+    return body->api == API_CHAT || body->api == API_OLLAMA_CHAT;
+}
+
 bool body_accepts_prefill(const Body *body)
 {
     if (body->choices != 1 || !body->is_limit_clear ||
-        (body->api != API_CHAT && body->api != API_COMPLETIONS))
+        (!is_chat(body) && body->api != API_COMPLETIONS))
         return false;
-    if (body->api == API_CHAT &&
-        (!span_starts_with(body->messages, '[') || span_is_empty(body->messages)))
+    if (is_chat(body) && (!span_starts_with(body->messages, '[') || span_is_empty(body->messages)))
         return false;
     Span text = continued_text(body);
-    return text.text ? span_starts_with(text, '"') : body->api == API_CHAT;
+    return text.text ? span_starts_with(text, '"') : is_chat(body);
 }
 
 static void add_prefill(const Body *body, const BodyChanges *changes, SpanEdits *edits)
@@ -228,18 +294,25 @@ static void add_prefill(const Body *body, const BodyChanges *changes, SpanEdits 
     node_bytes_append(addition, changes->prefill.text, changes->prefill.len);
     if (!text.text)
         gateway_appendf(addition, "\"}");
-    if (body->api == API_CHAT) {
+    if (is_chat(body)) {
         /* Without these fields, vLLM and SGLang would start a new message. */
         gateway_appendf(span_set(edits, body->json, "add_generation_prompt"), "false");
         gateway_appendf(span_set(edits, body->json, "continue_final_message"), "true");
     }
-    assert(!body->max_tokens || changes->prefill_tokens < body->max_tokens);
-    for (Field field = MAX_TOKENS; body->max_tokens && field <= MAX_COMPLETION_TOKENS; field++) {
-        Span limit = span_get(body->json, field_names[field]);
-        if (limit.text)
-            gateway_appendf(span_replace(edits, limit), "%" PRIu64,
-                            body->max_tokens - changes->prefill_tokens);
-    }
+}
+
+/* Replaces every limit in the request. With `is_forced`, also adds the API's own field. */
+static void set_limit(const Body *body, uint64_t limit, bool is_forced, SpanEdits *edits)
+{
+    Field own = body->api == API_RESPONSES ? MAX_OUTPUT_TOKENS : MAX_TOKENS;
+    if (span_starts_with(body->options, '{'))
+        gateway_appendf(span_set(edits, body->options, "num_predict"), "%" PRIu64, limit);
+    else if (api_is_ollama(body->api))
+        gateway_appendf(span_set(edits, body->json, "options"), "{\"num_predict\":%" PRIu64 "}",
+                        limit);
+    for (Field field = MAX_TOKENS; !api_is_ollama(body->api) && field <= N_PREDICT; field++)
+        if ((is_forced && field == own) || span_get(body->json, field_names[field]).text)
+            gateway_appendf(span_set(edits, body->json, field_names[field]), "%" PRIu64, limit);
 }
 
 bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out)
@@ -253,6 +326,11 @@ bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out)
         gateway_appendf(span_set(&edits, body->json, "stream_options"), "{\"include_usage\":true}");
     if (changes->prefill.len)
         add_prefill(body, changes, &edits);
+    assert(!body->max_tokens || changes->prefill_tokens < body->max_tokens);
+    if (changes->prefill.len && body->max_tokens)
+        set_limit(body, body->max_tokens - changes->prefill_tokens, changes->limit, &edits);
+    else if (changes->limit)
+        set_limit(body, changes->limit, true, &edits);
     if (!edits.count)
         return false;
     span_apply(&edits, body->json, out);

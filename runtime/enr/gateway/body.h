@@ -12,13 +12,45 @@ typedef enum Api {
     API_COMPLETIONS, /* OpenAI's legacy completions */
     API_RESPONSES,   /* OpenAI's Responses */
     API_MESSAGES,    /* Anthropic's Messages */
-    API_VECTORS      /* embeddings and rerank, which generate no text */
+    API_VECTORS,     /* embeddings and rerank, which generate no text */
+    API_TOKEN_COUNT, /* Anthropic's count_tokens */
+    API_OLLAMA_CHAT,
+    API_OLLAMA_GENERATE,
+    API_OLLAMA_EMBED,
+    API_OLLAMA_EMBEDDING, /* the predecessor of embed, for one input */
+    API_OLLAMA_SHOW
 } Api;
+
+static inline bool api_is_ollama(Api api)
+{
+    return api >= API_OLLAMA_CHAT;
+}
+
+static inline bool api_generates(Api api)
+{
+    return api < API_VECTORS || api == API_OLLAMA_CHAT || api == API_OLLAMA_GENERATE;
+}
+
+static inline bool api_runs_model(Api api)
+{
+    return api != API_TOKEN_COUNT && api != API_OLLAMA_SHOW;
+}
+
+typedef struct Endpoint {
+    const char *path;
+    Api api;
+} Endpoint;
+
+/* Returns the row of endpoints.def, or NULL. */
+const Endpoint *endpoint_find(const char *path);
 
 /* The spans point into the request's text, which must outlive the Body. */
 typedef struct Body {
     Api api;
-    Span json, model_field, messages, prompt, stream_options;
+    Span json, model_field, messages, prompt, stream_options, options;
+    /* The start of the first message of the user, which all turns of a conversation repeat. */
+    Span opening;
+    bool is_follow_up; /* the conversation has a message of the assistant */
     char model[MODEL_NAME_BYTES];
     bool stream;
     bool wants_usage;    /* stream_options.include_usage */
@@ -41,6 +73,7 @@ bool body_accepts_prefill(const Body *body);
 typedef struct BodyChanges {
     const char *model;
     bool asks_for_usage; /* at the end of a stream */
+    uint64_t limit;      /* if not 0, the output limit in a form that the provider cannot ignore */
     /* The start of the completion, as the contents of a JSON string, and its length in tokens,
        which must be less than max_tokens. A prefill requires body_accepts_prefill. */
     Span prefill;

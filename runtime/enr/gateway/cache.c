@@ -38,7 +38,7 @@ static void drop(Cache *cache, Cached *one)
 
 void cache_begin(Gateway *gateway)
 {
-    if (gateway->config.cache_size_mb)
+    if (gateway->config->cache_size_mb)
         gateway->cache.buckets = node_alloc(BUCKETS, sizeof *gateway->cache.buckets);
 }
 
@@ -47,6 +47,7 @@ void cache_end(Gateway *gateway)
     while (gateway->cache.newest)
         drop(&gateway->cache, gateway->cache.newest);
     free(gateway->cache.buckets);
+    gateway->cache.buckets = NULL;
 }
 
 static Cached *find(const Cache *cache, const uint8_t *key)
@@ -78,7 +79,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char 
                const node_Bytes *response)
 {
     Cache *cache = &gateway->cache;
-    size_t max = (size_t)gateway->config.cache_size_mb << 20;
+    size_t max = (size_t)gateway->config->cache_size_mb << 20;
     if (!cache->buckets || !response->len || response->len >= MAX_STREAM_BUFFER_BYTES)
         return;
     Cached *one = find(cache, key);
@@ -88,7 +89,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char 
     memcpy(one->key, key, CACHE_KEY_BYTES);
     snprintf(one->type, sizeof one->type, "%s", type);
     node_bytes_append(&one->response, response->data, response->len);
-    one->until = gateway_now(gateway) + gateway->config.cache_ttl.ms;
+    one->until = gateway_now(gateway) + gateway->config->cache_ttl.ms;
     one->next = *bucket_of(cache, key);
     *bucket_of(cache, key) = one;
     make_newest(cache, one);

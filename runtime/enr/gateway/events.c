@@ -11,17 +11,6 @@ static uint64_t add(uint64_t a, uint64_t b)
     return a > UINT64_MAX - b ? UINT64_MAX : a + b;
 }
 
-static Span span_of(const node_Bytes *bytes)
-{
-    return (Span){(const char *)bytes->data, bytes->len};
-}
-
-static void append(node_Bytes *bytes, Span span)
-{
-    if (span.len)
-        node_bytes_append(bytes, span.text, span.len);
-}
-
 /* Anthropic's input_tokens excludes the cached part of the prompt. */
 static bool read_input_tokens(Span counts, uint64_t *tokens)
 {
@@ -35,8 +24,14 @@ static bool read_input_tokens(Span counts, uint64_t *tokens)
 }
 
 /* Anthropic reports the input at the start of a stream and the output at its end. */
-void usage_read(Usage *usage, Span response)
+void usage_read(Usage *usage, Api api, Span response)
 {
+    if (api_is_ollama(api)) {
+        usage->is_known |= span_number(span_get(response, "prompt_eval_count"), &usage->prompt);
+        usage->is_known |= span_number(span_get(response, "eval_count"), &usage->completion);
+        usage->total = add(usage->prompt, usage->completion);
+        return;
+    }
     Span counts = span_get(response, "usage");
     bool has_prompt = span_number(span_get(counts, "prompt_tokens"), &usage->prompt) ||
                       read_input_tokens(counts, &usage->prompt);
@@ -67,7 +62,7 @@ static void count_output(Events *events, size_t bytes)
 static void fail_with_event(Events *events, Span event)
 {
     events->failure = "it sent an error event";
-    append(&events->error, event);
+    span_append(&events->error, event);
 }
 
 /* ---- chunks of chat completions and legacy completions ---- */
@@ -91,17 +86,23 @@ static void read_delta(Events *events, Span delta, Span *text)
     }
 }
 
-static void read_choice(Events *events, Span choice)
+static void read_text(Events *events, Span text)
 {
     Transcript *transcript = &events->transcript;
-    Span text = span_get(choice, "text"), reason = span_get(choice, "finish_reason");
-    read_delta(events, span_get(choice, "delta"), &text);
-    text = span_unquoted(text);
     if (text.len)
         count_output(events, text.len);
     transcript->is_opaque |= transcript->text.len + text.len > MAX_PREFILL_BYTES;
     if (!transcript->is_opaque)
-        append(&transcript->text, text);
+        span_append(&transcript->text, text);
+}
+
+static void read_choice(Events *events, Span choice)
+{
+    Span text = span_get(choice, "text"), reason = span_get(choice, "finish_reason");
+    read_delta(events, span_get(choice, "delta"), &text);
+    read_text(events, span_unquoted(text));
+    if (events->on_choice)
+        events->on_choice(events->user, choice);
     if (span_is(reason, "\"error\"") || span_is(reason, "\"abort\"")) {
         events->failure = "it aborted the completion";
     } else if (!span_is_empty(reason)) {
@@ -113,15 +114,16 @@ static void read_choice(Events *events, Span choice)
 static void keep_field(SpanEdits *edits, Span chunk, const char *key, const node_Bytes *first)
 {
     if (first->len)
-        append(span_set(edits, chunk, key), span_of(first));
+        span_append(span_set(edits, chunk, key), span_of(first));
 }
 
 /* The provider has counted the earlier text as a part of the prompt. */
 static void move_usage(const Events *events, Span usage, SpanEdits *edits)
 {
     uint64_t prompt, completion, moved = events->earlier->tokens;
-    Span prompt_field = span_get(usage, "prompt_tokens");
-    Span completion_field = span_get(usage, "completion_tokens");
+    bool is_ollama = api_is_ollama(events->request->api);
+    Span prompt_field = span_get(usage, is_ollama ? "prompt_eval_count" : "prompt_tokens");
+    Span completion_field = span_get(usage, is_ollama ? "eval_count" : "completion_tokens");
     if (!span_number(prompt_field, &prompt) || !span_number(completion_field, &completion))
         return;
     moved = moved < prompt ? moved : prompt;
@@ -155,9 +157,9 @@ static bool read_chunk(Events *events, Span chunk)
     }
     if (transcript->id.len <= strlen("\"\"")) { /* Azure's first event has an empty id */
         transcript->id.len = transcript->created.len = transcript->model.len = 0;
-        append(&transcript->id, span_get(chunk, "id"));
-        append(&transcript->created, span_get(chunk, "created"));
-        append(&transcript->model, span_get(chunk, "model"));
+        span_append(&transcript->id, span_get(chunk, "id"));
+        span_append(&transcript->created, span_get(chunk, "created"));
+        span_append(&transcript->model, span_get(chunk, "model"));
     }
     for (Span choice = {0}; span_next(choices, &choice);)
         read_choice(events, choice);
@@ -175,8 +177,8 @@ static void read_typed_event(Events *events, Span event)
 {
     Span type = span_unquoted(span_get(event, "type")), delta = span_get(event, "delta");
     events->transcript.is_opaque = true;
-    usage_read(&events->usage, span_get(event, "response"));
-    usage_read(&events->usage, span_get(event, "message"));
+    usage_read(&events->usage, events->request->api, span_get(event, "response"));
+    usage_read(&events->usage, events->request->api, span_get(event, "message"));
     if (span_is(type, "error") || span_is(type, "response.failed"))
         fail_with_event(events, event);
     else if (span_is(type, "response.completed") || span_is(type, "response.incomplete") ||
@@ -188,6 +190,30 @@ static void read_typed_event(Events *events, Span event)
         count_output(events, span_unquoted(delta).text ? span_unquoted(delta).len : delta.len);
 }
 
+/* ---- lines of Ollama's chat and generate ---- */
+
+/* Returns whether the line is to be forwarded unchanged. */
+static bool read_ollama_line(Events *events, Span line)
+{
+    SpanEdits edits = {0};
+    Span text = span_get(line, "response"), thinking = span_unquoted(span_get(line, "thinking"));
+    read_delta(events, span_get(line, "message"), &text);
+    read_text(events, span_unquoted(text));
+    if (thinking.len)
+        count_output(events, thinking.len);
+    if (!events->transcript.model.len)
+        span_append(&events->transcript.model, span_get(line, "model"));
+    if (span_is(span_get(line, "done"), "true"))
+        events->is_done = events->has_output = true;
+    if (!events->earlier)
+        return true;
+    keep_field(&edits, line, "model", &events->earlier->model);
+    move_usage(events, line, &edits);
+    span_apply(&edits, line, &events->out);
+    gateway_appendf(&events->out, "\n");
+    return false;
+}
+
 /* ---- server-sent events (HTML Living Standard, section 9.2.6) ---- */
 
 /* Reads the event whose data is in events->data. Returns whether to forward it unchanged. */
@@ -195,11 +221,12 @@ static bool read_data(Events *events)
 {
     JsonError error;
     Span data = span_of(&events->data);
+    bool is_ollama = api_is_ollama(events->request->api);
     while (data.len && data.text[data.len - 1] == ' ')
         data.len--;
-    if (!data.len)
-        return events->has_output; /* a comment, which only keeps the connection alive */
-    if (span_is(data, "[DONE]")) {
+    if (!data.len) /* a comment, which only keeps the connection alive */
+        return events->has_output && !is_ollama;
+    if (span_is(data, "[DONE]") && !is_ollama) {
         events->is_done = true;
         return !has_chunks(events); /* events_close writes it, after any missing usage */
     }
@@ -208,11 +235,13 @@ static bool read_data(Events *events)
         events->failure = "it sent an event that is not a JSON object";
         return false;
     }
-    usage_read(&events->usage, event);
+    usage_read(&events->usage, events->request->api, event);
     if (!span_is_empty(span_get(event, "error")))
         fail_with_event(events, event);
     else if (has_chunks(events))
         return read_chunk(events, event);
+    else if (is_ollama)
+        return read_ollama_line(events, event);
     else
         read_typed_event(events, event);
     return !events->failure;
@@ -244,9 +273,12 @@ void events_feed(Events *events, const void *data, size_t len)
         Span line = {text + events->line_at, (size_t)(end - text) - events->line_at};
         events->line_at = events->searched = (size_t)(end - text) + 1;
         line.len -= line.len && end[-1] == '\r';
-        read_line(events, line);
-        if (line.len)
+        if (api_is_ollama(events->request->api)) {
+            span_append(&events->data, line);
+        } else if (line.len) {
+            read_line(events, line);
             continue;
+        }
         if (read_data(events))
             node_bytes_append(&events->out, text + event_at, events->line_at - event_at);
         events->data.len = 0;
@@ -285,7 +317,7 @@ static void append_field(node_Bytes *out, const char *key, const node_Bytes *val
     if (!value->len)
         return;
     gateway_appendf(out, "\"%s\":", key);
-    append(out, span_of(value));
+    span_append(out, span_of(value));
     gateway_appendf(out, ",");
 }
 
@@ -316,7 +348,17 @@ void events_close(Events *events, Usage estimate)
 
 void events_cut_off(Events *events, Usage estimate)
 {
-    assert(events->earlier && has_chunks(events));
+    assert(events->earlier);
+    if (events->request->api == API_OLLAMA_CHAT) {
+        gateway_appendf(&events->out, "{");
+        append_field(&events->out, "model", &events->earlier->model);
+        gateway_appendf(&events->out,
+                        "\"message\":{\"role\":\"assistant\",\"content\":\"\"},\"done\":true,"
+                        "\"done_reason\":\"length\",\"prompt_eval_count\":%" PRIu64
+                        ",\"eval_count\":%" PRIu64 "}\n",
+                        estimate.prompt, estimate.completion);
+        return;
+    }
     begin_chunk(events);
     gateway_appendf(&events->out, "{\"index\":0,%s,\"finish_reason\":\"length\"}]}\n\n",
                     events->request->api == API_CHAT ? "\"delta\":{}" : "\"text\":\"\"");
@@ -327,11 +369,11 @@ void events_add_to(const Events *events, uint64_t tokens, Transcript *transcript
 {
     const Transcript *own = &events->transcript;
     if (!events->earlier) {
-        append(&transcript->id, span_of(&own->id));
-        append(&transcript->created, span_of(&own->created));
-        append(&transcript->model, span_of(&own->model));
+        span_append(&transcript->id, span_of(&own->id));
+        span_append(&transcript->created, span_of(&own->created));
+        span_append(&transcript->model, span_of(&own->model));
     }
-    append(&transcript->text, span_of(&own->text));
+    span_append(&transcript->text, span_of(&own->text));
     transcript->tokens = add(transcript->tokens, tokens);
     transcript->is_opaque |= own->is_opaque || events->finished_choices;
 }

@@ -1,10 +1,13 @@
-/* The one reader of streamed responses. It parses server-sent events incrementally, decides whether
-   the completion has succeeded, and counts its tokens. If a stream continues the stream of a failed
-   provider, the reader edits its events so that the client sees one response. It does no I/O. */
+/* The one reader of streamed responses. It parses server-sent events, or Ollama's lines of JSON,
+   incrementally, decides whether the completion has succeeded, and counts its tokens. If a stream
+   continues the stream of a failed provider, the reader edits its events so that the client sees
+   one response. It does no I/O. */
 #ifndef ENR_GATEWAY_EVENTS_H
 #define ENR_GATEWAY_EVENTS_H
 
 #include "enr/gateway/body.h"
+
+#define OLLAMA_STREAM_TYPE "application/x-ndjson"
 
 enum {
     MAX_EVENT_BYTES = 16 << 20,
@@ -17,8 +20,8 @@ typedef struct Usage {
     uint64_t prompt, completion, total;
 } Usage;
 
-/* Updates *usage from the member "usage" of a response or an event, if there is one. */
-void usage_read(Usage *usage, Span response);
+/* Updates *usage from the counts in a response or an event, if it has any. */
+void usage_read(Usage *usage, Api api, Span response);
 
 /* Returns the size of the generated part of a response that is not streamed. */
 uint64_t response_text_bytes(Span response);
@@ -33,12 +36,14 @@ typedef struct Transcript {
 
 void transcript_free(Transcript *transcript);
 
-/* Zero-initialise, and set the first three fields. */
+/* Zero-initialise, and set the first five fields. */
 typedef struct Events {
     const Body *request;
     bool hides_usage; /* the gateway has asked for the usage, but the client has not */
     /* The interrupted completion that the stream continues, or NULL. It must not change. */
     const Transcript *earlier;
+    void (*on_choice)(void *user, Span choice); /* is shown each choice of a chunk; may be NULL */
+    void *user;
 
     /* Whole events for the client, which the caller removes. Until `has_output` is set, they are
        only a preamble, and the caller should hold them back so that it can still fail over. */

@@ -4,26 +4,9 @@
 
 /* ---- tokens ---- */
 
-typedef struct Estimate {
-    const Request *request;
-    uint64_t chunks, bytes;
-    uint64_t prompt, completion, context;
-} Estimate;
-
-static void run_estimate(dol_Context *ctx, void *data)
+static uint64_t sum(uint64_t a, uint64_t b)
 {
-    Estimate *e = data;
-    const Body *body = &e->request->body;
-    e->prompt = gateway_estimate_prompt_tokens(ctx, body->text_bytes, body->media_count);
-    e->context = gateway_estimate_prompt_tokens(ctx, body->context_bytes, body->media_count);
-    e->completion = gateway_estimate_completion_tokens(ctx, e->chunks, e->bytes);
-}
-
-static Estimate estimate(const Request *request, uint64_t chunks, uint64_t bytes)
-{
-    Estimate e = {.request = request, .chunks = chunks, .bytes = bytes};
-    dol_call(request->gateway->rules, NULL, run_estimate, &e);
-    return e;
+    return a > UINT64_MAX - b ? UINT64_MAX : a + b;
 }
 
 static uint64_t product(uint64_t a, uint64_t b)
@@ -31,77 +14,145 @@ static uint64_t product(uint64_t a, uint64_t b)
     return b && a > UINT64_MAX / b ? UINT64_MAX : a * b;
 }
 
-/* Returns the limit on the output of all choices and prompts, or 0 if there is none. */
-static uint64_t output_limit(const Body *body)
+static uint64_t prompt_tokens(const Request *request, uint64_t bytes)
 {
-    return product(product(body->max_tokens, body->choices), body->inputs);
+    return gateway_estimate_prompt_tokens(request->gateway->rules, bytes,
+                                          request->body.media_count);
+}
+
+/* Returns the output of all choices and prompts, if each has `tokens` tokens. */
+static uint64_t total_output(const Body *body, uint64_t tokens)
+{
+    return api_generates(body->api)
+               ? product(product(tokens, body->choices ? body->choices : 1), body->inputs)
+               : 0;
 }
 
 uint64_t usage_context_tokens(const Request *request)
 {
     uint64_t limit = request->body.max_tokens;
-    return estimate(request, 0, 0).context + (limit < UINT32_MAX ? limit : 0);
+    return prompt_tokens(request, request->body.context_bytes) + (limit < UINT32_MAX ? limit : 0);
+}
+
+gateway_rates_Work usage_expected_work(const Request *request)
+{
+    const Body *body = &request->body;
+    uint64_t typical = gateway_estimate_TYPICAL_OUTPUT_TOKENS, limit = body->max_tokens;
+    return (gateway_rates_Work){prompt_tokens(request, body->text_bytes),
+                                total_output(body, limit && limit < typical ? limit : typical)};
 }
 
 uint64_t usage_output_tokens(const Attempt *attempt)
 {
-    const Request *request = attempt->request;
-    uint64_t bytes = attempt->reads_events              ? attempt->events.chunk_bytes
-                     : request->body.api == API_VECTORS ? 0
-                                                        : attempt->output_bytes;
-    uint64_t tokens = estimate(request, attempt->events.chunks, bytes).completion;
-    uint64_t limit = output_limit(&request->body);
+    const Body *body = &attempt->request->body;
+    uint64_t bytes = attempt->reads_events      ? attempt->events.chunk_bytes
+                     : api_generates(body->api) ? attempt->output_bytes
+                                                : 0;
+    uint64_t tokens = gateway_estimate_completion_tokens(attempt->request->gateway->rules,
+                                                         attempt->events.chunks, bytes);
+    uint64_t limit = body->choices ? total_output(body, body->max_tokens) : 0;
     return limit && tokens > limit ? limit : tokens;
 }
 
 Usage usage_estimate(const Request *request, uint64_t output_tokens)
 {
-    uint64_t prompt = estimate(request, 0, 0).prompt;
+    uint64_t prompt = prompt_tokens(request, request->body.text_bytes);
     uint64_t completion = request->transcript.tokens + output_tokens;
     return (Usage){.prompt = prompt, .completion = completion, .total = prompt + completion};
 }
 
-static uint64_t tokens_to_reserve(const Request *request)
+uint64_t usage_paid_limit(const Body *body)
 {
-    uint64_t limit = output_limit(&request->body);
-    return estimate(request, 0, 0).prompt + (limit < UINT64_MAX / 2 ? limit : UINT64_MAX / 2);
+    return body->max_tokens ? body->max_tokens : gateway_billing_DEFAULT_PAID_OUTPUT;
 }
 
-/* A provider that fails is paid for the output that the client has received. A client that
-   disconnects also pays for its prompt, unless the prompt has not reached the provider. */
+static gateway_billing_Ending ending_of(const Attempt *attempt, Outcome outcome)
+{
+    const Request *request = attempt->request;
+    unsigned status = attempt->transfer.head.status;
+    if ((status && status != 200) || !api_runs_model(request->body.api))
+        return gateway_billing_Ending_Unused;
+    if (outcome == SUCCEEDED)
+        return gateway_billing_Ending_Completed;
+    if (request->is_cancelled && attempt->transfer.sends && !attempt->lost)
+        return gateway_billing_Ending_Abandoned;
+    return request->from == attempt ? gateway_billing_Ending_Interrupted
+                                    : gateway_billing_Ending_Unused;
+}
+
 static uint64_t tokens_to_charge(const Attempt *attempt, Outcome outcome)
 {
     const Request *request = attempt->request;
     const Body *body = &request->body;
-    const Usage *usage = &attempt->events.usage;
-    bool is_abandoned = request->is_cancelled && attempt->transfer.sends && !attempt->lost;
-    if (attempt->status && attempt->status != 200)
-        return 0;
-    if (outcome != SUCCEEDED && !is_abandoned)
-        return request->from == attempt ? usage_output_tokens(attempt) : 0;
-    /* Usage is incomplete before the end of a stream. For a batch, llama.cpp reports only the usage
-       of the first completion. */
-    bool is_batch = body->api != API_VECTORS && (body->inputs > 1 || body->choices > 1);
-    if (outcome == SUCCEEDED && usage->is_known && !is_batch)
-        return usage->total;
-    uint64_t estimated = usage_estimate(request, usage_output_tokens(attempt)).total;
-    return usage->total > estimated ? usage->total : estimated;
+    uint64_t output = usage_output_tokens(attempt);
+    const gateway_billing_Metering metering = {
+        .ending = ending_of(attempt, outcome),
+        .reported = {attempt->events.usage.is_known, attempt->events.usage.total},
+        .estimated_total = usage_estimate(request, output).total,
+        .estimated_output = output,
+        .is_batch = total_output(body, 1) > 1,
+        .allowance = attempt->allowance};
+    return gateway_billing_Metering_tokens(request->gateway->rules, &metering);
 }
 
-/* ---- the circuit breaker, the latency estimate and the price ---- */
+/* ---- credits ---- */
+
+static uint64_t cost_of(const Attempt *attempt, uint64_t tokens)
+{
+    return gateway_estimate_cost(attempt->request->gateway->rules, tokens, attempt->price);
+}
+
+static void reserve(Attempt *attempt)
+{
+    const Request *request = attempt->request;
+    const Body *body = &request->body;
+    Client *client = request->client;
+    if (client && client->limited && client->reserved < client->budget) {
+        uint64_t left = client->budget - client->reserved;
+        uint64_t cost = cost_of(attempt, sum(prompt_tokens(request, body->text_bytes),
+                                             total_output(body, body->max_tokens)));
+        attempt->reserved = cost < left ? cost : left;
+        client->reserved += attempt->reserved;
+    }
+    attempt->allowance = UINT64_MAX;
+    if (!attempt->price || !attempt->provider->peer)
+        return;
+    attempt->allowance =
+        gateway_billing_allowance(request->gateway->rules, body->text_bytes, body->media_count,
+                                  total_output(body, usage_paid_limit(body)));
+    hold_open(attempt, cost_of(attempt, attempt->allowance));
+}
+
+static void charge(Attempt *attempt, uint64_t tokens)
+{
+    Request *request = attempt->request;
+    Provider *provider = attempt->provider;
+    uint64_t credits = cost_of(attempt, tokens);
+    request->charged_tokens = sum(request->charged_tokens, tokens);
+    provider->tokens = sum(provider->tokens, tokens);
+    provider->credits = sum(provider->credits, credits);
+    hold_close(attempt, credits);
+    if (!request->client)
+        return;
+    request->client->reserved -= attempt->reserved;
+    request->client->spent = sum(request->client->spent, credits);
+    request->gateway->has_unsaved_spending |= credits != 0;
+}
+
+/* ---- the circuit breaker ---- */
 
 typedef struct Feedback {
     Provider *provider;
     Outcome outcome;
-    uint64_t now, taken, delay_ms, tokens, credits;
+    uint64_t taken_ms, delay_ms;
 } Feedback;
 
 static void apply_feedback(dol_Context *ctx, void *data)
 {
-    Feedback *feedback = data;
+    const Feedback *feedback = data;
     gateway_balancer_Provider *seen = &feedback->provider->seen;
     gateway_breaker_Breaker *breaker = &seen->breaker;
-    const prelude_Timestamp now = {feedback->now};
+    const prelude_Timestamp now = {gateway_now(feedback->provider->gateway)};
     switch (feedback->outcome) {
     case SENT: *breaker = gateway_breaker_Breaker_sent(ctx, breaker); break;
     case FAILED: *breaker = gateway_breaker_Breaker_failed(ctx, breaker, &now); break;
@@ -112,86 +163,123 @@ static void apply_feedback(dol_Context *ctx, void *data)
         break;
     case SUCCEEDED:
         *breaker = gateway_breaker_Breaker_succeeded(ctx, breaker);
-        seen->speed =
-            gateway_estimate_Speed_after(ctx, &seen->speed, &(prelude_Duration){feedback->taken});
+        seen->speed = gateway_estimate_Speed_after(ctx, &seen->speed,
+                                                   &(prelude_Duration){feedback->taken_ms});
         break;
     }
-    feedback->credits = gateway_estimate_cost(ctx, feedback->tokens,
-                                              feedback->provider->config->price_per_1k_tokens);
 }
 
-static uint64_t give_feedback(Feedback feedback)
+static void give_feedback(Feedback feedback)
 {
-    Gateway *gateway = feedback.provider->gateway;
-    feedback.now = gateway_now(gateway);
-    dol_call(gateway->rules, NULL, apply_feedback, &feedback);
-    return feedback.credits;
-}
-
-void feedback_sent(Attempt *attempt)
-{
-    Client *client = attempt->request->client;
-    attempt->provider->seen.busy++;
-    uint64_t cost = give_feedback((Feedback){.provider = attempt->provider,
-                                             .outcome = SENT,
-                                             .tokens = tokens_to_reserve(attempt->request)});
-    /* The limit keeps the sum of the reservations from overflowing. */
-    if (client && client->limited)
-        attempt->reserved =
-            cost < client->budget - client->reserved ? cost : client->budget - client->reserved;
-    if (client)
-        client->reserved += attempt->reserved;
-}
-
-typedef struct Blame {
-    const Attempt *served;
-    const Provider *suspect;
-    bool is_confirmed;
-} Blame;
-
-static void judge_suspect(dol_Context *ctx, void *data)
-{
-    Blame *blame = data;
-    const Provider *server = blame->served->provider;
-    blame->is_confirmed = gateway_retry_confirms_suspicion(
-        ctx, blame->suspect->seen.rank, server->seen.rank,
-        providers_agree(blame->suspect, server, &blame->served->request->body));
+    gateway_call(feedback.provider->gateway, apply_feedback, &feedback);
 }
 
 static void blame_suspects(const Attempt *served)
 {
-    Gateway *gateway = served->request->gateway;
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        Blame blame = {served, &gateway->providers[i], false};
-        if (served->request->tried[i] == SUSPECTED)
-            dol_call(gateway->rules, NULL, judge_suspect, &blame);
-        if (blame.is_confirmed)
-            give_feedback((Feedback){.provider = &gateway->providers[i], .outcome = FAILED});
+    const Request *request = served->request;
+    const Gateway *gateway = request->gateway;
+    const Trial *trials = (const Trial *)request->trials.data;
+    for (size_t i = 0; i < request->trials.len / sizeof *trials; i++) {
+        Provider *suspect =
+            trials[i].is_suspected ? provider_by_serial(gateway, trials[i].serial) : NULL;
+        if (!suspect)
+            continue;
+        const char *failed = provider_public_model(suspect, request),
+                   *worked = provider_public_model(served->provider, request);
+        if (gateway_retry_confirms_suspicion(gateway->rules, suspect->seen.rank,
+                                             served->provider->seen.rank,
+                                             failed && worked && !strcmp(failed, worked)))
+            give_feedback((Feedback){.provider = suspect, .outcome = FAILED});
     }
+}
+
+/* ---- speeds and prompt caches ---- */
+
+bool feedback_has_prompt(const Provider *provider, const Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    size_t slot = request->conversation % CONVERSATIONS;
+    return request->body.is_follow_up &&
+           gateway->conversations[slot].hash == request->conversation &&
+           gateway->conversations[slot].serial == provider->serial;
+}
+
+static void remember_prompt(const Attempt *attempt)
+{
+    const Request *request = attempt->request;
+    size_t slot = request->conversation % CONVERSATIONS;
+    request->gateway->conversations[slot].hash = request->conversation;
+    request->gateway->conversations[slot].serial = attempt->provider->serial;
+}
+
+/* The tokens are this node's own counts, which a provider cannot inflate to seem fast. */
+static void measure(const Attempt *attempt, uint64_t taken_us, bool is_complete)
+{
+    const Request *request = attempt->request;
+    Gateway *gateway = request->gateway;
+    Model *model = provider_match(attempt->provider, request);
+    const Usage *usage = &attempt->events.usage;
+    bool is_reported = is_complete && !attempt->reads_events && usage->is_known &&
+                       usage->completion <= attempt->output_bytes;
+    const gateway_rates_Sample sample = {
+        .work = {usage_expected_work(request).prompt,
+                 is_reported ? usage->completion : usage_output_tokens(attempt)},
+        .total_us = taken_us,
+        .first_output_us = {attempt->reads_events && attempt->first_output_us,
+                            attempt->first_output_us - attempt->sent_us},
+        .was_loaded = attempt->was_loaded,
+        .was_cached = attempt->was_cached};
+    if (!model || !attempt->sent_us || !api_runs_model(request->body.api))
+        return;
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        Model *other = provider_match(gateway->providers.list[i], request);
+        if (other)
+            other->bypassed_us = other == model ? 0 : sum(other->bypassed_us, taken_us);
+    }
+    gateway->has_new_catalog |= !model->has_own_rates;
+    model->rates = is_complete
+                       ? gateway_rates_Rates_after(gateway->rules, &model->rates, &sample)
+                       : gateway_rates_Rates_after_abort(gateway->rules, &model->rates, &sample);
+    model->has_own_rates |= gateway_rates_Rates_is_measured(gateway->rules, &model->rates);
+}
+
+/* ---- the start and the end of an attempt ---- */
+
+void feedback_sent(Attempt *attempt)
+{
+    Provider *provider = attempt->provider;
+    Model *model = provider_match(provider, attempt->request);
+    provider->seen.busy++;
+    attempt->was_loaded = !model || model->loaded;
+    attempt->was_cached = feedback_has_prompt(provider, attempt->request);
+    /* Further requests, also those of other members, must not load the model elsewhere. */
+    if (!attempt->was_loaded && api_runs_model(attempt->request->body.api))
+        model->loaded = provider->gateway->has_new_catalog = true;
+    give_feedback((Feedback){.provider = provider, .outcome = SENT});
+    reserve(attempt);
 }
 
 void feedback_ended(Attempt *attempt, Outcome outcome)
 {
     Provider *provider = attempt->provider;
-    Request *request = attempt->request;
+    const Head *head = &attempt->transfer.head;
+    Model *model = provider_match(provider, attempt->request);
+    uint64_t taken_us = uv_hrtime() / 1000 - attempt->sent_us;
+    bool is_served = outcome == SUCCEEDED && head->status == 200;
     assert(provider->seen.busy > 0 && outcome != SENT);
-    uint64_t tokens = tokens_to_charge(attempt, outcome);
-    uint64_t credits =
-        give_feedback((Feedback){.provider = provider,
-                                 .outcome = outcome,
-                                 .taken = gateway_now(request->gateway) - attempt->asked,
-                                 .delay_ms = attempt->head.retry_after_s * 1000,
-                                 .tokens = tokens});
+    give_feedback((Feedback){provider, outcome, taken_us / 1000, head->retry_after_s * 1000});
     provider->seen.busy--;
     provider->failures += outcome == FAILED;
     provider->requests += outcome == SUCCEEDED;
-    provider->tokens += tokens < UINT64_MAX - provider->tokens ? tokens : 0;
-    if (request->client)
-        request->client->reserved -= attempt->reserved;
-    if (credits)
-        billing_spend(request->gateway, request->client, provider, credits);
-    if (outcome == SUCCEEDED && attempt->status == 200) {
-        provider_mark_loaded(provider, request->body.model);
+    charge(attempt, tokens_to_charge(attempt, outcome));
+    if (is_served || attempt->lost || attempt->request->is_cancelled || outcome == FAILED)
+        measure(attempt, taken_us, is_served);
+    if (is_served || attempt->first_output_us)
+        remember_prompt(attempt);
+    else if (model && !attempt->was_loaded && !provider->seen.busy)
+        model->loaded = false;
+    if (is_served) {
+        *provider->request_error = 0;
         blame_suspects(attempt);
     }
 }
@@ -212,11 +300,12 @@ static void judge(dol_Context *ctx, void *data)
 
 gateway_retry_Verdict feedback_verdict(const Attempt *attempt)
 {
-    Judgement judgement = {.status = attempt->status, .verdict = gateway_retry_Verdict_Broken};
+    Judgement judgement = {.status = attempt->transfer.head.status,
+                           .verdict = gateway_retry_Verdict_Broken};
     const node_Bytes *body = &attempt->response;
     /* A DOL string must be valid UTF-8. */
     for (size_t i = 0; i < body->len && i < sizeof judgement.body - 1; i++)
         judgement.body[i] = body->data[i] && body->data[i] < 0x80 ? (char)body->data[i] : '?';
-    dol_call(attempt->request->gateway->rules, NULL, judge, &judgement);
+    gateway_call(attempt->request->gateway, judge, &judgement);
     return judgement.verdict;
 }

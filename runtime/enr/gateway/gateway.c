@@ -1,16 +1,15 @@
-/* Startup, the event loop and shutdown of the gateway, and helpers shared by its files. */
+/* Startup, timers, reload and shutdown of the gateway, and helpers shared by its files. */
 #include "enr/common/clock.h"
 #include "enr/gateway/inner.h"
-#include "enr/identity/rekey.h"
 
 #include <errno.h>
 #include <signal.h>
-#include <stdlib.h>
-#include <string.h>
 
 enum {
     TICK_MS = 250,
-    SHUTDOWN_GRACE_MS = 30000 /* time allowed for requests in flight */
+    SAVE_INTERVAL_MS = 10000,
+    SHUTDOWN_GRACE_MS = 30000, /* for the requests in flight */
+    SETTLEMENT_GRACE_MS = 3000 /* for their payments afterwards */
 };
 
 /* ---- shared helpers ---- */
@@ -20,10 +19,11 @@ uint64_t gateway_now(const Gateway *gateway)
     return gateway->base + node_uptime_ms() - gateway->started;
 }
 
-static void start_clock(Gateway *gateway)
+bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data)
 {
-    gateway->base = node_system_time_ms();
-    gateway->started = node_uptime_ms();
+    bool ok = dol_call(gateway->scratch, NULL, body, data);
+    dol_context_reset(gateway->scratch);
+    return ok;
 }
 
 typedef struct JsonCall {
@@ -42,248 +42,254 @@ static void write_json(dol_Context *ctx, void *data)
 bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
                          const void *value)
 {
-    bool ok = dol_call(gateway->json, NULL, write_json, &(JsonCall){text, type, value});
-    dol_context_reset(gateway->json);
-    return ok;
+    return gateway_call(gateway, write_json, &(JsonCall){text, type, value});
 }
 
-uint64_t gateway_json_unsigned(const JsonValue *v)
+/* ---- the event loop ---- */
+
+static void on_soon(uv_idle_t *idle)
 {
-    return v && v->kind == JSON_NUMBER && *v->text != '-' ? strtoull(v->text, NULL, 10) : 0;
+    Gateway *gateway = idle->data;
+    node_Bytes changed = gateway->changed_peers;
+    uv_idle_stop(idle);
+    gateway->changed_peers = (node_Bytes){0};
+    for (size_t i = 0; i < changed.len / sizeof(node_Peer *); i++)
+        members_import(gateway, ((node_Peer **)changed.data)[i]);
+    node_bytes_free(&changed);
+    attempts_sweep(gateway);
+    visits_sweep(gateway);
+    holds_run(gateway);
 }
 
-/* ---- files named in the configuration ---- */
-
-void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH])
+void gateway_soon(Gateway *gateway)
 {
-    char text[NODE_FILE]; /* the configuration limits names to this size */
-    snprintf(text, sizeof text, "%.*s", (int)name.len, name.data);
-    node_data_path(&gateway->node, text, path);
-}
-
-static bool load_rule(Gateway *gateway, gateway_Load *load)
-{
-    char path[NODE_PATH];
-    gateway_data_path(gateway, gateway->config.rule_file, path);
-    return !gateway->config.rule_file.len || load(path, &gateway->rule);
-}
-
-/* Loads the node's key. A missing key is not an error, since a gateway can run without a node. */
-static bool read_identity(Gateway *gateway)
-{
-    gateway->identity = node_alloc(1, sizeof *gateway->identity);
-    if (node_own_key(&gateway->node, gateway->identity))
-        return true;
-    int why = errno;
-    free(gateway->identity);
-    gateway->identity = NULL;
-    if (why != ENOENT)
-        fprintf(stderr, "enr: %s: %s\n", gateway->node.key_file,
-                why == EINVAL ? "not a valid key file" : strerror(why));
-    return why == ENOENT;
-}
-
-static bool open_record(Gateway *gateway)
-{
-    char path[NODE_PATH];
-    if (!gateway->config.decision_log.len)
-        return true;
-    gateway_data_path(gateway, gateway->config.decision_log, path);
-    gateway->record = fopen(path, "a");
-    if (!gateway->record)
-        fprintf(stderr, "enr: gateway.decision_log: %s: %s\n", path, strerror(errno));
-    return gateway->record && read_identity(gateway);
-}
-
-/* ---- event loop ---- */
-
-static void publish(Gateway *gateway)
-{
-    node_Bytes text = {0};
-    status_json(gateway, &text);
-    uv_mutex_lock(&gateway->lock);
-    node_Bytes old = gateway->status_snapshot;
-    gateway->status_snapshot = text;
-    uv_mutex_unlock(&gateway->lock);
-    node_bytes_free(&old);
+    uv_idle_start(&gateway->soon, on_soon);
 }
 
 static void on_tick(uv_timer_t *timer)
 {
     Gateway *gateway = timer->data;
+    for (size_t i = 0; i < gateway->providers.count; i++)
+        provider_assess(gateway->providers.list[i]);
     requests_tick(gateway);
-    providers_tick(gateway);
-    billing_tick(gateway);
-    publish(gateway);
-    if (gateway->shutdown_ms &&
-        (!gateway->first || gateway_now(gateway) - gateway->shutdown_ms > SHUTDOWN_GRACE_MS))
-        uv_stop(&gateway->loop);
+    providers_sweep(&gateway->providers);
+    probes_tick(gateway);
+    visits_sweep(gateway);
+    holds_run(gateway);
+    if (gateway->node && gateway->has_new_catalog)
+        publish_catalog(gateway);
+    if (gateway_now(gateway) - gateway->saved_ms >= SAVE_INTERVAL_MS)
+        clients_save(gateway);
+    if (!gateway->node && gateway->shutdown_ms && gateway_drain(gateway))
+        uv_stop(gateway->loop);
 }
 
-/* Begins a graceful shutdown. A second call stops the loop immediately. */
-static void leave(Gateway *gateway)
+/* ---- settings ---- */
+
+static void apply_settings(Gateway *gateway, Settings *settings)
 {
-    if (gateway->shutdown_ms || !gateway->first)
-        uv_stop(&gateway->loop);
-    else
-        http_stop_accepting(gateway->server);
-    gateway->shutdown_ms = gateway_now(gateway);
+    cache_end(gateway); /* an alias may now name another model */
+    settings_free(gateway->settings);
+    gateway->settings = settings;
+    gateway->config = &settings->config;
+    cache_begin(gateway);
+    clients_replace(gateway, settings->clients);
+    settings->clients = NULL;
+    server_set_keys(gateway);
+    providers_apply_settings(gateway);
 }
 
-static void on_prepare(uv_prepare_t *prepare)
+static bool is_same_file(const node_Bytes *a, const node_Bytes *b)
 {
-    attempts_sweep(prepare->data);
+    return a->len == b->len && (!a->len || !memcmp(a->data, b->data, a->len));
 }
 
-static void on_signal(uv_signal_t *signal, int number)
+/* Returns the name of a changed setting that only a restart can apply, or NULL. */
+static const char *find_fixed_setting(const Settings *old, const Settings *new)
 {
+    if (!dol_string_equal(old->config.address, new->config.address))
+        return "gateway.address";
+    if (!dol_string_equal(old->config.rule_file, new->config.rule_file))
+        return "gateway.rule_file";
+    return is_same_file(&old->tls_certificate, &new->tls_certificate) ? NULL : "The certificate";
+}
+
+static void on_hangup(uv_signal_t *signal, int number)
+{
+    Gateway *gateway = signal->data;
+    Settings *settings = settings_load(gateway->config_path, gateway->node != NULL);
+    const char *fixed = settings ? find_fixed_setting(gateway->settings, settings) : NULL;
     (void)number;
-    leave(signal->data);
-}
-
-static void on_leave(uv_async_t *async)
-{
-    leave(async->data);
-}
-
-static void close_handle(uv_handle_t *handle, void *user)
-{
-    (void)user;
-    if (!uv_is_closing(handle))
-        uv_close(handle, NULL);
+    if (!settings || fixed) {
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.reload_failed",
+                  "%s %s. The gateway keeps all of its previous settings.",
+                  fixed ? fixed : "The configuration",
+                  fixed ? "has changed, which needs a restart" : "is invalid");
+        settings_free(settings);
+        return;
+    }
+    apply_settings(gateway, settings);
+    decisions_open(gateway);
+    log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.reloaded",
+              "The gateway has read its settings and keys again.");
 }
 
 /* ---- start and stop ---- */
 
-static bool begin(Gateway *gateway, gateway_Load *load)
+/* Several nodes on one machine cannot all have the default address, which is no reason to fail. */
+static bool listen_for_clients(Gateway *gateway)
 {
-    char address[80];
-    if (!load_rule(gateway, load) || !open_record(gateway) || !transfers_begin(gateway) ||
-        !providers_begin(gateway) || !billing_begin(gateway) || !server_begin(gateway))
+    const Settings *settings = gateway->settings;
+    char address[NODE_ADDRESS_BYTES];
+    if (!settings->address.sin6_family)
+        return true;
+    node_show_address(&settings->address, address, sizeof address);
+    if (server_begin(gateway)) {
+        snprintf(gateway->url, sizeof gateway->url, "http%s://%s/v1",
+                 settings->tls_key.len ? "s" : "", address);
+        log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
+                  "The gateway is listening on %s", gateway->url);
+    } else if (gateway->node && settings->has_default_address && errno == EADDRINUSE) {
+        log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.not_listening",
+                  "Another process has %s, so this node serves no clients; see gateway.address.",
+                  address);
+    } else {
+        fprintf(stderr, "enr: gateway.address: cannot listen on %s: %s\n", address,
+                errno == EPROTO ? "the certificate or its key is invalid" : strerror(errno));
         return false;
-    cache_begin(gateway);
-    uv_timer_init(&gateway->loop, &gateway->ticker);
-    uv_async_init(&gateway->loop, &gateway->leave, on_leave);
-    uv_prepare_init(&gateway->loop, &gateway->prepare);
-    gateway->ticker.data = gateway->leave.data = gateway->prepare.data = gateway;
-    uv_prepare_start(&gateway->prepare, on_prepare);
-    uv_timer_start(&gateway->ticker, on_tick, 0, TICK_MS);
-    /* Start the round-robin counter at a random value, so that several gateways do not all pick the
-       same provider at the same time. */
-    randombytes_buf(&gateway->turns, sizeof gateway->turns / 2);
-    node_show_address(&gateway->node.gateway, address, sizeof address);
-    log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
-              "The gateway is listening on http://%s/v1", address);
+    }
     return true;
 }
 
-static void end(Gateway *gateway)
+static bool load_rule(Gateway *gateway, gateway_Load *load)
 {
-    server_end(gateway);
-    billing_end(gateway);
-    cache_end(gateway);
-    providers_end(gateway);
-    transfers_end(gateway);
-    uv_walk(&gateway->loop, close_handle, NULL);
-    uv_run(&gateway->loop, UV_RUN_DEFAULT);
-    uv_loop_close(&gateway->loop);
-    if (gateway->record)
-        fclose(gateway->record);
-    if (gateway->identity)
-        node_identity_end(gateway->identity);
-    free(gateway->identity);
-    node_bytes_free(&gateway->status_snapshot);
-    uv_mutex_destroy(&gateway->lock);
-    dol_context_free(gateway->settings);
-    dol_context_free(gateway->rules);
-    dol_context_free(gateway->json);
-    free(gateway);
+    char path[NODE_PATH];
+    settings_path(gateway->settings, gateway->config->rule_file, path);
+    return !gateway->config->rule_file.len || (load && load(path, &gateway->rule));
 }
 
-/* Reads the configuration. Returns NULL after reporting an error. */
-static Gateway *new_gateway(const char *path)
+static void open_handles(Gateway *gateway)
 {
+    uv_timer_init(gateway->loop, &gateway->ticker);
+    uv_timer_init(gateway->loop, &gateway->curl_timer);
+    uv_idle_init(gateway->loop, &gateway->soon);
+    uv_signal_init(gateway->loop, &gateway->hangup);
+    gateway->ticker.data = gateway->curl_timer.data = gateway;
+    gateway->soon.data = gateway->hangup.data = gateway;
+    gateway->open_handles = 4;
+    uv_timer_start(&gateway->ticker, on_tick, 0, TICK_MS);
+    uv_signal_start(&gateway->hangup, on_hangup, SIGHUP);
+}
+
+Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, gateway_Load *load)
+{
+    Settings *settings = settings_load(config_path, node != NULL);
+    if (!settings)
+        return NULL;
     Gateway *gateway = node_alloc(1, sizeof *gateway);
-    gateway->settings = dol_context_new(NULL);
+    gateway->loop = loop;
+    gateway->node = node;
+    gateway->config_path = config_path;
+    gateway->logger = node ? node->logger : (log_Logger){0};
+    gateway->base = node_system_time_ms();
+    gateway->started = node_uptime_ms();
     gateway->rules = dol_context_new(NULL);
-    gateway->json = dol_context_new(NULL);
-    if (!gateway->settings || !gateway->json || !gateway->rules || sodium_init() < 0 ||
-        uv_loop_init(&gateway->loop) < 0 || uv_mutex_init(&gateway->lock) < 0)
+    gateway->scratch = dol_context_new(NULL);
+    open_handles(gateway);
+    if (!gateway->rules || !gateway->scratch || !transfers_begin(gateway))
         abort(); /* out of memory is fatal, as in node_alloc */
-    signal(SIGPIPE, SIG_IGN);
-    start_clock(gateway);
-    node_config_EnrConfig settings;
-    if (node_read_settings(path, gateway->settings, &gateway->node, &settings)) {
-        if (settings.gateway.some)
-            gateway->config = settings.gateway.value;
+    /* Several gateways must not all start their round robin at the same provider. */
+    gateway->turns = randombytes_random();
+    apply_settings(gateway, settings);
+    if (load_rule(gateway, load) && decisions_open(gateway) && listen_for_clients(gateway))
         return gateway;
-    }
-    end(gateway);
+    gateway_free(gateway);
     return NULL;
+}
+
+bool gateway_drain(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway);
+    if (!gateway->shutdown_ms) {
+        gateway->shutdown_ms = now;
+        gateway->has_new_catalog = true;
+        if (gateway->server)
+            http_stop_accepting(gateway->server);
+    }
+    if (gateway->first)
+        return now - gateway->shutdown_ms > SHUTDOWN_GRACE_MS;
+    if (!gateway->idle_ms)
+        gateway->idle_ms = now;
+    return holds_are_settled(gateway) || now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    Gateway *gateway = handle->data;
+    if (!--gateway->open_handles)
+        free(gateway);
+}
+
+void gateway_free(Gateway *gateway)
+{
+    /* Otherwise, aborting one request would pass its provider on to a queued request. */
+    for (Request *request = gateway->first; request; request = request->next)
+        request_set_stage(request, ENDED);
+    http_stop(gateway->server);
+    visits_end(gateway);
+    assert(!gateway->first);
+    holds_end(gateway);
+    hardware_cancel(gateway->hardware_job);
+    clients_save(gateway);
+    clients_free(gateway->clients);
+    cache_end(gateway);
+    providers_free(&gateway->providers);
+    providers_free(&gateway->scouts);
+    transfers_end(gateway);
+    decisions_close(&gateway->decisions);
+    node_bytes_free(&gateway->changed_peers);
+    settings_free(gateway->settings);
+    dol_context_free(gateway->rules);
+    dol_context_free(gateway->scratch);
+    uv_close((uv_handle_t *)&gateway->ticker, on_closed);
+    uv_close((uv_handle_t *)&gateway->curl_timer, on_closed);
+    uv_close((uv_handle_t *)&gateway->soon, on_closed);
+    uv_close((uv_handle_t *)&gateway->hangup, on_closed);
+}
+
+/* ---- without a node ---- */
+
+/* A second signal stops the gateway immediately. */
+static void on_signal(uv_signal_t *signal, int number)
+{
+    Gateway *gateway = signal->data;
+    (void)number;
+    if (gateway->shutdown_ms || gateway_drain(gateway))
+        uv_stop(gateway->loop);
 }
 
 int gateway_run(const char *config_path, gateway_Load *load)
 {
     static const int numbers[] = {SIGTERM, SIGINT};
-    Gateway *gateway = new_gateway(config_path);
-    if (!gateway)
+    uv_signal_t signals[DOL_COUNT(numbers)];
+    uv_loop_t loop;
+    if (sodium_init() < 0 || uv_loop_init(&loop) < 0)
         return 2;
-    bool good = gateway->config.providers.len != 0;
-    if (!good)
-        fprintf(stderr, "%s: no [gateway] section; see docs/enr/how-to/gateway.md for an example\n",
-                config_path);
-    good = good && begin(gateway, load);
-    for (int i = 0; good && i < 2; i++) {
-        uv_signal_init(&gateway->loop, &gateway->signals[i]);
-        gateway->signals[i].data = gateway;
-        uv_signal_start(&gateway->signals[i], on_signal, numbers[i]);
+    signal(SIGPIPE, SIG_IGN);
+    for (size_t i = 0; i < DOL_COUNT(numbers); i++) {
+        uv_signal_init(&loop, &signals[i]);
+        uv_signal_start(&signals[i], on_signal, numbers[i]);
     }
-    if (good)
-        uv_run(&gateway->loop, UV_RUN_DEFAULT);
-    end(gateway);
-    return good ? 0 : 2;
-}
-
-/* ---- running in a thread of a node ---- */
-
-static void run(void *user)
-{
-    Gateway *gateway = user;
-    uv_run(&gateway->loop, UV_RUN_DEFAULT);
-}
-
-bool gateway_start(const char *config_path, gateway_Load *load, const log_Logger *logger,
-                   gateway_Gateway **gateway)
-{
-    Gateway *made = new_gateway(config_path);
-    *gateway = NULL;
-    if (!made)
-        return false;
-    if (logger)
-        made->logger = *logger;
-    bool wanted = made->config.providers.len != 0;
-    if (wanted && begin(made, load) && uv_thread_create(&made->thread, run, made) == 0) {
-        *gateway = made;
-        return true;
+    Gateway *gateway = gateway_new(&loop, NULL, config_path, load);
+    int status = gateway ? 0 : 2;
+    if (gateway) {
+        signals[0].data = signals[1].data = gateway;
+        uv_run(&loop, UV_RUN_DEFAULT);
+        gateway_free(gateway);
     }
-    end(made);
-    return !wanted;
-}
-
-void gateway_show(void *gateway, node_Bytes *text)
-{
-    Gateway *from = gateway;
-    uv_mutex_lock(&from->lock);
-    if (from->status_snapshot.len)
-        node_bytes_append(text, from->status_snapshot.data, from->status_snapshot.len);
-    uv_mutex_unlock(&from->lock);
-}
-
-void gateway_stop(gateway_Gateway *gateway)
-{
-    if (!gateway)
-        return;
-    uv_async_send(&gateway->leave);
-    uv_thread_join(&gateway->thread);
-    end(gateway);
+    for (size_t i = 0; i < DOL_COUNT(numbers); i++)
+        uv_close((uv_handle_t *)&signals[i], NULL);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    uv_loop_close(&loop);
+    return status;
 }

@@ -1,136 +1,258 @@
-/* Internal declarations of the gateway. Everything runs on the thread of its event loop.
+/* Internal declarations of the gateway, which runs on the event loop of its node.
 
-   server.c receives a request from a client. request.c validates it and asks the routing rule
-   (specs/gateway/balancer.dol) for a provider. attempt.c sends it to that provider and forwards
-   the response. body.h and events.h parse requests and streamed responses. */
+   server.c receives a request from a client, and visits.c a request from another member. route.c
+   asks the routing rule (specs/gateway/balancer.dol) for a provider. attempt.c sends the request to
+   that provider and forwards the response. body.h and events.h parse requests and streams.
+
+   DOL functions that neither allocate nor trap are called directly, and all others in dol_call. */
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
-#include "util/json.h"
-#include "enr/client/payment.h"
-#include "enr/gateway/events.h"
 #include "enr/gateway/gateway.h"
+#include "enr/gateway/hardware.h"
+#include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
 #include "enr/gateway/text.h"
-#include "enr/common/bytes.h"
-#include "enr/config/config.h"
-#include "enr/http/server.h"
+#include "enr/node/node.h"
+#include "util/json.h"
 
 #include <assert.h>
 #include <curl/curl.h>
-#include <node/node.h> /* generated */
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 enum {
     MAX_BODY_BYTES = 32 << 20,             /* of a request body */
+    MAX_TOTAL_BODY_BYTES = 512 << 20,      /* of all clients together, and of all members */
     MAX_BUFFERED_RESPONSE_BYTES = 8 << 20, /* a longer response is streamed to the client */
     MAX_STREAM_BUFFER_BYTES = 1 << 20,     /* backpressure limit for a slow client */
-    MAX_JSON_DEPTH = 200
+    MAX_JSON_DEPTH = 200,
+    /* Buffer sizes, with the NUL: */
+    LABEL_BYTES = 65,
+    PROVIDER_NAME_BYTES = NODE_NAME_MAX + 1 + LABEL_BYTES,
+    MESSAGE_BYTES = 400
 };
 
-typedef struct gateway_Gateway Gateway;
-typedef struct Provider Provider;
+/* The byte stream service for requests between members; see docs/enr/design/gateway.md. */
+#define GATEWAY_SERVICE "gateway"
+/* Counts the gateways that a request has passed, so that a loop ends. */
+#define HOPS_HEADER "X-Enr-Gateway"
 
-/* ---- transfer.c: outgoing HTTP requests ---- */
+typedef struct Gateway Gateway;
+typedef struct Request Request;
+typedef struct Attempt Attempt;
+
+/* ---- transfer.c and tunnel.c: outgoing requests, over HTTP or to a member ---- */
+
+/* The status of a provider's response, and the headers that reach the client. */
+typedef struct Head {
+    unsigned status; /* 0 until it is known */
+    char type[100];
+    uint64_t retry_after_s; /* or 0 */
+    node_Bytes fields;      /* alternating names and values, each NUL-terminated */
+} Head;
+
+/* Both functions take untrusted values, and replace or drop those that cannot be forwarded. */
+void head_set(Head *head, uint64_t status, const char *type, uint64_t retry_after_s);
+void head_add_field(Head *head, const char *name, const char *value);
 
 typedef struct Transfer {
-    CURL *easy; /* NULL if no transfer is running */
+    CURL *easy; /* at most one of `easy` and `tunnel` is set, while the transfer is running */
+    struct Tunnel *tunnel;
     struct curl_slist *headers;
-    unsigned sends; /* how often libcurl has sent the request */
+    unsigned sends; /* how often the request has been sent */
+    Head head;      /* set before the first callback, unless the transfer fails */
     void *user;
-    /* Receives part of the response body. Returning false pauses the transfer; the same data is
-       delivered again after transfer_resume. */
+    /* Receives part of the response body, and must not stop the transfer. Returning false pauses
+       the transfer; the same data is delivered again after transfer_resume. */
     bool (*on_data)(void *user, const char *data, size_t len);
-    /* Called when the transfer completes or fails. It may restart the transfer. */
-    void (*on_end)(void *user, CURLcode code);
+    /* Called when the transfer completes or fails, and must stop or restart the transfer. `error`
+       is a static string or NULL. */
+    void (*on_end)(void *user, const char *error);
 } Transfer;
 
 typedef struct TransferOptions {
     const char *url;
-    const char *body; /* borrowed until the transfer ends; NULL for a GET request */
-    size_t len;
-    uint64_t deadline;          /* timeout for the whole transfer, in ms */
+    const node_Bytes *body;     /* borrowed until the transfer ends; NULL for a GET request */
     const char *const *headers; /* NULL-terminated */
-    const char *unix_socket;    /* connect to this path instead of the host in `url`; or NULL */
+    uint64_t timeout_ms;        /* for the whole transfer, or 0 */
+    bool is_on_loopback;        /* no proxy is used */
 } TransferOptions;
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options);
 void transfer_resume(Transfer *transfer); /* after on_data has returned false */
-/* Aborts a transfer, if it is running, without calling on_end. */
+/* Aborts a transfer, if it is running, without calling on_end. Frees head.fields. */
 void transfer_stop(Gateway *gateway, Transfer *transfer);
-/* Returns the HTTP status of the response, or 0 if none has arrived yet. */
-long transfer_status(const Transfer *transfer);
-const char *transfer_error(CURLcode code);
+/* Returns the port of a URL if its host is on the loopback interface, and otherwise 0. */
+uint16_t transfer_loopback_port(const char *url);
 bool transfers_begin(Gateway *gateway);
 void transfers_end(Gateway *gateway);
 
-/* ---- provider.c: health checks and model lists ---- */
+/* Starts the attempt's transfer to a member's server. `body` is borrowed until it ends. */
+void tunnel_start(Attempt *attempt, const node_Bytes *body);
+void tunnel_resume(Transfer *transfer);
+void tunnel_stop(Transfer *transfer);
+
+enum { MAX_LINE_BYTES = 16 << 10 };
+/* Returns the JSON value in the first line, or an absent value. Stores the size of the line with
+   its line feed, or 0 if the line is incomplete or too long. */
+Span tunnel_first_line(const node_Bytes *input, size_t *size);
+
+/* ---- provider.c: the table of providers and their models ---- */
 
 typedef struct Model {
-    char name[MODEL_NAME_BYTES];
-    bool loaded;
-    uint64_t size; /* in megabytes, or 0 if it is unknown */
+    char name[MODEL_NAME_BYTES];        /* as the provider knows it */
+    char public_name[MODEL_NAME_BYTES]; /* see gateway.sharing.public_name */
+    bool loaded, is_shared;
+    uint64_t size_bytes, context_length; /* or 0 if unknown */
+    char digest[LABEL_BYTES], family[LABEL_BYTES], parameter_size[LABEL_BYTES],
+        quantization_level[LABEL_BYTES];
+    gateway_rates_Rates rates;
+    bool has_own_rates;   /* this node has measured `rates`, so it ignores the announced rates */
+    uint64_t bypassed_us; /* see gateway.balancer.Outlook */
 } Model;
+
+typedef enum Origin { CONFIGURED, DISCOVERED, ANNOUNCED /* by another member */ } Origin;
+
+typedef enum ProbePage {
+    PROBE_MODELS,
+    PROBE_LOADED, /* Ollama */
+    PROBE_TAGS,
+    PROBE_STATE,      /* exo */
+    PROBE_PROPERTIES, /* llama.cpp */
+    PROBE_PAGES
+} ProbePage;
+
+typedef struct Probe {
+    Transfer transfer;
+    Arena *arena;   /* owns `pages`; set while a check is running */
+    ProbePage page; /* that is being fetched */
+    node_Bytes responses[PROBE_PAGES];
+    const JsonValue *pages[PROBE_PAGES];
+    bool is_in_doubt; /* a request has failed or is stalled, so the next check is due sooner */
+    char owner[LABEL_BYTES]; /* see gateway.sharing.discovered */
+    uint32_t slots;          /* as a discovered server reports them, or 0 */
+    bool is_other_software;  /* something other than a model server has responded */
+    uint64_t started_ms;
+} Probe;
 
 typedef struct Provider {
     Gateway *gateway;
-    const gateway_config_ProviderConfig *config;
-    /* The data that the routing rule receives about this provider. request.c fills in the fields
-       that depend on the request. */
-    gateway_balancer_Provider seen;
+    uint64_t serial; /* nonzero and never reused */
+    Origin origin;
+    char name[PROVIDER_NAME_BYTES];
+    char server[LABEL_BYTES]; /* its name in the catalog of its node */
+    gateway_config_ProviderKind kind;
     char url[500], root[500];              /* base URL, and the same without a trailing "/v1" */
+    uint16_t loopback_port;                /* or 0 */
     char fallback_model[MODEL_NAME_BYTES]; /* may be empty */
-    char *key;                             /* the complete Authorization header line, or NULL */
+    const char *key;        /* the Authorization header line, or NULL; belongs to the Settings */
+    char node[LABEL_BYTES]; /* the setting `node` */
+    node_Peer *peer;        /* the other member on which it runs, or NULL */
+    uint64_t catalog_index;
+    uint64_t base_price, price, demand; /* see gateway.billing.dynamic_price */
+    bool can_continue, is_shared;
+    bool is_retired; /* it is freed once its requests have ended */
+
     Model *models;
     size_t model_count;
-    Transfer probe;
-    node_Bytes response; /* response body of the health check */
-    bool second;         /* the health check is in its second step, which lists the loaded models */
-    bool known;          /* the first health check has finished */
-    bool has_list;       /* `models` has been configured or fetched */
-    uint64_t asked;      /* start of the latest health check, in ms */
+    bool has_list, has_fixed_list; /* `models` is known; it comes from the configuration */
+
+    Probe probe;
+    bool known, is_up; /* the first health check has finished; the latest check has passed */
+    gateway_health_Condition condition;
+    /* Why `condition` is not Healthy, why the latest check failed, and why the latest request
+       failed. Each may be empty. */
+    char obstacle[MESSAGE_BYTES], check_error[MESSAGE_BYTES], request_error[MESSAGE_BYTES];
+    /* What the routing rule receives. route.c fills in the fields that depend on the request. */
+    gateway_balancer_Provider seen;
     uint64_t requests, failures, tokens, credits;
-    uint64_t owed; /* credits owed to the provider's node and not yet included in a payment */
 } Provider;
 
-bool providers_begin(Gateway *gateway);
-void providers_end(Gateway *gateway);
-void providers_tick(Gateway *gateway); /* starts the health checks that are due */
-/* Returns the model with which the provider would serve a request. That is either the requested
-   model or the provider's fallback model. Returns NULL if the provider cannot serve the request. */
-const char *provider_model(const Provider *provider, const Body *request);
-/* Whether both providers would serve a request with the same model. */
-bool providers_agree(const Provider *a, const Provider *b, const Body *request);
-/* Records that the provider has served a model, and so has it in memory. */
-void provider_mark_loaded(Provider *provider, const char *name);
-/* Looks up `name` in the provider's model list, ignoring the fallback. Returns NULL if absent. */
-const Model *provider_find(const Provider *provider, const char *name);
+typedef struct Providers {
+    Provider **list;
+    size_t count;
+} Providers;
+
+Provider *provider_new(Gateway *gateway, Providers *table, Origin origin);
+/* Gives a discovered provider the settings of its engine; see gateway.sharing.discovered. */
+void provider_identify(Provider *provider, const char *owner);
+/* Moves a provider from gateway->scouts to gateway->providers. Returns false if it is there. */
+bool provider_promote(Provider *provider);
+void provider_retire(Provider *provider);
+/* Makes the tables agree with the settings. Running requests keep their providers. */
+void providers_apply_settings(Gateway *gateway);
+void providers_sweep(Providers *table); /* frees the retired providers that are idle */
+void providers_free(Providers *table);
+Provider *provider_by_serial(const Gateway *gateway, uint64_t serial); /* or NULL */
+
+/* Appends a model to `list`, an array of Model, with what the provider already knows about it.
+   Returns NULL if the name is invalid or the list is full. */
+Model *provider_list_model(const Provider *provider, node_Bytes *list, dol_String name);
+void provider_set_models(Provider *provider, node_Bytes *list); /* takes over the list */
+void model_public_name(Gateway *gateway, const char *name, char public_name[MODEL_NAME_BYTES]);
+Model *provider_find(const Provider *provider, const char *public_name); /* or NULL */
+/* Returns the provider's own model for a request, or NULL if it has at most a fallback model. */
+Model *provider_match(const Provider *provider, const Request *request);
+/* Returns the name under which the provider would serve a request, which may be that of its
+   fallback model. Returns NULL if the provider cannot or may not serve the request. */
+const char *provider_model(const Provider *provider, const Request *request);
+/* Like provider_model, but the name is the same for all providers of one model. */
+const char *provider_public_model(const Provider *provider, const Request *request);
+
+/* ---- probe.c and exo.c: discovery, health checks and model lists ---- */
+
+void probes_tick(Gateway *gateway); /* starts the checks that are due */
+void probe_stop(Provider *provider);
 
 /* Returns whether the model is loaded and ready. `state` is exo's response to GET /state. */
 bool exo_has_loaded(const JsonValue *state, const char *model);
 /* Returns the free memory of all machines of an exo cluster in megabytes. */
 dol_Option_UInt64 exo_free_memory(const JsonValue *state);
-void provider_probe(Provider *provider);
 
-/* ---- billing.c: client budgets and payments to providers ---- */
+/* ---- members.c and publish.c: what the gateway learns from the mesh, and what it announces ----
+ */
+
+/* Replaces the providers of a member by those in its catalog. */
+void members_import(Gateway *gateway, node_Peer *peer);
+/* Derives the provider's condition from its health check and from the state of its node. */
+void provider_assess(Provider *provider);
+void publish_catalog(Gateway *gateway); /* passes it to the core if it has changed */
+/* Returns the provider that this node shares under the name `server`, or NULL. */
+Provider *publish_find(const Gateway *gateway, const char *server);
+void publish_load(Gateway *gateway); /* call it once a second */
+
+/* ---- clients.c: API keys and budgets ---- */
 
 typedef struct Client {
-    char name[64], key[200];
+    struct Client *next;
+    char name[64], key[200]; /* the key is empty once it has been removed */
     bool limited;
     uint64_t budget, spent; /* credits */
     uint64_t reserved;      /* the expected cost of the requests in flight, up to `budget` */
 } Client;
 
-/* Loads the API keys, each client's spending and the unpaid debts. Returns false after reporting
-   an error. */
-bool billing_begin(Gateway *gateway);
-void billing_end(Gateway *gateway);
-void billing_tick(Gateway *gateway);
-/* Charges the cost of a response to `client` and credits it to `provider`. `client` is NULL if
-   the gateway has no API keys. */
-void billing_spend(Gateway *gateway, Client *client, Provider *provider, uint64_t credits);
+/* Returns the clients in a keys file, or NULL after reporting an error. */
+Client *clients_read(const char *path);
+void clients_free(Client *first);
+/* Makes `listed` the valid keys, and takes it over. Spending and running requests are kept. */
+void clients_replace(Gateway *gateway, Client *listed);
+void clients_save(Gateway *gateway); /* writes gateway.spent if it is out of date */
+
+/* ---- holds.c: reservations in the ledger ---- */
+
+typedef struct Hold Hold;
+
+/* Reserves credits for the node of the attempt's provider. Later calls attempt_funded or
+   attempt_unfunded, and does so again whenever it renews the reservation. */
+void hold_open(Attempt *attempt, uint64_t credits);
+/* Pays `credits` out of the attempt's reservation, if it has one, and releases the rest. */
+void hold_close(Attempt *attempt, uint64_t credits);
+void holds_run(Gateway *gateway); /* makes the calls to the core that are due */
+bool holds_are_settled(const Gateway *gateway);
+void holds_end(Gateway *gateway);
 
 /* ---- cache.c: LRU cache of responses, keyed by a hash of the client, path and body ---- */
 
@@ -160,58 +282,60 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char 
 
 /* ---- attempt.c: one request sent to one provider ---- */
 
-typedef struct Request Request;
-
-/* The headers of a provider's response that reach the client. */
-typedef struct Head {
-    char type[100];
-    uint64_t retry_after_s; /* or 0 */
-    node_Bytes fields;      /* alternating names and values, each NUL-terminated */
-} Head;
-
-typedef struct Attempt {
+struct Attempt {
     Request *request;
     Provider *provider; /* NULL if this attempt is unused */
     Transfer transfer;
-    uint64_t asked,
-        last_data_ms; /* in ms: when the attempt started, and when it last received data */
-    unsigned status;
-    Head head;
+    uint64_t sent_us;         /* or 0 while the attempt waits for its reservation */
+    uint64_t first_output_us; /* or 0 */
+    uint64_t last_data_ms;
+    bool was_loaded, was_cached; /* see gateway.rates.Sample */
     bool paused;
-    bool lost;             /* another attempt of the same hedged request responded first */
-    node_Bytes body;       /* the request's body if it was rewritten for the provider, or empty */
+    bool lost;              /* another attempt of the same hedged request responded first */
+    node_Bytes body;        /* the request's body if it was rewritten for the provider, or empty */
+    Translator *translator; /* set if the provider lacks the request's API */
+    bool has_head;
     bool reads_events;     /* the response goes to `events` instead of `response` */
     Events events;         /* its usage and its error are also used for other responses */
     node_Bytes response;   /* received but not yet forwarded */
     uint64_t output_bytes; /* of `response`; only its generated part once it is complete */
+    uint64_t price;        /* of 1,000 tokens, when the attempt started */
+    uint64_t allowance;    /* the most tokens that are charged */
     uint64_t reserved;     /* the attempt's part of Client.reserved */
-} Attempt;
+    Hold *hold;            /* set if another node is paid */
+};
 
-/* Sends a request to a provider. Returns false if out of memory. */
-bool attempt_start(Request *request, Provider *provider);
+void attempt_start(Request *request, Provider *provider);
+void attempt_funded(Attempt *attempt);
+void attempt_unfunded(Attempt *attempt, unsigned status, const char *why);
 void attempts_stop(Request *request);  /* aborts all attempts of the request */
-void attempts_tick(Request *request);  /* fails attempts that exceed idle_timeout */
-void attempts_sweep(Gateway *gateway); /* aborts the attempts marked `lost` */
+void attempts_tick(Request *request);  /* fails attempts that have been silent for too long */
+void attempts_sweep(Gateway *gateway); /* aborts lost attempts, and resumes paused ones */
 
 /* ---- feedback.c: health, speed and tokens ---- */
 
 /* An event in the life of an attempt. DROPPED counts as neither success nor failure. */
 typedef enum Outcome { SENT, SUCCEEDED, FAILED, THROTTLED, DROPPED } Outcome;
 
-/* Takes a slot of the provider, and reserves the expected cost in the client's budget. */
+/* Takes a slot of the provider, and reserves the cost in the client's budget and in the ledger. */
 void feedback_sent(Attempt *attempt);
-/* Returns the slot and the reservation, updates the provider's statistics, and charges the client.
+/* Returns the slot and the reservations, updates the provider's statistics, and charges the client.
  */
 void feedback_ended(Attempt *attempt, Outcome outcome);
 gateway_retry_Verdict feedback_verdict(const Attempt *attempt);
+/* Whether the provider has served the previous turn of the request's conversation. */
+bool feedback_has_prompt(const Provider *provider, const Request *request);
 
 /* Estimates, for providers that report no usage and for requests that have not ended. */
 uint64_t usage_context_tokens(const Request *request); /* the prompt and max_tokens */
+gateway_rates_Work usage_expected_work(const Request *request);
 uint64_t usage_output_tokens(const Attempt *attempt);
 /* The usage of the whole request, if its latest provider has added `output_tokens`. */
 Usage usage_estimate(const Request *request, uint64_t output_tokens);
+/* Returns the limit on each completion that another node is paid for. */
+uint64_t usage_paid_limit(const Body *body);
 
-/* ---- request.c: validation, routing and queueing ---- */
+/* ---- request.c: the life of a request, and its response ---- */
 
 typedef enum Stage {
     RECEIVED,   /* not routed yet */
@@ -223,146 +347,257 @@ typedef enum Stage {
 
 enum { MAX_ATTEMPTS = 2 /* concurrent attempts per request: the original and a hedge */ };
 
-/* SUSPECTED is TRIED, with a response whose verdict was `Suspect`. */
-typedef enum Trial { UNTRIED, TRIED, SUSPECTED } Trial;
+/* A provider that a request was sent to. */
+typedef struct Trial {
+    uint64_t serial;
+    bool is_suspected; /* its response had the verdict `Suspect` */
+} Trial;
+
+/* Delivers a response to a client or to a member. None of the functions frees the request. */
+typedef struct Responder {
+    void (*respond)(Request *request); /* sends request->head and request->response */
+    void (*begin)(Request *request);   /* sends request->head, and starts a stream */
+    size_t (*write)(Request *request, const node_Bytes *data); /* returns the bytes buffered */
+    void (*end)(Request *request, bool is_complete);
+} Responder;
 
 struct Request {
     struct Request *previous, *next; /* list of all requests, oldest first */
     Gateway *gateway;
-    http_Request *http;
-    Stage stage;
-    bool streaming;   /* http_stream_begin has been called */
-    const char *path; /* such as "/chat/completions"; owned by `http` */
+    const Responder *responder;
+    void *connection; /* belongs to the responder */
+    Stage stage;      /* changed only by request_set_stage */
+    bool streaming;   /* the responder has begun a stream */
+    const Endpoint *endpoint;
     Client *client;
-    node_Bytes text; /* of the body */
+    node_Peer *visitor; /* the member that has sent the request, or NULL */
+    uint64_t pinned;    /* the serial of the provider that the visitor has chosen */
+    node_Bytes text;    /* of the body */
     Body body;
-    bool forwarded; /* sent by another gateway */
-    bool hedged;    /* hedging was tried; it happens at most once */
-    bool cached;
+    char model[MODEL_NAME_BYTES]; /* the public name of body.model */
+    char beta[400];               /* the header anthropic-beta */
+    uint64_t conversation;        /* a hash that all of its turns have in common */
+    bool forwarded;               /* sent by another gateway */
+    bool hedged;                  /* hedging was tried; it happens at most once */
+    bool is_cacheable, cached;
     bool is_cancelled; /* the client has disconnected */
     uint32_t crashes;  /* how many providers have closed their connections while serving it */
-    uint64_t tokens;   /* estimated context length: prompt plus completion */
-    uint64_t arrived, tried_at; /* times of arrival and of the latest routing decision, in ms */
+    uint64_t arrived, retry_at, dispatched_at; /* in ms */
     uint64_t turn;
-    Trial *tried; /* for each provider; an excluded provider counts as tried */
+    uint64_t charged_tokens;
+    node_Bytes trials; /* an array of Trial */
     uint8_t key[CACHE_KEY_BYTES];
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
     Attempt *from; /* the attempt being streamed, or NULL */
-    const Provider *provider;
-    unsigned status;
+    char provider[PROVIDER_NAME_BYTES];
+    char reason[MESSAGE_BYTES]; /* for the latest routing decision */
+    char error[MESSAGE_BYTES];  /* of the latest failed attempt, or of the whole request */
+    unsigned error_status;      /* for `error`, if it is not 503 */
     Head head;
     node_Bytes response;   /* the body, or the latest error of a provider */
     size_t buffered_bytes; /* written to the stream but not yet sent to the client */
     /* A copy of the response streamed so far, used to cache it. It stops growing at
        MAX_STREAM_BUFFER_BYTES. */
     node_Bytes copy;
-    /* The following fields are set when a provider fails in the middle of a stream. */
-    char stream_error[300]; /* error sent if no provider can resume */
+    char streamed_model[MODEL_NAME_BYTES]; /* the only model that may continue the stream */
     Transcript transcript;
 };
 
-/* Validates a fully received request, then serves it from the cache or routes it. */
-void request_begin(Request *request, Api api);
-/* Aborts the remaining attempts and completes the response: ends the stream, or sends the
-   buffered body with `status`. */
-void request_end(Request *request, unsigned status);
-/* Responds with an error in OpenAI's format, or ends the stream with one if it has started. */
+/* Takes over `text`. The caller frees the request once its response is sent or abandoned. */
+Request *request_new(Gateway *gateway, const Responder *responder, void *connection,
+                     const Endpoint *endpoint, node_Bytes *text);
+void request_free(Request *request);
+/* Validates a request, then serves it from the cache or routes it. */
+void request_begin(Request *request);
+void request_set_stage(Request *request, Stage stage);
+Trial *request_trial(const Request *request, const Provider *provider); /* or NULL */
+/* Aborts the remaining attempts and completes the response: ends the stream, or sends `head` and
+   `response`. */
+void request_end(Request *request);
+/* Responds with an error in the format of the request's API, or ends its stream with one. */
 __attribute__((format(printf, 4, 5))) void request_fail(Request *request, unsigned status,
                                                         const char *type, const char *format, ...);
-/* Starts a streamed response with the status and headers stored in the request. */
-void request_begin_stream(Request *request);
-/* Ends a started stream with an error event. A response that is not a stream of server-sent
-   events is aborted instead. */
-void request_break(Request *request, const char *why);
-/* Prepares the request so that another provider can continue the response after the provider
-   `before` has failed mid-stream. If none may or need do so, ends the stream and returns false. */
-bool request_resume(Request *request, const Provider *before);
+/* Appends an error object in Ollama's format or in OpenAI's. */
+void request_append_error(Gateway *gateway, bool is_ollama, unsigned status, const char *type,
+                          const char *message, node_Bytes *out);
+/* Ends a started stream with an error event. A response without events is aborted instead. */
+void request_break(Request *request);
+/* Reports how much of the stream the responder has yet to send. `request` is a Request. */
+void request_on_sent(void *request, size_t buffered_bytes);
+
+/* ---- resume.c ---- */
+
+/* Whether another provider may continue the stream that the client has received so far. */
+bool request_is_continuable(const Request *request);
+/* Called when the provider of a stream has failed. If no provider may or need continue the stream,
+   ends it and returns false. */
+bool request_resume(Request *request);
+
+/* ---- route.c: routing and queueing ---- */
+
 /* Asks the routing rule for a provider, then sends, queues or rejects the request. */
 void request_route(Request *request);
+/* Whether a healthy provider could take the request over. */
+bool request_has_alternative(const Request *request);
 void requests_tick(Gateway *gateway);
 /* Routes the queued requests that `provider` can serve, until it is at capacity. */
 void requests_retry(Gateway *gateway, const Provider *provider);
-uint32_t requests_queued(const Gateway *gateway);
 
-/* ---- server.c ---- */
+/* ---- decisions.c: the decision log, and the entries of the audit log ---- */
 
+typedef struct Decisions {
+    FILE *file;
+    node_Identity *identity;                /* signs the lines; NULL without a node key */
+    char previous[GATEWAY_LINE_HASH_BYTES]; /* of the file's last line */
+    uint64_t audit_due_ms, omitted;         /* the rate limit of the audit log */
+} Decisions;
+
+/* Opens or reopens the decision log. Returns false after reporting an error. */
+bool decisions_open(Gateway *gateway);
+void decisions_close(Decisions *decisions);
+/* Must be called inside dol_call. `words` explain the decision. */
+void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer_Record *record,
+                      const char *words);
+
+/* ---- server.c and visits.c: requests from clients and from members ---- */
+
+/* Returns false and sets errno on failure. */
 bool server_begin(Gateway *gateway);
-void server_end(Gateway *gateway);
+void server_set_keys(Gateway *gateway);
 
-/* ---- status.c: the GET endpoints; `user` is the Gateway ---- */
+bool visits_accept(void *gateway, node_ByteStream *stream, node_Peer *peer);
+void visits_sweep(Gateway *gateway); /* frees the visits that have ended or timed out */
+void visits_end(Gateway *gateway);
 
-void status_handle_models(http_Request *http, void *user);
-void status_handle_model(http_Request *http, void *user);
+/* ---- models.c and status.c: the GET endpoints; `user` is the Gateway ---- */
+
+/* One model, summarized over all of its providers. */
+typedef struct Listing {
+    const Model *model; /* preferably one with Ollama's details */
+    const Provider *provider;
+    bool loaded;
+} Listing;
+
+/* Returns all models, sorted by name. The caller frees the array. */
+Listing *models_list(const Gateway *gateway, uint32_t *count);
+/* The result borrows the model's strings. */
+gateway_catalog_SharedModel model_describe(const Provider *provider, const Model *model);
+void models_handle_list(http_Request *http, void *user);
+void models_handle_one(http_Request *http, void *user);
+void models_handle_ollama(http_Request *http, void *user); /* /api/tags and /api/ps */
+/* Responds to /api/show for a model that no Ollama has. Returns false in any other case. */
+bool models_show(Request *request);
+
+enum { RECENT_REQUESTS = 20 };
+
+typedef struct Recent {
+    gateway_status_RecentRequest entry; /* its strings point to the following arrays */
+    char model[MODEL_NAME_BYTES], client[LABEL_BYTES], provider[PROVIDER_NAME_BYTES],
+        detail[MESSAGE_BYTES];
+} Recent;
+
+void status_remember(const Request *request);
 void status_handle_health(http_Request *http, void *user);
 void status_handle_status(http_Request *http, void *user);
 void status_handle_metrics(http_Request *http, void *user);
-/* Appends the GatewayStatus as JSON. Returns false if it cannot be computed. */
-bool status_json(Gateway *gateway, node_Bytes *text);
+/* Must be called inside dol_call. The result borrows strings from the gateway. */
+gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway);
+
+/* ---- settings.c: enr.toml and the files that it names ---- */
+
+typedef struct Settings {
+    dol_Context *memory; /* owns the strings and lists of `config` */
+    node_Config node;
+    gateway_config_GatewayConfig config;
+    struct sockaddr_in6 address; /* all zeros if the gateway must not listen */
+    bool has_default_address;
+    Client *clients;
+    char **provider_keys; /* for Provider.key, parallel to config.providers */
+    node_Bytes tls_certificate, tls_key;
+} Settings;
+
+/* Returns NULL after reporting an error. */
+Settings *settings_load(const char *path, bool has_node);
+void settings_free(Settings *settings); /* accepts NULL */
+/* Resolves a file name from the configuration against the directory of enr.toml. */
+void settings_path(const Settings *settings, dol_String name, char path[NODE_PATH]);
 
 /* ---- gateway.c ---- */
 
-struct gateway_Gateway {
-    node_Config node;
-    gateway_config_GatewayConfig config;
-    dol_Context *settings; /* owns the strings and lists of `config` */
-    dol_Context *rules;    /* for calls into specs/gateway */
-    dol_Context *json;     /* scratch memory for gateway_append_json */
+enum { CONVERSATIONS = 4096 };
+
+struct Gateway {
+    node_Node *node; /* NULL in `enr gateway` */
+    uv_loop_t *loop;
+    const char *config_path;
+    Settings *settings;
+    const gateway_config_GatewayConfig *config; /* of `settings`; a reload replaces both */
+    dol_Context *rules;                         /* for routing, the catalogs and the status */
+    dol_Context *scratch;                       /* see gateway_call */
     log_Logger logger;
     gateway_Rule rule;
-    uv_loop_t loop;
-    uv_timer_t ticker;
-    uv_prepare_t prepare;
-    uv_signal_t signals[2];
-    uint64_t base, started; /* Unix time and uptime at startup, in ms */
-    uint64_t shutdown_ms;   /* when graceful shutdown began, in ms; or 0 */
+    uv_timer_t ticker, curl_timer;
+    uv_idle_t soon;
+    uv_signal_t hangup;
+    unsigned open_handles;
+    uint64_t base, started;        /* Unix time and uptime at startup, in ms */
+    uint64_t shutdown_ms, idle_ms; /* when the shutdown began and the last request ended; or 0 */
 
     CURLM *multi;
-    uv_timer_t curl_timer;
+    http_Server *server; /* NULL if the gateway does not listen */
+    char url[100];
 
-    http_Server *server;
+    Providers providers;
+    Providers scouts; /* the ports on which no model server has been found yet */
+    uint64_t serials;
+    node_Bytes changed_peers; /* pointers to the members whose catalogs have changed */
+    Hardware hardware;
+    struct HardwareJob *hardware_job;
+    bool has_new_catalog;
+    struct {
+        uint64_t hash, serial;
+    } conversations[CONVERSATIONS];
 
-    Provider *providers;
-    size_t provider_count;
-    gateway_balancer_Provider *asked; /* scratch array for RoutingInput.providers */
     Client *clients;
-    size_t client_count;
-    bool spent;                 /* gateway.spent is out of date */
-    uint64_t settled;           /* when billing last ran, in ms; or 0 */
-    client_Address node_socket; /* all zeros before billing_begin */
-    Transfer payment;
-    char key[CLIENT_KEY_BYTES]; /* the idempotency key of the pending payment */
-    node_Bytes payments;        /* pending payment: one line "NODE CREDITS" per payee */
-    bool outcome_unknown;       /* the outcome of the pending payment is unknown */
-    node_Bytes receipt;         /* the node's response to `payment` */
+    bool has_unsaved_spending;
+    uint64_t saved_ms;
+    Hold *holds;
+    struct Visit *visits;
     Cache cache;
-    bool losers; /* attempts_sweep has work to do */
+    bool must_sweep; /* attempts_sweep has work to do */
     Request *first, *last;
+    uint32_t queued;
     uint64_t turns, responses, errors, retried, cancelled;
-    FILE *record;
-    node_Identity *identity; /* signs the decision log; NULL without a node key */
-
-    /* The remaining fields are used only if the gateway runs as a thread inside a node's
-       process. */
-    uv_thread_t thread;
-    uv_async_t leave;
-    uv_mutex_t lock;            /* protects `status_snapshot` */
-    node_Bytes status_snapshot; /* snapshot of the JSON status, for other threads */
+    Decisions decisions;
+    Recent recent[RECENT_REQUESTS];
+    uint64_t recent_count;
 };
 
+/* `node` and `load` may be NULL. `config_path` must outlive the gateway. Returns NULL after
+   reporting an error. */
+Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, gateway_Load *load);
+/* Stops accepting requests. Returns whether the gateway is ready for gateway_free. */
+bool gateway_drain(Gateway *gateway);
+/* Aborts all requests. The memory is freed in the next iteration of the loop. */
+void gateway_free(Gateway *gateway);
+/* Schedules the work that callbacks of libcurl, of the HTTP server or of the core must not do. */
+void gateway_soon(Gateway *gateway);
 /* Returns elapsed time in ms, including suspend. Its origin is the Unix time at startup. */
 uint64_t gateway_now(const Gateway *gateway);
-/* Resolves a file name from the configuration against the directory of enr.toml. */
-void gateway_data_path(const Gateway *gateway, dol_String name, char path[NODE_PATH]);
-/* Returns whether a Content-Type denotes server-sent events. */
-static inline bool gateway_is_stream(const char *type)
-{
-    return !strncmp(type, "text/event-stream", 17);
-}
+/* Like dol_call, with memory that is freed on return. `body` must not call gateway_call. */
+bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data);
 /* Appends a DOL value as JSON. Returns false, and appends nothing, if serialisation fails. */
 bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
                          const void *value);
-/* Returns the value of a non-negative JSON number, or 0 if `v` is NULL or anything else. */
-uint64_t gateway_json_unsigned(const JsonValue *v);
+
+/* Copies a DOL string to an array. */
+#define COPY_STRING(to, from) gateway_format(to, sizeof(to), "%.*s", (int)(from).len, (from).data)
+
+/* Returns whether a Content-Type denotes server-sent events, or Ollama's lines of JSON. */
+static inline bool gateway_is_stream(const char *type)
+{
+    return !strncmp(type, "text/event-stream", 17) || !strncmp(type, OLLAMA_STREAM_TYPE, 20);
+}
 
 #endif

@@ -1,32 +1,54 @@
-enr_SOURCES += \
-    runtime/enr/gateway/rule.h
+enr_SOURCES += runtime/enr/gateway/rule.h
 if NODE
-enr_SOURCES += \
-    runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
-endif
+libnode_la_SOURCES += runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
 if GATEWAY
-gateway_parsers = \
-    runtime/enr/gateway/body.c runtime/enr/gateway/body.h \
-    runtime/enr/gateway/events.c runtime/enr/gateway/events.h \
-    runtime/enr/gateway/span.c runtime/enr/gateway/span.h \
-    runtime/enr/gateway/text.c runtime/enr/gateway/text.h
-enr_SOURCES += $(gateway_parsers) \
+libnode_la_SOURCES += \
     runtime/enr/gateway/attempt.c \
-    runtime/enr/gateway/billing.c \
+    runtime/enr/gateway/body.c \
+    runtime/enr/gateway/body.h \
     runtime/enr/gateway/cache.c \
+    runtime/enr/gateway/clients.c \
+    runtime/enr/gateway/decisions.c \
+    runtime/enr/gateway/driver.c \
+    runtime/enr/gateway/endpoints.def \
+    runtime/enr/gateway/events.c \
+    runtime/enr/gateway/events.h \
     runtime/enr/gateway/exo.c \
     runtime/enr/gateway/feedback.c \
-    runtime/enr/gateway/gateway.c runtime/enr/gateway/gateway.h \
+    runtime/enr/gateway/gateway.c \
+    runtime/enr/gateway/gateway.h \
+    runtime/enr/gateway/hardware.c \
+    runtime/enr/gateway/hardware.h \
+    runtime/enr/gateway/holds.c \
     runtime/enr/gateway/inner.h \
+    runtime/enr/gateway/members.c \
+    runtime/enr/gateway/models.c \
+    runtime/enr/gateway/ollama.h \
+    runtime/enr/gateway/ollama_request.c \
+    runtime/enr/gateway/ollama_response.c \
+    runtime/enr/gateway/probe.c \
     runtime/enr/gateway/provider.c \
+    runtime/enr/gateway/publish.c \
     runtime/enr/gateway/request.c \
     runtime/enr/gateway/resume.c \
+    runtime/enr/gateway/route.c \
     runtime/enr/gateway/server.c \
+    runtime/enr/gateway/settings.c \
+    runtime/enr/gateway/span.c \
+    runtime/enr/gateway/span.h \
     runtime/enr/gateway/status.c \
-    runtime/enr/gateway/transfer.c
+    runtime/enr/gateway/text.c \
+    runtime/enr/gateway/text.h \
+    runtime/enr/gateway/transfer.c \
+    runtime/enr/gateway/tunnel.c \
+    runtime/enr/gateway/visits.c
 
 unit_programs += tests/runtime/enr/gateway/parsers
-tests_runtime_enr_gateway_parsers_SOURCES = tests/runtime/enr/gateway/parsers.c $(gateway_parsers)
+tests_runtime_enr_gateway_parsers_SOURCES = tests/runtime/enr/gateway/parsers.c
 tests_runtime_enr_gateway_parsers_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_gateway_parsers_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_gateway_parsers_OBJECTS)
+else
+libnode_la_SOURCES += runtime/enr/gateway/disabled.c
+endif
 endif

@@ -1,308 +1,319 @@
-/* Periodic health checks. Each check fetches the provider's model list and, for exo and Ollama,
-   the models that are loaded. */
+/* The table of providers, and the names of their models. */
 #include "enr/gateway/inner.h"
 
-#include <errno.h>
-#include <stdlib.h>
-#include <string.h>
+#include <strings.h>
 
-enum {
-    PROBE_TIMEOUT_MS = 5000,
-    UNHEALTHY_INTERVAL_MS = 2000, /* maximum interval between checks of an unhealthy provider */
-    MAX_RESPONSE_BYTES = 8 << 20,
-};
+enum { MAX_MODELS = 2000 /* of one provider */ };
 
-/* ---- model names ---- */
+/* ---- models ---- */
 
-/* Whether the requested model name `asked` matches the name `own` in the provider's model list. For
-   Ollama, and for a gateway that may be in front of it, "llama3" also matches "llama3:latest". */
-static bool is_name(const Provider *provider, const char *own, const char *asked)
+typedef struct Naming {
+    const Gateway *gateway;
+    const char *name;
+    char *public_name;
+    bool is_shared;
+} Naming;
+
+static void name_model(dol_Context *ctx, void *data)
 {
-    size_t len = strlen(asked);
-    bool has_tags = provider->config->kind == gateway_config_ProviderKind_Ollama ||
-                    provider->config->kind == gateway_config_ProviderKind_Gateway;
-    return !strncmp(own, asked, len) && (!own[len] || (has_tags && !strcmp(own + len, ":latest")));
+    Naming *naming = data;
+    const gateway_config_GatewayConfig *config = naming->gateway->config;
+    dol_String name = gateway_sharing_public_name(ctx, config, dol_str(naming->name));
+    gateway_format(naming->public_name, MODEL_NAME_BYTES, "%.*s", (int)name.len, name.data);
+    naming->is_shared = gateway_sharing_is_shared_model(ctx, config, name);
 }
 
-const Model *provider_find(const Provider *provider, const char *name)
+void model_public_name(Gateway *gateway, const char *name, char public_name[MODEL_NAME_BYTES])
+{
+    *public_name = 0;
+    gateway_call(gateway, name_model, &(Naming){gateway, name, public_name, false});
+}
+
+static void update_name(Gateway *gateway, Model *model)
+{
+    Naming naming = {gateway, model->name, model->public_name, false};
+    gateway_call(gateway, name_model, &naming);
+    model->is_shared = naming.is_shared;
+}
+
+Model *provider_list_model(const Provider *provider, node_Bytes *list, dol_String name)
+{
+    Model model = {0};
+    if (!name.len || name.len >= MODEL_NAME_BYTES || list->len == MAX_MODELS * sizeof model)
+        return NULL;
+    COPY_STRING(model.name, name);
+    for (size_t i = 0; i < provider->model_count; i++)
+        if (!strcmp(provider->models[i].name, model.name))
+            model = provider->models[i];
+    update_name(provider->gateway, &model);
+    node_bytes_append(list, &model, sizeof model);
+    return (Model *)(list->data + list->len) - 1;
+}
+
+void provider_set_models(Provider *provider, node_Bytes *list)
+{
+    free(provider->models);
+    provider->models = (Model *)list->data;
+    provider->model_count = list->len / sizeof(Model);
+    provider->has_list = true;
+    *list = (node_Bytes){0};
+}
+
+Model *provider_find(const Provider *provider, const char *public_name)
 {
     for (size_t i = 0; i < provider->model_count; i++)
-        if (is_name(provider, provider->models[i].name, name))
+        if (!strcasecmp(provider->models[i].public_name, public_name))
             return &provider->models[i];
     return NULL;
 }
 
-/* The vectors of another model would be useless, and nothing would reveal the mistake. */
-const char *provider_model(const Provider *provider, const Body *request)
+/* Several models of a provider can have one public name, so an exact name wins. */
+Model *provider_match(const Provider *provider, const Request *request)
 {
-    if (provider_find(provider, request->model))
-        return request->model;
-    return *provider->fallback_model && request->api != API_VECTORS ? provider->fallback_model
-                                                                    : NULL;
+    for (size_t i = 0; i < provider->model_count; i++)
+        if (!strcmp(provider->models[i].name, request->body.model))
+            return &provider->models[i];
+    return provider_find(provider, request->model);
 }
 
-bool providers_agree(const Provider *a, const Provider *b, const Body *request)
+static bool may_serve(const Provider *provider, const Request *request)
 {
-    const char *first = provider_model(a, request), *second = provider_model(b, request);
-    return first && second && !strcmp(first, second);
+    const Gateway *gateway = provider->gateway;
+    const Client *client = request->client;
+    if (request->body.api == API_OLLAMA_SHOW)
+        return provider->kind == gateway_config_ProviderKind_Ollama;
+    return provider->kind != gateway_config_ProviderKind_Cloud ||
+           gateway_sharing_may_use_cloud(
+               gateway->rules, gateway->config,
+               &(dol_Option_String){client != NULL, dol_str(client ? client->name : "")});
 }
 
-void provider_mark_loaded(Provider *provider, const char *name)
+/* Ollama repeats the name that it was given, so it gets the client's name if it accepts that. */
+static bool omits_latest(const Provider *provider, const char *own, const char *asked)
 {
-    const Model *model = provider_find(provider, name);
+    return provider->kind == gateway_config_ProviderKind_Ollama &&
+           !strncmp(own, asked, strlen(asked)) && !strcmp(own + strlen(asked), ":latest");
+}
+
+const char *provider_model(const Provider *provider, const Request *request)
+{
+    const Model *model = provider_match(provider, request);
+    const char *asked = request->body.model;
+    if (provider->is_retired || !may_serve(provider, request))
+        return NULL;
+    if (request->visitor &&
+        !(provider->serial == request->pinned && provider->is_shared && model && model->is_shared))
+        return NULL;
     if (model)
-        provider->models[model - provider->models].loaded = true;
+        return omits_latest(provider, model->name, asked) ? asked : model->name;
+    /* The vectors of another model would be useless, and nothing would reveal the mistake. */
+    return *provider->fallback_model && api_generates(request->body.api) ? provider->fallback_model
+                                                                         : NULL;
 }
 
-/* ---- parsing responses ---- */
-
-static void add_model(Model **models, size_t *count, const char *name, bool loaded, uint64_t size)
+const char *provider_public_model(const Provider *provider, const Request *request)
 {
-    if (!*name || strlen(name) >= MODEL_NAME_BYTES)
-        return;
-    Model *more = node_alloc(*count + 1, sizeof *more);
-    if (*count)
-        memcpy(more, *models, *count * sizeof *more);
-    free(*models);
-    *models = more;
-    Model *model = &more[(*count)++];
-    snprintf(model->name, sizeof model->name, "%s", name);
-    model->loaded = loaded;
-    model->size = size;
+    const char *name = provider_model(provider, request);
+    return name && name != provider->fallback_model ? request->model : name;
 }
 
-static const char *text_of(const JsonValue *v, const char *key)
+/* ---- the tables ---- */
+
+static void append(Providers *table, Provider *provider)
 {
-    const JsonValue *found = json_get(v, key);
-    return found && found->kind == JSON_STRING ? found->text : "";
+    Provider **longer = node_alloc(table->count + 1, sizeof *longer);
+    if (table->count)
+        memcpy(longer, table->list, table->count * sizeof *longer);
+    free(table->list);
+    table->list = longer;
+    table->list[table->count++] = provider;
 }
 
-/* Replaces the provider's model list with the list in a response such as {"data": [{"id":
-   "llama3"}, …]}. If the provider is exo, each entry also has the model's size. If it is another
-   gateway, each entry also says whether the model is loaded. */
-static bool take_list(Provider *provider, const JsonValue *response)
+Provider *provider_new(Gateway *gateway, Providers *table, Origin origin)
 {
-    gateway_config_ProviderKind kind = provider->config->kind;
-    const JsonValue *list = json_get(response, "data");
-    Model *models = NULL;
-    size_t count = 0;
-    if (!list || list->kind != JSON_ARRAY)
-        return false;
-    for (uint32_t i = 0; i < list->len; i++) {
-        const JsonValue *one = &list->items[i], *loaded = json_get(one, "loaded");
-        bool asks =
-            kind == gateway_config_ProviderKind_Exo || kind == gateway_config_ProviderKind_Ollama;
-        const Model *known = provider_find(provider, text_of(one, "id"));
-        add_model(&models, &count, text_of(one, "id"),
-                  asks ? known && known->loaded : !loaded || loaded->kind != JSON_FALSE,
-                  gateway_json_unsigned(json_get(one, "storage_size_megabytes")));
-    }
+    Provider *provider = node_alloc(1, sizeof *provider);
+    provider->gateway = gateway;
+    provider->serial = ++gateway->serials;
+    provider->origin = origin;
+    provider->seen.slots = 1;
+    provider->seen.speed = gateway_estimate_Speed_default(gateway->rules);
+    append(table, provider);
+    return provider;
+}
+
+static void provider_free(Provider *provider)
+{
+    probe_stop(provider);
     free(provider->models);
-    provider->models = models;
-    provider->model_count = count;
-    provider->has_list = true;
-    return true;
+    free(provider);
 }
 
-/* Marks the loaded models, from exo's GET /state or Ollama's GET /api/ps. */
-static bool take_loaded(Provider *provider, const JsonValue *response)
+void provider_retire(Provider *provider)
 {
-    bool exo = provider->config->kind == gateway_config_ProviderKind_Exo;
-    const JsonValue *list = json_get(response, exo ? "instances" : "models");
-    if (!list || (list->kind != JSON_ARRAY && list->kind != JSON_OBJECT))
-        return false;
-    for (size_t k = 0; k < provider->model_count; k++) {
-        Model *model = &provider->models[k];
-        model->loaded = exo && exo_has_loaded(response, model->name);
-        for (uint32_t i = 0; !exo && list->kind == JSON_ARRAY && i < list->len; i++)
-            model->loaded |= !strcmp(text_of(&list->items[i], "name"), model->name);
-    }
-    if (exo)
-        provider->seen.memory = exo_free_memory(response);
-    return true;
+    provider->is_retired = true;
+    provider->key = NULL;
+    provider_set_models(provider, &(node_Bytes){0});
+    probe_stop(provider);
 }
 
-/* ---- health checks ---- */
-
-static void set_health(Provider *provider, bool healthy, const char *why)
+bool provider_promote(Provider *provider)
 {
-    dol_String name = provider->config->name;
-    const log_Logger *logger = &provider->gateway->logger;
-    bool changed = healthy != provider->seen.healthy || !provider->known;
-    if (changed && healthy)
-        log_write(logger, LOG_LEVEL_INFO, "gateway.provider_up", "Provider %.*s is healthy.",
-                  (int)name.len, name.data);
-    else if (changed)
-        log_write(logger, LOG_LEVEL_WARN, "gateway.provider_down",
-                  "Provider %.*s failed its health check: %s", (int)name.len, name.data, why);
-    provider->seen.healthy = healthy;
-    provider->known = true;
-}
-
-static bool on_data(void *user, const char *data, size_t len)
-{
-    Provider *provider = user;
-    if (provider->response.len + len <= MAX_RESPONSE_BYTES)
-        node_bytes_append(&provider->response, data, len);
-    return true;
-}
-
-static bool ask(Provider *provider);
-
-static void on_end(void *user, CURLcode code)
-{
-    Provider *provider = user;
-    Gateway *gateway = provider->gateway;
-    long status = transfer_status(&provider->probe);
-    char why[100];
-    JsonError error;
-    transfer_stop(gateway, &provider->probe);
-    Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *response = code == CURLE_OK && status == 200 && arena
-                                    ? json_parse(arena, (char *)provider->response.data,
-                                                 provider->response.len, MAX_JSON_DEPTH, &error)
-                                    : NULL;
-    bool good = response && (provider->second               ? take_loaded(provider, response)
-                             : provider->config->models.len ? true
-                                                            : take_list(provider, response));
-    arena_free(arena);
-    snprintf(why, sizeof why, "%s",
-             code != CURLE_OK ? curl_easy_strerror(code)
-             : status != 200  ? "GET /models returned an error status"
-                              : "GET /models did not return a model list");
-    /* Some servers do not implement GET /models. If the configuration lists their models, any
-       HTTP response counts as healthy. */
-    bool healthy = good || provider->second || (code == CURLE_OK && provider->config->models.len);
-    gateway_config_ProviderKind kind = provider->config->kind;
-    bool more =
-        kind == gateway_config_ProviderKind_Exo || kind == gateway_config_ProviderKind_Ollama;
-    if (good && !provider->second && more) {
-        provider->second = true;
-        if (ask(provider))
-            return;
-    }
-    set_health(provider, healthy, why);
-    if (healthy)
-        requests_retry(gateway, provider);
-}
-
-static bool ask(Provider *provider)
-{
-    char url[600];
-    const char *const headers[] = {"Accept: application/json", "X-Enr-Gateway: 1", provider->key,
-                                   NULL};
-    bool exo = provider->config->kind == gateway_config_ProviderKind_Exo;
-    snprintf(url, sizeof url, "%s%s", provider->second ? provider->root : provider->url,
-             !provider->second ? "/models"
-             : exo             ? "/state"
-                               : "/api/ps");
-    provider->probe.user = provider;
-    provider->probe.on_data = on_data;
-    provider->probe.on_end = on_end;
-    provider->response.len = 0;
-    return transfer_start(provider->gateway, &provider->probe,
-                          &(TransferOptions){url, NULL, 0, PROBE_TIMEOUT_MS, headers, NULL});
-}
-
-void provider_probe(Provider *provider)
-{
-    if (provider->probe.easy)
-        return;
-    provider->second = false;
-    provider->asked = gateway_now(provider->gateway);
-    ask(provider);
-}
-
-void providers_tick(Gateway *gateway)
-{
-    uint64_t now = gateway_now(gateway), every = gateway->config.check_interval.ms;
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        Provider *provider = &gateway->providers[i];
-        uint64_t pause =
-            provider->seen.healthy || every < UNHEALTHY_INTERVAL_MS ? every : UNHEALTHY_INTERVAL_MS;
-        if (now - provider->asked >= pause)
-            provider_probe(provider);
-    }
-}
-
-/* ---- start and stop ---- */
-
-static bool read_key(const Gateway *gateway, Provider *provider)
-{
-    char path[NODE_PATH];
-    node_Bytes text;
-    if (!provider->config->key_file.len)
-        return true;
-    gateway_data_path(gateway, provider->config->key_file, path);
-    if (!node_read_file(path, 1000, &text)) {
-        fprintf(stderr, "enr: key_file of provider %.*s: %s: %s\n", (int)provider->config->name.len,
-                provider->config->name.data, path, strerror(errno));
-        return false;
-    }
-    size_t len = strcspn((char *)text.data, "\r\n");
-    provider->key = node_alloc(len + 30, 1);
-    snprintf(provider->key, len + 30, "Authorization: Bearer %.*s", (int)len, (char *)text.data);
-    sodium_memzero(text.data, text.len);
-    node_bytes_free(&text);
-    return true;
-}
-
-static void read_url(Provider *provider)
-{
-    dol_String url = provider->config->url;
-    size_t len = url.len;
-    while (len && url.data[len - 1] == '/')
-        len--;
-    snprintf(provider->url, sizeof provider->url, "%.*s", (int)len, url.data);
-    if (len > 3 && !memcmp(url.data + len - 3, "/v1", 3))
-        len -= 3;
-    snprintf(provider->root, sizeof provider->root, "%.*s", (int)len, url.data);
-}
-
-static void set_initial(dol_Context *ctx, void *user)
-{
-    Provider *provider = user;
-    provider->seen = gateway_balancer_at_first(ctx, provider->config);
-}
-
-bool providers_begin(Gateway *gateway)
-{
-    size_t count = gateway->provider_count = gateway->config.providers.len;
-    gateway->providers = node_alloc(count, sizeof *gateway->providers);
-    gateway->asked = node_alloc(count, sizeof *gateway->asked);
-    for (size_t i = 0; i < count; i++) {
-        Provider *provider = &gateway->providers[i];
-        const gateway_config_ProviderConfig *config = &gateway->config.providers.data[i];
-        provider->gateway = gateway;
-        provider->config = config;
-        snprintf(provider->fallback_model, sizeof provider->fallback_model, "%.*s",
-                 (int)config->fallback_model.len, config->fallback_model.data);
-        read_url(provider);
-        if (!read_key(gateway, provider) || !dol_call(gateway->rules, NULL, set_initial, provider))
-            return false;
-        for (uint32_t k = 0; k < config->models.len; k++) {
-            char name[MODEL_NAME_BYTES];
-            snprintf(name, sizeof name, "%.*s", (int)config->models.data[k].len,
-                     config->models.data[k].data);
-            add_model(&provider->models, &provider->model_count, name, true, 0);
+    Providers *scouts = &provider->gateway->scouts;
+    for (size_t i = 0; i < scouts->count; i++)
+        if (scouts->list[i] == provider) {
+            scouts->list[i] = scouts->list[--scouts->count];
+            append(&provider->gateway->providers, provider);
+            return true;
         }
-        provider->has_list = config->models.len != 0;
-        provider_probe(provider);
-    }
-    return true;
+    return false;
 }
 
-void providers_end(Gateway *gateway)
+void providers_sweep(Providers *table)
 {
-    for (size_t i = 0; gateway->providers && i < gateway->provider_count; i++) {
-        Provider *provider = &gateway->providers[i];
-        transfer_stop(gateway, &provider->probe);
-        if (provider->key)
-            sodium_memzero(provider->key, strlen(provider->key));
-        free(provider->key);
-        free(provider->models);
-        node_bytes_free(&provider->response);
+    size_t kept = 0;
+    for (size_t i = 0; i < table->count; i++)
+        if (table->list[i]->is_retired && !table->list[i]->seen.busy)
+            provider_free(table->list[i]);
+        else
+            table->list[kept++] = table->list[i];
+    table->count = kept;
+}
+
+void providers_free(Providers *table)
+{
+    for (size_t i = 0; i < table->count; i++)
+        provider_free(table->list[i]);
+    free(table->list);
+    *table = (Providers){0};
+}
+
+Provider *provider_by_serial(const Gateway *gateway, uint64_t serial)
+{
+    for (size_t i = 0; i < gateway->providers.count; i++)
+        if (gateway->providers.list[i]->serial == serial)
+            return gateway->providers.list[i];
+    return NULL;
+}
+
+/* ---- settings ---- */
+
+/* A URL without a path gets "/v1", which every engine has. */
+static void set_url(Provider *provider, dol_String url)
+{
+    while (url.len && url.data[url.len - 1] == '/')
+        url.len--;
+    bool has_version = url.len > 3 && !memcmp(url.data + url.len - 3, "/v1", 3);
+    url.len -= has_version ? 3 : 0;
+    COPY_STRING(provider->root, url);
+    const char *host = strstr(provider->root, "://");
+    gateway_format(provider->url, sizeof provider->url, "%s%s", provider->root,
+                   has_version || !host || !strchr(host + 3, '/') ? "/v1" : "");
+    provider->loopback_port = transfer_loopback_port(provider->url);
+}
+
+static void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config)
+{
+    const Gateway *gateway = provider->gateway;
+    bool has_prefix = provider->origin == DISCOVERED && gateway->node;
+    COPY_STRING(provider->server, config->name);
+    COPY_STRING(provider->fallback_model, config->fallback_model);
+    COPY_STRING(provider->node, config->node);
+    gateway_format(provider->name, sizeof provider->name, "%s%s%s",
+                   has_prefix ? node_self(&gateway->node->peers)->name : "", has_prefix ? "/" : "",
+                   provider->server);
+    set_url(provider, config->url);
+    provider->kind = config->kind;
+    if (provider->base_price != config->price_per_1k_tokens || !gateway->config->dynamic_pricing)
+        provider->price = provider->base_price = config->price_per_1k_tokens;
+    provider->can_continue = gateway_config_ProviderConfig_can_continue(gateway->rules, config);
+    provider->is_shared =
+        gateway_sharing_is_shared(gateway->rules, gateway->config, config, provider->loopback_port);
+    provider->seen.rank = gateway_config_ProviderConfig_place(gateway->rules, config);
+    provider->seen.context = config->context_length;
+    provider->seen.slots = provider->probe.slots ? provider->probe.slots : config->max_concurrency;
+}
+
+static void apply_discovered(dol_Context *ctx, void *data)
+{
+    Provider *provider = data;
+    gateway_config_ProviderConfig config = gateway_sharing_discovered(
+        ctx, provider->gateway->config, provider->loopback_port, dol_str(provider->probe.owner));
+    provider_configure(provider, &config);
+}
+
+void provider_identify(Provider *provider, const char *owner)
+{
+    assert(provider->origin == DISCOVERED);
+    gateway_format(provider->probe.owner, sizeof provider->probe.owner, "%s", owner);
+    gateway_call(provider->gateway, apply_discovered, provider);
+}
+
+static void apply_configured(Gateway *gateway, uint32_t index)
+{
+    const gateway_config_ProviderConfig *config = NODE_ITEM(gateway->config->providers, index);
+    Provider *provider = NULL;
+    node_Bytes list = {0};
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        Provider *old = gateway->providers.list[i];
+        if (old->origin == CONFIGURED && dol_string_equal(dol_str(old->server), config->name))
+            provider = old;
     }
-    free(gateway->providers);
-    free(gateway->asked);
+    if (!provider)
+        provider = provider_new(gateway, &gateway->providers, CONFIGURED);
+    provider_configure(provider, config);
+    provider->is_retired = false;
+    provider->key = gateway->settings->provider_keys[index];
+    provider->has_fixed_list = config->models.len != 0;
+    for (uint32_t i = 0; i < config->models.len; i++) {
+        Model *model =
+            provider_list_model(provider, &list, *(const dol_String *)NODE_ITEM(config->models, i));
+        if (model)
+            model->loaded = true;
+    }
+    if (provider->has_fixed_list)
+        provider_set_models(provider, &list);
+}
+
+static Provider *find_port(const Providers *table, Origin origin, uint16_t port)
+{
+    for (size_t i = 0; i < table->count; i++)
+        if (table->list[i]->origin == origin && table->list[i]->loopback_port == port &&
+            (origin == DISCOVERED || !table->list[i]->is_retired))
+            return table->list[i];
+    return NULL;
+}
+
+static void apply_port(Gateway *gateway, uint16_t port)
+{
+    if (!port || find_port(&gateway->providers, CONFIGURED, port) ||
+        find_port(&gateway->scouts, DISCOVERED, port))
+        return;
+    Provider *provider = find_port(&gateway->providers, DISCOVERED, port);
+    if (!provider)
+        provider = provider_new(gateway, &gateway->scouts, DISCOVERED);
+    provider->is_retired = false;
+    provider->loopback_port = port;
+    gateway_call(gateway, apply_discovered, provider);
+}
+
+void providers_apply_settings(Gateway *gateway)
+{
+    const Providers *table = &gateway->providers;
+    providers_free(&gateway->scouts);
+    for (size_t i = 0; i < table->count; i++)
+        table->list[i]->is_retired |= table->list[i]->origin != ANNOUNCED;
+    for (uint32_t i = 0; i < gateway->config->providers.len; i++)
+        apply_configured(gateway, i);
+    for (uint32_t i = 0; i < gateway->config->discover_ports.len; i++)
+        apply_port(gateway, *(const uint16_t *)NODE_ITEM(gateway->config->discover_ports, i));
+    for (size_t i = 0; i < table->count; i++) {
+        Provider *provider = table->list[i];
+        if (provider->is_retired)
+            provider_retire(provider);
+        for (size_t k = 0; k < provider->model_count; k++)
+            update_name(gateway, &provider->models[k]);
+        provider->probe.started_ms = 0;
+        provider_assess(provider);
+    }
+    gateway->has_new_catalog = true;
 }

@@ -7,7 +7,8 @@ static const char purpose[] = "decision";
 /* Returns the bytes to sign: the packed record without its seal. */
 static dol_String sealed_part(dol_Context *ctx, const gateway_balancer_Record *record)
 {
-    gateway_balancer_Record bare = {.input = record->input, .decision = record->decision};
+    gateway_balancer_Record bare = *record;
+    bare.seal.some = false;
     return core_signed_bytes(ctx, &gateway_balancer_Record_type, &bare);
 }
 
@@ -35,4 +36,11 @@ gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *r
         !node_signed(key, purpose, (const uint8_t *)part.data, part.len, signature))
         return SEAL_WRONG;
     return SEAL_GOOD;
+}
+
+void gateway_hash_line(const char *line, size_t len, char hex[GATEWAY_LINE_HASH_BYTES])
+{
+    uint8_t hash[crypto_hash_sha256_BYTES];
+    crypto_hash_sha256(hash, (const uint8_t *)line, len - (len && line[len - 1] == '\n'));
+    sodium_bin2hex(hex, GATEWAY_LINE_HASH_BYTES, hash, sizeof hash);
 }

@@ -23,4 +23,8 @@ void gateway_seal(dol_Context *ctx, const node_Identity *identity, gateway_Digit
 /* Verifies a record's signature. */
 gateway_Sealed gateway_sealed(dol_Context *ctx, const gateway_balancer_Record *record);
 
+enum { GATEWAY_LINE_HASH_BYTES = 65 };
+/* Hashes a line without its line feed, for Record.previous. */
+void gateway_hash_line(const char *line, size_t len, char hex[GATEWAY_LINE_HASH_BYTES]);
+
 #endif

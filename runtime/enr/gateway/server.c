@@ -1,32 +1,31 @@
-/* The gateway's routes and access control, and the lifetime of inference requests. */
+/* The gateway's HTTP routes and their access control. */
 #include "enr/gateway/inner.h"
 
-#include <errno.h>
-#include <stdlib.h>
+#include <strings.h>
 #include <sys/resource.h>
 
 enum {
     CLIENT_TIMEOUT_S = 60,
     DISCONNECT_CHECK_MS = 250,
     MAX_OPEN_FILES = 30000,
-    RESERVED_FILES = 1000 /* file descriptors for purposes other than client connections */
+    FALLBACK_CONNECTIONS = 400
 };
 
 /* ---- errors and access control ---- */
 
-/* Sends an error response in OpenAI's format. The error's `type` field is derived from `status`.
-   OpenAI has several types for status 429, so in that case `code` is used as the type. */
+/* Sends an error that does not belong to an inference request. */
 static void send_error(http_Request *http, unsigned status, const char *code, const char *message,
                        void *user)
 {
     Gateway *gateway = user;
-    const char *type = status == 429   ? code
-                       : status >= 500 ? "server_error"
-                                       : "invalid_request_error";
-    gateway_openai_ErrorResponse response = {
-        .error = {.message = dol_str(message), .type = dol_str(type), .code = status}};
+    node_Bytes body = {0};
+    (void)code;
     gateway->errors++;
-    http_respond_json(http, status, &gateway_openai_ErrorResponse_type, &response);
+    request_append_error(gateway, !strncmp(http_path(http), "/api/", 5), status,
+                         status >= 500 ? "server_error" : "invalid_request_error", message, &body);
+    gateway_appendf(&body, "\n");
+    http_respond(http, status, "application/json", body.data, body.len);
+    node_bytes_free(&body);
 }
 
 static bool is_loopback_origin(const char *origin)
@@ -44,10 +43,32 @@ static bool is_loopback_origin(const char *origin)
 
 static bool is_allowed_origin(const Gateway *gateway, const char *origin)
 {
-    for (uint32_t i = 0; i < gateway->config.allowed_origins.len; i++)
-        if (dol_string_equal(gateway->config.allowed_origins.data[i], dol_str(origin)))
+    for (uint32_t i = 0; i < gateway->config->allowed_origins.len; i++)
+        if (dol_string_equal(*(const dol_String *)NODE_ITEM(gateway->config->allowed_origins, i),
+                             dol_str(origin)))
             return true;
     return is_loopback_origin(origin);
+}
+
+/* Whether a Host header cannot result from DNS rebinding: it has an address, a name that no public
+   zone can have, or the name of an allowed origin. */
+static bool is_allowed_host(const Gateway *gateway, const char *header)
+{
+    char host[NODE_ENDPOINT_BYTES], origin[NODE_ENDPOINT_BYTES + 10];
+    struct sockaddr_in6 address;
+    uint16_t port;
+    if (!header || node_read_numeric_endpoint(header, &address))
+        return true;
+    if (!node_split_endpoint(header, host, &port))
+        return false;
+    const char *zone = strrchr(host, '.');
+    if (!zone || !strcasecmp(zone, ".localhost") || !strcasecmp(zone, ".internal"))
+        return true;
+    snprintf(origin, sizeof origin, "https://%s", header);
+    if (is_allowed_origin(gateway, origin))
+        return true;
+    snprintf(origin, sizeof origin, "http://%s", header);
+    return is_allowed_origin(gateway, origin);
 }
 
 /* A preflight request carries no API key (Fetch Standard, section 3.3.2). */
@@ -61,18 +82,17 @@ static void respond_to_preflight(http_Request *http)
     http_respond(http, 204, "text/plain", "", 0);
 }
 
-/* Decides whether to serve a request, and implements CORS. If no API keys are configured, rejects
+/* Implements CORS. If no API keys are configured, rejects
    requests from other web pages, which could otherwise use the gateway through the user's
    browser. */
-static bool admit(http_Request *http, void *user)
+static bool admit_origin(http_Request *http, const Gateway *gateway)
 {
-    const Gateway *gateway = user;
     const char *origin = http_header(http, "Origin");
     if (!origin)
         return true;
     bool is_preflight = http_header(http, "Access-Control-Request-Method") != NULL;
     if (!is_allowed_origin(gateway, origin)) {
-        if (gateway->client_count && !is_preflight)
+        if (gateway->config->keys_file.len && !is_preflight)
             return true;
         http_fail(http, 403, "forbidden_origin",
                   "web pages of this origin may not use the gateway; add the origin to "
@@ -87,119 +107,185 @@ static bool admit(http_Request *http, void *user)
     return !is_preflight;
 }
 
-/* ---- inference requests ---- */
-
-static void free_request(void *data, bool completed)
+static bool admit(http_Request *http, void *user)
 {
-    Request *request = data;
-    Gateway *gateway = request->gateway;
-    (void)completed;
-    request->is_cancelled = request->stage != ENDED;
-    gateway->cancelled += request->is_cancelled;
-    request->stage = ENDED;
-    attempts_stop(request);
-    *(request->previous ? &request->previous->next : &gateway->first) = request->next;
-    *(request->next ? &request->next->previous : &gateway->last) = request->previous;
-    node_bytes_free(&request->text);
-    node_bytes_free(&request->copy);
-    node_bytes_free(&request->head.fields);
-    transcript_free(&request->transcript);
-    node_bytes_free(&request->response);
-    free(request->tried);
-    free(request);
+    const Gateway *gateway = user;
+    const char *hops = http_header(http, HOPS_HEADER);
+    if (hops && strcmp(hops, "1") != 0)
+        http_fail(http, 508, "loop_detected",
+                  "the request has passed two gateways; join the machines instead");
+    else if (!gateway->config->keys_file.len &&
+             !is_allowed_host(gateway, http_header(http, "Host")))
+        http_fail(http, 403, "forbidden_host",
+                  "header Host: the gateway has no API keys, so use its address, or add the "
+                  "origin to gateway.allowed_origins");
+    else
+        return admit_origin(http, gateway);
+    return false;
 }
 
-static Api api_of(const char *path)
+/* ---- inference requests ---- */
+
+static void set_headers(const Request *request)
 {
-    return !strcmp(path, "/chat/completions") ? API_CHAT
-           : !strcmp(path, "/completions")    ? API_COMPLETIONS
-           : !strcmp(path, "/responses")      ? API_RESPONSES
-           : !strcmp(path, "/messages")       ? API_MESSAGES
-                                              : API_VECTORS;
+    http_Request *http = request->connection;
+    const node_Bytes *fields = &request->head.fields;
+    for (size_t at = 0; at < fields->len;) {
+        const char *name = (const char *)fields->data + at, *value = name + strlen(name) + 1;
+        http_set_header(http, name, value);
+        at += strlen(name) + strlen(value) + 2;
+    }
+    if (request->head.retry_after_s) {
+        char seconds[24];
+        snprintf(seconds, sizeof seconds, "%" PRIu64, request->head.retry_after_s);
+        http_set_header(http, "Retry-After", seconds);
+    }
+    if (request->cached)
+        http_set_header(http, "X-Enr-Cache", "hit");
+    if (*request->provider)
+        http_set_header(http, "X-Enr-Provider", request->provider);
+    if (*request->reason && request->head.status == 200)
+        http_set_header(http, "X-Enr-Reason", request->reason);
+}
+
+static void respond(Request *request)
+{
+    set_headers(request);
+    http_respond(request->connection, request->head.status, request->head.type,
+                 request->response.data, request->response.len);
+}
+
+static void begin_stream(Request *request)
+{
+    set_headers(request);
+    http_set_header(request->connection, "X-Accel-Buffering", "no"); /* for nginx in front */
+    http_stream_begin(request->connection, request->head.status, request->head.type,
+                      request_on_sent, request);
+}
+
+static size_t write_stream(Request *request, const node_Bytes *data)
+{
+    return http_stream_write(request->connection, data->data, data->len);
+}
+
+static void end_stream(Request *request, bool is_complete)
+{
+    if (is_complete)
+        http_stream_end(request->connection);
+    else
+        http_abort(request->connection);
+}
+
+static void on_close(void *request, bool completed)
+{
+    (void)completed;
+    request_free(request);
 }
 
 static void handle_inference(http_Request *http, void *user)
 {
-    Gateway *gateway = user;
-    Request *request = node_alloc(1, sizeof *request);
-    request->gateway = gateway;
-    request->http = http;
-    request->path = http_path(http);
+    static const Responder responder = {respond, begin_stream, write_stream, end_stream};
+    const char *beta = http_header(http, "anthropic-beta");
+    Request *request =
+        request_new(user, &responder, http, endpoint_find(http_path(http)), http_body(http));
     request->client = http_token_owner(http);
-    request->forwarded = http_header(http, "X-Enr-Gateway") != NULL;
-    request->text = *http_body(http);
-    *http_body(http) = (node_Bytes){0};
-    request->arrived = gateway_now(gateway);
-    request->tried = node_alloc(gateway->provider_count, sizeof *request->tried);
-    request->previous = gateway->last;
-    *(gateway->last ? &gateway->last->next : &gateway->first) = request;
-    gateway->last = request;
-    http_on_close(http, free_request, request);
-    request_begin(request, api_of(request->path));
+    request->forwarded = http_header(http, HOPS_HEADER) != NULL;
+    if (beta && gateway_is_printable(beta))
+        gateway_format(request->beta, sizeof request->beta, "%s", beta);
+    http_on_close(http, on_close, request);
+    request_begin(request);
 }
 
-/* ---- start and stop ---- */
+/* ---- other routes ---- */
+
+/* Ollama's command line and many of its clients probe this route. */
+static void handle_root(http_Request *http, void *user)
+{
+    static const char text[] = "enr is running\n";
+    (void)user;
+    http_respond(http, 200, "text/plain", text, strlen(text));
+}
+
+static void handle_version(http_Request *http, void *user)
+{
+    (void)user;
+    http_respond_json(http, 200, &gateway_ollama_Version_type,
+                      &(gateway_ollama_Version){dol_str(OLLAMA_API_VERSION)});
+}
+
+static void refuse_change(http_Request *http, void *user)
+{
+    (void)user;
+    http_fail(http, 403, "forbidden",
+              "the gateway never changes a model store; run this command on the machine itself");
+}
 
 static const http_Route routes[] = {
-    {"POST", "/chat/completions", true, handle_inference},
-    {"POST", "/completions", true, handle_inference},
-    {"POST", "/embeddings", true, handle_inference},
-    {"POST", "/rerank", true, handle_inference},
-    {"POST", "/responses", true, handle_inference},
-    {"POST", "/messages", true, handle_inference},
-    {"GET", "/models", true, status_handle_models},
-    {"GET", "/models/*", true, status_handle_model},
+#define ENDPOINT(path, api) {"POST", path, true, handle_inference},
+#include "enr/gateway/endpoints.def"
+#undef ENDPOINT
+    {"GET", "/models", true, models_handle_list},
+    {"GET", "/models/*", true, models_handle_one},
+    {"GET", "/api/tags", true, models_handle_ollama},
+    {"GET", "/api/ps", true, models_handle_ollama},
+    {"GET", "/api/version", false, handle_version},
+    {"POST", "/api/pull", true, refuse_change},
+    {"POST", "/api/push", true, refuse_change},
+    {"POST", "/api/create", true, refuse_change},
+    {"POST", "/api/copy", true, refuse_change},
+    {"DELETE", "/api/delete", true, refuse_change},
+    {"GET", "/", false, handle_root},
+    {"HEAD", "/", false, handle_root},
     {"GET", "/health", false, status_handle_health},
     {"GET", "/status", true, status_handle_status},
     {"GET", "/metrics", true, status_handle_metrics},
 };
 
-/* Sets the limit on open files, and returns the number of client connections that it allows. */
+/* ---- start and stop ---- */
+
+/* Raises the limit on open files, and returns the number of client connections that it allows. */
 static unsigned connection_limit(void)
 {
     struct rlimit files;
     if (getrlimit(RLIMIT_NOFILE, &files) != 0)
-        return RESERVED_FILES;
-    files.rlim_cur = files.rlim_max < MAX_OPEN_FILES ? files.rlim_max : MAX_OPEN_FILES;
-    setrlimit(RLIMIT_NOFILE, &files);
-    return (unsigned)(files.rlim_cur > 2 * RESERVED_FILES ? files.rlim_cur - RESERVED_FILES
-                                                          : files.rlim_cur / 2);
+        return FALLBACK_CONNECTIONS;
+    rlim_t wanted = files.rlim_max < MAX_OPEN_FILES ? files.rlim_max : MAX_OPEN_FILES;
+    if (files.rlim_cur < wanted)
+        setrlimit(RLIMIT_NOFILE, &(struct rlimit){wanted, files.rlim_max});
+    /* Connections to providers need as many descriptors again, and the node needs the rest. */
+    return (unsigned)(wanted * 2 / 5);
 }
 
 bool server_begin(Gateway *gateway)
 {
-    const http_Options options = {.address = gateway->node.gateway,
+    const Settings *settings = gateway->settings;
+    const http_Options options = {.address = settings->address,
+                                  .tls_certificate = (const char *)settings->tls_certificate.data,
+                                  .tls_key = (const char *)settings->tls_key.data,
                                   .max_body_bytes = MAX_BODY_BYTES,
+                                  .max_total_body_bytes = MAX_TOTAL_BODY_BYTES,
                                   .timeout_s = CLIENT_TIMEOUT_S,
                                   .max_connections = connection_limit(),
                                   .disconnect_check_ms = DISCONNECT_CHECK_MS,
                                   .optional_prefix = "/v1",
-                                  .allow_anonymous = !gateway->client_count,
                                   .token_header = "X-Api-Key",
                                   .admit = admit,
                                   .send_error = send_error,
                                   .user = gateway};
-    char address[80];
-    node_show_address(&options.address, address, sizeof address);
-    gateway->server = http_start(&gateway->loop, &options);
-    if (!gateway->server) {
-        fprintf(stderr, "enr: gateway.address: cannot listen on %s: %s\n", address,
-                strerror(errno));
+    if (!(gateway->server = http_start(gateway->loop, &options)))
         return false;
-    }
     http_add_routes(gateway->server, routes, DOL_COUNT(routes), gateway);
-    for (size_t i = 0; i < gateway->client_count; i++)
-        http_add_token(gateway->server, gateway->clients[i].key, &gateway->clients[i]);
+    server_set_keys(gateway);
     return true;
 }
 
-void server_end(Gateway *gateway)
+void server_set_keys(Gateway *gateway)
 {
-    /* End all requests first. Otherwise, aborting one request would free its provider and dispatch
-     * a queued request to it. */
-    for (Request *request = gateway->first; request; request = request->next)
-        request->stage = ENDED;
-    http_stop(gateway->server);
-    gateway->server = NULL;
-    assert(!gateway->first);
+    if (!gateway->server)
+        return;
+    http_clear_tokens(gateway->server);
+    http_allow_anonymous(gateway->server, !gateway->config->keys_file.len);
+    for (Client *client = gateway->clients; client; client = client->next)
+        if (*client->key)
+            http_add_token(gateway->server, client->key, client);
 }

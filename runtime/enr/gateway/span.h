@@ -7,7 +7,7 @@
 #include "enr/common/bytes.h"
 #include "util/json.h"
 
-enum { SPAN_MAX_DEPTH = 200, SPAN_MAX_EDITS = 8 };
+enum { SPAN_MAX_DEPTH = 200, SPAN_MAX_EDITS = 10 };
 
 /* The source text of a value, which points into the document. A zeroed Span is an absent value,
    and all functions accept it. */
@@ -23,6 +23,15 @@ Span span_scan(const void *text, size_t len, JsonError *error);
 static inline bool span_starts_with(Span span, char c)
 {
     return span.len && *span.text == c;
+}
+static inline Span span_of(const node_Bytes *bytes)
+{
+    return (Span){(const char *)bytes->data, bytes->len};
+}
+static inline void span_append(node_Bytes *bytes, Span span)
+{
+    if (span.len)
+        node_bytes_append(bytes, span.text, span.len);
 }
 /* Whether the source text is exactly `json`. */
 bool span_is(Span span, const char *json);

@@ -1,86 +1,17 @@
-/* The read-only endpoints: model list, status and Prometheus metrics. */
+/* The gateway's health, status and Prometheus metrics. */
+#include "enr/common/clock.h"
 #include "enr/gateway/inner.h"
 #include "enr/http/metrics.h"
 
-#include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-
-/* ---- GET /v1/models ---- */
-
-static bool is_listed(const gateway_openai_ModelEntry *entries, uint32_t count, const char *name)
-{
-    for (uint32_t i = 0; i < count; i++)
-        if (!strcmp(entries[i].id.data, name))
-            return true;
-    return false;
-}
-
-static bool is_loaded(const Gateway *gateway, const char *name)
-{
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        const Model *model = provider_find(&gateway->providers[i], name);
-        if (model && model->loaded)
-            return true;
-    }
-    return false;
-}
-
-static gateway_openai_ModelEntry entry_of(const Provider *provider, const char *name)
-{
-    return (gateway_openai_ModelEntry){.id = dol_str(name),
-                                       .object = dol_str("model"),
-                                       .owned_by = provider->config->name,
-                                       .loaded = is_loaded(provider->gateway, name)};
-}
-
-void status_handle_models(http_Request *http, void *user)
-{
-    const Gateway *gateway = user;
-    /* If the client is another gateway, omit the models that are available only through further
-       gateways. A request is forwarded between gateways at most once. */
-    bool local_only = http_header(http, "X-Enr-Gateway") != NULL;
-    size_t capacity = 1;
-    uint32_t count = 0;
-    for (size_t i = 0; i < gateway->provider_count; i++)
-        capacity += gateway->providers[i].model_count;
-    gateway_openai_ModelEntry *entries = node_alloc(capacity, sizeof *entries);
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        const Provider *provider = &gateway->providers[i];
-        if (local_only && provider->config->kind == gateway_config_ProviderKind_Gateway)
-            continue;
-        for (size_t k = 0; k < provider->model_count; k++) {
-            const char *name = provider->models[k].name;
-            if (!is_listed(entries, count, name))
-                entries[count++] = entry_of(provider, name);
-        }
-    }
-    gateway_openai_ModelList list = {.object = dol_str("list"), .data = {entries, count, 0}};
-    http_respond_json(http, 200, &gateway_openai_ModelList_type, &list);
-    free(entries);
-}
-
-void status_handle_model(http_Request *http, void *user)
-{
-    const Gateway *gateway = user;
-    const char *name = http_path(http) + strlen("/models/");
-    for (size_t i = 0; i < gateway->provider_count; i++)
-        if (provider_find(&gateway->providers[i], name)) {
-            gateway_openai_ModelEntry entry = entry_of(&gateway->providers[i], name);
-            http_respond_json(http, 200, &gateway_openai_ModelEntry_type, &entry);
-            return;
-        }
-    http_fail(http, 404, "invalid_request_error",
-              "no provider has that model; GET /v1/models lists the models");
-}
+enum { MAX_LISTED_QUEUE = 100, STATUS_DISCONNECTED = 499 /* as in nginx's log */ };
 
 /* ---- GET /health ---- */
 
 void status_handle_health(http_Request *http, void *user)
 {
-    const Gateway *gateway = user;
-    for (size_t i = 0; i < gateway->provider_count; i++)
-        if (gateway->providers[i].known && gateway->providers[i].seen.healthy) {
+    const Providers *table = &((const Gateway *)user)->providers;
+    for (size_t i = 0; i < table->count; i++)
+        if (table->list[i]->seen.healthy && table->list[i]->model_count) {
             http_respond_json(http, 200, &gateway_openai_Health_type,
                               &(gateway_openai_Health){dol_str("ok")});
             return;
@@ -88,12 +19,51 @@ void status_handle_health(http_Request *http, void *user)
     http_fail(http, 503, "server_error", "no provider is healthy; see GET /status");
 }
 
+/* ---- recent requests ---- */
+
+void status_remember(const Request *request)
+{
+    Gateway *gateway = request->gateway;
+    Recent *recent = &gateway->recent[gateway->recent_count++ % RECENT_REQUESTS];
+    strcpy(recent->model, request->model);
+    strcpy(recent->provider, request->provider);
+    strcpy(recent->client, request->visitor  ? request->visitor->name
+                           : request->client ? request->client->name
+                                             : "");
+    strcpy(recent->detail, request->is_cancelled         ? "The client disconnected."
+                           : request->head.status == 200 ? request->reason
+                           : *request->error             ? request->error
+                                                         : "The provider refused the request.");
+    recent->entry = (gateway_status_RecentRequest){
+        .at = node_system_time_ms(),
+        .model = dol_str(recent->model),
+        .client = dol_str(recent->client),
+        .provider = dol_str(recent->provider),
+        .status = request->is_cancelled ? STATUS_DISCONNECTED : request->head.status,
+        .tokens = request->charged_tokens,
+        .duration_ms = gateway_now(gateway) - request->arrived,
+        .detail = dol_str(recent->detail)};
+}
+
+static dol_List_gateway_status_RecentRequest recent_requests(dol_Context *ctx,
+                                                             const Gateway *gateway)
+{
+    gateway_status_RecentRequest *list = dol_alloc(ctx, RECENT_REQUESTS * sizeof *list);
+    uint32_t count = 0;
+    for (; count < RECENT_REQUESTS && count < gateway->recent_count; count++)
+        list[count] = gateway->recent[(gateway->recent_count - 1 - count) % RECENT_REQUESTS].entry;
+    return (dol_List_gateway_status_RecentRequest){list, count, 0};
+}
+
 /* ---- GET /status ---- */
 
-typedef struct StatusCall {
-    Gateway *gateway;
-    node_Bytes *text;
-} StatusCall;
+/* Includes the requests of other members, as far as the provider has slots for them. */
+static uint32_t in_flight(const Provider *provider)
+{
+    uint32_t own = provider->seen.busy, slots = provider->seen.slots;
+    uint64_t foreign = provider->seen.outlook.foreign;
+    return own >= slots ? own : foreign >= slots - own ? slots : own + (uint32_t)foreign;
+}
 
 static const char *task_of(const Gateway *gateway, const Provider *provider)
 {
@@ -107,8 +77,8 @@ static const char *task_of(const Gateway *gateway, const Provider *provider)
 static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gateway,
                                          const Provider *provider)
 {
-    uint32_t busy = provider->seen.busy, slots = provider->seen.slots;
-    gateway_presence_Member member = {.name = provider->config->name,
+    uint32_t busy = in_flight(provider), slots = provider->seen.slots;
+    gateway_presence_Member member = {.name = dol_str(provider->name),
                                       .healthy = provider->seen.healthy};
     gateway_presence_Activity activity = {
         .queue = busy,
@@ -120,24 +90,88 @@ static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gatewa
     return member;
 }
 
+static void raise_speed(dol_Context *ctx, dol_Option_UInt64 *highest, const Model *model)
+{
+    dol_Option_UInt64 speed = gateway_rates_Rates_tokens_per_second(ctx, &model->rates);
+    if (speed.some && (!highest->some || speed.value > highest->value))
+        *highest = speed;
+}
+
+static void add_machine(dol_Context *ctx, const Provider *provider,
+                        gateway_status_ProviderStatus *status)
+{
+    const node_Node *node = provider->gateway->node;
+    status->machine = dol_str("");
+    if (provider->peer) {
+        const enr_types_NodeId id = {dol_str(provider->peer->id)};
+        status->machine = dol_str(provider->peer->name);
+        status->hardware.value =
+            gateway_subsystem_State_catalog_of(ctx, &core_state(node->mesh)->subsystems.gateway, id)
+                .hardware;
+    } else if (node && provider->loopback_port) {
+        status->machine = dol_str(node_self(&node->peers)->name);
+        status->hardware.value = hardware_describe(ctx, &provider->gateway->hardware);
+    }
+    status->hardware.some = status->hardware.value.processors != 0;
+}
+
 static gateway_status_ProviderStatus provider_status(dol_Context *ctx, const Provider *provider,
                                                      const gateway_presence_Member *member)
 {
     dol_String *models = dol_alloc(ctx, (provider->model_count + 1) * sizeof *models);
-    for (size_t i = 0; i < provider->model_count; i++)
-        models[i] = dol_str(provider->models[i].name);
-    return (gateway_status_ProviderStatus){.name = member->name,
-                                           .presence =
-                                               gateway_presence_Member_presence(ctx, member),
-                                           .healthy = provider->seen.healthy,
-                                           .in_flight = provider->seen.busy,
-                                           .slots = provider->seen.slots,
-                                           .expected_ms = provider->seen.speed.latency,
-                                           .requests = provider->requests,
-                                           .failures = provider->failures,
-                                           .tokens = provider->tokens,
-                                           .credits = provider->credits,
-                                           .models = {models, (uint32_t)provider->model_count, 0}};
+    bool is_failing = provider->seen.healthy && *provider->request_error && !provider->seen.busy;
+    gateway_status_ProviderStatus status = {
+        .name = member->name,
+        .presence = is_failing ? dol_str("Its latest request failed")
+                    : provider->condition == gateway_health_Condition_Withdrawn
+                        ? dol_str("Not used")
+                        : gateway_presence_Member_presence(ctx, member),
+        .healthy = provider->seen.healthy,
+        .in_flight = in_flight(provider),
+        .slots = provider->seen.slots,
+        .expected_ms = provider->seen.speed.latency,
+        .requests = provider->requests,
+        .failures = provider->failures,
+        .tokens = provider->tokens,
+        .credits = provider->credits,
+        .models = {models, (uint32_t)provider->model_count, 0},
+        .price_per_1k_tokens = provider->price,
+        .error = dol_str(is_failing ? provider->request_error : provider->obstacle)};
+    for (size_t i = 0; i < provider->model_count; i++) {
+        models[i] = dol_str(provider->models[i].public_name);
+        raise_speed(ctx, &status.tokens_per_second, &provider->models[i]);
+    }
+    add_machine(ctx, provider, &status);
+    return status;
+}
+
+static gateway_status_ModelStatus model_status(dol_Context *ctx, const Listing *listing)
+{
+    const Providers *table = &listing->provider->gateway->providers;
+    gateway_status_ModelStatus status = {.name = dol_str(listing->model->public_name),
+                                         .loaded = listing->loaded};
+    status.providers.data = dol_alloc(ctx, table->count * sizeof(dol_String));
+    for (size_t i = 0; i < table->count; i++) {
+        const Model *model = provider_find(table->list[i], listing->model->public_name);
+        if (!model || !table->list[i]->seen.healthy)
+            continue;
+        uint64_t context = model_describe(table->list[i], model).context_length;
+        status.providers.data[status.providers.len++] = dol_str(table->list[i]->name);
+        status.context_length = context > status.context_length ? context : status.context_length;
+        raise_speed(ctx, &status.tokens_per_second, model);
+    }
+    return status;
+}
+
+static dol_List_gateway_status_ModelStatus model_statuses(dol_Context *ctx, const Gateway *gateway)
+{
+    uint32_t count;
+    Listing *all = models_list(gateway, &count);
+    gateway_status_ModelStatus *list = dol_alloc(ctx, (count + 1) * sizeof *list);
+    for (uint32_t i = 0; i < count; i++)
+        list[i] = model_status(ctx, &all[i]);
+    free(all);
+    return (dol_List_gateway_status_ModelStatus){list, count, 0};
 }
 
 /* Estimates a queued request's waiting time in ms. `before` is the number of requests for the
@@ -145,9 +179,9 @@ static gateway_status_ProviderStatus provider_status(dol_Context *ctx, const Pro
 static uint64_t expected_wait(const Gateway *gateway, const Request *request, uint64_t before)
 {
     uint64_t slots = 0, latency = 0;
-    for (size_t i = 0; i < gateway->provider_count; i++) {
-        const Provider *provider = &gateway->providers[i];
-        if (!provider->seen.healthy || !provider_model(provider, &request->body))
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        const Provider *provider = gateway->providers.list[i];
+        if (!provider->seen.healthy || !provider_model(provider, request))
             continue;
         slots += provider->seen.slots;
         latency += provider->seen.speed.latency * provider->seen.slots;
@@ -159,15 +193,14 @@ static dol_List_gateway_status_QueuedRequest queued_requests(dol_Context *ctx,
                                                              const Gateway *gateway)
 {
     enum { REASON_BYTES = 100 };
-    gateway_status_QueuedRequest *queued =
-        dol_alloc(ctx, (requests_queued(gateway) + 1) * sizeof *queued);
+    gateway_status_QueuedRequest *queued = dol_alloc(ctx, MAX_LISTED_QUEUE * sizeof *queued);
     uint32_t count = 0;
     for (const Request *request = gateway->first; request; request = request->next) {
         uint64_t position = 0;
-        if (request->stage != QUEUED)
+        if (request->stage != QUEUED || count == MAX_LISTED_QUEUE)
             continue;
-        for (const Request *other = gateway->first; other != request; other = other->next)
-            position += other->stage == QUEUED && !strcmp(other->body.model, request->body.model);
+        for (uint32_t i = 0; i < count; i++)
+            position += !strcmp(queued[i].model.data, request->body.model);
         char *reason = dol_alloc(ctx, REASON_BYTES);
         snprintf(reason, REASON_BYTES,
                  "All providers of the model are busy. Estimated wait: %" PRIu64 " s.",
@@ -181,43 +214,53 @@ static dol_List_gateway_status_QueuedRequest queued_requests(dol_Context *ctx,
     return (dol_List_gateway_status_QueuedRequest){queued, count, 0};
 }
 
-static void write_status(dol_Context *ctx, void *data)
+gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway)
 {
-    const StatusCall *call = data;
-    const Gateway *gateway = call->gateway;
-    uint32_t count = (uint32_t)gateway->provider_count;
-    gateway_presence_Member *members = dol_alloc(ctx, count * sizeof *members);
-    gateway_status_ProviderStatus *providers = dol_alloc(ctx, count * sizeof *providers);
+    uint32_t count = (uint32_t)gateway->providers.count;
+    gateway_presence_Member *members = dol_alloc(ctx, (count + 1) * sizeof *members);
+    dol_List_gateway_status_ProviderStatus providers = {
+        dol_alloc(ctx, (count + 1) * sizeof *providers.data), count, 0};
     for (uint32_t i = 0; i < count; i++) {
-        members[i] = member_of(ctx, gateway, &gateway->providers[i]);
-        providers[i] = provider_status(ctx, &gateway->providers[i], &members[i]);
+        members[i] = member_of(ctx, gateway, gateway->providers.list[i]);
+        providers.data[i] = provider_status(ctx, gateway->providers.list[i], &members[i]);
     }
     gateway_presence_Fleet fleet =
         gateway_presence_fleet(ctx, (dol_List_gateway_presence_Member){members, count, 0});
-    gateway_status_GatewayStatus status = {.status = fleet.status,
-                                           .message = fleet.message,
-                                           .providers = {providers, count, 0},
-                                           .waiting = queued_requests(ctx, gateway)};
-    dol_String json = dol_json_write(ctx, &gateway_status_GatewayStatus_type, &status);
-    node_bytes_append(call->text, json.data, json.len);
+    dol_Option_String outage = gateway_status_outage(ctx, providers);
+    return (gateway_status_GatewayStatus){.status = outage.some ? dol_str("offline") : fleet.status,
+                                          .message = outage.some ? outage.value : fleet.message,
+                                          .providers = providers,
+                                          .waiting = queued_requests(ctx, gateway),
+                                          .url = dol_str(gateway->url),
+                                          .needs_key = gateway->config->keys_file.len != 0,
+                                          .models = model_statuses(ctx, gateway),
+                                          .recent = recent_requests(ctx, gateway)};
 }
 
-bool status_json(Gateway *gateway, node_Bytes *text)
+typedef struct StatusCall {
+    const Gateway *gateway;
+    http_Request *http;
+} StatusCall;
+
+static void respond_with_status(dol_Context *ctx, void *data)
 {
-    dol_context_reset(gateway->rules);
-    return dol_call(gateway->rules, NULL, write_status, &(StatusCall){gateway, text});
+    const StatusCall *call = data;
+    const Client *client = http_token_owner(call->http);
+    gateway_status_GatewayStatus status = status_of(ctx, call->gateway);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < status.recent.len; i++) /* a client sees only its own requests */
+        if (dol_string_equal(status.recent.data[i].client, dol_str(client ? client->name : "")))
+            status.recent.data[kept++] = status.recent.data[i];
+    status.recent.len = kept;
+    http_respond_json(call->http, 200, &gateway_status_GatewayStatus_type, &status);
 }
 
 void status_handle_status(http_Request *http, void *user)
 {
-    node_Bytes text = {0};
-    if (status_json(user, &text)) {
-        node_bytes_append(&text, "\n", 1);
-        http_respond(http, 200, "application/json", text.data, text.len);
-    } else {
+    Gateway *gateway = user;
+    dol_context_reset(gateway->rules);
+    if (!dol_call(gateway->rules, NULL, respond_with_status, &(StatusCall){gateway, http}))
         http_fail(http, 500, "internal_error", "cannot compute the gateway's status");
-    }
-    node_bytes_free(&text);
 }
 
 /* ---- GET /metrics ---- */
@@ -237,8 +280,8 @@ static void add_provider_metrics(http_Metrics *metrics, const Gateway *gateway)
         {HTTP_GAUGE, "enr_gateway_latency_seconds", "Moving average of the response time."}};
     for (size_t k = 0; k < DOL_COUNT(families); k++) {
         http_metric_family(metrics, families[k].type, families[k].name, families[k].help);
-        for (size_t i = 0; i < gateway->provider_count; i++) {
-            const Provider *p = &gateway->providers[i];
+        for (size_t i = 0; i < gateway->providers.count; i++) {
+            const Provider *p = gateway->providers.list[i];
             const double values[] = {(double)p->requests,
                                      (double)p->failures,
                                      (double)p->tokens,
@@ -247,7 +290,7 @@ static void add_provider_metrics(http_Metrics *metrics, const Gateway *gateway)
                                      p->seen.healthy,
                                      (double)p->seen.speed.latency / 1000};
             static_assert(DOL_COUNT(values) == DOL_COUNT(families), "one value per family");
-            http_metric_sample(metrics, "provider", p->config->name, values[k]);
+            http_metric_sample(metrics, "provider", dol_str(p->name), values[k]);
         }
     }
 }
@@ -268,6 +311,6 @@ void status_handle_metrics(http_Request *http, void *user)
     http_metric(&metrics, HTTP_COUNTER, "enr_gateway_cache_hits_total",
                 "Responses served from the cache.", (double)gateway->cache.hits);
     http_metric(&metrics, HTTP_GAUGE, "enr_gateway_queue_length",
-                "Requests waiting for a free provider.", requests_queued(gateway));
+                "Requests waiting for a free provider.", gateway->queued);
     http_respond_metrics(http, &metrics);
 }

@@ -1,7 +1,10 @@
 #include "enr/gateway/text.h"
 
+#include "util/utf8.h"
+
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 void gateway_appendf(node_Bytes *text, const char *format, ...)
 {
@@ -15,13 +18,34 @@ void gateway_appendf(node_Bytes *text, const char *format, ...)
 
 void gateway_append_json_string(node_Bytes *text, const char *value)
 {
+    gateway_append_json_bytes(text, value, strlen(value));
+}
+
+void gateway_append_json_bytes(node_Bytes *text, const char *value, size_t len)
+{
     node_bytes_append(text, "\"", 1);
-    for (; *value; value++) {
-        unsigned char c = (unsigned char)*value;
+    for (size_t i = 0; i < len; i++) {
+        unsigned char c = (unsigned char)value[i];
         if (c < 0x20 || c == '"' || c == '\\')
             gateway_appendf(text, "\\u%04x", c);
         else
             node_bytes_append(text, &c, 1);
     }
     node_bytes_append(text, "\"", 1);
+}
+
+void gateway_format(char *to, size_t size, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vsnprintf(to, size, format, args);
+    va_end(args);
+    utf8_replace_invalid(to, strlen(to));
+}
+
+bool gateway_is_printable(const char *text)
+{
+    while ((unsigned char)*text >= ' ' && *text != 0x7f)
+        text++;
+    return !*text;
 }

@@ -9,5 +9,11 @@ __attribute__((format(printf, 2, 3))) void gateway_appendf(node_Bytes *text, con
                                                            ...);
 /* Appends a string in quotes, with the escapes that JSON requires. */
 void gateway_append_json_string(node_Bytes *text, const char *value);
+void gateway_append_json_bytes(node_Bytes *text, const char *value, size_t len);
+/* Like snprintf, but the result is valid UTF-8 even if it is truncated or quotes other bytes. */
+__attribute__((format(printf, 3, 4))) void gateway_format(char *to, size_t size, const char *format,
+                                                          ...);
+/* Whether a string has no control characters, and so can be the value of an HTTP header. */
+bool gateway_is_printable(const char *text);
 
 #endif

@@ -13,7 +13,54 @@ typedef struct Socket {
     Gateway *gateway;
 } Socket;
 
+/* ---- the head of a response ---- */
+
+void head_set(Head *head, uint64_t status, const char *type, uint64_t retry_after_s)
+{
+    enum { MAX_RETRY_AFTER_S = 24 * 60 * 60 };
+    head->status = status >= 200 && status <= 999 ? (unsigned)status : 502;
+    snprintf(head->type, sizeof head->type, "%s",
+             type && *type && gateway_is_printable(type) ? type : "application/json");
+    head->retry_after_s = retry_after_s < MAX_RETRY_AFTER_S ? retry_after_s : MAX_RETRY_AFTER_S;
+}
+
+void head_add_field(Head *head, const char *name, const char *value)
+{
+    enum { MAX_FIELDS_BYTES = 2048 };
+    static const char limits[] = "x-ratelimit-";
+    bool is_forwarded = !strcasecmp(name, "X-Request-Id") || !strcasecmp(name, "Request-Id") ||
+                        !strncasecmp(name, limits, strlen(limits));
+    if (!is_forwarded || !gateway_is_printable(name) || strpbrk(name, " :") || !*value ||
+        !gateway_is_printable(value) ||
+        head->fields.len + strlen(name) + strlen(value) > MAX_FIELDS_BYTES)
+        return;
+    node_bytes_append(&head->fields, name, strlen(name) + 1);
+    node_bytes_append(&head->fields, value, strlen(value) + 1);
+}
+
+static void read_head(Transfer *transfer)
+{
+    CURL *easy = transfer->easy;
+    long status = 0;
+    const char *type = NULL;
+    curl_off_t pause = 0;
+    if (transfer->head.status)
+        return;
+    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(easy, CURLINFO_CONTENT_TYPE, &type);
+    curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &pause);
+    head_set(&transfer->head, (uint64_t)status, type, pause > 0 ? (uint64_t)pause : 0);
+    for (struct curl_header *at = NULL; (at = curl_easy_nextheader(easy, CURLH_HEADER, -1, at));)
+        head_add_field(&transfer->head, at->name, at->value);
+}
+
 /* ---- libcurl callbacks ---- */
+
+static const char *error_of(CURLcode code)
+{
+    return code == CURLE_ABORTED_BY_CALLBACK ? "it closed the connection without a response"
+                                             : curl_easy_strerror(code);
+}
 
 static void end_transfers(Gateway *gateway)
 {
@@ -25,7 +72,9 @@ static void end_transfers(Gateway *gateway)
         if (message->msg != CURLMSG_DONE)
             continue;
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, (char **)&transfer);
-        transfer->on_end(transfer->user, code);
+        if (code == CURLE_OK)
+            read_head(transfer);
+        transfer->on_end(transfer->user, code == CURLE_OK ? NULL : error_of(code));
     }
 }
 
@@ -82,7 +131,7 @@ static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void
         socket = node_alloc(1, sizeof *socket);
         socket->fd = fd;
         socket->gateway = gateway;
-        uv_poll_init_socket(&gateway->loop, &socket->poll, fd);
+        uv_poll_init_socket(gateway->loop, &socket->poll, fd);
         socket->poll.data = socket;
         curl_multi_assign(gateway->multi, fd, socket);
     }
@@ -94,9 +143,17 @@ static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void
 
 static size_t take(char *data, size_t size, size_t count, void *user)
 {
-    const Transfer *transfer = user;
+    Transfer *transfer = user;
     size_t len = size * count;
+    read_head(transfer);
     return transfer->on_data(transfer->user, data, len) ? len : CURL_WRITEFUNC_PAUSE;
+}
+
+/* Services that the node starts must not inherit a connection to a provider. */
+static curl_socket_t open_socket(void *user, curlsocktype purpose, struct curl_sockaddr *address)
+{
+    (void)user, (void)purpose;
+    return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
 /* If a reused connection closes without a response, libcurl sends the request again on each of its
@@ -110,24 +167,21 @@ static int limit_sends(void *user, char *remote_ip, char *local_ip, int remote_p
 
 /* ---- interface ---- */
 
-const char *transfer_error(CURLcode code)
-{
-    return code == CURLE_ABORTED_BY_CALLBACK ? "it closed the connection without a response"
-                                             : curl_easy_strerror(code);
-}
-
-static bool is_local(const char *url)
+uint16_t transfer_loopback_port(const char *url)
 {
     CURLU *parts = curl_url();
-    char *host = NULL;
+    char *host = NULL, *port = NULL;
     bool is_loopback =
         parts && !curl_url_set(parts, CURLUPART_URL, url, 0) &&
         !curl_url_get(parts, CURLUPART_HOST, &host, 0) &&
         (!strcasecmp(host, "localhost") || !strcmp(host, "[::1]") || !strcmp(host, "0.0.0.0") ||
          (!strncmp(host, "127.", 4) && !host[strspn(host, "0123456789.")]));
+    bool has_port = is_loopback && !curl_url_get(parts, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT);
+    uint16_t number = has_port ? (uint16_t)atoi(port) : 0;
     curl_free(host);
+    curl_free(port);
     curl_url_cleanup(parts);
-    return is_loopback;
+    return number;
 }
 
 static void drop(Transfer *transfer)
@@ -140,8 +194,7 @@ static void drop(Transfer *transfer)
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options)
 {
-    assert(transfer->on_data && transfer->on_end && options->deadline > 0);
-    transfer_stop(gateway, transfer);
+    assert(transfer->on_data && transfer->on_end && !transfer->easy && !transfer->head.status);
     CURL *easy = transfer->easy = curl_easy_init();
     if (!easy)
         return false;
@@ -157,17 +210,15 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, transfer->headers);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
-    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)options->deadline);
-    transfer->sends = 0;
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)options->timeout_ms);
+    curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, limit_sends);
     curl_easy_setopt(easy, CURLOPT_PREREQDATA, transfer);
-    if (options->unix_socket)
-        curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, options->unix_socket);
-    if (options->unix_socket || is_local(options->url))
+    if (options->is_on_loopback)
         curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore $http_proxy */
     if (options->body) {
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, options->body);
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)options->len);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, (const char *)options->body->data);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)options->body->len);
     }
     if (curl_multi_add_handle(gateway->multi, easy) == CURLM_OK)
         return true;
@@ -179,30 +230,25 @@ void transfer_resume(Transfer *transfer)
 {
     if (transfer->easy)
         curl_easy_pause(transfer->easy, CURLPAUSE_CONT);
+    else if (transfer->tunnel)
+        tunnel_resume(transfer);
 }
 
 void transfer_stop(Gateway *gateway, Transfer *transfer)
 {
+    node_bytes_free(&transfer->head.fields);
+    if (transfer->tunnel)
+        tunnel_stop(transfer);
     if (!transfer->easy)
         return;
     curl_multi_remove_handle(gateway->multi, transfer->easy);
     drop(transfer);
 }
 
-long transfer_status(const Transfer *transfer)
-{
-    long status = 0;
-    if (transfer->easy)
-        curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    return status;
-}
-
 bool transfers_begin(Gateway *gateway)
 {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK || !(gateway->multi = curl_multi_init()))
         return false;
-    uv_timer_init(&gateway->loop, &gateway->curl_timer);
-    gateway->curl_timer.data = gateway;
     curl_multi_setopt(gateway->multi, CURLMOPT_SOCKETFUNCTION, set_socket);
     curl_multi_setopt(gateway->multi, CURLMOPT_SOCKETDATA, gateway);
     curl_multi_setopt(gateway->multi, CURLMOPT_TIMERFUNCTION, set_time);

@@ -69,18 +69,6 @@ void http_respond_json(http_Request *request, unsigned status, const dol_Type *t
     dol_context_reset(ctx);
 }
 
-/* A message may quote arbitrary bytes of the request, but JSON must be valid UTF-8. */
-static void replace_invalid_utf8(char *text, size_t len)
-{
-    uint32_t code_point;
-    for (size_t i = 0; i < len;) {
-        size_t size = utf8_decode(text + i, len - i, &code_point);
-        if (size == 1 && code_point == 0xFFFD)
-            text[i] = '?';
-        i += size;
-    }
-}
-
 void http_fail(http_Request *request, unsigned status, const char *code, const char *format, ...)
 {
     const http_Options *options = &request->server->options;
@@ -94,7 +82,7 @@ void http_fail(http_Request *request, unsigned status, const char *code, const c
         http_abort(request);
         return;
     }
-    replace_invalid_utf8(message, (size_t)len);
+    utf8_replace_invalid(message, (size_t)len); /* it may quote the request */
     options->send_error(request, status, code, message, options->user);
     free(message);
 }

@@ -41,6 +41,11 @@ void http_clear_tokens(http_Server *server)
     }
 }
 
+void http_allow_anonymous(http_Server *server, bool is_allowed)
+{
+    server->options.allow_anonymous = is_allowed;
+}
+
 /* Finds the owner of the request's bearer token. The token is always compared with all registered
    tokens, so that the timing does not reveal which one matched. */
 static void *authenticate(const http_Request *request)
@@ -75,6 +80,8 @@ static void run_route(http_Request *request, const http_Route *route, void *user
     } else if (request->body_too_large) {
         http_fail(request, 413, "body_too_large", "%s %s: the body exceeds the limit of %zu bytes",
                   route->method, route->path, options->max_body_bytes);
+    } else if (request->is_overloaded) {
+        http_fail(request, 503, "overloaded", "too many large requests are open; retry later");
     } else {
         route->handle(request, user);
     }

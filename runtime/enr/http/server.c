@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -78,21 +79,27 @@ static http_Request *new_request(http_Server *server, struct MHD_Connection *mhd
 
 static enum MHD_Result receive_body(http_Request *request, const char *data, size_t len)
 {
-    const http_Server *server = request->server;
+    http_Server *server = request->server;
+    size_t max_total = server->options.max_total_body_bytes;
     if (uv_now(server->poll.loop) - request->arrived_ms >
         server->options.timeout_s * UINT64_C(1000)) {
         /* Write the response to the socket directly, because libmicrohttpd cannot respond while it
          * is still reading a body. */
         static const char response[] = "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"
                                        "Content-Length: 0\r\n\r\n";
-        send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
+        if (!server->options.tls_key)
+            send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
         return MHD_NO;
     }
     request->body_too_large |= request->body.len + len > server->options.max_body_bytes;
-    if (request->body_too_large || request->lacks_token)
+    request->is_overloaded |= max_total && server->total_body_bytes + len > max_total;
+    if (request->body_too_large || request->is_overloaded || request->lacks_token)
         node_bytes_free(&request->body);
     else
         node_bytes_append(&request->body, data, len);
+    server->total_body_bytes =
+        server->total_body_bytes - request->counted_bytes + request->body.len;
+    request->counted_bytes = request->body.len;
     return MHD_YES;
 }
 
@@ -145,6 +152,7 @@ static void on_completed(void *user, struct MHD_Connection *mhd, void **slot,
         return;
     http_Connection *connection = connection_of(mhd);
     connection->request = NULL;
+    server->total_body_bytes -= request->counted_bytes;
     move_connection(connection, &server->idle);
     request->suspended = false;
     if (request->on_close)
@@ -208,9 +216,8 @@ void http_resume(http_Request *request)
 
 static bool is_disconnected(const http_Request *request)
 {
-    char byte;
-    ssize_t n = recv(socket_of(request->mhd), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-    return n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR);
+    struct pollfd client = {.fd = socket_of(request->mhd), .events = POLLRDHUP};
+    return poll(&client, 1, 0) > 0;
 }
 
 /* Periodic timer. It is needed because libmicrohttpd does not watch suspended connections, and
@@ -233,14 +240,22 @@ static struct MHD_Daemon *start_daemon(http_Server *server)
     int listener = http_listen(options);
     if (listener < 0)
         return NULL;
-    return MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request,
-                            server, MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_NOTIFY_COMPLETED,
-                            on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection,
-                            server, MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s,
-                            MHD_OPTION_CONNECTION_LIMIT, options->max_connections,
-                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_MEMORY_BYTES,
-                            MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
-                            (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_END);
+    const struct MHD_OptionItem tls[] = {
+        {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)options->tls_certificate},
+        {MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)options->tls_key},
+        {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)"NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"},
+        {MHD_OPTION_END, 0, NULL}};
+    struct MHD_Daemon *daemon = MHD_start_daemon(
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (options->tls_key ? MHD_USE_TLS : 0), 0, NULL,
+        NULL, on_request, server, MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_NOTIFY_COMPLETED,
+        on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
+        MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s, MHD_OPTION_CONNECTION_LIMIT,
+        options->max_connections, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)CONNECTION_MEMORY_BYTES, MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
+        (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_ARRAY,
+        options->tls_key ? tls : &tls[DOL_COUNT(tls) - 1], MHD_OPTION_END);
+    errno = options->tls_key ? EPROTO : errno;
+    return daemon;
 }
 
 static void free_server(http_Server *server)
@@ -279,6 +294,11 @@ http_Server *http_start(uv_loop_t *loop, const http_Options *options)
     uv_poll_start(&server->poll, UV_READABLE, on_readable);
     uv_timer_start(&server->tick, on_tick, tick_ms, tick_ms);
     return server;
+}
+
+uint16_t http_port(const http_Server *server)
+{
+    return MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_BIND_PORT)->port;
 }
 
 void http_stop_accepting(http_Server *server)

@@ -27,6 +27,10 @@ typedef struct http_Options {
        instead of on `address`. The string must outlive the server. */
     const char *socket_directory;
     size_t max_body_bytes; /* a longer body gets status 413 */
+    /* The limit for the bodies of all open requests, or 0. Further requests get status 503. */
+    size_t max_total_body_bytes;
+    /* For HTTPS, the certificate chain and its key in PEM format; otherwise NULL. */
+    const char *tls_certificate, *tls_key;
     /* The timeout in seconds. It closes idle connections, and a request whose body does not arrive
        in time gets status 408. The timeout does not apply while the server waits for a handler. */
     unsigned timeout_s;
@@ -45,8 +49,8 @@ typedef struct http_Options {
        returns false. */
     bool (*admit)(http_Request *request, void *user);
     /* Sends an error response in the API's own format. http_fail calls it for errors from handlers
-       and for the server's own errors: not_found, method_not_allowed, unauthorized, body_too_large
-       and internal_error. */
+       and for the server's own errors: not_found, method_not_allowed, unauthorized, body_too_large,
+       overloaded and internal_error. */
     void (*send_error)(http_Request *request, unsigned status, const char *code,
                        const char *message, void *user);
     void *user; /* for admit and send_error */
@@ -55,14 +59,16 @@ typedef struct http_Options {
 /* ---- server ---- */
 
 /* Starts listening. Returns NULL and sets errno on failure; EADDRINUSE means that another
-   server is listening there. */
+   server is listening there, and EPROTO that the certificate or its key is invalid. */
 http_Server *http_start(uv_loop_t *loop, const http_Options *options);
+uint16_t http_port(const http_Server *server); /* useful if the address has port 0 */
 /* Adds a route table, which must outlive the server. Its handlers receive `user`. */
 void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
 /* Registers a valid bearer token, which is copied. For requests that carry the token,
    http_token_owner returns `owner`. */
 void http_add_token(http_Server *server, const char *token, void *owner);
 void http_clear_tokens(http_Server *server);
+void http_allow_anonymous(http_Server *server, bool is_allowed); /* changes that option */
 /* Stops accepting connections. Open connections are still served. */
 void http_stop_accepting(http_Server *server);
 /* Sends the responses that are ready, aborts all other requests and closes the server, which may be

@@ -46,6 +46,7 @@ struct http_Server {
     http_Token *tokens;
     http_ConnectionList idle, active; /* oldest first */
     unsigned connection_count;
+    size_t total_body_bytes;
     MHD_socket quiesced_socket; /* the listening socket after http_stop_accepting */
     bool stopping;
 };
@@ -64,7 +65,8 @@ struct http_Request {
     uint64_t arrived_ms;
     node_Bytes body;
     void *token_owner;
-    bool body_too_large, lacks_token, dispatched, suspended, aborted;
+    size_t counted_bytes; /* its part of total_body_bytes */
+    bool body_too_large, is_overloaded, lacks_token, dispatched, suspended, aborted;
     void (*on_close)(void *data, bool completed);
     void *close_data;
 

@@ -59,9 +59,9 @@ static void encode(dol_Context *ctx, void *data)
                    &record->node->audit->pending);
 }
 
-static void add(node_Node *node, const char *kind, const dol_Type *type, const void *body)
+void node_audit_entry(node_Node *node, const char *kind, const dol_Type *type, const void *body)
 {
-    if (node->audit->pending.len > MAX_PENDING_BYTES)
+    if (!node->audit || node->audit->pending.len > MAX_PENDING_BYTES)
         return;
     dol_call(node->logs->policy, NULL, encode, &(Record){node, kind, type, body});
     dol_context_reset(node->logs->policy);
@@ -98,7 +98,8 @@ void node_audit_event(node_Node *node, const char *name, const char *message)
     if (!query.is_audited)
         return;
     copy_ascii(text, sizeof text, message);
-    add(node, name, &logs_audit_LoggedEvent_type, &(logs_audit_LoggedEvent){dol_str(text)});
+    node_audit_entry(node, name, &logs_audit_LoggedEvent_type,
+                     &(logs_audit_LoggedEvent){dol_str(text)});
 }
 
 /* ---- refusals ---- */
@@ -139,8 +140,8 @@ static void add_refusals(node_Node *node)
                                               counter->count};
     }
     if (audit->counter_count)
-        add(node, "refusals", &logs_audit_Refusals_type,
-            &(logs_audit_Refusals){{counts, (uint32_t)audit->counter_count, 0}});
+        node_audit_entry(node, "refusals", &logs_audit_Refusals_type,
+                         &(logs_audit_Refusals){{counts, (uint32_t)audit->counter_count, 0}});
     audit->counter_count = audit->named_count = 0;
 }
 
@@ -165,8 +166,8 @@ static void add_frames(node_Node *node)
     if (!chain->count)
         return;
     sodium_bin2hex(value, sizeof value, chain->value.bytes, TLOG_HASH_BYTES);
-    add(node, "frames", &logs_audit_Frames_type,
-        &(logs_audit_Frames){chain->step, chain->count, dol_str(value)});
+    node_audit_entry(node, "frames", &logs_audit_Frames_type,
+                     &(logs_audit_Frames){chain->step, chain->count, dol_str(value)});
     tlog_chain_advance(chain);
     node->audit->is_chain_unsaved = true;
 }

@@ -14,6 +14,8 @@ void node_audit_end(node_Node *node); /* call it after the event loop has ended 
 /* Counts a refused connection, message or request. It is cheap enough for every packet of a flood.
    `reason` must be a string literal. `source` is a node id, an address or NULL. */
 void node_audit_refusal(node_Node *node, const char *reason, const char *source);
+/* Records an entry whose body is a DOL value. The caller limits the rate. */
+void node_audit_entry(node_Node *node, const char *kind, const dol_Type *type, const void *body);
 /* Adds a frame to the chain. */
 void node_audit_frame(node_Node *node, const uint8_t *frame, size_t len);
 /* Records a log event, if the policy in specs/logs/audit.dol selects it. */

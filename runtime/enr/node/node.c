@@ -241,14 +241,16 @@ static void on_second(uv_timer_t *timer)
     export_state(node);
 }
 
-/* Stops the node. A leader first transfers leadership, which avoids an election timeout. A second
-   signal stops the node immediately. */
+/* Stops the node. A leader first transfers leadership, which avoids an election timeout, and the
+   subsystems finish their work. A second signal stops the node immediately. */
 static void on_signal(uv_signal_t *signal, int number)
 {
     node_Node *node = signal->data;
     (void)number;
-    if (node->leaving || !node_raft_transfer_leader(node))
+    if (node->leaving)
         uv_stop(&node->loop);
+    else
+        node->is_handing_over = node_raft_transfer_leader(node);
     node->leaving = node_now(node);
     node_process_pending(node);
 }
@@ -263,7 +265,9 @@ static void leave(node_Node *node)
 {
     node_RaftStatus status;
     node_raft_status(node, &status);
-    if (!status.leads || node_now(node) - node->leaving > TRANSFER_TIMEOUT_MS)
+    bool awaits_successor = node->is_handing_over && status.leads &&
+                            node_now(node) - node->leaving <= TRANSFER_TIMEOUT_MS;
+    if (node_subsystems_drain(&node->subsystems) && !awaits_successor)
         uv_stop(&node->loop);
 }
 

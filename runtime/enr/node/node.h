@@ -49,6 +49,9 @@ typedef struct node_Counts {
     uint64_t paid, unpaid, faults, written;
 } node_Counts;
 
+/* Receives the result of a payment call. This is an effect, so it must not call the core. */
+typedef void node_PaymentHandler(void *user, const economy_calls_PaymentResult *result);
+
 /* A payment or price request that a local client is waiting for. */
 typedef struct node_Payment {
     uint64_t request;
@@ -56,17 +59,18 @@ typedef struct node_Payment {
     uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
     void *user;             /* NULL once the client has disconnected */
     struct node_Payment *next;
+    node_PaymentHandler *on_result;
     bool is_lookup; /* it asks for the result of an earlier payment */
 } node_Payment;
 
 struct node_Node;
 
-/* A component that runs alongside the node, such as the gateway. Its callbacks may be NULL. */
+/* What the program that runs a node adds to it. The callbacks may be NULL. */
 typedef struct node_Plugin {
     /* Called once the core exists, before the event loop runs. */
     void (*started)(void *user, struct node_Node *node);
-    /* appends the gateway's status as JSON, if available */
-    void (*show)(void *user, node_Bytes *text);
+    /* Compiles the gateway's routing rule; see gateway_Load. */
+    bool (*load_rule)(const char *path, dol_Fun *rule);
     /* Alters an outgoing message, so that chaos tests can make the node Byzantine. */
     void (*tamper)(void *user, core_ChannelId channel, void *message);
     void *user;
@@ -148,6 +152,7 @@ typedef struct node_Node {
     uint64_t last_redistribution; /* time of the last known redistribution in ms, or 0 */
     uint64_t seconds;             /* since the node started */
     uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
+    bool is_handing_over;         /* a leadership transfer began with the shutdown */
     bool settling, ending;
     uint64_t refusal_logged_at; /* see node_on_refused */
     bool wrong_clock;           /* see node_check_clock */
@@ -217,10 +222,12 @@ void node_restart(node_Node *node);
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
    the call failed, in which case nothing has changed. Must not be called from an effect. */
 bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
-/* Submits a payment call, after filling in its `request`. The result is reported later by a call to
-   node_api_paid, which receives `user`. */
+/* Submits a payment call, after filling in its `request`. Unless `user` is NULL, `on_result`
+   receives the result, possibly before this function returns. */
 void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
-                         void *user);
+                         node_PaymentHandler *on_result, void *user);
+/* Drops the results for `user`. The payments themselves continue. */
+void node_forget_payments(node_Node *node, const void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
 /* Asks `buyer`, which must be connected, what it would pay `seller`. The result is reported to
    node_api_priced, or to node_api_price_unknown after a timeout. */
@@ -270,8 +277,7 @@ void node_on_broadcast(node_Node *node, const node_Peer *from, const uint8_t *da
 /* ---- the HTTP API: api/ ---- */
 
 /* These functions complete a deferred HTTP request by sending its response. `user` is the HTTP
-   request that was passed to node_submit_payment or another function in payments.c. */
-void node_api_paid(node_Node *node, void *user, economy_calls_PaymentResult result);
+   request that was passed to node_quote. */
 void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax);
 void node_api_price_unknown(void *user);
 /* Implements core_Effects.read. `user` is the node. */

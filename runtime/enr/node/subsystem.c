@@ -15,6 +15,7 @@ bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const c
 {
     node_Config config;
     assert(!subsystems->settings_memory);
+    subsystems->config_path = config_path;
     subsystems->settings_memory = dol_context_new(NULL);
     if (!subsystems->settings_memory ||
         !node_read_settings(config_path, subsystems->settings_memory, &config,
@@ -30,11 +31,22 @@ bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const c
     return true;
 }
 
+bool node_subsystems_drain(node_Subsystems *subsystems)
+{
+    bool is_drained = true;
+    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+        if (drivers[i]->drain)
+            is_drained &= drivers[i]->drain(subsystems->states[i]);
+    return is_drained;
+}
+
 void node_subsystems_stop(node_Subsystems *subsystems)
 {
-    for (int i = CORE_SUBSYSTEMS; i-- > 0;)
+    for (int i = CORE_SUBSYSTEMS; i-- > 0;) {
         if (subsystems->states[i])
             drivers[i]->stop(subsystems->states[i]);
+        subsystems->states[i] = NULL;
+    }
     if (subsystems->settings_memory)
         dol_context_free(subsystems->settings_memory);
     *subsystems = (node_Subsystems){0};
@@ -60,4 +72,12 @@ void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metri
     for (int i = 0; i < CORE_SUBSYSTEMS; i++)
         if (drivers[i]->write_metrics)
             drivers[i]->write_metrics(subsystems->states[i], metrics);
+}
+
+void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *ctx,
+                                node_api_StatusResponse *response)
+{
+    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+        if (subsystems->states[i] && drivers[i]->add_status)
+            drivers[i]->add_status(subsystems->states[i], ctx, response);
 }

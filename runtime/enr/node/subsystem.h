@@ -19,6 +19,9 @@ typedef struct node_Driver {
        stays valid until `stop`. Returns the driver's state. To abort the node's startup, logs the
        reason and returns NULL. */
     void *(*start)(node_Node *node, const node_config_EnrConfig *settings);
+    /* Called repeatedly once the node is to stop, until it returns true. It must do so within a
+       bounded time, and must not call the core. */
+    bool (*drain)(void *state);
     /* Releases everything, including `state`. It must return within a bounded time. */
     void (*stop)(void *state);
     /* Handles a value of the module's Action type. This is an effect, so it must not call the
@@ -30,6 +33,8 @@ typedef struct node_Driver {
     size_t route_count;
     /* Appends the subsystem's metrics to the response of GET /metrics. */
     void (*write_metrics)(void *state, http_Metrics *metrics);
+    /* Fills in the subsystem's part of GET /v1/status, inside a call of `ctx`. */
+    void (*add_status)(void *state, dol_Context *ctx, node_api_StatusResponse *response);
 } node_Driver;
 
 #define SUBSYSTEM(name, channel) extern const node_Driver name##_driver;
@@ -38,6 +43,7 @@ typedef struct node_Driver {
 
 /* The running drivers of a node. All zeros means that none has been started. */
 typedef struct node_Subsystems {
+    const char *config_path;
     dol_Context *settings_memory;
     node_config_EnrConfig settings;
     void *states[CORE_SUBSYSTEMS];
@@ -45,10 +51,13 @@ typedef struct node_Subsystems {
 
 /* Returns false if a driver failed to start. node_subsystems_stop must be called in either case. */
 bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const char *config_path);
+bool node_subsystems_drain(node_Subsystems *subsystems); /* returns whether all are drained */
 void node_subsystems_stop(node_Subsystems *subsystems);
 void node_subsystems_notify(node_Subsystems *subsystems, core_ChannelId channel,
                             const void *action);
 void node_subsystems_every_second(node_Subsystems *subsystems);
 void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metrics *metrics);
+void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *ctx,
+                                node_api_StatusResponse *response);
 
 #endif

@@ -32,9 +32,10 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
 }
 
 void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
-                         void *user)
+                         node_PaymentHandler *on_result, void *user)
 {
     node_Payment *payment = add_payment(node, user);
+    payment->on_result = on_result;
     payment->is_lookup = call->tag == economy_calls_EconomyCall_LookUp;
     *request = payment->request;
     /* The core will not report a failed call. An earlier call with the same key may have paid. */
@@ -42,6 +43,13 @@ void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint6
         node_on_payment_result(
             node, *request,
             (economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Unknown});
+}
+
+void node_forget_payments(node_Node *node, const void *user)
+{
+    for (node_Payment *payment = node->payments; payment; payment = payment->next)
+        if (payment->user == user)
+            payment->user = NULL;
 }
 
 /* Logs a trade against one of this node's open orders, or a buyer's confirmation of delivery. */
@@ -77,7 +85,7 @@ void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_Pay
         node->counts.unpaid += !paid && !reserved && !traded;
     }
     if (payment->user)
-        node_api_paid(node, payment->user, result);
+        payment->on_result(payment->user, &result);
     free(payment);
 }
 

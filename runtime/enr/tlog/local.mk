@@ -7,6 +7,7 @@ libnode_la_SOURCES += \
     runtime/enr/tlog/evidence.c \
     runtime/enr/tlog/files.c runtime/enr/tlog/files.h \
     runtime/enr/tlog/inner.h \
+    runtime/enr/tlog/inclusion.c runtime/enr/tlog/inclusion.h \
     runtime/enr/tlog/merkle.c runtime/enr/tlog/merkle.h \
     runtime/enr/tlog/own.c \
     runtime/enr/tlog/quota.c \

@@ -150,3 +150,33 @@ bool tlog_is_consistent(uint64_t old_size, tlog_Hash old_root, uint64_t new_size
     }
     return !sn && tlog_hash_equal(fr, old_root) && tlog_hash_equal(sr, new_root);
 }
+
+/* At each level, the sibling is the adjacent subtree, which the end of the tree may cut short. */
+void tlog_prove_inclusion(const tlog_Tree *tree, uint64_t index, uint64_t size, tlog_Proof *proof)
+{
+    assert(index < size && size <= tree->size);
+    proof->count = 0;
+    for (uint64_t width = 1; width < size; width *= 2) {
+        uint64_t start = (index / width ^ 1) * width;
+        if (start < size)
+            proof->hashes[proof->count++] =
+                subtree_hash(tree, start, size - start < width ? size - start : width);
+    }
+}
+
+bool tlog_is_included(tlog_Hash leaf, uint64_t index, uint64_t size, tlog_Hash root,
+                      const tlog_Proof *proof)
+{
+    size_t used = 0;
+    if (index >= size)
+        return false;
+    for (uint64_t last = size - 1; last; index /= 2, last /= 2) {
+        if ((index ^ 1) > last)
+            continue;
+        if (used == proof->count)
+            return false;
+        tlog_Hash sibling = proof->hashes[used++];
+        leaf = index % 2 ? node_hash(sibling, leaf) : node_hash(leaf, sibling);
+    }
+    return used == proof->count && tlog_hash_equal(leaf, root);
+}

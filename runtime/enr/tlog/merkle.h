@@ -1,4 +1,4 @@
-/* Merkle trees and consistency proofs with SHA-256 (RFC 9162, section 2.1). */
+/* Merkle trees and their proofs with SHA-256 (RFC 9162, section 2.1). */
 #ifndef ENR_TLOG_MERKLE_H
 #define ENR_TLOG_MERKLE_H
 
@@ -36,5 +36,11 @@ void tlog_prove_consistency(const tlog_Tree *tree, uint64_t old_size, uint64_t n
 /* Verifies an untrusted proof. Returns false if `old_size` is 0 or exceeds `new_size`. */
 bool tlog_is_consistent(uint64_t old_size, tlog_Hash old_root, uint64_t new_size,
                         tlog_Hash new_root, const tlog_Proof *proof);
+
+/* Proves that leaf `index` is among the first `size` leaves (section 2.1.3). */
+void tlog_prove_inclusion(const tlog_Tree *tree, uint64_t index, uint64_t size, tlog_Proof *proof);
+/* Verifies an untrusted proof. */
+bool tlog_is_included(tlog_Hash leaf, uint64_t index, uint64_t size, tlog_Hash root,
+                      const tlog_Proof *proof);
 
 #endif

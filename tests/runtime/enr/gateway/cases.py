@@ -1,5 +1,5 @@
 """Situations from the operation of LLM gateways. Arguments select cases by a part of their name."""
-import contextlib, http.client, itertools, json, os, shutil, socket, subprocess, sys
+import contextlib, http.client, itertools, json, os, shutil, signal, socket, ssl, subprocess, sys
 import tempfile, threading, time
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -186,12 +186,11 @@ class Answer:
 class Gateway:
     """`enr gateway` in front of providers, which are named p0, p1 and so on."""
 
-    def __init__(self, *providers, settings="", files=(), env=(), port=None, node="", wait=True, toml=""):
-        self.folder, self.port, self.toml = tempfile.mkdtemp(), port or free_port(), toml
-        self.url = f"http://127.0.0.1:{self.port}/v1"
+    def __init__(self, *providers, settings="", files=(), env=(), port=None, node="", wait=True):
+        self.folder, self.port = tempfile.mkdtemp(), port or free_port()
         settings += '\nkeys_file = "keys"' if "keys" in files else ""
         text = (f'[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n{node}\n'
-                f'[gateway]\naddress = "127.0.0.1:{self.port}"\n{settings}\n')
+                f'[gateway]\naddress = "127.0.0.1:{self.port}"\ndiscover_ports = []\n{settings}\n')
         for i, provider in enumerate(providers):
             text += f'[[gateway.providers]]\nname = "p{i}"\nurl = "{provider.url}"\n{provider.toml}\n'
         for name, content in {"enr.toml": text, **dict(files)}.items():
@@ -214,6 +213,17 @@ class Gateway:
     def log(self):
         with open(self.folder + "/log") as file:
             return file.read()
+
+    def reload(self):
+        """Sends SIGHUP, and returns whether the gateway has accepted its settings."""
+        seen = len(self.log())
+        self.process.send_signal(signal.SIGHUP)
+        assert until(lambda: "gateway.reload" in self.log()[seen:]), self.log()
+        return "gateway.reloaded" in self.log()[seen:]
+
+    def edit(self, old, new):
+        with open(self.folder + "/enr.toml") as file:
+            self.write("enr.toml", file.read().replace(old, new))
 
     def send(self, body=None, path="/v1/chat/completions", method="POST", headers=(), timeout=60):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=timeout)
@@ -497,19 +507,40 @@ def f2_embeddings_have_no_fallback_model():
 
 
 @case
-def f3_latest_works_through_another_gateway():
-    far = Gateway(Stub(toml=OLLAMA, models=["llama3:latest"]), toml='kind = "Gateway"')
-    there, here = far.ask(chat(model="llama3")), Gateway(far).ask(chat(model="llama3"))
-    assert there.status == here.status == 200, f"its own gateway: {there.status}; the other gateway: {here}"
-
-
-@case
 def f4_a_cold_model_is_loaded_on_one_machine():
     stubs = [Stub(lambda c: (c.server.loaded.append("m"), fine(c)), OLLAMA) for _ in range(3)]
     gateway = Gateway(*stubs)
     for i in range(15):
         gateway.ask(chat(f"question {i}"))
     assert sum(bool(s.calls) for s in stubs) == 1, f"15 requests, one at a time: {[len(s.calls) for s in stubs]}"
+
+
+@case
+def f5_a_conversation_stays_on_one_machine():
+    gateway, body, names = Gateway(Stub(), Stub(), Stub()), chat(), []
+    for i in range(20):
+        names.append(gateway.ask(body).header("X-Enr-Provider"))
+        body["messages"] += [{"role": "assistant", "content": TEXT}, {"role": "user", "content": f"And {i}?"}]
+    assert len(set(names)) == 1, names
+
+
+@case
+def f7_the_names_of_one_model_fail_over():
+    names = ["tiny:latest", "/models/Tiny.gguf", "tiny-q8"]
+    stubs = [Stub(lambda c: c.whole(404, {"error": "gone"}), models=[name]) for name in names]
+    gateway = Gateway(*stubs, settings='aliases = { tiny = ["tiny-q8"] }')
+    assert [model["id"] for model in json.loads(gateway.ask(None, "/v1/models", "GET").raw)["data"]] == ["tiny"]
+    for name in "tiny", *names:
+        gateway.ask(chat(model=name))
+    assert [[body["model"] for body in stub.bodies] for stub in stubs] == [[name] * 4 for name in names]
+
+
+@case
+def f8_only_listed_keys_reach_the_cloud():
+    cloud = Stub(toml=CLOUD, models=["small"])
+    gateway = Gateway(cloud, settings='cloud_clients = ["bob"]', files=KEYS)
+    assert [gateway.ask(chat(model=name), headers=ANN).status for name in ("m", "small")] == [404, 403]
+    assert not cloud.calls and gateway.ask(chat(), headers=BOB).status == 200
 
 
 @case
@@ -586,7 +617,58 @@ def h8_responses_and_rerank_are_passed_on():
     assert statuses == [200, 200], statuses
 
 
+@case
+def h9_a_foreign_host_is_refused():
+    gateway = Gateway(Stub(), settings='allowed_origins = ["https://ai.example.org"]')
+    hosts = ["evil.example:7948", "localhost:7948", "[::1]:7948", "ai.example.org"]
+    statuses = [gateway.ask(None, "/status", "GET", {"Host": host}).status for host in hosts]
+    assert statuses == [403, 200, 200, 200], statuses
+
+
+@case
+def h10_https_uses_the_users_certificate():
+    pem = subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - "
+                         "-subj /CN=enr -addext subjectAltName=IP:127.0.0.1".split(),
+                         capture_output=True, text=True, check=True).stdout
+    at = pem.index("-----BEGIN CERTIFICATE")
+    gateway = Gateway(Stub(), settings='tls_certificate_file = "crt"\ntls_key_file = "key"',
+                      files={"key": pem[:at], "crt": pem[at:]})
+    client = http.client.HTTPSConnection("127.0.0.1", gateway.port, timeout=60,
+                                         context=ssl.create_default_context(cadata=pem[at:]))
+    client.request("POST", "/v1/chat/completions", json.dumps(chat(stream=True)))
+    response = client.getresponse()
+    assert Answer(response, response.read()).good
+
+
 # ---- I. Changing the configuration ----
+
+@case
+def i1_sighup_reads_the_keys_again():
+    gateway = Gateway(Stub(), files=KEYS)
+    gateway.write("keys", "malformed\n")
+    assert not gateway.reload() and gateway.ask(chat(), headers=ANN).status == 200
+    gateway.write("keys", "bob key-bob\n")
+    assert gateway.reload() and [gateway.ask(chat(), headers=key).status for key in (ANN, BOB)] == [401, 200]
+
+
+@case
+def i3_a_stream_outlives_the_removal_of_its_provider():
+    released = threading.Event()
+
+    def pauses(call):
+        call.stream(call.events()[:5], end=False)
+        released.wait(60)
+        for event in *call.events()[5:], b"":
+            call.put(event)
+    old, new = Stub(pauses), Stub()
+    gateway = Gateway(old)
+    response = gateway.send(chat(stream=True)).getresponse()
+    gateway.edit(f'"p0"\nurl = "{old.url}', f'"new"\nurl = "{new.url.removesuffix("/v1")}')
+    assert gateway.reload() and gateway.ask(chat()).header("X-Enr-Provider") == "new"
+    assert new.calls[0].path == "/v1/chat/completions"
+    released.set()
+    assert Answer(response, response.read()).good
+
 
 @case
 def i2_a_second_gateway_on_the_same_port_fails():

@@ -2,8 +2,10 @@
 import http.client
 import json
 import os
+import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -17,7 +19,6 @@ from stub import Gateway, Stub
 directory = sys.argv[1]
 os.makedirs(directory, exist_ok=True)
 CHAT = "/v1/chat/completions"
-NO_LEADER = {"error": {"code": "no_leader", "message": "the region has no leader"}}
 
 
 def ask(gateway, body, path=CHAT, method="POST", headers=None, timeout=30):
@@ -34,7 +35,7 @@ def chat(model="m", **more):
     return {"model": model, "messages": [{"role": "user", "content": "Is it broken?"}], **more}
 
 
-def until(condition, seconds=10):
+def until(condition, seconds=60):
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         if condition():
@@ -334,6 +335,27 @@ def decisions_are_recorded_and_signed(gateway, _):
     assert forged.returncode == 1 and "line 1: the signature does not match" in forged.stdout
 
 
+@setting(("a", stub.fine, {}), settings='decision_log = "decisions"', files={"node.key": "7" * 64})
+def a_removed_decision_or_signature_is_reported(gateway, _):
+    ask(gateway, chat())
+    gateway.process.send_signal(signal.SIGHUP)  # reopens the log
+    assert until(lambda: "gateway.reloaded" in gateway.said())
+    ask(gateway, chat())
+    ask(gateway, chat())
+    path = pathlib.Path(gateway.directory, "decisions")
+    first, second, third = path.read_text().splitlines(True)
+
+    def replay(*lines):
+        path.write_text("".join(lines))
+        return subprocess.run(["enr", "route", "--replay", path], capture_output=True).returncode
+
+    def unsigned(line):
+        return json.dumps({**json.loads(line), "seal": None}) + "\n"
+    assert replay(first, second, third) == 0
+    assert replay(first, third) == replay(second, third) == 1
+    assert replay(unsigned(first), second) == replay(first, unsigned(second)) == 1
+
+
 @setting(("slow", stub.slow(20), {}), ("fine", stub.fine, {"toml": ["priority = 1"]}),
          settings='hedge_delay = "500ms"')
 def slow_requests_are_hedged(gateway, slow, fine):
@@ -426,36 +448,18 @@ def budgets_are_enforced():
         provider.stop()
 
 
-@setting(("remote", stub.fine, {"toml": ['kind = "Gateway"'], "stub": {"models": ["m", "r"]}}),
-         ("local", stub.fine, {"stub": {"models": ["m", "l"]}}))
-def another_gateway_sees_every_local_model(gateway, remote, local):
-    def models(headers):
-        listed = json.loads(ask(gateway, None, "/v1/models", "GET", headers)[1])["data"]
-        return sorted(model["id"] for model in listed)
-    assert until(lambda: models({}) == ["l", "m", "r"])
-    assert models({"X-Enr-Gateway": "1"}) == ["l", "m"]
-
-
-def two_gateways_serve_as_one():
+def a_loop_of_gateways_ends():
     class Place:
         def __init__(self):
             self.port = stub.free_port()
-    stubs = [Stub(models=["x"]), Stub(models=["y"])]
     places = [Place(), Place()]
-    gateways = [Gateway(os.path.join(directory, f"gateway{i}"), [
-        ("own", stubs[i]), ("other", places[1 - i], 'kind = "Gateway"')], port=places[i].port)
-        for i in range(2)]
+    gateways = [Gateway(os.path.join(directory, f"gateway{i}"),
+                        [("other", places[1 - i], 'models = ["m"]')], port=places[i].port)
+                for i in range(2)]
     try:
-        for gateway in gateways:
-            assert until(lambda: b'"y"' in ask(gateway, None, "/models", "GET")[1] and
-                         b'"x"' in ask(gateway, None, "/models", "GET")[1])
-        for _ in range(5):
-            assert ask(gateways[0], chat("x"))[0].getheader("X-Enr-Provider") == "own"
-            assert ask(gateways[0], chat("y"))[0].getheader("X-Enr-Provider") == "other"
-            assert ask(gateways[0], chat("z"))[0].status == 404
-        assert len(stubs[0].seen) == len(stubs[1].seen) == 5
+        assert until(lambda: ask(gateways[0], chat())[0].status == 508)
     finally:
-        for one in gateways + stubs:
+        for one in gateways:
             one.stop()
 
 
@@ -503,112 +507,7 @@ def a_node_runs_its_gateway():
         provider.stop()
 
 
-def providers_are_paid():
-    """The gateway's node pays the node that serves the requests."""
-    payer, worker = os.path.join(directory, "payer"), os.path.join(directory, "worker")
-    config = os.path.join(payer, "enr.toml")
-
-    def run(home):
-        return subprocess.Popen(["enr", "node", "--config", os.path.join(home, "enr.toml")],
-                                stderr=subprocess.DEVNULL)
-    said, node = new_node(payer, "init")
-    processes = [run(payer)]
-    provider = Stub()
-    try:
-        assert until(lambda: "leads its region" in enr("status", "--config", config))
-        join = next(line.split()[1:] for line in said.split("\n") if "enr join" in line)
-        new_node(worker, *join, "--no-start")
-        processes.append(run(worker))
-        other = os.path.join(worker, "enr.toml")
-        assert until(lambda: "is a voter" in enr("status", "--config", other), 40)
-        name = enr("status", "--config", other).split("\n")[0]
-        processes[0].terminate()
-        processes[0].wait()
-        gateway = Gateway(payer, [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')],
-                          node=node, command="node")
-        processes.append(gateway.process)
-        for _ in range(5):
-            assert ask(gateway, chat())[0].status == 200
-        # 5 responses of 8 tokens, at one credit per token.
-        assert until(lambda: f"{name}  40 " in enr("balance", "--config", config), 60), \
-            enr("balance", "--config", config) + gateway.said()
-    finally:
-        for process in processes:
-            process.terminate()
-        for process in processes:
-            process.wait()
-        provider.stop()
-
-
-OWED = "key k5\nowe 0123456789abcdef0123456789abcdef 7\n"
-
-
-@setting(("worker", stub.fine, {"toml": ['node = "0123456789abcdef0123456789abcdef"']}),
-         files={"gateway.owed": OWED + "nonsense\n"})
-def debts_outlive_the_gateway(gateway, _):
-    path = os.path.join(gateway.directory, "gateway.owed")
-    assert until(lambda: ":3: malformed line" in gateway.said())
-    assert gateway.stop() == 0
-    with open(path, encoding="utf-8") as file:
-        assert "owe 0123456789abcdef0123456789abcdef 7\n" in file.read()
-    with open(path, "w", encoding="utf-8") as file:
-        file.write(OWED)
-    toml = os.path.join(gateway.directory, "enr.toml")
-    with open(toml, "a", encoding="utf-8") as file:
-        file.write("nonsense\n")
-    assert subprocess.run(["enr", "gateway", "--config", toml], stderr=subprocess.DEVNULL).returncode == 2
-    with open(path, encoding="utf-8") as file:
-        assert file.read() == OWED  # a gateway that cannot start changes nothing
-
-
-def payments_are_idempotent():
-    """A failed payment is retried with a new key, and one of unknown outcome with the same key."""
-    unknown = (200, {"status": "unknown", "price": 0})
-    answers = [(503, NO_LEADER), (200, {"status": "refused", "price": 0}), unknown,
-               (503, NO_LEADER), unknown, (200, {"status": "paid", "price": 8}),
-               (200, {"status": "paid", "price": 8})]
-    os.makedirs(os.path.join(directory, "twice"))
-    home = os.open(os.path.join(directory, "twice"), os.O_RDONLY)  # keeps the socket's path short
-    payments = []
-
-    def respond(handler, _):
-        if handler.path == "/v1/keys":
-            return handler.send(200, {"key": f"key-{len(node.seen)}"})
-        payments.append(node.seen[-1])
-        return handler.send(*answers[len(payments) - 1])
-    node = Stub(respond, unix_socket=f"/proc/self/fd/{home}/enr.sock")
-    provider, name = Stub(), "0123456789abcdef" * 2
-
-    def start():
-        return Gateway(os.path.join(directory, "twice"),
-                       [("worker", provider, "price_per_1k_tokens = 1000", f'node = "{name}"')])
-    gateway = start()
-    try:
-        assert ask(gateway, chat())[0].status == 200
-        assert until(lambda: len(payments) == 4, 50), gateway.said()
-        gateway.process.kill()
-        gateway.process.wait()
-        gateway = start()
-        assert until(lambda: len(payments) == 6, 30), gateway.said()
-        assert not until(lambda: len(payments) > 6, 12), payments
-        assert {body for _, _, body in payments} == {f"{name} 8\n".encode()}
-        keys = [headers["Idempotency-Key"] for _, headers, _ in payments]
-        assert len(set(keys[:3])) == 3 and set(keys[2:]) == {keys[2]}, keys
-        assert ask(gateway, chat())[0].status == 200
-        assert gateway.stop() == 0  # its debts are paid after the restart
-        gateway = start()
-        assert until(lambda: len(payments) == 7, 12) and payments[6][2] == payments[0][2]
-        assert payments[6][1]["Idempotency-Key"] not in keys
-        assert gateway.stop() == 0
-    finally:
-        gateway.process.kill()
-        provider.stop()
-        node.stop()
-
-
-if os.environ.get("DOLC_TEST_SLOW", "yes") == "yes":  # payments are made every ten seconds
-    tests += [providers_are_paid, payments_are_idempotent]
-tests += [budgets_are_enforced, two_gateways_serve_as_one, a_node_runs_its_gateway]
+tests += [budgets_are_enforced, a_loop_of_gateways_ends, a_node_runs_its_gateway]
 wanted = sys.argv[2:]
 for test in tests:
     name = test.__name__.replace("_", " ")

@@ -3,7 +3,6 @@ import json
 import os
 import signal
 import socket
-import socketserver
 import subprocess
 import threading
 import time
@@ -52,8 +51,7 @@ class Handler(BaseHTTPRequestHandler):
             stub.running += 1
             stub.most = max(stub.most, stub.running)
         try:
-            is_json = self.headers["Content-Type"] != "text/plain"
-            stub.answer(self, json.loads(body) if is_json else body)
+            stub.answer(self, json.loads(body))
         except (BrokenPipeError, ConnectionResetError):
             stub.disconnects += 1
         finally:
@@ -195,16 +193,10 @@ class Server(ThreadingHTTPServer):
         """Ignores errors: the tests disconnect clients on purpose."""
 
 
-class UnixServer(socketserver.ThreadingUnixStreamServer):
-    daemon_threads, server_port = True, 0
-    handle_error = Server.handle_error
-
-
 class Stub:
     """A stub provider. `answer` is the function that handles its inference requests."""
 
-    def __init__(self, answer=fine, models=("m",), pages=None, unix_socket=None):
-        self.unix_socket = unix_socket
+    def __init__(self, answer=fine, models=("m",), pages=None):
         self.answer, self.models, self.pages = answer, list(models), pages or {}
         self.connections, self.seen, self.lock, self.ending = [], [], threading.Lock(), threading.Event()
         self.running = self.most = self.disconnects = self.sent = 0
@@ -213,8 +205,7 @@ class Stub:
         self.start()
 
     def start(self):
-        self.server = (UnixServer(self.unix_socket, Handler) if self.unix_socket
-                       else Server(("127.0.0.1", self.port), Handler))
+        self.server = Server(("127.0.0.1", self.port), Handler)
         self.server.stub = self
         self.port = self.server.server_port
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
@@ -254,6 +245,7 @@ class Gateway:
 [gateway]
 address = "127.0.0.1:{self.port}"
 check_interval = "500ms"
+discover_ports = []
 {settings}
 """
         for name, stub, *more in providers:

@@ -133,7 +133,7 @@ static void test_failed_payment(void **state)
     /* Invalid UTF-8 fails in the core. */
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy,
                                       .as.Buy = {.from = {dol_str("\xff")}, .amount = {5}}};
-    node_submit_payment(node, &call, &call.as.Buy.request, NULL);
+    node_submit_payment(node, &call, &call.as.Buy.request, NULL, NULL);
     assert_int_equal(node->counts.faults, 1);
     assert_int_equal(node->counts.unpaid, 1);
     assert_null(node->payments);

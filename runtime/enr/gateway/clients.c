@@ -1,0 +1,118 @@
+/* The API keys and budgets of clients. Their spending is saved in gateway.spent. */
+#include "enr/gateway/inner.h"
+
+#include <errno.h>
+
+enum { MAX_FILE_BYTES = 1 << 20 };
+
+static const char spent_file[] = "gateway.spent";
+
+/* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
+static bool parse_client(const char *line, Client *client)
+{
+    char name[sizeof client->name] = "", credits[24] = "", more, *end = credits;
+    int words = sscanf(line, "%63s %199s %23s %c", name, client->key, credits, &more);
+    gateway_format(client->name, sizeof client->name, "%s", name);
+    errno = 0;
+    client->limited = words == 3;
+    client->budget = client->limited && *credits != '-' ? strtoull(credits, &end, 10) : 0;
+    return (words == 2 || words == 3) && !*end && !errno;
+}
+
+static Client *parse_clients(char *text, const char *path)
+{
+    Client *first = NULL, **end = &first;
+    unsigned number = 1;
+    for (char *line; (line = strsep(&text, "\n")); number++) {
+        if (*line == '#' || !line[strspn(line, " \t\r")])
+            continue;
+        *end = node_alloc(1, sizeof **end);
+        if (!parse_client(line, *end)) {
+            fprintf(stderr, "%s:%u: expected NAME KEY [CREDITS], for example: ada 6f1c09e2 1000\n",
+                    path, number);
+            clients_free(first);
+            return NULL;
+        }
+        end = &(*end)->next;
+    }
+    if (!first)
+        fprintf(stderr, "%s: no API keys; add a line NAME KEY [CREDITS] for each client\n", path);
+    return first;
+}
+
+Client *clients_read(const char *path)
+{
+    node_Bytes text;
+    if (!node_read_file(path, MAX_FILE_BYTES, &text)) {
+        fprintf(stderr, "enr: gateway.keys_file: %s: %s\n", path, strerror(errno));
+        return NULL;
+    }
+    Client *first = parse_clients((char *)text.data, path);
+    sodium_memzero(text.data, text.len);
+    node_bytes_free(&text);
+    return first;
+}
+
+void clients_free(Client *first)
+{
+    for (Client *next; first; first = next) {
+        next = first->next;
+        sodium_memzero(first, sizeof *first);
+        free(first);
+    }
+}
+
+static void read_spent(const Gateway *gateway, Client *first)
+{
+    char path[NODE_PATH], name[64], *rest = NULL;
+    node_Bytes text;
+    uint64_t credits;
+    node_data_path(&gateway->settings->node, spent_file, path);
+    if (!first || !node_read_file(path, MAX_FILE_BYTES, &text))
+        return;
+    for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
+         line = strtok_r(NULL, "\n", &rest))
+        for (Client *client = first; client; client = client->next)
+            if (sscanf(line, "%63s %" SCNu64, name, &credits) == 2 && !strcmp(name, client->name))
+                client->spent = credits;
+    node_bytes_free(&text);
+}
+
+void clients_replace(Gateway *gateway, Client *listed)
+{
+    read_spent(gateway, listed);
+    for (Client *old = gateway->clients; old; old = old->next)
+        sodium_memzero(old->key, sizeof old->key);
+    for (Client *next; listed; listed = next) {
+        Client **at = &gateway->clients;
+        while (*at && (*(*at)->key || strcmp((*at)->name, listed->name) != 0))
+            at = &(*at)->next;
+        next = listed->next;
+        listed->next = NULL;
+        if (!*at) {
+            *at = listed;
+            continue;
+        }
+        memcpy((*at)->key, listed->key, sizeof listed->key);
+        (*at)->limited = listed->limited;
+        (*at)->budget = listed->budget;
+        clients_free(listed);
+    }
+}
+
+void clients_save(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    node_Bytes text = {0};
+    gateway->saved_ms = gateway_now(gateway);
+    if (!gateway->has_unsaved_spending)
+        return;
+    for (const Client *client = gateway->clients; client; client = client->next)
+        gateway_appendf(&text, "%s %" PRIu64 "\n", client->name, client->spent);
+    node_data_path(&gateway->settings->node, spent_file, path);
+    gateway->has_unsaved_spending = !node_write_file(path, text.data, text.len, 0600);
+    if (gateway->has_unsaved_spending)
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed", "Cannot write %s: %s",
+                  path, strerror(errno));
+    node_bytes_free(&text);
+}

@@ -1,0 +1,120 @@
+/* Records routing decisions: a summary in the node's audit log, and optionally the whole input in
+   the decision log, whose lines are signed and form a hash chain. */
+#include "enr/gateway/inner.h"
+#include "enr/identity/rekey.h"
+#include "enr/node/audit.h"
+#include "util/out.h"
+
+#include <errno.h>
+
+enum { MAX_RECORD_BYTES = 4 << 20 };
+
+/* Loads the node's key. A missing key is not an error, since a gateway can run without a node. */
+static bool read_identity(Decisions *decisions, const node_Config *config)
+{
+    decisions->identity = node_alloc(1, sizeof *decisions->identity);
+    if (node_own_key(config, decisions->identity))
+        return true;
+    int why = errno;
+    free(decisions->identity);
+    decisions->identity = NULL;
+    if (why != ENOENT)
+        fprintf(stderr, "enr: %s: %s\n", config->key_file,
+                why == EINVAL ? "not a valid key file" : strerror(why));
+    return why == ENOENT;
+}
+
+/* Continues the chain of an existing file. A line that a crash has cut short is ended first. */
+static void read_last_line(Decisions *decisions)
+{
+    char *line = NULL;
+    size_t size = 0;
+    bool is_ended = true;
+    if (fseek(decisions->file, -MAX_RECORD_BYTES, SEEK_END) != 0 &&
+        fseek(decisions->file, 0, SEEK_SET) != 0)
+        return; /* a pipe */
+    for (ssize_t len; (len = getline(&line, &size, decisions->file)) > 0;) {
+        gateway_hash_line(line, (size_t)len, decisions->previous);
+        is_ended = line[len - 1] == '\n';
+    }
+    free(line);
+    if (!is_ended)
+        fputc('\n', decisions->file);
+}
+
+bool decisions_open(Gateway *gateway)
+{
+    char path[NODE_PATH];
+    Decisions *decisions = &gateway->decisions;
+    decisions_close(decisions);
+    if (!gateway->config->decision_log.len)
+        return true;
+    settings_path(gateway->settings, gateway->config->decision_log, path);
+    if (!(decisions->file = fopen(path, "a+e"))) {
+        fprintf(stderr, "enr: gateway.decision_log: %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    read_last_line(decisions);
+    return read_identity(decisions, &gateway->settings->node);
+}
+
+void decisions_close(Decisions *decisions)
+{
+    if (decisions->file)
+        fclose(decisions->file);
+    if (decisions->identity)
+        node_identity_end(decisions->identity);
+    free(decisions->identity);
+    decisions->file = NULL;
+    decisions->identity = NULL;
+    *decisions->previous = 0;
+}
+
+static void write_line(dol_Context *ctx, Decisions *decisions, gateway_balancer_Record record)
+{
+    gateway_Digits digits;
+    Out line = {0};
+    record.previous = dol_str(decisions->previous);
+    if (decisions->identity)
+        gateway_seal(ctx, decisions->identity, &digits, &record);
+    dol_String json = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
+    out_escaped(&line, json.data, json.len, OUT_ESCAPE_JSON);
+    fprintf(decisions->file, "%s\n", line.data);
+    fflush(decisions->file);
+    gateway_hash_line(line.data, line.len, decisions->previous);
+    out_free(&line);
+}
+
+/* The generic cell rate algorithm. */
+static bool may_audit(Decisions *decisions, uint64_t now)
+{
+    uint64_t due_ms = decisions->audit_due_ms > now ? decisions->audit_due_ms : now;
+    if (due_ms - now >= gateway_status_AUDIT_BURST * gateway_status_AUDIT_INTERVAL_MS)
+        return false;
+    decisions->audit_due_ms = due_ms + gateway_status_AUDIT_INTERVAL_MS;
+    return true;
+}
+
+void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer_Record *record,
+                      const char *words)
+{
+    Gateway *gateway = request->gateway;
+    Decisions *decisions = &gateway->decisions;
+    if (decisions->file)
+        write_line(ctx, decisions, *record);
+    if (!gateway->node || !record->decision.provider.some)
+        return;
+    if (!may_audit(decisions, gateway_now(gateway))) {
+        decisions->omitted++;
+        return;
+    }
+    const gateway_status_AuditedDecision entry = {
+        .model = dol_str(request->model),
+        .client = dol_str(request->client ? request->client->name : ""),
+        .provider = record->input.providers.data[record->decision.provider.value].name,
+        .reason = dol_str(words),
+        .record = dol_str(decisions->previous),
+        .omitted = decisions->omitted};
+    node_audit_entry(gateway->node, "routing", &gateway_status_AuditedDecision_type, &entry);
+    decisions->omitted = 0;
+}

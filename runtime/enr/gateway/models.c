@@ -1,0 +1,154 @@
+/* The lists of models, in OpenAI's format and in Ollama's. */
+#include "enr/gateway/inner.h"
+
+#include <strings.h>
+
+static int compare_listings(const void *left, const void *right)
+{
+    const Listing *a = left, *b = right;
+    int order = strcasecmp(a->model->public_name, b->model->public_name);
+    if (!order)
+        order = b->provider->seen.healthy - a->provider->seen.healthy;
+    if (!order)
+        order = !*a->model->digest - !*b->model->digest;
+    return order ? order : strcmp(a->provider->name, b->provider->name);
+}
+
+Listing *models_list(const Gateway *gateway, uint32_t *count)
+{
+    size_t total = 0, at = 0;
+    for (size_t i = 0; i < gateway->providers.count; i++)
+        total += gateway->providers.list[i]->model_count;
+    Listing *all = node_alloc(total + 1, sizeof *all);
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        const Provider *provider = gateway->providers.list[i];
+        for (size_t k = 0; k < provider->model_count; k++)
+            all[at++] = (Listing){&provider->models[k], provider,
+                                  provider->models[k].loaded && provider->seen.healthy};
+    }
+    qsort(all, total, sizeof *all, compare_listings);
+    *count = 0;
+    for (size_t i = 0; i < total; i++)
+        if (i && !strcasecmp(all[*count - 1].model->public_name, all[i].model->public_name))
+            all[*count - 1].loaded |= all[i].loaded;
+        else
+            all[(*count)++] = all[i];
+    return all;
+}
+
+/* Returns a listing whose `model` is NULL if no provider has the model. */
+static Listing find_listing(const Gateway *gateway, const char *public_name)
+{
+    uint32_t count;
+    Listing *all = models_list(gateway, &count), found = {0};
+    for (uint32_t i = 0; i < count; i++)
+        if (!strcasecmp(all[i].model->public_name, public_name))
+            found = all[i];
+    free(all);
+    return found;
+}
+
+/* ---- OpenAI ---- */
+
+static gateway_openai_ModelEntry entry_of(const Listing *listing)
+{
+    return (gateway_openai_ModelEntry){.id = dol_str(listing->model->public_name),
+                                       .object = dol_str("model"),
+                                       .owned_by = dol_str(listing->provider->name),
+                                       .loaded = listing->loaded};
+}
+
+void models_handle_list(http_Request *http, void *user)
+{
+    uint32_t count;
+    Listing *all = models_list(user, &count);
+    gateway_openai_ModelEntry *entries = node_alloc(count + 1, sizeof *entries);
+    for (uint32_t i = 0; i < count; i++)
+        entries[i] = entry_of(&all[i]);
+    gateway_openai_ModelList list = {.object = dol_str("list"), .data = {entries, count, 0}};
+    http_respond_json(http, 200, &gateway_openai_ModelList_type, &list);
+    free(entries);
+    free(all);
+}
+
+void models_handle_one(http_Request *http, void *user)
+{
+    char name[MODEL_NAME_BYTES], public_name[MODEL_NAME_BYTES];
+    gateway_format(name, sizeof name, "%s", http_path(http) + strlen("/models/"));
+    model_public_name(user, name, public_name);
+    Listing listing = find_listing(user, public_name);
+    if (!listing.model) {
+        http_fail(http, 404, "not_found",
+                  "no provider has that model; GET /v1/models lists the models");
+        return;
+    }
+    gateway_openai_ModelEntry entry = entry_of(&listing);
+    http_respond_json(http, 200, &gateway_openai_ModelEntry_type, &entry);
+}
+
+/* ---- Ollama ---- */
+
+gateway_catalog_SharedModel model_describe(const Provider *provider, const Model *model)
+{
+    return (gateway_catalog_SharedModel){
+        .name = dol_str(model->public_name),
+        .loaded = model->loaded,
+        .context_length = provider->seen.context ? provider->seen.context : model->context_length,
+        .size_bytes = model->size_bytes,
+        .details = {dol_str(model->digest), dol_str(model->family), dol_str(model->parameter_size),
+                    dol_str(model->quantization_level)},
+        .rates = model->rates};
+}
+
+typedef struct TagsCall {
+    http_Request *http;
+    Listing *all;
+    uint32_t count;
+} TagsCall;
+
+static void respond_with_tags(dol_Context *ctx, void *data)
+{
+    const TagsCall *call = data;
+    bool only_loaded = !strcmp(http_path(call->http), "/api/ps");
+    gateway_ollama_Tag *tags = dol_alloc(ctx, (call->count + 1) * sizeof *tags);
+    uint32_t count = 0;
+    for (const Listing *listing = call->all; listing < call->all + call->count; listing++) {
+        gateway_catalog_SharedModel model = model_describe(listing->provider, listing->model);
+        if (listing->loaded || !only_loaded)
+            tags[count++] = gateway_ollama_tag_of(ctx, &model);
+    }
+    http_respond_json(call->http, 200, &gateway_ollama_Tags_type,
+                      &(gateway_ollama_Tags){{tags, count, 0}});
+}
+
+void models_handle_ollama(http_Request *http, void *user)
+{
+    TagsCall call = {.http = http};
+    call.all = models_list(user, &call.count);
+    if (!gateway_call(user, respond_with_tags, &call))
+        http_fail(http, 500, "internal_error", "cannot list the models");
+    free(call.all);
+}
+
+static void write_description(dol_Context *ctx, void *data)
+{
+    Request *request = data;
+    Listing listing = find_listing(request->gateway, request->model);
+    if (!listing.model)
+        return;
+    gateway_catalog_SharedModel model = model_describe(listing.provider, listing.model);
+    gateway_ollama_Description description = gateway_ollama_describe(ctx, &model);
+    dol_String json = dol_json_write(ctx, &gateway_ollama_Description_type, &description);
+    node_bytes_append(&request->response, json.data, json.len);
+}
+
+bool models_show(Request *request)
+{
+    if (request->body.api != API_OLLAMA_SHOW || request->visitor ||
+        request_has_alternative(request) ||
+        !gateway_call(request->gateway, write_description, request) || !request->response.len)
+        return false;
+    head_set(&request->head, 200, "application/json", 0);
+    request_end(request);
+    return true;
+}

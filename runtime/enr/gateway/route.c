@@ -1,0 +1,383 @@
+/* Sends a request to the provider that the routing rule chooses, and queues it while all providers
+   are busy. */
+#include "enr/gateway/inner.h"
+
+enum {
+    RETRY_MS = 1000, /* interval at which a queued request is routed again */
+    MAX_NAMED = 5    /* providers or models in an error message */
+};
+
+/* ---- the routing rule ---- */
+
+/* Whether the provider has had its turn, or could not continue the stream. */
+static bool is_excluded(const Provider *provider, const Request *request)
+{
+    if (request_trial(request, provider))
+        return true;
+    if (!request->streaming)
+        return false;
+    const char *model = provider_public_model(provider, request);
+    return !model || strcmp(model, request->streamed_model) != 0 ||
+           (request->body.api != API_COMPLETIONS && !provider->can_continue);
+}
+
+bool request_has_alternative(const Request *request)
+{
+    const Providers *table = &request->gateway->providers;
+    for (size_t i = 0; i < table->count; i++)
+        if (table->list[i]->seen.healthy && provider_model(table->list[i], request) &&
+            !is_excluded(table->list[i], request))
+            return !request->streaming || request_is_continuable(request);
+    return false;
+}
+
+/* A provider that has never listed its models is unhealthy, and may have any model. */
+static bool may_offer(const Provider *provider, const Request *request)
+{
+    return provider_model(provider, request) || !provider->has_list;
+}
+
+static gateway_balancer_Provider describe(const Provider *provider, const Request *request)
+{
+    const Model *model = provider_match(provider, request);
+    gateway_balancer_Provider seen = provider->seen;
+    seen.name = dol_str(provider->name);
+    seen.offers = may_offer(provider, request);
+    seen.loaded = model ? model->loaded : seen.offers;
+    seen.tried = is_excluded(provider, request);
+    seen.outlook.has_prompt = feedback_has_prompt(provider, request);
+    if (model) {
+        seen.size = model->size_bytes >> 20;
+        seen.outlook.rates = model->rates;
+        seen.outlook.bypassed_us = model->bypassed_us;
+    }
+    return seen;
+}
+
+static gateway_balancer_RoutingInput input_for(dol_Context *ctx, const Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    uint32_t count = (uint32_t)gateway->providers.count;
+    uint64_t now = gateway_now(gateway), draw;
+    gateway_balancer_Provider *providers = dol_alloc(ctx, (count + 1) * sizeof *providers);
+    randombytes_buf(&draw, sizeof draw);
+    for (uint32_t i = 0; i < count; i++)
+        providers[i] = describe(gateway->providers.list[i], request);
+    return (gateway_balancer_RoutingInput){.at = {now},
+                                           .strategy = gateway->config->strategy,
+                                           .shared = gateway->config->shared,
+                                           .request = {.model = dol_str(request->body.model),
+                                                       .tokens = usage_context_tokens(request),
+                                                       .waited = {now - request->arrived},
+                                                       .work = usage_expected_work(request),
+                                                       .queued = gateway->queued},
+                                           .overflow = gateway->config->spillover_delay,
+                                           .turn = request->turn,
+                                           .draw = draw,
+                                           .providers = {providers, count, 0}};
+}
+
+typedef struct RoutingCall {
+    Request *request;
+    gateway_balancer_Record record;
+    Provider *chosen; /* or NULL */
+    char words[MESSAGE_BYTES];
+} RoutingCall;
+
+static void decide(dol_Context *ctx, void *data)
+{
+    RoutingCall *call = data;
+    gateway_balancer_Record *record = &call->record;
+    record->input = input_for(ctx, call->request);
+    record->decision = gateway_decide(ctx, call->request->gateway->rule, &record->input);
+    dol_String words = gateway_balancer_in_words(ctx, &record->input, &record->decision);
+    COPY_STRING(call->words, words);
+}
+
+/* Runs the routing rule. Returns NULL on success, or an error message for the client. */
+static const char *run_rule(RoutingCall *call)
+{
+    const Request *request = call->request;
+    const Gateway *gateway = request->gateway;
+    dol_context_reset(gateway->rules);
+    if (!dol_call(gateway->rules, NULL, decide, call)) {
+        dol_String why = dol_error_json(gateway->rules);
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
+                  "The routing rule failed: %.*s", (int)why.len, why.data);
+        return "the routing rule failed; see the gateway's log";
+    }
+    dol_Option_UInt64 index = call->record.decision.provider;
+    if (index.some && index.value < gateway->providers.count)
+        call->chosen = gateway->providers.list[index.value];
+    /* A faulty custom rule must not cause endless retries of the same provider. */
+    return index.some && (!call->chosen || is_excluded(call->chosen, request) ||
+                          !provider_model(call->chosen, request))
+               ? "the routing rule chose a provider that does not exist, lacks the model or was "
+                 "already tried"
+               : NULL;
+}
+
+static void record(dol_Context *ctx, void *data)
+{
+    RoutingCall *call = data;
+    decisions_record(ctx, call->request, &call->record, call->words);
+}
+
+/* ---- refusals ---- */
+
+static void name_models(const Request *request, node_Bytes *text)
+{
+    uint32_t count;
+    Listing *models = models_list(request->gateway, &count);
+    for (uint32_t i = 0; i < count && i < MAX_NAMED; i++)
+        gateway_appendf(text, "%s%s", i ? ", " : " Known models: ", models[i].model->public_name);
+    gateway_appendf(text, "%s",
+                    !count              ? " No model server with a model was found."
+                    : count > MAX_NAMED ? " and more; see GET /v1/models."
+                                        : ".");
+    free(models);
+}
+
+static void name_obstacles(const Request *request, node_Bytes *text)
+{
+    const Providers *table = &request->gateway->providers;
+    for (size_t i = 0, named = 0; i < table->count && named < MAX_NAMED; i++) {
+        const Provider *provider = table->list[i];
+        if (!provider->seen.healthy && may_offer(provider, request)) {
+            gateway_appendf(text, " %s: %s.", provider->name, provider->obstacle);
+            named++;
+        }
+    }
+}
+
+/* The last provider's own error is more informative than a generic one. Statuses 401 and 403
+   concern the gateway's API key, not the client's. */
+static bool forward_error(Request *request)
+{
+    unsigned status = request->head.status;
+    if (request->streaming || !status || status == 401 || status == 403 || !request->response.len)
+        return false;
+    request_end(request);
+    return true;
+}
+
+static bool is_only_in_the_cloud(const Request *request)
+{
+    const Providers *table = &request->gateway->providers;
+    for (size_t i = 0; i < table->count; i++)
+        if (table->list[i]->kind == gateway_config_ProviderKind_Cloud &&
+            provider_match(table->list[i], request))
+            return true;
+    return false;
+}
+
+static void refuse(Request *request, const RoutingCall *call)
+{
+    gateway_balancer_Reason reason = call->record.decision.reason;
+    node_Bytes details = {0};
+    unsigned status = 503;
+    if (forward_error(request))
+        return;
+    if (request->error_status == 402) {
+        request_fail(request, 402, "insufficient_quota", "%s", request->error);
+        return;
+    }
+    if (*request->error) {
+        gateway_appendf(&details, " Last error: %s.", request->error);
+    } else if (reason == gateway_balancer_Reason_ContextTooLong) {
+        status = 400;
+    } else if (reason != gateway_balancer_Reason_UnknownModel) {
+        name_obstacles(request, &details);
+    } else if (is_only_in_the_cloud(request)) {
+        status = 403;
+        gateway_appendf(&details, " This key may not use the cloud; see gateway.cloud_clients.");
+    } else {
+        status = 404;
+        name_models(request, &details);
+    }
+    if (reason == gateway_balancer_Reason_AllUnhealthy)
+        request->head.retry_after_s = gateway_health_UNHEALTHY_INTERVAL_MS / 1000;
+    node_bytes_append(&details, "", 1);
+    request_fail(request, status, status == 503 ? "server_error" : "invalid_request_error", "%s%s",
+                 call->words, (char *)details.data);
+    node_bytes_free(&details);
+}
+
+/* ---- the queue ---- */
+
+/* A stream that has begun is never refused for the length of the queue. */
+static void wait_in_queue(Request *request, uint64_t retry_ms)
+{
+    const Gateway *gateway = request->gateway;
+    request->retry_at = gateway_now(gateway) + retry_ms;
+    if (request->stage == RECEIVED && gateway->queued >= gateway->config->max_queue)
+        request_fail(request, 429, "rate_limit_error",
+                     "all providers are busy and the queue is full (max_queue = %" PRIu32
+                     "); retry later",
+                     gateway->config->max_queue);
+    else
+        request_set_stage(request, QUEUED);
+}
+
+/* Rejects or queues the request if its client cannot afford it. A stream is always completed. */
+static bool is_affordable(Request *request)
+{
+    const Client *client = request->client;
+    if (!client || !client->limited || request->streaming)
+        return true;
+    gateway_billing_Admission admission = gateway_billing_admission(
+        request->gateway->rules, client->budget, client->spent, client->reserved);
+    if (admission == gateway_billing_Admission_Exhausted)
+        request_fail(request, 429, "insufficient_quota",
+                     "%s has exhausted its budget of %" PRIu64 " %s", client->name, client->budget,
+                     NODE_PLURAL(client->budget, "credit"));
+    else if (admission == gateway_billing_Admission_Deferred)
+        wait_in_queue(request, RETRY_MS);
+    return admission == gateway_billing_Admission_Affordable;
+}
+
+static bool all_known(const Providers *table)
+{
+    for (size_t i = 0; i < table->count; i++)
+        if (!table->list[i]->known && !table->list[i]->is_retired)
+            return false;
+    return true;
+}
+
+/* Whether a provider may be about to appear or to return. It is then too early for a refusal, and
+   for a fallback that merely passed its health check first. */
+static bool expects_provider(const Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    uint64_t now = gateway_now(gateway);
+    bool has_peers = gateway->node && gateway->node->peers.count > 1;
+    if (!all_known(&gateway->providers) || !all_known(&gateway->scouts) ||
+        (has_peers && now - gateway->base < gateway_health_GRACE_MS))
+        return true;
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        const Provider *provider = gateway->providers.list[i];
+        if (provider->condition == gateway_health_Condition_Suspected &&
+            provider_model(provider, request) && !is_excluded(provider, request))
+            return now - request->dispatched_at < gateway_health_GRACE_MS;
+    }
+    return false;
+}
+
+/* ---- routing ---- */
+
+static void dispatch(RoutingCall *call)
+{
+    strcpy(call->request->reason, call->words);
+    attempt_start(call->request, call->chosen);
+}
+
+static void route_by_rule(Request *request)
+{
+    RoutingCall call = {.request = request};
+    const char *why = run_rule(&call);
+    if (why) {
+        request_fail(request, 500, "server_error", "%s", why);
+    } else if (!call.chosen && call.record.decision.reason == gateway_balancer_Reason_AllBusy) {
+        wait_in_queue(request, RETRY_MS);
+    } else if ((!call.chosen || call.chosen->seen.rank) && expects_provider(request)) {
+        wait_in_queue(request, 0);
+    } else {
+        gateway_call(request->gateway, record, &call);
+        if (call.chosen)
+            dispatch(&call);
+        else
+            refuse(request, &call);
+    }
+}
+
+static uint32_t running_visits(const Gateway *gateway)
+{
+    uint32_t count = 0;
+    for (const Request *request = gateway->first; request; request = request->next)
+        count += request->visitor && (request->stage == DISPATCHED || request->stage == STREAMING);
+    return count;
+}
+
+/* The visitor has chosen the provider, and handles any failure. Status 502 reports a crash. */
+static void route_visit(Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    Provider *provider = provider_by_serial(gateway, request->pinned);
+    if (request->trials.len) {
+        if (!forward_error(request))
+            request_fail(request, request->crashes ? 502 : 503, "server_error", "%s",
+                         request->error);
+    } else if (!provider || !provider_model(provider, request)) {
+        request_fail(request, 404, "invalid_request_error", "node %s does not share the model %s",
+                     node_self(&gateway->node->peers)->name, request->body.model);
+    } else if (provider->seen.context && usage_context_tokens(request) > provider->seen.context) {
+        request_fail(request, 400, "invalid_request_error",
+                     "the request exceeds the maximum context length of %s", provider->name);
+    } else if (provider->seen.busy >= provider->seen.slots ||
+               running_visits(gateway) >= gateway->config->share_concurrency) {
+        wait_in_queue(request, RETRY_MS);
+    } else {
+        gateway_format(request->reason, sizeof request->reason, "%s chose %s.",
+                       request->visitor->name, provider->name);
+        attempt_start(request, provider);
+    }
+}
+
+void request_route(Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    uint64_t now = gateway_now(gateway), timeout_ms = gateway->config->request_timeout.ms;
+    assert(request->stage != ENDED);
+    if (request->stage != QUEUED)
+        request->dispatched_at = now;
+    if (now - request->arrived >= timeout_ms)
+        request_fail(request, 504, "server_error",
+                     "no provider responded within %" PRIu64 " s (gateway.request_timeout)",
+                     timeout_ms / 1000);
+    else if (request->crashes >= gateway_retry_MAX_CRASHES)
+        request_fail(request, 502, "server_error",
+                     "%" PRIu32 " providers have closed their connections while serving this "
+                     "request, which may be crashing them; see their logs",
+                     request->crashes);
+    else if (request->trials.len >= gateway_retry_MAX_PROVIDERS * sizeof(Trial))
+        request_fail(request, 503, "server_error", "too many providers have failed; %s",
+                     request->error);
+    else if (request->visitor)
+        route_visit(request);
+    else if (is_affordable(request))
+        route_by_rule(request);
+}
+
+/* Hedges a slow request by also sending it to a second provider, if one is available. */
+static void hedge(Request *request)
+{
+    RoutingCall call = {.request = request};
+    request->hedged = true;
+    if (request->visitor || run_rule(&call) || !call.chosen)
+        return;
+    gateway_call(request->gateway, record, &call);
+    dispatch(&call);
+}
+
+void requests_retry(Gateway *gateway, const Provider *provider)
+{
+    for (Request *request = gateway->first; request && gateway->queued; request = request->next) {
+        if (provider->seen.busy >= provider->seen.slots)
+            return;
+        if (request->stage == QUEUED && provider_model(provider, request))
+            request_route(request);
+    }
+}
+
+void requests_tick(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway), delay = gateway->config->hedge_delay.ms;
+    for (Request *request = gateway->first; request; request = request->next) {
+        attempts_tick(request);
+        if (request->stage == DISPATCHED && delay && !request->hedged && !request->streaming &&
+            request->dispatched_at + delay <= now)
+            hedge(request);
+        if (request->stage == QUEUED && request->retry_at <= now)
+            request_route(request);
+    }
+}

@@ -1,0 +1,216 @@
+/* Serves the requests that other members send through tunnel.c. Each becomes an ordinary Request
+   that is pinned to one shared provider, so it can never reach the cloud or a third node. */
+#include "enr/gateway/inner.h"
+#include "enr/node/audit.h"
+
+enum {
+    CHUNK_BYTES = 32 << 10,
+    MAX_MEMBER_BYTES = MAX_TOTAL_BODY_BYTES / 4,
+    STALL_TIMEOUT_MS = 60000 /* while the member neither sends its request nor reads the response */
+};
+
+typedef struct Visit {
+    struct Visit *next;
+    Gateway *gateway;
+    node_Peer *peer;
+    node_ByteStream *stream;
+    node_Bytes input, output;
+    size_t received, sent; /* in total, and of `output` */
+    uint64_t active_ms;
+    Request *request; /* NULL until the input is complete */
+    enum { OPEN, COMPLETE, ABORTED } ending;
+    bool is_over; /* visits_sweep frees the visit */
+} Visit;
+
+static void finish(Visit *visit)
+{
+    visit->is_over = true;
+    gateway_soon(visit->gateway);
+}
+
+/* ---- the response ---- */
+
+static size_t flush(Visit *visit)
+{
+    node_Bytes *output = &visit->output;
+    size_t len = output->len ? node_bytestream_write(visit->stream, output->data + visit->sent,
+                                                     output->len - visit->sent)
+                             : 0;
+    visit->sent += len;
+    if (len)
+        visit->active_ms = gateway_now(visit->gateway);
+    if (len && visit->sent >= output->len / 2) {
+        node_bytes_consume(output, visit->sent);
+        visit->sent = 0;
+    }
+    if (!output->len && visit->ending == COMPLETE)
+        node_bytestream_shutdown(visit->stream);
+    if (!output->len && visit->ending != OPEN)
+        finish(visit);
+    return output->len - visit->sent;
+}
+
+static void begin(Request *request)
+{
+    Visit *visit = request->connection;
+    node_Bytes *output = &visit->output;
+    const Head *head = &request->head;
+    visit->active_ms = gateway_now(visit->gateway);
+    gateway_appendf(output, "{\"status\":%u,\"retry_after\":%" PRIu64 ",\"type\":", head->status,
+                    head->retry_after_s);
+    gateway_append_json_string(output, head->type);
+    gateway_appendf(output, ",\"fields\":[");
+    for (size_t at = 0; at < head->fields.len; at += strlen((char *)head->fields.data + at) + 1) {
+        gateway_appendf(output, "%s", at ? "," : "");
+        gateway_append_json_string(output, (char *)head->fields.data + at);
+    }
+    gateway_appendf(output, "]}\n");
+}
+
+static size_t write_body(Request *request, const node_Bytes *data)
+{
+    Visit *visit = request->connection;
+    if (!visit->output.len)
+        visit->active_ms = gateway_now(visit->gateway);
+    if (data->len)
+        node_bytes_append(&visit->output, data->data, data->len);
+    return flush(visit);
+}
+
+static void end(Request *request, bool is_complete)
+{
+    Visit *visit = request->connection;
+    visit->ending = is_complete ? COMPLETE : ABORTED;
+    flush(visit);
+}
+
+static void respond(Request *request)
+{
+    begin(request);
+    write_body(request, &request->response);
+    end(request, true);
+}
+
+static const Responder responder = {respond, begin, write_body, end};
+
+/* ---- the request ---- */
+
+static void refuse(Visit *visit)
+{
+    node_audit_refusal(visit->gateway->node, "gateway_request", visit->peer->id);
+    finish(visit);
+}
+
+static bool is_underpaid(const Provider *provider, Api api, uint64_t price)
+{
+    const Gateway *gateway = provider->gateway;
+    return api_runs_model(api) &&
+           price < gateway_billing_lowest_price(gateway->rules, provider->base_price,
+                                                gateway->config->dynamic_pricing);
+}
+
+static void start_request(Visit *visit)
+{
+    char path[64], server[LABEL_BYTES], beta[sizeof visit->request->beta];
+    uint64_t price;
+    size_t size;
+    Span line = tunnel_first_line(&visit->input, &size);
+    if (!span_decode(span_get(line, "path"), path, sizeof path) || !endpoint_find(path) ||
+        !span_decode(span_get(line, "server"), server, sizeof server) ||
+        !span_decode(span_get(line, "beta"), beta, sizeof beta) || !gateway_is_printable(beta) ||
+        !span_number(span_get(line, "price"), &price)) {
+        refuse(visit);
+        return;
+    }
+    const Provider *provider = publish_find(visit->gateway, server);
+    node_bytes_consume(&visit->input, size);
+    Request *request = visit->request =
+        request_new(visit->gateway, &responder, visit, endpoint_find(path), &visit->input);
+    request->visitor = visit->peer;
+    request->pinned = provider ? provider->serial : 0;
+    request->forwarded = true;
+    strcpy(request->beta, beta);
+    if (provider && is_underpaid(provider, request->endpoint->api, price))
+        request_fail(request, 429, "rate_limit_error", "the price of %s has risen; retry shortly",
+                     provider->name);
+    else
+        request_begin(request);
+}
+
+static bool is_within_limits(const Visit *visit)
+{
+    size_t of_member = 0, total = 0;
+    for (const Visit *other = visit->gateway->visits; other; other = other->next) {
+        of_member += other->peer == visit->peer ? other->received : 0;
+        total += other->received;
+    }
+    return visit->received <= MAX_BODY_BYTES + MAX_PREFILL_BYTES + MAX_LINE_BYTES &&
+           of_member <= MAX_MEMBER_BYTES && total <= MAX_TOTAL_BODY_BYTES;
+}
+
+static void receive_request(Visit *visit)
+{
+    char chunk[CHUNK_BYTES];
+    for (size_t len; (len = node_bytestream_read(visit->stream, chunk, sizeof chunk));) {
+        node_bytes_append(&visit->input, chunk, len);
+        visit->received += len;
+        visit->active_ms = gateway_now(visit->gateway);
+    }
+    if (!is_within_limits(visit))
+        refuse(visit);
+    else if (node_bytestream_at_end(visit->stream))
+        start_request(visit);
+}
+
+static void on_stream(void *user, node_ByteStream *stream)
+{
+    Visit *visit = user;
+    if (visit->is_over || node_bytestream_error(stream))
+        finish(visit);
+    else if (!visit->request)
+        receive_request(visit);
+    else
+        request_on_sent(visit->request, flush(visit));
+}
+
+bool visits_accept(void *user, node_ByteStream *stream, node_Peer *peer)
+{
+    Gateway *gateway = user;
+    if (!gateway->config->share || gateway->shutdown_ms || peer->revoked)
+        return false;
+    Visit *visit = node_alloc(1, sizeof *visit);
+    *visit = (Visit){.next = gateway->visits,
+                     .gateway = gateway,
+                     .peer = peer,
+                     .stream = stream,
+                     .active_ms = gateway_now(gateway)};
+    gateway->visits = visit;
+    node_bytestream_set_handler(stream, on_stream, visit);
+    return true;
+}
+
+void visits_sweep(Gateway *gateway)
+{
+    uint64_t now = gateway_now(gateway);
+    for (Visit **at = &gateway->visits, *visit; (visit = *at);) {
+        bool awaits_member = !visit->request || visit->output.len;
+        if (!visit->is_over && !(awaits_member && now > visit->active_ms + STALL_TIMEOUT_MS)) {
+            at = &visit->next;
+            continue;
+        }
+        *at = visit->next;
+        if (visit->request)
+            request_free(visit->request);
+        node_bytestream_close(visit->stream);
+        node_bytes_free(&visit->input);
+        node_bytes_free(&visit->output);
+        free(visit);
+    }
+}
+
+void visits_end(Gateway *gateway)
+{
+    for (Visit *visit = gateway->visits; visit; visit = visit->next)
+        visit->is_over = true;
+    visits_sweep(gateway);
+}
