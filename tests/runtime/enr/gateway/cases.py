@@ -148,9 +148,9 @@ class Stub(ThreadingHTTPServer):
     """A provider. `toml` has its further lines in enr.toml."""
     daemon_threads, request_queue_size = True, 128
 
-    def __init__(self, answer=fine, toml="", models=("m",), listing=None, host="127.0.0.1"):
+    def __init__(self, answer=fine, toml="", models=("m",), listing=None, host="127.0.0.1", port=None):
         self.address_family = socket.AF_INET6 if ":" in host else socket.AF_INET
-        super().__init__((host, free_port()), Call)
+        super().__init__((host, port or free_port()), Call)
         self.answer, self.toml, self.models, self.listing = answer, toml, list(models), listing
         self.calls, self.bodies, self.loaded = [], [], []
         self.url = f"http://{f'[{host}]' if ':' in host else host}:{self.server_port}/v1"

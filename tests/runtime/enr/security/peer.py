@@ -167,6 +167,14 @@ class Member(Program):
     def listen(self):
         self.command("listen")
 
+    def exchange(self, to, service, data):
+        """Sends `data` on a byte stream, and returns what has arrived when that stream ends."""
+        self.listen()
+        self.received.clear()
+        self.command(f"exchange {to.id} {service}", data)
+        return expect(until(lambda: [body for _, kind, body in list(self.received) if kind == 0]),
+                      "the byte stream does not end")[0]
+
     def take_frames(self, channel):
         """Returns the sender and the message of each frame on a channel that has arrived since the
         last call. All other messages are discarded. Call listen() first."""

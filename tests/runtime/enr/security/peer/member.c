@@ -99,6 +99,47 @@ static bool send_message(peer_State *state, const peer_Request *request, node_By
                                 request->body.data, request->body.len);
 }
 
+typedef struct Exchange {
+    const node_Peer *peer;
+    node_Bytes output, input;
+} Exchange;
+
+static void on_exchange(void *user, node_ByteStream *stream)
+{
+    Exchange *exchange = user;
+    node_Bytes *output = &exchange->output;
+    uint8_t chunk[4096];
+    if (output->len)
+        node_bytes_consume(output, node_bytestream_write(stream, output->data, output->len));
+    if (!output->len)
+        node_bytestream_shutdown(stream);
+    for (size_t len; (len = node_bytestream_read(stream, chunk, sizeof chunk));)
+        node_bytes_append(&exchange->input, chunk, len);
+    if (!node_bytestream_at_end(stream) && !node_bytestream_error(stream))
+        return;
+    report(exchange->peer, 0, exchange->input.len ? exchange->input.data : chunk,
+           exchange->input.len);
+    node_bytestream_close(stream);
+    node_bytes_free(output);
+    node_bytes_free(&exchange->input);
+    free(exchange);
+}
+
+/* exchange NODE SERVICE: sends the body on a new byte stream. When that stream ends or fails, the
+   received bytes are reported as a message of type 0. */
+static bool exchange_bytes(peer_State *state, const peer_Request *request, node_Bytes *response)
+{
+    node_Peer *to = receiver(state, request);
+    (void)response;
+    if (!to)
+        return false;
+    Exchange *exchange = node_alloc(1, sizeof *exchange);
+    exchange->peer = to;
+    node_bytes_append(&exchange->output, request->body.data, request->body.len);
+    node_bytestream_open(state->node->bytestreams, to, request->second, on_exchange, exchange);
+    return true;
+}
+
 /* seal NODE TYPE: returns the datagram that carries the body to a connected node. */
 static bool seal(peer_State *state, const peer_Request *request, node_Bytes *response)
 {
@@ -230,6 +271,7 @@ const peer_Command peer_member_commands[] = {{"send", send_message},
                                              {"seal", seal},
                                              {"sign", sign},
                                              {"append", append},
+                                             {"exchange", exchange_bytes},
                                              {"listen", start_listening},
                                              {"mute", mute},
                                              {"network", network},

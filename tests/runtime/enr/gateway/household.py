@@ -1,0 +1,95 @@
+"""Nodes with stub model servers, for mesh.py and paid.py."""
+import http.client
+import json
+import signal
+import threading
+
+from cases import Answer, Stub, chat, fine
+from lab import TIMEOUT_S, expect, request, until
+
+
+def engine(lab, answer=fine, models=("m",), owner="llamacpp", slots=4):
+    """Returns a model server that discovery takes for llama.cpp, or for Ollama with "library"."""
+    def listing(call):
+        call.whole(200, {"data": [{"id": name, "owned_by": owner} for name in stub.models],
+                         "default_generation_settings": {"n_ctx": 2048}, "total_slots": slots})
+    stub = Stub(answer, models=models, listing=listing, port=lab.port())
+    lab.cleanups.append(stub.close)
+    return stub
+
+
+def machine(lab, name, *engines, settings="", rights=(), files=()):
+    """Starts a node. The first one founds the network. Only the ports differ from the defaults."""
+    port = lab.port()
+    text = (f'\n[gateway]\naddress = "127.0.0.1:{port}"\ncheck_interval = "1s"\n'
+            f"discover_ports = {[stub.server_port for stub in engines]}\n{settings}\n")
+    options = {"start": False, "options": ["--name", name]}
+    node = (lab.join(lab.nodes[0], text, rights=rights, **options) if lab.nodes
+            else lab.found(text, **options))
+    for file, content in dict(files).items():
+        node.write(file, content)
+    expect(node.start(), "a node does not start")
+    node.gateway, node.name = port, name
+    return node
+
+
+def providers(node):
+    return {provider["name"]: provider for provider in node.status()["gateway"]["providers"]}
+
+
+def await_providers(node, count):
+    expect(until(lambda: sum(one["healthy"] for one in providers(node).values()) == count),
+           lambda: f"expected {count} healthy providers: {providers(node)}")
+
+
+def send(node, body, path="/v1/chat/completions", headers=()):
+    connection = http.client.HTTPConnection("127.0.0.1", node.gateway, timeout=2 * TIMEOUT_S)
+    connection.request("POST", path, json.dumps(body), {"Connection": "close", **dict(headers)})
+    return connection.getresponse()
+
+
+def ask(node, path="/v1/chat/completions", headers=(), **fields):
+    response = send(node, chat(**fields), path, headers)
+    return Answer(response, response.read())
+
+
+def await_status(node, status, **fields):
+    """Repeats a request until it gets `status`. On a busy machine, any node may be suspected for a
+    moment."""
+    answers = []
+    expect(until(lambda: answers.append(ask(node, **fields)) or answers[-1].status == status),
+           lambda: f"expected status {status}, but got {answers[-1]}")
+    return answers[-1]
+
+
+def get(node, path):
+    return json.loads(request(node.gateway, "GET", path)[1])
+
+
+def reload(node, settings):
+    count = node.log().count("gateway.reloaded")
+    node.write("enr.toml", settings + "\n", "a")
+    node.process.send_signal(signal.SIGHUP)
+    expect(until(lambda: node.log().count("gateway.reloaded") > count), "the node does not reload")
+
+
+def stalling(lab, words=8):
+    """Returns an answer that pauses after some words, unless it continues another answer, and the
+    event that ends the pause."""
+    released = threading.Event()
+    lab.cleanups.append(released.set)
+
+    def answer(call):
+        events = call.events()
+        call.stream(events[:1 + words], end=False)
+        if call.body["messages"][-1]["role"] != "assistant":
+            released.wait()
+        for event in *events[1 + words:], b"":
+            call.put(event)
+    return answer, released
+
+
+def read_words(response, words=8):
+    """Reads the role and the first words of a stream."""
+    expect(response.status == 200, lambda: response.read().decode())
+    return b"".join(response.readline() for _ in range(2 * (1 + words)))
