@@ -56,6 +56,7 @@ typedef struct Row {
 
 typedef struct Listing {
     const Options *options;
+    const node_Peers *peers;
     const tlog_Log *log;
     node_Bytes rows;
 } Listing;
@@ -168,6 +169,14 @@ static bool has_kind(const char *kind, const char *wanted)
     return !wanted || (!strncmp(kind, wanted, len) && (!kind[len] || kind[len] == '.'));
 }
 
+static dol_String inviter_of(const Listing *listing)
+{
+    const node_Peer *peer =
+        node_peer_by_id(listing->peers, listing->log->checkpoint.name.author, NODE_ID);
+    uint32_t count = peer && peer->member ? peer->member->ancestors.len : 0;
+    return count ? *(const dol_String *)NODE_ITEM(peer->member->ancestors, count - 1) : dol_str("");
+}
+
 static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
 {
     Listing *listing = user;
@@ -183,7 +192,7 @@ static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
         return true;
     if (options->prints_proofs) {
         node_Bytes proof = {0};
-        tlog_write_inclusion(listing->log, index, data, len, &proof);
+        tlog_write_inclusion(listing->log, inviter_of(listing), index, data, len, &proof);
         fwrite(proof.data, 1, proof.len, stdout);
         node_bytes_free(&proof);
         return true;
@@ -246,7 +255,7 @@ static const char *find_author(const node_Peers *peers, const char *text)
 static int list(const node_Roster *roster, const Options *options)
 {
     tlog_Store *store = roster->logs;
-    Listing listing = {.options = options};
+    Listing listing = {.options = options, .peers = roster->peers};
     const char *author = options->author ? find_author(roster->peers, options->author) : NULL;
     if (options->author && !author)
         return ENR_EXIT_ERROR;
@@ -371,13 +380,13 @@ static int verify(const node_Config *config, const node_Roster *roster, bool is_
     return result.problems ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }
 
-/* A node's id is the fingerprint of its first key. Only the roster knows its later keys. */
+/* A node's id is derived from its first key. Only the roster knows its later keys. */
 static void print_inclusion(const tlog_Inclusion *proved)
 {
     char fingerprint[NODE_ID + 1];
     const char *author = proved->checkpoint.name.author;
     node_id_of(&proved->key, fingerprint);
-    if (strcmp(fingerprint, author) != 0)
+    if (!proved->is_first_key)
         printf("Key %s, which may or may not belong to node %s, ", fingerprint, author);
     else
         printf("Node %s ", author);

@@ -42,7 +42,7 @@ static const char join_usage[] =
     "  -h, --help              show this help\n";
 
 static const char invite_usage[] =
-    "usage: enr invite [--guest | --admin] [--config FILE]\n"
+    "usage: enr invite [--guest | --admin] [--credits N] [--config FILE]\n"
     "\n"
     "Prints the command that joins another machine to the network. Its token is single-use and\n"
     "expires after an hour. By default, the new node may invite others within a quota. If this\n"
@@ -51,6 +51,7 @@ static const char invite_usage[] =
     "options:\n"
     "      --guest         the new node may neither invite nor vote\n"
     "      --admin         the new node may invite, vote and revoke any node\n"
+    "      --credits N     this node pays the new node N credits once it runs\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "  -h, --help          show this help\n";
 
@@ -185,12 +186,12 @@ static bool may_admit_successors(const char *directory)
     return may;
 }
 
-static int print_invitation(const char *config_path, trust_actions_InvitationKind kind)
+static int print_invitation(const char *config_path, node_Invitation invitation)
 {
     char addresses[NODE_INVITE_BYTES];
     node_Config config;
     char *token = node_read_config(config_path, &config) && !is_refused(&config)
-                      ? node_issue_invitation(config.directory, kind)
+                      ? node_issue_invitation(config.directory, invitation)
                       : NULL;
     if (!token)
         return ENR_EXIT_ERROR;
@@ -233,24 +234,31 @@ int cmd_init(int argc, char **argv)
     printf("Move %s/root.key to a safe place off this machine. No node needs it, but it\n"
            "can revoke any node, including this one.\n\n",
            options.directory);
-    return print_invitation(options.config, trust_actions_InvitationKind_Default);
+    return print_invitation(options.config,
+                            (node_Invitation){.kind = trust_actions_InvitationKind_Default});
 }
 
 int cmd_invite(int argc, char **argv)
 {
-    enum { GUEST = 256, ADMIN };
+    enum { GUEST = 256, ADMIN, CREDITS };
     static const struct option names[] = {{"guest", no_argument, NULL, GUEST},
                                           {"admin", no_argument, NULL, ADMIN},
+                                          {"credits", required_argument, NULL, CREDITS},
                                           {"config", required_argument, NULL, 'c'},
                                           {"help", no_argument, NULL, 'h'},
                                           {NULL, 0, NULL, 0}};
     char path[NODE_PATH];
     bool guest = false, admin = false;
+    node_Invitation invitation = {0};
     enr_default_config(path);
     for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
         switch (c) {
         case GUEST: guest = true; break;
         case ADMIN: admin = true; break;
+        case CREDITS:
+            if (!enr_read_number(optarg, UINT64_C(1) << 53, &invitation.credits))
+                return enr_error("invalid --credits '%s': expected an integer up to 2^53", optarg);
+            break;
         case 'c': snprintf(path, sizeof path, "%s", optarg); break;
         case 'h': fputs(invite_usage, stdout); return ENR_EXIT_OK;
         default: return ENR_EXIT_ERROR;
@@ -262,9 +270,10 @@ int cmd_invite(int argc, char **argv)
         return enr_error("--guest and --admin exclude each other");
     if (sodium_init() < 0)
         return ENR_EXIT_ERROR;
-    return print_invitation(path, guest   ? trust_actions_InvitationKind_Guest
-                                  : admin ? trust_actions_InvitationKind_Admin
-                                          : trust_actions_InvitationKind_Default);
+    invitation.kind = guest   ? trust_actions_InvitationKind_Guest
+                      : admin ? trust_actions_InvitationKind_Admin
+                              : trust_actions_InvitationKind_Default;
+    return print_invitation(path, invitation);
 }
 
 char *enr_remove_white_space(char *text)

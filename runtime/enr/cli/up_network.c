@@ -71,7 +71,8 @@ static bool create_node(up_Network *up, uint64_t index)
     if (!index)
         return node_found_network(&setup, founder_balance(up), up->balance);
     char *token =
-        node_issue_invitation(up->nodes[index - 1].directory, trust_actions_InvitationKind_Admin);
+        node_issue_invitation(up->nodes[index - 1].directory,
+                              (node_Invitation){.kind = trust_actions_InvitationKind_Admin});
     bool joined = token && node_join(&setup, inviter, token);
     free(token);
     return joined;

@@ -48,6 +48,11 @@ tests_runtime_enr_gateway_parsers_SOURCES = tests/runtime/enr/gateway/parsers.c
 tests_runtime_enr_gateway_parsers_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_gateway_parsers_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_gateway_parsers_OBJECTS)
+unit_programs += tests/runtime/enr/gateway/hardware
+tests_runtime_enr_gateway_hardware_SOURCES = tests/runtime/enr/gateway/hardware.c
+tests_runtime_enr_gateway_hardware_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_gateway_hardware_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_gateway_hardware_OBJECTS)
 else
 libnode_la_SOURCES += runtime/enr/gateway/disabled.c
 endif

@@ -82,8 +82,9 @@ bool node_stage_generation(const node_Config *config, char staging[NODE_PATH])
 /* The node's key, id and settings, and the files of its services, outlive a generation. */
 static int is_of_generation(const struct dirent *entry)
 {
-    static const char *const names[] = {"audit.key", "founding",  "invitations", "logs",  "network",
-                                        "root.key",  "snapshots", "started",     "voters"};
+    static const char *const names[] = {"audit.key", "founding", "grants",   "invitations",
+                                        "logs",      "network",  "root.key", "snapshots",
+                                        "started",   "voters"};
     for (size_t i = 0; i < DOL_COUNT(names); i++)
         if (!strcmp(entry->d_name, names[i]))
             return true;

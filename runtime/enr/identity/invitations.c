@@ -50,7 +50,7 @@ static void path_of(const char *directory, dol_String secret, char path[NODE_PAT
     snprintf(path, NODE_PATH, "%s/invitations/%s", directory, name);
 }
 
-char *node_invite(const char *directory, const node_Peers *peers, trust_actions_InvitationKind kind)
+char *node_invite(const char *directory, const node_Peers *peers, node_Invitation invitation)
 {
     node_Token token;
     char path[NODE_PATH], text[MAX_FILE_BYTES], key[NODE_ID + 1];
@@ -65,8 +65,9 @@ char *node_invite(const char *directory, const node_Peers *peers, trust_actions_
     char *hex = node_to_hex(&token, sizeof token);
     path_of(directory, (dol_String){hex, 2 * sizeof token.secret}, path);
     Moment now = current_moment();
-    int len = snprintf(text, sizeof text, "%u %" PRIu64 " %" PRIu64 " %s\n", (unsigned)kind,
-                       now.wall_ms, now.uptime_ms, now.boot_id);
+    int len = snprintf(text, sizeof text, "%u %" PRIu64 " %" PRIu64 " %s %" PRIu64 "\n",
+                       (unsigned)invitation.kind, now.wall_ms, now.uptime_ms, now.boot_id,
+                       invitation.credits);
     if (node_write_file(path, text, (size_t)len, 0600))
         return hex;
     free(hex);
@@ -74,26 +75,27 @@ char *node_invite(const char *directory, const node_Peers *peers, trust_actions_
 }
 
 const char *node_find_invitation(const char *directory, dol_String secret,
-                                 trust_actions_InvitationKind *kind)
+                                 node_Invitation *invitation)
 {
     char path[NODE_PATH];
     node_Bytes text;
     Moment created;
     unsigned number;
+    uint64_t credits = 0; /* the files of format 6 lack the field */
     path_of(directory, secret, path);
     if (!node_read_file(path, MAX_FILE_BYTES, &text))
         return errno == EACCES ? "the node cannot read the invitation; run 'enr invite' as the "
                                  "user that runs the node"
                                : "the token is invalid or was used already";
-    bool good = sscanf((char *)text.data, "%u %" SCNu64 " %" SCNu64 " %36s", &number,
-                       &created.wall_ms, &created.uptime_ms, created.boot_id) == 4 &&
+    bool good = sscanf((char *)text.data, "%u %" SCNu64 " %" SCNu64 " %36s %" SCNu64, &number,
+                       &created.wall_ms, &created.uptime_ms, created.boot_id, &credits) >= 4 &&
                 number < trust_actions_InvitationKind_case_count && !has_expired(&created);
     node_bytes_free(&text);
     if (!good) {
         unlink(path);
         return "the token has expired; create another with 'enr invite'";
     }
-    *kind = (trust_actions_InvitationKind)number;
+    *invitation = (node_Invitation){(trust_actions_InvitationKind)number, credits};
     return NULL;
 }
 

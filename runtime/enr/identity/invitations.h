@@ -14,14 +14,18 @@ typedef struct node_Token {
     uint8_t network[NODE_NETWORK];
 } node_Token;
 
+typedef struct node_Invitation {
+    trust_actions_InvitationKind kind;
+    uint64_t credits; /* that the inviter pays the new member */
+} node_Invitation;
+
 /* Stores a single-use invitation that is valid for an hour, and returns its token, which the caller
    frees. On failure, returns NULL and sets errno. */
-char *node_invite(const char *directory, const node_Peers *peers,
-                  trust_actions_InvitationKind kind);
+char *node_invite(const char *directory, const node_Peers *peers, node_Invitation invitation);
 /* Looks up an invitation by its secret in hexadecimal. Returns NULL if the invitation is valid, and
    otherwise a static message. */
 const char *node_find_invitation(const char *directory, dol_String secret,
-                                 trust_actions_InvitationKind *kind);
+                                 node_Invitation *invitation);
 /* Deletes an invitation durably. On failure, returns false and sets errno. */
 bool node_use_invitation(const char *directory, dol_String secret);
 void node_delete_invitations(const char *directory);

@@ -222,15 +222,15 @@ void node_close_roster(node_RosterCopy *copy)
     node_peers_end(&copy->peers);
 }
 
-char *node_issue_invitation(const char *directory, trust_actions_InvitationKind kind)
+char *node_issue_invitation(const char *directory, node_Invitation invitation)
 {
     node_RosterCopy copy;
     char *token = NULL;
     if (node_read_roster(directory, &copy)) {
-        const char *refusal = node_check_invitation(&copy.roster, kind);
+        const char *refusal = node_check_invitation(&copy.roster, invitation.kind);
         if (refusal)
             fprintf(stderr, "enr: %s\n", refusal);
-        else if (!(token = node_invite(directory, &copy.peers, kind)))
+        else if (!(token = node_invite(directory, &copy.peers, invitation)))
             failed(directory, "invitations", strerror(errno));
     }
     node_close_roster(&copy);

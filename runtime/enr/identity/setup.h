@@ -4,6 +4,7 @@
 #ifndef ENR_IDENTITY_SETUP_H
 #define ENR_IDENTITY_SETUP_H
 
+#include "enr/identity/invitations.h"
 #include "enr/identity/roster.h"
 
 typedef struct node_Setup {
@@ -53,6 +54,6 @@ void node_close_roster(node_RosterCopy *copy);
 
 /* Checks the node's rights and issues an invitation, also while the node is stopped. Returns the
    token, which the caller frees, or NULL after printing an error. */
-char *node_issue_invitation(const char *directory, trust_actions_InvitationKind kind);
+char *node_issue_invitation(const char *directory, node_Invitation invitation);
 
 #endif

@@ -3,6 +3,7 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/node/audit.h"
+#include "enr/node/grants.h"
 #include "enr/node/generation.h"
 #include "enr/node/links.h"
 #include "enr/node/membership.h"
@@ -210,18 +211,21 @@ static bool send_part(node_Node *node, node_Stream *stream, const uint8_t *recei
 static const char *admit(node_Node *node, const node_PublicKey *key, dol_String json)
 {
     trust_actions_JoinRequest request;
-    trust_actions_InvitationKind kind;
+    node_Invitation invitation;
+    char id[NODE_ID + 1];
     trust_statements_Statement certificate;
     if (node_is_refused(node))
         return "the inviting node is no longer a member of the network";
     const char *error = node_parse_join(&node->roster, key, json, &request);
     if (!error)
-        error = node_find_invitation(node->config.directory, request.secret, &kind);
+        error = node_find_invitation(node->config.directory, request.secret, &invitation);
     if (!error)
-        error = node_draft_certificate(&node->roster, key, kind, &request, &certificate);
+        error = node_draft_certificate(&node->roster, key, invitation.kind, &request, &certificate);
     if (error)
         return error;
-    if (!node_use_invitation(node->config.directory, request.secret))
+    node_certified_id(&node->network, node->me.id, key, id);
+    if (!node_use_invitation(node->config.directory, request.secret) ||
+        (invitation.credits && !node_add_grant(node, id, invitation.credits)))
         return "the inviter cannot write to its data directory";
     return node_append_statement(&node->roster, &certificate, key, request.possession.data);
 }

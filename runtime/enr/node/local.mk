@@ -13,6 +13,7 @@ libnode_la_SOURCES += \
     runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \
     runtime/enr/node/events.c \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \
+    runtime/enr/node/grants.c runtime/enr/node/grants.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
     runtime/enr/node/raft.c \

@@ -7,6 +7,7 @@
 #include "enr/node/membership.h"
 #include "enr/node/audit.h"
 #include "enr/node/generation.h"
+#include "enr/node/grants.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
 #include "enr/node/resources.h"
@@ -234,6 +235,7 @@ static void on_second(uv_timer_t *timer)
     node_membership_tick(node);
     node_upgrade_tick(node);
     node_expire_requests(node);
+    node_pay_grants(node);
     node_check_clock(node);
     measure(node);
     node_subsystems_every_second(&node->subsystems);

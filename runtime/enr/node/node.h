@@ -142,6 +142,8 @@ typedef struct node_Node {
     /* frames that the node has sent to itself, each prefixed with its 4-byte length */
     node_Bytes loopback;
     node_Payment *payments;
+    const node_Peer *grantee; /* whose grant is being paid, or NULL; see node/grants.h */
+    bool has_no_grants;
     uint64_t requests;
     node_Counts counts;
     node_Event events[NODE_EVENTS];

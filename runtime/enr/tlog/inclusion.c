@@ -12,12 +12,13 @@ static void put_base64(node_Bytes *line, const char *name, const void *data, siz
     tlog_printf(line, "\"");
 }
 
-void tlog_write_inclusion(const tlog_Log *log, uint64_t index, const uint8_t *entry, size_t len,
-                          node_Bytes *line)
+void tlog_write_inclusion(const tlog_Log *log, dol_String inviter, uint64_t index,
+                          const uint8_t *entry, size_t len, node_Bytes *line)
 {
     tlog_Proof proof;
     tlog_prove_inclusion(&log->tree, index, log->checkpoint.size, &proof);
-    tlog_printf(line, "{\"index\":%" PRIu64, index);
+    tlog_printf(line, "{\"index\":%" PRIu64 ",\"inviter\":\"%.*s\"", index, (int)inviter.len,
+                inviter.data);
     put_base64(line, "entry", entry, len);
     put_base64(line, "path", proof.hashes, proof.count * sizeof *proof.hashes);
     put_base64(line, "checkpoint", log->note.data, log->note.len);
@@ -32,6 +33,16 @@ static bool get_base64(const JsonValue *object, const char *name, void *to, size
     return text && text->kind == JSON_STRING &&
            sodium_base642bin(to, size, text->text, text->len, NULL, len, NULL,
                              sodium_base64_VARIANT_ORIGINAL) == 0;
+}
+
+static bool is_first_key(const tlog_Inclusion *found, const JsonValue *inviter)
+{
+    char id[NODE_ID + 1];
+    if (inviter && inviter->kind == JSON_STRING && inviter->len == NODE_ID)
+        node_invitee_id(inviter->text, &found->key, id);
+    else
+        node_id_of(&found->key, id);
+    return !strcmp(id, found->checkpoint.name.author);
 }
 
 static const char *verify(const JsonValue *object, tlog_Inclusion *found)
@@ -51,6 +62,7 @@ static const char *verify(const JsonValue *object, tlog_Inclusion *found)
     proof.count = path_len / sizeof *proof.hashes;
     if (!tlog_open_note(note, note_len, &found->key, NULL, &found->checkpoint))
         return "the checkpoint's signature is invalid";
+    found->is_first_key = is_first_key(found, json_get(object, "inviter"));
     return tlog_is_included(tlog_leaf_hash(found->entry, found->entry_len), found->index,
                             found->checkpoint.size, found->checkpoint.root, &proof)
                ? NULL

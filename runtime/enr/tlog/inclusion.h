@@ -5,13 +5,17 @@
 
 #include "enr/tlog/tiles.h"
 
-/* Appends the proof for `entry`, which must be entry `index` of the log, and a line feed. */
-void tlog_write_inclusion(const tlog_Log *log, uint64_t index, const uint8_t *entry, size_t len,
-                          node_Bytes *line);
+#include <dol/dol.h>
+
+/* Appends the proof for `entry`, which must be entry `index` of the log, and a line feed.
+   `inviter` is the id of the author's inviter, or empty. */
+void tlog_write_inclusion(const tlog_Log *log, dol_String inviter, uint64_t index,
+                          const uint8_t *entry, size_t len, node_Bytes *line);
 
 typedef struct tlog_Inclusion {
     tlog_Checkpoint checkpoint;
-    node_PublicKey key; /* has signed the checkpoint; nothing shows that it is the author's key */
+    node_PublicKey key; /* has signed the checkpoint */
+    bool is_first_key;  /* the author's id is derived from `key`; otherwise anyone may own it */
     uint64_t index;
     uint8_t entry[TLOG_MAX_ENTRY_BYTES];
     size_t entry_len;

@@ -679,5 +679,66 @@ def i2_a_second_gateway_on_the_same_port_fails():
     assert new.process.poll(), f"both run; ann's key works {statuses.count(200)} times of 20"
 
 
+# ---- J. Ollama's API ----
+
+def lines_of(answer):
+    return [json.loads(line) for line in answer.raw.splitlines()]
+
+
+@case
+def j1_a_chat_with_tools_and_images_is_translated():
+    def calls_a_tool(call):
+        parts = [{"name": "weather", "arguments": '{"city":\n'}, {"arguments": ' "Zürich"}'}]
+        call.stream([call.event({"reasoning_content": "hm"}),
+                     *(call.event({"tool_calls": [{"index": 0, "function": part}]}) for part in parts),
+                     call.event({}, "tool_calls"), call.event(usage=call.usage(7)), DONE])
+    stub, tools = Stub(calls_a_tool), [{"type": "function", "function": {"name": "weather"}}]
+    messages = [{"role": "user", "content": "?", "images": ["iVBOR"]},
+                {"role": "assistant", "tool_calls": [{"function": {"name": "f", "arguments": {"a": '"'}}}]},
+                {"role": "tool", "content": "5"}]
+    thought, called, done = lines_of(Gateway(stub).ask(
+        {"model": "m:latest", "messages": messages, "tools": tools, "format": {"type": "array"},
+         "options": {"num_predict": 9, "num_ctx": 99, "stop": ["."]}}, "/api/chat"))
+    body = stub.bodies[0]
+    user, assistant, result = body["messages"]
+    assert (body["model"], body["max_tokens"], body["stop"], body["tools"]) == ("m", 9, ["."], tools)
+    assert body["response_format"]["json_schema"]["schema"] == {"type": "array"} and "num_ctx" not in body
+    assert user["content"][1] == {"type": "image_url", "image_url": {"url": "data:image/png;base64,iVBOR"}}
+    assert json.loads(assistant["tool_calls"][0]["function"]["arguments"]) == {"a": '"'}
+    assert assistant["tool_calls"][0]["id"] == result["tool_call_id"]
+    assert thought["message"]["thinking"] == "hm" and thought["model"] == "m:latest"
+    assert called["message"]["tool_calls"][0]["function"]["arguments"] == {"city": "Zürich"}
+    assert (done["done"], done["prompt_eval_count"], done["eval_count"]) == (True, 150, 7)
+
+
+@case
+def j2_the_other_calls_are_translated():
+    stub = Stub()
+    gateway = Gateway(stub)
+
+    def ask(path, **body):
+        return json.loads(gateway.ask({"model": "m", "stream": False, **body}, "/api/" + path).raw)
+    assert ask("generate", prompt="p", system="s")["response"] == TEXT
+    assert [message["content"] for message in stub.bodies[0]["messages"]] == ["s", "p"]
+    assert ask("generate").items() >= {"response": "", "done_reason": "load"}.items()
+    assert ask("embed", input="a")["embeddings"] == [[0.5]] and ask("embeddings", prompt="a")["embedding"] == [0.5]
+    assert "details" in ask("show") and "Known models: m." in ask("show", model="x")["error"]
+    assert [one["name"] for one in json.loads(gateway.ask(None, "/api/tags", "GET").raw)["models"]] == ["m:latest"]
+    stub.answer = lambda call: call.whole(400, {"error": {"message": "too odd"}})
+    assert ask("generate", prompt="p") == {"error": "too odd"}
+
+
+@case
+def j3_another_engine_continues_ollamas_stream():
+    def dies(call):
+        call.whole(200, b"".join(json.dumps({"model": "m", "message": {"role": "assistant", "content": word},
+                                             "done": False}).encode() + b"\n" for word in WORDS[:4]),
+                   Content_Type="application/x-ndjson")
+    ollama, body = Stub(dies, OLLAMA), chat(options={"num_predict": 10, "num_ctx": 99})
+    lines = lines_of(Gateway(ollama, Stub(toml='kind = "LlamaCpp"\npriority = 1')).ask(body, "/api/chat"))
+    assert (ollama.calls[0].path, ollama.bodies[0]) == ("/api/chat", body)
+    assert [line["message"]["content"] for line in lines] == WORDS[:10] + [""] and lines[-1]["eval_count"] == 10
+
+
 if __name__ == "__main__":
     main()

@@ -151,6 +151,7 @@ def root_of(proof):
 
 @check
 def routing_decisions_have_inclusion_proofs(lab):
+    lab.found()
     node = machine(lab, "alone", engine(lab))
     await_providers(node, 1)
     for _ in range(11):
@@ -165,8 +166,9 @@ def routing_decisions_have_inclusion_proofs(lab):
         return enr("audit", "verify", str(path))
     result = verify(*proofs)
     expect(result.returncode == 0 and result.stdout.count('"provider":"alone/llama.cpp') == 11 and
-           result.stdout.startswith("Node " + node.id), result.output)
+           "may not belong" not in result.stdout, result.output)
     first, second = [one for one in proofs if b"routing" in base64.b64decode(one["entry"])][:2]
+    expect("may not belong" in verify({**first, "inviter": ""}).stdout, "any key passes as the author")
     for key in "index", "entry", "path":
         expect(verify({**first, key: second[key]}).returncode == 1, f"a wrong {key} is accepted")
 

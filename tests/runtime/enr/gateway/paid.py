@@ -1,5 +1,6 @@
 """Priced models on real nodes. See paid.sh."""
 import json
+import os
 import resource
 import threading
 
@@ -47,6 +48,20 @@ def a_member_without_credits_is_told_how_to_get_some(lab):
     expect(b"enr pay buyer" in answer.raw and not stub.calls, str(answer))
     expect(until(lambda: seller.pay(buyer.id, 10_000) == "paid"), "the founder cannot pay")
     await_status(buyer, 200)
+
+
+@check
+def an_invitation_pays_its_credits_once(lab):
+    founder = lab.found()
+    guest = lab.join(founder, rights=["--guest", "--credits", "700"], start=False)
+    founder.kill()
+    expect(guest.start() and founder.start(), "a node does not start")
+    await_balance(founder, guest, 700)
+    founder.stop()
+    founder.write("grants/" + guest.id, "700\n")  # as after a crash right behind the payment
+    founder.start()
+    expect(until(lambda: not os.listdir(founder.directory + "/grants")), "the grant stays open")
+    await_balance(founder, guest, 700)
 
 
 @check

@@ -165,8 +165,8 @@ static void create(const char *directory, unsigned index)
     const node_Setup setup = {
         .directory = one->directory, .address_settings = settings, .http = http};
     if (index) {
-        char *token =
-            node_issue_invitation(members[0].directory, trust_actions_InvitationKind_Default);
+        char *token = node_issue_invitation(
+            members[0].directory, (node_Invitation){.kind = trust_actions_InvitationKind_Default});
         assert_true(token && node_join(&setup, founder, token));
         free(token);
     } else { /* it pays the other nodes, with a tax of 2 % */

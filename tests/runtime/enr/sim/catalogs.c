@@ -1,0 +1,78 @@
+/* The gateway's catalogs on a simulated network that loses frames. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/sim/sim.h"
+
+enum { NODES = 12, SEEDS = 3, HOST = NODES - 1 };
+
+static void run_for(sim_World *world, unsigned seconds)
+{
+    sim_run(world, sim_now(world) + seconds * (sim_Time)SIM_SECOND);
+}
+
+static void publish(sim_World *world, uint64_t version)
+{
+    gateway_catalog_SharedModel model = {.name = dol_str("m")};
+    gateway_catalog_SharedServer server = {
+        .name = dol_str("s"), .slots = 1, .models = {&model, 1, 0}};
+    sim_call(world, sim_node(world, HOST), CORE_CHANNEL_gateway,
+             &(gateway_subsystem_Call){.tag = gateway_subsystem_Call_Publish,
+                                       .as.Publish = {version, {.servers = {&server, 1, 0}}}});
+}
+
+/* Version 0 stands for no catalog. */
+static void expect_everywhere(sim_World *world, unsigned within_s, uint64_t version)
+{
+    run_for(world, within_s);
+    for (uint32_t i = 0; i < HOST; i++) {
+        const gateway_subsystem_State *state =
+            &core_state(sim_node(world, i)->mesh)->subsystems.gateway;
+        assert_int_equal(state->peers.len ? state->peers.entries->value.version : 0, version);
+    }
+}
+
+static void restart(sim_World *world, uint32_t index)
+{
+    sim_kill(world, sim_node(world, index));
+    sim_start(world, sim_node(world, index));
+}
+
+static void test_every_node_follows_a_catalog(void **state)
+{
+    (void)state;
+    for (unsigned seed = 1; seed <= SEEDS; seed++) {
+        char *why;
+        sim_Config config = sim_default_config(NODES, 2);
+        config.seed = seed;
+        config.link.loss = 50000;
+        sim_World *world = sim_new(&config, NULL, &why);
+        expect_everywhere(world, 10, 0);
+        publish(world, 9);
+        expect_everywhere(world, 3, 9);
+        publish(world, 4);
+        expect_everywhere(world, 3, 4);
+        run_for(world, 10);
+        restart(world, 0);
+        expect_everywhere(world, 4, 4);
+        sim_kill(world, sim_node(world, HOST));
+        expect_everywhere(world, 60, 4);
+        sim_start(world, sim_node(world, HOST)); /* without its model server */
+        expect_everywhere(world, 60, 0);
+        publish(world, 7);
+        expect_everywhere(world, 3, 7);
+        sim_revoke(world, sim_node(world, HOST));
+        expect_everywhere(world, 11, 0);
+        sim_free(world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_every_node_follows_a_catalog)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
