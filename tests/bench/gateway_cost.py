@@ -125,8 +125,9 @@ class Bench:
 
     def compare_machines(self):
         for name, seconds in ("slow", 1), ("fast", 0.05):
-            machine(self.lab, name, engine(self.lab, slow(seconds), models=["both", name]))
+            machine(self.lab, name, engine(self.lab, slow(seconds), models=["both", name]), measures=True)
         await_providers(self.far, 3)
+        time.sleep(3)  # the nodes measure their models
 
         def mean_s(model, count):
             begun = time.perf_counter()

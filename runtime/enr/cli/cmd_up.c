@@ -165,18 +165,15 @@ client_Response up_status(const up_Process *node)
     return response;
 }
 
-/* Returns one of the region leaders, or NULL if there are still fewer leaders than regions. */
-static const up_Process *find_leader(const up_Network *up)
+static bool every_region_has_leader(const up_Network *up)
 {
-    const up_Process *leader = NULL;
     uint64_t leaders = 0;
     for (uint64_t i = 0; i < up->count && leaders < up->regions; i++) {
         client_Response status = up_status(&up->nodes[i]);
-        if (client_is_true(status.json, "is_leader") && !leaders++)
-            leader = &up->nodes[i];
+        leaders += client_is_true(status.json, "is_leader");
         client_response_free(&status);
     }
-    return leaders == up->regions ? leader : NULL;
+    return leaders == up->regions;
 }
 
 static void print_events(up_Network *up)
@@ -279,7 +276,7 @@ static void print_entry_points(const up_Network *up)
 static int run(up_Network *up)
 {
     struct timespec start, built;
-    const up_Process *leader = NULL;
+    bool has_leaders = false;
     char link[ENR_LINK_BYTES];
     clock_gettime(CLOCK_MONOTONIC, &start);
 #ifdef ENR_GATEWAY
@@ -288,13 +285,13 @@ static int run(up_Network *up)
     if (!up_build_network(up, NULL, NULL))
         return up_interrupted ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     clock_gettime(CLOCK_MONOTONIC, &built);
-    while (!up_interrupted && !leader && seconds_since(&built) < START_TIMEOUT_S) {
+    while (!up_interrupted && !has_leaders && seconds_since(&built) < START_TIMEOUT_S) {
         sleep_ms(PAUSE_MS);
-        leader = find_leader(up);
+        has_leaders = every_region_has_leader(up);
     }
     if (up_interrupted)
         return ENR_EXIT_OK;
-    if (!leader)
+    if (!has_leaders)
         return enr_error("no leader was elected within %d seconds; see the file 'journal' in "
                          "each node's data directory",
                          START_TIMEOUT_S);

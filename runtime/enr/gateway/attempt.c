@@ -285,11 +285,14 @@ static void fail(Attempt *attempt, Outcome outcome, const char *why)
     }
 }
 
-static void fail_by_status(Attempt *attempt, gateway_retry_Verdict verdict)
+static void fail_by_verdict(Attempt *attempt, gateway_retry_Verdict verdict, const char *defect)
 {
-    char why[40];
+    char why[MESSAGE_BYTES];
     Provider *provider = attempt->provider;
-    snprintf(why, sizeof why, "it returned status %u", status_code(attempt));
+    if (defect)
+        snprintf(why, sizeof why, "%s", defect);
+    else
+        snprintf(why, sizeof why, "it returned status %u", status_code(attempt));
     if (verdict == gateway_retry_Verdict_Suspect) {
         request_trial(attempt->request, provider)->is_suspected = true;
         strcpy(provider->request_error, why);
@@ -312,11 +315,11 @@ static void finish(Attempt *attempt, const char *transport_error)
     if (!defect && verdict == gateway_retry_Verdict_Deliver && !is_refused_prefill) {
         complete_response(attempt);
     } else {
+        if (defect) /* like status 500, an error in the body may be the request's fault */
+            verdict = attempt->events.error.len ? gateway_retry_Verdict_Suspect
+                                                : gateway_retry_Verdict_Broken;
         save_error(attempt, defect != NULL);
-        if (defect)
-            fail(attempt, FAILED, defect);
-        else
-            fail_by_status(attempt, verdict);
+        fail_by_verdict(attempt, verdict, defect);
     }
     requests_retry(provider->gateway, provider);
 }
@@ -356,12 +359,14 @@ static void check_silence(Attempt *attempt, uint64_t silent_ms)
     const Request *request = attempt->request;
     const Gateway *gateway = request->gateway;
     Provider *provider = attempt->provider;
+    bool is_doubtful = !provider->seen.healthy || silent_ms >= gateway->config->idle_timeout.ms;
     const gateway_health_Silence silence = {
         .ms = silent_ms,
         .condition = provider->condition,
         .is_incremental = request->body.stream || attempt->has_head,
+        .has_output = attempt->first_output_us != 0,
         .expected_ms = expected_silence_ms(attempt),
-        .has_alternative = !provider->seen.healthy && request_has_alternative(request)};
+        .has_alternative = is_doubtful && request_has_alternative(request)};
     provider->probe.is_in_doubt |=
         attempt->first_output_us && silent_ms >= gateway_health_UNHEALTHY_INTERVAL_MS;
     if (gateway_health_Silence_is_too_long(gateway->rules, &silence,
@@ -403,7 +408,7 @@ static void prepare_body(Attempt *attempt)
     const BodyChanges changes = {
         .model = provider_model(provider, request),
         .asks_for_usage = asks_for_usage,
-        .limit = attempt->hold && api_generates(body->api) ? usage_paid_limit(body) : 0,
+        .forces_limit = attempt->hold && api_generates(body->api),
         .prefill = {(const char *)transcript->text.data, transcript->text.len},
         .prefill_tokens = transcript->tokens};
     attempt->events = (Events){.request = body,

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 const Endpoint *endpoint_find(const char *path)
 {
@@ -79,6 +80,8 @@ static Field field_of(Span key)
         at += is_long_s ? 1 : is_kelvin ? 2 : 0;
     }
     folded[len] = 0;
+    if (!strcmp(folded, "n_cmpl")) /* llama.cpp's other name */
+        return CHOICES;
     Field field = 0;
     while (field < FIELDS && strcmp(folded, field_names[field]) != 0)
         field++;
@@ -113,6 +116,29 @@ static bool find_fields(Span json, Span fields[FIELDS], char error[BODY_ERROR_BY
 
 /* ---- the length of the prompt ---- */
 
+/* Whether all parsers agree on the member `key`: it is not repeated, and no key is disguised. */
+static bool is_unambiguous(Span object, const char *key)
+{
+    unsigned count = 0;
+    for (Span item = {0}; span_starts_with(object, '{') && span_next(object, &item);) {
+        Span name = span_unquoted(item);
+        bool is_key = name.len == strlen(key) && !strncasecmp(name.text, key, name.len);
+        if (memchr(name.text, '\\', name.len) || (is_key && (count++ || !span_is(name, key))))
+            return false;
+        span_next(object, &item);
+    }
+    return true;
+}
+
+/* Anthropic's documents can also be plain text. */
+static bool hides_text(Span part)
+{
+    Span source = span_get(part, "source");
+    return !is_unambiguous(part, "type") || span_get(part, "text").text ||
+           (source.text && !span_is(span_get(source, "type"), "\"base64\"") &&
+            !span_get(source, "url").text);
+}
+
 static bool is_media(Span part)
 {
     static const char *const types[] = {"image_url",  "image", "input_image", "input_audio",
@@ -120,7 +146,7 @@ static bool is_media(Span part)
     Span type = span_unquoted(span_get(part, "type"));
     for (size_t i = 0; i < sizeof types / sizeof *types; i++)
         if (span_is(type, types[i]))
-            return true;
+            return !hides_text(part);
     return false;
 }
 
@@ -222,17 +248,40 @@ static void read_openai_fields(Body *body, const Span fields[FIELDS])
     read_limits(body, fields);
 }
 
+/* Editing or translating a body takes many passes, during which the node does nothing else. */
+static bool is_simple_enough(Api api, size_t structure_bytes, char error[BODY_ERROR_BYTES])
+{
+    size_t max_mib = api_is_ollama(api) ? 1 : api == API_VECTORS ? 32 : 4;
+    if (structure_bytes <= max_mib << 20)
+        return true;
+    snprintf(error, BODY_ERROR_BYTES,
+             "the body has more than %zu MiB of JSON outside of its strings; split the request",
+             max_mib);
+    return false;
+}
+
+static bool are_options_clear(Span options, char error[BODY_ERROR_BYTES])
+{
+    if (is_unambiguous(options, "num_predict"))
+        return true;
+    snprintf(error, BODY_ERROR_BYTES, "send each of the 'options' once, in lower case");
+    return false;
+}
+
 bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES])
 {
     JsonError syntax;
+    size_t structure_bytes = 0;
     Span fields[FIELDS] = {{0}};
-    *body = (Body){.api = api, .inputs = 1, .json = span_scan(text, len, &syntax)};
+    *body =
+        (Body){.api = api, .inputs = 1, .json = span_measure(text, len, &syntax, &structure_bytes)};
     if (!body->json.text) {
         snprintf(error, BODY_ERROR_BYTES, "the body is not valid JSON: %s, at byte %" PRIu32,
                  syntax.message, syntax.offset);
         return false;
     }
-    if (!find_fields(body->json, fields, error))
+    if (!is_simple_enough(api, structure_bytes, error) || !find_fields(body->json, fields, error) ||
+        (api_is_ollama(api) && !are_options_clear(fields[OPTIONS], error)))
         return false;
     if (api == API_OLLAMA_SHOW && span_is_empty(fields[MODEL]))
         fields[MODEL] = fields[NAME]; /* as older clients send it */
@@ -327,10 +376,10 @@ bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out)
     if (changes->prefill.len)
         add_prefill(body, changes, &edits);
     assert(!body->max_tokens || changes->prefill_tokens < body->max_tokens);
-    if (changes->prefill.len && body->max_tokens)
-        set_limit(body, body->max_tokens - changes->prefill_tokens, changes->limit, &edits);
-    else if (changes->limit)
-        set_limit(body, changes->limit, true, &edits);
+    if ((changes->prefill.len || changes->forces_limit) && body->max_tokens)
+        set_limit(body, body->max_tokens - changes->prefill_tokens, changes->forces_limit, &edits);
+    if (changes->forces_limit && !body->choices)
+        gateway_appendf(span_set(&edits, body->json, "n"), "1");
     if (!edits.count)
         return false;
     span_apply(&edits, body->json, out);

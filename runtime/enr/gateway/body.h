@@ -73,7 +73,7 @@ bool body_accepts_prefill(const Body *body);
 typedef struct BodyChanges {
     const char *model;
     bool asks_for_usage; /* at the end of a stream */
-    uint64_t limit;      /* if not 0, the output limit in a form that the provider cannot ignore */
+    bool forces_limit;   /* states Body.max_tokens and `n` in a form that no provider can ignore */
     /* The start of the completion, as the contents of a JSON string, and its length in tokens,
        which must be less than max_tokens. A prefill requires body_accepts_prefill. */
     Span prefill;

@@ -10,8 +10,9 @@ static const char spent_file[] = "gateway.spent";
 /* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
 static bool parse_client(const char *line, Client *client)
 {
-    char name[sizeof client->name] = "", credits[24] = "", more, *end = credits;
-    int words = sscanf(line, "%63s %199s %23s %c", name, client->key, credits, &more);
+    char name[sizeof client->name] = "", key[200] = "", credits[24] = "", more, *end = credits;
+    int words = sscanf(line, "%63s %199s %23s %c", name, key, credits, &more);
+    node_bytes_append(&client->keys, key, strlen(key) + 1);
     gateway_format(client->name, sizeof client->name, "%s", name);
     errno = 0;
     client->limited = words == 3;
@@ -48,8 +49,7 @@ Client *clients_read(const char *path)
         return NULL;
     }
     Client *first = parse_clients((char *)text.data, path);
-    sodium_memzero(text.data, text.len);
-    node_bytes_free(&text);
+    settings_free_secret(&text);
     return first;
 }
 
@@ -57,7 +57,7 @@ void clients_free(Client *first)
 {
     for (Client *next; first; first = next) {
         next = first->next;
-        sodium_memzero(first, sizeof *first);
+        settings_free_secret(&first->keys);
         free(first);
     }
 }
@@ -82,10 +82,10 @@ void clients_replace(Gateway *gateway, Client *listed)
 {
     read_spent(gateway, listed);
     for (Client *old = gateway->clients; old; old = old->next)
-        sodium_memzero(old->key, sizeof old->key);
+        settings_free_secret(&old->keys);
     for (Client *next; listed; listed = next) {
         Client **at = &gateway->clients;
-        while (*at && (*(*at)->key || strcmp((*at)->name, listed->name) != 0))
+        while (*at && strcmp((*at)->name, listed->name) != 0)
             at = &(*at)->next;
         next = listed->next;
         listed->next = NULL;
@@ -93,9 +93,12 @@ void clients_replace(Gateway *gateway, Client *listed)
             *at = listed;
             continue;
         }
-        memcpy((*at)->key, listed->key, sizeof listed->key);
-        (*at)->limited = listed->limited;
-        (*at)->budget = listed->budget;
+        /* The keys of one name share its quota, which any of its lines may state. */
+        if (listed->limited || !(*at)->keys.len) {
+            (*at)->limited = listed->limited;
+            (*at)->budget = listed->budget;
+        }
+        node_bytes_append(&(*at)->keys, listed->keys.data, listed->keys.len);
         clients_free(listed);
     }
 }

@@ -111,6 +111,16 @@ static void read_choice(Events *events, Span choice)
     }
 }
 
+/* These fields are repeated in every event of a continuation, so their size is limited. */
+static void save_field(node_Bytes *saved, Span event, const char *key)
+{
+    enum { MAX_FIELD_BYTES = 300 };
+    Span value = span_get(event, key);
+    saved->len = 0;
+    if (value.len <= MAX_FIELD_BYTES)
+        span_append(saved, value);
+}
+
 static void keep_field(SpanEdits *edits, Span chunk, const char *key, const node_Bytes *first)
 {
     if (first->len)
@@ -156,10 +166,9 @@ static bool read_chunk(Events *events, Span chunk)
         return true;
     }
     if (transcript->id.len <= strlen("\"\"")) { /* Azure's first event has an empty id */
-        transcript->id.len = transcript->created.len = transcript->model.len = 0;
-        span_append(&transcript->id, span_get(chunk, "id"));
-        span_append(&transcript->created, span_get(chunk, "created"));
-        span_append(&transcript->model, span_get(chunk, "model"));
+        save_field(&transcript->id, chunk, "id");
+        save_field(&transcript->created, chunk, "created");
+        save_field(&transcript->model, chunk, "model");
     }
     for (Span choice = {0}; span_next(choices, &choice);)
         read_choice(events, choice);
@@ -202,7 +211,7 @@ static bool read_ollama_line(Events *events, Span line)
     if (thinking.len)
         count_output(events, thinking.len);
     if (!events->transcript.model.len)
-        span_append(&events->transcript.model, span_get(line, "model"));
+        save_field(&events->transcript.model, line, "model");
     if (span_is(span_get(line, "done"), "true"))
         events->is_done = events->has_output = true;
     if (!events->earlier)

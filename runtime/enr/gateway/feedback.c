@@ -51,7 +51,8 @@ uint64_t usage_output_tokens(const Attempt *attempt)
     uint64_t tokens = gateway_estimate_completion_tokens(attempt->request->gateway->rules,
                                                          attempt->events.chunks, bytes);
     uint64_t limit = body->choices ? total_output(body, body->max_tokens) : 0;
-    return limit && tokens > limit ? limit : tokens;
+    /* More events than the limit show that the provider has ignored that limit. */
+    return limit && tokens > limit && attempt->events.chunks <= limit ? limit : tokens;
 }
 
 Usage usage_estimate(const Request *request, uint64_t output_tokens)
@@ -61,16 +62,35 @@ Usage usage_estimate(const Request *request, uint64_t output_tokens)
     return (Usage){.prompt = prompt, .completion = completion, .total = prompt + completion};
 }
 
-uint64_t usage_paid_limit(const Body *body)
+/* Returns the limit on each completion that another node is paid for. */
+static uint64_t paid_limit(const Request *request, const Provider *provider)
 {
-    return body->max_tokens ? body->max_tokens : gateway_billing_DEFAULT_PAID_OUTPUT;
+    const Model *model = provider_match(provider, request);
+    uint64_t context = model ? model_describe(provider, model).context_length : 0;
+    if (request->body.max_tokens)
+        return request->body.max_tokens;
+    return sum(request->transcript.tokens,
+               gateway_billing_default_limit(request->gateway->rules, context,
+                                             usage_context_tokens(request)));
+}
+
+uint64_t usage_allowance(const Request *request, const Provider *provider)
+{
+    const Body *body = &request->body;
+    if (!provider->price || !provider->peer || !api_runs_model(body->api))
+        return 0;
+    uint64_t total =
+        gateway_billing_allowance(request->gateway->rules, body->text_bytes, body->media_count,
+                                  total_output(body, paid_limit(request, provider)));
+    return total > request->paid_tokens ? total - request->paid_tokens : 1;
 }
 
 static gateway_billing_Ending ending_of(const Attempt *attempt, Outcome outcome)
 {
     const Request *request = attempt->request;
     unsigned status = attempt->transfer.head.status;
-    if ((status && status != 200) || !api_runs_model(request->body.api))
+    if ((status && status != 200) || !api_runs_model(request->body.api) ||
+        request == request->gateway->calibration)
         return gateway_billing_Ending_Unused;
     if (outcome == SUCCEEDED)
         return gateway_billing_Ending_Completed;
@@ -104,8 +124,8 @@ static uint64_t cost_of(const Attempt *attempt, uint64_t tokens)
 
 static void reserve(Attempt *attempt)
 {
-    const Request *request = attempt->request;
-    const Body *body = &request->body;
+    Request *request = attempt->request;
+    Body *body = &request->body;
     Client *client = request->client;
     if (client && client->limited && client->reserved < client->budget) {
         uint64_t left = client->budget - client->reserved;
@@ -114,13 +134,24 @@ static void reserve(Attempt *attempt)
         attempt->reserved = cost < left ? cost : left;
         client->reserved += attempt->reserved;
     }
-    attempt->allowance = UINT64_MAX;
-    if (!attempt->price || !attempt->provider->peer)
+    uint64_t allowance = usage_allowance(request, attempt->provider);
+    attempt->allowance = allowance ? allowance : UINT64_MAX;
+    if (!allowance)
         return;
-    attempt->allowance =
-        gateway_billing_allowance(request->gateway->rules, body->text_bytes, body->media_count,
-                                  total_output(body, usage_paid_limit(body)));
-    hold_open(attempt, cost_of(attempt, attempt->allowance));
+    if (api_generates(body->api)) /* a provider that continues the stream gets only the rest */
+        body->max_tokens = paid_limit(request, attempt->provider);
+    hold_open(attempt, cost_of(attempt, allowance));
+}
+
+void feedback_renew_hold(Attempt *attempt)
+{
+    uint64_t most = cost_of(attempt, attempt->allowance);
+    uint64_t earned = cost_of(attempt, tokens_to_charge(attempt, FAILED));
+    uint64_t due = earned > attempt->settled ? earned - attempt->settled : 0;
+    attempt->settled += due;
+    hold_close(attempt, due);
+    if (attempt->settled < most)
+        hold_open(attempt, most - attempt->settled);
 }
 
 static void charge(Attempt *attempt, uint64_t tokens)
@@ -128,10 +159,12 @@ static void charge(Attempt *attempt, uint64_t tokens)
     Request *request = attempt->request;
     Provider *provider = attempt->provider;
     uint64_t credits = cost_of(attempt, tokens);
+    credits = credits > attempt->settled ? credits : attempt->settled;
+    request->paid_tokens = sum(request->paid_tokens, attempt->hold ? tokens : 0);
     request->charged_tokens = sum(request->charged_tokens, tokens);
     provider->tokens = sum(provider->tokens, tokens);
     provider->credits = sum(provider->credits, credits);
-    hold_close(attempt, credits);
+    hold_close(attempt, credits - attempt->settled);
     if (!request->client)
         return;
     request->client->reserved -= attempt->reserved;

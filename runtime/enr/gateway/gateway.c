@@ -74,6 +74,7 @@ static void on_tick(uv_timer_t *timer)
     requests_tick(gateway);
     providers_sweep(&gateway->providers);
     probes_tick(gateway);
+    calibration_tick(gateway);
     visits_sweep(gateway);
     holds_run(gateway);
     if (gateway->node && gateway->has_new_catalog)
@@ -97,6 +98,9 @@ static void apply_settings(Gateway *gateway, Settings *settings)
     settings->clients = NULL;
     server_set_keys(gateway);
     providers_apply_settings(gateway);
+    for (Request *request = gateway->first; request; request = request->next)
+        if (request->stage != ENDED && !request->streaming)
+            model_public_name(gateway, request->body.model, request->model);
 }
 
 static bool is_same_file(const node_Bytes *a, const node_Bytes *b)
@@ -216,11 +220,16 @@ bool gateway_drain(Gateway *gateway)
         if (gateway->server)
             http_stop_accepting(gateway->server);
     }
-    if (gateway->first)
-        return now - gateway->shutdown_ms > SHUTDOWN_GRACE_MS;
+    if (gateway->first && now - gateway->shutdown_ms <= SHUTDOWN_GRACE_MS)
+        return false;
+    /* Newest first, so that no queued request takes a slot that becomes free. */
+    for (Request *request = gateway->last; request; request = request->previous)
+        if (request->stage != ENDED)
+            request_fail(request, 503, "server_error", "the gateway is shutting down");
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
-    return holds_are_settled(gateway) || now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
+    return (!gateway->first && holds_are_settled(gateway)) ||
+           now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -237,6 +246,7 @@ void gateway_free(Gateway *gateway)
         request_set_stage(request, ENDED);
     http_stop(gateway->server);
     visits_end(gateway);
+    calibration_stop(gateway);
     assert(!gateway->first);
     holds_end(gateway);
     hardware_cancel(gateway->hardware_job);

@@ -153,10 +153,8 @@ static void advance_attempt(Hold *hold, uint64_t age_ms)
         hold->state = HELD;
         attempt_funded(attempt);
     } else if (hold->state == HELD) {
-        if (age_ms < gateway_billing_RENEWAL_AGE_MS || !attempt->provider->peer)
-            return;
-        hold_close(attempt, 0);
-        hold_open(attempt, hold->amount);
+        if (age_ms >= gateway_billing_RENEWAL_AGE_MS && attempt->provider->peer)
+            feedback_renew_hold(attempt);
     } else if (hold->state == REFUSED || age_ms >= gateway_billing_RESERVE_TIMEOUT_MS) {
         attempt_unfunded(attempt, hold->lacks_credits ? 402 : 503,
                          *hold->refusal ? hold->refusal

@@ -103,10 +103,12 @@ Span tunnel_first_line(const node_Bytes *input, size_t *size);
 /* ---- provider.c: the table of providers and their models ---- */
 
 typedef struct Model {
-    char name[MODEL_NAME_BYTES];        /* as the provider knows it */
-    char public_name[MODEL_NAME_BYTES]; /* see gateway.sharing.public_name */
-    bool loaded, is_shared;
-    uint64_t size_bytes, context_length; /* or 0 if unknown */
+    char name[MODEL_NAME_BYTES];          /* as the provider knows it */
+    char public_name[MODEL_NAME_BYTES];   /* see gateway.sharing.public_name */
+    char original_name[MODEL_NAME_BYTES]; /* the public name without any alias */
+    bool loaded, is_shared, is_calibrated;
+    bool is_text_only;
+    uint64_t size_bytes, vram_bytes, context_length; /* or 0 if unknown */
     char digest[LABEL_BYTES], family[LABEL_BYTES], parameter_size[LABEL_BYTES],
         quantization_level[LABEL_BYTES];
     gateway_rates_Rates rates;
@@ -122,6 +124,8 @@ typedef enum ProbePage {
     PROBE_TAGS,
     PROBE_STATE,      /* exo */
     PROBE_PROPERTIES, /* llama.cpp */
+    PROBE_STUDIO,     /* LM Studio */
+    PROBE_RUNNING,    /* llama-swap */
     PROBE_PAGES
 } ProbePage;
 
@@ -189,7 +193,7 @@ void providers_free(Providers *table);
 Provider *provider_by_serial(const Gateway *gateway, uint64_t serial); /* or NULL */
 
 /* Appends a model to `list`, an array of Model, with what the provider already knows about it.
-   Returns NULL if the name is invalid or the list is full. */
+   Returns NULL if the name is invalid. */
 Model *provider_list_model(const Provider *provider, node_Bytes *list, dol_String name);
 void provider_set_models(Provider *provider, node_Bytes *list); /* takes over the list */
 void model_public_name(Gateway *gateway, const char *name, char public_name[MODEL_NAME_BYTES]);
@@ -202,15 +206,16 @@ const char *provider_model(const Provider *provider, const Request *request);
 /* Like provider_model, but the name is the same for all providers of one model. */
 const char *provider_public_model(const Provider *provider, const Request *request);
 
-/* ---- probe.c and exo.c: discovery, health checks and model lists ---- */
+/* ---- probe.c and pages.c: discovery, health checks and model lists ---- */
 
 void probes_tick(Gateway *gateway); /* starts the checks that are due */
 void probe_stop(Provider *provider);
 
-/* Returns whether the model is loaded and ready. `state` is exo's response to GET /state. */
-bool exo_has_loaded(const JsonValue *state, const char *model);
-/* Returns the free memory of all machines of an exo cluster in megabytes. */
-dol_Option_UInt64 exo_free_memory(const JsonValue *state);
+const char *pages_path(ProbePage page);
+bool pages_is_valid(ProbePage page, const JsonValue *json); /* `json` may be NULL */
+/* Returns the next page that the provider's engine may have, or PROBE_PAGES. */
+ProbePage pages_next(const Provider *provider);
+void pages_apply(Provider *provider); /* updates the provider from probe.pages */
 
 /* ---- members.c and publish.c: what the gateway learns from the mesh, and what it announces ----
  */
@@ -224,11 +229,17 @@ void publish_catalog(Gateway *gateway); /* passes it to the core if it has chang
 Provider *publish_find(const Gateway *gateway, const char *server);
 void publish_load(Gateway *gateway); /* call it once a second */
 
+/* ---- calibrate.c ---- */
+
+void calibration_tick(Gateway *gateway);
+void calibration_stop(Gateway *gateway);
+
 /* ---- clients.c: API keys and budgets ---- */
 
 typedef struct Client {
     struct Client *next;
-    char name[64], key[200]; /* the key is empty once it has been removed */
+    char name[64];
+    node_Bytes keys; /* each NUL-terminated; empty once the client has been removed */
     bool limited;
     uint64_t budget, spent; /* credits */
     uint64_t reserved;      /* the expected cost of the requests in flight, up to `budget` */
@@ -302,6 +313,7 @@ struct Attempt {
     uint64_t price;        /* of 1,000 tokens, when the attempt started */
     uint64_t allowance;    /* the most tokens that are charged */
     uint64_t reserved;     /* the attempt's part of Client.reserved */
+    uint64_t settled;      /* the credits that earlier holds have paid */
     Hold *hold;            /* set if another node is paid */
 };
 
@@ -322,6 +334,8 @@ void feedback_sent(Attempt *attempt);
 /* Returns the slot and the reservations, updates the provider's statistics, and charges the client.
  */
 void feedback_ended(Attempt *attempt, Outcome outcome);
+/* Pays for the output so far, and reserves the rest of the allowance anew. */
+void feedback_renew_hold(Attempt *attempt);
 gateway_retry_Verdict feedback_verdict(const Attempt *attempt);
 /* Whether the provider has served the previous turn of the request's conversation. */
 bool feedback_has_prompt(const Provider *provider, const Request *request);
@@ -332,8 +346,8 @@ gateway_rates_Work usage_expected_work(const Request *request);
 uint64_t usage_output_tokens(const Attempt *attempt);
 /* The usage of the whole request, if its latest provider has added `output_tokens`. */
 Usage usage_estimate(const Request *request, uint64_t output_tokens);
-/* Returns the limit on each completion that another node is paid for. */
-uint64_t usage_paid_limit(const Body *body);
+/* Returns the most tokens for which the provider's node may be paid, or 0 if it is not paid. */
+uint64_t usage_allowance(const Request *request, const Provider *provider);
 
 /* ---- request.c: the life of a request, and its response ---- */
 
@@ -384,8 +398,8 @@ struct Request {
     uint32_t crashes;  /* how many providers have closed their connections while serving it */
     uint64_t arrived, retry_at, dispatched_at; /* in ms */
     uint64_t turn;
-    uint64_t charged_tokens;
-    node_Bytes trials; /* an array of Trial */
+    uint64_t charged_tokens, paid_tokens; /* by all attempts; to other nodes */
+    node_Bytes trials;                    /* an array of Trial */
     uint8_t key[CACHE_KEY_BYTES];
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
@@ -519,7 +533,8 @@ typedef struct Settings {
 
 /* Returns NULL after reporting an error. */
 Settings *settings_load(const char *path, bool has_node);
-void settings_free(Settings *settings); /* accepts NULL */
+void settings_free(Settings *settings);        /* accepts NULL */
+void settings_free_secret(node_Bytes *secret); /* erases the bytes first */
 /* Resolves a file name from the configuration against the directory of enr.toml. */
 void settings_path(const Settings *settings, dol_String name, char path[NODE_PATH]);
 
@@ -567,6 +582,7 @@ struct Gateway {
     Cache cache;
     bool must_sweep; /* attempts_sweep has work to do */
     Request *first, *last;
+    Request *calibration; /* or NULL */
     uint32_t queued;
     uint64_t turns, responses, errors, retried, cancelled;
     Decisions decisions;

@@ -7,13 +7,13 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/body.c \
     runtime/enr/gateway/body.h \
     runtime/enr/gateway/cache.c \
+    runtime/enr/gateway/calibrate.c \
     runtime/enr/gateway/clients.c \
     runtime/enr/gateway/decisions.c \
     runtime/enr/gateway/driver.c \
     runtime/enr/gateway/endpoints.def \
     runtime/enr/gateway/events.c \
     runtime/enr/gateway/events.h \
-    runtime/enr/gateway/exo.c \
     runtime/enr/gateway/feedback.c \
     runtime/enr/gateway/gateway.c \
     runtime/enr/gateway/gateway.h \
@@ -26,6 +26,7 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/ollama.h \
     runtime/enr/gateway/ollama_request.c \
     runtime/enr/gateway/ollama_response.c \
+    runtime/enr/gateway/pages.c \
     runtime/enr/gateway/probe.c \
     runtime/enr/gateway/provider.c \
     runtime/enr/gateway/publish.c \

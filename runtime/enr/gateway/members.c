@@ -10,6 +10,9 @@ static void import_model(const Provider *provider, node_Bytes *list,
     if (!model)
         return;
     model->loaded = shared->loaded || (model->loaded && provider->seen.busy);
+    COPY_STRING(model->original_name, shared->original_name);
+    model->is_text_only = shared->is_text_only;
+    model->vram_bytes = shared->vram_bytes;
     model->size_bytes = shared->size_bytes;
     model->context_length = shared->context_length;
     COPY_STRING(model->digest, shared->details.digest);

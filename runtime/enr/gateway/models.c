@@ -42,7 +42,8 @@ static Listing find_listing(const Gateway *gateway, const char *public_name)
     uint32_t count;
     Listing *all = models_list(gateway, &count), found = {0};
     for (uint32_t i = 0; i < count; i++)
-        if (!strcasecmp(all[i].model->public_name, public_name))
+        if (!strcasecmp(all[i].model->public_name, public_name) ||
+            (!found.model && !strcasecmp(all[i].model->original_name, public_name)))
             found = all[i];
     free(all);
     return found;
@@ -92,7 +93,10 @@ gateway_catalog_SharedModel model_describe(const Provider *provider, const Model
 {
     return (gateway_catalog_SharedModel){
         .name = dol_str(model->public_name),
+        .original_name = dol_str(model->original_name),
         .loaded = model->loaded,
+        .is_text_only = model->is_text_only,
+        .vram_bytes = model->vram_bytes,
         .context_length = provider->seen.context ? provider->seen.context : model->context_length,
         .size_bytes = model->size_bytes,
         .details = {dol_str(model->digest), dol_str(model->family), dol_str(model->parameter_size),
@@ -139,7 +143,12 @@ static void write_description(dol_Context *ctx, void *data)
     gateway_catalog_SharedModel model = model_describe(listing.provider, listing.model);
     gateway_ollama_Description description = gateway_ollama_describe(ctx, &model);
     dol_String json = dol_json_write(ctx, &gateway_ollama_Description_type, &description);
-    node_bytes_append(&request->response, json.data, json.len);
+    Span object = {json.data, json.len};
+    SpanEdits edits = {0};
+    /* A DOL map cannot have both numbers and strings. */
+    gateway_appendf(span_set(&edits, span_get(object, "model_info"), "general.architecture"),
+                    "\"unknown\"");
+    span_apply(&edits, object, &request->response);
 }
 
 bool models_show(Request *request)

@@ -54,26 +54,49 @@ static void put_content(node_Bytes *out, Span text, Span images)
     gateway_appendf(out, "}]");
 }
 
-/* Ollama pairs tool calls and their results by order, and OpenAI by id. Some chat templates require
-   ids of nine characters. */
+enum { MAX_OPEN_CALLS = 64, MAX_TOOL_NAME_BYTES = 200 };
+
+/* Ollama pairs tool calls and their results by name or by order, and OpenAI by id. Some chat
+   templates require ids of nine characters. */
 typedef struct CallIds {
-    unsigned calls, results;
+    unsigned first, next;       /* the ids of the latest message with calls */
+    Span names[MAX_OPEN_CALLS]; /* of those calls; absent once the call has a result */
 } CallIds;
+
+static unsigned take_call(CallIds *ids, Span name)
+{
+    unsigned found = MAX_OPEN_CALLS;
+    for (unsigned i = 0; i < MAX_OPEN_CALLS; i++) {
+        Span open = ids->names[i];
+        if (open.len && open.len == name.len && name.len < MAX_TOOL_NAME_BYTES &&
+            !memcmp(open.text, name.text, name.len)) {
+            found = i;
+            break;
+        }
+        if (open.len && found == MAX_OPEN_CALLS)
+            found = i;
+    }
+    if (found < MAX_OPEN_CALLS)
+        ids->names[found] = (Span){0};
+    return ids->first + found;
+}
 
 static void put_tool_calls(node_Bytes *out, Span calls, CallIds *ids)
 {
     if (!span_starts_with(calls, '[') || span_is_empty(calls))
         return;
-    ids->results = ids->calls;
+    *ids = (CallIds){.first = ids->next, .next = ids->next};
     gateway_appendf(out, ",\"tool_calls\":[");
     for (Span call = {0}; span_next(calls, &call);) {
         Span function = span_get(call, "function"), arguments = span_get(function, "arguments");
         if (!function.text)
             continue;
+        if (ids->next - ids->first < MAX_OPEN_CALLS)
+            ids->names[ids->next - ids->first] = span_get(function, "name");
         put_comma(out);
-        gateway_appendf(out,
-                        "{\"id\":\"call%05u\",\"type\":\"function\",\"function\":{\"arguments\":",
-                        ids->calls++);
+        gateway_appendf(
+            out,
+            "{\"id\":\"call%05u\",\"type\":\"function\",\"function\":{\"arguments\":", ids->next++);
         arguments = span_is_empty(arguments) ? (Span){"{}", 2} : arguments;
         gateway_append_json_bytes(out, arguments.text, arguments.len);
         put(out, "name", span_get(function, "name"));
@@ -99,7 +122,8 @@ static void put_messages(node_Bytes *out, Span messages)
         put(out, "reasoning_content", span_get(message, "thinking"));
         put_tool_calls(out, span_get(message, "tool_calls"), &ids);
         if (span_is(role, "\"tool\""))
-            gateway_appendf(out, ",\"tool_call_id\":\"call%05u\"", ids.results++);
+            gateway_appendf(out, ",\"tool_call_id\":\"call%05u\"",
+                            take_call(&ids, span_get(message, "tool_name")));
         gateway_appendf(out, "}");
     }
     gateway_appendf(out, "]");

@@ -215,13 +215,17 @@ void translator_end_stream(Translator *translator, Events *to)
 static void put_embeddings(Translator *translator, Span list)
 {
     bool is_single = translator->request->api == API_OLLAMA_EMBEDDING;
-    const char *separator = is_single ? ",\"embedding\":" : ",\"embeddings\":[";
+    Span item = {0};
     put_model(translator);
-    for (Span item = {0}; span_next(list, &item); separator = ",") {
-        gateway_appendf(&translator->out, "%s", separator);
+    if (is_single && span_next(list, &item)) {
+        gateway_appendf(&translator->out, ",\"embedding\":");
         span_append(&translator->out, span_get(item, "embedding"));
-        if (is_single)
-            return;
+        return;
+    }
+    gateway_appendf(&translator->out, ",\"embedding%s\":[", is_single ? "" : "s");
+    for (size_t count = 0; span_next(list, &item); count++) {
+        node_bytes_append(&translator->out, ",", count != 0);
+        span_append(&translator->out, span_get(item, "embedding"));
     }
     gateway_appendf(&translator->out, "]");
 }
@@ -234,7 +238,7 @@ void translator_convert(Translator *translator, node_Bytes *response)
     Span json = span_scan(response->data, response->len, &error), first = {0}, text, thinking;
     Span list = span_get(json, generates ? "choices" : "data");
     usage_read(&usage, translator->endpoint->api, json);
-    if (!span_starts_with(list, '[') || !span_next(list, &first)) {
+    if (!span_starts_with(list, '[') || (generates && !span_next(list, &first))) {
         put_error(translator, json);
     } else if (generates) {
         read_choice(translator, first, "message", &text, &thinking);

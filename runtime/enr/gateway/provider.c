@@ -3,48 +3,61 @@
 
 #include <strings.h>
 
-enum { MAX_MODELS = 2000 /* of one provider */ };
-
 /* ---- models ---- */
 
 typedef struct Naming {
     const Gateway *gateway;
     const char *name;
     char *public_name;
-    bool is_shared;
 } Naming;
 
-static void name_model(dol_Context *ctx, void *data)
+static void find_public_name(dol_Context *ctx, void *data)
 {
-    Naming *naming = data;
-    const gateway_config_GatewayConfig *config = naming->gateway->config;
-    dol_String name = gateway_sharing_public_name(ctx, config, dol_str(naming->name));
+    const Naming *naming = data;
+    dol_String name =
+        gateway_sharing_public_name(ctx, naming->gateway->config, dol_str(naming->name));
     gateway_format(naming->public_name, MODEL_NAME_BYTES, "%.*s", (int)name.len, name.data);
-    naming->is_shared = gateway_sharing_is_shared_model(ctx, config, name);
 }
 
 void model_public_name(Gateway *gateway, const char *name, char public_name[MODEL_NAME_BYTES])
 {
     *public_name = 0;
-    gateway_call(gateway, name_model, &(Naming){gateway, name, public_name, false});
+    gateway_call(gateway, find_public_name, &(Naming){gateway, name, public_name});
+}
+
+typedef struct Update {
+    const Gateway *gateway;
+    Model *model;
+} Update;
+
+static void name_model(dol_Context *ctx, void *data)
+{
+    const Update *update = data;
+    Model *model = update->model;
+    dol_String original = gateway_sharing_short_name(ctx, dol_str(model->name));
+    if (!*model->original_name)
+        COPY_STRING(model->original_name, original);
+    find_public_name(ctx, &(Naming){update->gateway, model->name, model->public_name});
+    model->is_shared =
+        gateway_sharing_is_shared_model(ctx, update->gateway->config, dol_str(model->public_name));
 }
 
 static void update_name(Gateway *gateway, Model *model)
 {
-    Naming naming = {gateway, model->name, model->public_name, false};
-    gateway_call(gateway, name_model, &naming);
-    model->is_shared = naming.is_shared;
+    gateway_call(gateway, name_model, &(Update){gateway, model});
 }
 
 Model *provider_list_model(const Provider *provider, node_Bytes *list, dol_String name)
 {
     Model model = {0};
-    if (!name.len || name.len >= MODEL_NAME_BYTES || list->len == MAX_MODELS * sizeof model)
+    if (!name.len || name.len >= MODEL_NAME_BYTES)
         return NULL;
     COPY_STRING(model.name, name);
     for (size_t i = 0; i < provider->model_count; i++)
-        if (!strcmp(provider->models[i].name, model.name))
+        if (!strcmp(provider->models[i].name, model.name)) {
             model = provider->models[i];
+            break;
+        }
     update_name(provider->gateway, &model);
     node_bytes_append(list, &model, sizeof model);
     return (Model *)(list->data + list->len) - 1;
@@ -62,7 +75,8 @@ void provider_set_models(Provider *provider, node_Bytes *list)
 Model *provider_find(const Provider *provider, const char *public_name)
 {
     for (size_t i = 0; i < provider->model_count; i++)
-        if (!strcasecmp(provider->models[i].public_name, public_name))
+        if (!strcasecmp(provider->models[i].public_name, public_name) ||
+            !strcasecmp(provider->models[i].original_name, public_name))
             return &provider->models[i];
     return NULL;
 }

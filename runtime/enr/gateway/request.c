@@ -28,7 +28,8 @@ void request_free(Request *request)
     gateway->cancelled += request->is_cancelled;
     request_set_stage(request, ENDED);
     attempts_stop(request);
-    status_remember(request);
+    if (request != gateway->calibration)
+        status_remember(request);
     *(request->previous ? &request->previous->next : &gateway->first) = request->next;
     *(request->next ? &request->next->previous : &gateway->last) = request->previous;
     node_bytes_free(&request->text);
@@ -150,7 +151,7 @@ static void hash_for_client(const Request *request, Span text, uint8_t hash[CACH
 {
     crypto_generichash_state state;
     const char *const parts[] = {request->endpoint->path, request->model, request->beta,
-                                 request->client ? request->client->key : ""};
+                                 request->client ? request->client->name : ""};
     crypto_generichash_init(&state, NULL, 0, CACHE_KEY_BYTES);
     for (size_t i = 0; i < DOL_COUNT(parts); i++)
         crypto_generichash_update(&state, (const uint8_t *)parts[i], strlen(parts[i]) + 1);

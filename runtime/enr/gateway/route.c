@@ -271,6 +271,15 @@ static void dispatch(RoutingCall *call)
     attempt_start(call->request, call->chosen);
 }
 
+static bool exceeds_quota(const Request *request, const Provider *provider)
+{
+    const Client *client = request->client;
+    return client && client->limited && !request->streaming &&
+           !gateway_billing_may_reserve(
+               request->gateway->rules, usage_allowance(request, provider), provider->price,
+               client->budget > client->spent ? client->budget - client->spent : 0);
+}
+
 static void route_by_rule(Request *request)
 {
     RoutingCall call = {.request = request};
@@ -281,6 +290,11 @@ static void route_by_rule(Request *request)
         wait_in_queue(request, RETRY_MS);
     } else if ((!call.chosen || call.chosen->seen.rank) && expects_provider(request)) {
         wait_in_queue(request, 0);
+    } else if (call.chosen && exceeds_quota(request, call.chosen)) {
+        request_fail(
+            request, 429, "insufficient_quota",
+            "the request may cost far more than the rest of the budget of %s; shorten it, or lower max_tokens",
+            request->client->name);
     } else {
         gateway_call(request->gateway, record, &call);
         if (call.chosen)
@@ -342,6 +356,8 @@ void request_route(Request *request)
     else if (request->trials.len >= gateway_retry_MAX_PROVIDERS * sizeof(Trial))
         request_fail(request, 503, "server_error", "too many providers have failed; %s",
                      request->error);
+    else if (request->client && !request->client->keys.len && !request->streaming)
+        request_fail(request, 401, "invalid_request_error", "the API key has been removed");
     else if (request->visitor)
         route_visit(request);
     else if (is_affordable(request))
@@ -353,7 +369,7 @@ static void hedge(Request *request)
 {
     RoutingCall call = {.request = request};
     request->hedged = true;
-    if (request->visitor || run_rule(&call) || !call.chosen)
+    if (request->visitor || run_rule(&call) || !call.chosen || exceeds_quota(request, call.chosen))
         return;
     gateway_call(request->gateway, record, &call);
     dispatch(&call);

@@ -286,6 +286,6 @@ void server_set_keys(Gateway *gateway)
     http_clear_tokens(gateway->server);
     http_allow_anonymous(gateway->server, !gateway->config->keys_file.len);
     for (Client *client = gateway->clients; client; client = client->next)
-        if (*client->key)
-            http_add_token(gateway->server, client->key, client);
+        for (size_t at = 0; at < client->keys.len; at += strlen((char *)client->keys.data + at) + 1)
+            http_add_token(gateway->server, (char *)client->keys.data + at, client);
 }

@@ -30,7 +30,7 @@ static bool read_named_file(const Settings *settings, const char *key, dol_Strin
     return is_read && text->len;
 }
 
-static void free_secret(node_Bytes *secret)
+void settings_free_secret(node_Bytes *secret)
 {
     if (secret->len)
         sodium_memzero(secret->data, secret->len);
@@ -56,7 +56,7 @@ static bool read_provider(Settings *settings, uint32_t index, bool has_node)
         snprintf(settings->provider_keys[index], size, "Authorization: Bearer %.*s", (int)len,
                  (char *)text.data);
     }
-    free_secret(&text);
+    settings_free_secret(&text);
     return ok;
 }
 
@@ -117,12 +117,12 @@ void settings_free(Settings *settings)
         return;
     for (uint32_t i = 0; i < settings->config.providers.len; i++) {
         char *key = settings->provider_keys[i];
-        free_secret(&(node_Bytes){.data = (uint8_t *)key, .len = key ? strlen(key) : 0});
+        settings_free_secret(&(node_Bytes){.data = (uint8_t *)key, .len = key ? strlen(key) : 0});
     }
     free(settings->provider_keys);
     clients_free(settings->clients);
     node_bytes_free(&settings->tls_certificate);
-    free_secret(&settings->tls_key);
+    settings_free_secret(&settings->tls_key);
     dol_context_free(settings->memory);
     free(settings);
 }

@@ -9,6 +9,7 @@
 
 typedef struct Scanner {
     const char *at, *end, *error;
+    size_t skipped; /* the bytes that memchr has passed over */
 } Scanner;
 
 static bool fail(Scanner *s, const char *message)
@@ -43,6 +44,7 @@ static bool skip_string(Scanner *s)
         }
         while (escapes[-1] == '\\')
             escapes--;
+        s->skipped += (size_t)(escapes - s->at);
         s->at = quote + 1;
         if ((quote - escapes) % 2 == 0)
             return true;
@@ -119,8 +121,13 @@ static bool skip_value(Scanner *s, unsigned depth)
 
 Span span_scan(const void *text, size_t len, JsonError *error)
 {
+    return span_measure(text, len, error, &(size_t){0});
+}
+
+Span span_measure(const void *text, size_t len, JsonError *error, size_t *structure_bytes)
+{
     const char *start = len ? text : "";
-    Scanner s = {start, start + len, NULL};
+    Scanner s = {start, start + len, NULL, 0};
     if (len >= 3 && !memcmp(start, "\xef\xbb\xbf", 3)) /* a byte order mark */
         s.at += 3;
     skip_space(&s);
@@ -128,6 +135,7 @@ Span span_scan(const void *text, size_t len, JsonError *error)
     if (skip_value(&s, 0)) {
         value.len = (size_t)(s.at - value.text);
         skip_space(&s);
+        *structure_bytes = len - s.skipped;
         if (s.at == s.end)
             return value;
         fail(&s, "expected the end of the text");
@@ -148,7 +156,7 @@ bool span_is_empty(Span span)
     if (!span_starts_with(span, '[') && !span_starts_with(span, '{'))
         return !span.text || span_is(span, "null") || span_is(span, "false") ||
                span_is(span, "\"\"");
-    Scanner s = {span.text + 1, span.text + span.len - 1, NULL};
+    Scanner s = {span.text + 1, span.text + span.len - 1, NULL, 0};
     skip_space(&s);
     return s.at == s.end;
 }
@@ -187,7 +195,7 @@ bool span_next(Span container, Span *item)
     if (!span_starts_with(container, '[') && !span_starts_with(container, '{'))
         return false;
     Scanner s = {item->text ? item->text + item->len : container.text + 1,
-                 container.text + container.len - 1, NULL};
+                 container.text + container.len - 1, NULL, 0};
     skip_space(&s);
     if (take(&s, ',') || take(&s, ':'))
         skip_space(&s);

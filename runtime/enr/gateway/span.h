@@ -19,6 +19,9 @@ typedef struct Span {
 /* Validates a document and returns its value. On failure, returns an absent value and sets
  *error. */
 Span span_scan(const void *text, size_t len, JsonError *error);
+/* Like span_scan. Also stores how many bytes are not the plain text of a string. Each further pass
+   over the document costs time in proportion to that number. */
+Span span_measure(const void *text, size_t len, JsonError *error, size_t *structure_bytes);
 
 static inline bool span_starts_with(Span span, char c)
 {

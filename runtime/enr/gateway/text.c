@@ -1,5 +1,6 @@
 #include "enr/gateway/text.h"
 
+#include "util/out.h"
 #include "util/utf8.h"
 
 #include <stdarg.h>
@@ -23,15 +24,10 @@ void gateway_append_json_string(node_Bytes *text, const char *value)
 
 void gateway_append_json_bytes(node_Bytes *text, const char *value, size_t len)
 {
-    node_bytes_append(text, "\"", 1);
-    for (size_t i = 0; i < len; i++) {
-        unsigned char c = (unsigned char)value[i];
-        if (c < 0x20 || c == '"' || c == '\\')
-            gateway_appendf(text, "\\u%04x", c);
-        else
-            node_bytes_append(text, &c, 1);
-    }
-    node_bytes_append(text, "\"", 1);
+    Out json = {0};
+    out_json_string(&json, value, len);
+    node_bytes_append(text, json.data, json.len);
+    out_free(&json);
 }
 
 void gateway_format(char *to, size_t size, const char *format, ...)

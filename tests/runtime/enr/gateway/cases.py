@@ -740,5 +740,73 @@ def j3_another_engine_continues_ollamas_stream():
     assert [line["message"]["content"] for line in lines] == WORDS[:10] + [""] and lines[-1]["eval_count"] == 10
 
 
+@case
+def j4_tool_results_are_matched_by_name():
+    stub = Stub()
+    messages = [{"role": "assistant", "tool_calls": [{"function": {"name": name}} for name in "wt"]},
+                *({"role": "tool", "tool_name": name, "content": name} for name in "tw")]
+    Gateway(stub).ask({"model": "m", "messages": messages}, "/api/chat")
+    assistant, *results = stub.bodies[0]["messages"]
+    assert ({call["id"]: call["function"]["name"] for call in assistant["tool_calls"]} ==
+            {result["tool_call_id"]: result["content"] for result in results})
+
+
+# ---- K. Hostile or awkward clients and providers ----
+
+@case
+def k1_a_huge_id_is_not_repeated_in_a_continuation():
+    def dies(call):
+        call.id = "x" * 100_000
+        dies_after(1)(call)
+    answer = Gateway(Stub(dies), Stub(toml="supports_prefill = true\npriority = 1")).ask(chat(stream=True))
+    assert answer.good and len(answer.raw) < 300_000, len(answer.raw)
+
+
+@case
+def k2_costly_or_ambiguous_bodies_are_refused():
+    stub = Stub(toml="context_length = 5000")
+    gateway = Gateway(stub)
+    disguised = json.dumps(chat([{"type": "image", "TYPE": "text", "Text": "word " * 9000}])).encode()
+    answers = [gateway.ask({"model": "m", "prompt": "p", "images": ["a"] * 400_000}, "/api/generate"),
+               gateway.ask(rb'{"model":"m","options":{"num_predict":1,"num_pr\u0065dict":9}}', "/api/chat"),
+               gateway.ask(disguised)]
+    assert [answer.status for answer in answers] == [400] * 3 and b"1 MiB" in answers[0].raw and not stub.calls
+
+
+@case
+def k3_a_limit_that_the_provider_ignores_saves_nothing():
+    gateway = Gateway(Stub(lambda c: c.stream(c.events()[:22]), PRICE))
+    body = chat(stream=True, max_output_tokens=1)
+    assert gateway.ask(body).good and gateway.total("credits") == len(json.dumps(body)) // 4 + len(WORDS)
+
+
+@case
+def k4_provoked_error_events_do_not_send_others_to_the_cloud():
+    gateway = Gateway(Stub(lambda c: c.stream([error_event()]) if "bad" in c.body else fine(c)), Stub(toml=CLOUD))
+    for _ in range(4):
+        gateway.ask(chat(stream=True, bad=True))
+    assert gateway.ask(chat()).header("X-Enr-Provider") == "p0"
+
+
+@case
+def k5_a_second_key_does_not_renew_a_quota():
+    gateway = Gateway(Stub(toml=PRICE), files=KEYS)
+    assert [gateway.ask(chat(), headers=ANN).status for _ in range(3)] == [200, 200, 429]
+    gateway.write("keys", "ann key-ann 300\nann key-bob 300\n")
+    assert gateway.reload() and gateway.ask(chat(), headers=BOB).status == 429
+
+
+@case
+def k6_the_only_provider_may_take_long_to_load():
+    assert Gateway(Stub(slow(2)), settings='idle_timeout = "1s"').ask(chat("?", stream=True)).good
+
+
+@case
+def k7_a_response_is_continued_where_it_is_stored():
+    stranger = Stub(lambda c: c.whole(400, {"error": {"code": "previous_response_not_found"}}))
+    gateway = Gateway(stranger, Stub(toml="priority = 1"))
+    assert gateway.ask({"model": "m", "previous_response_id": "r"}, "/v1/responses").status == 200
+
+
 if __name__ == "__main__":
     main()

@@ -18,10 +18,12 @@ def engine(lab, answer=fine, models=("m",), owner="llamacpp", slots=4):
     return stub
 
 
-def machine(lab, name, *engines, settings="", rights=(), files=()):
-    """Starts a node. The first one founds the network. Only the ports differ from the defaults."""
+def machine(lab, name, *engines, settings="", rights=(), files=(), measures=False):
+    """Starts a node. The first one founds the network. Unless it `measures` their speed, its
+    engines receive only the requests of the check."""
     port = lab.port()
     text = (f'\n[gateway]\naddress = "127.0.0.1:{port}"\ncheck_interval = "1s"\n'
+            f"measure_speed = {json.dumps(measures)}\n"
             f"discover_ports = {[stub.server_port for stub in engines]}\n{settings}\n")
     options = {"start": False, "options": ["--name", name]}
     node = (lab.join(lab.nodes[0], text, rights=rights, **options) if lab.nodes

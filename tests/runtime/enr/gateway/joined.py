@@ -14,7 +14,7 @@ MAX_TOKENS = 60
 def serve(port, owner, model):
     """Stalls after eight words, unless it continues another server's answer."""
     def answer(call):
-        if len(call.body["messages"]) == 1:
+        if call.body.get("stream") and len(call.body["messages"]) == 1:
             call.stream(call.events()[:9], end=False)
             threading.Event().wait()
         fine(call)

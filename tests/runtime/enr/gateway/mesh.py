@@ -39,6 +39,9 @@ def a_member_uses_the_models_of_another_member(lab):
     expect(await_status(client, 200, content=text, stream=True).text == 2 * text, "a stream is cut")
     expect(ollama.bodies[-1]["messages"][0]["content"] == text, "a large request is damaged")
 
+    reload(host, 'aliases = { other = ["m"] }')
+    await_status(client, 200, model="other", stream=True)
+    await_status(client, 200, stream=True)
     reload(host, 'share_models = ["new"]')
     await_status(client, 404)
     expect(until(lambda: model_names(client) == ["new"]), "an unshared model is listed")
@@ -46,6 +49,28 @@ def a_member_uses_the_models_of_another_member(lab):
     expect(until(lambda: get(client, "/status")["status"] == "offline"), "the status is wrong")
     answer = await_status(client, 503, model="new")
     expect(answer.header("Retry-After") and b"host/ollama" in answer.raw, str(answer))
+
+
+@check
+def discovery_reads_the_pages_of_each_engine(lab):
+    def serving(owner, pages):
+        stub = engine(lab)
+        pages["/v1/models"] = {"data": [{"id": owner + end, "owned_by": owner} for end in "12"]}
+        stub.listing = lambda call: call.whole(200 if call.path in pages else 500, pages.get(call.path, {}))
+        return stub
+    tags = {"/api/tags": {"models": [{"name": "ada2", "remote_host": "https://example.org"}]}}
+    states = [{"id": "organization_owner1", "state": "loaded"}, {"id": "organization_owner2", "state": "not-loaded"}]
+    node = machine(
+        lab, "a", serving("ada", tags), serving("openai", {"/api/tags": {}}), serving("vllm", {}),
+        serving("organization_owner", {"/api/v0/models": {"data": states}}),
+        serving("llama-swap", {"/running": {"running": [{"model": "llama-swap2", "state": "ready"}]}}),
+        serving("exo", {"/state": {"instances": {"i": {"Ring": {"shardAssignments": {"modelId": "exo2"}}}}}}))
+    await_providers(node, 6)
+    del tags["/api/tags"]  # the page fails from now on
+    node.let_run(3)
+    loaded = {model["id"]: model["loaded"] for model in get(node, "/v1/models")["data"]}
+    expect(loaded == {"ada1": False, "exo2": True, "llama-swap1": False, "llama-swap2": True, "vllm1": True,
+                      "vllm2": True, "organization_owner1": True, "organization_owner2": False}, str(loaded))
 
 
 @check
@@ -78,6 +103,16 @@ def a_stream_survives_its_engine_and_its_machine(lab):
     lines = [json.loads(line) for line in ask(client, "/api/chat").raw.splitlines()]
     expect("".join(line["message"]["content"] for line in lines) == TEXT and
            [line.get("eval_count") for line in lines if line["done"]] == [20], str(lines))
+
+
+@check
+def a_node_announces_the_speed_of_a_model_that_others_have_too(lab):
+    engines = engine(lab, models=["m", "unique"]), engine(lab)
+    a, _ = (machine(lab, name, stub, measures=True) for name, stub in zip("ab", engines))
+    expect(until(lambda: sum(one["tokens_per_second"] is not None for one in providers(a).values()) == 2),
+           lambda: str(providers(a)))
+    a.let_run(2)
+    expect([body["model"] for stub in engines for body in stub.bodies] == ["m", "m"], "too many requests")
 
 
 @check

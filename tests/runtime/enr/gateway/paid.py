@@ -4,7 +4,7 @@ import os
 import resource
 import threading
 
-from cases import BOB, PRICE, Answer, chat, fine, together
+from cases import ANN, BOB, KEYS, PRICE, Answer, chat, fine, together
 from household import (await_providers, await_status, engine, machine, providers, read_words, reload,
                        send, stalling)
 from lab import check, expect, leader, main, until
@@ -24,7 +24,7 @@ def a_provider_earns_what_it_has_served_and_no_more(lab):
     stub = engine(lab)
     buyer, seller = machine(lab, "buyer"), machine(lab, "seller", stub, settings=PRICE)
     expect(await_status(buyer, 200, stream=True).good, "the stream is damaged")
-    expect(stub.bodies[-1]["max_tokens"] == 4096, "the output is unlimited")
+    expect(1024 < stub.bodies[-1]["max_tokens"] < 2048, "the limit does not suit the context")
     await_balance(buyer, seller, TOKENS)
     await_status(seller, 200)  # is free
     stub.answer = lambda call: call.whole(400, {"error": {"message": "no"}})
@@ -38,6 +38,40 @@ def a_provider_earns_what_it_has_served_and_no_more(lab):
     reload(seller, "dynamic_pricing = true")
     expect(until(lambda: [one["price_per_1k_tokens"] for one in providers(buyer).values()] == [500]),
            "the price of an idle server does not fall")
+
+
+@check
+def neither_side_gets_around_the_limit_of_a_request(lab):
+    def floods(call):
+        call.stream([call.event({"content": "x" * 20_000})], end=False)
+        call.die()
+    stubs = [engine(lab, floods) for _ in range(3)]
+    buyer = machine(lab, "buyer", settings='keys_file = "keys"', files=KEYS)
+    seller = machine(lab, "seller", *stubs, settings=PRICE)
+    await_providers(buyer, 3)
+    await_status(buyer, 429, headers=ANN, max_tokens=96_000)
+    await_status(buyer, 200, headers=BOB, stream=True)
+    (body,) = [body for stub in stubs for body in stub.bodies]
+    await_balance(buyer, seller, body["max_tokens"])
+    for stub in stubs:
+        stub.answer, stub.bodies = fine, []
+    await_status(buyer, 200, headers=BOB, n=50.0, max_output_tokens=5)
+    (body,) = [body for stub in stubs for body in stub.bodies]
+    expect((body["n"], body["max_tokens"]) == (1, 5), str(body))
+
+
+@check
+def a_buyer_that_stops_pays_for_its_open_streams(lab):
+    stalls, _ = stalling(lab)
+    seller = machine(lab, "seller", engine(lab, stalls), settings=PRICE)
+    buyer = machine(lab, "buyer", rights=["--guest", "--credits", "9000"])
+    await_balance(seller, buyer, 9000)
+    before = seller.balances()[seller.id]
+    response = until(lambda: (one := send(buyer, chat(stream=True))).status == 200 and one)
+    read_words(response)
+    buyer.stop()
+    expect(b"shutting down" in response.read(), "the stream ends without an error")
+    await_balance(seller, seller, before + 8)
 
 
 @check

@@ -29,7 +29,7 @@ sleep 4
 if [ $? = 0 ]; then echo "ok they do not find each other"; else echo "not ok they do not find each other"; fi
 kill "${pids##* }"
 wait "${pids##* }"
-echo "seed_addresses = [\"127.0.0.1:$((port + 4))\"]" >>"$root_dir/node2/enr.toml"
+sed -i "/^\[gossip\]/a seed_addresses = [\"127.0.0.1:$((port + 4))\"]" "$root_dir/node2/enr.toml"
 run 2
 for _ in $(seq 100); do
     [ "$(connected 2>/dev/null)" = 2 ] && break

@@ -33,7 +33,7 @@ rm -f "$root_dir"/node*/journal
 mv "$root_dir" "$scratch/direct"
 cp -r "$scratch/direct" "$scratch/bus"
 for i in 1 2 3; do
-    echo "bus = \"nats://127.0.0.1:$((port + 9))\"" >>"$scratch/bus/node$i/enr.toml"
+    sed -i "/^\[gossip\]/a bus = \"nats://127.0.0.1:$((port + 9))\"" "$scratch/bus/node$i/enr.toml"
 done
 
 pay() { # PAYER_DIRECTORY PAYMENT: retries until the payment succeeds

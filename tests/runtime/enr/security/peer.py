@@ -135,6 +135,9 @@ class Member(Program):
         number, version, _ = self.channels[channel]
         payload = self.pack_message(channel, message)
         priority = b"\0" if payload is message else self.command(f"priority {number}", payload)
+        # A frame has the format in its header, and not in front of the value.
+        if payload is not message and payload.startswith(b"\x80\0"):
+            version, payload = payload[2], payload[3:]
         # dol_pack encodes each element of a List<UInt8> as a varint.
         elements = re.sub(rb"[\x80-\xff]", lambda byte: byte.group() + b"\1", payload)
         return (sized((sender or self.id).encode()) + sized(to.id.encode()) +

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -55,10 +56,12 @@ enum { MAX_ORDERS = 800 };
 static dol_String entry_with_orders(core_Context *core, uint64_t index, uint32_t count)
 {
     static ledger_messages_LedgerRequest orders[MAX_ORDERS];
+    static char requesters[MAX_ORDERS][16];
     const enr_types_NodeId ada = {dol_str("ada")};
-    for (uint64_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < count; i++) {
+        snprintf(requesters[i], sizeof requesters[i], "n%u", (unsigned)i);
         orders[i] = (ledger_messages_LedgerRequest){
-            .by = ada,
+            .by = {dol_str(requesters[i])},
             .number = index * count + i,
             .authority = {.tag = enr_commands_Authority_Owner, .as.Owner = ada},
             .command = {.tag = enr_commands_LedgerCommand_Deposit}};

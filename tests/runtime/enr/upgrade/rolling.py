@@ -179,7 +179,7 @@ def max_format_delays_the_activation(lab):
     expect(active(node) == OLD and restart(node, ENR), "the node cannot be rolled back")
     node.write("enr.toml", config)
     restart(node, NEXT)
-    expect(until(lambda: "upgrade.activated" in node.log()), "the format is not activated")
+    expect(until(lambda: f"The ledger uses format {NEW}" in node.log()), "no activation")
     node.write("enr.toml", pinned)
     expect_refusal(node, NEXT, f"node.max_format is {OLD}")
 

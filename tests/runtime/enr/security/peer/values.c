@@ -119,11 +119,10 @@ static bool channels(peer_State *state, const peer_Request *request, node_Bytes 
 {
     (void)state, (void)request;
     for (size_t i = 0; i < CORE_CHANNELS; i++) {
-        const core_Change *added = core_find_change(core_channels[i].message_type, NULL, NULL);
         const core_Channel *channel = &core_channels[i];
         char line[PEER_WORD_BYTES];
-        snprintf(line, sizeof line, "%s %d %d %s\n", channel->name, (int)channel->id,
-                 added ? added->format : MESH_FORMAT, channel->message_type->name);
+        snprintf(line, sizeof line, "%s %d %d %s\n", channel->name, (int)channel->id, MESH_FORMAT,
+                 channel->message_type->name);
         node_bytes_append(response, line, strlen(line));
     }
     return true;

@@ -1,0 +1,260 @@
+/* Reads what the engines report about their models. Any local process can listen on their ports, so
+   the size of every list and object is limited. */
+#include "enr/gateway/inner.h"
+
+enum { MAX_ENTRIES = 1000, MAX_MEMBERS = 256, MAX_REPORTED_SLOTS = 256 };
+
+static const struct {
+    const char *path, *required_member;
+    const char *owner;                /* identifies a discovered engine that has the page */
+    gateway_config_ProviderKind kind; /* the same for a configured engine; OpenAI stands for none */
+} pages[PROBE_PAGES] = {
+    [PROBE_MODELS] = {"/models", "data", "", gateway_config_ProviderKind_OpenAI},
+    [PROBE_LOADED] = {"/api/ps", "models", "library", gateway_config_ProviderKind_Ollama},
+    [PROBE_TAGS] = {"/api/tags", "models", "library", gateway_config_ProviderKind_Ollama},
+    [PROBE_STATE] = {"/state", "instances", "exo", gateway_config_ProviderKind_Exo},
+    [PROBE_PROPERTIES] = {"/props", "default_generation_settings", "llamacpp",
+                          gateway_config_ProviderKind_LlamaCpp},
+    [PROBE_STUDIO] = {"/api/v0/models", "data", "organization_owner",
+                      gateway_config_ProviderKind_OpenAI},
+    [PROBE_RUNNING] = {"/running", "running", "llama-swap", gateway_config_ProviderKind_OpenAI}};
+
+/* ---- JSON: all of these functions accept NULL ---- */
+
+static uint32_t member_count(const JsonValue *v)
+{
+    return v && v->kind == JSON_OBJECT && v->len <= MAX_MEMBERS ? v->len : 0;
+}
+
+static uint32_t item_count(const JsonValue *v)
+{
+    return !v || v->kind != JSON_ARRAY ? 0 : v->len < MAX_ENTRIES ? v->len : MAX_ENTRIES;
+}
+
+static const JsonValue *member_of(const JsonValue *v, const char *key)
+{
+    return member_count(v) ? json_get(v, key) : NULL;
+}
+
+static const char *text_of(const JsonValue *v, const char *key)
+{
+    v = member_of(v, key);
+    return v && v->kind == JSON_STRING && v->len < MODEL_NAME_BYTES ? v->text : "";
+}
+
+static uint64_t number_of(const JsonValue *v, const char *key)
+{
+    enum { MAX_DIGITS = 18 };
+    v = member_of(v, key);
+    return v && v->kind == JSON_NUMBER && v->len <= MAX_DIGITS && *v->text != '-'
+               ? strtoull(v->text, NULL, 10)
+               : 0;
+}
+
+/* ---- which pages an engine has ---- */
+
+const char *pages_path(ProbePage page)
+{
+    return pages[page].path;
+}
+
+/* An Ollama without models has null instead of a list. */
+bool pages_is_valid(ProbePage page, const JsonValue *json)
+{
+    const JsonValue *list = member_of(json, pages[page].required_member);
+    return list && (page != PROBE_MODELS || list->kind == JSON_ARRAY ||
+                    (list->kind == JSON_NULL && !strcmp(text_of(json, "object"), "list")));
+}
+
+static const char *owner_of(const Probe *probe)
+{
+    const JsonValue *entries = member_of(probe->pages[PROBE_MODELS], "data");
+    if (probe->pages[PROBE_LOADED])
+        return "ollama";
+    return item_count(entries) ? text_of(entries->items, "owned_by") : "";
+}
+
+ProbePage pages_next(const Provider *provider)
+{
+    const Probe *probe = &provider->probe;
+    bool is_discovered = provider->origin == DISCOVERED;
+    if (probe->page != PROBE_MODELS)
+        return probe->page == PROBE_LOADED && probe->pages[PROBE_LOADED] ? PROBE_TAGS : PROBE_PAGES;
+    for (ProbePage page = PROBE_LOADED; page < PROBE_PAGES; page++)
+        if (is_discovered || provider->kind == gateway_config_ProviderKind_OpenAI
+                ? !strcmp(owner_of(probe), pages[page].owner)
+                : provider->kind == pages[page].kind)
+            return page;
+    /* For Ollama, the owner is the namespace of the model, which can be anything. */
+    return is_discovered && strcmp(owner_of(probe), "vllm") != 0 ? PROBE_LOADED : PROBE_PAGES;
+}
+
+/* ---- the entries of a page, by the name of their model ---- */
+
+typedef struct Index {
+    uint32_t count;
+    const char *names[MAX_ENTRIES];
+    const JsonValue *entries[MAX_ENTRIES];
+} Index;
+
+static void index_add(Index *index, const JsonValue *entry, const char *key)
+{
+    assert(index->count < MAX_ENTRIES);
+    index->names[index->count] = text_of(entry, key);
+    index->entries[index->count++] = entry;
+}
+
+static void index_page(Index *index, const Probe *probe, ProbePage page, const char *key)
+{
+    const JsonValue *list = member_of(probe->pages[page], pages[page].required_member);
+    for (uint32_t i = 0; i < item_count(list); i++)
+        if (strcmp(text_of(&list->items[i], "state"), "not-loaded") != 0)
+            index_add(index, &list->items[i], key);
+}
+
+static const JsonValue *index_find(const Index *index, const char *name)
+{
+    for (uint32_t i = 0; i < index->count; i++)
+        if (!strcmp(index->names[i], name))
+            return index->entries[i];
+    return NULL;
+}
+
+/* ---- exo, which shards an instance of a model over one runner per machine ---- */
+
+/* `runners` is an object such as {"7f3a": {"RunnerReady": {}}}. */
+static bool is_ready(const JsonValue *shards, const JsonValue *runners)
+{
+    for (uint32_t i = 0; i < member_count(shards); i++) {
+        const JsonValue *status = member_of(runners, shards->items[2 * i].text);
+        if (status && !member_of(status, "RunnerReady") && !member_of(status, "RunnerRunning"))
+            return false;
+    }
+    return true;
+}
+
+/* An instance is an object such as {"MlxRingInstance": {"shardAssignments": …}}. */
+static void index_instances(Index *index, const JsonValue *state)
+{
+    const JsonValue *instances = member_of(state, "instances");
+    for (uint32_t i = 0; i < member_count(instances); i++) {
+        const JsonValue *instance = &instances->items[2 * i + 1];
+        const JsonValue *plan =
+            member_count(instance) ? member_of(&instance->items[1], "shardAssignments") : NULL;
+        if (is_ready(member_of(plan, "runnerToShard"), member_of(state, "runners")))
+            index_add(index, plan, "modelId");
+    }
+}
+
+static dol_Option_UInt64 free_megabytes(const JsonValue *state)
+{
+    const JsonValue *machines = member_of(state, "nodeMemory");
+    dol_Option_UInt64 memory = {.some = member_count(machines) != 0};
+    for (uint32_t i = 0; i < member_count(machines); i++)
+        memory.value +=
+            number_of(member_of(&machines->items[2 * i + 1], "ramAvailable"), "inBytes") >> 20;
+    return memory;
+}
+
+/* ---- models ---- */
+
+typedef struct Report {
+    Index loaded, tags;
+    bool lists_loaded; /* otherwise `loaded` is empty, and the list of models has to tell */
+} Report;
+
+typedef struct CloudCheck {
+    const JsonValue *entry;
+    bool is_cloud;
+} CloudCheck;
+
+static void check_cloud(dol_Context *ctx, void *data)
+{
+    CloudCheck *check = data;
+    check->is_cloud = gateway_sharing_is_cloud_model(
+        ctx, dol_str(text_of(check->entry, "owned_by")), dol_str(text_of(check->entry, "id")));
+}
+
+/* A discovered server must not take prompts to the cloud behind the gateway's back. exo lists every
+   model that it could download, but serves only those with an instance. */
+static bool is_usable(const Provider *provider, const JsonValue *entry, const Report *report)
+{
+    CloudCheck check = {entry, true};
+    const char *name = text_of(entry, "id");
+    if (provider->origin != DISCOVERED)
+        return true;
+    gateway_call(provider->gateway, check_cloud, &check);
+    return !check.is_cloud && !*text_of(index_find(&report->tags, name), "remote_host") &&
+           (!provider->probe.pages[PROBE_STATE] || index_find(&report->loaded, name));
+}
+
+/* The further fields are those of llama.cpp, exo and vLLM. */
+static void take_models(Provider *provider, const Report *report)
+{
+    const JsonValue *entries = member_of(provider->probe.pages[PROBE_MODELS], "data");
+    node_Bytes list = {0};
+    for (uint32_t i = 0; i < item_count(entries); i++) {
+        const JsonValue *entry = &entries->items[i];
+        Model *model = is_usable(provider, entry, report)
+                           ? provider_list_model(provider, &list, dol_str(text_of(entry, "id")))
+                           : NULL;
+        if (!model)
+            continue;
+        if (!report->lists_loaded)
+            model->loaded = strcmp(text_of(member_of(entry, "status"), "value"), "unloaded") != 0;
+        model->size_bytes = number_of(member_of(entry, "meta"), "size") +
+                            (number_of(entry, "storage_size_megabytes") << 20);
+        if (number_of(entry, "max_model_len"))
+            model->context_length = number_of(entry, "max_model_len");
+    }
+    provider_set_models(provider, &list);
+}
+
+static void describe_model(const Provider *provider, Model *model, const Report *report)
+{
+    const JsonValue *running = index_find(&report->loaded, model->name),
+                    *tag = index_find(&report->tags, model->name),
+                    *details = member_of(tag, "details"),
+                    *properties = provider->probe.pages[PROBE_PROPERTIES],
+                    *vision = member_of(member_of(properties, "modalities"), "vision");
+    uint64_t context = number_of(running, "context_length") +
+                       number_of(running, "loaded_context_length") +
+                       number_of(member_of(properties, "default_generation_settings"), "n_ctx");
+    bool may_be_loading = model->loaded && provider->seen.busy;
+    if (report->lists_loaded)
+        model->loaded = running || may_be_loading;
+    model->context_length = context ? context : model->context_length;
+    model->vram_bytes = number_of(running, "size_vram");
+    model->is_text_only = vision && vision->kind == JSON_FALSE;
+    if (!tag)
+        return;
+    model->size_bytes = number_of(tag, "size");
+    gateway_format(model->digest, LABEL_BYTES, "%s", text_of(tag, "digest"));
+    gateway_format(model->family, LABEL_BYTES, "%s", text_of(details, "family"));
+    gateway_format(model->parameter_size, LABEL_BYTES, "%s", text_of(details, "parameter_size"));
+    gateway_format(model->quantization_level, LABEL_BYTES, "%s",
+                   text_of(details, "quantization_level"));
+}
+
+void pages_apply(Provider *provider)
+{
+    Probe *probe = &provider->probe;
+    /* An engine has at most one of these pages. */
+    Report report = {.lists_loaded = probe->pages[PROBE_LOADED] || probe->pages[PROBE_STUDIO] ||
+                                     probe->pages[PROBE_RUNNING] || probe->pages[PROBE_STATE]};
+    index_page(&report.loaded, probe, PROBE_LOADED, "name");
+    index_page(&report.loaded, probe, PROBE_STUDIO, "id");
+    index_page(&report.loaded, probe, PROBE_RUNNING, "model");
+    index_instances(&report.loaded, probe->pages[PROBE_STATE]);
+    index_page(&report.tags, probe, PROBE_TAGS, "name");
+    if (provider->origin == DISCOVERED) {
+        uint64_t slots = number_of(probe->pages[PROBE_PROPERTIES], "total_slots");
+        probe->slots = slots < MAX_REPORTED_SLOTS ? (uint32_t)slots : MAX_REPORTED_SLOTS;
+        provider_identify(provider, owner_of(probe));
+    }
+    if (!provider->has_fixed_list)
+        take_models(provider, &report);
+    for (size_t i = 0; i < provider->model_count; i++)
+        describe_model(provider, &provider->models[i], &report);
+    provider->seen.memory = free_megabytes(probe->pages[PROBE_STATE]);
+}
