@@ -1,5 +1,6 @@
 # Three machines with no edited setting: llama.cpp on the first, Ollama on the second, and a client
-# on the third. The script defines start_engines, which serves the model "smol" on both.
+# on the third. The script defines start_engines, which serves the model "smol" on both, and may
+# define check_clients.
 machines 1 2 3
 start_engines || setup_failed "the model servers start"
 tcpdump -Z root -U -i port3 -w - >"$scratch/capture" 2>"$scratch/tcpdump" &
@@ -14,6 +15,7 @@ has_both() {
 }
 eventually has_both
 verdict "the third machine lists one model on two engines" $?
+! command -v check_clients >/dev/null || check_clients
 
 for fault in cable kill; do
     eventually has_both || setup_failed "the machine returns"

@@ -19,4 +19,18 @@ start_engines() {
         return 1
     on 1 llama-server -m "$scratch/smol.gguf" --threads 1 >"$scratch/llama" 2>&1 &
 }
+
+working_calls() { # machine port
+    on "$1" python3 -B runtime/enr/gateway/libraries.py "http://127.0.0.1:$2" smol 2>"$scratch/out"
+}
+
+check_clients() {
+    python3 -c 'import agents, anthropic, langchain_openai, ollama' 2>/dev/null ||
+        { echo "# the packages that libraries.py needs are missing"; return; }
+    { working_calls 1 8080; working_calls 2 11434; } | sort -u >"$scratch/direct"
+    working_calls 3 7948 | sort >"$scratch/routed"
+    [ -s "$scratch/direct" ] && [ -z "$(comm -23 "$scratch/direct" "$scratch/routed")" ]
+    verdict "every call that works with either engine works through the gateway" $?
+    echo "# $(wc -l <"$scratch/direct") calls work directly, and $(wc -l <"$scratch/routed") through the gateway"
+}
 . runtime/enr/gateway/joined.inc
