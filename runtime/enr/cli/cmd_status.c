@@ -411,14 +411,13 @@ static void print_screen(const JsonValue *status)
 {
     enum { SHOWN_REQUESTS = 4 };
     const JsonValue *gateway = client_member(status, "gateway");
-    fputs("\033[H\033[2J\033[?7l", stdout); /* clears the screen, and cuts off long lines */
+    fputs("\033[H\033[2J", stdout); /* clears the screen */
     printf("Node %s. Press q to quit.\n", client_string(status, "name"));
     enr_print_findings(status);
     enr_print_models(gateway);
     enr_print_recent(gateway, SHOWN_REQUESTS);
     putchar('\n');
     print_member_table(status, is_narrow_terminal());
-    fputs("\033[?7h", stdout);
     fflush(stdout);
 }
 

@@ -108,11 +108,14 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
         decisions->omitted++;
         return;
     }
+    char reason[3 * MESSAGE_BYTES];
+    gateway_format(reason, sizeof reason, "%s%s%s", words,
+                   *request->error ? " This is a retry; " : "", request->error);
     const gateway_status_AuditedDecision entry = {
         .model = dol_str(request->model),
         .client = dol_str(request->client ? request->client->name : ""),
         .provider = record->input.providers.data[record->decision.provider.value].name,
-        .reason = dol_str(words),
+        .reason = dol_str(reason),
         .record = dol_str(decisions->previous),
         .omitted = decisions->omitted};
     node_audit_entry(gateway->node, "routing", &gateway_status_AuditedDecision_type, &entry);

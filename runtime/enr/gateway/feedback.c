@@ -276,6 +276,16 @@ static void measure(const Attempt *attempt, uint64_t taken_us, bool is_complete)
     model->has_own_rates |= gateway_rates_Rates_is_measured(gateway->rules, &model->rates);
 }
 
+/* The wait for a provider that has gone silent or is down says nothing about its speed. */
+static void measure_aborted(const Attempt *attempt, uint64_t taken_us)
+{
+    uint64_t silent_us = (gateway_now(attempt->request->gateway) - attempt->last_data_ms) * 1000;
+    if (attempt->first_output_us && silent_us < taken_us)
+        measure(attempt, taken_us - silent_us, false);
+    else if (!attempt->first_output_us && attempt->provider->seen.healthy)
+        measure(attempt, taken_us, false);
+}
+
 /* ---- the start and the end of an attempt ---- */
 
 void feedback_sent(Attempt *attempt)
@@ -305,8 +315,10 @@ void feedback_ended(Attempt *attempt, Outcome outcome)
     provider->failures += outcome == FAILED;
     provider->requests += outcome == SUCCEEDED;
     charge(attempt, tokens_to_charge(attempt, outcome));
-    if (is_served || attempt->lost || attempt->request->is_cancelled || outcome == FAILED)
-        measure(attempt, taken_us, is_served);
+    if (is_served)
+        measure(attempt, taken_us, true);
+    else if (attempt->lost || attempt->request->is_cancelled || outcome == FAILED)
+        measure_aborted(attempt, taken_us);
     if (is_served || attempt->first_output_us)
         remember_prompt(attempt);
     else if (model && !attempt->was_loaded && !provider->seen.busy)

@@ -217,7 +217,8 @@ static void refuse_change(http_Request *http, void *user)
 {
     (void)user;
     http_fail(http, 403, "forbidden",
-              "the gateway never changes a model store; run this command on the machine itself");
+              "the gateway never changes a model store; run this command on the machine itself, "
+              "or see 'enr models' for the known models");
 }
 
 static const http_Route routes[] = {

@@ -808,5 +808,16 @@ def k7_a_response_is_continued_where_it_is_stored():
     assert gateway.ask({"model": "m", "previous_response_id": "r"}, "/v1/responses").status == 200
 
 
+@case
+def k8_a_stalled_stream_does_not_count_as_a_slow_one():
+    def stalls(call):
+        call.stream([b"".join(call.events()[:5])], end=False)
+        threading.Event().wait(60)
+    gateway = Gateway(Stub(stalls), settings='idle_timeout = "3s"')
+    assert gateway.ask(chat(stream=True)).errors
+    (provider,) = json.loads(gateway.ask(None, "/status", "GET").raw)["providers"]
+    assert provider["tokens_per_second"] not in (0, 1), provider
+
+
 if __name__ == "__main__":
     main()

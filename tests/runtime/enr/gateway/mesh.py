@@ -94,6 +94,7 @@ def a_stream_survives_its_engine_and_its_machine(lab):
         finally:
             victim.process.send_signal(signal.SIGCONT)
     victim.process.wait()
+    expect(until(lambda: "a retry" in client.enr("audit", "--kind", "routing").stdout), "no retry is audited")
     expect(victim.start(), "the node does not restart")
     await_providers(victim, 2)
     await_providers(client, 2)
