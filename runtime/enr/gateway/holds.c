@@ -68,11 +68,11 @@ static void describe_refusal(dol_Context *ctx, void *data)
     node_api_PaymentResponse response = node_api_refusal(ctx, refusal->reason);
     hold->lacks_credits = node_api_is_short_of_credits(ctx, refusal->reason);
     if (hold->lacks_credits)
-        gateway_format(
-            hold->refusal, sizeof hold->refusal,
-            "this node has too few credits to reserve %" PRIu64 ", pay the fees "
-            "and keep the minimum balance; lower max_tokens, or run 'enr pay %s AMOUNT' on another member",
-            hold->amount, node_self(&hold->gateway->node->peers)->name);
+        gateway_format(hold->refusal, sizeof hold->refusal,
+                       "this node has too few credits to reserve %" PRIu64 ", pay the fees "
+                       "and keep the minimum balance; lower max_tokens, or run "
+                       "'enr pay %s AMOUNT' on another member",
+                       hold->amount, node_self(&hold->gateway->node->peers)->name);
     else
         gateway_format(hold->refusal, sizeof hold->refusal, "cannot reserve its price: %.*s",
                        (int)response.message.value.len, response.message.value.data);

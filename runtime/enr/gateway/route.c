@@ -291,10 +291,10 @@ static void route_by_rule(Request *request)
     } else if ((!call.chosen || call.chosen->seen.rank) && expects_provider(request)) {
         wait_in_queue(request, 0);
     } else if (call.chosen && exceeds_quota(request, call.chosen)) {
-        request_fail(
-            request, 429, "insufficient_quota",
-            "the request may cost far more than the rest of the budget of %s; shorten it, or lower max_tokens",
-            request->client->name);
+        request_fail(request, 429, "insufficient_quota",
+                     "the request may cost far more than the rest of the budget of %s; "
+                     "shorten it, or lower max_tokens",
+                     request->client->name);
     } else {
         gateway_call(request->gateway, record, &call);
         if (call.chosen)

@@ -688,11 +688,11 @@ def lines_of(answer):
 @case
 def j1_a_chat_with_tools_and_images_is_translated():
     def calls_a_tool(call):
-        parts = [{"name": "weather", "arguments": '{"city":\n'}, {"arguments": ' "Zürich"}'}]
+        parts = [{"name": "lookup", "arguments": '{"city":\n'}, {"arguments": ' "Zürich"}'}]
         call.stream([call.event({"reasoning_content": "hm"}),
                      *(call.event({"tool_calls": [{"index": 0, "function": part}]}) for part in parts),
                      call.event({}, "tool_calls"), call.event(usage=call.usage(7)), DONE])
-    stub, tools = Stub(calls_a_tool), [{"type": "function", "function": {"name": "weather"}}]
+    stub, tools = Stub(calls_a_tool), [{"type": "function", "function": {"name": "lookup"}}]
     messages = [{"role": "user", "content": "?", "images": ["iVBOR"]},
                 {"role": "assistant", "tool_calls": [{"function": {"name": "f", "arguments": {"a": '"'}}}]},
                 {"role": "tool", "content": "5"}]
