@@ -51,10 +51,11 @@ count_tap() { # name, output file, exit code
 
 # Sets DOLC_TEST_PORT to the first of 100 ports that no other test of this run has. They lie below
 # those that the system gives to clients, because a client can otherwise connect to itself.
+# They lie above 11434, where the nodes of all tests look for Ollama.
 claim_ports() {
-    block=$(($$ % 220))
-    until mkdir "$DOLC_TEST_WORK/ports.$block" 2>/dev/null; do block=$(((block + 1) % 220)); done
-    export DOLC_TEST_PORT=$((10000 + block * 100))
+    block=$(($$ % 200))
+    until mkdir "$DOLC_TEST_WORK/ports.$block" 2>/dev/null; do block=$(((block + 1) % 200)); done
+    export DOLC_TEST_PORT=$((12000 + block * 100))
 }
 
 release_ports() {
