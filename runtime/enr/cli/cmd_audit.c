@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
+#include <uv.h>
 
 static const char usage[] =
     "usage: enr audit [OPTION]...\n"
@@ -419,6 +420,19 @@ static int verify_proofs(const char *path)
                      : ENR_EXIT_OK;
 }
 
+/* A log looks damaged for a moment while the running node replaces it with another branch. */
+static bool read_logs(const node_Config *config, node_RosterCopy *copy)
+{
+    enum { REREADS = 2, PAUSE_MS = 200 };
+    for (int i = 0; node_read_roster(config->directory, copy); i++) {
+        if (!copy->roster.logs->damaged.len || i == REREADS)
+            return true;
+        node_close_roster(copy);
+        uv_sleep(PAUSE_MS);
+    }
+    return false;
+}
+
 int cmd_audit(int argc, char **argv)
 {
     Options options = {.until_ms = UINT64_MAX};
@@ -437,7 +451,7 @@ int cmd_audit(int argc, char **argv)
         return enr_error("'enr audit verify' checks all logs and takes no filter");
     if (sodium_init() < 0 || !node_read_config(options.config, &config))
         return ENR_EXIT_ERROR;
-    if (node_read_roster(config.directory, &copy))
+    if (read_logs(&config, &copy))
         code = verifies ? verify(&config, &copy.roster, options.is_json)
                         : list(&copy.roster, &options);
     node_close_roster(&copy);

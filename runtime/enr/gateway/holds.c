@@ -2,7 +2,10 @@
    reservation afterwards. A hold outlives its attempt until the ledger has reported its outcome. */
 #include "enr/gateway/inner.h"
 
-enum { RETRY_MS = 200 };
+enum {
+    RETRY_MS = 200,
+    CLEANUP_RETRY_MS = 5000 /* nobody waits, and the ledger may be overloaded */
+};
 
 typedef enum HoldState {
     DUE,      /* the call is to be made at `retry_at` */
@@ -82,7 +85,7 @@ static void on_result(void *user, const economy_calls_PaymentResult *result)
 {
     Hold *hold = user;
     hold->state = DUE;
-    hold->retry_at = gateway_now(hold->gateway) + RETRY_MS;
+    hold->retry_at = gateway_now(hold->gateway) + (hold->attempt ? RETRY_MS : CLEANUP_RETRY_MS);
     hold->key.some = result->tag == economy_calls_PaymentResult_Unknown;
     if (result->tag == economy_calls_PaymentResult_Reserved) {
         hold->state = RESERVED;
@@ -120,6 +123,16 @@ static void reserve(Hold *hold)
                                                  .hold = true}};
     hold->state = ASKED;
     node_submit_payment(node, &call, &call.as.Buy.request, on_result, hold);
+}
+
+/* Finds the reservation of an earlier call, or prevents that call from committing later. */
+static void look_up(Hold *hold)
+{
+    assert(hold->key.some);
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_LookUp,
+                                      .as.LookUp.key = hold->key.value.id};
+    hold->state = ASKED;
+    node_submit_payment(hold->gateway->node, &call, &call.as.LookUp.request, on_result, hold);
 }
 
 static void release(Hold *hold)
@@ -172,13 +185,17 @@ static void advance(Hold *hold)
         advance_attempt(hold, age_ms);
     /* After its attempt, a hold goes on only to pay, or to release what it may have reserved. */
     bool is_wanted = hold->attempt || ((hold->used || hold->key.some) &&
-                                       age_ms < 3 * gateway_billing_RESERVE_TIMEOUT_MS);
+                                       age_ms < economy_payments_RESERVATION_TTL_MS);
     if (!hold->attempt && (hold->state == RESERVED || hold->state == HELD))
         release(hold);
     else if (hold->state == REFUSED || (hold->state == DUE && !is_wanted))
         hold->state = CLOSED;
-    else if (hold->state == DUE && now >= hold->retry_at)
+    else if (hold->state != DUE || now < hold->retry_at)
+        return;
+    else if (hold->attempt || hold->used)
         reserve(hold);
+    else
+        look_up(hold);
 }
 
 void holds_run(Gateway *gateway)

@@ -1,5 +1,5 @@
 """Situations from the operation of LLM gateways. Arguments select cases by a part of their name."""
-import contextlib, http.client, itertools, json, os, shutil, signal, socket, ssl, subprocess, sys
+import contextlib, copy, http.client, itertools, json, os, shutil, signal, socket, ssl, subprocess, sys
 import tempfile, threading, time
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -60,7 +60,7 @@ class Call(BaseHTTPRequestHandler):
         self.raw = self.rfile.read(int(self.headers["Content-Length"]))
         self.body = json.loads(self.raw) if self.raw[:1] == b"{" else {}
         self.id = f"chatcmpl-{next(IDS)}"
-        self.server.calls.append(self)
+        self.server.calls.append(copy.copy(self))  # the connection's next request changes self
         self.server.bodies.append(self.body)
         self.server.answer(self)
 

@@ -7,6 +7,8 @@ import threading
 from cases import Answer, Stub, chat, fine
 from lab import TIMEOUT_S, expect, request, until
 
+TOKENS = 170  # of one answer of the stub
+
 
 def engine(lab, answer=fine, models=("m",), owner="llamacpp", slots=4):
     """Returns a model server that discovery takes for llama.cpp, or for Ollama with "library"."""
@@ -95,3 +97,10 @@ def read_words(response, words=8):
     """Reads the role and the first words of a stream."""
     expect(response.status == 200, lambda: response.read().decode())
     return b"".join(response.readline() for _ in range(2 * (1 + words)))
+
+
+def await_balance(node, owner, credits):
+    """Waits until `owner` has exactly `credits`, and nothing is reserved any more."""
+    def state():
+        return node.balances().get(owner.id, 0), node.state()["holdings"]["reserved"]["amount"]
+    expect(until(lambda: state() == (credits, 0)), lambda: f"{state()} instead of {(credits, 0)}")

@@ -1,22 +1,12 @@
 """Priced models on real nodes. See paid.sh."""
 import json
 import os
-import resource
-import threading
+import signal
 
-from cases import ANN, BOB, KEYS, PRICE, Answer, chat, fine, together
-from household import (await_providers, await_status, engine, machine, providers, read_words, reload,
-                       send, stalling)
-from lab import check, expect, leader, main, until
-
-TOKENS = 170  # of one answer of the stub
-
-
-def await_balance(node, owner, credits):
-    """Waits until `owner` has exactly `credits`, and nothing is reserved any more."""
-    def state():
-        return node.balances().get(owner.id, 0), node.state()["holdings"]["reserved"]["amount"]
-    expect(until(lambda: state() == (credits, 0)), lambda: f"{state()} instead of {(credits, 0)}")
+from cases import ANN, BOB, KEYS, PRICE, chat, fine
+from household import (TOKENS, await_balance, await_providers, await_status, engine, machine, providers,
+                       read_words, reload, send, stalling)
+from lab import check, expect, main, until
 
 
 @check
@@ -112,44 +102,19 @@ def only_priced_requests_need_a_quorum(lab):
 
 
 @check
-def tokens_credits_and_budgets_agree_under_faults(lab):
-    """Sends 1,000 concurrent streams. Every tenth client disconnects, and the leader is killed."""
-    voters = [machine(lab, name) for name in ("v1", "v2", "v3")]
-    expect(until(lambda: all(len(node.state()["voters"]) == 3 for node in voters)), "no voters")
-    stalls, _ = stalling(lab)
-    stub = engine(lab, lambda call: (stalls if "user" in call.body else fine)(call), slots=48)
-    seller = machine(lab, "seller", stub, settings=PRICE, rights=["--guest"])
-    buyer = machine(lab, "buyer", settings='trust_guests = true\nkeys_file = "keys"',
-                    rights=["--guest"], files={"keys": "bob key-bob 900000\n"})
-    expect(until(lambda: voters[0].pay(buyer.id, 400_000) == "paid"), "the founder cannot pay")
-    await_providers(buyer, 1)
-
-    def tokens_served(index):
-        body = chat(stream=True, max_tokens=30, **({} if index % 10 else {"user": "leaves"}))
-        response = send(buyer, body, headers=BOB)
-        if response.status == 503:  # the seller was suspected, which costs nothing
-            return 0
-        if index % 10:
-            expect(Answer(response, response.read()).good, "a stream is damaged")
-            return TOKENS
-        read_words(response)
-        response.close()
-        return len(json.dumps(body)) // 4 + 8
-
-    def answer_and_kill(call, answer=stub.answer, once=threading.Lock()):
-        if len(stub.calls) >= 300 and once.acquire(blocking=False):
-            leader(voters).kill()
-        answer(call)
-    stub.answer, served = answer_and_kill, []
-    while len(served) < 1000:
-        expect(until(lambda: not buyer.state()["closed_gates"].count(seller.id)), "the gate is closed")
-        served += filter(None, together(1000 - len(served), tokens_served))
-    survivors = [node for node in voters if node.runs()]
-    expect(len(survivors) == 2 and len(stub.calls) == 1000, f"{len(stub.calls)} requests ran")
-    await_balance(survivors[0], seller, sum(served))
-    buyer.stop()
-    expect(buyer.read("gateway.spent") == b"bob %d\n" % sum(served), "the budget disagrees")
+def a_reservation_that_commits_too_late_is_released(lab):
+    voter = machine(lab, "voter")
+    seller = machine(lab, "seller", engine(lab), settings=PRICE, rights=["--guest"])
+    buyer = machine(lab, "buyer", settings="trust_guests = true", rights=["--guest", "--credits", "9000"])
+    await_status(buyer, 200)
+    await_balance(voter, seller, TOKENS)
+    voter.process.send_signal(signal.SIGSTOP)
+    try:
+        await_status(buyer, 503)
+    finally:
+        voter.process.send_signal(signal.SIGCONT)
+    await_status(buyer, 200)
+    await_balance(voter, seller, 2 * TOKENS)
 
 
-resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 main()

@@ -15,6 +15,8 @@ from peer import Member
 
 def entries(node, *options):
     result = node.enr("audit", "--json", *options)
+    if result.returncode == 2 and node.runs():  # it may have replaced a log that was being read
+        result = node.enr("audit", "--json", *options)
     expect(result.returncode == 0, "enr audit: " + result.output)
     return [json.loads(line) for line in result.stdout.splitlines()]
 
