@@ -85,8 +85,9 @@ def errors(client, _):
 
 @against(stub.wrong, stub.silent, stub.dies_at_once, stub.slow(0.5))
 def the_fourth_one_answers(client, *stubs):
-    answer = client.chat.completions.create(**ASK)
-    assert answer.choices[0].message.content == "It is not broken."
+    """Only a stream can be silent for too long while its provider is healthy."""
+    chunks = client.chat.completions.create(**ASK, stream=True)
+    assert "".join(one.delta.content or "" for chunk in chunks for one in chunk.choices) == "It is not broken."
     assert all(one.seen for one in stubs)
 
 
