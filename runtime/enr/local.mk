@@ -77,13 +77,13 @@ include runtime/enr/packaging/local.mk
 $(enr_objects): enr.gen/node/node.h
 
 # The modules whose functions the C code calls. The first one names the generated files.
-enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages \
+enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages economy/settlements \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
     recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
-    gateway/ollama gateway/retry gateway/status logs/audit logs/policy \
+    gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
     trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.

@@ -31,6 +31,8 @@ static const char usage[] =
     "      --loss PERCENT      frame loss rate (default: 1)\n"
     "      --trade N           each node places a market order about every N seconds\n"
     "      --service N         have the scheduler keep N replicas of a service running\n"
+    "      --models N          have the last N nodes share a model, which all nodes use\n"
+    "      --price N           charge N credits for 1,000 tokens (default: 0)\n"
     "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
     "      --history FILE      make payments and reads instead of purchases, and record them for\n"
     "                          a linearizability checker\n"
@@ -103,7 +105,7 @@ static const struct {
     [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread, days;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service, models, price, speed_spread, days;
     bool quiet, help, no_consensus, cost, household;
     const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
@@ -152,7 +154,7 @@ static bool suits_history(const Options *o)
     for (uint32_t i = 0; i < o->fault_count; i++)
         if (o->faults[i].kind == ENR_HOSTILE)
             return false;
-    return !o->trade && o->seconds <= HISTORY_MAX_SECONDS;
+    return !o->trade && !o->price && o->seconds <= HISTORY_MAX_SECONDS;
 }
 
 static int read_options(int argc, char **argv, Options *o)
@@ -180,6 +182,8 @@ static int read_options(int argc, char **argv, Options *o)
         COST,
         HISTORY,
         TRADE,
+        MODELS,
+        PRICE,
         SERVICE
     };
     static const struct option names[] = {
@@ -190,6 +194,8 @@ static int read_options(int argc, char **argv, Options *o)
         {"loss", required_argument, NULL, LOSS},
         {"trade", required_argument, NULL, TRADE},
         {"service", required_argument, NULL, SERVICE},
+        {"models", required_argument, NULL, MODELS},
+        {"price", required_argument, NULL, PRICE},
         {"kill", required_argument, NULL, KILL},
         {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
         {"partition-in", required_argument, NULL, PARTITION_IN},
@@ -227,6 +233,8 @@ static int read_options(int argc, char **argv, Options *o)
         case LOSS: code = read_integer("loss", 100, &o->loss); break;
         case TRADE: code = read_integer("trade", 1000000, &o->trade); break;
         case SERVICE: code = read_integer("service", 10000, &o->service); break;
+        case MODELS: code = read_integer("models", SIM_MAX_MODELS, &o->models); break;
+        case PRICE: code = read_integer("price", 1000000, &o->price); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case RESTORE_IMAGE: code = add_fault(o, ENR_RESTORE_IMAGE, optarg); break;
@@ -260,8 +268,10 @@ static int read_options(int argc, char **argv, Options *o)
         code = enr_error("--days requires --household, and must be at least 1");
     if (!code && o->history && !suits_history(o))
         code = enr_error("--history records only its own payments, so it excludes --trade, "
-                         "--hostile and runs of more than %d seconds",
+                         "--price, --hostile and runs of more than %d seconds",
                          HISTORY_MAX_SECONDS);
+    if (!code && o->models > o->nodes)
+        code = enr_error("--models must not exceed --nodes");
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
@@ -495,6 +505,11 @@ static bool report(Simulation *run)
         printf("service   %" PRIu32 " of %" PRIu32 " replicas running, %" PRIu64 " started\n",
                sim_service_replicas(world), sim_config(world)->service_replicas,
                counts->service_starts);
+    if (sim_config(world)->models)
+        printf("streams   %" PRIu64 " completed, %" PRIu64 " failed, %" PRIu64
+               " moved, longest pause %.1f s, %" PRIu64 " credits\n",
+               counts->models.completed, counts->models.failed, counts->models.moved,
+               (double)counts->models.longest_pause / SIM_SECOND, counts->models.credits);
     printf("credits   %" PRIu64 " issued, %" PRIu64 " in the ledger%s\n", issued, found,
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
@@ -610,6 +625,8 @@ int cmd_sim(int argc, char **argv)
     config.seed = o->seed;
     config.trade_every = o->trade * SIM_SECOND;
     config.service_replicas = (uint32_t)o->service;
+    config.models = (uint32_t)o->models;
+    config.price = o->price;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.speed_spread = (uint32_t)o->speed_spread;
     for (uint32_t i = 0; i < o->fault_count; i++)

@@ -445,7 +445,7 @@ static bool send_over_http(Attempt *attempt, const node_Bytes *body)
                           &(TransferOptions){url, body, headers, 0, provider->loopback_port});
 }
 
-void attempt_funded(Attempt *attempt)
+static void attempt_funded(Attempt *attempt)
 {
     Request *request = attempt->request;
     const node_Bytes *body = attempt->body.len ? &attempt->body : &request->text;
@@ -459,13 +459,29 @@ void attempt_funded(Attempt *attempt)
         request_fail(request, 500, "server_error", "the gateway is out of memory");
 }
 
-void attempt_unfunded(Attempt *attempt, unsigned status, const char *why)
+static void attempt_unfunded(Attempt *attempt, unsigned status, const char *why)
 {
     Provider *provider = attempt->provider;
     attempt->request->error_status = status;
     gateway_format(provider->request_error, sizeof provider->request_error, "%s", why);
     fail(attempt, DROPPED, why);
     requests_retry(provider->gateway, provider);
+}
+
+void attempt_on_hold(void *owner, core_HoldEvent event, const char *why)
+{
+    Attempt *attempt = owner;
+    char advice[MESSAGE_BYTES];
+    if (event == CORE_HOLD_RESERVED) {
+        attempt_funded(attempt);
+    } else if (event == CORE_HOLD_UNAFFORDABLE) {
+        gateway_format(advice, sizeof advice, "%s, or lower max_tokens", why);
+        attempt_unfunded(attempt, 402, advice);
+    } else if (event == CORE_HOLD_FAILED) {
+        attempt_unfunded(attempt, 503, why);
+    } else if (attempt->provider->peer) {
+        feedback_renew_hold(attempt);
+    }
 }
 
 static Attempt *unused_attempt(Request *request)

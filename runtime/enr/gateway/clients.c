@@ -1,11 +1,11 @@
-/* The API keys and budgets of clients. Their spending is saved in gateway.spent. */
+/* The API keys and budgets of clients. Their spending is saved in the local store. */
 #include "enr/gateway/inner.h"
 
 #include <errno.h>
 
 enum { MAX_FILE_BYTES = 1 << 20 };
 
-static const char spent_file[] = "gateway.spent";
+static const char space[] = "spending";
 
 /* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
 static bool parse_client(const char *line, Client *client)
@@ -62,20 +62,49 @@ void clients_free(Client *first)
     }
 }
 
-static void read_spent(const Gateway *gateway, Client *first)
+/* Logs only the first of several consecutive failures. */
+static bool check_store(Gateway *gateway, bool ok)
 {
-    char path[NODE_PATH], name[64], *rest = NULL;
-    node_Bytes text;
+    if (!ok && !gateway->has_store_failed)
+        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed",
+                  "Cannot keep the spending of the clients: %s", node_local_error(gateway->store));
+    gateway->has_store_failed = !ok;
+    return ok;
+}
+
+static bool save_spent(Gateway *gateway, const char *name, uint64_t credits)
+{
+    uint8_t value[8];
+    node_store_le(value, credits, sizeof value);
+    return check_store(gateway, node_local_put(gateway->store, space, name, value, sizeof value));
+}
+
+/* Up to format 7, the gateway had a file of its own. */
+static void import_spent(Gateway *gateway)
+{
+    char path[NODE_PATH], name[64];
     uint64_t credits;
-    node_data_path(&gateway->settings->node, spent_file, path);
-    if (!first || !node_read_file(path, MAX_FILE_BYTES, &text))
+    bool ok = true;
+    node_data_path(&gateway->settings->node, "gateway.spent", path);
+    FILE *file = fopen(path, "re");
+    if (!file)
         return;
-    for (char *line = strtok_r((char *)text.data, "\n", &rest); line;
-         line = strtok_r(NULL, "\n", &rest))
-        for (Client *client = first; client; client = client->next)
-            if (sscanf(line, "%63s %" SCNu64, name, &credits) == 2 && !strcmp(name, client->name))
-                client->spent = credits;
-    node_bytes_free(&text);
+    while (ok && fscanf(file, "%63s %" SCNu64, name, &credits) == 2)
+        ok = save_spent(gateway, name, credits);
+    fclose(file);
+    if (ok)
+        remove(path);
+}
+
+static void read_spent(Gateway *gateway, Client *first)
+{
+    import_spent(gateway);
+    for (Client *client = first; client; client = client->next) {
+        node_Bytes value = {0};
+        check_store(gateway, node_local_get(gateway->store, space, client->name, &value));
+        client->spent = client->saved = value.len == 8 ? node_load_le(value.data, 8) : 0;
+        node_bytes_free(&value);
+    }
 }
 
 void clients_replace(Gateway *gateway, Client *listed)
@@ -105,17 +134,7 @@ void clients_replace(Gateway *gateway, Client *listed)
 
 void clients_save(Gateway *gateway)
 {
-    char path[NODE_PATH];
-    node_Bytes text = {0};
-    gateway->saved_ms = gateway_now(gateway);
-    if (!gateway->has_unsaved_spending)
-        return;
-    for (const Client *client = gateway->clients; client; client = client->next)
-        gateway_appendf(&text, "%s %" PRIu64 "\n", client->name, client->spent);
-    node_data_path(&gateway->settings->node, spent_file, path);
-    gateway->has_unsaved_spending = !node_write_file(path, text.data, text.len, 0600);
-    if (gateway->has_unsaved_spending)
-        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed", "Cannot write %s: %s",
-                  path, strerror(errno));
-    node_bytes_free(&text);
+    for (Client *client = gateway->clients; client; client = client->next)
+        if (client->spent != client->saved && save_spent(gateway, client->name, client->spent))
+            client->saved = client->spent;
 }

@@ -122,6 +122,24 @@ static uint64_t cost_of(const Attempt *attempt, uint64_t tokens)
     return gateway_estimate_cost(attempt->request->gateway->rules, tokens, attempt->price);
 }
 
+static void hold_open(Attempt *attempt, uint64_t credits)
+{
+    const Request *request = attempt->request;
+    assert(attempt->provider->peer && !attempt->hold);
+    attempt->hold = core_hold_open(&request->gateway->node->holds, attempt->provider->peer->id,
+                                   credits, attempt_on_hold, attempt);
+    const Model *model = provider_match(attempt->provider, request);
+    if (model)
+        core_hold_set_price(attempt->hold, model->original_name, attempt->price);
+}
+
+static void hold_close(Attempt *attempt, uint64_t credits)
+{
+    if (attempt->hold)
+        core_hold_close(attempt->hold, credits);
+    attempt->hold = NULL;
+}
+
 static void reserve(Attempt *attempt)
 {
     Request *request = attempt->request;
@@ -169,7 +187,6 @@ static void charge(Attempt *attempt, uint64_t tokens)
         return;
     request->client->reserved -= attempt->reserved;
     request->client->spent = sum(request->client->spent, credits);
-    request->gateway->has_unsaved_spending |= credits != 0;
 }
 
 /* ---- the circuit breaker ---- */

@@ -7,7 +7,6 @@
 
 enum {
     TICK_MS = 250,
-    SAVE_INTERVAL_MS = 10000,
     SHUTDOWN_GRACE_MS = 30000, /* for the requests in flight */
     SETTLEMENT_GRACE_MS = 3000 /* for their payments afterwards */
 };
@@ -58,7 +57,6 @@ static void on_soon(uv_idle_t *idle)
     node_bytes_free(&changed);
     attempts_sweep(gateway);
     visits_sweep(gateway);
-    holds_run(gateway);
 }
 
 void gateway_soon(Gateway *gateway)
@@ -76,11 +74,9 @@ static void on_tick(uv_timer_t *timer)
     probes_tick(gateway);
     calibration_tick(gateway);
     visits_sweep(gateway);
-    holds_run(gateway);
     if (gateway->node && gateway->has_new_catalog)
         publish_catalog(gateway);
-    if (gateway_now(gateway) - gateway->saved_ms >= SAVE_INTERVAL_MS)
-        clients_save(gateway);
+    clients_save(gateway);
     if (!gateway->node && gateway->shutdown_ms && gateway_drain(gateway))
         uv_stop(gateway->loop);
 }
@@ -199,6 +195,7 @@ Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, 
     gateway->started = node_uptime_ms();
     gateway->rules = dol_context_new(NULL);
     gateway->scratch = dol_context_new(NULL);
+    gateway->store = node_local_open(settings->node.directory);
     open_handles(gateway);
     if (!gateway->rules || !gateway->scratch || !transfers_begin(gateway))
         abort(); /* out of memory is fatal, as in node_alloc */
@@ -228,7 +225,7 @@ bool gateway_drain(Gateway *gateway)
             request_fail(request, 503, "server_error", "the gateway is shutting down");
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
-    return (!gateway->first && holds_are_settled(gateway)) ||
+    return (!gateway->first && !(gateway->node && gateway->node->holds.first)) ||
            now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
 }
 
@@ -248,10 +245,10 @@ void gateway_free(Gateway *gateway)
     visits_end(gateway);
     calibration_stop(gateway);
     assert(!gateway->first);
-    holds_end(gateway);
     hardware_cancel(gateway->hardware_job);
     clients_save(gateway);
     clients_free(gateway->clients);
+    node_local_close(gateway->store);
     cache_end(gateway);
     providers_free(&gateway->providers);
     providers_free(&gateway->scouts);

@@ -14,6 +14,7 @@
 #include "enr/gateway/seal.h"
 #include "enr/gateway/text.h"
 #include "enr/node/node.h"
+#include "enr/storage/local_store.h"
 #include "util/json.h"
 
 #include <assert.h>
@@ -228,6 +229,9 @@ void publish_catalog(Gateway *gateway); /* passes it to the core if it has chang
 /* Returns the provider that this node shares under the name `server`, or NULL. */
 Provider *publish_find(const Gateway *gateway, const char *server);
 void publish_load(Gateway *gateway); /* call it once a second */
+/* Returns the oracle's price of a model. Must be called inside dol_call. */
+dol_Option_UInt64 publish_reference_price(dol_Context *ctx, const Gateway *gateway,
+                                          const Model *model);
 
 /* ---- calibrate.c ---- */
 
@@ -241,8 +245,8 @@ typedef struct Client {
     char name[64];
     node_Bytes keys; /* each NUL-terminated; empty once the client has been removed */
     bool limited;
-    uint64_t budget, spent; /* credits */
-    uint64_t reserved;      /* the expected cost of the requests in flight, up to `budget` */
+    uint64_t budget, spent, saved; /* credits */
+    uint64_t reserved;             /* the expected cost of the requests in flight, up to `budget` */
 } Client;
 
 /* Returns the clients in a keys file, or NULL after reporting an error. */
@@ -250,20 +254,7 @@ Client *clients_read(const char *path);
 void clients_free(Client *first);
 /* Makes `listed` the valid keys, and takes it over. Spending and running requests are kept. */
 void clients_replace(Gateway *gateway, Client *listed);
-void clients_save(Gateway *gateway); /* writes gateway.spent if it is out of date */
-
-/* ---- holds.c: reservations in the ledger ---- */
-
-typedef struct Hold Hold;
-
-/* Reserves credits for the node of the attempt's provider. Later calls attempt_funded or
-   attempt_unfunded, and does so again whenever it renews the reservation. */
-void hold_open(Attempt *attempt, uint64_t credits);
-/* Pays `credits` out of the attempt's reservation, if it has one, and releases the rest. */
-void hold_close(Attempt *attempt, uint64_t credits);
-void holds_run(Gateway *gateway); /* makes the calls to the core that are due */
-bool holds_are_settled(const Gateway *gateway);
-void holds_end(Gateway *gateway);
+void clients_save(Gateway *gateway); /* stores the spending that has changed */
 
 /* ---- cache.c: LRU cache of responses, keyed by a hash of the client, path and body ---- */
 
@@ -314,12 +305,11 @@ struct Attempt {
     uint64_t allowance;    /* the most tokens that are charged */
     uint64_t reserved;     /* the attempt's part of Client.reserved */
     uint64_t settled;      /* the credits that earlier holds have paid */
-    Hold *hold;            /* set if another node is paid */
+    core_Hold *hold;       /* set if another node is paid */
 };
 
 void attempt_start(Request *request, Provider *provider);
-void attempt_funded(Attempt *attempt);
-void attempt_unfunded(Attempt *attempt, unsigned status, const char *why);
+core_HoldHandler attempt_on_hold;
 void attempts_stop(Request *request);  /* aborts all attempts of the request */
 void attempts_tick(Request *request);  /* fails attempts that have been silent for too long */
 void attempts_sweep(Gateway *gateway); /* aborts lost attempts, and resumes paused ones */
@@ -575,9 +565,8 @@ struct Gateway {
     } conversations[CONVERSATIONS];
 
     Client *clients;
-    bool has_unsaved_spending;
-    uint64_t saved_ms;
-    Hold *holds;
+    node_LocalStore *store;
+    bool has_store_failed;
     struct Visit *visits;
     Cache cache;
     bool must_sweep; /* attempts_sweep has work to do */

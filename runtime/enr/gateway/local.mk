@@ -19,7 +19,6 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/gateway.h \
     runtime/enr/gateway/hardware.c \
     runtime/enr/gateway/hardware.h \
-    runtime/enr/gateway/holds.c \
     runtime/enr/gateway/inner.h \
     runtime/enr/gateway/members.c \
     runtime/enr/gateway/models.c \

@@ -132,7 +132,8 @@ static void assess_member(dol_Context *ctx, void *data)
     const Gateway *gateway = provider->gateway;
     const mesh_mesh_Mesh *mesh = &core_state(gateway->node->mesh)->mesh;
     const enr_types_NodeId id = {dol_str(peer->id)};
-    mesh_messages_MemberState state = mesh_membership_Membership_state(ctx, &mesh->members, id);
+    gateway_health_Condition node =
+        gateway_health_condition_of(ctx, mesh, id, node_is_connected(peer));
     char objection[MESSAGE_BYTES] = "";
     if (provider->origin == ANNOUNCED) {
         dol_String why =
@@ -142,13 +143,13 @@ static void assess_member(dol_Context *ctx, void *data)
     measure_distance(ctx, provider, id);
     if (peer->revoked)
         set_condition(provider, gateway_health_Condition_Lost, "its node is no longer a member");
-    else if (state == mesh_messages_MemberState_Dead)
+    else if (node == gateway_health_Condition_Lost)
         set_condition(provider, gateway_health_Condition_Lost, "its node is down");
-    else if (state != mesh_messages_MemberState_Alive || !node_is_connected(peer))
+    else if (node == gateway_health_Condition_Suspected)
         set_condition(provider, gateway_health_Condition_Suspected, "its node does not respond");
     else if (provider->is_up && *objection)
         set_condition(provider, gateway_health_Condition_Withdrawn, objection);
-    else if (provider->is_up && mesh_mesh_Mesh_is_draining(ctx, mesh, id))
+    else if (provider->is_up && node == gateway_health_Condition_Withdrawn)
         set_condition(provider, gateway_health_Condition_Withdrawn, "its node is draining");
     else
         assess_server(provider);

@@ -109,11 +109,27 @@ static bool occupies(const Request *request, const Provider *provider)
     return request->stage == QUEUED && request->pinned == provider->serial;
 }
 
+dol_Option_UInt64 publish_reference_price(dol_Context *ctx, const Gateway *gateway,
+                                          const Model *model)
+{
+    return gateway->node ? gateway_oracle_Oracle_price_of(ctx, &state_of(gateway)->oracle,
+                                                          dol_str(model->original_name))
+                         : (dol_Option_UInt64){0};
+}
+
 static void update_price(dol_Context *ctx, void *data)
 {
     Provider *provider = data;
-    provider->price = gateway_billing_dynamic_price(ctx, provider->base_price, provider->seen.slots,
-                                                    provider->demand);
+    dol_List_UInt64 references = {
+        .data = dol_alloc(ctx, (provider->model_count + 1) * sizeof(uint64_t))};
+    for (size_t i = 0; i < provider->model_count; i++) {
+        dol_Option_UInt64 price =
+            publish_reference_price(ctx, provider->gateway, &provider->models[i]);
+        if (price.some && provider->models[i].is_shared)
+            references.data[references.len++] = price.value;
+    }
+    provider->price = gateway_billing_dynamic_price(ctx, provider->base_price, references,
+                                                    provider->seen.slots, provider->demand);
 }
 
 static void add_demands(Provider *provider, uint64_t index, node_Bytes *demands)

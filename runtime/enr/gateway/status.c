@@ -150,6 +150,8 @@ static gateway_status_ModelStatus model_status(dol_Context *ctx, const Listing *
     const Providers *table = &listing->provider->gateway->providers;
     gateway_status_ModelStatus status = {.name = dol_str(listing->model->public_name),
                                          .loaded = listing->loaded};
+    status.reference_price =
+        publish_reference_price(ctx, listing->provider->gateway, listing->model);
     status.providers.data = dol_alloc(ctx, table->count * sizeof(dol_String));
     for (size_t i = 0; i < table->count; i++) {
         const Model *model = provider_find(table->list[i], listing->model->public_name);

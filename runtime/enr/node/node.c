@@ -388,6 +388,7 @@ static bool begin(node_Node *node, const char *path)
     node_replication_begin(node);
     node_raft_start(node);
     start_timers(node);
+    node_holds_begin(node);
     return node_subsystems_start(&node->subsystems, node, path);
 }
 
@@ -423,6 +424,7 @@ static void end(node_Node *node)
         node_write_end(node->record, node->mesh);
     if (node->record)
         fclose(node->record);
+    core_holds_free(&node->holds);
     core_node_free(node->mesh);
     core_context_free(node->core);
     while (node->payments) {

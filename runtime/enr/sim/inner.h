@@ -9,6 +9,8 @@ typedef enum sim_Kind {
     SIM_WAKE,         /* the timers of a node are due */
     SIM_BUY,          /* a node makes its next purchase */
     SIM_TRADE,        /* a node places its next market order */
+    SIM_HOLDS,        /* the holds of a node are due */
+    SIM_GATEWAY,      /* a request for a model makes progress */
     SIM_DRAIN,        /* a wallet is emptied */
     SIM_HOSTILE,      /* a hostile node sends its next message */
     SIM_REBOOT,       /* one step of a node's reboot: stopping it, or starting it again */
@@ -235,6 +237,14 @@ bool sim_has_led(const sim_Node *node);
 void sim_configure_services(sim_World *world, sim_Node *node);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
 
+/* The drivers of the holds and of the gateway, which must be started whenever a node has started.
+ */
+void sim_start_holds(sim_Node *node);
+void sim_run_holds(sim_Node *node);
+void sim_start_gateway(sim_World *world, sim_Node *node);
+void sim_run_gateway(sim_World *world, sim_Node *node);
+void sim_stop_gateway(sim_Node *node);
+
 /* The driver of the signed snapshots. A node saves them when it stops, and restores them whenever
    it has started. */
 void sim_save_snapshots(sim_Node *node);
@@ -292,6 +302,7 @@ sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
 uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTERS]);
 /* Allocators that terminate the process when out of memory. */
 void *sim_alloc(size_t count, size_t size); /* zero-initialized */
+dol_Context *sim_new_context(void);
 void *sim_resize(void *block, size_t size); /* like realloc; does not zero the memory */
 
 #endif

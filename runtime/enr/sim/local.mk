@@ -4,6 +4,8 @@ libsim_la_SOURCES += \
     runtime/enr/sim/disk.c runtime/enr/sim/disk.h \
     runtime/enr/sim/events.c \
     runtime/enr/sim/faults.c \
+    runtime/enr/sim/gateway.c \
+    runtime/enr/sim/holds.c \
     runtime/enr/sim/hostile.c \
     runtime/enr/sim/household.c runtime/enr/sim/household.h \
     runtime/enr/sim/inner.h \

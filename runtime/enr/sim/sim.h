@@ -5,7 +5,7 @@
 #ifndef ENR_SIM_SIM_H
 #define ENR_SIM_SIM_H
 
-#include "enr/core/core.h"
+#include "enr/core/holds.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -23,7 +23,7 @@ typedef struct sim_Link {
     uint32_t loss, twice;
 } sim_Link;
 
-enum { SIM_MAX_NETWORKS = 4 };
+enum { SIM_MAX_NETWORKS = 4, SIM_MAX_MODELS = 32 };
 
 typedef struct sim_Config {
     uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
@@ -46,6 +46,9 @@ typedef struct sim_Config {
     ledger_region_size_RegionSizes sizes; /* all zero selects the defaults */
     bool no_remote_balances;              /* see NodeOptions */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
+    uint32_t models;         /* how many of the last nodes share a model, at most SIM_MAX_MODELS */
+    uint64_t price;          /* of 1,000 tokens */
+    sim_Time requests_until; /* clients start no request after this time */
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */
     uint32_t networks;
@@ -139,6 +142,9 @@ typedef struct sim_Node {
     bool runs_service;
     /* number of service replicas in the node's latest AddressesChanged action */
     uint32_t service_addresses;
+    core_Holds holds;
+    sim_Time holds_due;
+    struct sim_Gateway *gateway; /* NULL unless sim_Config.models is set */
 } sim_Node;
 
 typedef struct sim_Counts {
@@ -150,6 +156,11 @@ typedef struct sim_Counts {
     /* market totals: orders placed, trades made, credits traded and fees paid */
     uint64_t offers, fills, traded, fees;
     uint64_t service_starts;
+    struct {
+        uint64_t completed, failed, moved; /* streams */
+        uint64_t credits;
+        sim_Time longest_pause; /* between two tokens */
+    } models;
     uint64_t path_probes, handshakes; /* 0 unless sim_Config.networks is set */
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;
@@ -205,7 +216,7 @@ void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Audi
                       dol_List_node_status_NodeStatus statuses);
 
 /* Makes a local call on a running node. `call` is a value of the channel's call_type. */
-void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call);
+bool sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call);
 /* Returns the number of live nodes that run the service of sim_Config.service_replicas. */
 uint32_t sim_service_replicas(const sim_World *world);
 

@@ -34,6 +34,8 @@ static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult e
 {
     sim_Node *node = user;
     const sim_Listener *listener = &node->world->listener;
+    if (core_holds_on_result(&node->holds, request, &end))
+        return;
     if (listener->ended)
         listener->ended(listener->user, node->world, node->index, request, &end);
     else if (!sim_traded(node->world, node, request, &end))
@@ -153,11 +155,13 @@ void sim_after(sim_World *world, sim_Node *node, bool good)
     world->consensus_mode->settle(world, node);
 }
 
-void sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call)
+bool sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call)
 {
     assert(node->mesh);
     dol_String bytes = core_pack(world->core, core_channel(channel)->call_type, call);
-    sim_after(world, node, core_call(node->mesh, sim_clock(world, node), channel, bytes));
+    bool good = core_call(node->mesh, sim_clock(world, node), channel, bytes);
+    sim_after(world, node, good);
+    return good;
 }
 
 void sim_receive(sim_World *world, sim_Node *node, dol_String frame)
@@ -228,6 +232,8 @@ static void happen(sim_World *world, const sim_Event *event)
         break;
     case SIM_PATH: sim_on_path_event(world, node, event); break;
     case SIM_REPORT_CLOCK: sim_report_clock(world, node); break;
+    case SIM_HOLDS: sim_run_holds(node); break;
+    case SIM_GATEWAY: sim_run_gateway(world, node); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
     default: world->consensus_mode->happen(world, event); break;
@@ -320,6 +326,21 @@ static void save_voters(sim_Node *node)
     node->saved_voters_len = saved.len;
 }
 
+static void start_drivers(sim_World *world, sim_Node *node)
+{
+    sim_start_paths(world, node);
+    sim_configure_services(world, node);
+    sim_restore_snapshots(world, node);
+    sim_start_holds(node);
+    sim_start_gateway(world, node);
+}
+
+static void free_drivers(sim_Node *node)
+{
+    sim_stop_gateway(node);
+    core_holds_free(&node->holds);
+}
+
 void sim_kill(sim_World *world, sim_Node *node)
 {
     if (!node->mesh)
@@ -328,6 +349,7 @@ void sim_kill(sim_World *world, sim_Node *node)
     save_voters(node);
     sim_save_snapshots(node);
     sim_stop_paths(world, node);
+    free_drivers(node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
     if (has_later_replica(node)) {
@@ -350,9 +372,7 @@ void sim_start(sim_World *world, sim_Node *node)
         world->consensus_mode->start(world, node);
         sim_report_clock(world, node);
         sim_load_roster(world, node);
-        sim_start_paths(world, node);
-        sim_configure_services(world, node);
-        sim_restore_snapshots(world, node);
+        start_drivers(world, node);
     } else if (core_out_of_memory(world->core)) {
         node->reboots = true;
         reboot_later(world, node);
@@ -374,6 +394,7 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
         .reserve = 1000,
         .pay_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
+        .requests_until = SIM_NEVER,
         .skew = 200,
         .drift = 50};
 }
@@ -440,6 +461,11 @@ void *sim_alloc(size_t count, size_t size)
     return checked(calloc(count ? count : 1, size));
 }
 
+dol_Context *sim_new_context(void)
+{
+    return checked(dol_context_new(NULL));
+}
+
 void *sim_resize(void *block, size_t size)
 {
     return checked(realloc(block, size ? size : 1));
@@ -476,9 +502,7 @@ static bool fill(sim_World *world)
         return false;
     for (sim_Node *node = world->nodes; node < world->nodes + world->count; node++) {
         if (sim_is_member(world, node)) {
-            sim_start_paths(world, node);
-            sim_configure_services(world, node);
-            sim_restore_snapshots(world, node);
+            start_drivers(world, node);
         } else {
             sim_kill(world, node);
         }
@@ -535,6 +559,7 @@ void sim_free(sim_World *world)
         free(world->logs[i].hashes);
     free(world->logs);
     for (uint32_t i = 0; world->nodes && i < world->count; i++) {
+        free_drivers(&world->nodes[i]);
         core_node_free(world->nodes[i].mesh);
         core_node_free(world->nodes[i].remains);
         free(world->nodes[i].saved_voters);

@@ -5,6 +5,7 @@ libsim_la_SOURCES += \
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/storage/directory_format.c runtime/enr/storage/directory_format.h \
+    runtime/enr/storage/local_store.c runtime/enr/storage/local_store.h \
     runtime/enr/storage/migrations.c \
     runtime/enr/storage/recorder.c runtime/enr/storage/recorder.h \
     runtime/enr/storage/sql_export.c runtime/enr/storage/sql_export.h \

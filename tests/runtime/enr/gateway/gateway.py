@@ -441,8 +441,10 @@ def budgets_are_enforced():
             assert b"has exhausted its budget of 10 credits" in ask(gateway, chat(), headers=ada)[1]
             assert ask(gateway, chat(), headers=bo)[0].status == 200
             assert gateway.stop() == 0
-        with open(os.path.join(home, "gateway.spent"), encoding="utf-8") as file:
-            assert file.read() == "ada 16\nbo 16\n"
+        gateway = Gateway(home, [("a", provider, "price_per_1k_tokens = 1000")], 'keys_file = "keys"',
+                          {"keys": "bo key-of-bo 99\n", "gateway.spent": "bo 99\n"})  # of format 7
+        assert ask(gateway, chat(), headers=bo)[0].status == 429
+        assert not os.path.exists(os.path.join(home, "gateway.spent"))
     finally:
         gateway.process.kill()
         provider.stop()

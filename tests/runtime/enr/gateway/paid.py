@@ -31,6 +31,20 @@ def a_provider_earns_what_it_has_served_and_no_more(lab):
 
 
 @check
+def the_oracle_follows_settled_payments(lab):
+    buyers = [machine(lab, "first")]
+    buyers += [machine(lab, name, rights=["--credits", "9000"]) for name in ("second", "third")]
+    seller = machine(lab, "seller", engine(lab), settings=PRICE)
+
+    def prices():
+        return [model.get("reference_price") for model in seller.status()["gateway"]["models"]]
+    for buyer in buyers:
+        expect(not any(prices()), "there is a price without three quotes")
+        await_status(buyer, 200)
+    expect(until(lambda: prices() == [1000]), str(prices()))
+
+
+@check
 def neither_side_gets_around_the_limit_of_a_request(lab):
     def floods(call):
         call.stream([call.event({"content": "x" * 20_000})], end=False)

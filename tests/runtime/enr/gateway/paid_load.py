@@ -1,6 +1,7 @@
 """Priced models under load. See paid_load.sh."""
 import json
 import resource
+import sqlite3
 import threading
 
 from cases import BOB, PRICE, Answer, chat, fine, together
@@ -45,7 +46,8 @@ def tokens_credits_and_budgets_agree_under_faults(lab):
     expect(len(survivors) == 2 and len(stub.calls) == 1000, f"{len(stub.calls)} requests ran")
     await_balance(survivors[0], seller, sum(served))
     buyer.stop()
-    expect(buyer.read("gateway.spent") == b"bob %d\n" % sum(served), "the budget disagrees")
+    spending = sqlite3.connect(buyer.directory + "/local.db").execute("SELECT key, value FROM entries")
+    expect(list(spending) == [("bob", sum(served).to_bytes(8, "little"))], "the budget disagrees")
 
 
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)

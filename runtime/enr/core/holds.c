@@ -1,0 +1,287 @@
+#include "enr/core/holds.h"
+
+#include "enr/common/bytes.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    CLEANUP_RETRY_MS = 5000, /* nobody waits, and the ledger may be overloaded */
+    REQUEST_BIT = 62,        /* the highest bit that is set in the id of a hold's call */
+    MESSAGE_BYTES = 300
+};
+
+typedef enum HoldState {
+    DUE,      /* the call is to be made at `retry_at` */
+    ASKED,    /* the ledger has not replied */
+    RESERVED, /* the owner has not been told */
+    REFUSED,
+    HELD,
+    SETTLING,
+    CLOSED
+} HoldState;
+
+struct core_Hold {
+    core_Hold *next;
+    core_Holds *holds;
+    core_HoldHandler *handler;
+    void *owner; /* NULL once the hold is closed, which sets `used` */
+    enr_types_NodeId payee;
+    HoldState state;
+    uint64_t amount, used, opened_ms, retry_at, request;
+    /* Set while the outcome is unknown, so that a retry cannot reserve twice. */
+    dol_Option_economy_calls_CallKey key;
+    enr_types_ReservationId reservation;
+    node_Bytes model;
+    uint64_t price;
+    bool lacks_credits;
+    char refusal[MESSAGE_BYTES];
+};
+
+static uint64_t now_of(const core_Holds *holds)
+{
+    return holds->driver->now(holds->user);
+}
+
+static bool evaluate(core_Holds *holds, void (*body)(dol_Context *, void *), void *data)
+{
+    if (!holds->memory && !(holds->memory = dol_context_new(NULL)))
+        return false;
+    dol_context_reset(holds->memory);
+    return dol_call(holds->memory, NULL, body, data);
+}
+
+core_Hold *core_hold_open(core_Holds *holds, const char *payee, uint64_t credits,
+                          core_HoldHandler *handler, void *owner)
+{
+    assert(credits && owner);
+    core_Hold *hold = node_alloc(1, sizeof *hold);
+    *hold = (core_Hold){.next = holds->first,
+                        .holds = holds,
+                        .handler = handler,
+                        .owner = owner,
+                        .payee = {dol_str(payee)},
+                        .amount = credits,
+                        .opened_ms = now_of(holds)};
+    holds->first = hold;
+    holds->driver->wake(holds->user);
+    return hold;
+}
+
+void core_hold_set_price(core_Hold *hold, const char *model, uint64_t price_per_1k_tokens)
+{
+    assert(!hold->model.len);
+    node_bytes_append(&hold->model, model, strlen(model));
+    hold->price = price_per_1k_tokens;
+}
+
+void core_hold_close(core_Hold *hold, uint64_t credits)
+{
+    assert(hold->owner && credits <= hold->amount);
+    hold->used = credits;
+    hold->owner = NULL;
+    hold->holds->driver->wake(hold->holds->user);
+}
+
+/* ---- calls to the core ---- */
+
+typedef struct Refusal {
+    core_Hold *hold;
+    const economy_calls_RefusalReason *reason;
+} Refusal;
+
+static void describe_refusal(dol_Context *ctx, void *data)
+{
+    const Refusal *refusal = data;
+    core_Hold *hold = refusal->hold;
+    node_api_PaymentResponse response = node_api_refusal(ctx, refusal->reason);
+    hold->lacks_credits = node_api_is_short_of_credits(ctx, refusal->reason);
+    if (hold->lacks_credits)
+        snprintf(hold->refusal, sizeof hold->refusal,
+                 "this node has too few credits to reserve %" PRIu64 ", pay the fees and keep the "
+                 "minimum balance; run 'enr pay %s AMOUNT' on another member",
+                 hold->amount, hold->holds->name);
+    else
+        snprintf(hold->refusal, sizeof hold->refusal, "cannot reserve its price: %.*s",
+                 (int)response.message.value.len, response.message.value.data);
+}
+
+static void on_result(core_Hold *hold, const economy_calls_PaymentResult *result)
+{
+    core_Holds *holds = hold->holds;
+    hold->state = DUE;
+    hold->retry_at = now_of(holds) + (hold->owner ? CORE_HOLDS_INTERVAL_MS : CLEANUP_RETRY_MS);
+    hold->key.some = result->tag == economy_calls_PaymentResult_Unknown;
+    if (result->tag == economy_calls_PaymentResult_Reserved) {
+        hold->state = RESERVED;
+        hold->reservation = result->as.Reserved.reservation;
+    } else if (result->tag == economy_calls_PaymentResult_Refused) {
+        hold->state = REFUSED;
+        evaluate(holds, describe_refusal, &(Refusal){hold, &result->as.Refused});
+    }
+    holds->driver->wake(holds->user);
+}
+
+bool core_holds_on_result(core_Holds *holds, uint64_t request,
+                          const economy_calls_PaymentResult *result)
+{
+    if (request >> REQUEST_BIT != 1)
+        return false;
+    for (core_Hold *hold = holds->first; hold; hold = hold->next)
+        if (hold->state == ASKED && hold->request == request)
+            on_result(hold, result);
+    return true;
+}
+
+static void issue_key(dol_Context *ctx, void *data)
+{
+    core_Hold *hold = data;
+    const core_Holds *holds = hold->holds;
+    const node_node_Node *state = core_state(holds->node);
+    enr_idempotency_IdempotencyKey *id = &hold->key.value.id;
+    *id = economy_economy_Economy_new_key(ctx, &state->economy, (dol_Option_enr_core_Credits){0},
+                                          &state->mesh);
+    id->high = holds->driver->random(holds->user);
+    id->low = holds->driver->random(holds->user);
+    hold->key.some = true;
+}
+
+static void ask(core_Hold *hold, economy_calls_EconomyCall *call, uint64_t *request)
+{
+    core_Holds *holds = hold->holds;
+    hold->state = ASKED;
+    hold->request = *request = UINT64_C(1) << REQUEST_BIT | ++holds->requests;
+    if (!holds->driver->call(holds->user, CORE_CHANNEL_economy, call))
+        on_result(hold, &(economy_calls_PaymentResult){.tag = economy_calls_PaymentResult_Unknown});
+}
+
+static void reserve(core_Hold *hold)
+{
+    hold->key.value.is_fresh = !hold->key.some;
+    if (!hold->key.some && !evaluate(hold->holds, issue_key, hold))
+        return;
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy,
+                                      .as.Buy = {.key = hold->key,
+                                                 .from = hold->payee,
+                                                 .amount = {hold->amount},
+                                                 .max_multiplier = hold->holds->max_multiplier,
+                                                 .hold = true}};
+    ask(hold, &call, &call.as.Buy.request);
+}
+
+/* Finds the reservation of an earlier call, or prevents that call from committing later. */
+static void look_up(core_Hold *hold)
+{
+    assert(hold->key.some);
+    economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_LookUp,
+                                      .as.LookUp.key = hold->key.value.id};
+    ask(hold, &call, &call.as.LookUp.request);
+}
+
+static void release(core_Hold *hold)
+{
+    const economy_calls_EconomyCall call = {
+        .tag = economy_calls_EconomyCall_Release,
+        .as.Release = {hold->reservation, hold->payee, {hold->used}}};
+    hold->state = SETTLING;
+    hold->holds->driver->call(hold->holds->user, CORE_CHANNEL_economy, &call);
+}
+
+static void check_settlement(dol_Context *ctx, void *data)
+{
+    core_Hold *hold = data;
+    if (!economy_settlements_Settlements_is_open(
+            ctx, &core_state(hold->holds->node)->economy.settlements, hold->reservation))
+        hold->state = CLOSED;
+}
+
+static void await_settlement(core_Hold *hold, uint64_t age_ms)
+{
+    const gateway_subsystem_Call call = {
+        .tag = gateway_subsystem_Call_Settled,
+        .as.Settled = {{(char *)hold->model.data, hold->model.len}, hold->price, hold->used}};
+    evaluate(hold->holds, check_settlement, hold);
+    if (hold->state == CLOSED && hold->used && hold->model.len &&
+        age_ms < economy_payments_RESERVATION_TTL_MS)
+        hold->holds->driver->call(hold->holds->user, CORE_CHANNEL_gateway, &call);
+}
+
+/* ---- the state machine ---- */
+
+/* Whether other holds are about to return some of their credits. */
+static bool expects_credits(const core_Holds *holds)
+{
+    for (const core_Hold *hold = holds->first; hold; hold = hold->next)
+        if (hold->state == RESERVED || hold->state == HELD || hold->state == SETTLING)
+            return true;
+    return false;
+}
+
+static void inform_owner(core_Hold *hold, uint64_t age_ms)
+{
+    if (hold->state == RESERVED) {
+        hold->state = HELD;
+        hold->handler(hold->owner, CORE_HOLD_RESERVED, "");
+    } else if (hold->state == HELD) {
+        if (age_ms >= economy_settlements_RENEWAL_AGE_MS)
+            hold->handler(hold->owner, CORE_HOLD_EXPIRING, "");
+    } else if (hold->state == REFUSED || age_ms >= economy_settlements_RESERVE_TIMEOUT_MS) {
+        hold->handler(hold->owner, hold->lacks_credits ? CORE_HOLD_UNAFFORDABLE : CORE_HOLD_FAILED,
+                      *hold->refusal ? hold->refusal
+                                     : "cannot reserve its price: the ledger has no quorum");
+        assert(!hold->owner);
+    }
+}
+
+static void advance(core_Hold *hold)
+{
+    uint64_t now = now_of(hold->holds), age_ms = now - hold->opened_ms;
+    if (hold->state == REFUSED && hold->lacks_credits && expects_credits(hold->holds))
+        hold->state = DUE;
+    if (hold->owner)
+        inform_owner(hold, age_ms);
+    /* A closed hold goes on only to pay, or to release what it may have reserved. */
+    bool is_wanted = hold->owner || ((hold->used || hold->key.some) &&
+                                     age_ms < economy_payments_RESERVATION_TTL_MS);
+    if (hold->state == SETTLING)
+        await_settlement(hold, age_ms);
+    else if (!hold->owner && (hold->state == RESERVED || hold->state == HELD))
+        release(hold);
+    else if (hold->state == REFUSED || (hold->state == DUE && !is_wanted))
+        hold->state = CLOSED;
+    else if (hold->state != DUE || now < hold->retry_at)
+        return;
+    else if (hold->owner || hold->used)
+        reserve(hold);
+    else
+        look_up(hold);
+}
+
+static void remove_hold(core_Hold **at)
+{
+    core_Hold *hold = *at;
+    *at = hold->next;
+    node_bytes_free(&hold->model);
+    free(hold);
+}
+
+void core_holds_run(core_Holds *holds)
+{
+    for (core_Hold *hold = holds->first; hold; hold = hold->next)
+        advance(hold);
+    for (core_Hold **at = &holds->first; *at;)
+        if ((*at)->state == CLOSED)
+            remove_hold(at);
+        else
+            at = &(*at)->next;
+}
+
+void core_holds_free(core_Holds *holds)
+{
+    while (holds->first)
+        remove_hold(&holds->first);
+    dol_context_free(holds->memory);
+    holds->memory = NULL;
+}
