@@ -101,7 +101,8 @@ EXTRA_DIST += compiler/driver/libdolc.map compiler/driver/link_library.sh LICENS
     .pre-commit-hooks.yaml .github/actions
 
 install-data-local:
-	cd $(srcdir) && find stdlib specs -name '*.dol' -o -name dol.toml | while read -r file; do \
+	cd $(srcdir) && find stdlib specs -name '*.dol' -o -name '*.h' -o -name dol.toml | \
+	    while read -r file; do \
 	    $(MKDIR_P) "$(DESTDIR)$(pkgdatadir)/$${file%/*}" && \
 	    $(INSTALL_DATA) "$$file" "$(DESTDIR)$(pkgdatadir)/$$file" || exit 1; \
 	done

@@ -97,6 +97,7 @@ DOLC_CHECK_LLVM
 DOLC_CHECK_CONSENSUS([1.85])
 DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
+DOLC_CHECK_SPIRITS([1.86])
 
 # --- needed only by the tests
 DOLC_CHECK_CMOCKA
@@ -123,5 +124,6 @@ AC_MSG_NOTICE([
     enr node            $have_node$why_no_node
     NATS as a bus       $have_nats$why_no_nats
     enr gateway         $have_gateway$why_no_gateway
+    enr spirit          $have_spirits$why_no_spirits
     unit tests          $have_cmocka (cmocka)
 ])

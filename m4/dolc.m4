@@ -218,3 +218,29 @@ AS_IF([test "$with_gateway$have_gateway" = yesno],
 AC_SUBST([GATEWAY_LIBS])
 AM_CONDITIONAL([GATEWAY], [test "$have_gateway" = yes])
 ])
+
+# DOLC_CHECK_SPIRITS(VERSION): finds out whether Spirits can run, which needs the gateway, this version
+# of Rust, and a processor that the worker's seccomp filter knows. Sets have_spirits and why_no_spirits.
+AC_DEFUN([DOLC_CHECK_SPIRITS], [
+AC_ARG_WITH([spirits], [AS_HELP_STRING([--with-spirits=auto|yes|no],
+            [build 'enr spirit', which needs the gateway and rustc $1 (auto)])],
+            [], [with_spirits=auto])
+have_spirits=no
+why_no_spirits=" (it needs x86-64 or AArch64)"
+DOLC_IF_CPP([defined __LP64__ && (defined __x86_64__ || defined __AARCH64EL__)], [why_no_spirits=])
+AC_CHECK_FUNC([closefrom], [], [why_no_spirits=" (it needs glibc 2.34)"])
+AS_IF([test "$with_spirits" = no], [why_no_spirits=" (switched off)"],
+      [test "$have_gateway" = no], [why_no_spirits=" (it needs enr gateway)"],
+      [AS_VERSION_COMPARE([$dolc_rust], [$1],
+           [why_no_spirits=" (it needs rustc $1: install rustc-web from bookworm-security)"])])
+AS_IF([test -z "$why_no_spirits"],
+      [AC_MSG_CHECKING([for the crates of the WebAssembly engine])
+       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/worker/Cargo.toml" \
+                  >&AS_MESSAGE_LOG_FD 2>&1],
+             [have_spirits=yes],
+             [why_no_spirits=" (cargo can't download its crates: see config.log)"])
+       AC_MSG_RESULT([$have_spirits])])
+AS_IF([test "$with_spirits$have_spirits" = yesno],
+      [AC_MSG_ERROR(['enr spirit' can't be built$why_no_spirits])])
+AM_CONDITIONAL([SPIRITS], [test "$have_spirits" = yes])
+])

@@ -13,6 +13,9 @@ endif
 if NATS
 enr_cppflags += -DENR_NATS
 endif
+if SPIRITS
+enr_cppflags += -DENR_SPIRITS
+endif
 if GATEWAY
 enr_cppflags += -DENR_GATEWAY
 endif
@@ -68,7 +71,11 @@ include runtime/enr/paths/local.mk
 include runtime/enr/payments/local.mk
 include runtime/enr/recovery/local.mk
 include runtime/enr/scheduler/local.mk
+include runtime/enr/blobs/local.mk
+include runtime/enr/sandbox/local.mk
+include runtime/enr/worker/local.mk
 include runtime/enr/gateway/local.mk
+include runtime/enr/spirits/local.mk
 include runtime/enr/chaos/local.mk
 include runtime/enr/client/local.mk
 include runtime/enr/cli/local.mk
@@ -84,6 +91,8 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
+    enr/host enr/leases \
+    node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.

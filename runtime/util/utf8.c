@@ -113,3 +113,14 @@ void utf8_replace_invalid(char *s, size_t n)
             s[i] = '?';
     }
 }
+
+bool utf8_is_valid(const char *s, size_t n)
+{
+    for (size_t at = 0, len; at < n; at += len) {
+        uint32_t cp;
+        len = utf8_decode(s + at, n - at, &cp);
+        if (cp == 0xFFFD && len == 1)
+            return false;
+    }
+    return true;
+}

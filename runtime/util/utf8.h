@@ -17,6 +17,7 @@ bool utf8_is_control(uint32_t cp);
 /* Returns the number of terminal columns: 0 for combining marks, 2 for wide East Asian characters
    and emoji, else 1. */
 unsigned utf8_width(uint32_t cp);
+bool utf8_is_valid(const char *s, size_t n);
 /* Replaces each malformed byte of s[0, n) by '?'. */
 void utf8_replace_invalid(char *s, size_t n);
 

@@ -25,7 +25,11 @@ C_LAYERS = {
     "net": "util dol common crypto core config identity",
     "tlog": "util dol common crypto core identity",
     "storage": "util dol common core",
-    "gateway": DAEMON + " node",
+    "blobs": "util dol common net",
+    "sandbox": "util dol common core identity blobs",
+    "worker": "dol sandbox",
+    "gateway": DAEMON + " node sandbox",
+    "spirits": DAEMON + " node blobs sandbox gateway",
     "node": DAEMON,
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",
@@ -34,7 +38,7 @@ C_LAYERS = {
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery",
+    "cli": DAEMON + " node sim client gateway chaos recovery sandbox",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
@@ -48,6 +52,7 @@ DOL_LAYERS = {
     "paths": "enr mesh",
     "scheduler": "enr mesh",
     "gateway": "enr mesh scheduler",
+    "spirits": "enr mesh economy gateway",
 }
 DOL_ON_TOP = {"node", "chaos", "demo"}
 # The other modules of specs/enr/ are about credits and prices.

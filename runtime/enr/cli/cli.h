@@ -2,7 +2,6 @@
 #ifndef ENR_CLI_CLI_H
 #define ENR_CLI_CLI_H
 
-#include "enr/gateway/rule.h"
 #include "enr/sim/sim.h"
 
 enum {
@@ -37,7 +36,6 @@ typedef struct enr_ModuleSpec {
 /* Compiles a DOL file and loads it as a shared library, which is never unloaded. Returns the dlopen
    handle, or NULL after reporting an error. */
 void *enr_load(const char *path, const enr_ModuleSpec *wanted);
-bool enr_load_rule(const char *path, gateway_Rule *rule);
 
 /* ---- fault options: --kill nexus@30, --pause n07@60+10, --partition 50%@30+270 ---- */
 

@@ -53,6 +53,12 @@ typedef struct Criterion {
     const char *lacks;    /* what is not implemented yet, or NULL */
 } Criterion;
 
+#ifdef ENR_SPIRITS
+#define SPIRITS_LACKING NULL
+#else
+#define SPIRITS_LACKING "Spirits are not in this build; configure says what is missing"
+#endif
+
 static const Criterion criteria[] = {
     {"functionality", "Entropy is calculated accurately", ACCURACY, false, 5, "% off",
      "tests/specs/enr/vectors.sh", NULL},
@@ -72,8 +78,8 @@ static const Criterion criteria[] = {
     {"performance", "Gradients are gossiped fast", GOSSIP, false, 100, "ms", NULL, NULL},
     {"integration", "The specifications compile to matching C (the document says Rust)", NOTHING,
      false, 0, NULL, "tests/specs/enr/vectors.sh, tests/specs/enr/behaviour.sh", NULL},
-    {"integration", "Host functions can be called from WebAssembly", NOTHING, false, 0, NULL, NULL,
-     "host functions are not built yet"},
+    {"integration", "Host functions can be called from WebAssembly", NOTHING, false, 0, NULL,
+     "enr spirit run, tests/runtime/enr/spirits/network.sh", SPIRITS_LACKING},
     {"integration", "All existing tests pass", NOTHING, false, 0, NULL, "make check", NULL},
     {"documentation", "The architecture is described", NOTHING, false, 0, NULL,
      "docs/enr/design/architecture.md", NULL},

@@ -22,6 +22,5 @@ int cmd_gateway(int argc, char **argv)
     int arg_count = enr_read_config_option(argc, argv, usage, path, NULL);
     if (arg_count > 0)
         return enr_error("unexpected argument '%s'; see 'enr gateway --help'", argv[optind]);
-    return arg_count ? (arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR)
-                     : gateway_run(path, enr_load_rule);
+    return arg_count ? (arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR) : gateway_run(path);
 }

@@ -4,6 +4,7 @@
 #include "enr/cli/node_commands.h"
 #include "enr/net/interfaces.h"
 #include "enr/net/join.h"
+#include "enr/node/node.h"
 
 #include <ctype.h>
 #include <getopt.h>
@@ -305,5 +306,5 @@ int cmd_join(int argc, char **argv)
     if (print_node(&options, "Joined the network as", "It starts now. To restart it, run"))
         return ENR_EXIT_ERROR;
     fflush(stdout);
-    return enr_run_node(options.config, getenv("ENR_RECORD"), &(log_Logger){0});
+    return node_run(options.config, getenv("ENR_RECORD"), NULL, &(log_Logger){0});
 }

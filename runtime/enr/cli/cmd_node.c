@@ -91,12 +91,7 @@ int cmd_node(int argc, char **argv)
     }
     if (optind < argc)
         return enr_error("unexpected argument '%s'; see 'enr node --help'", argv[optind]);
-    return enr_run_node(path, getenv("ENR_RECORD"), &logger);
-}
-
-int enr_run_node(const char *path, const char *record, const log_Logger *logger)
-{
-    return node_run(path, record, &(node_Plugin){.load_rule = enr_load_rule}, logger);
+    return node_run(path, getenv("ENR_RECORD"), NULL, &logger);
 }
 
 /* ---- enr replay ---- */

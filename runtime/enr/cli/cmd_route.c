@@ -1,7 +1,6 @@
 /* enr route: replays a gateway's decision log with the built-in or a user-supplied routing rule. */
 #include "enr/cli/cli.h"
 #include "util/out.h"
-#include "enr/gateway/rule.h"
 #ifdef ENR_NODE
 #include "enr/gateway/seal.h"
 #endif
@@ -28,7 +27,17 @@ static const char usage[] =
 
 enum { MAX_SHOWN = 10 }; /* maximum number of differences to print in detail */
 
-bool enr_load_rule(const char *path, gateway_Rule *rule)
+/* A zeroed `rule` selects the built-in rule. */
+static gateway_balancer_Decision decide(dol_Context *ctx, dol_Fun rule,
+                                        const gateway_balancer_RoutingInput *input)
+{
+    typedef gateway_balancer_Decision Call(dol_Context *, const void *,
+                                           const gateway_balancer_RoutingInput *);
+    return rule.code ? ((Call *)rule.code->call)(ctx, rule.env, input)
+                     : gateway_balancer_decide(ctx, input);
+}
+
+static bool load_rule(const char *path, dol_Fun *rule)
 {
     static const enr_ModuleSpec spec = {"gateway/balancer.dol", "rule",
                                         "fun rule(input: RoutingInput) -> Decision"};
@@ -50,7 +59,7 @@ typedef struct Count {
 
 typedef struct Replay {
     const char *path;
-    gateway_Rule rule;
+    dol_Fun rule;
     uint64_t line, different, sealed, forged;
     dol_String text;   /* the current line */
     char previous[65]; /* the hash of the previous line */
@@ -105,7 +114,7 @@ static void replay_decision(dol_Context *ctx, void *data)
     gateway_balancer_Record record;
     dol_json_read(ctx, &gateway_balancer_Record_type, replay->text, &record);
     check_signature(ctx, replay, &record);
-    gateway_balancer_Decision now = gateway_decide(ctx, replay->rule, &record.input);
+    gateway_balancer_Decision now = decide(ctx, replay->rule, &record.input);
     count_of(replay, &record, &record.decision)->before++;
     count_of(replay, &record, &now)->now++;
     if (dol_equal(&gateway_balancer_Decision_type, &record.decision, &now))
@@ -191,7 +200,7 @@ int cmd_route(int argc, char **argv)
     }
     if (optind < argc || !replay.path)
         return enr_error("'enr route' expects --replay FILE; see 'enr route --help'");
-    if (with && !enr_load_rule(with, &replay.rule))
+    if (with && !load_rule(with, &replay.rule))
         return ENR_EXIT_ERROR;
     int code = replay_file(&replay);
     if (!code)

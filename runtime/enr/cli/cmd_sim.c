@@ -32,7 +32,8 @@ static const char usage[] =
     "      --trade N           each node places a market order about every N seconds\n"
     "      --service N         have the scheduler keep N replicas of a service running\n"
     "      --models N          have the last N nodes share a model, which all nodes use\n"
-    "      --price N           charge N credits for 1,000 tokens (default: 0)\n"
+    "      --spirit N          have the last node schedule a Spirit every N seconds\n"
+    "      --price N           charge N credits for 1,000 tokens or 10^9 fuel (default: 0)\n"
     "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
     "      --history FILE      make payments and reads instead of purchases, and record them for\n"
     "                          a linearizability checker\n"
@@ -105,7 +106,8 @@ static const struct {
     [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade, service, models, price, speed_spread, days;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service, models, spirit, price,
+        speed_spread, days;
     bool quiet, help, no_consensus, cost, household;
     const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
@@ -154,7 +156,7 @@ static bool suits_history(const Options *o)
     for (uint32_t i = 0; i < o->fault_count; i++)
         if (o->faults[i].kind == ENR_HOSTILE)
             return false;
-    return !o->trade && !o->price && o->seconds <= HISTORY_MAX_SECONDS;
+    return !o->trade && !o->price && !o->spirit && o->seconds <= HISTORY_MAX_SECONDS;
 }
 
 static int read_options(int argc, char **argv, Options *o)
@@ -184,6 +186,7 @@ static int read_options(int argc, char **argv, Options *o)
         TRADE,
         MODELS,
         PRICE,
+        SPIRIT,
         SERVICE
     };
     static const struct option names[] = {
@@ -196,6 +199,7 @@ static int read_options(int argc, char **argv, Options *o)
         {"service", required_argument, NULL, SERVICE},
         {"models", required_argument, NULL, MODELS},
         {"price", required_argument, NULL, PRICE},
+        {"spirit", required_argument, NULL, SPIRIT},
         {"kill", required_argument, NULL, KILL},
         {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
         {"partition-in", required_argument, NULL, PARTITION_IN},
@@ -235,6 +239,7 @@ static int read_options(int argc, char **argv, Options *o)
         case SERVICE: code = read_integer("service", 10000, &o->service); break;
         case MODELS: code = read_integer("models", SIM_MAX_MODELS, &o->models); break;
         case PRICE: code = read_integer("price", 1000000, &o->price); break;
+        case SPIRIT: code = read_integer("spirit", 1000000, &o->spirit); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case RESTORE_IMAGE: code = add_fault(o, ENR_RESTORE_IMAGE, optarg); break;
@@ -268,7 +273,7 @@ static int read_options(int argc, char **argv, Options *o)
         code = enr_error("--days requires --household, and must be at least 1");
     if (!code && o->history && !suits_history(o))
         code = enr_error("--history records only its own payments, so it excludes --trade, "
-                         "--price, --hostile and runs of more than %d seconds",
+                         "--price, --spirit, --hostile and runs of more than %d seconds",
                          HISTORY_MAX_SECONDS);
     if (!code && o->models > o->nodes)
         code = enr_error("--models must not exceed --nodes");
@@ -510,6 +515,11 @@ static bool report(Simulation *run)
                " moved, longest pause %.1f s, %" PRIu64 " credits\n",
                counts->models.completed, counts->models.failed, counts->models.moved,
                (double)counts->models.longest_pause / SIM_SECOND, counts->models.credits);
+    if (sim_config(world)->spirit_every_s)
+        printf("runs      %" PRIu64 " started, %" PRIu64 " counted, %" PRIu64
+               " counted twice, %" PRIu64 " credits\n",
+               counts->spirits.started, counts->spirits.counted, counts->spirits.repeated,
+               counts->spirits.credits);
     printf("credits   %" PRIu64 " issued, %" PRIu64 " in the ledger%s\n", issued, found,
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
@@ -520,7 +530,7 @@ static bool report(Simulation *run)
     if (counts->faults)
         printf("errors    %" PRIu64 "\n", counts->faults);
     printf("state     %016" PRIx64 "\n", sim_hash(world));
-    return ok && !counts->faults;
+    return ok && !counts->faults && !counts->spirits.repeated;
 }
 
 static void simulate(Simulation *run, uint32_t *nodes)
@@ -626,6 +636,7 @@ int cmd_sim(int argc, char **argv)
     config.trade_every = o->trade * SIM_SECOND;
     config.service_replicas = (uint32_t)o->service;
     config.models = (uint32_t)o->models;
+    config.spirit_every_s = (uint32_t)o->spirit;
     config.price = o->price;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.speed_spread = (uint32_t)o->speed_spread;

@@ -25,6 +25,7 @@ typedef struct up_Network {
     uint16_t demo_port;      /* of the demo provider, or 0 */
     bool no_remote_balances; /* sets credits.remote_balances to false */
     bool use_netns;          /* each node runs in its own network namespace, at 10.77.0.N */
+    const char *settings;    /* appended to each node's enr.toml, or NULL */
     char directory[100];
     up_Process nodes[UP_MAX_NODES];
     uint64_t paid, unpaid;

@@ -34,3 +34,12 @@ if GATEWAY
 enr_SOURCES += \
     runtime/enr/cli/cmd_gateway.c
 endif
+if SPIRITS
+enr_SOURCES += \
+    runtime/enr/cli/cmd_spirit.c \
+    runtime/enr/cli/spirit.h \
+    runtime/enr/cli/spirit_build.c \
+    runtime/enr/cli/spirit_new.c \
+    runtime/enr/cli/spirit_report.c \
+    runtime/enr/cli/spirit_trial.c
+endif

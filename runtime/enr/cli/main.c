@@ -19,8 +19,13 @@
 #else
 #define IF_GATEWAY(function) NULL
 #endif
+#ifdef ENR_SPIRITS
+#define IF_SPIRITS(function) function
+#else
+#define IF_SPIRITS(function) NULL
+#endif
 
-enum { PRIVATE_CORE = false, PRIVATE_NODE = true, PRIVATE_GATEWAY = true };
+enum { PRIVATE_CORE = false, PRIVATE_SPIRITS = false, PRIVATE_NODE = true, PRIVATE_GATEWAY = true };
 
 typedef struct Command {
     const char *name; /* NULL for a section heading */

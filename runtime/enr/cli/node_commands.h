@@ -97,9 +97,6 @@ enum { ENR_LINK_BYTES = 160 };
 void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
                    char link[ENR_LINK_BYTES]);
 
-/* Runs a node. `record` is the file to record the node's
-   input to, or NULL. Returns the exit status. */
-int enr_run_node(const char *path, const char *record, const log_Logger *logger);
 void enr_default_config(char path[NODE_PATH]);
 /* Parses the options --config and --help, and also --json if `json` is not NULL. Returns the number
    of positional arguments, -1 after printing the help, or -2 for an invalid option. */

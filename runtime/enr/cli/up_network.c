@@ -95,7 +95,8 @@ static bool configure_node(const up_Network *up, uint64_t index)
     const up_Process *node = &up->nodes[index];
     FILE *file = fopen(node->config, "a");
     bool ok =
-        file && (!up->demo_port || configure_gateway(up, index, file)) &&
+        file && (!up->settings || fputs(up->settings, file) >= 0) &&
+        (!up->demo_port || configure_gateway(up, index, file)) &&
         (!up->no_remote_balances || fputs("\n[credits]\nremote_balances = false\n", file) >= 0);
     return (file && fclose(file) == 0 && ok) ||
            enr_error("cannot write %s: %s", node->config, strerror(errno)) == ENR_EXIT_OK;

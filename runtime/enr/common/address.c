@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <assert.h>
+#include <ifaddrs.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -91,6 +92,70 @@ bool node_is_unicast(const struct sockaddr_in6 *address)
         return false;
     return IN6_IS_ADDR_V4MAPPED(ip) ? ip->s6_addr[12] < 224
                                     : !IN6_IS_ADDR_MULTICAST(ip) && !IN6_IS_ADDR_LINKLOCAL(ip);
+}
+
+static bool has_prefix(const struct in6_addr *address, const struct in6_addr *prefix, unsigned bits)
+{
+    for (unsigned i = 0; i < bits; i++)
+        if ((address->s6_addr[i / 8] ^ prefix->s6_addr[i / 8]) & (0x80 >> i % 8))
+            return false;
+    return true;
+}
+
+static bool is_ip(const struct sockaddr *address)
+{
+    return address && (address->sa_family == AF_INET || address->sa_family == AF_INET6);
+}
+
+/* With IPv6, the machines of a home network have global addresses. */
+static bool is_on_link(const struct in6_addr *address)
+{
+    struct ifaddrs *list;
+    bool is_found = false;
+    if (getifaddrs(&list) != 0)
+        return true;
+    for (const struct ifaddrs *one = list; one && !is_found; one = one->ifa_next) {
+        if (!is_ip(one->ifa_addr) || !is_ip(one->ifa_netmask))
+            continue;
+        struct in6_addr own = node_address_of(one->ifa_addr).sin6_addr;
+        unsigned bits = 64;
+        if (one->ifa_addr->sa_family == AF_INET)
+            bits = 96 + (unsigned)__builtin_popcount(
+                            node_address_of(one->ifa_netmask).sin6_addr.s6_addr32[3]);
+        is_found = has_prefix(address, &own, bits);
+    }
+    freeifaddrs(list);
+    return is_found;
+}
+
+bool node_is_public(const struct sockaddr *address)
+{
+    static const struct {
+        const char *prefix;
+        unsigned bits;
+        bool is_public;
+    } ranges[] = {{"::ffff:0.0.0.0", 96 + 8, false},
+                  {"::ffff:10.0.0.0", 96 + 8, false},
+                  {"::ffff:100.64.0.0", 96 + 10, false},
+                  {"::ffff:127.0.0.0", 96 + 8, false},
+                  {"::ffff:169.254.0.0", 96 + 16, false},
+                  {"::ffff:172.16.0.0", 96 + 12, false},
+                  {"::ffff:192.0.0.0", 96 + 24, false},
+                  {"::ffff:192.168.0.0", 96 + 16, false},
+                  {"::ffff:198.18.0.0", 96 + 15, false},
+                  {"::ffff:224.0.0.0", 96 + 3, false},
+                  {"::ffff:0.0.0.0", 96, true},
+                  {"2001::", 23, false},
+                  {"2002::", 16, false},
+                  {"2000::", 3, true}};
+    if (!is_ip(address))
+        return false;
+    struct in6_addr prefix, host = node_address_of(address).sin6_addr;
+    for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++)
+        if (inet_pton(AF_INET6, ranges[i].prefix, &prefix) == 1 &&
+            has_prefix(&host, &prefix, ranges[i].bits))
+            return ranges[i].is_public && !is_on_link(&host);
+    return false;
 }
 
 bool node_is_same_host(const struct sockaddr_in6 *a, const struct sockaddr_in6 *b)

@@ -41,6 +41,9 @@ bool node_is_loopback(const struct sockaddr_in6 *address); /* 127.0.0.0/8 or ::1
 /* Whether an address can identify a single machine to its peers. Wildcard, multicast, broadcast and
    IPv6 link-local addresses cannot, and neither can an address with port 0. */
 bool node_is_unicast(const struct sockaddr_in6 *address);
+/* Whether an address is globally reachable according to IANA's special-purpose registries (RFC
+   6890), and is not in the subnet of one of this machine's interfaces. */
+bool node_is_public(const struct sockaddr *address);
 bool node_is_same_host(const struct sockaddr_in6 *a, const struct sockaddr_in6 *b);
 bool node_is_same_address(const struct sockaddr_in6 *a, const struct sockaddr_in6 *b);
 

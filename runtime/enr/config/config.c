@@ -20,6 +20,8 @@ typedef struct Reader {
     /* `text` is the TOML source and `json` its translation. `offsets` maps each JSON value back to
        its position in `text`. */
     node_Bytes text, json, offsets;
+    const dol_Type *type;
+    void *value; /* for enr.toml, the address of `config` */
     node_config_EnrConfig config;
     enr_types_NodeRecord record;
     dol_List_Violation violations;
@@ -144,8 +146,8 @@ static void read_value(dol_Context *ctx, void *data)
 {
     Reader *r = data;
     dol_String json = {(const char *)r->json.data, r->json.len};
-    dol_json_read(ctx, &node_config_EnrConfig_type, json, &r->config);
-    r->violations = dol_violations(ctx, &node_config_EnrConfig_type, &r->config);
+    dol_json_read(ctx, r->type, json, r->value);
+    r->violations = dol_violations(ctx, r->type, r->value);
     for (uint32_t i = 0; i < r->violations.len; i++) {
         const dol_Violation *v = &r->violations.data[i];
         char key[200], why[400];
@@ -159,7 +161,7 @@ static void read_value(dol_Context *ctx, void *data)
         report_error(r, offset_of(r, key), key, why);
     }
     r->good = r->violations.len == 0;
-    if (r->good)
+    if (r->good && r->value == &r->config)
         r->record = node_settings_record_of(ctx, &r->config, (enr_types_NodeId){dol_str("node")},
                                             &(prelude_Timestamp){0});
 }
@@ -288,6 +290,7 @@ static const char *const used[] = {"node",
                                    "septal",
                                    "gateway",
                                    "services",
+                                   "spirits",
                                    "gossip.listen_address",
                                    "gossip.advertise_addresses",
                                    "gossip.seed_addresses",
@@ -461,10 +464,9 @@ static bool apply_settings(const Reader *r, node_Config *config)
 }
 
 /* Reads and validates the file. The decoded values are allocated in `ctx`. */
-static bool read_and_validate(Reader *r, dol_Context *ctx, node_Config *config)
+static bool decode(Reader *r, dol_Context *ctx)
 {
     JsonError error;
-    *config = (node_Config){0};
     if (!node_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
@@ -478,12 +480,20 @@ static bool read_and_validate(Reader *r, dol_Context *ctx, node_Config *config)
         report_error(r, error.offset, "", error.message);
         return false;
     }
-    if (!reject_renamed(r, r->tree, &node_config_EnrConfig_type, ""))
+    if (!reject_renamed(r, r->tree, r->type, ""))
         return false;
-    put_value(r, r->tree, &node_config_EnrConfig_type);
+    put_value(r, r->tree, r->type);
     if (!dol_call(ctx, NULL, read_value, r))
         report_dol_error(r, dol_error(ctx));
-    return r->good && apply_settings(r, config);
+    return r->good;
+}
+
+static bool read_and_validate(Reader *r, dol_Context *ctx, node_Config *config)
+{
+    *config = (node_Config){0};
+    r->type = &node_config_EnrConfig_type;
+    r->value = &r->config;
+    return decode(r, ctx) && apply_settings(r, config);
 }
 
 static void reader_free(Reader *r)
@@ -510,6 +520,14 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
     Reader r = {.path = path, .arena = arena_new(0, NULL, NULL)};
     bool good = read_and_validate(&r, ctx, config);
     *settings = r.config;
+    reader_free(&r);
+    return good;
+}
+
+bool node_read_toml(const char *path, dol_Context *ctx, const dol_Type *type, void *value)
+{
+    Reader r = {.path = path, .arena = arena_new(0, NULL, NULL), .type = type, .value = value};
+    bool good = decode(&r, ctx);
     reader_free(&r);
     return good;
 }

@@ -45,6 +45,9 @@ bool node_read_config(const char *path, node_Config *config);
 bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
                         node_config_EnrConfig *settings);
 
+/* Like node_read_settings, for a TOML file with a value of any type. */
+bool node_read_toml(const char *path, dol_Context *ctx, const dol_Type *type, void *value);
+
 /* Stores the path of the file `name` in the data directory. `name` must be shorter than
    NODE_FILE. */
 void node_data_path(const node_Config *config, const char *name, char path[NODE_PATH]);

@@ -53,16 +53,16 @@ static bool evaluate(core_Holds *holds, void (*body)(dol_Context *, void *), voi
     return dol_call(holds->memory, NULL, body, data);
 }
 
-core_Hold *core_hold_open(core_Holds *holds, const char *payee, uint64_t credits,
+core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
                           core_HoldHandler *handler, void *owner)
 {
     assert(credits && owner);
-    core_Hold *hold = node_alloc(1, sizeof *hold);
+    core_Hold *hold = node_alloc(1, sizeof *hold + payee.len);
     *hold = (core_Hold){.next = holds->first,
                         .holds = holds,
                         .handler = handler,
                         .owner = owner,
-                        .payee = {dol_str(payee)},
+                        .payee = {{memcpy(hold + 1, payee.data, payee.len), payee.len}},
                         .amount = credits,
                         .opened_ms = now_of(holds)};
     holds->first = hold;

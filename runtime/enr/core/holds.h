@@ -39,8 +39,8 @@ typedef struct core_Holds {
     uint64_t requests;
 } core_Holds;
 
-/* `payee` is a node id, and must outlive `holds`. The owner must close the result. */
-core_Hold *core_hold_open(core_Holds *holds, const char *payee, uint64_t credits,
+/* `payee` is a node id. The owner must close the result. */
+core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
                           core_HoldHandler *handler, void *owner);
 /* Makes the hold report its payment to the price oracle, once that payment is settled. */
 void core_hold_set_price(core_Hold *hold, const char *model, uint64_t price_per_1k_tokens);

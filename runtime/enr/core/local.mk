@@ -4,6 +4,8 @@ libsim_la_SOURCES += \
     runtime/enr/core/history.c runtime/enr/core/history.def \
     runtime/enr/core/upgrade.c runtime/enr/core/upgrade.h \
     runtime/enr/core/holds.c runtime/enr/core/holds.h \
+    runtime/enr/core/json.c runtime/enr/core/json.h \
+    runtime/enr/core/runs.c runtime/enr/core/runs.h \
     runtime/enr/core/gossip.c \
     runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \

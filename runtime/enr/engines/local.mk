@@ -15,12 +15,13 @@ endif
 # cargo uses all cores by itself. configure has downloaded the crates. If CARGO_TARGET_DIR is set,
 # builds that run one after the other can share the results of cargo in that directory. CC and
 # CFLAGS are unset because aws-lc would otherwise be recompiled for each such build.
+cargo_build = $(AM_V_GEN)$(MKDIR_P) $(@D) && unset CC CFLAGS && \
+    target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/enr/engines/cargo} && \
+    MAKEFLAGS= $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
+        --manifest-path $(srcdir)/$(@D)/Cargo.toml && \
+    cp "$$target/release/$(@F)" $@
 runtime/enr/engines/libengines.a: $(engine_sources)
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && unset CC CFLAGS && \
-	    target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/enr/engines/cargo} && \
-	    MAKEFLAGS= $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
-	        --manifest-path $(srcdir)/runtime/enr/engines/Cargo.toml && \
-	    cp "$$target/release/libengines.a" $@
+	$(cargo_build)
 CLEANFILES += runtime/enr/engines/libengines.a
 
 clean-local: clean-engines

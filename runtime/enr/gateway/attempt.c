@@ -255,7 +255,7 @@ static void save_error(Attempt *attempt, bool has_defect)
     }
 }
 
-static bool is_running(const Request *request)
+bool attempts_are_running(const Request *request)
 {
     for (int i = 0; i < MAX_ATTEMPTS; i++)
         if (request->attempts[i].provider && !request->attempts[i].lost)
@@ -279,7 +279,7 @@ static void fail(Attempt *attempt, Outcome outcome, const char *why)
         provider->probe.is_in_doubt = true;
     }
     release(attempt, outcome);
-    if ((!was_streaming || request_resume(request)) && !is_running(request)) {
+    if ((!was_streaming || request_resume(request)) && !attempts_are_running(request)) {
         request->gateway->retried++;
         request_route(request);
     }
@@ -442,7 +442,7 @@ static bool send_over_http(Attempt *attempt, const node_Bytes *body)
     snprintf(url, sizeof url, "%s%s", api_is_ollama(endpoint->api) ? provider->root : provider->url,
              endpoint->path);
     return transfer_start(request->gateway, &attempt->transfer,
-                          &(TransferOptions){url, body, headers, 0, provider->loopback_port});
+                          &(TransferOptions){url, body, headers, 0, provider->loopback_port, NULL});
 }
 
 static void attempt_funded(Attempt *attempt)

@@ -126,8 +126,9 @@ static void hold_open(Attempt *attempt, uint64_t credits)
 {
     const Request *request = attempt->request;
     assert(attempt->provider->peer && !attempt->hold);
-    attempt->hold = core_hold_open(&request->gateway->node->holds, attempt->provider->peer->id,
-                                   credits, attempt_on_hold, attempt);
+    attempt->hold =
+        core_hold_open(&request->gateway->node->holds, dol_str(attempt->provider->peer->id),
+                       credits, attempt_on_hold, attempt);
     const Model *model = provider_match(attempt->provider, request);
     if (model)
         core_hold_set_price(attempt->hold, model->original_name, attempt->price);
@@ -183,7 +184,7 @@ static void charge(Attempt *attempt, uint64_t tokens)
     provider->tokens = sum(provider->tokens, tokens);
     provider->credits = sum(provider->credits, credits);
     hold_close(attempt, credits - attempt->settled);
-    if (!request->client)
+    if (!request->client || (request->client->is_internal && !provider->peer))
         return;
     request->client->reserved -= attempt->reserved;
     request->client->spent = sum(request->client->spent, credits);

@@ -25,23 +25,17 @@ bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *d
     return ok;
 }
 
-typedef struct JsonCall {
-    node_Bytes *text;
-    const dol_Type *type;
-    const void *value;
-} JsonCall;
-
-static void write_json(dol_Context *ctx, void *data)
+http_Server *gateway_server(const Gateway *gateway)
 {
-    const JsonCall *call = data;
-    dol_String json = dol_json_write(ctx, call->type, call->value);
-    node_bytes_append(call->text, json.data, json.len);
+    return gateway->server;
 }
 
 bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
                          const void *value)
 {
-    return gateway_call(gateway, write_json, &(JsonCall){text, type, value});
+    bool ok = core_append_json(gateway->scratch, type, value, text);
+    dol_context_reset(gateway->scratch);
+    return ok;
 }
 
 /* ---- the event loop ---- */
@@ -57,6 +51,7 @@ static void on_soon(uv_idle_t *idle)
     node_bytes_free(&changed);
     attempts_sweep(gateway);
     visits_sweep(gateway);
+    rule_work(gateway);
 }
 
 void gateway_soon(Gateway *gateway)
@@ -74,6 +69,7 @@ static void on_tick(uv_timer_t *timer)
     probes_tick(gateway);
     calibration_tick(gateway);
     visits_sweep(gateway);
+    rule_work(gateway);
     if (gateway->node && gateway->has_new_catalog)
         publish_catalog(gateway);
     clients_save(gateway);
@@ -161,13 +157,6 @@ static bool listen_for_clients(Gateway *gateway)
     return true;
 }
 
-static bool load_rule(Gateway *gateway, gateway_Load *load)
-{
-    char path[NODE_PATH];
-    settings_path(gateway->settings, gateway->config->rule_file, path);
-    return !gateway->config->rule_file.len || (load && load(path, &gateway->rule));
-}
-
 static void open_handles(Gateway *gateway)
 {
     uv_timer_init(gateway->loop, &gateway->ticker);
@@ -181,7 +170,7 @@ static void open_handles(Gateway *gateway)
     uv_signal_start(&gateway->hangup, on_hangup, SIGHUP);
 }
 
-Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, gateway_Load *load)
+Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path)
 {
     Settings *settings = settings_load(config_path, node != NULL);
     if (!settings)
@@ -202,10 +191,18 @@ Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, 
     /* Several gateways must not all start their round robin at the same provider. */
     gateway->turns = randombytes_random();
     apply_settings(gateway, settings);
-    if (load_rule(gateway, load) && decisions_open(gateway) && listen_for_clients(gateway))
+    if (rule_load(gateway) && decisions_open(gateway) && listen_for_clients(gateway))
         return gateway;
     gateway_free(gateway);
     return NULL;
+}
+
+void gateway_fail_requests(Gateway *gateway)
+{
+    /* Newest first, so that no queued request takes a slot that becomes free. */
+    for (Request *request = gateway->last; request; request = request->previous)
+        if (request->stage != ENDED)
+            request_fail(request, 503, "server_error", "the gateway is shutting down");
 }
 
 bool gateway_drain(Gateway *gateway)
@@ -219,10 +216,7 @@ bool gateway_drain(Gateway *gateway)
     }
     if (gateway->first && now - gateway->shutdown_ms <= SHUTDOWN_GRACE_MS)
         return false;
-    /* Newest first, so that no queued request takes a slot that becomes free. */
-    for (Request *request = gateway->last; request; request = request->previous)
-        if (request->stage != ENDED)
-            request_fail(request, 503, "server_error", "the gateway is shutting down");
+    gateway_fail_requests(gateway);
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
     return (!gateway->first && !(gateway->node && gateway->node->holds.first)) ||
@@ -245,6 +239,7 @@ void gateway_free(Gateway *gateway)
     visits_end(gateway);
     calibration_stop(gateway);
     assert(!gateway->first);
+    rule_free(&gateway->rule);
     hardware_cancel(gateway->hardware_job);
     clients_save(gateway);
     clients_free(gateway->clients);
@@ -275,7 +270,7 @@ static void on_signal(uv_signal_t *signal, int number)
         uv_stop(gateway->loop);
 }
 
-int gateway_run(const char *config_path, gateway_Load *load)
+int gateway_run(const char *config_path)
 {
     static const int numbers[] = {SIGTERM, SIGINT};
     uv_signal_t signals[DOL_COUNT(numbers)];
@@ -287,7 +282,7 @@ int gateway_run(const char *config_path, gateway_Load *load)
         uv_signal_init(&loop, &signals[i]);
         uv_signal_start(&signals[i], on_signal, numbers[i]);
     }
-    Gateway *gateway = gateway_new(&loop, NULL, config_path, load);
+    Gateway *gateway = gateway_new(&loop, NULL, config_path);
     int status = gateway ? 0 : 2;
     if (gateway) {
         signals[0].data = signals[1].data = gateway;

@@ -3,11 +3,8 @@
 #ifndef ENR_GATEWAY_GATEWAY_H
 #define ENR_GATEWAY_GATEWAY_H
 
-#include "enr/gateway/rule.h"
-
-/* Runs a gateway without a node until SIGTERM or SIGINT. `load` is called if the configuration
-   sets rule_file. Returns the process's exit status: 0, or 2 after reporting an error on
-   standard error. */
-int gateway_run(const char *config_path, gateway_Load *load);
+/* Runs a gateway without a node until SIGTERM or SIGINT. Returns the process's exit status: 0, or 2
+   after reporting an error on standard error. */
+int gateway_run(const char *config_path);
 
 #endif

@@ -8,12 +8,15 @@
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
+#include "enr/core/json.h"
+#include "enr/gateway/extension.h"
 #include "enr/gateway/gateway.h"
 #include "enr/gateway/hardware.h"
 #include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
 #include "enr/gateway/text.h"
 #include "enr/node/node.h"
+#include "enr/sandbox/pool.h"
 #include "enr/storage/local_store.h"
 #include "util/json.h"
 
@@ -41,8 +44,6 @@ enum {
 /* Counts the gateways that a request has passed, so that a loop ends. */
 #define HOPS_HEADER "X-Enr-Gateway"
 
-typedef struct Gateway Gateway;
-typedef struct Request Request;
 typedef struct Attempt Attempt;
 
 /* ---- transfer.c and tunnel.c: outgoing requests, over HTTP or to a member ---- */
@@ -63,8 +64,9 @@ typedef struct Transfer {
     CURL *easy; /* at most one of `easy` and `tunnel` is set, while the transfer is running */
     struct Tunnel *tunnel;
     struct curl_slist *headers;
-    unsigned sends; /* how often the request has been sent */
-    Head head;      /* set before the first callback, unless the transfer fails */
+    bool must_be_public, has_refused_address; /* see node_is_public */
+    unsigned sends;                           /* how often the request has been sent */
+    Head head; /* set before the first callback, unless the transfer fails */
     void *user;
     /* Receives part of the response body, and must not stop the transfer. Returning false pauses
        the transfer; the same data is delivered again after transfer_resume. */
@@ -79,7 +81,9 @@ typedef struct TransferOptions {
     const node_Bytes *body;     /* borrowed until the transfer ends; NULL for a GET request */
     const char *const *headers; /* NULL-terminated */
     uint64_t timeout_ms;        /* for the whole transfer, or 0 */
-    bool is_on_loopback;        /* no proxy is used */
+    bool is_direct;             /* no proxy is used */
+    /* The method of a request that a Spirit has composed, or NULL. It shares no connection. */
+    const char *untrusted_method;
 } TransferOptions;
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options);
@@ -245,8 +249,9 @@ typedef struct Client {
     char name[64];
     node_Bytes keys; /* each NUL-terminated; empty once the client has been removed */
     bool limited;
-    uint64_t budget, spent, saved; /* credits */
-    uint64_t reserved;             /* the expected cost of the requests in flight, up to `budget` */
+    bool is_internal, is_foreign, is_filter; /* a gateway_Caller, whose budget is strict */
+    uint64_t budget, spent, saved;           /* credits */
+    uint64_t reserved; /* the expected cost of the requests in flight, up to `budget` */
 } Client;
 
 /* Returns the clients in a keys file, or NULL after reporting an error. */
@@ -310,6 +315,7 @@ struct Attempt {
 
 void attempt_start(Request *request, Provider *provider);
 core_HoldHandler attempt_on_hold;
+bool attempts_are_running(const Request *request);
 void attempts_stop(Request *request);  /* aborts all attempts of the request */
 void attempts_tick(Request *request);  /* fails attempts that have been silent for too long */
 void attempts_sweep(Gateway *gateway); /* aborts lost attempts, and resumes paused ones */
@@ -383,6 +389,9 @@ struct Request {
     uint64_t conversation;        /* a hash that all of its turns have in common */
     bool forwarded;               /* sent by another gateway */
     bool hedged;                  /* hedging was tried; it happens at most once */
+    bool is_filtered[2];          /* for all providers, and for the cloud */
+    void *filter;                 /* the running job of gateway_Filters, or NULL */
+    bool awaits_rule;
     bool is_cacheable, cached;
     bool is_cancelled; /* the client has disconnected */
     uint32_t crashes;  /* how many providers have closed their connections while serving it */
@@ -447,6 +456,34 @@ bool request_has_alternative(const Request *request);
 void requests_tick(Gateway *gateway);
 /* Routes the queued requests that `provider` can serve, until it is at capacity. */
 void requests_retry(Gateway *gateway, const Provider *provider);
+
+/* Must be called inside dol_call. */
+gateway_balancer_RoutingInput route_input(dol_Context *ctx, const Request *request);
+/* Acts on the result of a routing rule. `error` is NULL unless the rule has failed. */
+void route_on_decision(Request *request, const gateway_balancer_Record *record, const char *error);
+
+/* ---- rule.c and filter.c: the user's programs ---- */
+
+typedef struct Rule {
+    sandbox_Package *package; /* NULL for the built-in rule */
+    sandbox_Pool pool;
+    /* The decision in progress: */
+    sandbox_Worker *worker;
+    Request *request; /* NULL if it no longer needs the decision */
+    node_Bytes input, serials;
+    uint64_t deadline;
+} Rule;
+
+bool rule_load(Gateway *gateway); /* returns false after reporting an error */
+/* Leads to route_on_decision, unless the request changes its stage first. */
+void rule_ask(Request *request);
+void rule_forget(Request *request);
+void rule_work(Gateway *gateway);
+void rule_free(Rule *rule);
+
+bool filter_is_due(const Request *request, bool for_cloud);
+void filter_start(Request *request, bool for_cloud); /* fails the request, or begins it again */
+void filter_cancel(Request *request);
 
 /* ---- decisions.c: the decision log, and the entries of the audit log ---- */
 
@@ -541,7 +578,8 @@ struct Gateway {
     dol_Context *rules;                         /* for routing, the catalogs and the status */
     dol_Context *scratch;                       /* see gateway_call */
     log_Logger logger;
-    gateway_Rule rule;
+    Rule rule;
+    gateway_Filters filters;
     uv_timer_t ticker, curl_timer;
     uv_idle_t soon;
     uv_signal_t hangup;
@@ -579,9 +617,9 @@ struct Gateway {
     uint64_t recent_count;
 };
 
-/* `node` and `load` may be NULL. `config_path` must outlive the gateway. Returns NULL after
+/* `node` may be NULL. `config_path` must outlive the gateway. Returns NULL after
    reporting an error. */
-Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path, gateway_Load *load);
+Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path);
 /* Stops accepting requests. Returns whether the gateway is ready for gateway_free. */
 bool gateway_drain(Gateway *gateway);
 /* Aborts all requests. The memory is freed in the next iteration of the loop. */

@@ -1,4 +1,3 @@
-enr_SOURCES += runtime/enr/gateway/rule.h
 if NODE
 libnode_la_SOURCES += runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
 if GATEWAY
@@ -14,7 +13,9 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/endpoints.def \
     runtime/enr/gateway/events.c \
     runtime/enr/gateway/events.h \
+    runtime/enr/gateway/extension.h \
     runtime/enr/gateway/feedback.c \
+    runtime/enr/gateway/filter.c \
     runtime/enr/gateway/gateway.c \
     runtime/enr/gateway/gateway.h \
     runtime/enr/gateway/hardware.c \
@@ -32,11 +33,13 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/request.c \
     runtime/enr/gateway/resume.c \
     runtime/enr/gateway/route.c \
+    runtime/enr/gateway/rule.c \
     runtime/enr/gateway/server.c \
     runtime/enr/gateway/settings.c \
     runtime/enr/gateway/span.c \
     runtime/enr/gateway/span.h \
     runtime/enr/gateway/status.c \
+    runtime/enr/gateway/subrequest.c \
     runtime/enr/gateway/text.c \
     runtime/enr/gateway/text.h \
     runtime/enr/gateway/transfer.c \

@@ -108,9 +108,9 @@ static void fetch(Provider *provider, ProbePage page)
     transfer_stop(provider->gateway, &probe->transfer);
     probe->page = page;
     probe->transfer = (Transfer){.user = provider, .on_data = on_data, .on_end = on_end};
-    if (!transfer_start(
-            provider->gateway, &probe->transfer,
-            &(TransferOptions){url, NULL, headers, PROBE_TIMEOUT_MS, provider->loopback_port}))
+    if (!transfer_start(provider->gateway, &probe->transfer,
+                        &(TransferOptions){url, NULL, headers, PROBE_TIMEOUT_MS,
+                                           provider->loopback_port, NULL}))
         probe_stop(provider);
 }
 

@@ -96,6 +96,12 @@ static bool may_serve(const Provider *provider, const Request *request)
     const Client *client = request->client;
     if (request->body.api == API_OLLAMA_SHOW)
         return provider->kind == gateway_config_ProviderKind_Ollama;
+    if (client && client->is_filter && provider->kind == gateway_config_ProviderKind_Cloud)
+        return false;
+    if (client && client->is_foreign && provider->origin != ANNOUNCED) {
+        const Model *model = provider_match(provider, request);
+        return provider->is_shared && model && model->is_shared;
+    }
     return provider->kind != gateway_config_ProviderKind_Cloud ||
            gateway_sharing_may_use_cloud(
                gateway->rules, gateway->config,

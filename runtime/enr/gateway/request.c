@@ -43,6 +43,9 @@ void request_free(Request *request)
 
 void request_set_stage(Request *request, Stage stage)
 {
+    filter_cancel(request);
+    if (stage != request->stage)
+        rule_forget(request);
     request->gateway->queued -= request->stage == QUEUED;
     request->gateway->queued += stage == QUEUED;
     request->stage = stage;
@@ -183,10 +186,18 @@ void request_begin(Request *request)
     uint8_t hash[CACHE_KEY_BYTES];
     if (!body_read(&request->body, request->endpoint->api, request->text.data, request->text.len,
                    error)) {
-        request_fail(request, 400, "invalid_request_error", "%s", error);
+        if (request->is_filtered[false] || request->is_filtered[true])
+            request_fail(request, 503, "server_error",
+                         "a filter has returned an invalid request: %s", error);
+        else
+            request_fail(request, 400, "invalid_request_error", "%s", error);
         return;
     }
     model_public_name(request->gateway, request->body.model, request->model);
+    if (filter_is_due(request, false)) {
+        filter_start(request, false);
+        return;
+    }
     if (request->body.opening.len) {
         hash_for_client(request, request->body.opening, hash);
         request->conversation = node_load_le(hash, sizeof request->conversation);

@@ -9,15 +9,29 @@ enum {
 
 /* ---- the routing rule ---- */
 
-/* Whether the provider has had its turn, or could not continue the stream. */
+static bool needs_filter(const Provider *provider, const Request *request)
+{
+    return provider->kind == gateway_config_ProviderKind_Cloud && filter_is_due(request, true);
+}
+
+static bool exceeds_budget(const Provider *provider, const Request *request)
+{
+    const Client *client = request->client;
+    return client && client->is_internal && provider_model(provider, request) &&
+           gateway_estimate_cost(request->gateway->rules, usage_allowance(request, provider),
+                                 provider->price) > client->budget - client->spent;
+}
+
+/* Whether the provider has had its turn, is too dear, or could not continue the stream. */
 static bool is_excluded(const Provider *provider, const Request *request)
 {
-    if (request_trial(request, provider))
+    if (request_trial(request, provider) || exceeds_budget(provider, request))
         return true;
     if (!request->streaming)
         return false;
     const char *model = provider_public_model(provider, request);
-    return !model || strcmp(model, request->streamed_model) != 0 ||
+    return !model || needs_filter(provider, request) ||
+           strcmp(model, request->streamed_model) != 0 ||
            (request->body.api != API_COMPLETIONS && !provider->can_continue);
 }
 
@@ -54,7 +68,7 @@ static gateway_balancer_Provider describe(const Provider *provider, const Reques
     return seen;
 }
 
-static gateway_balancer_RoutingInput input_for(dol_Context *ctx, const Request *request)
+gateway_balancer_RoutingInput route_input(dol_Context *ctx, const Request *request)
 {
     const Gateway *gateway = request->gateway;
     uint32_t count = (uint32_t)gateway->providers.count;
@@ -87,25 +101,28 @@ typedef struct RoutingCall {
 static void decide(dol_Context *ctx, void *data)
 {
     RoutingCall *call = data;
-    gateway_balancer_Record *record = &call->record;
-    record->input = input_for(ctx, call->request);
-    record->decision = gateway_decide(ctx, call->request->gateway->rule, &record->input);
-    dol_String words = gateway_balancer_in_words(ctx, &record->input, &record->decision);
+    call->record.input = route_input(ctx, call->request);
+    call->record.decision = gateway_balancer_decide(ctx, &call->record.input);
+}
+
+static void explain(dol_Context *ctx, void *data)
+{
+    RoutingCall *call = data;
+    dol_String words = gateway_balancer_in_words(ctx, &call->record.input, &call->record.decision);
     COPY_STRING(call->words, words);
 }
 
-/* Runs the routing rule. Returns NULL on success, or an error message for the client. */
-static const char *run_rule(RoutingCall *call)
+/* Sets `chosen` and `words`. Returns NULL on success, or an error message for the client. */
+static const char *check_decision(RoutingCall *call, const char *error)
 {
     const Request *request = call->request;
-    const Gateway *gateway = request->gateway;
-    dol_context_reset(gateway->rules);
-    if (!dol_call(gateway->rules, NULL, decide, call)) {
-        dol_String why = dol_error_json(gateway->rules);
+    Gateway *gateway = request->gateway;
+    if (error) {
         log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
-                  "The routing rule failed: %.*s", (int)why.len, why.data);
+                  "The routing rule failed: %s", error);
         return "the routing rule failed; see the gateway's log";
     }
+    gateway_call(gateway, explain, call);
     dol_Option_UInt64 index = call->record.decision.provider;
     if (index.some && index.value < gateway->providers.count)
         call->chosen = gateway->providers.list[index.value];
@@ -171,6 +188,15 @@ static bool is_only_in_the_cloud(const Request *request)
     return false;
 }
 
+static bool is_too_dear(const Request *request)
+{
+    const Providers *table = &request->gateway->providers;
+    for (size_t i = 0; i < table->count; i++)
+        if (exceeds_budget(table->list[i], request))
+            return true;
+    return false;
+}
+
 static void refuse(Request *request, const RoutingCall *call)
 {
     gateway_balancer_Reason reason = call->record.decision.reason;
@@ -180,6 +206,13 @@ static void refuse(Request *request, const RoutingCall *call)
         return;
     if (request->error_status == 402) {
         request_fail(request, 402, "insufficient_quota", "%s", request->error);
+        return;
+    }
+    if (!request->trials.len && is_too_dear(request)) {
+        request_fail(request, 402, "insufficient_quota",
+                     "the request may cost more than the %" PRIu64
+                     " credits of its budget; lower max_tokens",
+                     request->client->budget);
         return;
     }
     if (*request->error) {
@@ -280,11 +313,24 @@ static bool exceeds_quota(const Request *request, const Provider *provider)
                client->budget > client->spent ? client->budget - client->spent : 0);
 }
 
-static void route_by_rule(Request *request)
+/* Hedges a slow request by also sending it to a second provider, if one is available. */
+static void hedge(RoutingCall *call)
 {
-    RoutingCall call = {.request = request};
-    const char *why = run_rule(&call);
-    if (why) {
+    if (!call->chosen || exceeds_quota(call->request, call->chosen) ||
+        needs_filter(call->chosen, call->request))
+        return;
+    gateway_call(call->request->gateway, record, call);
+    dispatch(call);
+}
+
+void route_on_decision(Request *request, const gateway_balancer_Record *decided, const char *error)
+{
+    RoutingCall call = {.request = request, .record = *decided};
+    const char *why = check_decision(&call, error);
+    if (attempts_are_running(request)) {
+        if (!why)
+            hedge(&call);
+    } else if (why) {
         request_fail(request, 500, "server_error", "%s", why);
     } else if (!call.chosen && call.record.decision.reason == gateway_balancer_Reason_AllBusy) {
         wait_in_queue(request, RETRY_MS);
@@ -295,6 +341,8 @@ static void route_by_rule(Request *request)
                      "the request may cost far more than the rest of the budget of %s; "
                      "shorten it, or lower max_tokens",
                      request->client->name);
+    } else if (call.chosen && needs_filter(call.chosen, request)) {
+        filter_start(request, true);
     } else {
         gateway_call(request->gateway, record, &call);
         if (call.chosen)
@@ -302,6 +350,24 @@ static void route_by_rule(Request *request)
         else
             refuse(request, &call);
     }
+}
+
+static void route_by_rule(Request *request)
+{
+    const Gateway *gateway = request->gateway;
+    RoutingCall call = {.request = request};
+    char error[MESSAGE_BYTES];
+    if (gateway->rule.package) {
+        if (request->stage != RECEIVED && !attempts_are_running(request))
+            wait_in_queue(request, RETRY_MS);
+        rule_ask(request);
+        return;
+    }
+    dol_context_reset(gateway->rules);
+    bool ok = dol_call(gateway->rules, NULL, decide, &call);
+    if (!ok)
+        COPY_STRING(error, dol_error_json(gateway->rules));
+    route_on_decision(request, &call.record, ok ? NULL : error);
 }
 
 static uint32_t running_visits(const Gateway *gateway)
@@ -356,23 +422,13 @@ void request_route(Request *request)
     else if (request->trials.len >= gateway_retry_MAX_PROVIDERS * sizeof(Trial))
         request_fail(request, 503, "server_error", "too many providers have failed; %s",
                      request->error);
-    else if (request->client && !request->client->keys.len && !request->streaming)
+    else if (request->client && !request->client->keys.len && !request->client->is_internal &&
+             !request->streaming)
         request_fail(request, 401, "invalid_request_error", "the API key has been removed");
     else if (request->visitor)
         route_visit(request);
     else if (is_affordable(request))
         route_by_rule(request);
-}
-
-/* Hedges a slow request by also sending it to a second provider, if one is available. */
-static void hedge(Request *request)
-{
-    RoutingCall call = {.request = request};
-    request->hedged = true;
-    if (request->visitor || run_rule(&call) || !call.chosen || exceeds_quota(request, call.chosen))
-        return;
-    gateway_call(request->gateway, record, &call);
-    dispatch(&call);
 }
 
 void requests_retry(Gateway *gateway, const Provider *provider)
@@ -391,8 +447,10 @@ void requests_tick(Gateway *gateway)
     for (Request *request = gateway->first; request; request = request->next) {
         attempts_tick(request);
         if (request->stage == DISPATCHED && delay && !request->hedged && !request->streaming &&
-            request->dispatched_at + delay <= now)
-            hedge(request);
+            !request->visitor && request->dispatched_at + delay <= now) {
+            request->hedged = true;
+            route_by_rule(request);
+        }
         if (request->stage == QUEUED && request->retry_at <= now)
             request_route(request);
     }

@@ -152,7 +152,13 @@ static size_t take(char *data, size_t size, size_t count, void *user)
 /* Services that the node starts must not inherit a connection to a provider. */
 static curl_socket_t open_socket(void *user, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    (void)user, (void)purpose;
+    Transfer *transfer = user;
+    (void)purpose;
+    /* The address is checked here, because a name may resolve differently each time. */
+    if (transfer->must_be_public && !node_is_public(&address->addr)) {
+        transfer->has_refused_address = true;
+        return CURL_SOCKET_BAD;
+    }
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
@@ -192,6 +198,18 @@ static void drop(Transfer *transfer)
     transfer->headers = NULL;
 }
 
+static void isolate(CURL *easy, const char *method)
+{
+    curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
+    curl_easy_setopt(easy, CURLOPT_NOBODY, (long)!strcmp(method, "HEAD"));
+    curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+    curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(easy, CURLOPT_USERAGENT, "enr/" ENR_VERSION);
+#if LIBCURL_VERSION_NUM >= 0x075700
+    curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* an abort must not wait for a slow resolver */
+#endif
+}
+
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options)
 {
     assert(transfer->on_data && transfer->on_end && !transfer->easy && !transfer->head.status);
@@ -214,7 +232,10 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, limit_sends);
     curl_easy_setopt(easy, CURLOPT_PREREQDATA, transfer);
-    if (options->is_on_loopback)
+    curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
+    if (options->untrusted_method)
+        isolate(easy, options->untrusted_method);
+    if (options->is_direct)
         curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore $http_proxy */
     if (options->body) {
         curl_easy_setopt(easy, CURLOPT_POSTFIELDS, (const char *)options->body->data);

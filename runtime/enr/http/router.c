@@ -12,7 +12,7 @@ void http_add_routes(http_Server *server, const http_Route *routes, size_t count
 {
     assert(routes || !count);
     http_RouteTable *table = node_alloc(1, sizeof *table);
-    *table = (http_RouteTable){routes, count, user, server->tables};
+    *table = (http_RouteTable){routes, count, user, server->tables, 0};
     server->tables = table;
 }
 
@@ -69,7 +69,6 @@ static void *authenticate(const http_Request *request)
 
 static void run_route(http_Request *request, const http_Route *route, void *user)
 {
-    const http_Options *options = &request->server->options;
     if (request->lacks_token) {
         http_set_header(request, "WWW-Authenticate", "Bearer");
         http_fail(request, 401, "unauthorized",
@@ -79,7 +78,7 @@ static void run_route(http_Request *request, const http_Route *route, void *user
                                                         : "the request has no token");
     } else if (request->body_too_large) {
         http_fail(request, 413, "body_too_large", "%s %s: the body exceeds the limit of %zu bytes",
-                  route->method, route->path, options->max_body_bytes);
+                  route->method, route->path, request->max_body_bytes);
     } else if (request->is_overloaded) {
         http_fail(request, 503, "overloaded", "too many large requests are open; retry later");
     } else {
@@ -159,12 +158,15 @@ static const char *path_without_prefix(const http_Request *request)
 void http_authenticate(http_Request *request)
 {
     const char *path = path_without_prefix(request);
+    request->max_body_bytes = request->server->options.max_body_bytes;
     request->token_owner = authenticate(request);
     request->lacks_token = !request->token_owner && !request->server->options.allow_anonymous;
     for (const http_RouteTable *table = request->server->tables; table; table = table->next)
         for (const http_Route *route = table->routes; route < table->routes + table->count; route++)
             if (matches(route->path, path) && !strcmp(route->method, request->method)) {
                 request->lacks_token &= route->needs_token;
+                if (table->max_body_bytes)
+                    request->max_body_bytes = table->max_body_bytes;
                 return;
             }
 }
@@ -198,6 +200,18 @@ void http_dispatch(http_Request *request)
     http_set_header(request, "Allow", allowed);
     http_fail(request, 405, "method_not_allowed", "%s does not support %s; use %s", url,
               request->method, allowed);
+}
+
+void http_limit_bodies(http_Server *server, const http_Route *routes, size_t max_bytes)
+{
+    for (http_RouteTable *table = server->tables; table; table = table->next)
+        if (table->routes == routes)
+            table->max_body_bytes = max_bytes;
+}
+
+const char *http_method(const http_Request *request)
+{
+    return request->method;
 }
 
 const char *http_path(const http_Request *request)
@@ -238,4 +252,9 @@ void http_on_close(http_Request *request, void (*on_close)(void *data, bool comp
     assert(on_close && !request->on_close);
     request->on_close = on_close;
     request->close_data = data;
+}
+
+void http_cancel_on_close(http_Request *request)
+{
+    request->on_close = NULL;
 }

@@ -91,7 +91,7 @@ static enum MHD_Result receive_body(http_Request *request, const char *data, siz
             send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
         return MHD_NO;
     }
-    request->body_too_large |= request->body.len + len > server->options.max_body_bytes;
+    request->body_too_large |= request->body.len + len > request->max_body_bytes;
     request->is_overloaded |= max_total && server->total_body_bytes + len > max_total;
     if (request->body_too_large || request->is_overloaded || request->lacks_token)
         node_bytes_free(&request->body);

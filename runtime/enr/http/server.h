@@ -64,6 +64,8 @@ http_Server *http_start(uv_loop_t *loop, const http_Options *options);
 uint16_t http_port(const http_Server *server); /* useful if the address has port 0 */
 /* Adds a route table, which must outlive the server. Its handlers receive `user`. */
 void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
+/* Replaces max_body_bytes for the routes of a table that has been added. */
+void http_limit_bodies(http_Server *server, const http_Route *routes, size_t max_bytes);
 /* Registers a valid bearer token, which is copied. For requests that carry the token,
    http_token_owner returns `owner`. */
 void http_add_token(http_Server *server, const char *token, void *owner);
@@ -78,6 +80,7 @@ void http_stop(http_Server *server);
 
 /* ---- requests: the returned pointers are valid until the request is freed ---- */
 
+const char *http_method(const http_Request *request);
 const char *http_path(const http_Request *request); /* without optional_prefix */
 /* Return the value of a header or of a URL-decoded query parameter, or NULL if it is absent. */
 const char *http_header(const http_Request *request, const char *name);
@@ -91,6 +94,7 @@ void *http_token_owner(const http_Request *request);
  * if the client disconnected or the response was aborted. The callback runs from the event loop or
  * from http_stop, never from within another http_ function. */
 void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data);
+void http_cancel_on_close(http_Request *request);
 
 /* ---- responses: each request gets one ---- */
 

@@ -11,6 +11,7 @@ typedef struct http_RouteTable {
     size_t count;
     void *user;
     struct http_RouteTable *next;
+    size_t max_body_bytes; /* or 0 for the server's limit */
 } http_RouteTable;
 
 /* A bearer token, stored as a hash so that the time taken by a comparison does not depend on the
@@ -62,6 +63,7 @@ struct http_Request {
     http_Server *server;
     struct MHD_Connection *mhd;
     const char *method, *path;
+    size_t max_body_bytes;
     uint64_t arrived_ms;
     node_Bytes body;
     void *token_owner;

@@ -1,5 +1,6 @@
 if NODE
 libnode_la_SOURCES += \
+    runtime/enr/net/buffered.c runtime/enr/net/buffered.h \
     runtime/enr/net/bytestream.c runtime/enr/net/bytestream.h \
     runtime/enr/net/datagram.c runtime/enr/net/datagram.h \
     runtime/enr/net/echo.c runtime/enr/net/echo.h \

@@ -10,7 +10,6 @@
 #include "enr/node/grants.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
-#include "enr/node/resources.h"
 #include "enr/node/sockets.h"
 #include "enr/node/signatures.h"
 #include "enr/node/upgrade.h"
@@ -178,7 +177,7 @@ static void measure(node_Node *node)
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
     if (node->seconds++ % MEASURE_INTERVAL_S)
         return;
-    call.as.Measured.gradient = node_measure(node->config.directory);
+    call.as.Measured.gradient = node_measure(&node->resources, &node->loop, node->config.directory);
     if (node_submit(node, CORE_CHANNEL_economy, &call))
         node_probe_bandwidth(node);
 }

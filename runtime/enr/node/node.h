@@ -14,6 +14,7 @@
 #include "enr/storage/wal.h"
 #include "enr/storage/recorder.h"
 #include "enr/net/bytestream.h"
+#include "enr/node/resources.h"
 #include "enr/node/subsystem.h"
 #include "enr/storage/sql_export.h"
 #include "enr/tlog/store.h"
@@ -60,7 +61,7 @@ typedef struct node_Payment {
     void *user;             /* NULL once the client has disconnected */
     struct node_Payment *next;
     node_PaymentHandler *on_result;
-    bool is_lookup; /* it asks for the result of an earlier payment */
+    bool is_uncounted; /* a lookup or a lease, which is no payment */
 } node_Payment;
 
 struct node_Node;
@@ -69,8 +70,6 @@ struct node_Node;
 typedef struct node_Plugin {
     /* Called once the core exists, before the event loop runs. */
     void (*started)(void *user, struct node_Node *node);
-    /* Compiles the gateway's routing rule; see gateway_Load. */
-    bool (*load_rule)(const char *path, dol_Fun *rule);
     /* Alters an outgoing message, so that chaos tests can make the node Byzantine. */
     void (*tamper)(void *user, core_ChannelId channel, void *message);
     void *user;
@@ -148,6 +147,7 @@ typedef struct node_Node {
     bool has_no_grants;
     uint64_t requests;
     node_Counts counts;
+    node_Resources resources;
     node_Event events[NODE_EVENTS];
     uint64_t event_count;
     node_Broadcast broadcasts[NODE_BROADCAST_HISTORY];

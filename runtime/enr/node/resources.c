@@ -1,10 +1,13 @@
 #include "enr/node/resources.h"
 
+#include <dirent.h>
 #include <inttypes.h>
-#include <stdio.h>
+#include <math.h>
 #include <stdlib.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+enum { ASSUMED_MBIT_PER_S = 100, NVIDIA_INTERVAL_MS = 30000 };
 
 static double fraction(double free, double total)
 {
@@ -24,9 +27,130 @@ static double free_memory(void)
     return fraction((double)available, (double)total);
 }
 
-enr_core_ResourceGradient node_measure(const char *directory)
+/* Returns -1 if the device lacks the attribute. */
+static double read_attribute(const char *directory, const char *device, const char *name)
 {
-    enr_core_ResourceGradient gradient = {.bandwidth_available = 1};
+    char path[PATH_MAX];
+    double value;
+    snprintf(path, sizeof path, "%s/%s/%s", directory, device, name);
+    FILE *file = fopen(path, "re");
+    if (!file || fscanf(file, "%lf", &value) != 1)
+        value = -1;
+    if (file)
+        fclose(file);
+    return value;
+}
+
+/* ---- GPUs ---- */
+
+/* A GPU with unified memory reports no size. */
+static double free_part(double busy_percent, double used, double total)
+{
+    return fmin(fraction(100 - busy_percent, 100), total > 0 ? fraction(total - used, total) : 1);
+}
+
+double node_free_gpu(const char *directory)
+{
+    double best = 0;
+    DIR *cards = opendir(directory);
+    for (const struct dirent *card; cards && (card = readdir(cards));) {
+        double busy = read_attribute(directory, card->d_name, "device/gpu_busy_percent");
+        if (busy >= 0)
+            best =
+                fmax(best,
+                     free_part(
+                         busy, read_attribute(directory, card->d_name, "device/mem_info_vram_used"),
+                         read_attribute(directory, card->d_name, "device/mem_info_vram_total")));
+    }
+    if (cards)
+        closedir(cards);
+    return best;
+}
+
+double node_free_nvidia_gpu(FILE *output)
+{
+    double best = 0;
+    for (char line[200]; fgets(line, sizeof line, output);) {
+        unsigned busy, used = 0, total = 0;
+        if (sscanf(line, "%u, %u, %u", &busy, &used, &total) > 0)
+            best = fmax(best, free_part(busy, used, total));
+    }
+    return best;
+}
+
+static void query_nvidia(uv_work_t *work)
+{
+    node_Resources *resources = work->data;
+    FILE *output = popen(
+        "timeout 5 nvidia-smi --query-gpu=utilization.gpu,memory.used,memory.total --format=csv,noheader,nounits 2>/dev/null",
+        "re");
+    resources->queried = output ? node_free_nvidia_gpu(output) : 0;
+    if (output)
+        pclose(output);
+}
+
+static void on_queried(uv_work_t *work, int status)
+{
+    node_Resources *resources = work->data;
+    (void)status;
+    resources->nvidia = resources->queried;
+    resources->is_querying = false;
+}
+
+static double free_gpu(node_Resources *resources, uv_loop_t *loop)
+{
+    if (!resources->is_querying && uv_now(loop) >= resources->next_query_ms &&
+        access("/dev/nvidiactl", F_OK) == 0) {
+        resources->next_query_ms = uv_now(loop) + NVIDIA_INTERVAL_MS;
+        resources->query.data = resources;
+        resources->is_querying = !uv_queue_work(loop, &resources->query, query_nvidia, on_queried);
+    }
+    return fmax(resources->nvidia, node_free_gpu("/sys/class/drm"));
+}
+
+/* ---- bandwidth ---- */
+
+static double free_of_interface(node_Traffic *traffic, const char *directory, const char *name,
+                                uint64_t elapsed_ms)
+{
+    static const char *const counters[] = {"statistics/rx_bytes", "statistics/tx_bytes"};
+    double speed = read_attribute(directory, name, "speed"), least = 1;
+    double capacity = (speed > 0 ? speed : ASSUMED_MBIT_PER_S) * 1000 / 8 * (double)elapsed_ms;
+    for (int i = 0; i < 2; i++) {
+        double bytes = read_attribute(directory, name, counters[i]);
+        if (elapsed_ms && !strcmp(traffic->interface, name))
+            least = fmin(least, fraction(capacity - (bytes - traffic->bytes[i]), capacity));
+        traffic->bytes[i] = bytes;
+    }
+    snprintf(traffic->interface, sizeof traffic->interface, "%.15s", name);
+    return least;
+}
+
+double node_free_bandwidth(node_Resources *resources, const char *directory, uint64_t now_ms)
+{
+    double least = 1;
+    size_t count = 0;
+    DIR *interfaces = opendir(directory);
+    for (const struct dirent *one;
+         interfaces && count < NODE_MAX_METERED_INTERFACES && (one = readdir(interfaces));) {
+        char device[PATH_MAX];
+        snprintf(device, sizeof device, "%s/%s/device", directory, one->d_name);
+        if (access(device, F_OK) == 0)
+            least = fmin(least, free_of_interface(&resources->traffic[count++], directory,
+                                                  one->d_name, now_ms - resources->traffic_ms));
+    }
+    if (interfaces)
+        closedir(interfaces);
+    resources->traffic_ms = now_ms;
+    return least;
+}
+
+enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
+                                       const char *directory)
+{
+    enr_core_ResourceGradient gradient = {
+        .gpu_available = free_gpu(resources, loop),
+        .bandwidth_available = node_free_bandwidth(resources, "/sys/class/net", uv_now(loop))};
     double load, processors = (double)sysconf(_SC_NPROCESSORS_ONLN);
     struct statvfs disk;
     if (getloadavg(&load, 1) == 1)

@@ -4,9 +4,38 @@
 
 #include "enr/core/core.h"
 
-/* Returns the fractions of CPU, memory and disk space that are free. Disk space is measured on the
-   file system that contains `directory`. GPUs and bandwidth are not measured; their fractions are
-   always 0 and 1, respectively. The caller fills in the credit balance. */
-enr_core_ResourceGradient node_measure(const char *directory);
+#include <stdio.h>
+#include <uv.h>
+
+enum { NODE_MAX_METERED_INTERFACES = 16 };
+
+typedef struct node_Traffic {
+    char interface[16];
+    double bytes[2]; /* received and sent */
+} node_Traffic;
+
+/* What one measurement leaves for the next. Start with all zeros. */
+typedef struct node_Resources {
+    node_Traffic traffic[NODE_MAX_METERED_INTERFACES];
+    uint64_t traffic_ms;
+    uv_work_t query; /* nvidia-smi can take seconds */
+    bool is_querying;
+    uint64_t next_query_ms;
+    double nvidia, queried;
+} node_Resources;
+
+/* Returns the free fractions of all resources. Disk space is measured on the file system that
+   contains `directory`. The caller fills in the credit balance. */
+enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
+                                       const char *directory);
+
+/* The free part of a GPU is the lesser of its idle time and its free memory. Both functions return
+   the largest such part, or 0. The first reads a directory such as /sys/class/drm, and the second
+   the output of nvidia-smi for utilization.gpu, memory.used and memory.total. */
+double node_free_gpu(const char *directory);
+double node_free_nvidia_gpu(FILE *output);
+/* Returns the unused part of the busiest physical interface in a directory such as /sys/class/net,
+   since the previous call. An interface that reports no speed is taken to have 100 Mbit/s. */
+double node_free_bandwidth(node_Resources *resources, const char *directory, uint64_t now_ms);
 
 #endif

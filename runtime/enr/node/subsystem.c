@@ -60,6 +60,11 @@ void node_subsystems_notify(node_Subsystems *subsystems, core_ChannelId channel,
         drivers[i]->on_action(subsystems->states[i], action);
 }
 
+void *node_subsystem_state(const node_Subsystems *subsystems, core_ChannelId channel)
+{
+    return subsystems->states[core_channel(channel) - core_channels - CORE_LAYERS];
+}
+
 void node_subsystems_every_second(node_Subsystems *subsystems)
 {
     for (int i = 0; i < CORE_SUBSYSTEMS; i++)

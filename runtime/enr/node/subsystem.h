@@ -55,6 +55,8 @@ bool node_subsystems_drain(node_Subsystems *subsystems); /* returns whether all 
 void node_subsystems_stop(node_Subsystems *subsystems);
 void node_subsystems_notify(node_Subsystems *subsystems, core_ChannelId channel,
                             const void *action);
+/* Returns the state of a driver that is earlier in the table than the caller. */
+void *node_subsystem_state(const node_Subsystems *subsystems, core_ChannelId channel);
 void node_subsystems_every_second(node_Subsystems *subsystems);
 void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metrics *metrics);
 void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *ctx,

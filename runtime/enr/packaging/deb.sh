@@ -12,6 +12,7 @@ root=$work/root
 umask 022
 
 install -D -s -m 755 "$build/enr" "$root/usr/bin/enr"
+[ ! -f "$build/enr-worker" ] || install -s -m 755 "$build/enr-worker" "$root/usr/bin"
 install -D -m 644 "$src/docs/operations/enr.service" "$root/lib/systemd/system/enr.service"
 install -D -m 644 "$src/docs/man/enr.1" "$root/usr/share/man/man1/enr.1"
 gzip -9n "$root/usr/share/man/man1/enr.1"

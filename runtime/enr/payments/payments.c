@@ -36,7 +36,8 @@ void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint6
 {
     node_Payment *payment = add_payment(node, user);
     payment->on_result = on_result;
-    payment->is_lookup = call->tag == economy_calls_EconomyCall_LookUp;
+    payment->is_uncounted = call->tag == economy_calls_EconomyCall_LookUp ||
+                            call->tag == economy_calls_EconomyCall_Lease;
     *request = payment->request;
     /* The core will not report a failed call. An earlier call with the same key may have paid. */
     if (!node_submit(node, CORE_CHANNEL_economy, call))
@@ -82,7 +83,7 @@ void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_Pay
         return;
     bool reserved = result.tag == economy_calls_PaymentResult_Reserved;
     bool paid = result.tag == economy_calls_PaymentResult_Paid;
-    if (!payment->is_lookup) {
+    if (!payment->is_uncounted) {
         node->counts.paid += paid;
         node->counts.unpaid += !paid && !reserved && !traded;
     }

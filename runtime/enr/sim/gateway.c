@@ -146,7 +146,7 @@ static void route(dol_Context *ctx, sim_Gateway *gateway)
         send_request(gateway);
         return;
     }
-    gateway->hold = core_hold_open(&node->holds, server->name,
+    gateway->hold = core_hold_open(&node->holds, dol_str(server->name),
                                    gateway_estimate_cost(ctx, allowance(gateway), gateway->price),
                                    on_hold, gateway);
     core_hold_set_price(gateway->hold, MODEL, gateway->price);
@@ -225,7 +225,7 @@ void sim_start_gateway(sim_World *world, sim_Node *node)
         return;
     assert(world->plan.models <= SIM_MAX_MODELS && world->plan.models <= world->count);
     node->gateway = sim_alloc(1, sizeof *node->gateway);
-    *node->gateway = (sim_Gateway){.node = node, .rules = sim_new_context()};
+    *node->gateway = (sim_Gateway){.node = node, .rules = core_new_memory()};
     sim_schedule(world, world->now + sim_below(&world->customers, MAX_THINK_US), SIM_GATEWAY, node);
     gateway_catalog_SharedModel model = {.name = dol_str(MODEL), .loaded = true};
     gateway_catalog_SharedServer server = {.name = dol_str("engine"),

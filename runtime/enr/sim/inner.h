@@ -2,6 +2,7 @@
 #ifndef ENR_SIM_INNER_H
 #define ENR_SIM_INNER_H
 
+#include "enr/core/json.h"
 #include "enr/sim/sim.h"
 
 typedef enum sim_Kind {
@@ -11,6 +12,7 @@ typedef enum sim_Kind {
     SIM_TRADE,        /* a node places its next market order */
     SIM_HOLDS,        /* the holds of a node are due */
     SIM_GATEWAY,      /* a request for a model makes progress */
+    SIM_SPIRITS,      /* a run of a Spirit makes progress */
     SIM_DRAIN,        /* a wallet is emptied */
     SIM_HOSTILE,      /* a hostile node sends its next message */
     SIM_REBOOT,       /* one step of a node's reboot: stopping it, or starting it again */
@@ -156,6 +158,7 @@ struct sim_World {
     sim_Traffic traffic[2];
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
+    node_Bytes counted_slots; /* of the scheduled Spirit */
     uint64_t drains;
     mesh_messages_Update false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
     sim_Purchase *deals;
@@ -245,6 +248,13 @@ void sim_start_gateway(sim_World *world, sim_Node *node);
 void sim_run_gateway(sim_World *world, sim_Node *node);
 void sim_stop_gateway(sim_Node *node);
 
+/* The driver of Spirits. sim_on_lease returns false for the result of any other call. */
+void sim_start_spirits(sim_World *world, sim_Node *node);
+void sim_on_spirits_action(sim_Node *node, const spirits_subsystem_Action *action);
+bool sim_on_lease(sim_Node *node, uint64_t request, const economy_calls_PaymentResult *result);
+void sim_run_spirits(sim_Node *node);
+void sim_stop_spirits(sim_Node *node);
+
 /* The driver of the signed snapshots. A node saves them when it stops, and restores them whenever
    it has started. */
 void sim_save_snapshots(sim_Node *node);
@@ -302,7 +312,6 @@ sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
 uint32_t sim_voters(sim_World *world, uint32_t region, uint32_t voters[SIM_VOTERS]);
 /* Allocators that terminate the process when out of memory. */
 void *sim_alloc(size_t count, size_t size); /* zero-initialized */
-dol_Context *sim_new_context(void);
 void *sim_resize(void *block, size_t size); /* like realloc; does not zero the memory */
 
 #endif

@@ -17,6 +17,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/roster.c \
     runtime/enr/sim/services.c \
     runtime/enr/sim/sim.h \
+    runtime/enr/sim/spirits.c \
     runtime/enr/sim/trade.c \
     runtime/enr/sim/world.c \
     runtime/enr/sim/writer.c

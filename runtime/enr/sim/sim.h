@@ -47,7 +47,8 @@ typedef struct sim_Config {
     bool no_remote_balances;              /* see NodeOptions */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
     uint32_t models;         /* how many of the last nodes share a model, at most SIM_MAX_MODELS */
-    uint64_t price;          /* of 1,000 tokens */
+    uint64_t price;          /* of 1,000 tokens, and of 10^9 fuel */
+    uint32_t spirit_every_s; /* the interval of a scheduled Spirit; 0 for none */
     sim_Time requests_until; /* clients start no request after this time */
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */
@@ -145,6 +146,7 @@ typedef struct sim_Node {
     core_Holds holds;
     sim_Time holds_due;
     struct sim_Gateway *gateway; /* NULL unless sim_Config.models is set */
+    struct sim_Spirits *spirits; /* NULL unless sim_Config.spirit_every_s is set */
 } sim_Node;
 
 typedef struct sim_Counts {
@@ -161,6 +163,10 @@ typedef struct sim_Counts {
         uint64_t credits;
         sim_Time longest_pause; /* between two tokens */
     } models;
+    struct {
+        uint64_t started, counted, repeated; /* runs; a repeated run counts for a slot again */
+        uint64_t credits;
+    } spirits;
     uint64_t path_probes, handshakes; /* 0 unless sim_Config.networks is set */
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;

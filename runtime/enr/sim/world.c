@@ -34,7 +34,7 @@ static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult e
 {
     sim_Node *node = user;
     const sim_Listener *listener = &node->world->listener;
-    if (core_holds_on_result(&node->holds, request, &end))
+    if (core_holds_on_result(&node->holds, request, &end) || sim_on_lease(node, request, &end))
         return;
     if (listener->ended)
         listener->ended(listener->user, node->world, node->index, request, &end);
@@ -62,6 +62,8 @@ static void on_notify(void *user, core_ChannelId channel, const void *action)
         sim_on_scheduler_action(user, action);
     else if (channel == CORE_CHANNEL_paths)
         sim_on_paths_action(user, action);
+    else if (channel == CORE_CHANNEL_spirits)
+        sim_on_spirits_action(user, action);
 }
 
 static void report_fault(sim_World *world, const sim_Node *node, dol_String error)
@@ -234,6 +236,7 @@ static void happen(sim_World *world, const sim_Event *event)
     case SIM_REPORT_CLOCK: sim_report_clock(world, node); break;
     case SIM_HOLDS: sim_run_holds(node); break;
     case SIM_GATEWAY: sim_run_gateway(world, node); break;
+    case SIM_SPIRITS: sim_run_spirits(node); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
     default: world->consensus_mode->happen(world, event); break;
@@ -333,11 +336,13 @@ static void start_drivers(sim_World *world, sim_Node *node)
     sim_restore_snapshots(world, node);
     sim_start_holds(node);
     sim_start_gateway(world, node);
+    sim_start_spirits(world, node);
 }
 
 static void free_drivers(sim_Node *node)
 {
     sim_stop_gateway(node);
+    sim_stop_spirits(node);
     core_holds_free(&node->holds);
 }
 
@@ -461,11 +466,6 @@ void *sim_alloc(size_t count, size_t size)
     return checked(calloc(count ? count : 1, size));
 }
 
-dol_Context *sim_new_context(void)
-{
-    return checked(dol_context_new(NULL));
-}
-
 void *sim_resize(void *block, size_t size)
 {
     return checked(realloc(block, size ? size : 1));
@@ -552,7 +552,7 @@ void sim_free(sim_World *world)
 {
     if (!world)
         return;
-    sim_events_free(&world->events);
+    node_bytes_free(&world->counted_slots);
     free(world->deals);
     free(world->faults);
     for (uint32_t i = 0; i < world->region_count; i++)
@@ -566,6 +566,7 @@ void sim_free(sim_World *world)
         free(world->nodes[i].saved_snapshots);
     }
     world->consensus_mode->end(world);
+    sim_events_free(&world->events);
     sim_auditor_free(world->auditor);
     free(world->pairs);
     free(world->nodes);

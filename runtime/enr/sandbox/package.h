@@ -1,0 +1,36 @@
+/* A Spirit's package: its module and its manifest, signed by the author.
+
+       "enr-spirit 1\n", node_PublicKey, hybrid signature of all that follows,
+       spirits.manifest.Statement as one line of JSON, the module */
+#ifndef ENR_SANDBOX_PACKAGE_H
+#define ENR_SANDBOX_PACKAGE_H
+
+#include "enr/blobs/store.h"
+#include "enr/identity/keys.h"
+
+#include <node/node.h> /* generated */
+
+enum { SANDBOX_MAX_PACKAGE_BYTES = 4 << 20, SANDBOX_ERROR_BYTES = 600 };
+
+typedef struct sandbox_Package {
+    unsigned references;
+    node_Bytes bytes;
+    blobs_Name name;
+    char author[NODE_ID + 1]; /* the fingerprint of the key */
+    dol_Context *memory;      /* owns `statement` */
+    spirits_manifest_Statement statement;
+    dol_String module;
+    uint64_t granted; /* a bit for each sandbox_HostCallId */
+} sandbox_Package;
+
+/* Appends a package to `bytes`, which must be empty. */
+void sandbox_write_package(const node_Identity *author, const spirits_manifest_Statement *statement,
+                           dol_String module, node_Bytes *bytes);
+/* Verifies untrusted bytes, and takes them over. Returns one reference, or NULL. */
+sandbox_Package *sandbox_open_package(node_Bytes *bytes, char error[SANDBOX_ERROR_BYTES]);
+sandbox_Package *sandbox_read_package(const char *path, char error[SANDBOX_ERROR_BYTES]);
+spirits_status_PackageInfo sandbox_describe_package(const sandbox_Package *package); /* borrows */
+sandbox_Package *sandbox_retain_package(sandbox_Package *package);
+void sandbox_release_package(sandbox_Package *package); /* accepts NULL */
+
+#endif

@@ -1,0 +1,102 @@
+/* Checks the imports and the entry of a module. */
+#include "enr/worker/inner.h"
+
+enum { MAX_EXPORTS = 10000 };
+
+/* A string is an address and a length. A result in memory is stored at the first argument. */
+static void lower(const sandbox_HostCall *call, char signature[SIGNATURE_BYTES])
+{
+    if (call->result == 's' || call->result == 'r')
+        *signature++ = 'i';
+    for (const char *type = call->parameters; *type; type++)
+        signature = stpcpy(signature, *type == 's' ? "ii" : *type == 'i' ? "i" : "l");
+    strcpy(signature, call->result == 'i' ? ":i" : call->result == 'l' ? ":l" : ":");
+}
+
+/* Returns the signature that ends the description of an import or export, if the rest is `name`. */
+static const char *signature_of(const char *description, const char *name)
+{
+    const char *space = strrchr(description, ' ');
+    return (size_t)(space - description) == strlen(name) &&
+                   !strncmp(description, name, strlen(name))
+               ? space + 1
+               : NULL;
+}
+
+static bool bind_import(Worker *worker, const char *import, uint64_t granted,
+                        sandbox_HostCallId *id)
+{
+    for (*id = 0; *id < SANDBOX_HOST_CALLS; ++*id) {
+        const sandbox_HostCall *call = &sandbox_host_calls[*id];
+        char name[NAME_BYTES], expected[SIGNATURE_BYTES];
+        snprintf(name, sizeof name, "enr.spirit %s", call->name);
+        const char *found = signature_of(import, name);
+        if (!found)
+            continue;
+        lower(call, expected);
+        if (strcmp(found, expected) != 0)
+            return worker_fail(worker, "the module imports %s with a wrong type; see enr_spirit.h",
+                               call->name);
+        return (granted >> *id & 1) ||
+               worker_fail(worker, "the module imports %s, but its manifest lists no \"%s\"",
+                           call->name, call->capability);
+    }
+    return worker_fail(
+        worker,
+        "unknown import \"%.*s\"; a Spirit can import only the functions of enr.spirit, and not WASI",
+        (int)(strrchr(import, ' ') - import), import);
+}
+
+static bool is_callable(const char *signature)
+{
+    const char *results = strchr(signature, ':') + 1;
+    return !strchr(signature, '?') && strlen(results) <= 1 &&
+           results - signature <= ENGINE_MAX_ARGS;
+}
+
+/* Tries the exact name, and then MODULE.NAME as dolc exports it. */
+static bool find_entry(Worker *worker, const char *name)
+{
+    char others[NAME_BYTES] = "", found[NAME_BYTES] = "";
+    const char *export;
+    for (uint32_t i = 0; i < MAX_EXPORTS && (export = engine_export(worker->engine, i)); i++) {
+        const char *dot = strrchr(export, '.');
+        size_t len = strlen(others);
+        if (strlen(export) < sizeof found &&
+            (signature_of(export, name) || (!*found && dot && signature_of(dot + 1, name))))
+            strcpy(found, export);
+        else if (strncmp(export, "dol_", 4) != 0)
+            snprintf(others + len, sizeof others - len, "%s%.*s", len ? ", " : "",
+                     (int)strcspn(export, " "), export);
+    }
+    char *signature = strrchr(found, ' ');
+    if (!signature)
+        return worker_fail(worker, "the module exports no function \"%s\"; it exports: %s", name,
+                           *others ? others : "none");
+    *signature++ = 0;
+    if (!is_callable(signature))
+        return worker_fail(
+            worker, "the entry %s must map a string to a string, or integers to an integer", found);
+    strcpy(worker->signature, signature);
+    strcpy(worker->entry, found);
+    return true;
+}
+
+bool worker_load(Worker *worker, const sandbox_Frame *load)
+{
+    const char *import;
+    if (!engine_load(worker->engine, (const uint8_t *)load->strings[0].data, load->strings[0].len))
+        return worker_fail(worker, "invalid WebAssembly module: %s", engine_error(worker->engine));
+    for (uint32_t i = 0; (import = engine_import(worker->engine, i)); i++) {
+        if (i == MAX_IMPORTS)
+            return worker_fail(worker, "the module has more than %d imports", MAX_IMPORTS);
+        if (!bind_import(worker, import, (uint64_t)load->numbers[0], &worker->imports[i]))
+            return false;
+    }
+    worker->takes_json = load->numbers[1];
+    if (!find_entry(worker, worker->takes_json ? "dol_call" : load->strings[1].data))
+        return false;
+    if (worker->takes_json)
+        snprintf(worker->entry, sizeof worker->entry, "%s", load->strings[1].data);
+    return true;
+}

@@ -1,0 +1,37 @@
+interpreter_sources = runtime/enr/worker/Cargo.toml runtime/enr/worker/Cargo.lock \
+    runtime/enr/worker/engine.rs
+EXTRA_DIST += $(interpreter_sources)
+
+# The runtimes of the sanitizers need system calls and address space that the sandbox denies.
+confined_cflags = $(filter-out -fsanitize%,$(AM_CFLAGS))
+confined_ldflags = $(filter-out -fsanitize%,$(AM_LDFLAGS))
+
+if SPIRITS
+bin_PROGRAMS += enr-worker
+enr_worker_SOURCES = \
+    runtime/enr/common/bytes.c \
+    runtime/enr/sandbox/frame.c \
+    runtime/enr/worker/confine.c runtime/enr/worker/confine.h \
+    runtime/enr/worker/engine.h \
+    runtime/enr/worker/inner.h \
+    runtime/enr/worker/load.c \
+    runtime/enr/worker/main.c \
+    runtime/enr/worker/run.c
+enr_worker_CPPFLAGS = $(enr_cppflags)
+enr_worker_CFLAGS = $(confined_cflags)
+enr_worker_LDFLAGS = $(confined_ldflags) -Wl,--gc-sections
+enr_worker_LDADD = runtime/enr/worker/libinterpreter.a $(engine_needs)
+EXTRA_enr_DEPENDENCIES = enr-worker$(EXEEXT)
+
+test_helpers += tests/runtime/enr/spirits/escape
+tests_runtime_enr_spirits_escape_SOURCES = tests/runtime/enr/spirits/escape.c \
+    runtime/enr/worker/confine.c
+tests_runtime_enr_spirits_escape_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_spirits_escape_CFLAGS = $(confined_cflags)
+tests_runtime_enr_spirits_escape_LDFLAGS = $(confined_ldflags)
+tests_runtime_enr_spirits_escape_LDADD =
+endif
+
+runtime/enr/worker/libinterpreter.a: $(interpreter_sources)
+	$(cargo_build)
+CLEANFILES += runtime/enr/worker/libinterpreter.a
