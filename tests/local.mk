@@ -14,6 +14,7 @@ run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--lo
     $(SLOWEST:%=--slowest %)
 test_programs = dolc $(check_PROGRAMS) $(test_helpers) tests/fuzz/fuzz_eval tests/bench/evaluated \
     tests/bench/counted $(smith_programs) tests/compiler/explore/explore \
+    tests/compiler/host/evaluated \
     $(network_fuzz_programs)
 
 # test_helpers are programs that scripts run. They are built with the tests, but are no tests.
@@ -118,6 +119,9 @@ fuzz-corpus: $(fuzz_programs)
 # Measures the coverage of the corpora: ./configure --enable-gcov --disable-shared CFLAGS=-O0
 fuzz-coverage: $(fuzz_programs)
 	@$(SHELL) $(top_srcdir)/tests/fuzz/coverage.sh "$(abs_top_srcdir)" $(fuzz_programs)
+
+EXTRA_PROGRAMS += tests/compiler/host/evaluated
+tests_compiler_host_evaluated_SOURCES = tests/compiler/host/evaluated.c
 
 # --- random programs in every executor, until it is stopped or has run SMITH_COUNT programs
 smith_programs = tests/compiler/smith/evaluate

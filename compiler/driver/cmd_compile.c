@@ -189,6 +189,25 @@ static const char *first_module(const Program *p, const HProgram *hir)
     return first ? first->name->text : NULL;
 }
 
+/* Checks that every --export names a function that can be exported. Returns false after an error.
+ */
+static bool check_exports(Driver *d, const HProgram *p, const EmitOptions *o)
+{
+    for (uint32_t i = 0; i < o->export_count; i++) {
+        bool found = false;
+        for (uint32_t j = 0; j < p->funcs.len && !found; j++)
+            found = emit_can_export(p->funcs.data[j]) &&
+                    strcmp(p->funcs.data[j]->name, o->exports[i]) == 0;
+        if (!found) {
+            driver_error(
+                d, "cannot export '%s': no public, non-generic function has this qualified name",
+                o->exports[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
 int cmd_COMPILE(Driver *d)
 {
     const char *name = opt_value(&d->options, OPT_TARGET, NULL);
@@ -201,6 +220,8 @@ int cmd_COMPILE(Driver *d)
         .acsl = opt_given(&d->options, OPT_ACSL),
         .with_main = opt_given(&d->options, OPT_MAIN),
         .triple = opt_value(&d->options, OPT_TRIPLE, NULL),
+        .exports = d->options.given[OPT_EXPORT].values.data,
+        .export_count = d->options.given[OPT_EXPORT].values.len,
     };
     if (!target)
         return driver_error(d, "%s",
@@ -212,6 +233,8 @@ int cmd_COMPILE(Driver *d)
     bool native = strcmp(target->name, "native") == 0;
     if (options.triple && !native)
         return driver_error(d, "--triple is for --target native");
+    if (options.export_count && strcmp(target->name, "wasm") != 0)
+        return driver_error(d, "--export is for --target wasm");
     const char *output = native                           ? split_native(d, &options)
                          : strcmp(target->name, "c") == 0 ? split_c(d, &options)
                                                           : split_wasm(d, &options);
@@ -223,6 +246,8 @@ int cmd_COMPILE(Driver *d)
     bool good = driver_prepare(d) && build_hir(&b, NULL);
     if (good)
         output_name(&b, "expressions", "e");
+    if (good && !check_exports(d, b.hir, &options))
+        return EXIT_USAGE;
     if (good && !options.name)
         options.name = first_module(b.program, b.hir);
     session_stage(d->session, "emit");

@@ -72,3 +72,10 @@ bool emit_is_constant(const HExpr *e)
     default: return false;
     }
 }
+
+bool emit_can_export(const HFunc *f)
+{
+    bool kind =
+        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_MIGRATE;
+    return kind && f->is_pub && !strchr(f->name, '<');
+}

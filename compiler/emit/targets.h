@@ -51,6 +51,9 @@ typedef struct EmitOptions {
     const char *triple; /* native: a target triple, or NULL for the host */
     /* for the native target: if not NULL, an object file for the JIT is emitted (jit/loader.h) */
     const EmitEntry *entry;
+    /* wasm: the qualified names of the functions to export; if there are none, all are exported */
+    const char *const *exports;
+    uint32_t export_count;
 } EmitOptions;
 
 enum {
@@ -62,6 +65,8 @@ enum {
 };
 
 typedef VEC(EmitFile) EmitFiles;
+
+bool emit_can_export(const HFunc *f); /* whether `f` is public and not generic */
 
 typedef struct EmitTarget {
     const char *name; /* as in --target */

@@ -632,11 +632,30 @@ void lw_early(Fn *fn, Expr *e)
     map_put(fn->a, &fn->early, map_key(e), fn_settled(fn, lw_value(fn, e)));
 }
 
+static bool may_call_host(const HExpr *e)
+{
+    return e->kind == HX_CALL_HOST || e->kind == HX_CALL_VALUE ||
+           (e->kind == HX_CALL && e->call.fn->effects & (HEFF_HOST | HEFF_EMITS));
+}
+
+/* Makes a call that may reach the host at once, and returns its result. Otherwise, the construct
+   that uses the value could move or omit the call; a gene literal, for example, puts its fields in
+   declaration order. The pass `simplify` removes the variable where that changes nothing. */
+static HExpr *in_source_order(Fn *fn, HExpr *e)
+{
+    if (!may_call_host(e))
+        return e;
+    if (e->type->kind != HT_UNIT)
+        return fn_temp(fn, e);
+    fn_do(fn, e, e->span);
+    return hx_unit(fn, e->span);
+}
+
 HExpr *lw_value(Fn *fn, Expr *e)
 {
     HExpr *early = fn->early.len ? map_get(&fn->early, map_key(e)) : NULL;
     if (!early)
-        return value_by_kind(fn, e);
+        return in_source_order(fn, value_by_kind(fn, e));
     /* Use the saved value only once. If `e` is lowered again, which can happen to a match guard, it
        must be evaluated again. */
     map_put(fn->a, &fn->early, map_key(e), NULL);

@@ -30,6 +30,9 @@ struct Seq {
     HLocal *index; /* the counter of the loop */
     SeqBody *head; /* see seq_on_head; may be NULL */
     void *head_data;
+    /* inside flat_map: the sequence that receives the elements, and the stage at which it does */
+    const Seq *outer;
+    uint32_t outer_stage;
     Span at;
 };
 
@@ -318,9 +321,19 @@ static bool is_plain_list(const Seq *s)
     return s->source == SRC_LIST && !s->stages.len && !s->reversed;
 }
 
+/* Whether one of the first `n` stages is `b`. */
+static bool has_stage(const Seq *s, uint32_t n, Builtin b)
+{
+    for (uint32_t i = 0; i < n; i++)
+        if (s->stages.data[i].b == b)
+            return true;
+    return false;
+}
+
 /* If the source can be indexed, implements leading take, skip and zip stages by adjusting the loop
    bounds. Returns the number of leading stages that need no counter of their own, because the loop
-   index gives them the element's position. */
+   index gives them the element's position. A skip after a map is not implemented in this way,
+   because the map must see the skipped elements. */
 static uint32_t set_bounds(Fn *fn, Seq *s)
 {
     if (s->source == SRC_RANGE)
@@ -336,7 +349,7 @@ static uint32_t set_bounds(Fn *fn, Seq *s)
             s->hi = smaller(fn, s->hi, hx_clone(fn, st->count), st->at);
         else if (st->b == BI_LIST_ZIP && st->other && is_plain_list(st->other))
             s->hi = smaller(fn, s->hi, source_length(fn, st->other), st->at);
-        else if (st->b == BI_LIST_SKIP) {
+        else if (st->b == BI_LIST_SKIP && !has_stage(s, i, BI_LIST_MAP)) {
             HExpr *hi = fn_settled(fn, s->hi);
             s->hi = hx_clone(fn, hi);
             s->lo = smaller(fn, hx_clone(fn, st->count), hi, st->at);
@@ -436,14 +449,27 @@ static void leave_when(Fn *fn, HExpr *cond, HStmtKind kind, uint32_t label, Span
     fn_leave(fn, outer);
 }
 
+/* Leaves the loop if a take or zip stage, from stage `from` on, accepts no more elements. This is
+   tested before an element is computed, because computing it may trap or call the host. */
+static void leave_when_full(Fn *fn, const Seq *s, uint32_t from)
+{
+    for (uint32_t i = from; i < s->stages.len; i++) {
+        const Stage *st = &s->stages.data[i];
+        if (st->in_bounds || (st->b != BI_LIST_TAKE && st->b != BI_LIST_ZIP))
+            continue;
+        HExpr *limit =
+            st->b == BI_LIST_TAKE ? hx_clone(fn, st->count) : source_length(fn, st->other);
+        HExpr *seen = hx_local(fn, st->counter, st->at);
+        leave_when(fn, hx_binary(fn, HB_GE, seen, limit, st->at), HS_BREAK, s->leave, st->at);
+    }
+    if (s->outer)
+        leave_when_full(fn, s->outer, s->outer_stage);
+}
+
 static Value *zip_with(Fn *fn, Rest *r, Stage *st, Value *v)
 {
     Seq *o = st->other;
     Span at = st->at;
-    if (!st->in_bounds)
-        leave_when(fn,
-                   hx_binary(fn, HB_GE, hx_local(fn, st->counter, at), source_length(fn, o), at),
-                   HS_BREAK, r->s->leave, at);
     HExpr *index = ordinal(fn, r, st);
     return pair(fn, v, value_of(fn, hx_elem(fn, hx_clone(fn, o->base), index, true, at)));
 }
@@ -488,6 +514,8 @@ static void run_flat(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
         HExpr *list = fn_temp(fn, lw_apply(fn, &st->f, &v, 1, st->at));
         f.inner = new_seq(fn, SRC_LIST, list, list->type->elem, st->at);
     }
+    f.inner->outer = r->s;
+    f.inner->outer_stage = i + 1;
     seq_on_head(f.inner, r->s->head, r->s->head_data);
     seq_run(fn, f.inner, NULL, flat_body, &f, st->at);
 }
@@ -511,28 +539,13 @@ static void run_inside(Fn *fn, Rest *r, uint32_t i, HExpr *cond, Value *v, Span 
     fn_leave(fn, outer);
 }
 
-/* Emits a take(n) stage. If n is a positive constant, the loop exits right after the n-th element,
-   without computing the next one. */
-static void run_taken(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
-{
-    Span at = st->at;
-    bool some = st->count->kind == HX_CONST && st->count->bits > 0;
-    HExpr *enough =
-        hx_binary(fn, HB_GE, hx_local(fn, st->counter, at), hx_clone(fn, st->count), at);
-    if (!some)
-        leave_when(fn, enough, HS_BREAK, r->s->leave, at);
-    fn_count_up(fn, st->counter, at);
-    run_stages(fn, r, i + 1, v);
-    if (some && !fn->dead)
-        leave_when(fn, enough, HS_BREAK, r->s->leave, at);
-}
-
 static void run_counted(Fn *fn, Rest *r, Stage *st, uint32_t i, Value *v)
 {
     Span at = st->at;
     HExpr *seen = hx_local(fn, st->counter, at);
     if (st->b == BI_LIST_TAKE) {
-        run_taken(fn, r, st, i, v);
+        fn_count_up(fn, st->counter, at);
+        run_stages(fn, r, i + 1, v);
         return;
     }
     HStmt *s = fn_if(fn, hx_binary(fn, HB_LT, seen, hx_clone(fn, st->count), at), at);
@@ -687,6 +700,7 @@ void seq_run(Fn *fn, Seq *s, const char *name, SeqBody *body, void *data, Span a
     Scope outer = fn_enter(fn, &loop->range.body);
     if (s->head)
         s->head(fn, value_of(fn, hx_local(fn, s->index, s->at)), s->head_data);
+    leave_when_full(fn, s, 0);
     run_stages(fn, &r, 0, element(fn, s));
     fn_leave(fn, outer);
 }

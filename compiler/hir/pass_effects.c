@@ -5,7 +5,8 @@
 
 typedef struct Gather {
     uint32_t found;
-    bool calls; /* the function contains a direct call, so its effects depend on its callees */
+    uint32_t indirect; /* the effects on the host that a call of a function value may have */
+    bool calls;        /* the function contains a call, so its effects depend on its callees */
     /* the function may run other functions indirectly, through closures, constraints or laws */
     bool runs_others;
     HExpr *const *alias_of;
@@ -54,8 +55,8 @@ static void gather_expr(void *user, HExpr **slot)
         hir_changed_operands(e, gather_change, g);
         break;
     case HX_CALL_VALUE:
-        g->runs_others = true;
-        g->found |= HEFF_TRAPS | HEFF_ALLOCS;
+        g->calls = g->runs_others = true;
+        g->found |= HEFF_TRAPS | HEFF_ALLOCS | g->indirect;
         break;
     case HX_CALL_HOST:
         g->found |= e->host.host->is_effect ? HEFF_EMITS : HEFF_HOST | HEFF_TRAPS;
@@ -119,10 +120,11 @@ static void gather_stmts(void *user, HBlock *b)
 /* Returns the effects of the body of `f`. `none` must be an array with a NULL entry for each local
    of `f`. It serves as the alias table when the body is a single `return`, which can have no
    aliases. */
-static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, bool *calls)
+static uint32_t effects_of(HProgram *p, HFunc *f, HExpr *const *none, uint32_t indirect,
+                           bool *calls)
 {
     bool simple = hir_is_one_return(f);
-    Gather g = {.alias_of = simple ? none : hir_aliases(p, f)};
+    Gather g = {.indirect = indirect, .alias_of = simple ? none : hir_aliases(p, f)};
     hir_block_exprs(&f->body, gather_expr, &g);
     if (!simple)
         gather_stmts(&g, &f->body);
@@ -153,15 +155,18 @@ bool pass_effects(HProgram *p)
     }
     HExpr *const *none = ARENA_ARRAY(p->arena, HExpr *, most + 1);
     add_laws(p);
+    uint32_t indirect = 0;
     for (bool changed = true; changed;) {
         changed = false;
         for (uint32_t i = p->funcs.len; i-- > 0;) {
             HFunc *f = p->funcs.data[i];
             if (!again[i])
                 continue;
-            uint32_t now = f->effects | effects_of(p, f, none, &again[i]);
+            uint32_t now = f->effects | effects_of(p, f, none, indirect, &again[i]);
             changed |= now != f->effects;
             f->effects = now;
+            if (f->kind == HF_CLOSURE)
+                indirect |= now & (HEFF_HOST | HEFF_EMITS);
         }
     }
     return true;

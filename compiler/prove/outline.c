@@ -175,8 +175,8 @@ static bool calls_host(const Outlines *o, const Outline *of)
     return of->has_host_call;
 }
 
-/* Testing HEFF_HOST alone would not suffice, because that flag ignores calls through function
-   values. */
+/* Testing HEFF_HOST alone would not suffice, because a function that is passed as an argument may
+   come from outside the program. */
 bool outline_is_pure(Outlines *o, HFunc *f)
 {
     for (uint32_t i = 0; i < f->nparams; i++)

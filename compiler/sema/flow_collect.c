@@ -162,6 +162,20 @@ static bool makes_heap(const Expr *call)
     return t && (t->kind == TY_STRING || type_has_heap(t));
 }
 
+/* If the operand `f` of a built-in method or an operator is a function, records a call of it. */
+static void call_operand(Collect *c, const Expr *f)
+{
+    if (!f || !f->type || type_resolve(f->type)->kind != TY_FUN)
+        return;
+    const ClosureInfo *info = f->kind == EX_CLOSURE ? f->closure.info : NULL;
+    bool inlined = f->kind == EX_CLOSURE && !(info && info->escapes);
+    const Def *d = flow_named(f);
+    if (d && d->kind == DEF_FUN)
+        collect_edge(c, collect_node(c, d->fun), EDGE_CALL, 0, f->span);
+    else if (!inlined && !(d && d->kind == DEF_VARIANT))
+        collect_edge(c, c->values, EDGE_CALL, 0, f->span);
+}
+
 static void call_builtin(Collect *c, Expr *e)
 {
     uint16_t b = e->call.target->builtin;
@@ -170,6 +184,9 @@ static void call_builtin(Collect *c, Expr *e)
     bool differs = b == BI_INT_ABS_DIFF && t && type_is_signed(t);
     if (traps(b) || sums || differs) {
         collect_effect(c, EFF_TRAPS, e->span);
+    }
+    for (uint32_t i = 0; i < e->call.args.len; i++) {
+        call_operand(c, e->call.args.data[i]);
     }
     if (makes_heap(e)) {
         collect_effect(c, EFF_ALLOCS, e->span);
@@ -297,6 +314,7 @@ static bool is_guarded(const Expr *place)
 
 static bool walk_binary(Collect *c, Expr *e)
 {
+    call_operand(c, flow_applied(e));
     bool open = walk(c, e->binary.left);
     bool both = walk(c, e->binary.right) && open;
     BinaryOp op = e->binary.op;
@@ -328,18 +346,27 @@ static bool cast_traps(const Expr *e)
     return type_bits(to) < need || (type_is_signed(from) && !type_is_signed(to));
 }
 
+/* If `e` names a function, it is used as a value, so any indirect call may invoke it. */
+static void note_function_value(Collect *c, const Expr *e)
+{
+    const Def *d = flow_named(e);
+    if (!d || d->kind != DEF_FUN) {
+        return;
+    }
+    FlowFun *node = c->node;
+    c->node = c->values;
+    call_function(c, d->fun, NULL, e->span);
+    c->node = node;
+}
+
 static void walk_name(Collect *c, Expr *e)
 {
     Def *d = e->name.def;
     if (!d || d->kind == DEF_LOCAL) {
         return;
     }
-    /* the function is used as a value, so any indirect call may invoke it */
     if (d->kind == DEF_FUN) {
-        FlowFun *node = c->node;
-        c->node = c->values;
-        call_function(c, d->fun, NULL, e->span);
-        c->node = node;
+        note_function_value(c, e);
     } else if ((d->kind == DEF_FIELD && in_system(c)) || place_of(e).root == PLACE_GLOBAL) {
         collect_effect(c, EFF_READS, e->span);
     }
@@ -658,7 +685,10 @@ static bool walk(Collect *c, Expr *e)
             collect_effect(c, EFF_READS, e->span);
         }
         return true;
-    case EX_FIELD: note_variant(c, e->field.def, e); return walk(c, e->field.base);
+    case EX_FIELD:
+        note_variant(c, e->field.def, e);
+        note_function_value(c, e);
+        return walk(c, e->field.base);
     case EX_CALL: return walk_call(c, e);
     case EX_BINARY: return walk_binary(c, e);
     case EX_UNARY: return walk_unary(c, e);

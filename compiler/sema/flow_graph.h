@@ -47,4 +47,18 @@ static inline uint64_t state_bit(uint32_t field)
     return UINT64_C(1) << (field < 63 ? field : 63);
 }
 
+/* Returns the definition that `e` names, as in `f` or `module.f`, or NULL. */
+static inline const Def *flow_named(const Expr *e)
+{
+    return e->kind == EX_NAME ? e->name.def : e->kind == EX_FIELD ? e->field.def : NULL;
+}
+
+/* Returns `f` if the binary expression `e` is `x |> f` or `f @ x`, and NULL otherwise. */
+static inline const Expr *flow_applied(const Expr *e)
+{
+    return e->binary.op == OP_PIPE    ? e->binary.right
+           : e->binary.op == OP_APPLY ? e->binary.left
+                                      : NULL;
+}
+
 #endif

@@ -99,6 +99,27 @@ static void check_change(Pass *p, const Expr *place, Span at)
     }
 }
 
+/* Reports a forbidden effect of calling `fun`. Returns true if there is none. */
+static bool check_effects(Pass *p, const FunInfo *fun, Span at)
+{
+    uint32_t bad = fun->flow->effects & p->forbidden;
+    if (bad) {
+        uint32_t bit;
+        const char *verb = effect_verb(bad, &bit);
+        explain(p, report(p, at, verb), fun->flow, bit);
+    }
+    return !bad;
+}
+
+/* If an operand of a built-in method or an operator names a function, checks a call of it. */
+static void check_operand(Pass *p, const Expr *f)
+{
+    const Def *d = f ? flow_named(f) : NULL;
+    if (d && d->kind == DEF_FUN && d->fun->flow) {
+        check_effects(p, d->fun, f->span);
+    }
+}
+
 static void check_call(Pass *p, const CallTarget *t, const Expr *receiver, Span at)
 {
     FunInfo *fun = flow_callee(t);
@@ -108,12 +129,7 @@ static void check_call(Pass *p, const CallTarget *t, const Expr *receiver, Span 
     if (!fun || !fun->flow) {
         return;
     }
-    uint32_t bad = fun->flow->effects & p->forbidden;
-    if (bad) {
-        uint32_t bit;
-        const char *verb = effect_verb(bad, &bit);
-        explain(p, report(p, at, verb), fun->flow, bit);
-    } else if (fun->self == SELF_MUT && receiver) {
+    if (check_effects(p, fun, at) && fun->self == SELF_MUT && receiver) {
         check_change(p, receiver, at);
     }
 }
@@ -126,6 +142,9 @@ static void visit(void *user, Expr *e)
     case EX_CALL:
         check_call(p, e->call.target, e->call.receiver, e->span);
         for (uint32_t i = 0; e->call.target && i < e->call.args.len; i++) {
+            if (e->call.target->kind == CALL_BUILTIN) {
+                check_operand(p, e->call.args.data[i]);
+            }
             if (call_changes_argument(e, i)) {
                 check_change(p, e->call.args.data[i], e->span);
             }
@@ -137,7 +156,10 @@ static void visit(void *user, Expr *e)
             report(p, e->span, "can return from the function");
         }
         break;
-    case EX_BINARY: check_call(p, e->binary.target, e->binary.left, e->span); break;
+    case EX_BINARY:
+        check_operand(p, flow_applied(e));
+        check_call(p, e->binary.target, e->binary.left, e->span);
+        break;
     case EX_UNARY: check_call(p, e->unary.target, e->unary.operand, e->span); break;
     case EX_ASSIGN:
         if (!e->assign.declares) {
@@ -190,6 +212,8 @@ static void check_extern(Pass *p, const FunInfo *fun)
         diag_note(p->diags, d,
                   "effects are sent after the outermost call has succeeded, so there "
                   "is no result yet");
+        diag_note(p->diags, d,
+                  "for a host function that acts at once and returns a value, use `extern fun`");
     }
     for (uint32_t i = 0; i < decl->params.len; i++) {
         if (decl->params.data[i].is_mut) {

@@ -302,6 +302,7 @@ typedef struct Results {
 
 typedef struct dol_Inner {
     dol_Allocator memory;
+    Buffer hosts;    /* contains HostTables */
     Results results; /* replaces dol_System.results if `share_results` is set */
     bool share_results;
     /* `temporary` is the memory for calls that do not run on a system. `failure` is the memory for
@@ -343,7 +344,6 @@ typedef struct dol_Inner {
     /* On WebAssembly, after an effect has failed: the offset in `effects` of the first unsent
        effect. Otherwise SIZE_MAX. */
     size_t unsent;
-    Buffer hosts; /* contains HostTables */
     bool failing; /* an error is being recorded */
     /* `error` is the latest error. On WebAssembly, `first` is the error of the first effect that
        failed. */
@@ -534,8 +534,10 @@ void dol_undo(dol_Context *ctx, size_t to);
    because the linker cannot remove unused functions that are in the table. */
 #if defined __wasm__
 #define DOL_FLAT __attribute__((always_inline))
+#define DOL_OPTIONAL DOL_APART /* not inlined, so that compiler/emit/wasm/trim.c can remove it */
 #else
 #define DOL_FLAT
+#define DOL_OPTIONAL
 #endif
 /* Like dol_call, but does not clear the previous error before the call. */
 bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol_Context *, void *),

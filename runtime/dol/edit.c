@@ -256,7 +256,7 @@ bool dol_edit_close(dol_Context *ctx, void *list, uint64_t index, void *item, si
     return true;
 }
 
-void dol_undo_edit(dol_Inner *inner, const ItemsChange *r)
+DOL_OPTIONAL void dol_undo_edit(dol_Inner *inner, const ItemsChange *r)
 {
     count_items(r, true);
     memcpy(r->change.at, r + 1, r->change.size);

@@ -13,24 +13,30 @@ const dol_Function *dol_find(const dol_Module *const *modules, uint32_t count, c
 typedef struct Invocation {
     dol_System *system;
     const dol_Function *function;
-    bool read; /* whether the arguments are read from `text` */
     void *const *given;
     dol_String text;
     void *result;
     dol_String *written; /* receives the result as JSON, or NULL */
 } Invocation;
 
+static DOL_OPTIONAL void *copy_argument(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    void *copy = dol_alloc(ctx, type->size);
+    dol_copy(ctx, type, value, copy);
+    return copy;
+}
+
 /* Fills `args` with pointers to the state, if any, and to the arguments. A method's arguments are
    deep-copied if they contain pointers, because they may point into the result of an earlier call.
    That memory could be freed while the result of this call still refers to it. */
-static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **args)
+static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, bool json, void **args)
 {
     uint32_t state = v->system != NULL;
     const dol_Param *params = state ? v->function->params + state : v->function->params;
     uint32_t count = v->function->count - state;
     if (state)
         args[0] = dol_state(ctx);
-    if (v->read) {
+    if (json) {
         dol_json_read_args(ctx, params, count, v->text, args + state);
         return;
     }
@@ -38,29 +44,38 @@ static DOL_FLAT void take_args(dol_Context *ctx, const Invocation *v, void **arg
         args[state + i] = v->given[i];
         if (!state || params[i].is_mut || !(params[i].type->flags & DOL_POINTS))
             continue;
-        args[state + i] = dol_alloc(ctx, params[i].type->size);
-        dol_copy(ctx, params[i].type, v->given[i], args[state + i]);
+        args[state + i] = copy_argument(ctx, params[i].type, v->given[i]);
     }
 }
 
-void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args)
+DOL_OPTIONAL void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args)
 {
     for (uint32_t i = dol_running(ctx) != NULL; i < f->count; i++) /* skip the state */
         if (f->params[i].type->flags & (DOL_VALIDATED | DOL_HAS_LAWS))
             dol_check_input(ctx, f->params[i].type, args[i]);
 }
 
-static DOL_FLAT void invoke(dol_Context *ctx, void *data)
+static DOL_FLAT void invoke(dol_Context *ctx, const Invocation *v, bool json)
 {
-    const Invocation *v = data;
     const dol_Function *f = v->function;
     void **args = dol_alloc(ctx, (f->count + 1u) * sizeof *args);
-    take_args(ctx, v, args);
+    take_args(ctx, v, json, args);
     dol_check_args(ctx, f, args);
     void *result = v->result ? v->result : dol_alloc(ctx, f->result->size);
     f->invoke(ctx, args, result);
-    if (v->written)
+    if (json && v->written)
         *v->written = dol_json_write(ctx, f->result, result);
+}
+
+/* There are two bodies so that a WebAssembly module that uses only this one has no JSON reader. */
+static DOL_FLAT void invoke_values(dol_Context *ctx, void *data)
+{
+    invoke(ctx, data, false);
+}
+
+static DOL_FLAT void invoke_json(dol_Context *ctx, void *data)
+{
+    invoke(ctx, data, true);
 }
 
 static bool fits(const dol_System *system, const dol_Function *f)
@@ -71,13 +86,13 @@ static bool fits(const dol_System *system, const dol_Function *f)
 bool dol_invoke(dol_Context *ctx, dol_System *system, const dol_Function *function,
                 void *const *args, void *result)
 {
-    Invocation v = {system, function, false, args, {"", 0}, result, NULL};
-    return fits(system, function) && dol_call(ctx, system, invoke, &v);
+    Invocation v = {system, function, args, {"", 0}, result, NULL};
+    return fits(system, function) && dol_call(ctx, system, invoke_values, &v);
 }
 
 bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *function,
                      dol_String args, dol_String *result)
 {
-    Invocation v = {system, function, true, NULL, args, NULL, result};
-    return fits(system, function) && dol_call(ctx, system, invoke, &v);
+    Invocation v = {system, function, NULL, args, NULL, result};
+    return fits(system, function) && dol_call(ctx, system, invoke_json, &v);
 }

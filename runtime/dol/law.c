@@ -219,7 +219,7 @@ static void learn(dol_Context *ctx, const dol_Law *law, size_t offset)
     system->known = k;
 }
 
-void dol_forget_known(dol_System *system, const Known *until)
+DOL_OPTIONAL void dol_forget_known(dol_System *system, const Known *until)
 {
     while (system->known != until) {
         Known *k = system->known;
@@ -509,7 +509,7 @@ static void check_fields(dol_Context *ctx, const dol_Field *f, uint32_t count, c
         dol_check_laws(ctx, f[i].type, value + f[i].offset);
 }
 
-void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value)
+DOL_OPTIONAL void dol_check_laws(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     if (!(type->flags & DOL_HAS_LAWS) || ctx->inner->no_laws)
         return;

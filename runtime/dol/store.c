@@ -620,7 +620,7 @@ static DOL_APART void store_references(Store *s, char *was, char *is)
     inner->pairs.len = 0;
 }
 
-void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first)
+DOL_OPTIONAL void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first)
 {
     Store s = {.ctx = ctx, .system = system, .first = first};
     dol_Inner *inner = ctx->inner;
@@ -640,7 +640,7 @@ void dol_store(dol_Context *ctx, dol_System *system, void *state, uint64_t first
     }
 }
 
-void dol_forget(dol_Context *ctx, dol_System *system)
+DOL_OPTIONAL void dol_forget(dol_Context *ctx, dol_System *system)
 {
     Buffer *pairs = &ctx->inner->pairs;
     for (size_t i = 0; i < pairs->len; i += sizeof(Pair))
@@ -671,7 +671,7 @@ static void give_back(Store *s, Head *h)
     dol_heap_give(&s->system->heap, h, h->bytes);
 }
 
-void dol_reclaim(dol_Context *ctx, dol_System *system)
+DOL_OPTIONAL void dol_reclaim(dol_Context *ctx, dol_System *system)
 {
     enum { LEAST = 64 };
     Store s = {.ctx = ctx, .system = system};

@@ -77,7 +77,7 @@ dol_System *dol_system_new(dol_Context *ctx, const dol_Type *type, const void *s
     return NULL;
 }
 
-void dol_system_free(dol_System *system)
+DOL_OPTIONAL void dol_system_free(dol_System *system)
 {
     if (!system)
         return;

@@ -314,7 +314,7 @@ static void write_items(Writer *w, const dol_Type *type, const void *value)
     close(w, ']');
 }
 
-static void write_json_float(Text *t, double v, bool single)
+static DOL_OPTIONAL void write_json_float(Text *t, double v, bool single)
 {
     bool text = isnan(v) || isinf(v);
     if (text)

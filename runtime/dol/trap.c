@@ -33,7 +33,7 @@ static void begin(dol_Context *ctx, dol_TrapKind kind, const char *at)
     dol_region_enter(ctx, &ctx->inner->failure);
 }
 
-static void add_value(dol_Context *ctx, const dol_Type *type, const void *value)
+static DOL_OPTIONAL void record_operand(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     dol_List_String *values = &ctx->inner->error.values;
     dol_String text = dol_json_write(ctx, type, value);
@@ -49,7 +49,10 @@ void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at)
 void dol_trap_text(dol_Context *ctx, dol_TrapKind kind, const char *at, dol_String message)
 {
     begin(ctx, kind, at);
-    dol_copy(ctx, &dol_String_type, &message, &ctx->inner->error.message);
+    /* dol_copy would add the code for every other type to a small WebAssembly module. */
+    const char *copy =
+        message.len ? memcpy(dol_alloc(ctx, message.len), message.data, message.len) : "";
+    ctx->inner->error.message = (dol_String){copy, message.len};
     dol_unwind(ctx);
 }
 
@@ -57,7 +60,7 @@ void dol_trap_value(dol_Context *ctx, dol_TrapKind kind, const char *at, const d
                     const void *value)
 {
     begin(ctx, kind, at);
-    add_value(ctx, type, value);
+    record_operand(ctx, type, value);
     dol_unwind(ctx);
 }
 
@@ -66,31 +69,31 @@ void dol_trap_law(dol_Context *ctx, const dol_Law *law, const void *const *args)
     begin(ctx, DOL_TRAP_LAW, law->at);
     ctx->inner->error.message = dol_str(law->name);
     for (uint32_t i = 0; i < law->count; i++)
-        add_value(ctx, law->params[i], args[i]);
+        record_operand(ctx, law->params[i], args[i]);
     dol_unwind(ctx);
 }
 
 void dol_trap_int(dol_Context *ctx, dol_TrapKind kind, const char *at, int64_t a, int64_t b)
 {
     begin(ctx, kind, at);
-    add_value(ctx, &dol_Int64_type, &a);
-    add_value(ctx, &dol_Int64_type, &b);
+    record_operand(ctx, &dol_Int64_type, &a);
+    record_operand(ctx, &dol_Int64_type, &b);
     dol_unwind(ctx);
 }
 
 void dol_trap_uint(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_t a, uint64_t b)
 {
     begin(ctx, kind, at);
-    add_value(ctx, &dol_UInt64_type, &a);
-    add_value(ctx, &dol_UInt64_type, &b);
+    record_operand(ctx, &dol_UInt64_type, &a);
+    record_operand(ctx, &dol_UInt64_type, &b);
     dol_unwind(ctx);
 }
 
 void dol_trap_count(dol_Context *ctx, dol_TrapKind kind, const char *at, int64_t a, uint64_t n)
 {
     begin(ctx, kind, at);
-    add_value(ctx, &dol_Int64_type, &a);
-    add_value(ctx, &dol_UInt64_type, &n);
+    record_operand(ctx, &dol_Int64_type, &a);
+    record_operand(ctx, &dol_UInt64_type, &n);
     dol_unwind(ctx);
 }
 
@@ -98,9 +101,9 @@ void dol_trap_uint3(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_
                     uint64_t c)
 {
     begin(ctx, kind, at);
-    add_value(ctx, &dol_UInt64_type, &a);
-    add_value(ctx, &dol_UInt64_type, &b);
-    add_value(ctx, &dol_UInt64_type, &c);
+    record_operand(ctx, &dol_UInt64_type, &a);
+    record_operand(ctx, &dol_UInt64_type, &b);
+    record_operand(ctx, &dol_UInt64_type, &c);
     dol_unwind(ctx);
 }
 

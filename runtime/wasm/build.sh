@@ -1,6 +1,6 @@
 #!/bin/sh
-# build.sh SRCDIR CLANG LD OUT.h: links libdol and the files of this folder to one WebAssembly
-# module, and writes it as a C array.
+# build.sh SRCDIR CLANG LD OUT.h: links libdol and the files of this folder to a WebAssembly
+# module, once with a small and once with a large stack, and writes both as C arrays.
 set -eu
 src=$1 clang=$2 ld=$3 out=$4
 work=$(mktemp -d "${TMPDIR:-/tmp}/dol-wasm-XXXXXX")
@@ -16,15 +16,21 @@ for file in dol/*.c wasm/*.c; do
         -mbulk-memory -mnontrapping-fptoint -msign-ext -U__SIZEOF_INT128__ \
         -isystem wasm/include -c "$file" -o "$work/$(basename "$file" .c).o"
 done
-# The stack comes first, so that an overflow reaches the end of memory and overwrites no data.
-"$ld" --no-entry --export-all --stack-first -z stack-size=4194304 --growable-table --lto-O2 \
-    -o "$work/dol.wasm" "$work"/*.o
 cd - >/dev/null
-{
-    echo "/* Made by runtime/wasm/build.sh from runtime/dol and runtime/wasm. */"
-    echo "static const unsigned char wasm_runtime_bytes[] = {"
+
+# array NAME STACK_BYTES: links the module and prints it.
+array() {
+    # The stack comes first, so that an overflow reaches the end of memory and overwrites no data.
+    "$ld" --no-entry --export-all --stack-first -z stack-size="$2" --growable-table --lto-O2 \
+        -o "$work/dol.wasm" "$work"/*.o
+    echo "static const unsigned char $1[] = {"
     od -An -v -tu1 "$work/dol.wasm" | sed 's/^ *//; s/  */,/g; s/$/,/'
     echo "};"
-    echo "enum { wasm_runtime_size = $(wc -c <"$work/dol.wasm" | tr -d ' ') };"
+}
+
+{
+    echo "/* Made by runtime/wasm/build.sh from runtime/dol and runtime/wasm. */"
+    array wasm_runtime_small 98304 # leaves room in two pages for data and the first chunk of heap
+    array wasm_runtime_large 4194304
 } >"$out.tmp"
 mv "$out.tmp" "$out"

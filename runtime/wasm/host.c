@@ -47,14 +47,15 @@ static void give(void *user, void *block, size_t size)
 
 /* ---- the context */
 
-static dol_Inner inner = {.memory = {take, give, NULL},
-                          .cache.memory = {take, give, NULL},
-                          .region = &inner.temporary,
-                          .last_change = SIZE_MAX};
+/* The back end initialises the member `hosts`, so that a module needs no start function. */
+dol_Inner dol_wasm_inner = {.memory = {take, give, NULL},
+                            .cache.memory = {take, give, NULL},
+                            .region = &dol_wasm_inner.temporary,
+                            .last_change = SIZE_MAX};
 dol_Context dol_wasm_context = {.serial = DOL_FIRST_SERIAL,
                                 .floor = DOL_FIRST_SERIAL,
                                 .depth_limit = DOL_CALLS_DEEP,
-                                .inner = &inner,
+                                .inner = &dol_wasm_inner,
                                 .max_growth = DOL_REUSE_AFTER - 1};
 
 extern unsigned char __global_base; /* the shadow stack begins here and grows downwards */
@@ -259,6 +260,14 @@ uint32_t dol_wasm_error_kind(void)
 const char *dol_wasm_error_at(void)
 {
     return dol_error(CTX)->at;
+}
+
+/* Returns the message of the latest error or, if it has none, the first violated condition. The
+   text may be empty. Allocates nothing, so it also works after memory has run out. */
+const dol_String *dol_wasm_error_text(void)
+{
+    const dol_Error *e = dol_error(CTX);
+    return !e->message.len && e->violations.len ? &e->violations.data[0].conjunct : &e->message;
 }
 
 /* Aborts the running call with a trap of this kind and message, because a host function has failed.

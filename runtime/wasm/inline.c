@@ -19,6 +19,13 @@ void wdol_again(dol_Context *ctx, dol_Loop *loop)
     dol_again(loop);
 }
 
+/* Like dol_copy for a string in place, but does not need the code for all other types. */
+void wdol_own_string(dol_Context *ctx, dol_String *s)
+{
+    if (s->len)
+        s->data = memcpy(dol_alloc(ctx, s->len), s->data, s->len);
+}
+
 WRAP(void *, alloc, (dol_Context * ctx, size_t size), (ctx, size))
 WRAP(void *, list_item,
      (dol_Context * ctx, void *list, uint64_t index, size_t size, const char *at),

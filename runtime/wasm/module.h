@@ -4,7 +4,7 @@
 
 #include "../dol/dol_inner.h"
 
-/* The back end (types.c, check.c, laws.c, call.c and invoke.c in compiler/emit/wasm) and the
+/* The back end (types.c, check.c, laws.c, call.c, host.c, invoke.c in compiler/emit/wasm) and the
    JavaScript loader hard-code the sizes and offsets of these structs. If an assertion here fails,
    update them too. */
 #define AT(T, member, offset) _Static_assert(offsetof(T, member) == (offset), #T "." #member)
@@ -47,6 +47,9 @@ AT(dol_Function, params, 12);
 AT(dol_Function, invoke, 20);
 SIZE(dol_Module, 16);
 AT(dol_Module, functions, 8);
+AT(dol_Inner, hosts, 12);
+AT(Buffer, len, 4);
+SIZE(HostTable, 8);
 SIZE(dol_Code, 12);
 SIZE(dol_Fun, 8);
 SIZE(dol_List, 12);

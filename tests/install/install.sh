@@ -14,6 +14,7 @@ printf 'module a @ 1.0.0\n\npub fun f(d: Duration) -> Float64 {\n    d.as_second
 "$prefix/bin/dolc" check "$scratch/a.dol" >"$scratch/out" 2>&1 && r=yes || r=no
 say $r "the installed command finds its standard library"
 for file in include/dolc.h share/man/man1/dolc.1 share/bash-completion/completions/dolc \
+    share/dolc/stdlib/enr/spirit.dol \
     share/dolc/stdlib/prelude.dol share/dolc/specs/enr/core.dol lib/pkgconfig/libdolc.pc; do
     [ -f "$prefix/$file" ] && r=yes || r=no
     say $r "$file is there"

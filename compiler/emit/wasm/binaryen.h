@@ -16,7 +16,7 @@
     F(ConstGetValueI32) F(SetMemory) F(GetTable) F(GetTableByIndex) F(TableGetName) \
     F(TableGetInitial) F(TableSetInitial) F(AddActiveElementSegment) F(GetFunction) \
     F(GetNumExports) F(GetExportByIndex) F(ExportGetName) F(ExportGetKind) F(ExportGetValue) \
-    F(ExternalGlobal) F(RemoveExport) F(SetStart) F(CallIndirect) F(Select) F(TypeArity) \
+    F(ExternalGlobal) F(RemoveExport) F(FunctionSetBody) F(CallIndirect) F(Select) F(TypeArity) \
     F(TypeExpand) F(FunctionSetLocalName) F(FunctionSetDebugLocation) \
     F(ModuleAddDebugInfoFileName) F(TypeCreate) F(TypeNone) F(TypeInt32) F(TypeInt64) \
     F(TypeFloat32) F(TypeFloat64) F(TypeUnreachable) F(TypeAuto) F(FeatureMVP) \

@@ -94,20 +94,30 @@ void wasm_add_table(WGen *g)
                                wasm_i32(g, g->table_base));
 }
 
-/* Adds the program's static data to the module. The heap must start after that data, so a second
-   data segment sets libdol's variable dol_wasm_heap to the end of the data. */
+static uint32_t data_end(const WGen *g)
+{
+    return (g->data_base + (uint32_t)g->data.len + 15) & ~15u;
+}
+
+static void add_segment(WGen *g, uint32_t address, const char *bytes, BinaryenIndex size)
+{
+    bool passive = false;
+    WExpr offset = wasm_i32(g, address);
+    g->b->SetMemory(g->module, (data_end(g) + WASM_PAGE - 1) / WASM_PAGE, 65536, NULL, &bytes,
+                    &passive, &offset, &size, 1, false);
+}
+
+void wasm_set_runtime_word(WGen *g, uint32_t address, uint32_t v)
+{
+    char bytes[4];
+    for (unsigned i = 0; i < sizeof bytes; i++)
+        bytes[i] = (char)(v >> (8 * i));
+    add_segment(g, address, bytes, sizeof bytes);
+}
+
+/* Adds the program's static data to the module, and makes the heap start after it. */
 void wasm_add_data(WGen *g)
 {
-    const Binaryen *b = g->b;
-    uint32_t end = (g->data_base + (uint32_t)g->data.len + 15) & ~15u;
-    char heap[4];
-    for (unsigned i = 0; i < 4; i++)
-        heap[i] = (char)(end >> (8 * i));
-    const char *segments[] = {g->data.data ? g->data.data : "", heap};
-    bool passive[] = {false, false};
-    WExpr offsets[] = {wasm_i32(g, g->data_base),
-                       wasm_i32(g, wasm_runtime_address(g, "dol_wasm_heap"))};
-    BinaryenIndex sizes[] = {(BinaryenIndex)g->data.len, sizeof heap};
-    b->SetMemory(g->module, (end + WASM_PAGE - 1) / WASM_PAGE, 65536, NULL, segments, passive,
-                 offsets, sizes, 2, false);
+    add_segment(g, g->data_base, g->data.data ? g->data.data : "", (BinaryenIndex)g->data.len);
+    wasm_set_runtime_word(g, wasm_runtime_address(g, "dol_wasm_heap"), data_end(g));
 }

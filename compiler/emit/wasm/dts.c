@@ -295,7 +295,7 @@ static void declare_system(WGen *g, Out *o, const HType *state)
     bool has_free = false;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
         const HFunc *f = g->hp->funcs.data[i];
-        if (!wasm_is_shown(f) || f->kind != HF_SYSTEM || f->locals.data[0]->type != state)
+        if (!wasm_is_shown(g, f) || f->kind != HF_SYSTEM || f->locals.data[0]->type != state)
             continue;
         doc(o, f->doc, 4);
         const char *name = strrchr(f->name, '.') + 1;
@@ -354,7 +354,7 @@ static void functions(WGen *g, Out *o)
 {
     Funcs fs = {0};
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)
-        if (wasm_is_shown(g->hp->funcs.data[i]) && g->hp->funcs.data[i]->kind != HF_SYSTEM)
+        if (wasm_is_shown(g, g->hp->funcs.data[i]) && g->hp->funcs.data[i]->kind != HF_SYSTEM)
             vec_push(g->arena, &fs, g->hp->funcs.data[i]);
     if (fs.len)
         qsort(fs.data, fs.len, sizeof *fs.data, by_name);

@@ -36,8 +36,13 @@ uint32_t wasm_frame_slot(WFunc *f, uint32_t size, uint32_t align)
     return at;
 }
 
-const char *wasm_name(const WGen *g, const HFunc *fn)
+const char *wasm_name(WGen *g, const HFunc *fn)
 {
+    if (!g->names[fn->id]) {
+        bool taken = g->b->GetFunction(g->module, fn->name) != NULL; /* by libdol */
+        g->names[fn->id] = taken ? arena_printf(g->arena, "%s'", fn->name) : fn->name;
+        vec_push(g->arena, &g->reached, g->hp->funcs.data[fn->id]);
+    }
     return g->names[fn->id];
 }
 
@@ -210,6 +215,7 @@ void wasm_func_close(WFunc *f, const char *name, BinaryenType params, BinaryenTy
         refuse(f, arena_printf(f->g->arena, "a function of %d variables", LOCALS));
     WSeq whole = {0};
     uint32_t size = (f->most + 15) & ~15u;
+    f->g->frame_bytes += size;
     if (size) {
         WExpr fp = b->Binary(M(f), b->SubInt32(), stack_pointer(f), wasm_i32(f->g, size));
         vec_push(

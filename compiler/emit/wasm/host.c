@@ -11,7 +11,7 @@ static const char *short_name(const HHost *h)
     return dot ? dot + 1 : h->name;
 }
 
-/* Returns the key that identifies the module of `h` in calls to dol_context_set_host. The key is
+/* Returns the key that identifies the module of `h` in the host tables of libdol. The key is
    the address of the module's name string. */
 static uint32_t key_of(WGen *g, const HHost *h)
 {
@@ -90,7 +90,9 @@ static void take_result(WFunc *f, HHost *h, WDest at, WSeq *seq)
         vec_push(g->arena, seq,
                  g->b->If(g->module, g->b->Unary(g->module, g->b->EqZInt32(), valid), bad, NULL));
     }
-    if (wasm_layout(g, t)->points)
+    if (t->kind == HT_STRING)
+        vec_push(g->arena, seq, RT(g, "wdol_own_string", none, wasm_dest(f, at)));
+    else if (wasm_layout(g, t)->points)
         vec_push(g->arena, seq,
                  RT(g, "dol_copy", none, wasm_desc(g, t), wasm_dest(f, at), wasm_dest(f, at)));
 }
@@ -204,4 +206,27 @@ const char *wasm_host(WGen *g, HHost *h)
     bool number = wasm_is_number(g, h->result) && !h->is_effect;
     wasm_func_close(&f, name, params, number ? wasm_type(g, h->result) : g->b->TypeNone(), &seq);
     return name;
+}
+
+/* ---- libdol's list of the modules whose host functions are available ---- */
+
+enum { HOST_TABLE_SIZE = 8, INNER_HOSTS = 12 }; /* see runtime/wasm/module.h */
+
+/* Every module is available at first, because instantiation has resolved the imports. libdol only
+   tests whether a table is NULL, and accepts several entries for one module. */
+void wasm_add_host_tables(WGen *g)
+{
+    g->host_tables = wasm_data_space(g, (size_t)g->imports.len * HOST_TABLE_SIZE, 4);
+    for (uint32_t i = 0; i < g->imports.len; i++) {
+        uint32_t key = key_of(g, (const HHost *)(uintptr_t)g->imports.entries[i].key);
+        wasm_put32(g, g->host_tables + i * HOST_TABLE_SIZE, key);
+        wasm_put32(g, g->host_tables + i * HOST_TABLE_SIZE + 4, key);
+    }
+}
+
+void wasm_register_hosts(WGen *g)
+{
+    uint32_t buffer = wasm_runtime_address(g, "dol_wasm_inner") + INNER_HOSTS;
+    wasm_set_runtime_word(g, buffer, g->host_tables);
+    wasm_set_runtime_word(g, buffer + 4, g->imports.len * HOST_TABLE_SIZE);
 }

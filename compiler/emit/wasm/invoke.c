@@ -8,11 +8,12 @@
 
 enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 16 };
 
-bool wasm_is_shown(const HFunc *f)
+bool wasm_is_shown(const WGen *g, const HFunc *f)
 {
-    bool kind =
-        f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM || f->kind == HF_MIGRATE;
-    return kind && f->is_pub && !strchr(f->name, '<');
+    bool selected = !g->options->export_count;
+    for (uint32_t i = 0; i < g->options->export_count; i++)
+        selected |= strcmp(g->options->exports[i], f->name) == 0;
+    return selected && emit_can_export(f);
 }
 
 /* ---- dol_Function descriptors ---- */
@@ -54,6 +55,7 @@ static uint32_t param_rows(WGen *g, const HFunc *fn)
         const HLocal *l = fn->locals.data[i];
         uint32_t at = rows + i * PARAM_SIZE, name = wasm_text(g, l->name, strlen(l->name));
         uint32_t type = wasm_descriptor(g, l->type);
+        g->uses.checked_arguments |= l->type->validated || l->type->has_laws;
         wasm_put32(g, at, name);
         wasm_put32(g, at + 4, type);
         wasm_put32(g, at + 8, l->kind == HL_REF);
@@ -167,7 +169,7 @@ static void export_checker(WGen *g, HType *t)
     b->AddFunctionExport(g->module, name, name);
 }
 
-static void export_types(WGen *g)
+static void export_checkers(WGen *g)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
         HType *t = g->hp->types.data[i];
@@ -175,6 +177,10 @@ static void export_types(WGen *g)
         if (gene && t->is_pub && t->validated && !strchr(t->name, '<'))
             export_checker(g, t);
     }
+}
+
+static void export_destructors(WGen *g)
+{
     for (uint32_t i = 0; i < g->hp->systems.len; i++)
         g->b->AddFunctionExport(g->module, "dol_system_free",
                                 arena_printf(g->arena, "%s#free", g->hp->systems.data[i]->name));
@@ -236,54 +242,66 @@ static void export_hosts(WGen *g)
     export_rows(g, "dol_hosts", rows, n);
 }
 
-static bool has_effects(const HProgram *p)
+static bool has_effects(const WGen *g)
 {
-    for (uint32_t i = 0; i < p->hosts.len; i++)
-        if (p->hosts.data[i]->is_effect)
+    for (uint32_t i = 0; i < g->imports.len; i++)
+        if (((const HHost *)(uintptr_t)g->imports.entries[i].key)->is_effect)
             return true;
     return false;
 }
 
+/* Exports libdol's function dol_wasm_NAME as dol_NAME. */
+static void export_runtime(WGen *g, const char *name)
+{
+    g->b->AddFunctionExport(g->module, arena_printf(g->arena, "dol_wasm_%s", name),
+                            arena_printf(g->arena, "dol_%s", name));
+}
+
+static void export_reflection(WGen *g, uint32_t rows, uint32_t n)
+{
+    static const char *const names[] = {"error", "host_missing", "invoke",
+                                        "new",   "collect",      "flat"};
+    export_rows(g, "dol_functions", rows, n);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        export_runtime(g, names[i]);
+    g->b->AddFunctionExport(g->module, "dol_system_free", "dol_free");
+    if (g->hp->systems.len) {
+        export_runtime(g, "snapshot");
+        export_runtime(g, "restore");
+    }
+}
+
+void wasm_host_exports(WGen *g)
+{
+    if (wasm_has_reflection(g))
+        export_hosts(g);
+    if (has_effects(g))
+        export_runtime(g, "send_rest");
+}
+
 void wasm_exports(WGen *g)
 {
-    static const struct {
-        const char *name, *function;
-    } own[] = {{"dol_alloc", "dol_wasm_alloc"},
-               {"dol_reset", "dol_wasm_reset"},
-               {"dol_error", "dol_wasm_error"},
-               {"dol_error_kind", "dol_wasm_error_kind"},
-               {"dol_error_at", "dol_wasm_error_at"},
-               {"dol_abandon", "dol_wasm_abandon"},
-               {"dol_host_missing", "dol_wasm_host_missing"},
-               {"dol_invoke", "dol_wasm_invoke"},
-               {"dol_new", "dol_wasm_new"},
-               {"dol_free", "dol_system_free"},
-               {"dol_collect", "dol_wasm_collect"},
-               {"dol_flat", "dol_wasm_flat"},
-               {"dol_snapshot", "dol_wasm_snapshot"},
-               {"dol_restore", "dol_wasm_restore"}};
-    /* The first ALWAYS entries of `own` are exported from every module. The last two, dol_snapshot
-       and dol_restore, are exported only if the program has a system. */
-    enum { ALWAYS = sizeof own / sizeof *own - 2 };
+    static const char *const always[] = {"alloc",    "reset",      "error_kind",
+                                         "error_at", "error_text", "abandon"};
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)
-        n += wasm_is_shown(g->hp->funcs.data[i]);
+        n += wasm_is_shown(g, g->hp->funcs.data[i]);
     uint32_t rows = wasm_data_space(g, (size_t)n * FUNCTION_SIZE, 4);
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
         HFunc *fn = g->hp->funcs.data[i];
-        if (!wasm_is_shown(fn))
+        if (!wasm_is_shown(g, fn))
             continue;
         uint32_t row = rows + FUNCTION_SIZE * next++;
         put_row(g, row, fn);
         export_function(g, fn, row);
     }
-    export_types(g);
-    export_rows(g, "dol_functions", rows, n);
-    export_hosts(g);
-    for (size_t i = 0; i < (g->hp->systems.len ? sizeof own / sizeof *own : ALWAYS); i++)
-        g->b->AddFunctionExport(g->module, own[i].function, own[i].name);
-    if (has_effects(g->hp))
-        g->b->AddFunctionExport(g->module, "dol_wasm_send_rest", "dol_send_rest");
+    if (!g->options->export_count)
+        export_checkers(g);
+    export_destructors(g);
+    for (size_t i = 0; i < sizeof always / sizeof *always; i++)
+        export_runtime(g, always[i]);
+    if (wasm_has_reflection(g))
+        export_reflection(g, rows, n);
     if (g->options->with_main)
         add_program(g, rows, n);
 }

@@ -115,7 +115,7 @@ void wasm_layout_json(WGen *g, const char *name, EmitFiles *files)
     out_str(&o, "\n  },\n  \"functions\": {");
     sep = "\n";
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        if (!wasm_is_shown(g->hp->funcs.data[i]))
+        if (!wasm_is_shown(g, g->hp->funcs.data[i]))
             continue;
         out_str(&o, sep);
         function(g, &o, g->hp->funcs.data[i]);

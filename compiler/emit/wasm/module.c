@@ -7,57 +7,60 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Chooses the wasm name of each function: its DOL name, with a ' appended if libdol has a function
-   of that name. */
-static void name_functions(WGen *g)
+/* Translates the reached functions, starting at index `done`, and those that they reach in turn.
+   Returns their total number. */
+static uint32_t add_functions(WGen *g, uint32_t done)
 {
-    g->names = ARENA_ARRAY(g->arena, const char *, g->hp->funcs.len + 1);
-    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        const HFunc *f = g->hp->funcs.data[i];
-        bool taken = g->b->GetFunction(g->module, f->name) != NULL;
-        g->names[f->id] = taken ? arena_printf(g->arena, "%s'", f->name) : f->name;
-    }
+    while (done < g->reached.len)
+        wasm_function(g, g->reached.data[done++]);
+    return done;
 }
 
-static bool is_constant_of(const WGen *g, const HFunc *f)
-{
-    for (uint32_t i = 0; i < g->hp->consts.len; i++)
-        if (g->hp->consts.data[i]->init == f)
-            return g->hp->consts.data[i]->value != NULL;
-    return false;
-}
-
-static void add_functions(WGen *g)
-{
-    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        HFunc *f = g->hp->funcs.data[i];
-        if (f->kind != HF_CONST || !is_constant_of(g, f))
-            wasm_function(g, f);
-    }
-}
-
-/* Adds a start function that registers the host functions of every imported module with libdol.
- * They are all available at startup, because instantiation has already resolved the imports. */
-static void add_start(WGen *g)
+/* Creates g->module from libdol, the exports, and the code that they reach. */
+static void translate(WGen *g, bool large_stack)
 {
     const Binaryen *b = g->b;
-    WSeq seq = {0};
-    const char *before = NULL;
-    for (uint32_t i = 0; i < g->imports.len; i++) {
-        const HHost *h = (const HHost *)(uintptr_t)g->imports.entries[i].key;
-        if (before && strcmp(before, h->module) == 0)
-            continue;
-        before = h->module;
-        uint32_t key = wasm_text(g, h->module, strlen(h->module));
-        WExpr given =
-            RT(g, "dol_context_set_host", b->TypeInt32(), wasm_i32(g, key), wasm_i32(g, key));
-        vec_push(g->arena, &seq, b->Drop(g->module, given));
+    wasm_runtime_read(g, large_stack);
+    b->ModuleSetFeatures(g->module, b->FeatureMutableGlobals() | b->FeatureSignExt() |
+                                        b->FeatureBulkMemory() | b->FeatureNontrappingFPToInt());
+    g->names = ARENA_ARRAY(g->arena, const char *, g->hp->funcs.len + 1);
+    wasm_exports(g);
+    uint32_t done = add_functions(g, 0);
+    wasm_host_exports(g);
+    add_functions(g, done); /* the constraints of types that only host functions use */
+}
+
+static void discard(WGen *g)
+{
+    out_free(&g->data);
+    g->b->ModuleDispose(g->module);
+}
+
+/* Translates the program with the smallest stack that is enough. The sizes of the frames are known
+   only afterwards, and the size of the stack affects every address, so this may take two attempts.
+   With reflection, the host can pass JSON, whose depth the types do not limit. */
+static void translate_to_fit(WGen *g)
+{
+    const WGen empty = *g;
+    if (!wasm_has_reflection(g)) {
+        translate(g, false);
+        if (g->unsupported || wasm_stack_suffices(g))
+            return;
+        discard(g);
+        *g = empty;
     }
-    if (!seq.len)
-        return;
-    WFunc f = wasm_func_open(g, 0);
-    wasm_func_close(&f, "dol.start", b->TypeNone(), b->TypeNone(), &seq);
-    b->SetStart(g->module, b->GetFunction(g->module, "dol.start"));
+    translate(g, true);
+}
+
+static void finish(WGen *g)
+{
+    wasm_add_host_tables(g);
+    wasm_add_table(g);
+    wasm_add_data(g);
+    wasm_sections(g);
+    wasm_trim(g);
+    wasm_optimize(g);
+    wasm_register_hosts(g);
 }
 
 static const char *base_name(const WGen *g)
@@ -67,7 +70,7 @@ static const char *base_name(const WGen *g)
 
 static bool write_module(WGen *g, EmitFiles *files)
 {
-    wasm_optimize(g);
+    finish(g);
     if (!g->b->ModuleValidate(g->module)) {
         diag_add(g->session->diags, DIAG_WASM_INVALID, (Span){0, 0});
         return false;
@@ -114,27 +117,11 @@ bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
     }
     WGen g = {.b = &b, .hp = p, .session = p->session, .arena = p->arena, .options = o};
     b.SetColorsEnabled(false);
-    wasm_runtime_read(&g);
-    b.ModuleSetFeatures(g.module, b.FeatureMutableGlobals() | b.FeatureSignExt() |
-                                      b.FeatureBulkMemory() | b.FeatureNontrappingFPToInt());
     layouts_make(&g.layouts, p, g.arena, 4, 8);
-    name_functions(&g);
     g.recursive = hir_recursive(p, g.arena);
-    add_functions(&g);
-    bool ok = g.unsupported == 0;
-    if (ok) {
-        wasm_exports(&g);
-        add_start(&g);
-        wasm_add_table(&g);
-        wasm_add_data(&g);
-        wasm_sections(&g);
-        /* Check `unsupported` again, because an export wrapper can also exceed the limits of
-           WebAssembly engines. */
-        ok = g.unsupported == 0 && write_module(&g, files);
-    }
-    ok = ok && write_beside(&g, files);
-    out_free(&g.data);
-    b.ModuleDispose(g.module);
+    translate_to_fit(&g);
+    bool ok = g.unsupported == 0 && write_module(&g, files) && write_beside(&g, files);
+    discard(&g);
     binaryen_unload(&b);
     return ok;
 }

@@ -25,7 +25,9 @@ static const char *const one_round[] = {"dce",
                                         "remove-unused-names",
                                         "optimize-instructions",
                                         "vacuum",
-                                        "duplicate-function-elimination"};
+                                        "duplicate-function-elimination",
+                                        "memory-packing",
+                                        REMOVE};
 /* The passes to run if the module has a very large function. These passes take less than quadratic
    time in the size of a function, although most are still quadratic in its nesting depth. */
 static const char *const large[] = {REMOVE,

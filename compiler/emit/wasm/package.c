@@ -97,7 +97,7 @@ bool *wasm_shown_types(WGen *g)
     bool *shown = ARENA_ARRAY(g->arena, bool, g->hp->types.len + 1);
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
         const HFunc *f = g->hp->funcs.data[i];
-        if (!wasm_is_shown(f))
+        if (!wasm_is_shown(g, f))
             continue;
         for (uint32_t j = 0; j < f->nparams; j++)
             show(g, shown, f->locals.data[j]->type);

@@ -30,13 +30,13 @@ static void take_exports(WGen *g)
             b->RemoveExport(g->module, names[i]);
 }
 
-void wasm_runtime_read(WGen *g)
+void wasm_runtime_read(WGen *g, bool large_stack)
 {
     const Binaryen *b = g->b;
+    const unsigned char *bytes = large_stack ? wasm_runtime_large : wasm_runtime_small;
+    size_t size = large_stack ? sizeof wasm_runtime_large : sizeof wasm_runtime_small;
     /* Binaryen takes the bytes as char *, but does not change them. */
-    char *bytes =
-        (char *)arena_strndup(g->arena, (const char *)wasm_runtime_bytes, wasm_runtime_size);
-    g->module = b->ModuleRead(bytes, wasm_runtime_size);
+    g->module = b->ModuleRead((char *)arena_strndup(g->arena, (const char *)bytes, size), size);
     BinaryenTableRef table = b->GetTableByIndex(g->module, 0);
     const char *name = b->TableGetName(table);
     g->table = arena_strndup(g->arena, name, strlen(name));

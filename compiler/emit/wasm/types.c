@@ -117,6 +117,7 @@ static void put_parts(WGen *g, HType *t, uint32_t at)
 
 uint32_t wasm_descriptor(WGen *g, HType *t)
 {
+    g->uses.float_descriptors |= t->kind == HT_F32 || t->kind == HT_F64;
     const char *own = layout_own_desc(g->hp, t);
     if (own)
         return wasm_runtime_address(g, own);

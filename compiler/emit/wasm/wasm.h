@@ -21,6 +21,10 @@
 typedef BinaryenExpressionRef WExpr;
 typedef VEC(WExpr) WSeq;
 
+typedef struct WUses { /* the optional parts of libdol that the program needs; see trim.c */
+    bool checked_arguments, float_descriptors;
+} WUses;
+
 typedef struct WGen {
     const Binaryen *b;
     BinaryenModuleRef module;
@@ -29,7 +33,7 @@ typedef struct WGen {
     Arena *arena;
     const EmitOptions *options;
     Layouts layouts;    /* type layouts for four-byte pointers */
-    const char **names; /* the wasm name of each function, by HFunc.id */
+    const char **names; /* the wasm name of each reached function, by HFunc.id */
     bool *recursive;    /* whether each function is recursive, by HFunc.id */
     Out data;           /* the program's static data, which is loaded at address `data_base` */
     uint32_t data_base, context;
@@ -48,6 +52,10 @@ typedef struct WGen {
     uint32_t unsupported; /* number of functions that cannot be translated */
     Map files;            /* with -g, maps a SourceFile to its index in the source map, plus 1 */
     Map objects;          /* name of a global variable of libdol -> its address */
+    VEC(HFunc *) reached; /* the functions that the module refers to; see wasm_name */
+    uint64_t frame_bytes; /* the total size of the frames of all generated functions */
+    uint32_t host_tables; /* the address of one HostTable for each entry of `imports` */
+    WUses uses;
 } WGen;
 
 enum { WASM_PAGE = 65536 };
@@ -124,7 +132,7 @@ BinaryenType wasm_number_type(const WGen *g, HTypeKind k);
 BinaryenType wasm_type(const WGen *g, const HType *t);
 
 /* ---- runtime.c: libdol ---- */
-void wasm_runtime_read(WGen *g); /* loads the embedded libdol as g->module */
+void wasm_runtime_read(WGen *g, bool large_stack); /* loads the embedded libdol as g->module */
 /* Returns a call to the libdol function `name`. The context is prepended to `args`. */
 WExpr wasm_rt(WGen *g, const char *name, BinaryenType result, const WExpr *args, uint32_t n);
 #define RT(g, name, result, ...) \
@@ -147,6 +155,8 @@ uint32_t wasm_site_address(WGen *g, Span at); /* address of the string "file.dol
 WExpr wasm_site(WGen *g, Span at);
 void wasm_add_table(WGen *g);
 void wasm_add_data(WGen *g);
+/* Adds a data segment that sets a 32-bit word in libdol's data. Call it after wasm_add_data. */
+void wasm_set_runtime_word(WGen *g, uint32_t address, uint32_t v);
 
 /* ---- types.c: descriptors ---- */
 uint32_t wasm_descriptor(WGen *g, HType *t);
@@ -182,7 +192,8 @@ static inline void wasm_temps_end(WFunc *f, WTemps before)
     f->temps = before;
 }
 uint32_t wasm_frame_slot(WFunc *f, uint32_t size, uint32_t align);
-const char *wasm_name(const WGen *g, const HFunc *fn);
+/* Returns the wasm name of `fn`, and notes in g->reached that the module needs its code. */
+const char *wasm_name(WGen *g, const HFunc *fn);
 BinaryenType wasm_signature(WGen *g, const HFunc *fn, BinaryenType *result);
 
 /* ---- result.c ---- */
@@ -267,8 +278,18 @@ void wasm_laws_end(WFunc *f, const WLaws *laws, WSeq *seq);
 
 /* ---- host.c, invoke.c: imported and exported functions ---- */
 const char *wasm_host(WGen *g, HHost *h);
+void wasm_add_host_tables(WGen *g);
+/* Points libdol to the host tables. Call it after wasm_optimize, because it overwrites data of
+   libdol, and Binaryen does not compact data segments that overlap. */
+void wasm_register_hosts(WGen *g);
 void wasm_exports(WGen *g);
-bool wasm_is_shown(const HFunc *f);                    /* whether `f` is exported to the host */
+void wasm_host_exports(WGen *g); /* adds the exports that depend on the complete g->imports */
+/* Whether the module exports descriptors and JSON, for hosts that handle values of any type. */
+static inline bool wasm_has_reflection(const WGen *g)
+{
+    return g->options->beside || g->options->with_main;
+}
+bool wasm_is_shown(const WGen *g, const HFunc *f);     /* whether `f` is exported to the host */
 bool wasm_is_state(const HProgram *p, const HType *t); /* whether `t` is the state of a system */
 
 /* ---- package.c, dts.c, wit.c, layout_json.c: companion files (EmitOptions.beside) ---- */
@@ -283,7 +304,9 @@ bool wasm_has_name(const HType *t); /* whether `t` is a declared record or enume
    in the signatures of exported and imported functions, and all types that they contain. */
 bool *wasm_shown_types(WGen *g);
 
-/* ---- optimize.c ---- */
+/* ---- stack.c, trim.c, optimize.c: these need the complete module ---- */
+bool wasm_stack_suffices(WGen *g); /* whether no call can overflow the shadow stack */
+void wasm_trim(WGen *g);
 void wasm_optimize(WGen *g); /* at the level EmitOptions.optimize */
 
 /* ---- helpers that build small expressions ---- */

@@ -214,7 +214,7 @@ static void resource(Wit *w, const HSystem *s)
         const HFunc *f = w->g->hp->funcs.data[i];
         bool method = f->kind == HF_SYSTEM && f->locals.data[0]->type == s->state;
         bool makes = f->kind != HF_SYSTEM && f->result == s->state;
-        if (!wasm_is_shown(f) || (!method && !makes))
+        if (!wasm_is_shown(w->g, f) || (!method && !makes))
             continue;
         out_str(w->o, "    ");
         id(w->o, claim(w->g, &taken, strrchr(f->name, '.') + 1, "function"));
@@ -324,7 +324,7 @@ static void interface(Wit *w)
         resource(w, p->systems.data[i]);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         const HFunc *f = p->funcs.data[i];
-        if (!wasm_is_shown(f) || f->kind == HF_SYSTEM || wasm_is_state(p, f->result))
+        if (!wasm_is_shown(w->g, f) || f->kind == HF_SYSTEM || wasm_is_state(p, f->result))
             continue;
         out_str(w->o, "  ");
         id(w->o, claim(w->g, &w->taken, f->name, "function"));
