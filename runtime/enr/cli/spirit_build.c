@@ -54,7 +54,7 @@ static bool compile_c(Arena *arena, const char *source, const char *output)
 {
     return run_tool((const char *[]){"clang", "--target=wasm32", "-O2", "-Wall", "-nostdlib",
                                      "-ffreestanding", "-mbulk-memory",
-                                     "-Wl,--no-entry,--stack-first,--strip-all", "-I",
+                                     "-Wl,--no-entry,--stack-first,--strip-debug", "-I",
                                      find_data(arena, "enr"), source, "-o", output, NULL},
                     "clang and lld");
 }

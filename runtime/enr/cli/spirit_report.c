@@ -55,10 +55,12 @@ static void print_proof(const JsonValue *proof)
     uint64_t proved = client_u64(proof, "proved"), unproved = client_u64(proof, "unproved");
     if (!client_member(proof, "proved"))
         puts("proof         none");
+    else if (unproved)
+        printf("proof         it may trap: %" PRIu64 " of %" PRIu64 " checks are not proved\n",
+               unproved, proved + unproved);
     else
-        printf("proof         %" PRIu64 " proved, %" PRIu64
-               " not proved, according to the author's dolc\n",
-               proved, unproved);
+        puts(
+            "proof         it cannot trap on valid input within its limits, says the author's dolc");
     for (uint32_t i = 0; i < report->len; i++)
         log_print_line("  %s", report->items[i].text);
 }

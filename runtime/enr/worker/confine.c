@@ -33,7 +33,7 @@ enum {
 #define ALLOW(name) BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_##name, 0, 1), RETURN(ALLOW)
 
 /* Keeps a limit that is already lower. */
-static bool limit(int resource, rlim_t most)
+static bool limit(unsigned resource, rlim_t most)
 {
     struct rlimit old;
     if (getrlimit(resource, &old) != 0)

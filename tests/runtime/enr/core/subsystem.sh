@@ -20,7 +20,7 @@ sed -i -e "/^use scheduler/i $(line 'use greeter.subsystem')" -e "\$i $(line 'ha
 line 'SUBSYSTEM(greeter' >>enr/core/subsystems.def
 newest=$(($("$builddir/tests/runtime/enr/upgrade/list_types" newest) + 1))
 sed -i "/^const NEWEST_FORMAT/s/[0-9]*\$/$newest/" specs/mesh/formats.dol
-line '   NEW_TYPE(7, greeter' | sed "s/7/$newest/" >>enr/core/history.def
+line '   NEW_TYPE(9, greeter' | sed "s/9/$newest/" >>enr/core/history.def
 
 modules=$(printf 'print:\n\t@echo $(enr_modules)\n' | make -s -C "$builddir" -f Makefile -f - \
     --no-print-directory print | tail -n 1)
@@ -32,7 +32,7 @@ verdict "the specifications compile" $?
 cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
 # The single-writer mode needs no consensus engine and no disk.
 rm enr/core/restart.c enr/core/voter.c enr/sim/group.c enr/sim/disk.c
-$cc -w -c gen/node/node.c enr/core/*.c &&
+$cc -w -c gen/node/node.c enr/core/*.c "$srcdir/runtime/enr/common/bytes.c" &&
     $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o \
         "$builddir/.libs/libdol.a" -lm &&
     [ "$(./greeter)" = "4 3" ]

@@ -6,7 +6,7 @@ enr criteria --json >"$scratch/json"
 code=$?
 if [ "$code" -lt 2 ]; then echo "ok the criteria are measured"; else echo "not ok the criteria are measured"; fi
 command -v python3 >/dev/null || exit 0
-python3 - "$scratch/json" "$code" <<'END'
+python3 - "$scratch/json" "$code" "$(enr spirit --help >/dev/null 2>&1 && echo shown || echo not built)" <<'END'
 import json, sys
 
 found = json.load(open(sys.argv[1]))["criteria"]
@@ -17,8 +17,8 @@ def verdict(name, good):
 
 verdict("there are 18 criteria", len(found) == 18)
 verdict("the exit status reports a missed bound", int(sys.argv[2]) == bool(missed))
-verdict("host functions are not built yet",
-        [c["verdict"] for c in found if "WebAssembly" in c["criterion"]] == ["not built"])
+verdict("host functions are shown if Spirits are built",
+        [c["verdict"] for c in found if "WebAssembly" in c["criterion"]] == [sys.argv[3]])
 for c in found:
     if "at_most" in c or "at_least" in c:
         value = c["measured"]
