@@ -16,11 +16,15 @@ static bool matches_at(dol_String s, size_t at, dol_String needle)
 /* Returns the offset of the first match at or after `from`, or SIZE_MAX if there is none. */
 static size_t find_from(dol_String s, size_t from, dol_String needle)
 {
+    if (!needle.len)
+        return from;
     for (size_t i = from; needle.len <= s.len - i; i++) {
+        const char *first = memchr(s.data + i, *needle.data, s.len - i - needle.len + 1);
+        if (!first)
+            break;
+        i = (size_t)(first - s.data);
         if (matches_at(s, i, needle))
             return i;
-        if (i == s.len)
-            break;
     }
     return SIZE_MAX;
 }

@@ -20,8 +20,17 @@ void *memset(void *to, int byte, size_t n)
 
 void *memchr(const void *bytes, int byte, size_t n)
 {
+    const uint64_t ones = UINT64_MAX / 255, pattern = ones * (unsigned char)byte;
     const unsigned char *p = bytes;
-    for (size_t i = 0; i < n; i++)
+    size_t i = 0;
+    /* Skips the words without a match (Warren, "Hacker's Delight", section 6-1). */
+    for (uint64_t word; n - i >= sizeof word; i += sizeof word) {
+        __builtin_memcpy(&word, p + i, sizeof word);
+        word ^= pattern;
+        if ((word - ones) & ~word & ones << 7)
+            break;
+    }
+    for (; i < n; i++)
         if (p[i] == (unsigned char)byte)
             return (void *)(uintptr_t)(p + i);
     return NULL;

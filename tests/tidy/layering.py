@@ -38,7 +38,7 @@ C_LAYERS = {
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery sandbox",
+    "cli": DAEMON + " node sim client gateway chaos recovery blobs sandbox",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that

@@ -1,9 +1,7 @@
 if NODE
-if GATEWAY
 libnode_la_SOURCES += \
     runtime/enr/blobs/exchange.c \
     runtime/enr/blobs/exchange.h \
     runtime/enr/blobs/store.c \
     runtime/enr/blobs/store.h
-endif
 endif

@@ -55,6 +55,25 @@ bool blobs_get(const char *directory, const blobs_Name *name, node_Bytes *conten
     return false;
 }
 
+bool blobs_copy(const char *from, const char *to)
+{
+    char path[PATH_MAX];
+    blobs_Name name;
+    bool ok = true;
+    DIR *listing = opendir(path_of(from, NULL, path));
+    if (!listing)
+        return errno == ENOENT;
+    for (const struct dirent *entry; ok && (entry = readdir(listing));) {
+        node_Bytes content = {0};
+        if (blobs_parse_name(entry->d_name, strlen(entry->d_name), &name))
+            ok = blobs_get(from, &name, &content) ? blobs_put(to, &content)
+                                                  : errno == ENOENT || errno == EBADMSG;
+        node_bytes_free(&content);
+    }
+    closedir(listing);
+    return ok;
+}
+
 void blobs_collect(const char *directory, bool (*is_used)(void *user, const blobs_Name *name),
                    void *user)
 {

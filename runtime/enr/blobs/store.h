@@ -17,6 +17,8 @@ bool blobs_parse_name(const void *text, size_t len, blobs_Name *name);
 bool blobs_put(const char *directory, const node_Bytes *content); /* atomic and durable */
 /* Reads a blob into a new buffer. A damaged blob fails with EBADMSG. */
 bool blobs_get(const char *directory, const blobs_Name *name, node_Bytes *content);
+/* Copies all intact blobs to the store of another data directory. */
+bool blobs_copy(const char *from, const char *to);
 /* Removes each blob for which `is_used` is false. */
 void blobs_collect(const char *directory, bool (*is_used)(void *user, const blobs_Name *name),
                    void *user);

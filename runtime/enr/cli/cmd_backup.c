@@ -1,8 +1,10 @@
 /* enr backup and enr restore: copy a node's data directory, and restore its ledger from a copy. */
+#include "enr/blobs/store.h"
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/private.h"
 #include "enr/storage/directory_format.h"
+#include "enr/storage/local_store.h"
 #include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 #include "enr/identity/rekey.h"
@@ -24,7 +26,7 @@
 static const char backup_usage[] =
     "usage: enr backup DIR [--config FILE]\n"
     "\n"
-    "Copies the node's key, its signed logs and its ledger to the new directory DIR. The node\n"
+    "Copies the node's key, signed logs, ledger and Spirits to the new directory DIR. The node\n"
     "may be running. The backup contains the private key, so protect it like the node itself.\n"
     "It does not contain root.key and audit.key, which belong on another machine.\n"
     "\n"
@@ -159,6 +161,14 @@ static bool copy_signed_logs(const node_Config *config, const char *to)
     return ok;
 }
 
+static bool copy_local_store(const char *from, const char *to)
+{
+    node_LocalStore *store = node_local_open(from);
+    bool ok = node_local_copy(store, to) || enr_error("%s", node_local_error(store)) == ENR_EXIT_OK;
+    node_local_close(store);
+    return ok;
+}
+
 /* Copies the node's files into the directory `to`. Stores the number of the last record of the
    ledger in *last, which stays unchanged if the node has no replica. */
 static bool copy_node(const char *config_path, const node_Config *config, const char *to,
@@ -170,8 +180,10 @@ static bool copy_node(const char *config_path, const node_Config *config, const 
               copy_file(config->directory, to, "network", true);
     for (size_t i = 0; ok && i < DOL_COUNT(files); i++)
         ok = copy_file(config->directory, to, files[i], false);
-    if (!ok || !copy_signed_logs(config, to))
+    if (!ok || !copy_signed_logs(config, to) || !copy_local_store(config->directory, to))
         return false;
+    if (!blobs_copy(config->directory, to))
+        return enr_error("cannot copy blobs/: %s", strerror(errno)) == ENR_EXIT_OK;
     uint64_t regions[NODE_MAX_LOGS];
     size_t count = node_log_regions(config->directory, config->record.region.value, regions);
     for (size_t i = 0; i < count; i++) {

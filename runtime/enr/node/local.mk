@@ -80,4 +80,9 @@ if NATS
 libnode_la_SOURCES += \
     runtime/enr/node/nats_transport.c
 endif
+unit_programs += tests/runtime/enr/node/resources
+tests_runtime_enr_node_resources_SOURCES = tests/runtime/enr/node/resources.c
+tests_runtime_enr_node_resources_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_node_resources_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_node_resources_OBJECTS)
 endif

@@ -17,3 +17,11 @@ else
 libnode_la_SOURCES += runtime/enr/spirits/disabled.c
 endif
 endif
+
+if CONSENSUS
+unit_programs += tests/runtime/enr/spirits/simulated
+tests_runtime_enr_spirits_simulated_SOURCES = tests/runtime/enr/spirits/simulated.c
+tests_runtime_enr_spirits_simulated_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_spirits_simulated_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_spirits_simulated_OBJECTS)
+endif

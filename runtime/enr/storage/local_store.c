@@ -14,7 +14,8 @@ struct node_LocalStore {
     char path[PATH_MAX], error[200];
 };
 
-static const char schema[] = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+static const char schema[] = "PRAGMA busy_timeout = 200;"
+                             "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
                              "CREATE TABLE IF NOT EXISTS entries (space TEXT, key TEXT, value BLOB,"
                              " PRIMARY KEY (space, key))";
 
@@ -101,6 +102,8 @@ bool node_local_get(node_LocalStore *store, const char *space, const char *key, 
 bool node_local_put(node_LocalStore *store, const char *space, const char *key, const void *value,
                     size_t len)
 {
+    if (!len && is_missing(store))
+        return true;
     sqlite3_stmt *update = prepare(store,
                                    len ? "REPLACE INTO entries VALUES (?1, ?2, ?3)"
                                        : "DELETE FROM entries WHERE space = ?1 AND key = ?2",
@@ -110,4 +113,14 @@ bool node_local_put(node_LocalStore *store, const char *space, const char *key, 
     if (update)
         sqlite3_step(update);
     return finish(store, update);
+}
+
+bool node_local_copy(node_LocalStore *store, const char *directory)
+{
+    if (is_missing(store))
+        return true;
+    sqlite3_stmt *copy = prepare(store, "VACUUM INTO ?1 || '/local.db'", directory, NULL);
+    if (copy)
+        sqlite3_step(copy);
+    return finish(store, copy);
 }

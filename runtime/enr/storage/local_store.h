@@ -1,4 +1,4 @@
-/* The node's local key-value store, `local.db`, for state that is not replicated. Each subsystem
+/* The node's local key-value store, `local.db`. Each subsystem
    uses its own spaces. A write survives a crash of the process. A power cut can lose the latest
    writes, but does not damage the store. */
 #ifndef ENR_STORAGE_LOCAL_STORE_H
@@ -18,5 +18,7 @@ const char *node_local_error(const node_LocalStore *store);
 bool node_local_get(node_LocalStore *store, const char *space, const char *key, node_Bytes *value);
 bool node_local_put(node_LocalStore *store, const char *space, const char *key, const void *value,
                     size_t len);
+/* Writes a consistent copy into another directory, even while a node uses the store. */
+bool node_local_copy(node_LocalStore *store, const char *directory);
 
 #endif

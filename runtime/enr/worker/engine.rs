@@ -3,8 +3,9 @@
 use std::ffi::{c_char, CStr, CString};
 use std::{fmt, ptr, slice};
 use wasmi::{
-    errors::HostError, Caller, CompilationMode, Config, Error, Extern, ExternType, Func, Instance,
-    Module, ResumableCall, Store, StoreLimits, StoreLimitsBuilder, Val, ValType,
+    errors::{HostError, LimiterError},
+    Caller, CompilationMode, Config, Error, Extern, ExternType, Func, Instance, Module,
+    ResourceLimiter, ResumableCall, Store, Val, ValType,
 };
 
 const MAX_ARGS: usize = 10;
@@ -46,12 +47,42 @@ impl fmt::Display for Step {
     }
 }
 
+/// Makes growth beyond a limit trap. wasmi's StoreLimits would also trap if growing needs more fuel
+/// than the current slice has.
+struct Limits {
+    max_memory: usize,
+}
+
+type Verdict = Result<bool, LimiterError>;
+
+fn within(size: usize, limit: usize) -> Verdict {
+    (size <= limit).then_some(true).ok_or(LimiterError::ResourceLimiterDeniedAllocation)
+}
+
+impl ResourceLimiter for Limits {
+    fn memory_growing(&mut self, _: usize, desired: usize, _: Option<usize>) -> Verdict {
+        within(desired, self.max_memory)
+    }
+    fn table_growing(&mut self, _: usize, desired: usize, _: Option<usize>) -> Verdict {
+        within(desired, MAX_TABLE_ELEMENTS)
+    }
+    fn instances(&self) -> usize {
+        1
+    }
+    fn tables(&self) -> usize {
+        1
+    }
+    fn memories(&self) -> usize {
+        1
+    }
+}
+
 /// A call that has stopped, and the place for its results.
 type Stopped = (ResumableCall, Vec<Val>);
 
 struct Run {
     stopped: Option<Stopped>,
-    store: Store<StoreLimits>,
+    store: Store<Limits>,
     instance: Instance,
 }
 
@@ -82,17 +113,12 @@ fn signature(ty: &ExternType) -> Option<String> {
 
 impl Run {
     fn new(module: &Module, max_memory: usize) -> Result<Run, Error> {
-        let limits = StoreLimitsBuilder::new()
-            .memory_size(max_memory)
-            .tables(1)
-            .table_elements(MAX_TABLE_ELEMENTS)
-            .trap_on_grow_failure(true);
-        let mut store = Store::new(module.engine(), limits.build());
+        let mut store = Store::new(module.engine(), Limits { max_memory });
         store.limiter(|limits| limits);
         let mut imports = Vec::new();
         for (import, index) in module.imports().zip(0..) {
             let ty = import.ty().func().ok_or_else(|| Error::new("an import is no function"))?;
-            let stop = move |_: Caller<StoreLimits>, args: &[Val], _: &mut [Val]| {
+            let stop = move |_: Caller<Limits>, args: &[Val], _: &mut [Val]| {
                 Err(Error::host(Step::new(State::HostCall, index, args)))
             };
             imports.push(Extern::Func(Func::new(&mut store, ty.clone(), stop)));

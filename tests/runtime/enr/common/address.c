@@ -105,12 +105,29 @@ static void test_loopback_is_announced_only_on_purpose(void **state)
     assert_string_equal(endpoints.list[1], "127.0.0.1:7946");
 }
 
+static void test_public(void **state)
+{
+    static const char *const local[] = {
+        "0.0.0.0:1",         "10.9.8.7:1",          "100.127.0.1:1",      "127.8.0.1:1",
+        "169.254.169.254:1", "172.31.0.1:1",        "192.168.1.1:1",      "255.255.255.255:1",
+        "[::1]:1",           "[::ffff:10.0.0.1]:1", "[64:ff9b::a00:1]:1", "[2002:a00:1::]:1",
+        "[fd00::1]:1",       "[fe80::1]:1"};
+    static const char *const global[] = {"9.9.9.9:1", "100.128.0.1:1", "172.32.0.1:1",
+                                         "[2620:fe::fe]:1"};
+    (void)state;
+    for (size_t i = 0; i < sizeof local / sizeof *local; i++)
+        assert_false(node_is_public((struct sockaddr *)(struct sockaddr_in6[]){parse(local[i])}));
+    for (size_t i = 0; i < sizeof global / sizeof *global; i++)
+        assert_true(node_is_public((struct sockaddr *)(struct sockaddr_in6[]){parse(global[i])}));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_endpoints),
         cmocka_unit_test(test_ipv4_needs_no_ipv6_socket),
         cmocka_unit_test(test_unicast),
+        cmocka_unit_test(test_public),
         cmocka_unit_test(test_resolve_list),
         cmocka_unit_test(test_settings),
         cmocka_unit_test(test_loopback_is_announced_only_on_purpose)};

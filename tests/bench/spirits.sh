@@ -1,0 +1,11 @@
+#!/bin/sh
+# Measures the cold start, host calls and filters of Spirits, beside wasmtime (pip install wasmtime).
+# usage: spirits.sh BUILDDIR SRCDIR
+set -eu
+builddir=$(cd "$1" && pwd) srcdir=$(cd "$2" && pwd)
+echo "Spirits:"
+"$builddir/enr" spirit --help >/dev/null 2>&1 || { echo "  skipped, enr spirit is not built"; exit 0; }
+command -v wat2wasm >/dev/null || { echo "  skipped, no wat2wasm"; exit 0; }
+export builddir srcdir PATH="$builddir:$PATH"
+cd "$srcdir/tests"
+PYTHONPATH=runtime/enr/spirits:runtime/enr/gateway:runtime/enr/security python3 -B bench/spirits.py

@@ -1,0 +1,7 @@
+# RUN
+# WAITS
+# LONG
+# NEEDS: python3 clang wasm-ld curl z3
+# Runs the commands of the tutorial, and the examples.
+. runtime/enr/spirits/spirits.inc
+run_checks examples "$@"

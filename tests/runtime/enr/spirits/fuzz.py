@@ -1,0 +1,68 @@
+"""usage: fuzz.py SECONDS [SEED]. A finding is a worker that dies or hangs, or fuel that depends on the slices."""
+import collections
+import os
+import pathlib
+import random
+import re
+import signal
+import struct
+import subprocess
+import sys
+import time
+
+from worker import ALLOCATOR, DONE, HOST_CALLS, LOADED, MEMORY, Worker, call, compile_dol, entry, imports, wasm
+
+SCRATCH = pathlib.Path(os.environ["XDG_CONFIG_HOME"]).parent
+EDGES = [0, 1, 8, 1024, 65_524, 65_528, 65_535, 65_536, 2**31 - 1, -1, -8]
+
+
+def generated():
+    """Returns a valid module from Binaryen's generator, without its imports."""
+    (SCRATCH / "seed").write_bytes(random.randbytes(random.randrange(500, 8000)))
+    text = subprocess.run(["wasm-opt", SCRATCH / "seed", "-ttf", "--enable-bulk-memory", "--enable-sign-ext", "-S", "-o", "-"],
+                          stdout=subprocess.PIPE, text=True, check=True).stdout
+    text = re.sub(r'\(import "[^"]*" "[^"]*" (\(func .*\))\)', r"\1", text)
+    calls = "".join(f"(call $hangLimitInitializer) (call {name})" for name in re.findall(r"^ \(func (\S+_invoker)", text, re.M))
+    return wasm(text.strip()[len("(module"):-1], entry(calls + "(i64.const 0)")), "run"
+
+
+def host_caller():
+    names = [name for name, _, _ in random.sample(HOST_CALLS, 2)]
+    calls = "".join(call(name, random.choices(EDGES, [20, 20, 20, 20] + [1] * 7, k=9)) for name in names)
+    return wasm(imports(*names), MEMORY, ALLOCATOR.replace("1024", str(random.choice(EDGES))), entry(calls + "(i64.const 0)")), "run"
+
+
+def mutated(module):
+    data = bytearray(module)
+    for _ in range(random.choice([1, 1, 1, 2, 5])):
+        at = random.randrange(8, len(data))
+        data[at] = random.choice([random.randrange(256), data[at] ^ 1 << random.randrange(8), random.choice(data)])
+    return bytes(data)
+
+
+def try_module(module, name):
+    signal.alarm(60)
+    with Worker(module, name) as worker:
+        whole, sliced = (worker.run("7", 11 * 10**6, size) for size in (10**8, random.choice([997, 30_011])))
+        assert whole == sliced, (whole, sliced)
+        return "refused" if worker.loaded.kind != LOADED else "succeeded" if whole.kind == DONE else "trapped"
+
+
+def main():
+    end, counts = time.monotonic() + int(sys.argv[1]), collections.Counter()
+    random.seed(sys.argv[2] if sys.argv[2:] else "0")
+    buyer = compile_dol("runtime/enr/spirits/buyer.dol", SCRATCH, "-Oz"), "handle"
+    while time.monotonic() < end:
+        original, name = random.choice([generated, host_caller, lambda: buyer])()
+        for module in [original] + [mutated(original) for _ in range(30)]:
+            try:
+                counts[try_module(module, name)] += 1
+            except (AssertionError, OSError, struct.error) as error:
+                path = pathlib.Path(os.environ["builddir"], "finding.wasm")
+                path.write_bytes(module)
+                print(f"not ok {path} after {dict(counts)}: {error!r}")
+                sys.exit(1)
+    print(f"ok no finding in {dict(counts)}")
+
+
+main()

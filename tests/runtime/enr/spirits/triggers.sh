@@ -1,0 +1,6 @@
+# RUN
+# WAITS
+# NEEDS: python3 wat2wasm
+# Spirits in the gateway: routes, filters, routing rules and requests to hosts.
+. runtime/enr/spirits/spirits.inc
+run_checks triggers "$@"
