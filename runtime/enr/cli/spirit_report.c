@@ -59,8 +59,8 @@ static void print_proof(const JsonValue *proof)
         printf("proof         it may trap: %" PRIu64 " of %" PRIu64 " checks are not proved\n",
                unproved, proved + unproved);
     else
-        puts(
-            "proof         it cannot trap on valid input within its limits, says the author's dolc");
+        puts("proof         it cannot trap on valid input within its limits, "
+             "says the author's dolc");
     for (uint32_t i = 0; i < report->len; i++)
         log_print_line("  %s", report->items[i].text);
 }

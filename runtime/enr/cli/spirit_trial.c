@@ -32,7 +32,7 @@ static void adapt_manifest(dol_Context *ctx, void *data)
     manifest->entry = command->entry ? bare.entry : manifest->entry;
     manifest->triggers = bare.triggers;
     for (uint32_t i = 0; i < command->host_count; i++)
-        if (!spirits_manifest_is_origin(ctx, command->hosts[i]))
+        if (!spirits_patterns_is_origin(ctx, command->hosts[i]))
             trial->invalid_host = command->hosts[i].data;
 }
 

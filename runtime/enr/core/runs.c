@@ -63,42 +63,18 @@ static void perform(core_Runs *runs, const spirits_subsystem_Action *action)
     }
 }
 
-/* ---- the queue: an Item, followed by its packed value ---- */
-
-typedef struct Item {
-    const dol_Type *type;
-    void *value;
-    dol_String bytes;
-} Item;
-
-static void pack(dol_Context *ctx, void *data)
-{
-    Item *item = data;
-    item->bytes = dol_pack(ctx, item->type, item->value);
-}
-
-static void unpack(dol_Context *ctx, void *data)
-{
-    Item *item = data;
-    item->value = dol_alloc(ctx, item->type->size);
-    dol_unpack(ctx, item->type, item->bytes, item->value);
-}
-
-static void convert(dol_Context **ctx, void (*body)(dol_Context *, void *), Item *item)
-{
-    if (!*ctx)
-        *ctx = core_new_memory();
-    dol_context_reset(*ctx);
-    if (!dol_call(*ctx, NULL, body, item))
-        abort(); /* out of memory */
-}
+/* ---- the queue: for each item, a letter for its type, its JSON and a NUL ---- */
 
 static void enqueue(core_Runs *runs, const dol_Type *type, const void *value)
 {
-    Item item = {.type = type, .value = (void *)value};
-    convert(&runs->packing, pack, &item);
-    node_bytes_append(&runs->queue, &item, sizeof item);
-    node_bytes_append(&runs->queue, item.bytes.data, item.bytes.len);
+    if (!runs->writing) {
+        runs->writing = core_new_memory();
+        runs->reading = core_new_memory();
+    }
+    dol_context_reset(runs->writing);
+    node_bytes_append(&runs->queue, type == &spirits_subsystem_Action_type ? "a" : "c", 1);
+    core_append_json(runs->writing, type, value, &runs->queue);
+    node_bytes_append(&runs->queue, "", 1);
 }
 
 void core_runs_on_action(core_Runs *runs, const spirits_subsystem_Action *action)
@@ -120,15 +96,19 @@ void core_runs_work(core_Runs *runs)
     node_Bytes queue = runs->queue;
     runs->queue = (node_Bytes){0};
     for (size_t at = 0; at < queue.len;) {
-        Item item;
-        memcpy(&item, queue.data + at, sizeof item);
-        item.bytes.data = (const char *)queue.data + at + sizeof item;
-        at += sizeof item + item.bytes.len;
-        convert(&runs->unpacking, unpack, &item);
-        if (item.type == &spirits_subsystem_Action_type)
-            perform(runs, item.value);
+        const char *item = (const char *)queue.data + at;
+        spirits_subsystem_Action action;
+        spirits_subsystem_Call result;
+        at += strlen(item) + 1;
+        dol_context_reset(runs->reading);
+        if (*item == 'a' && core_read_json(runs->reading, &spirits_subsystem_Action_type,
+                                           dol_str(item + 1), &action))
+            perform(runs, &action);
+        else if (core_read_json(runs->reading, &spirits_subsystem_Call_type, dol_str(item + 1),
+                                &result))
+            call(runs, &result);
         else
-            call(runs, item.value);
+            abort(); /* out of memory */
     }
     node_bytes_free(&queue);
 }
@@ -138,6 +118,6 @@ void core_runs_free(core_Runs *runs)
     while (runs->open)
         settle(runs, runs->open->id, 0);
     node_bytes_free(&runs->queue);
-    dol_context_free(runs->packing);
-    dol_context_free(runs->unpacking);
+    dol_context_free(runs->writing);
+    dol_context_free(runs->reading);
 }

@@ -12,7 +12,7 @@ typedef struct core_Runs {
     /* Receives every action except Hold and Settle, and may call the core. */
     void (*perform)(void *user, const spirits_subsystem_Action *action);
     void *user;
-    dol_Context *packing, *unpacking;
+    dol_Context *writing, *reading;
     node_Bytes queue;
     struct core_RunHold *open;
 } core_Runs;

@@ -81,9 +81,10 @@ double node_free_nvidia_gpu(FILE *output)
 static void query_nvidia(uv_work_t *work)
 {
     node_Resources *resources = work->data;
-    FILE *output = popen(
-        "timeout 5 nvidia-smi --query-gpu=utilization.gpu,memory.used,memory.total --format=csv,noheader,nounits 2>/dev/null",
-        "re");
+    FILE *output =
+        popen("timeout 5 nvidia-smi --query-gpu=utilization.gpu,memory.used,memory.total "
+              "--format=csv,noheader,nounits 2>/dev/null",
+              "re");
     resources->queried = output ? node_free_nvidia_gpu(output) : 0;
     if (output)
         pclose(output);

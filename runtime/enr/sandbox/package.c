@@ -84,7 +84,7 @@ sandbox_Package *sandbox_open_package(node_Bytes *bytes, char error[SANDBOX_ERRO
     const char *why = parse(package);
     if (!why)
         return package;
-    strcpy(error, why);
+    snprintf(error, SANDBOX_ERROR_BYTES, "%s", why);
     sandbox_release_package(package);
     return NULL;
 }

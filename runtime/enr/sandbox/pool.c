@@ -37,7 +37,8 @@ bool sandbox_find_program(const char *name, char path[PATH_MAX])
     if (uv_exepath(path, &len) != 0)
         return false;
     char *slash = strrchr(path, '/'), *build = strstr(path, "/.libs/"); /* libtool's directory */
-    strcpy((build && build + strlen("/.libs") == slash ? build : slash) + 1, name);
+    memcpy((build && build + strlen("/.libs") == slash ? build : slash) + 1, name,
+           strlen(name) + 1);
     return access(path, X_OK) == 0;
 }
 
@@ -248,7 +249,7 @@ bool sandbox_check(const sandbox_Package *package, char error[SANDBOX_ERROR_BYTE
     sandbox_Frame frame;
     sandbox_Pool pool = {.loop = &loop, .wake = ignore};
     if (uv_loop_init(&loop) < 0) {
-        strcpy(error, "too many open files");
+        snprintf(error, SANDBOX_ERROR_BYTES, "%s", "too many open files");
         return false;
     }
     sandbox_Worker *worker = timer.data = start(&pool, package);

@@ -143,7 +143,7 @@ static void set_response(Run *run, int64_t status, dol_String type)
     }
     run->status = (unsigned)status;
     if (*type.data)
-        strcpy(run->type, type.data);
+        gateway_format(run->type, sizeof run->type, "%s", type.data);
     reply_number(run, 0);
 }
 

@@ -20,7 +20,7 @@ static void choose_model(dol_Context *ctx, void *data)
                 break;
     if (name && strlen(name) < sizeof run->model &&
         spirits_manifest_Manifest_lists_model(ctx, manifest, dol_str(name)))
-        strcpy(run->model, name);
+        gateway_format(run->model, sizeof run->model, "%s", name);
 }
 
 void outbound_choose_model(Run *run)
@@ -88,11 +88,11 @@ static void judge(dol_Context *ctx, void *data)
     const Run *run = target->run;
     dol_String scheme = dol_str(target->scheme), host = dol_str(target->host),
                port = dol_str(target->port);
-    target->is_listed = spirits_manifest_lists_origin(ctx, run->package->statement.manifest.hosts,
+    target->is_listed = spirits_patterns_lists_origin(ctx, run->package->statement.manifest.hosts,
                                                       scheme, host, port);
     target->may_be_local =
         registry_is_own(run->spirits, run->spirit) &&
-        spirits_manifest_lists_origin(ctx, run->spirits->config->local_hosts, scheme, host, port);
+        spirits_patterns_lists_origin(ctx, run->spirits->config->local_hosts, scheme, host, port);
 }
 
 static bool parse_url(dol_String url, Target *target)
@@ -134,7 +134,7 @@ static bool split_headers(dol_String text, char buffer[MAX_HEAD_BYTES],
     char *rest = NULL;
     if (text.len >= MAX_HEAD_BYTES)
         return false;
-    strcpy(buffer, text.data);
+    memcpy(buffer, text.data, text.len + 1);
     for (int i = 0; (lines[i] = strtok_r(i ? NULL : buffer, "\r\n", &rest)); i++)
         if (i == MAX_HEADERS || !is_header(lines[i]))
             return false;
@@ -148,11 +148,13 @@ void outbound_fetch(Run *run)
     const char *headers[MAX_HEADERS + 1];
     Target target = {.run = run};
     if (!is_method(strings[0].data))
-        strcpy(error, "the method must be GET, HEAD, POST, PUT, PATCH or DELETE");
+        gateway_format(error, sizeof error,
+                       "the method must be GET, HEAD, POST, PUT, PATCH or DELETE");
     else if (!split_headers(strings[2], buffer, headers))
-        strcpy(error, "a header is malformed or reserved, or there are too many");
+        gateway_format(error, sizeof error,
+                       "a header is malformed or reserved, or there are too many");
     else if (!parse_url(strings[1], &target))
-        strcpy(error, "the URL is invalid, or has a user name");
+        gateway_format(error, sizeof error, "the URL is invalid, or has a user name");
     else if (!spirits_evaluate(run->spirits, judge, &target) || !target.is_listed)
         gateway_format(error, sizeof error, "the manifest does not list %s://%s:%s in \"hosts\"",
                        target.scheme, target.host, target.port);

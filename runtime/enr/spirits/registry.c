@@ -179,7 +179,7 @@ static void unload(Spirit *spirit, const char *problem)
     sandbox_release_package(spirit->package);
     spirit->package = NULL;
     spirit->is_missing = false;
-    strcpy(spirit->problem, problem);
+    gateway_format(spirit->problem, sizeof spirit->problem, "%s", problem);
 }
 
 static void load(Spirits *spirits, Spirit *spirit)

@@ -10,7 +10,10 @@ static void lower(const sandbox_HostCall *call, char signature[SIGNATURE_BYTES])
         *signature++ = 'i';
     for (const char *type = call->parameters; *type; type++)
         signature = stpcpy(signature, *type == 's' ? "ii" : *type == 'i' ? "i" : "l");
-    strcpy(signature, call->result == 'i' ? ":i" : call->result == 'l' ? ":l" : ":");
+    snprintf(signature, sizeof ":i", "%s",
+             call->result == 'i'   ? ":i"
+             : call->result == 'l' ? ":l"
+                                   : ":");
 }
 
 /* Returns the signature that ends the description of an import or export, if the rest is `name`. */
@@ -42,8 +45,7 @@ static bool bind_import(Worker *worker, const char *import, uint64_t granted,
                            call->name, call->capability);
     }
     return worker_fail(
-        worker,
-        "unknown import \"%.*s\"; a Spirit can import only the functions of enr.spirit, and not WASI",
+        worker, "unknown import \"%.*s\"; a Spirit can import only from enr.spirit, and not WASI",
         (int)(strrchr(import, ' ') - import), import);
 }
 
@@ -64,7 +66,7 @@ static bool find_entry(Worker *worker, const char *name)
         size_t len = strlen(others);
         if (strlen(export) < sizeof found &&
             (signature_of(export, name) || (!*found && dot && signature_of(dot + 1, name))))
-            strcpy(found, export);
+            snprintf(found, sizeof found, "%s", export);
         else if (strncmp(export, "dol_", 4) != 0)
             snprintf(others + len, sizeof others - len, "%s%.*s", len ? ", " : "",
                      (int)strcspn(export, " "), export);
@@ -77,8 +79,8 @@ static bool find_entry(Worker *worker, const char *name)
     if (!is_callable(signature))
         return worker_fail(
             worker, "the entry %s must map a string to a string, or integers to an integer", found);
-    strcpy(worker->signature, signature);
-    strcpy(worker->entry, found);
+    snprintf(worker->signature, sizeof worker->signature, "%s", signature);
+    snprintf(worker->entry, sizeof worker->entry, "%s", found);
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include <errno.h>
 
 enum {
+    DIGITS_BYTES = 24,
     POINTER_BYTES = 4,
     STRING_BYTES = 2 * POINTER_BYTES, /* an address and a length */
     DIAGNOSIS_FUEL = 100000           /* is not charged */
@@ -276,7 +277,7 @@ static bool parse_integers(Worker *worker, const char *text, int64_t args[ENGINE
                        NODE_PLURAL(count, "integer"));
 }
 
-static bool enter(Worker *worker, dol_String input, char digits[static 24], dol_String *output)
+static bool enter(Worker *worker, dol_String input, char digits[DIGITS_BYTES], dol_String *output)
 {
     int64_t args[ENGINE_MAX_ARGS] = {0}, result;
     if (worker->takes_json)
@@ -285,14 +286,14 @@ static bool enter(Worker *worker, dol_String input, char digits[static 24], dol_
         return enter_with_string(worker, input, output);
     if (!parse_integers(worker, input.data, args) || !execute(worker, worker->entry, args, &result))
         return false;
-    sprintf(digits, "%" PRId64, result);
+    snprintf(digits, DIGITS_BYTES, "%" PRId64, result);
     *output = dol_str(strchr(worker->signature, ':')[1] ? digits : "");
     return true;
 }
 
 void worker_run(Worker *worker, const sandbox_Frame *run)
 {
-    char digits[24];
+    char digits[DIGITS_BYTES];
     sandbox_Frame done = {.kind = SANDBOX_DONE};
     worker->limit = worker->spare = run->fuel;
     worker->memory_bytes = (uint64_t)run->numbers[0];

@@ -13,7 +13,7 @@ root = work / "enr"
 shutil.copytree(source / "specs" / "enr", root)
 for name in ("ledger/ledger", "ledger/machine", "ledger/inter_region", "ledger/exchange",
              "ledger/split_merge", "ledger/redistribution", "ledger/batches", "ledger/escrow",
-             "ledger/pool", "mesh/formats", "mesh/layout"):
+             "ledger/pool", "ledger/lease_table", "mesh/formats", "mesh/layout"):
     shutil.copy(source / "specs" / (name + ".dol"), root)
 client = Client(["dolc", "lsp", "--stdlib", str(source / "stdlib")])
 legend = client.start(root)["capabilities"]["semanticTokensProvider"]["legend"]

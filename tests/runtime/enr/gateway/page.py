@@ -52,6 +52,11 @@ def the_page_shows_models_answers_and_failures(lab):
     chat_until(browser, TEXT.strip())
     await_text(browser, "transcript", "tower/llama")
     await_text(browser, "recent", "tokens in")
+    if client.enr("spirit", "new", lab.directory + "/hello").returncode == 0:
+        client.enr("spirit", "deploy", lab.directory + "/hello", "--key", client.directory + "/node.key")
+        client.enr("spirit", "run", "hello")
+        await_text(browser, "spirits", "/spirits/hello")
+        await_text(browser, "runs", "Succeeded in")
     expect_fit(browser, "healthy")
 
     shows_ledger = "$('credits').checkVisibility()"

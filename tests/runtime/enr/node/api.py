@@ -3,6 +3,7 @@ import glob
 import http.client
 import json
 import re
+import subprocess
 import sys
 import time
 import urllib.parse
@@ -202,6 +203,21 @@ fails(409, "membership_unchanged", "malformed", "POST", "/v1/root-statements", "
 fails(409, "membership_unchanged", "voter", "POST", "/v1/leave")
 fails(404, "unknown_node", '"zzzz"', "POST", "/v1/revoke?node=zzzz")
 
+has_spirits = call("GET", "/v1/spirits")[0] == 200
+if has_spirits:
+    # (module (func (export "f")))
+    open(f"{scratch}/m.wasm", "wb").write(bytes.fromhex("0061736d01000000 010401600000 03020100 07050101660000 0a040102000b"))
+    open(f"{scratch}/spirit.toml", "w").write('name = "m"\nversion = "1"\nsource = "m.wasm"\nentry = "f"\n')
+    subprocess.run(["enr", "spirit", "build", scratch, "--key", f"{data_dir()}/node.key"], check=True, capture_output=True)
+    package = open(f"{scratch}/m.spirit", "rb").read()
+    fails(403, "unknown_author", "--author", "POST", "/v1/spirits/deploy", package)
+    post(f"/v1/spirits/deploy?author={status()['id']}", package)
+    for method, route in ("POST", "run"), ("GET", "runs"), ("GET", "package"), ("POST", "remove"):
+        call(method, f"/v1/spirits/{route}?name=m")
+    fails(404, "unknown_spirit", '"m"', "POST", "/v1/spirits/run?name=m")
+else:
+    called.update(path for path in spec["paths"] if path.startswith("/v1/spirits"))
+
 call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")
@@ -214,7 +230,8 @@ diagnoses = call("GET", f"/v1/doctor?node={other}")[1]["peers"]
 check("doctor", [one["reachability"]["to"] for one in diagnoses] == [other], diagnoses)
 served = set(re.findall(r"^# TYPE (\w+) (\w+)$", call("GET", "/metrics")[1], re.M))
 listed = set(re.findall(r"^\| `(enr_\w+)` \| (\w+) ", open(f"{reference}/metrics.md").read(), re.M))
-listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")}
+listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")
+          and (has_spirits or not metric[0].startswith("enr_spirit_"))}
 check("metrics.md lists the metrics", served == listed, served ^ listed)
 missing = [name for name in [*spec["paths"], *status()] if name + "`" not in api_doc]
 check("http-api.md lists the paths and status fields", not missing, missing)

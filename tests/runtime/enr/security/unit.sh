@@ -26,7 +26,7 @@ expand() { # SYSTEM_CALL_OR_SET...: prints the system calls
     done
 }
 expand $(sed -n 's/^SystemCallFilter=//p' "$unit") >"$scratch/calls"
-for call in unshare mount prctl setsid close_range pipe2 flock prlimit64 fchmod; do
+for call in unshare mount prctl setsid close_range pipe2 flock prlimit64 fchmod socketpair setpgid mremap; do
     grep -qx $call "$scratch/calls"
     verdict "the filter permits $call" $?
 done

@@ -113,7 +113,7 @@ def a_schedule_goes_on_without_its_owner(lab):
     expect(until(lambda: all(len(counted(node)) >= 2 for node in others)), "the runs do not reach the other nodes")
     owner.kill()
     since = others[0].status()["now"]
-    later = expect(until(lambda: [record for record in counted(others[0]) if record["slot"] > since][1:], 120), "no node stands in")
+    later = expect(until(lambda: [record for record in counted(others[0]) if record["slot"] > since][1:], 120), "no node takes over")
     expect(later[0]["output"], "the store has not followed the job")
     for blob in pathlib.Path(owner.directory, "blobs").iterdir():
         blob.write_bytes(b"damaged")

@@ -36,6 +36,7 @@ def a_route_has_its_request_and_a_transactional_store(lab):
     succeeds(node.enr("backup", node.directory + ".copy"))
     os.rename(node.directory, node.directory + ".lost")
     os.rename(node.directory + ".copy", node.directory)
+    node.write("keys", KEYS["keys"])
     node.start()
     expect(send("")[1].endswith(b"," + b"x" * 9), "a write is lost")
 

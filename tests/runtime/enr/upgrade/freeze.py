@@ -38,6 +38,16 @@ def trade(founder, guest):
     succeeds(founder, "bid", "cpu", "3", "12")
 
 
+def use_a_lease(lab, founder):
+    os.environ["XDG_CONFIG_HOME"] = lab.directory
+    succeeds(founder, "spirit", "new", lab.directory + "/job")
+    with open(lab.directory + "/job/spirit.toml", "a", encoding="utf-8") as manifest:
+        manifest.write('schedule = "every 1s"\n')
+    succeeds(founder, "spirit", "deploy", lab.directory + "/job")
+    expect(until(lambda: founder.status()["spirits"][0]["recent"][1]), "the Spirit does not run")
+    succeeds(founder, "spirit", "remove", "job")
+
+
 def without_owner(member):
     member.uid, member.gid, member.uname, member.gname = 0, 0, "", ""
     return member
@@ -51,6 +61,7 @@ def record(lab, target):
     recording = os.path.join(lab.directory, "recording")
     founder.start(environment={"ENR_RECORD": recording})
     trade(founder, guest)
+    use_a_lease(lab, founder)
     expect(until(lambda: founder.read("snapshots"), 300), "no snapshot is signed")
     expected = {"id": founder.id, "guest": guest.id, "balances": founder.balances(),
                 "ports": [founder.port, founder.http]}
