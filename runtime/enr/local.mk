@@ -91,7 +91,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
-    enr/host enr/leases spirits/patterns \
+    enr/host enr/leases spirits/patterns spirits/timetable \
     node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     trust/actions trust/delegation trust/roster trust/statements
 

@@ -1,6 +1,7 @@
-/* Adds metadata to the module: source locations for the source map (-g), and two custom sections in
-   JSON. dol.modules has the name, version and exegesis of each module; dol.constraints has the
-   gene, name, exegesis and conditions of each constraint. */
+/* Adds metadata to the module: source locations for the source map (-g), and three custom sections
+   in JSON. dol.modules has the name, version and exegesis of each module; dol.constraints has the
+   gene, name, exegesis and conditions of each constraint; dol.exports has the types of the exports.
+ */
 #include "emit/wasm/wasm.h"
 
 #include <string.h>
@@ -99,8 +100,31 @@ static void constraint_section(WGen *g)
     add_section(g, "dol.constraints", &o);
 }
 
+/* WebAssembly's own types do not tell a host whether an i32 is a number or an address. */
+static void export_section(WGen *g)
+{
+    Out o = {0};
+    out_char(&o, '{');
+    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
+        const HFunc *f = g->hp->funcs.data[i];
+        Out types = {.arena = g->arena};
+        if (!wasm_is_shown(g, f))
+            continue;
+        for (uint32_t k = 0; k < f->nparams; k++)
+            out_printf(&types, "%s%s%s", k ? ", " : "",
+                       f->locals.data[k]->kind == HL_REF ? "mut " : "",
+                       f->locals.data[k]->type->name);
+        out_printf(&types, " -> %s", f->result->name);
+        out_str(&o, o.len > 1 ? "," : "");
+        member(&o, f->name, types.data);
+    }
+    out_char(&o, '}');
+    add_section(g, "dol.exports", &o);
+}
+
 void wasm_sections(WGen *g)
 {
     module_section(g);
     constraint_section(g);
+    export_section(g);
 }

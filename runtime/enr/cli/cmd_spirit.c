@@ -17,6 +17,7 @@ static const char usage[] =
     "A Spirit is a sandboxed WebAssembly program that the network runs and meters. NAME is a\n"
     "deployed Spirit. PATH is a directory with a spirit.toml, such as ./hello, or a .spirit\n"
     "package. 'run' starts a PATH, or a bare .wasm file, on a temporary network of one node.\n"
+    "Put -- before an INPUT that starts with a dash.\n"
     "\n"
     "options:\n"
     "      --language L      the language of the new Spirit (default: dol)\n"
@@ -41,6 +42,9 @@ enum { RUN_TIMEOUT_S = 1000, MAX_NESTING = 16 };
 
 static bool connect_to_node(SpiritCommand *command)
 {
+    if (!fs_exists(command->config))
+        return enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'",
+                         command->config) == ENR_EXIT_OK;
     return node_read_config(command->config, &command->request.config);
 }
 
@@ -141,7 +145,9 @@ static int run(SpiritCommand *command)
         return enr_error("a deployed Spirit has the entry and the hosts of its manifest");
     int code =
         connect_to_node(command) ? spirit_run_deployed(command, command->target) : ENR_EXIT_ERROR;
-    if (code == ENR_EXIT_ERROR && fs_is_dir(command->target))
+    const JsonValue *error = client_member(command->request.response.json, "error");
+    if (fs_is_dir(command->target) && (!command->request.response.sent ||
+                                       !strcmp(client_string(error, "code"), "unknown_spirit")))
         enr_error("to try the directory, use 'enr spirit run ./%s'", command->target);
     return code;
 }

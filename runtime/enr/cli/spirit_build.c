@@ -190,9 +190,20 @@ static bool save(SpiritCommand *command, const sandbox_Package *package)
     fprintf(stderr, "Built %s with a module of %zu bytes.\n", path, package->module.len);
     if (proof->some && proof->value.unproved)
         fprintf(stderr,
-                "It may trap: %" PRIu64 " of its checks are not proved; see 'dolc prove'.\n",
+                "It may trap: %" PRIu64
+                " of its checks are not proved; see 'enr spirit inspect'.\n",
                 proof->value.unproved);
     return true;
+}
+
+static bool read_manifest(SpiritCommand *command, spirits_manifest_Manifest *manifest)
+{
+    const char *path = arena_printf(command->arena, "%s/spirit.toml", command->target);
+    if (!node_read_toml(path, command->memory, &spirits_manifest_Manifest_type, manifest))
+        return false;
+    dol_String problem = sandbox_manifest_problem(command->memory, manifest);
+    return !problem.len ||
+           enr_error("%s: %.*s", path, (int)problem.len, problem.data) == ENR_EXIT_OK;
 }
 
 sandbox_Package *spirit_build(SpiritCommand *command)
@@ -203,8 +214,7 @@ sandbox_Package *spirit_build(SpiritCommand *command)
     node_Identity author = {0};
     node_Bytes module = {0};
     sandbox_Package *package = NULL;
-    if (!node_read_toml(arena_printf(arena, "%s/spirit.toml", command->target), command->memory,
-                        &spirits_manifest_Manifest_type, manifest))
+    if (!read_manifest(command, manifest))
         return NULL;
     const char *source = arena_printf(arena, "%s/%.*s", command->target, (int)manifest->source.len,
                                       manifest->source.data);

@@ -179,6 +179,10 @@ void spirit_print_list(const JsonValue *list)
                        recent->len ? client_string(outcome_of(recent->items), "ending") : "-",
                        format_time(client_u64(row, "next_run"), next),
                        format_triggers(client_member(row, "triggers"), triggers));
+        if (client_u64(row, "next_run") &&
+            client_u64(row, "next_run") / 1000 + 1 < (uint64_t)time(NULL))
+            puts(
+                "  overdue: it is still running, or lacks a quorum or a right clock; see 'enr status'");
         print_lines(stdout, "  problem: ", client_member(row, "problem"));
     }
 }

@@ -30,6 +30,7 @@ static void adapt_manifest(dol_Context *ctx, void *data)
         manifest->hosts = (dol_List_String){command->hosts, command->host_count, 0};
     }
     manifest->entry = command->entry ? bare.entry : manifest->entry;
+    manifest->source = bare.source;
     manifest->triggers = bare.triggers;
     for (uint32_t i = 0; i < command->host_count; i++)
         if (!spirits_patterns_is_origin(ctx, command->hosts[i]))

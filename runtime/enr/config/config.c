@@ -198,7 +198,8 @@ static void report_dol_error(const Reader *r, const dol_Error *error)
         (line - 1) * sizeof offset <= r->offsets.len)
         memcpy(&offset, r->offsets.data + (line - 2) * sizeof offset, sizeof offset);
     find_key(r->tree, offset, key, 0, sizeof key);
-    report_error(r, offset, key, why + rest);
+    report_error(r, offset, line == 2 ? "" : key,
+                 why + rest); /* line 2 has the whole file's table */
 }
 
 /* ---- renamed settings ---- */

@@ -127,7 +127,7 @@ static void on_hangup(uv_signal_t *signal, int number)
     apply_settings(gateway, settings);
     decisions_open(gateway);
     log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.reloaded",
-              "The gateway has read its settings and keys again.");
+              "The gateway has read its settings and keys again. Other tables need a restart.");
 }
 
 /* ---- start and stop ---- */

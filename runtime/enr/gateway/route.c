@@ -210,9 +210,10 @@ static void refuse(Request *request, const RoutingCall *call)
     }
     if (!request->trials.len && is_too_dear(request)) {
         request_fail(request, 402, "insufficient_quota",
-                     "the request may cost more than the %" PRIu64
-                     " credits of its budget; lower max_tokens",
-                     request->client->budget);
+                     "the request may cost more than the %" PRIu64 " credits of its budget; %s",
+                     request->client->budget,
+                     request->client->is_foreign ? "see spirits.credits_per_day_for_others"
+                                                 : "lower max_tokens");
         return;
     }
     if (*request->error) {
@@ -223,7 +224,7 @@ static void refuse(Request *request, const RoutingCall *call)
         name_obstacles(request, &details);
     } else if (is_only_in_the_cloud(request)) {
         status = 403;
-        gateway_appendf(&details, " This key may not use the cloud; see gateway.cloud_clients.");
+        gateway_appendf(&details, " This client may not use the cloud; see gateway.cloud_clients.");
     } else {
         status = 404;
         name_models(request, &details);

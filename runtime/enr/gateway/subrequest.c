@@ -129,7 +129,8 @@ static void on_end(void *user, const char *error)
     gateway_Subrequest *subrequest = user;
     Transfer *transfer = &subrequest->state->transfer;
     if (error && transfer->has_refused_address && !transfer->sends)
-        error = "the host has a local address; see spirits.local_hosts";
+        error = "the host has a local address; list it in spirits.local_hosts and restart "
+                "the node, or use --allow-host in a trial";
     finish(subrequest, transfer->head.status, error);
     transfer_stop(subrequest->state->gateway, transfer);
 }

@@ -23,7 +23,7 @@ typedef enum sandbox_Kind {
     SANDBOX_CALL,     /* string arguments; the function, integer arguments */
     SANDBOX_REPLY,    /* a string result; an integer result or a status */
     SANDBOX_DONE,     /* output */
-    SANDBOX_FAILED,   /* why */
+    SANDBOX_FAILED,   /* why; whether the input has the wrong type */
     SANDBOX_LOST,     /* why the worker has ended, or how a peer has broken the protocol */
     SANDBOX_VISIT,    /* owner, name, package, input; run, price, trigger */
     SANDBOX_REFUSED,  /* why */

@@ -41,6 +41,24 @@ void sandbox_write_package(const node_Identity *author, const spirits_manifest_S
     dol_context_free(ctx);
 }
 
+typedef struct Review {
+    const spirits_manifest_Manifest *manifest;
+    dol_String problem;
+} Review;
+
+static void find_problem(dol_Context *ctx, void *data)
+{
+    Review *review = data;
+    review->problem = spirits_manifest_Manifest_problem(ctx, review->manifest);
+}
+
+dol_String sandbox_manifest_problem(dol_Context *ctx, const spirits_manifest_Manifest *manifest)
+{
+    Review review = {manifest, dol_str("out of memory")};
+    dol_call(ctx, NULL, find_problem, &review);
+    return review.problem;
+}
+
 static void find_grants(dol_Context *ctx, void *data)
 {
     sandbox_Package *package = data;
@@ -68,6 +86,7 @@ static const char *parse(sandbox_Package *package)
     if (!end ||
         !core_read_json(package->memory, &spirits_manifest_Statement_type,
                         (dol_String){text, (size_t)(end - text)}, &package->statement) ||
+        sandbox_manifest_problem(package->memory, &package->statement.manifest).len ||
         !dol_call(package->memory, NULL, find_grants, package))
         return "the manifest is invalid, or needs a newer version of enr";
     package->module = (dol_String){end + 1, len - (size_t)(end + 1 - text)};

@@ -23,6 +23,8 @@ typedef struct sandbox_Package {
     uint64_t granted; /* a bit for each sandbox_HostCallId */
 } sandbox_Package;
 
+/* Returns an empty string for a valid manifest. The result lives in `ctx`. */
+dol_String sandbox_manifest_problem(dol_Context *ctx, const spirits_manifest_Manifest *manifest);
 /* Appends a package to `bytes`, which must be empty. */
 void sandbox_write_package(const node_Identity *author, const spirits_manifest_Statement *statement,
                            dol_String module, node_Bytes *bytes);

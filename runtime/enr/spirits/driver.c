@@ -2,6 +2,7 @@
 #include "enr/spirits/inner.h"
 
 enum {
+    CLOCK_CHECK_S = 60,
     SHUTDOWN_GRACE_MS = 10000, /* for the runs in progress */
     SETTLEMENT_GRACE_MS = 3000 /* for their payments afterwards */
 };
@@ -131,6 +132,8 @@ static void every_second(void *state)
         return;
     registry_update(spirits);
     spirits_report_machine(spirits);
+    if (spirits->node->seconds % CLOCK_CHECK_S == 0)
+        registry_follow_clock(spirits);
     sandbox_sweep(&spirits->pool);
     for (Spirit *spirit = spirits->list; spirit; spirit = spirit->next)
         storage_save(spirits, spirit);

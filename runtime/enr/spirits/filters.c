@@ -1,5 +1,6 @@
 /* Runs the gateway's request filters, one after the other: those of gateway.filters, and then those
    that this node has deployed. A filter that is missing or fails makes the request fail. */
+#include "enr/gateway/span.h"
 #include "enr/spirits/inner.h"
 
 typedef struct Chain {
@@ -88,6 +89,9 @@ static void on_finished(Run *run, const spirits_status_RunRecord *record)
         fail(chain, 503, dol_str(run->spirit->name), record->receipt.outcome.error);
     else if (run->status >= 400)
         fail(chain, run->status, dol_str(run->spirit->name), record->output);
+    else if (!span_starts_with(span_scan(record->output.data, record->output.len, &(JsonError){0}),
+                               '{'))
+        fail(chain, 503, dol_str(run->spirit->name), dol_str("it has returned an invalid request"));
     else
         node_bytes_append(&chain->text, record->output.data, record->output.len);
     spirits_wake(chain->spirits);

@@ -55,6 +55,8 @@ typedef struct Spirit {
 
 void registry_begin(Spirits *spirits);
 void registry_update(Spirits *spirits); /* loads and unloads packages, and tells the core */
+/* Repeats the deployments that were made while the clock was far ahead. */
+void registry_follow_clock(Spirits *spirits);
 void registry_end(Spirits *spirits);
 Spirit *registry_get(const Spirits *spirits, dol_String owner, dol_String name); /* or NULL */
 bool registry_is_listed(const Spirits *spirits, const Spirit *spirit);
@@ -108,7 +110,7 @@ typedef struct Run {
     http_Request *http; /* whose headers the Spirit may read, or NULL */
     unsigned status;    /* set by the Spirit, like `type` */
     char type[100];
-    bool is_cancelled, has_ended;
+    bool is_cancelled, has_ended, has_bad_input;
 
     /* While it executes, one of these two is set. */
     sandbox_Worker *worker;

@@ -297,6 +297,17 @@ void registry_update(Spirits *spirits)
     spirits_wake(spirits);
 }
 
+void registry_follow_clock(Spirits *spirits)
+{
+    char error[ERROR_BYTES];
+    const node_Node *node = spirits->node;
+    for (const Spirit *spirit = spirits->list; spirit && !node->wrong_clock; spirit = spirit->next)
+        if (spirit->package && registry_is_own(spirits, spirit) &&
+            spirits_timetable_is_from_the_future(spirits->scratch, spirit->deployed_at,
+                                                 node_wall_ms(node)))
+            registry_publish(spirits, dol_str(spirit->name), spirit->package, error);
+}
+
 void registry_begin(Spirits *spirits)
 {
     const node_Node *node = spirits->node;

@@ -21,7 +21,8 @@ static spirits_status_SpiritStatus describe(dol_Context *ctx, const Spirits *spi
         .version = none,
         .author = none,
         .triggers = {.schedule = none, .filter = none},
-        .next_run = spirits_subsystem_State_next_slot_of(ctx, state, &id),
+        .next_run =
+            spirits_subsystem_State_next_slot_of(ctx, state, &id, node_wall_ms(spirits->node)),
         .spent_today = spirits_budget_Spending_of(ctx, &state->spending, &id)};
     if (spirit->package) {
         status.version = spirit->package->statement.manifest.version;

@@ -20,6 +20,8 @@ static Run *add_run(Spirits *spirits, Spirit *spirit, const spirits_protocol_Ord
                  .status = 200,
                  .type = "text/plain; charset=utf-8",
                  .subrequest = {.wake = spirits_wake, .user = spirits}};
+    if (run->package->statement.manifest.json)
+        gateway_format(run->type, sizeof run->type, "application/json");
     return spirits->runs = run;
 }
 
@@ -159,6 +161,7 @@ static void on_frame(Run *run, const sandbox_Frame *frame)
         utf8_replace_invalid((char *)run->output.data, run->output.len);
         run_end(run, ENDING(Succeeded), "%s", "");
     } else if (frame->kind == SANDBOX_FAILED || frame->kind == SANDBOX_LOST) {
+        run->has_bad_input = frame->numbers[0];
         run_end(run, frame->kind == SANDBOX_LOST ? ENDING(Lost) : ENDING(Failed), "%s", text);
     } else if (frame->kind == SANDBOX_REFUSED && !run->fuel && !run->call_fuel) {
         run_end(run, ENDING(Refused), "%s: %s", run->executor->name, text);
@@ -273,7 +276,8 @@ static void finish(Run *run, const spirits_protocol_Receipt *receipt)
     spirits->credits += receipt->cost;
     if (run->started_ms)
         runs_audit(spirits, run->package, receipt);
-    if (run->trigger == TRIGGER(Schedule) && outcome->ending != ENDING(Succeeded))
+    if (run->trigger == TRIGGER(Schedule) && run->spirit->package &&
+        outcome->ending != ENDING(Succeeded))
         node_log_event(node, LOG_LEVEL_WARN, "spirit.run_failed",
                        "A scheduled run of %s has failed: %.*s", run->spirit->name,
                        (int)outcome->error.len, outcome->error.data);

@@ -5,7 +5,7 @@ enum { KEY_BYTES = NODE_ID + 1 + NAME_BYTES };
 
 typedef struct Access {
     const Spirit *spirit;
-    uint64_t run;
+    uint64_t run, wall_ms;
     dol_String key, value;
     const void *argument;
     bool result;
@@ -124,12 +124,14 @@ static void merge(dol_Context *ctx, void *data)
     const Access *access = data;
     spirits_storage_Contents other;
     dol_json_read(ctx, &spirits_storage_Contents_type, access->value, &other);
-    spirits_storage_Storage_merge(ctx, dol_state(ctx), &other);
+    spirits_storage_Storage_merge(ctx, dol_state(ctx), &other, access->wall_ms);
 }
 
 bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json)
 {
-    bool ok = call(spirits, merge, &(Access){.spirit = spirit, .value = json});
+    bool ok =
+        call(spirits, merge,
+             &(Access){.spirit = spirit, .value = json, .wall_ms = node_wall_ms(spirits->node)});
     spirit->is_unsaved |= ok;
     return ok;
 }

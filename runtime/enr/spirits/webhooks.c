@@ -12,10 +12,15 @@ static void respond(Run *run, const spirits_status_RunRecord *record)
     /* A Spirit's page must not script the gateway from the gateway's own origin. */
     http_set_header(http, "Content-Security-Policy", "sandbox");
     if (outcome->ending == ENDING(Succeeded))
-        http_respond(http, run->status, run->type, record->output.data, record->output.len);
+        http_respond(http, run->status, run->type, record->output.data,
+                     run->status == 205 ? 0 : record->output.len);
     else
-        http_fail(http, outcome->ending == ENDING(Failed) ? 500 : 503, "spirit_failed", "%s: %.*s",
-                  run->spirit->name, (int)outcome->error.len, outcome->error.data);
+        http_fail(http,
+                  run->has_bad_input                  ? 400
+                  : outcome->ending == ENDING(Failed) ? 500
+                                                      : 503,
+                  "spirit_failed", "%s: %.*s", run->spirit->name, (int)outcome->error.len,
+                  outcome->error.data);
 }
 
 /* A browser sends no Origin when a page embeds a URL, but it says where the request comes from. */

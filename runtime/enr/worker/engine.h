@@ -27,7 +27,9 @@ typedef struct EngineStep {
     int64_t values[ENGINE_MAX_ARGS]; /* its arguments, or the result of the call */
 } EngineStep;
 
-Engine *engine_new(void);                       /* lives until the process ends */
+/* The engine lives until the process ends. `on_panic` reports a defect of it, and must not return.
+ */
+Engine *engine_new(void (*on_panic)(const char *why));
 const char *engine_error(const Engine *engine); /* describes the latest failure */
 
 /* Validates and translates a module. */
@@ -36,6 +38,8 @@ bool engine_load(Engine *engine, const uint8_t *bytes, size_t len);
 const char *engine_import(Engine *engine, uint32_t index);
 /* Returns "NAME SIGNATURE", or NULL after the last exported function. */
 const char *engine_export(Engine *engine, uint32_t index);
+/* Returns the text of a custom section, or "". */
+const char *engine_section(Engine *engine, const char *name);
 
 /* Replaces the instance by a new one without fuel. The remaining functions need an instance. */
 bool engine_instantiate(Engine *engine, size_t max_memory_bytes);

@@ -189,7 +189,11 @@ fn step_of(stopped: &Option<Stopped>) -> Step {
 }
 
 #[no_mangle]
-pub extern "C" fn engine_new() -> Box<Engine> {
+pub extern "C" fn engine_new(on_panic: extern "C" fn(*const c_char)) -> Box<Engine> {
+    // The default hook makes system calls that the sandbox forbids.
+    std::panic::set_hook(Box::new(move |info| {
+        on_panic(Engine::default().keep(info.to_string().rsplit("/src/").next().unwrap_or("")))
+    }));
     Box::default()
 }
 
@@ -205,7 +209,9 @@ pub unsafe extern "C" fn engine_load(engine: &mut Engine, bytes: *const u8, len:
     config.allow_start_fn(false).compilation_mode(CompilationMode::Eager);
     config.consume_fuel(true).wasm_multi_memory(false).wasm_tail_call(false);
     config.set_max_recursion_depth(MAX_CALL_DEPTH);
-    let module = Module::new(&wasmi::Engine::new(&config), slice::from_raw_parts(bytes, len));
+    let (wasmi, bytes) = (wasmi::Engine::new(&config), slice::from_raw_parts(bytes, len));
+    // Module::new validates while it translates, and panics at code behind a function's end.
+    let module = Module::validate(&wasmi, bytes).and_then(|()| Module::new(&wasmi, bytes));
     engine.module = engine.check(module);
     engine.module.is_some()
 }
@@ -224,6 +230,14 @@ pub extern "C" fn engine_export(engine: &mut Engine, index: u32) -> *const c_cha
     let found = exports.filter(|one| one.ty().func().is_some()).nth(index as usize);
     let line = found.and_then(|one| Some(format!("{} {}", one.name(), signature(one.ty())?)));
     line.map_or(ptr::null(), |line| engine.keep(line))
+}
+
+#[no_mangle]
+pub unsafe extern "C" fn engine_section(engine: &mut Engine, name: *const c_char) -> *const c_char {
+    let name = CStr::from_ptr(name).to_bytes();
+    let found = engine.module().custom_sections().find(|one| one.name().as_bytes() == name);
+    let text = found.map(|one| String::from_utf8_lossy(one.data()).into_owned());
+    engine.keep(text.unwrap_or_default())
 }
 
 #[no_mangle]

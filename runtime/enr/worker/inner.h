@@ -17,7 +17,9 @@ typedef struct Worker {
     char error[600]; /* of the load or the run */
 
     sandbox_HostCallId imports[MAX_IMPORTS];
-    char entry[NAME_BYTES], signature[SIGNATURE_BYTES];
+    char entry[NAME_BYTES];
+    char signature[SIGNATURE_BYTES]; /* as in engine.h, but with "s" for a string and "u" for u64 */
+    bool has_bad_input;
     bool takes_json;
 
     /* The fuel of the run. `spare` is what the engine has not been given yet. */

@@ -49,11 +49,37 @@ static bool bind_import(Worker *worker, const char *import, uint64_t granted,
         (int)(strrchr(import, ' ') - import), import);
 }
 
+static char letter_of(const char *type)
+{
+    static const char *const types[] = {"string", "i32", "i64", "u64", "->", "unit"};
+    for (size_t i = 0; i < DOL_COUNT(types); i++)
+        if (!strcmp(type, types[i]))
+            return "silu:"[i];
+    return '?';
+}
+
+/* Sets the signature from the types that dolc has recorded. Returns false if there are none. */
+static bool read_dol_signature(Worker *worker)
+{
+    char key[NAME_BYTES + 4], types[NAME_BYTES], *rest = NULL;
+    snprintf(key, sizeof key, "\"%s\":\"", worker->entry);
+    const char *found = strstr(engine_section(worker->engine, "dol.exports"), key), *type;
+    if (!found)
+        return false;
+    found += strlen(key);
+    snprintf(types, sizeof types, "%.*s", (int)strcspn(found, "\""), found);
+    memset(worker->signature, 0, sizeof worker->signature);
+    for (int i = 0; i < ENGINE_MAX_ARGS && (type = strtok_r(i ? NULL : types, ", ", &rest)); i++)
+        worker->signature[i] = letter_of(type);
+    return true;
+}
+
 static bool is_callable(const char *signature)
 {
-    const char *results = strchr(signature, ':') + 1;
-    return !strchr(signature, '?') && strlen(results) <= 1 &&
-           results - signature <= ENGINE_MAX_ARGS;
+    size_t count = *signature == 's' ? 1 : strspn(signature, "ilu");
+    const char *result = signature + count + 1;
+    return count < ENGINE_MAX_ARGS - 1 && signature[count] == ':' && strlen(result) <= 1 &&
+           strchr("silu", *result);
 }
 
 /* Tries the exact name, and then MODULE.NAME as dolc exports it. */
@@ -76,12 +102,15 @@ static bool find_entry(Worker *worker, const char *name)
         return worker_fail(worker, "the module exports no function \"%s\"; it exports: %s", name,
                            *others ? others : "none");
     *signature++ = 0;
-    if (!is_callable(signature))
-        return worker_fail(
-            worker, "the entry %s must map a string to a string, or integers to an integer", found);
-    snprintf(worker->signature, sizeof worker->signature, "%s", signature);
     snprintf(worker->entry, sizeof worker->entry, "%s", found);
-    return true;
+    if (!read_dol_signature(worker))
+        snprintf(worker->signature, sizeof worker->signature, "%s",
+                 strcmp(signature, "ii:") ? signature : "s:s");
+    return is_callable(worker->signature) ||
+           worker_fail(worker,
+                       "the entry %s can take one String or integers (Int32, Int64, UInt64), "
+                       "and return one of them; for other types, set json = true",
+                       found);
 }
 
 bool worker_load(Worker *worker, const sandbox_Frame *load)
@@ -96,9 +125,9 @@ bool worker_load(Worker *worker, const sandbox_Frame *load)
             return false;
     }
     worker->takes_json = load->numbers[1];
-    if (!find_entry(worker, worker->takes_json ? "dol_call" : load->strings[1].data))
-        return false;
-    if (worker->takes_json)
-        snprintf(worker->entry, sizeof worker->entry, "%s", load->strings[1].data);
-    return true;
+    if (!worker->takes_json)
+        return find_entry(worker, load->strings[1].data);
+    snprintf(worker->entry, sizeof worker->entry, "%s", load->strings[1].data);
+    return read_dol_signature(worker) ||
+           worker_fail(worker, "the entry \"%s\" is not a public DOL function", worker->entry);
 }

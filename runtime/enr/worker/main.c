@@ -52,6 +52,15 @@ static bool start(Worker *worker)
     return worker_load(worker, &load);
 }
 
+static void on_panic(const char *why)
+{
+    Worker worker = {0};
+    worker_fail(&worker, "internal error in the engine: %s", why);
+    worker_send(&worker,
+                &(sandbox_Frame){.kind = SANDBOX_FAILED, .strings = {dol_str(worker.error)}});
+    _exit(2);
+}
+
 int main(int argc, char **argv)
 {
     (void)argv;
@@ -59,7 +68,7 @@ int main(int argc, char **argv)
         fputs("enr-worker runs WebAssembly modules for a node; see 'enr spirit --help'\n", stderr);
         return 2;
     }
-    Worker worker = {.engine = engine_new()};
+    Worker worker = {.engine = engine_new(on_panic)};
     bool is_loaded = start(&worker);
     sandbox_Frame frame =
         sandbox_message(is_loaded ? SANDBOX_LOADED : SANDBOX_FAILED, worker.error);

@@ -109,6 +109,7 @@ static bool explain_dol_trap(Worker *worker, const char *fallback)
     const char *memory = (const char *)engine_memory(worker->engine, &size);
     if (!at || (size_t)at >= size || (size_t)kind >= DOL_COUNT(messages) || !messages[kind])
         return worker_fail(worker, "trap: %s", fallback);
+    worker->has_bad_input = kind == DOL_TRAP_INPUT;
     if (details)
         load_string(worker, details, &text);
     return worker_fail(worker, "trap%s%.*s: %s%s%.*s", memory[at] ? " at " : "",
@@ -127,7 +128,8 @@ static bool explain_failure(Worker *worker)
                            "it needs more than %" PRIu64
                            " MiB of memory (limits.memory_mb), or too large a table",
                            worker->memory_bytes >> 20);
-    return worker_fail(worker, "trap: %s", why);
+    /* A colon is followed by the engine's internals. */
+    return worker_fail(worker, "trap: %.*s", (int)strcspn(why, ":"), why);
 }
 
 /* ---- strings for the module ---- */
@@ -230,17 +232,7 @@ static bool execute(Worker *worker, const char *name, const int64_t args[ENGINE_
     }
 }
 
-/* ---- the three kinds of entries ---- */
-
-static bool enter_with_string(Worker *worker, dol_String input, dol_String *output)
-{
-    int64_t place, ignored;
-    return allocate(worker, 2 * STRING_BYTES, &place) &&
-           store_string(worker, place + STRING_BYTES, input) &&
-           execute(worker, worker->entry, (int64_t[ENGINE_MAX_ARGS]){place, place + STRING_BYTES},
-                   &ignored) &&
-           load_string(worker, place, output);
-}
+/* ---- entries ---- */
 
 static bool enter_with_json(Worker *worker, dol_String input, dol_String *output)
 {
@@ -259,7 +251,7 @@ static bool enter_with_json(Worker *worker, dol_String input, dol_String *output
 }
 
 /* Without input, all arguments are 0. */
-static bool parse_integers(Worker *worker, const char *text, int64_t args[ENGINE_MAX_ARGS])
+static bool parse_integers(Worker *worker, const char *text, int64_t *args)
 {
     size_t count = strcspn(worker->signature, ":");
     bool ok = true;
@@ -269,25 +261,37 @@ static bool parse_integers(Worker *worker, const char *text, int64_t args[ENGINE
         char *end;
         errno = 0;
         args[i] = strtoll(text, &end, 10);
-        ok = end != text && !errno && (worker->signature[i] == 'l' || args[i] == (int32_t)args[i]);
+        ok = end != text && !errno &&
+             (worker->signature[i] != 'i' || args[i] == (int32_t)args[i]) &&
+             (worker->signature[i] != 'u' || args[i] >= 0);
         text = end;
     }
-    return (ok && !text[strspn(text, " \n")]) ||
+    worker->has_bad_input = !ok || text[strspn(text, " \n")];
+    return !worker->has_bad_input ||
            worker_fail(worker, "the input of %s must be %zu %s", worker->entry, count,
                        NODE_PLURAL(count, "integer"));
 }
 
 static bool enter(Worker *worker, dol_String input, char digits[DIGITS_BYTES], dol_String *output)
 {
-    int64_t args[ENGINE_MAX_ARGS] = {0}, result;
     if (worker->takes_json)
         return enter_with_json(worker, input, output);
-    if (!strcmp(worker->signature, "ii:") || !strcmp(worker->signature, "i:"))
-        return enter_with_string(worker, input, output);
-    if (!parse_integers(worker, input.data, args) || !execute(worker, worker->entry, args, &result))
-        return false;
-    snprintf(digits, DIGITS_BYTES, "%" PRId64, result);
-    *output = dol_str(strchr(worker->signature, ':')[1] ? digits : "");
+    char type = strchr(worker->signature, ':')[1];
+    int64_t args[ENGINE_MAX_ARGS] = {0}, *own = args + (type == 's'), result;
+    bool ok = (type != 's' || allocate(worker, STRING_BYTES, args)) &&
+              (*worker->signature == 's'
+                   ? allocate(worker, STRING_BYTES, own) && store_string(worker, *own, input)
+                   : parse_integers(worker, input.data, own)) &&
+              execute(worker, worker->entry, args, &result);
+    if (!ok || !type)
+        return ok;
+    if (type == 's')
+        return load_string(worker, *args, output);
+    if (type == 'u')
+        snprintf(digits, DIGITS_BYTES, "%" PRIu64, (uint64_t)result);
+    else
+        snprintf(digits, DIGITS_BYTES, "%" PRId64, result);
+    *output = dol_str(digits);
     return true;
 }
 
@@ -295,6 +299,7 @@ void worker_run(Worker *worker, const sandbox_Frame *run)
 {
     char digits[DIGITS_BYTES];
     sandbox_Frame done = {.kind = SANDBOX_DONE};
+    worker->has_bad_input = false;
     worker->limit = worker->spare = run->fuel;
     worker->memory_bytes = (uint64_t)run->numbers[0];
     worker->slice = (uint64_t)run->numbers[1];
@@ -302,6 +307,8 @@ void worker_run(Worker *worker, const sandbox_Frame *run)
         (engine_instantiate(worker->engine, worker->memory_bytes) || explain_failure(worker)) &&
         charge(worker, 0) && enter(worker, run->strings[0], digits, done.strings) &&
         check_size(worker, done.strings[0].len);
-    report(worker, ok ? done : sandbox_message(SANDBOX_FAILED, worker->error));
+    sandbox_Frame failed = sandbox_message(SANDBOX_FAILED, worker->error);
+    failed.numbers[0] = worker->has_bad_input;
+    report(worker, ok ? done : failed);
     engine_drop_instance(worker->engine);
 }

@@ -1,6 +1,6 @@
 # RUN
 # LONG
-# Mutation test: the DOL tests and tables of this directory, and four other test files, must
+# Mutation test: the DOL tests and tables of this directory, and five other test files, must
 # kill at least 95% of 500 mutants, which are sampled with a fixed seed.
 set -u
 . "$srcdir/tests/harness/enr.inc"
@@ -32,7 +32,7 @@ PY
 dolc test --written --host tests/specs/enr/hosted.json --mutate 500 $(printf -- '--change %s ' $files) \
     -I specs $files tests/specs/enr/*.dol tests/specs/ledger/exchange.dol \
     tests/specs/ledger/hostile.dol tests/specs/ledger/resize.dol tests/specs/economy/outcomes.dol \
-    "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
+    tests/specs/spirits/hosts.dol "$scratch/table.dol" >"$scratch/out" 2>"$scratch/err"
 [ $? -eq 0 ] && echo "ok all tests pass" || echo "not ok a test fails"
 
 python3 - "$scratch/out" "$scratch/err" <<'PY'

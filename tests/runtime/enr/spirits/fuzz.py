@@ -1,4 +1,4 @@
-"""usage: fuzz.py SECONDS [SEED]. A finding is a worker that dies or hangs, or fuel that depends on the slices."""
+"""usage: fuzz.py SECONDS [SEED]. A finding is a worker that dies, panics or hangs, or fuel that depends on the slices."""
 import collections
 import os
 import pathlib
@@ -16,14 +16,19 @@ SCRATCH = pathlib.Path(os.environ["XDG_CONFIG_HOME"]).parent
 EDGES = [0, 1, 8, 1024, 65_524, 65_528, 65_535, 65_536, 2**31 - 1, -1, -8]
 
 
+def binaryen(content, *options):
+    (SCRATCH / "in").write_bytes(content)
+    subprocess.run(["wasm-opt", "-q", SCRATCH / "in", "--enable-bulk-memory", "--enable-sign-ext", *options,
+                    "-o", SCRATCH / "out"], check=True)
+    return (SCRATCH / "out").read_bytes()
+
+
 def generated():
     """Returns a valid module from Binaryen's generator, without its imports."""
-    (SCRATCH / "seed").write_bytes(random.randbytes(random.randrange(500, 8000)))
-    text = subprocess.run(["wasm-opt", SCRATCH / "seed", "-ttf", "--enable-bulk-memory", "--enable-sign-ext", "-S", "-o", "-"],
-                          stdout=subprocess.PIPE, text=True, check=True).stdout
+    text = binaryen(random.randbytes(random.randrange(500, 8000)), "-ttf", "-S").decode()
     text = re.sub(r'\(import "[^"]*" "[^"]*" (\(func .*\))\)', r"\1", text)
     calls = "".join(f"(call $hangLimitInitializer) (call {name})" for name in re.findall(r"^ \(func (\S+_invoker)", text, re.M))
-    return wasm(text.strip()[len("(module"):-1], entry(calls + "(i64.const 0)")), "run"
+    return binaryen((text.strip()[:-1] + entry(calls + "(i64.const 0)") + ")").encode()), "run"
 
 
 def host_caller():
@@ -44,7 +49,7 @@ def try_module(module, name):
     signal.alarm(60)
     with Worker(module, name) as worker:
         whole, sliced = (worker.run("7", 11 * 10**6, size) for size in (10**8, random.choice([997, 30_011])))
-        assert whole == sliced, (whole, sliced)
+        assert whole == sliced and "internal error in the engine" not in whole.text, (whole, sliced)
         return "refused" if worker.loaded.kind != LOADED else "succeeded" if whole.kind == DONE else "trapped"
 
 

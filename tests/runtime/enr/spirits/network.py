@@ -143,7 +143,7 @@ def altered_and_foreign_packages_are_refused(lab):
     succeeds(node.enr("spirit", "build", directory, "--key", guest.directory + "/node.key"))
     refusal = node.enr("spirit", "deploy", directory + "/seven.spirit").output
     succeeds(node.enr("spirit", "deploy", directory + "/seven.spirit", *expect(re.search(r"--author \w+", refusal), refusal)[0].split()))
-    deploy(node, project(lab, "slow", wasm(MEMORY, forever()), '[limits]\nfuel = 1_000_000_000_000\ntimeout = "200ms"'))
+    deploy(node, project(lab, "slow", wasm(MEMORY, forever()), '[limits]\nfuel = 1_000_000_000_000\ntimeout = "1s"'))
     has(run(node, "slow"), ending="Failed", error="limits.timeout")
     expect(not workers(node), "the worker runs on")
     has(run(node, "seven"), output="7")

@@ -1,5 +1,6 @@
 """See sandbox.sh."""
 import os
+import pathlib
 import signal
 import subprocess
 
@@ -69,6 +70,27 @@ def fuel_does_not_depend_on_slices_or_earlier_runs(lab):
             for size in (13, 10**8):
                 expect(worker.run(text, last.fuel, size) == last, "the exact fuel is not enough")
                 expect(worker.run(text, last.fuel - 1, size).kind == FAILED, "less fuel is enough")
+
+
+@check
+def an_entry_is_called_with_its_dol_types(lab):
+    entries = {"(x: Int32) -> String { x.to_string() }": "70", "(x: String) -> UInt64 { x.len() }": "2",
+               "(x: UInt64) -> UInt64 { UInt64::max_value() - x }": str(2**64 - 71), '() -> String { "a" }': "a",
+               "(x: String) { trap(x) }": ": 70", "(x: String) -> Option<String> { Some(x) }": "json = true",
+               "(x: String, y: String) -> String { x + y }": "json = true"}
+    source = pathlib.Path(lab.directory, "m.dol")
+    source.write_text("module m\n" + "".join(f"fun f{i}{text}\n" for i, text in enumerate(entries)))
+    module = compile_dol(source, lab.directory, "-O0")
+    for i, expected in enumerate(entries.values()):
+        with Worker(module, f"f{i}") as worker:
+            last = worker.run("70")
+            expect(last.text == expected or last.kind == FAILED and last.text.endswith(expected), f"f{i}: {last}")
+
+
+@check
+def code_behind_the_end_of_a_function_is_invalid(_):
+    with Worker(wasm("(func (block) (loop))").replace(b"\x02\x40\x0b", b"\x01\x01\x0b")) as worker:
+        expect("invalid WebAssembly" in worker.loaded.text, str(worker.loaded))
 
 
 @check

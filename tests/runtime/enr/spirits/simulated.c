@@ -89,10 +89,25 @@ static void test_no_slot_counts_twice_and_no_credit_is_lost(void **state)
     assert_true(repetitions >= 2 * SEEDS);
 }
 
+static void test_a_schedule_resumes_after_all_clocks_were_ahead(void **state)
+{
+    sim_World *world = new_world(1);
+    (void)state;
+    for (unsigned round = 1; round <= 2; round++) {
+        for (uint32_t i = 0; i < NODES; i++)
+            sim_set_clock(world, sim_node(world, i), round == 1 ? 86400000 : 0);
+        sim_run(world, time_of(2 * round) - SIM_SECOND);
+    }
+    assert_int_equal(ledger_of(world)->leases.entries->value.completed,
+                     SIM_EPOCH_MS + time_of(3) / SIM_MS);
+    sim_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_without_faults_each_slot_is_counted_and_paid),
-        cmocka_unit_test(test_no_slot_counts_twice_and_no_credit_is_lost)};
+        cmocka_unit_test(test_no_slot_counts_twice_and_no_credit_is_lost),
+        cmocka_unit_test(test_a_schedule_resumes_after_all_clocks_were_ahead)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
