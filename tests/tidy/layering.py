@@ -27,7 +27,7 @@ C_LAYERS = {
     "storage": "util dol common core",
     "blobs": "util dol common net",
     "sandbox": "util dol common core identity blobs",
-    "worker": "dol sandbox",
+    "worker": "dol sandbox gateway",  # only span.h
     "gateway": DAEMON + " node sandbox",
     "spirits": DAEMON + " node blobs sandbox gateway",
     "node": DAEMON,

@@ -59,8 +59,8 @@ static void print_proof(const JsonValue *proof)
         printf("proof         it may trap: %" PRIu64 " of %" PRIu64 " checks are not proved\n",
                unproved, proved + unproved);
     else
-        puts("proof         it cannot trap on valid input within its limits, "
-             "says the author's dolc");
+        puts("proof         no check can fail, according to the author's dolc; that leaves\n"
+             "              calls of trap, the entry's preconditions, host functions and limits");
     for (uint32_t i = 0; i < report->len; i++)
         log_print_line("  %s", report->items[i].text);
 }
@@ -181,8 +181,7 @@ void spirit_print_list(const JsonValue *list)
                        format_triggers(client_member(row, "triggers"), triggers));
         if (client_u64(row, "next_run") &&
             client_u64(row, "next_run") / 1000 + 1 < (uint64_t)time(NULL))
-            puts(
-                "  overdue: it is still running, or lacks a quorum or a right clock; see 'enr status'");
+            puts("  overdue: it still runs, or lacks a quorum or a right clock; see 'enr status'");
         print_lines(stdout, "  problem: ", client_member(row, "problem"));
     }
 }

@@ -25,12 +25,14 @@ typedef struct gateway_Caller {
     const char *name; /* as a client */
     uint64_t budget;  /* the most credits that other nodes are paid */
     bool is_foreign;  /* it acts for another member, so it gets only what this node shares */
-    bool is_filter;   /* its requests bypass the filters, and never go to the cloud */
+    bool is_filter;   /* its requests bypass the filters, and go to no member and no cloud */
 } gateway_Caller;
 
 /* Returns the public name of the nth model that is available, loaded models first; or NULL. */
 const char *gateway_nth_model(const Gateway *gateway, size_t n);
-bool gateway_has_paid_providers(const Gateway *gateway);
+/* Returns the most that another node may be paid for a request. `max_tokens` may be 0. */
+uint64_t gateway_highest_cost(Gateway *gateway, const char *model, size_t body_bytes,
+                              uint64_t max_tokens);
 /* Sends a request without a stream to a path of endpoints.def. Takes over `body`. */
 void gateway_ask_model(Gateway *gateway, gateway_Subrequest *subrequest,
                        const gateway_Caller *caller, const char *path, node_Bytes *body);

@@ -96,7 +96,8 @@ static bool may_serve(const Provider *provider, const Request *request)
     const Client *client = request->client;
     if (request->body.api == API_OLLAMA_SHOW)
         return provider->kind == gateway_config_ProviderKind_Ollama;
-    if (client && client->is_filter && provider->kind == gateway_config_ProviderKind_Cloud)
+    if (client && client->is_filter &&
+        (provider->peer || provider->kind == gateway_config_ProviderKind_Cloud))
         return false;
     if (client && client->is_foreign && provider->origin != ANNOUNCED) {
         const Model *model = provider_match(provider, request);

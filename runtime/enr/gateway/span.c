@@ -3,6 +3,7 @@
 #include "util/num.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 
 /* ---- scanning ---- */
@@ -296,4 +297,44 @@ void span_apply(SpanEdits *edits, Span document, node_Bytes *out)
     node_bytes_append(out, copied, (size_t)(document.text + document.len - copied));
     node_bytes_free(&edits->text);
     *edits = (SpanEdits){0};
+}
+
+/* ---- paths ---- */
+
+static Span step_into(Span value, const char *key)
+{
+    Span item = {0};
+    uint64_t index;
+    if (!span_starts_with(value, '['))
+        return span_get(value, key);
+    for (bool ok = span_number((Span){key, strlen(key)}, &index); ok && span_next(value, &item);)
+        if (!index--)
+            return item;
+    return (Span){0};
+}
+
+bool span_extract(Span document, const char *path, node_Bytes *value)
+{
+    char steps[512], *rest = steps;
+    JsonError error;
+    if (snprintf(steps, sizeof steps, "%s", path) >= (int)sizeof steps)
+        return false;
+    Span found = span_scan(document.text, document.len, &error);
+    if (!*steps || *steps == '/')
+        strsep(&rest, "/");
+    while (rest)
+        found = step_into(found, strsep(&rest, "/"));
+    if (!found.len)
+        return false;
+    if (!span_starts_with(found, '"')) {
+        span_append(value, found);
+        return true;
+    }
+    Arena *arena = arena_new(0, NULL, NULL);
+    const JsonValue *text = arena ? json_parse(arena, found.text, found.len, 1, &error) : NULL;
+    bool ok = text != NULL;
+    if (ok)
+        node_bytes_append(value, text->text, text->len);
+    arena_free(arena);
+    return ok;
 }

@@ -53,6 +53,10 @@ bool span_decode(Span string, char *to, size_t size);
 bool span_next(Span container, Span *item);
 /* Returns the last member named `key`, as most parsers do. Keys are compared without decoding. */
 Span span_get(Span object, const char *key);
+/* Appends the value at a path such as "/a/0" of an unvalidated document: the decoded text of a
+   string, or the source text of any other value. Each step is a pass. Returns false if there is no
+   value. */
+bool span_extract(Span document, const char *path, node_Bytes *value);
 
 /* Changes to a document, whose targets must not overlap. Zero-initialise before use. */
 typedef struct SpanEdits {

@@ -76,12 +76,21 @@ const char *gateway_nth_model(const Gateway *gateway, size_t n)
     return NULL;
 }
 
-bool gateway_has_paid_providers(const Gateway *gateway)
+uint64_t gateway_highest_cost(Gateway *gateway, const char *model, size_t body_bytes,
+                              uint64_t max_tokens)
 {
-    for (size_t i = 0; i < gateway->providers.count; i++)
-        if (gateway->providers.list[i]->peer && gateway->providers.list[i]->price)
-            return true;
-    return false;
+    char name[MODEL_NAME_BYTES];
+    uint64_t price = 0;
+    model_public_name(gateway, model, name);
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        const Provider *provider = gateway->providers.list[i];
+        if (provider->peer && provider->price > price && provider_find(provider, name))
+            price = provider->price;
+    }
+    uint64_t tokens =
+        gateway_billing_allowance(gateway->rules, body_bytes, 0,
+                                  max_tokens ? max_tokens : gateway_billing_DEFAULT_PAID_OUTPUT);
+    return gateway_estimate_cost(gateway->rules, tokens, price);
 }
 
 static size_t write_part(Request *request, const node_Bytes *data)

@@ -1,10 +1,7 @@
 /* The host functions that stay within the node. runs.c has checked the capability. */
-#include "enr/gateway/span.h"
 #include "enr/spirits/inner.h"
 
 #include <strings.h>
-
-enum { MAX_PATH_STEPS = 32 };
 
 /* ---- the mesh ---- */
 
@@ -70,61 +67,16 @@ static void reserve(Run *run, const node_Peer *payee)
         reply_number(run, enr_host_REFUSED);
 }
 
-/* ---- JSON ---- */
-
-static Span step_into(Span value, const char *key)
-{
-    Span item = {0};
-    uint64_t index;
-    if (!span_starts_with(value, '['))
-        return span_get(value, key);
-    for (bool ok = span_number((Span){key, strlen(key)}, &index); ok && span_next(value, &item);)
-        if (!index--)
-            return item;
-    return (Span){0};
-}
-
-bool host_json_get(dol_String json, dol_String path, node_Bytes *value)
-{
-    char steps[512], *rest = steps;
-    JsonError error;
-    Span found = path.len < sizeof steps ? span_scan(json.data, json.len, &error) : (Span){0};
-    gateway_format(steps, sizeof steps, "%.*s", (int)path.len, path.data);
-    if (!*steps || *steps == '/')
-        strsep(&rest, "/");
-    for (int i = 0; rest && i < MAX_PATH_STEPS; i++)
-        found = step_into(found, strsep(&rest, "/"));
-    if (rest || !found.len)
-        return false;
-    if (!span_starts_with(found, '"')) {
-        span_append(value, found);
-        return true;
-    }
-    Arena *arena = arena_new(0, NULL, NULL);
-    const JsonValue *text = arena ? json_parse(arena, found.text, found.len, 1, &error) : NULL;
-    bool ok = text != NULL;
-    if (ok)
-        node_bytes_append(value, text->text, text->len);
-    arena_free(arena);
-    return ok;
-}
-
-static void get_from_json(Run *run)
-{
-    node_Bytes value = {0};
-    host_json_get(run->call.strings[0], run->call.strings[1], &value);
-    run_reply(run, 0, sandbox_string(&value));
-    node_bytes_free(&value);
-}
-
 /* ---- the HTTP request and its response ---- */
 
 /* The caller's credentials are for the gateway, not for the Spirit. */
 static const char *header_of(const http_Request *http, const char *name)
 {
-    if (!http || !strcasecmp(name, "Authorization") || !strcasecmp(name, "X-Api-Key") ||
-        !strcasecmp(name, "Cookie"))
-        return "";
+    static const char *const hidden[] = {"Authorization", "Proxy-Authorization", "Api-Key",
+                                         "X-Api-Key", "Cookie"};
+    for (size_t i = 0; i < DOL_COUNT(hidden); i++)
+        if (!http || !strcasecmp(name, hidden[i]))
+            return "";
     const char *value = !strcmp(name, ":method") ? http_method(http)
                         : !strcmp(name, ":path")
                             ? strchr(http_path(http) + strlen(WEBHOOK_PREFIX), '/')
@@ -205,7 +157,7 @@ void host_call(Run *run)
     case HOST_chat:
     case HOST_embed: outbound_choose_model(run); break;
     case HOST_fetch: outbound_fetch(run); break;
-    case HOST_json_get: get_from_json(run); break;
+    case HOST_json_get: run_end(run, ENDING(Lost), "the worker must answer json_get itself"); break;
     case HOST_request_header:
         run_reply(run, 0, dol_str(header_of(run->http, strings[0].data)));
         break;

@@ -39,6 +39,7 @@ typedef struct Spirit {
     char owner[NODE_ID + 1], name[NAME_BYTES];
     /* The latest entry: */
     uint64_t life, index, deployed_at;
+    uint32_t generation;
     tlog_Hash hash;
     blobs_Name wanted; /* empty if the Spirit was removed */
     bool filters_all, filters_cloud;
@@ -142,8 +143,6 @@ void runs_audit(Spirits *spirits, const sandbox_Package *package,
 void host_call(Run *run);
 /* Answers a call about the executing node. Returns false for any other call. */
 bool host_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result);
-/* Appends the value at a path such as "/a/0"; see json_get in enr.spirit. */
-bool host_json_get(dol_String json, dol_String path, node_Bytes *value);
 
 void outbound_fetch(Run *run);
 void outbound_choose_model(Run *run); /* asks the core for an advance */

@@ -1,4 +1,5 @@
 /* The host functions that leave the node: requests to models and to hosts. */
+#include "enr/gateway/span.h"
 #include "enr/spirits/inner.h"
 
 #include <curl/curl.h>
@@ -23,15 +24,38 @@ static void choose_model(dol_Context *ctx, void *data)
         gateway_format(run->model, sizeof run->model, "%s", name);
 }
 
+static node_Bytes compose(const Run *run)
+{
+    node_Bytes body = {0};
+    bool is_chat = run->call.numbers[0] == HOST_chat;
+    gateway_appendf(&body, "{\"model\":");
+    gateway_append_json_string(&body, run->model);
+    if (is_chat && run->call.numbers[1] > 0)
+        gateway_appendf(&body, ",\"max_tokens\":%" PRId64, run->call.numbers[1]);
+    gateway_appendf(&body, "%s",
+                    is_chat ? ",\"messages\":[{\"role\":\"user\",\"content\":" : ",\"input\":");
+    gateway_append_json_bytes(&body, run->call.strings[1].data, run->call.strings[1].len);
+    gateway_appendf(&body, "%s", is_chat ? "}]}" : "}");
+    return body;
+}
+
+static uint64_t highest_cost(const Run *run)
+{
+    node_Bytes body = compose(run);
+    int64_t max_tokens = run->call.numbers[0] == HOST_chat ? run->call.numbers[1] : 1;
+    uint64_t credits = gateway_highest_cost(run->spirits->gateway, run->model, body.len,
+                                            max_tokens > 0 ? (uint64_t)max_tokens : 0);
+    node_bytes_free(&body);
+    return credits;
+}
+
 void outbound_choose_model(Run *run)
 {
     Spirits *spirits = run->spirits;
     *run->model = 0;
     spirits_evaluate(spirits, choose_model, run);
     if (*run->model)
-        spirits_submit(
-            spirits,
-            CALL(Advance, run->id, gateway_has_paid_providers(spirits->gateway) ? UINT64_MAX : 0));
+        spirits_submit(spirits, CALL(Advance, run->id, highest_cost(run)));
     else
         run_reply(run, 0,
                   dol_str(*run->call.strings[0].data
@@ -42,21 +66,13 @@ void outbound_choose_model(Run *run)
 void outbound_ask_model(Run *run, uint64_t advance)
 {
     char name[LABEL_BYTES];
-    node_Bytes body = {0};
+    node_Bytes body = compose(run);
     bool is_chat = run->call.numbers[0] == HOST_chat;
     const gateway_Caller caller = {.name = name,
                                    .budget = advance,
                                    .is_foreign = !registry_is_own(run->spirits, run->spirit),
                                    .is_filter = run->trigger == TRIGGER(Filter)};
     gateway_format(name, sizeof name, "spirit:%s", run->spirit->name);
-    gateway_appendf(&body, "{\"model\":");
-    gateway_append_json_string(&body, run->model);
-    if (is_chat && run->call.numbers[1] > 0)
-        gateway_appendf(&body, ",\"max_tokens\":%" PRId64, run->call.numbers[1]);
-    gateway_appendf(&body, "%s",
-                    is_chat ? ",\"messages\":[{\"role\":\"user\",\"content\":" : ",\"input\":");
-    gateway_append_json_bytes(&body, run->call.strings[1].data, run->call.strings[1].len);
-    gateway_appendf(&body, "%s", is_chat ? "}]}" : "}");
     gateway_ask_model(run->spirits->gateway, &run->subrequest, &caller,
                       is_chat ? "/chat/completions" : "/embeddings", &body);
 }
@@ -67,7 +83,7 @@ static void reply_from_model(Run *run, unsigned status, dol_String body)
     const char *path = status != 200                       ? "/error/message"
                        : run->call.numbers[0] == HOST_chat ? "/choices/0/message/content"
                                                            : "/data/0/embedding";
-    if (host_json_get(body, dol_str(path), &text))
+    if (span_extract((Span){body.data, body.len}, path, &text))
         run_reply(run, status, sandbox_string(&text));
     else
         run_reply(run, status == 200 ? 502 : status, body);

@@ -128,6 +128,7 @@ static void on_entry(void *user, const tlog_Entry *entry)
         spirit = add_spirit(spirits, entry->author, deployment.name);
     spirit->life = entry->life;
     spirit->index = entry->index;
+    spirit->generation = deployment.generation;
     spirit->hash = entry->hash;
     spirit->deployed_at = entry->time_ms;
     blobs_parse_name(deployment.package.data, deployment.package.len, &spirit->wanted);
@@ -152,8 +153,10 @@ bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *
 {
     node_Node *node = spirits->node;
     node_Bytes json = {0};
+    const Spirit *known = registry_get(spirits, dol_str(node->me.id), name);
     const spirits_manifest_Deployment deployment = {
         name, dol_str(package ? package->name.hex : ""),
+        known && *known->wanted.hex ? known->generation : randombytes_random(),
         package ? package->statement.manifest.triggers.filter : dol_str("")};
     *error = 0;
     if (!has_room(spirits, name))

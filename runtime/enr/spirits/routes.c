@@ -3,7 +3,7 @@
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 
-enum { LISTED_RUNS = 5 };
+enum { LISTED_RUNS = 5, MAX_QUEUED_BYTES = 64 << 20 /* for each Spirit */ };
 
 /* ---- the list ---- */
 
@@ -188,6 +188,13 @@ Run *routes_start_run(Spirits *spirits, Spirit *spirit, http_Request *http,
     node_Bytes *body = http_body(http);
     if (!check_ready(spirit, http))
         return NULL;
+    size_t queued = body->len;
+    for (const Run *other = spirits->runs; other; other = other->next)
+        queued += other->spirit == spirit ? other->input.len : 0;
+    if (queued > MAX_QUEUED_BYTES) {
+        http_fail(http, 503, "spirit_unavailable", "too much input is queued; retry later");
+        return NULL;
+    }
     if (!utf8_is_valid((char *)body->data, body->len)) {
         http_fail(http, 400, "invalid_input",
                   "the input of a Spirit must be UTF-8; encode binary data as Base64");

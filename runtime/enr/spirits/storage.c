@@ -33,9 +33,15 @@ bool storage_open(Spirits *spirits, Spirit *spirit)
 {
     char key[KEY_BYTES];
     spirits_storage_Storage state = {0};
+    if (spirit->storage && state_of(spirit)->contents.generation != spirit->generation)
+        storage_erase(spirits, spirit);
     if (!spirit->storage && spirits_load(spirits, key_of(spirit, key),
                                          &spirits_storage_Contents_type, &state.contents)) {
+        bool is_outdated = state.contents.generation != spirit->generation;
+        if (is_outdated)
+            state.contents = (spirits_storage_Contents){.generation = spirit->generation};
         spirit->storage = dol_system_new(spirits->memory, &spirits_storage_Storage_type, &state);
+        spirit->is_unsaved = is_outdated && spirit->storage;
         spirit->change = ++spirits->changes;
     }
     return spirit->storage != NULL;
@@ -121,17 +127,18 @@ void storage_export(Spirits *spirits, const Spirit *spirit, node_Bytes *json)
 
 static void merge(dol_Context *ctx, void *data)
 {
-    const Access *access = data;
+    Access *access = data;
     spirits_storage_Contents other;
     dol_json_read(ctx, &spirits_storage_Contents_type, access->value, &other);
-    spirits_storage_Storage_merge(ctx, dol_state(ctx), &other, access->wall_ms);
+    access->result = other.generation == state_of(access->spirit)->contents.generation;
+    if (access->result)
+        spirits_storage_Storage_merge(ctx, dol_state(ctx), &other, access->wall_ms);
 }
 
 bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json)
 {
-    bool ok =
-        call(spirits, merge,
-             &(Access){.spirit = spirit, .value = json, .wall_ms = node_wall_ms(spirits->node)});
+    Access access = {.spirit = spirit, .value = json, .wall_ms = node_wall_ms(spirits->node)};
+    bool ok = call(spirits, merge, &access) && access.result;
     spirit->is_unsaved |= ok;
     return ok;
 }

@@ -91,8 +91,8 @@ typedef struct Slots {
 static void count_slots(dol_Context *ctx, void *data)
 {
     Slots *slots = data;
-    slots->free = spirits_subsystem_State_free_slots(ctx, &slots->state->subsystems.spirits, false,
-                                                     &slots->state->mesh);
+    slots->free = spirits_subsystem_State_slots_for_visits(ctx, &slots->state->subsystems.spirits,
+                                                           &slots->state->mesh);
 }
 
 static void admit(Visit *visit)
@@ -110,7 +110,9 @@ static void admit(Visit *visit)
         spirit && spirit->package && !strcmp(spirit->package->name.hex, request->strings[2].data);
     if ((uint64_t)request->numbers[1] < spirits->config->price_per_billion_fuel)
         leave(visit, sandbox_message(SANDBOX_REFUSED, "its price has risen"));
-    else if (has_package && spirits_evaluate(spirits, count_slots, &slots) && slots.free)
+    else if (has_package && spirits_evaluate(spirits, count_slots, &slots) && slots.free &&
+             (visit->peer->rights ||
+              !spirits->executing_visits)) /* a guest gets only the first slot */
         execute(visit, spirit);
     else if (node_now(spirits->node) >= visit->deadline)
         leave(visit, sandbox_message(SANDBOX_REFUSED,

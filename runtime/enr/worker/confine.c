@@ -2,6 +2,7 @@
    key. See seccomp(2). */
 #include "enr/worker/confine.h"
 
+#include <errno.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -31,6 +32,8 @@ enum {
 #define REQUIRE(value) BPF_JUMP(BPF_JMP | BPF_JEQ, value, 1, 0), RETURN(KILL_PROCESS)
 #define FORBID(bits) BPF_JUMP(BPF_JMP | BPF_JSET, bits, 0, 1), RETURN(KILL_PROCESS)
 #define ALLOW(name) BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_##name, 0, 1), RETURN(ALLOW)
+/* For a hint that allocators give and can do without. */
+#define REFUSE(name) BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_##name, 0, 1), RETURN(ERRNO | EPERM)
 
 /* Keeps a limit that is already lower. */
 static bool limit(unsigned resource, rlim_t most)
@@ -44,11 +47,10 @@ static bool limit(unsigned resource, rlim_t most)
 
 bool worker_confine(void)
 {
-    struct sock_filter rules[] = {LOAD(arch),        REQUIRE(ARCHITECTURE), LOAD(nr),
-                                  ALLOW(read),       ALLOW(write),          ALLOW(brk),
-                                  ALLOW(munmap),     ALLOW(mremap),         ALLOW(getrandom),
-                                  ALLOW(exit_group), REQUIRE(SYS_mmap),     LOAD(args[2]),
-                                  FORBID(PROT_EXEC), RETURN(ALLOW)};
+    struct sock_filter rules[] = {
+        LOAD(arch),      REQUIRE(ARCHITECTURE), LOAD(nr),      ALLOW(read),       ALLOW(write),
+        ALLOW(brk),      ALLOW(munmap),         ALLOW(mremap), ALLOW(getrandom),  ALLOW(exit_group),
+        REFUSE(madvise), REQUIRE(SYS_mmap),     LOAD(args[2]), FORBID(PROT_EXEC), RETURN(ALLOW)};
     const struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
     closefrom(STDERR_FILENO + 1);
     /* systemd's @system-service allows prctl, but not the system call seccomp. */

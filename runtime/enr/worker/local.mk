@@ -10,6 +10,9 @@ if SPIRITS
 bin_PROGRAMS += enr-worker
 enr_worker_SOURCES = \
     runtime/enr/common/bytes.c \
+    runtime/util/arena.c runtime/util/json.c runtime/util/num.c runtime/util/pages.c \
+    runtime/util/utf8.c runtime/util/vec.c \
+    runtime/enr/gateway/span.c \
     runtime/enr/sandbox/frame.c \
     runtime/enr/worker/confine.c runtime/enr/worker/confine.h \
     runtime/enr/worker/engine.h \

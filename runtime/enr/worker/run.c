@@ -1,5 +1,6 @@
 /* One run: its fuel, its host calls, and the strings that cross the module's boundary. Every
    address from the module is checked against its memory. */
+#include "enr/gateway/span.h"
 #include "enr/worker/inner.h"
 
 #include <errno.h>
@@ -192,6 +193,24 @@ static bool read_arguments(Worker *worker, const char *types, const int64_t *arg
     return check_size(worker, total);
 }
 
+/* This work grows with the input, so it must not block the node. */
+static bool get_from_json(Worker *worker, dol_String json, dol_String path, int64_t place)
+{
+    node_Bytes steps = {0}, value = {0};
+    uint64_t passes = 0;
+    for (size_t i = 0; i < path.len; i++)
+        passes += path.data[i] == '/';
+    if (!charge(worker, passes * json.len))
+        return false;
+    node_bytes_append(&steps, path.data, path.len);
+    node_bytes_append(&steps, "", 1);
+    span_extract((Span){json.data, json.len}, (char *)steps.data, &value);
+    bool ok = store_string(worker, place, sandbox_string(&value));
+    node_bytes_free(&steps);
+    node_bytes_free(&value);
+    return ok;
+}
+
 static bool call_host(Worker *worker, const EngineStep *step, int64_t *result)
 {
     sandbox_Frame call = {.kind = SANDBOX_CALL, .numbers = {worker->imports[step->import]}};
@@ -202,6 +221,8 @@ static bool call_host(Worker *worker, const EngineStep *step, int64_t *result)
         !read_arguments(worker, function->parameters, step->values + is_in_memory, &call) ||
         !charge(worker, sandbox_call_fuel(&call)))
         return false;
+    if (call.numbers[0] == HOST_json_get)
+        return get_from_json(worker, call.strings[0], call.strings[1], place);
     report(worker, call);
     sandbox_Frame reply = worker_receive(worker, SANDBOX_REPLY);
     *result = reply.numbers[0];

@@ -128,6 +128,40 @@ def a_schedule_goes_on_without_its_owner(lab):
 
 
 @check
+def a_removed_store_does_not_come_back(lab):
+    owner, other = machine(lab, "laptop"), machine(lab, "pi")
+    directory = project(lab, "notes", 'if input != "" { _ = store_set(input, input) }\nstore_get("a") + store_get("b")',
+                        'capabilities = ["store"]')
+    deploy(owner, directory)
+    run(owner, "notes", "a")
+    await_spirits(other, "notes")
+    expect(until(lambda: run(other, "notes")["output"] == "a"), "a write does not spread")
+    other.stop()
+    succeeds(owner.enr("spirit", "remove", "notes"))
+    deploy(owner, directory)
+    run(owner, "notes", "b")
+    other.start()
+    expect(until(lambda: other.post("/v1/spirits/run?name=notes")["output"] == "b"), "the old store stays")
+    expect(run(owner, "notes")["output"] == "b", "the old store has returned")
+
+
+@check
+def a_visitor_cannot_block_the_runs_of_a_node(lab):
+    stub, released = held_engine(lab)
+    owner = machine(lab, "laptop", settings="[spirits]\nmax_runs = 1")
+    guest = machine(lab, "guest", stub, rights=["--guest"])
+    deploy(owner, project(lab, "wait", 'if input == "" { "free" } else { chat("m", input, 5).body }', RIGHTS))
+    await_spirits(guest, "wait")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        try:
+            pool.submit(run, guest, "wait", "Hi", "node=laptop")
+            expect(until(lambda: stub.calls), "the model is not asked")
+            has(run(owner, "wait"), output="free")
+        finally:
+            released.set()
+
+
+@check
 def altered_and_foreign_packages_are_refused(lab):
     node, guest = machine(lab, "laptop"), machine(lab, "guest", rights=["--guest"])
     directory = project(lab, "seven", wasm(entry("(i64.const 7)")), 'capabilities = ["time"]')

@@ -88,6 +88,17 @@ def an_entry_is_called_with_its_dol_types(lab):
 
 
 @check
+def json_is_read_without_the_node(lab):
+    source = pathlib.Path(lab.directory, "m.dol")
+    source.write_text('module m\nuse enr.spirit.json_get\nfun run(x: String) -> String { json_get(x, "/a/1") }\n')
+    with Worker(compile_dol(source, lab.directory, "-O0")) as worker:
+        for value, expected in (('"\\u00e9\\n"', "\u00e9\n"), ("[1, 2]", "[1, 2]"), ("", ""),
+                                (f'"{"x" * 5_000_000}"', "x" * 5_000_000)):
+            last = worker.run('{"a": [0, %s]}' % value, 10**9)
+            expect((last.kind, last.text, worker.calls) == (DONE, expected, 0), str(last)[:200])
+
+
+@check
 def code_behind_the_end_of_a_function_is_invalid(_):
     with Worker(wasm("(func (block) (loop))").replace(b"\x02\x40\x0b", b"\x01\x01\x0b")) as worker:
         expect("invalid WebAssembly" in worker.loaded.text, str(worker.loaded))
