@@ -15,8 +15,14 @@ enum {
     MAX_KILL_INTERVAL_US = 1500000, /* between two kills */
     /* short, because killed nodes are not restarted while a payment is pending */
     PAYMENT_TIMEOUT_S = 1,
+    RETRY_INTERVAL_NS = 100000000,
     CONVERGENCE_TIMEOUT_S = 40 /* how long to wait at the end for the replicas to agree */
 };
+
+/* Credits sent, by the result of the payment. */
+typedef struct {
+    uint64_t confirmed, unknown;
+} Totals;
 
 static volatile sig_atomic_t victim; /* the process to be killed next, or 0 */
 
@@ -95,11 +101,36 @@ static bool read_balance(up_Network *up, uint64_t *balance)
     return false;
 }
 
+static up_Payment pay(up_Network *up, Totals *sent)
+{
+    unsigned amount = 1 + randombytes_uniform(5);
+    up_Process *payer = &up->nodes[randombytes_uniform((uint32_t)up->count - 1)];
+    up_Payment result = up_pay(payer, &up->nodes[up->count - 1], amount, PAYMENT_TIMEOUT_S);
+    up->paid += result == UP_PAID;
+    sent->confirmed += result == UP_PAID ? amount : 0;
+    sent->unknown += result == UP_UNKNOWN ? amount : 0;
+    return result;
+}
+
+/* Raft does not persist the commit index, so restarted replicas can agree on a stale state until a
+   leader commits a new entry (Ongaro and Ousterhout 2014, section 8). Gives up after a timeout,
+   because the payers may have no credits left. Returns false if a node cannot restart. */
+static bool await_commit(up_Network *up, Totals *sent)
+{
+    time_t deadline = time(NULL) + CONVERGENCE_TIMEOUT_S;
+    while (time(NULL) < deadline && !up_interrupted && pay(up, sent) != UP_PAID) {
+        if (!restart_killed(up))
+            return false;
+        nanosleep(&(struct timespec){0, RETRY_INTERVAL_NS}, NULL);
+    }
+    return true;
+}
+
 int up_crash_test(up_Network *up)
 {
     struct sigaction action = {.sa_handler = on_alarm, .sa_flags = SA_RESTART};
-    up_Process *payee = &up->nodes[up->count - 1];
-    uint64_t confirmed = 0, unknown = 0, balance = 0, kills = 0;
+    Totals sent = {0};
+    uint64_t balance = 0, kills = 0;
     sigaction(SIGALRM, &action, NULL);
     while (!up_interrupted) {
         if (!victim) {
@@ -110,24 +141,22 @@ int up_crash_test(up_Network *up)
             choose_victim(up);
             kills++;
         }
-        unsigned amount = 1 + randombytes_uniform(5);
-        up_Process *payer = &up->nodes[randombytes_uniform((uint32_t)up->count - 1)];
-        up_Payment result = up_pay(payer, payee, amount, PAYMENT_TIMEOUT_S);
-        up->paid += result == UP_PAID;
-        confirmed += result == UP_PAID ? amount : 0;
-        unknown += result == UP_UNKNOWN ? amount : 0;
+        pay(up, &sent);
     }
     victim = 0;
+    if (!await_commit(up, &sent))
+        return ENR_EXIT_VIOLATION;
     if (!read_balance(up, &balance)) {
         enr_error("%s", up_interrupted ? "interrupted before the ledger was checked"
                                        : "the ledger replicas do not agree");
         return ENR_EXIT_VIOLATION;
     }
     uint64_t earned = balance - up->balance;
-    bool ok = balance >= up->balance && earned >= confirmed && earned <= confirmed + unknown;
+    bool ok = balance >= up->balance && earned >= sent.confirmed &&
+              earned <= sent.confirmed + sent.unknown;
     printf("%" PRIu64 " kills, %" PRIu64 " payments confirmed for %" PRIu64 " credits; %" PRIu64
            " credits arrived, and %" PRIu64 " credits had an unknown result.\n%s\n",
-           kills, up->paid, confirmed, earned, unknown,
+           kills, up->paid, sent.confirmed, earned, sent.unknown,
            ok ? "No confirmed payment was lost, and none was made twice."
               : "FAILED: the ledger does not match the confirmed payments.");
     return ok ? ENR_EXIT_OK : ENR_EXIT_VIOLATION;
