@@ -122,7 +122,9 @@ static bool is_on_link(const struct in6_addr *address)
         if (one->ifa_addr->sa_family == AF_INET)
             bits = 96 + (unsigned)__builtin_popcount(
                             node_address_of(one->ifa_netmask).sin6_addr.s6_addr32[3]);
-        is_found = has_prefix(address, &own, bits);
+        /* The /64 of ::1 contains all IPv4-mapped addresses. */
+        is_found = IN6_IS_ADDR_V4MAPPED(address) == IN6_IS_ADDR_V4MAPPED(&own) &&
+                   has_prefix(address, &own, bits);
     }
     freeifaddrs(list);
     return is_found;
