@@ -74,6 +74,10 @@ libdolc_la_LINK = LD='$(LD)' NM='$(NM)' AR='$(AR)' RANLIB='$(RANLIB)' $(SHELL) \
 
 dolc_SOURCES = compiler/driver/main.c
 dolc_LDADD = libdolc-core.la
+# Binaryen is loaded on demand and throws exceptions, which AddressSanitizer can intercept only if
+# the C++ library was loaded at startup.
+load_cxx_library = -Wl,--no-as-needed,-l:libstdc++.so.6
+dolc_LDFLAGS = $(AM_LDFLAGS) $(if $(filter -fsanitize=address,$(AM_LDFLAGS)),$(load_cxx_library))
 
 # `make dolc` needs this rule, because it does not build BUILT_SOURCES by itself.
 $(libdolc_core_la_OBJECTS): | $(BUILT_SOURCES)
