@@ -291,8 +291,9 @@ const char *site_href(const Site *s, const Page *from, const Def *d)
 
 const char *site_place(const Site *s, const Def *d)
 {
-    SourceFile *f = d->span.lo ? sources_find(&s->session->sources, d->span.lo) : NULL;
+    const Span at = sources_origin(&s->session->sources, d->span);
+    SourceFile *f = at.lo ? sources_find(&s->session->sources, at.lo) : NULL;
     if (!f)
         return NULL;
-    return arena_printf(s->arena, "%s:%u", fs_name(f->path), source_linecol(f, d->span.lo).line);
+    return arena_printf(s->arena, "%s:%u", fs_name(f->path), source_linecol(f, at.lo).line);
 }

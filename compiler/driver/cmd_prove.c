@@ -122,6 +122,7 @@ int cmd_PROVE(Driver *d)
 {
     Build b = build_start(d);
     b.want_refs = true;
+    d->session->check_merges = true;
     Proof proof = {0};
     uint64_t trials = 0, max_states = 0;
     bool text = strcmp(opt_value(&d->options, OPT_FORMAT, "text"), "text") == 0;

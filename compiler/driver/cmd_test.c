@@ -66,6 +66,7 @@ static int run_tests(Driver *d)
     Build b = build_start(d);
     Evaluation e;
     b.want_tests = true;
+    d->session->check_merges = true;
     timing_start(d);
     if (!driver_prepare(d) || !build_hir(&b, "lower"))
         return driver_report(d);

@@ -108,7 +108,7 @@ static Paths paths_of(const Report *r)
     Paths all = {0};
     const SourceMap *m = &r->session->sources;
     for (uint32_t i = 0; i < m->files.len; i++)
-        if (!m->files.data[i]->is_std)
+        if (!m->files.data[i]->is_std && !m->files.data[i]->origins.len)
             add_path(r, &all, m->files.data[i]->path);
     for (uint32_t i = 0; i < r->count; i++)
         add_path(r, &all, path_of(r, r->list[i]));

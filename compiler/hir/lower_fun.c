@@ -161,8 +161,18 @@ static bool grows(Lower *lw, Job *j, const Subst *s)
     return j->growth > MAX_GROWTH || lw->grown > MAX_GROWN || weight >= MAX_WEIGHT;
 }
 
+/* The checks that are derived from `@crdt` must run even in a module that is `#[internal]`. */
+static bool is_merge_check(const Def *d)
+{
+    const SourceFile *f = d->module->derived ? d->module->derived->file : NULL;
+    return f && d->parent && d->span.lo >= f->base && d->span.lo < f->base + f->len &&
+           lower_has_attribute(d->parent->attrs, "export");
+}
+
 bool lower_is_internal(const Def *d)
 {
+    if (is_merge_check(d))
+        return false;
     const SourceUnit *unit = d->module->unit;
     bool in_system = d->fun->owner && d->fun->owner->kind == DEF_SYSTEM;
     return lower_has_attribute(d->attrs, "internal") ||

@@ -6,7 +6,7 @@
 static void put_item(Request *r, Snapshot *s, const Def *d)
 {
     Json *j = r->out;
-    const SourceFile *f = sources_find(&s->session->sources, d->span.lo);
+    const SourceFile *f = snapshot_origin_file(s, d->span);
     json_open(j, '{');
     json_put_str(j, "name", sym_text(d->name));
     json_put_uint(j, "kind", def_symbol_kind(d));

@@ -17,7 +17,7 @@ static void put_list_of(Request *r, Cursor *c, Def *const *defs, uint32_t n)
 static void put_link(Request *r, Cursor *c, Span from, const Def *to)
 {
     Json *j = r->out;
-    const SourceFile *f = sources_find(&c->snapshot->session->sources, to->span.lo);
+    const SourceFile *f = snapshot_origin_file(c->snapshot, to->span);
     json_open(j, '[');
     json_open(j, '{');
     put_span(r->server, j, "originSelectionRange", c->snapshot, from);
@@ -161,7 +161,8 @@ void lsp_references(Request *r)
     const Program *p = c.snapshot->program;
     json_open(r->out, '[');
     for (uint32_t i = 0; i < p->refs.len; i++)
-        if (p->refs.data[i].def == ref->def && (declaration || !is_declaration(&p->refs.data[i])))
+        if (p->refs.data[i].def == ref->def && (declaration || !is_declaration(&p->refs.data[i])) &&
+            !sources_is_derived(&p->session->sources, p->refs.data[i].span))
             put_location(r->server, r->arena, r->out, c.snapshot, p->refs.data[i].span);
     json_close(r->out, ']');
 }

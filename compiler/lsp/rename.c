@@ -64,6 +64,8 @@ static const char *unfit(const Snapshot *s, const Def *d)
 {
     if (d->kind == DEF_MODULE)
         return "a module is named after its place: rename it in its file and where it is used";
+    if (sources_is_derived(&s->session->sources, d->span))
+        return "it is derived from `@crdt`: rename the gene or its field";
     if (!def_has_place(d) || d->is_std || (d->module && d->module->is_std) ||
         !is_own_file(s, sources_find(&s->session->sources, d->span.lo)))
         return "it is not declared in this workspace";
@@ -167,7 +169,7 @@ static bool collect(Renaming *n)
     const Program *p = s->program;
     for (uint32_t i = 0; i < p->refs.len; i++)
         if (in_family(n, p->refs.data[i].def) && !n->only &&
-            !is_own_file(s, sources_find(&s->session->sources, p->refs.data[i].span.lo))) {
+            !is_own_file(s, snapshot_origin_file(s, p->refs.data[i].span))) {
             request_fail(n->r, RPC_REQUEST_FAILED, "it is used outside of this workspace");
             return false;
         }

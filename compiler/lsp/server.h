@@ -202,6 +202,8 @@ const Ref *snapshot_ref(const Snapshot *s, uint32_t offset);
 /* Whether `f` is one of the workspace's own sources, rather than a library module that they
    import. */
 bool is_own_file(const Snapshot *s, const SourceFile *f);
+/* Returns the file that contains `at`, or for derived code the file from which it was derived. */
+const SourceFile *snapshot_origin_file(const Snapshot *s, Span at);
 
 typedef struct Cursor { /* the position that a request refers to */
     Document *document;

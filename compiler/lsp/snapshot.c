@@ -64,6 +64,11 @@ const Ref *snapshot_ref(const Snapshot *s, uint32_t offset)
     return best;
 }
 
+const SourceFile *snapshot_origin_file(const Snapshot *s, Span at)
+{
+    return sources_find(&s->session->sources, sources_origin(&s->session->sources, at).lo);
+}
+
 bool is_own_file(const Snapshot *s, const SourceFile *f)
 {
     for (uint32_t i = 0; f && i < s->inputs.files.len; i++)
@@ -94,13 +99,14 @@ void put_range(Json *j, const char *key, const Lines *l, uint32_t lo, uint32_t h
 
 void put_span(Server *srv, Json *j, const char *key, Snapshot *s, Span at)
 {
+    at = sources_origin(&s->session->sources, at);
     const SourceFile *f = sources_find(&s->session->sources, at.lo);
     put_range(j, key, snapshot_lines(s, f), at.lo - f->base, at.hi - f->base, srv->encoding);
 }
 
 void put_location(Server *srv, Arena *a, Json *j, Snapshot *s, Span at)
 {
-    const SourceFile *f = sources_find(&s->session->sources, at.lo);
+    const SourceFile *f = snapshot_origin_file(s, at);
     json_open(j, '{');
     json_put_str(j, "uri", uri_of(srv, a, f->path));
     put_span(srv, j, "range", s, at);

@@ -5,6 +5,7 @@
 #include "eval/json.h"
 #include "hir/order.h"
 #include "testing/generated.h"
+#include "testing/merges.h"
 #include "testing/mock_host.h"
 #include "testing/shrink.h"
 #include "testing/text.h"
@@ -102,7 +103,8 @@ static const char *test_of(const Subject *s, Sample *const *args)
 {
     const HFunc *f = s->fn;
     Out o = {.arena = s->prover->arena};
-    if (f->effects & HEFF_HOST || f->kind == HF_MIGRATE)
+    if (f->effects & HEFF_HOST || f->kind == HF_MIGRATE ||
+        merge_role(s->prover->program, f) != MERGE_NONE)
         return NULL;
     for (uint32_t i = 0; i < f->nparams; i++)
         if (f->locals.data[i]->type->has_fun)
@@ -148,6 +150,23 @@ static void record_call(const Subject *s, Sample *const *args, Property *c)
     out_free(&rest);
 }
 
+static void record_inputs(const Subject *s, Sample *const *args, Property *c)
+{
+    Prover *p = s->prover;
+    if (merge_role(p->program, s->fn) == MERGE_CONSTRAINTS) {
+        const MergeNotes notes = merge_describe(p->program, p->eval, s->fn, args);
+        for (uint32_t i = 0; i < notes.len; i++)
+            vec_push(p->arena, &c->inputs, notes.data[i]);
+        return;
+    }
+    for (uint32_t i = 0; i < s->fn->nparams; i++) {
+        Out o = {.arena = p->arena};
+        out_printf(&o, "%s = ", s->fn->locals.data[i]->name);
+        text_value(&o, args[i]);
+        vec_push(p->arena, &c->inputs, o.data);
+    }
+}
+
 /* Adds the host results of a failing call to the counterexample. */
 static void record_host_calls(Replay *r, Property *c)
 {
@@ -185,12 +204,7 @@ static void refute(Subject *s, Goal *g, Sample **args, MockHost *host)
     if (replay.script
             .n) /* after the host results are simplified, the arguments may shrink further */
         shrink_values(s->arena, args, n, still_traps, &replay, &tries);
-    for (uint32_t i = 0; i < n; i++) {
-        Out o = {.arena = s->prover->arena};
-        out_printf(&o, "%s = ", s->fn->locals.data[i]->name);
-        text_value(&o, args[i]);
-        vec_push(s->prover->arena, &c->inputs, o.data);
-    }
+    record_inputs(s, args, c);
     if (host)
         record_host_calls(&replay, c);
     else

@@ -54,7 +54,7 @@ static void find_generic_functions(Prover *p, Findings *out)
         const Def *d = source->all_funs.data[i];
         bool is_used = map_get(&lowered, d->span.lo);
         if (!d->module->requested || !d->fun->tparams.len || !(d->fun->effects & EFF_TRAPS) ||
-            (is_used && !d->is_pub))
+            (is_used && !d->is_pub) || sources_is_derived(&p->program->session->sources, d->span))
             continue;
         const char *text = arena_printf(p->arena, "the generic function `%s`%s", d->name->text,
                                         is_used ? ", for other type arguments" : "");

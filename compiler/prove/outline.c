@@ -2,6 +2,7 @@
 
 #include "hir/order.h"
 #include "hir/walk.h"
+#include "testing/merges.h"
 
 #include <assert.h>
 
@@ -110,7 +111,9 @@ bool is_subject(const HProgram *p, const HFunc *f)
 {
     bool is_kind = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM ||
                    f->kind == HF_CLOSURE || f->kind == HF_MIGRATE;
-    return is_kind && *f->module && hir_is_requested(p, f->module);
+    MergeRole role = merge_role(p, f);
+    return is_kind && *f->module && hir_is_requested(p, f->module) &&
+           (role == MERGE_NONE || role == MERGE_CONSTRAINTS);
 }
 
 bool is_entry_point(const HFunc *f)

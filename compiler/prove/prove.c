@@ -191,7 +191,8 @@ static void list_units(Campaign *c)
     c->functions = ARENA_ARRAY(p->own, Unit *, hir->funcs.len);
     for (uint32_t i = 0; i < hir->types.len; i++) {
         HType *t = hir->types.data[i];
-        if (t->constraints.len && *t->module && hir_is_requested(hir, t->module))
+        if (t->constraints.len && *t->module && hir_is_requested(hir, t->module) &&
+            !sources_is_derived(&hir->session->sources, t->span))
             vec_push(
                 p->own, &c->genes,
                 new_unit(
@@ -267,6 +268,7 @@ static void add_property(Prover *p, Proof *proof, const Finding *f)
     c.caller = f->site && f->subject != f->site->fn && c.verdict != VERDICT_PROVED
                    ? f->subject->name
                    : NULL;
+    c.span = sources_origin(&p->program->session->sources, c.span);
     proof_add(p->arena, proof, &c);
 }
 

@@ -1,6 +1,6 @@
 /* Checks attributes and marks deprecated declarations. Attributes that the compiler does not
    interpret are kept for tools. */
-#include "sema/check.h"
+#include "sema/crdt.h"
 #include "sema/tools.h"
 
 #include <string.h>
@@ -10,6 +10,7 @@ static const char *const known[] = {
     "allow",    "crdt",        "personal", "deprecated", "derive", "doc",      "test", "inline",
     "must_use", "wasm_export", "export",   "cfg",        "fails",  "internal", "host",
 };
+/* In the order of CrdtStrategy. */
 static const char *const strategies[] = {
     "immutable", "lww", "or_set", "pn_counter", "peritext", "rga", "mv_register",
 };
@@ -33,16 +34,29 @@ static bool among(const char *name, const char *const *list, uint32_t n)
     return false;
 }
 
-static void check_strategy(Sema *sm, const Attr *a)
+static const char *strategy_name(const Attr *a)
 {
     const AttrArg *arg = a->args.len ? &a->args.data[0] : NULL;
-    const char *name = NULL;
     if (arg && arg->name.sym && !arg->value)
-        name = arg->name.sym->text;
-    else if (arg && arg->value && expr_is_bare(arg->value))
-        name = arg->value->name.name.sym->text;
-    if (name && among(name, strategies, STRATEGIES))
+        return arg->name.sym->text;
+    return arg && arg->value && expr_is_bare(arg->value) ? arg->value->name.name.sym->text : NULL;
+}
+
+CrdtStrategy crdt_strategy(const Attr *a)
+{
+    const char *name = strategy_name(a);
+    for (uint32_t i = 0; name && i < STRATEGIES; i++)
+        if (strcmp(name, strategies[i]) == 0)
+            return (CrdtStrategy)i;
+    return CRDT_UNKNOWN;
+}
+
+static void check_strategy(Sema *sm, const Attr *a)
+{
+    if (crdt_strategy(a) != CRDT_UNKNOWN)
         return;
+    const AttrArg *arg = a->args.data;
+    const char *name = strategy_name(a);
     Diag *d = diag_add(sm->d, DIAG_CRDT_STRATEGY, a->span, name ? name : "nothing");
     diag_note(sm->d, d,
               "known are immutable, lww, or_set, pn_counter, peritext, rga and "

@@ -190,6 +190,7 @@ typedef struct Sema {
     /* maps a (file, name) pair to the Diag that already reported the name as unknown or not
        imported */
     Map reported;
+    Map replicas; /* maps the name of a replica, derived or not, to its CrdtGene (crdt.h) */
     BuiltinSig *sigs[BI_COUNT];
     uint16_t next_builtin[BI_COUNT];
     Sym sym_self, sym_result, sym_default, sym_zero, sym_value, sym_some, sym_none, sym_ok, sym_err,
@@ -225,6 +226,8 @@ const char *suggest_member(Sema *sm, Sym name, const Def *type);
 Sym intern_path(Sema *sm, const Path *p, uint32_t n);
 
 /* ---- modules.c ----------------------------------------------------------------------------- */
+/* Returns the module with that name, which it reads if necessary, or NULL if there is none. */
+Module *module_find_or_read(Sema *sm, Sym name, Span from);
 void load_modules(Sema *sm, SourceUnit *const *units, uint32_t n);
 /* Returns the standard library type `name`, which the construct at `at` depends on. If it is
    missing, reports an error and returns the error type. */
@@ -246,6 +249,7 @@ Type *make_option(Sema *sm, Type *t);
 Type *make_list(Sema *sm, Type *t);
 /* Returns the built-in type called `name`, or NULL. Omitted type arguments (`List::new`) become
    fresh type variables. */
+TypeKind builtin_type_kind(Sema *sm, Sym name); /* TY_ERROR if it is not a built-in type */
 Type *builtin_type(Sema *sm, Sym name, Type *const *args, uint32_t n, Span at);
 void check_keys(Sema *sm);
 

@@ -1,5 +1,5 @@
 /* Checks calls of functions, methods, constructors, function values and undeclared names. */
-#include "sema/check.h"
+#include "sema/crdt.h"
 
 #include <string.h>
 
@@ -451,6 +451,8 @@ static Type *no_method(Sema *sm, Expr *e, Type *t, Name name)
         return sm->type_error;
     }
     note_member(sm, t->def, name, d);
+    if (strcmp(name.sym->text, "merge") == 0)
+        crdt_explain_merge(sm, d, t);
     const Elsewhere *row = method_elsewhere(sm, name.sym, t);
     const char *near = NULL;
     if (row && row->message) {

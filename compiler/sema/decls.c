@@ -580,6 +580,9 @@ void collect_decls(Sema *sm, Module *m)
         }
     }
     collect_evolved(sm, m);
+    for (uint32_t i = 0; m->derived && i < m->derived->decls.len; i++)
+        if (m->derived->decls.data[i]->kind == DECL_GENE)
+            collect_type(sm, m->derived->decls.data[i], DEF_GENE);
     for (uint32_t i = 0; i < m->unit->decls.len; i++)
         if (m->unit->decls.data[i]->kind == DECL_CONSTRAINT)
             add_rules(sm, m, m->unit->decls.data[i]->constraint);

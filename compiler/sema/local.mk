@@ -5,7 +5,7 @@ libdolc_sources += \
     compiler/sema/check.h compiler/sema/check_call.c compiler/sema/check_closure.c \
     compiler/sema/check_expr.c compiler/sema/check_idiom.c compiler/sema/check_invariant.c \
     compiler/sema/check_macro.c compiler/sema/check_pattern.c \
-    compiler/sema/check_record.c \
+    compiler/sema/check_record.c compiler/sema/crdt.c compiler/sema/crdt.h compiler/sema/crdt_text.c \
     compiler/sema/check_stmt.c compiler/sema/cycles.c compiler/sema/decls.c compiler/sema/describe.c compiler/sema/describe.h \
     compiler/sema/evolves.c compiler/sema/generics.c compiler/sema/growth.c compiler/sema/infer.c \
     compiler/sema/modules.c compiler/sema/operators.c compiler/sema/resolve.c \

@@ -1,5 +1,5 @@
 /* Finds and reads modules, orders them, and resolves their imports. */
-#include "sema/check.h"
+#include "sema/crdt.h"
 #include "sema/tools.h"
 
 #include "util/fs.h"
@@ -114,7 +114,7 @@ static Module *read_module(Sema *sm, Sym name, Span from)
     return NULL;
 }
 
-static Module *find_or_read(Sema *sm, Sym name, Span from)
+Module *module_find_or_read(Sema *sm, Sym name, Span from)
 {
     Module *m = module_find(sm, name);
     return m ? m : read_module(sm, name, from);
@@ -194,9 +194,9 @@ static void load_submodule(Sema *sm, Module *m, UseDecl *u)
 {
     Sym name = intern_path(sm, &u->module, u->module.segs.len);
     const char *full = arena_printf(sm->a, "%s.%s", m->name->text, name->text);
-    Module *from = find_or_read(sm, intern_z(sm->s->names, full), u->module.span);
+    Module *from = module_find_or_read(sm, intern_z(sm->s->names, full), u->module.span);
     if (!from)
-        from = find_or_read(sm, name, u->module.span);
+        from = module_find_or_read(sm, name, u->module.span);
     if (!from)
         missing_module(sm, intern_z(sm->s->names, full), u->module.span);
     Import *im = add_import(sm, m, u, from, last_name(u), last_name(u).span);
@@ -210,7 +210,7 @@ static void load_plain_use(Sema *sm, Module *m, UseDecl *u)
 {
     uint32_t n = u->module.segs.len;
     Sym full = intern_path(sm, &u->module, n);
-    Module *from = find_or_read(sm, full, u->module.span);
+    Module *from = module_find_or_read(sm, full, u->module.span);
     if (from) {
         Import *im = add_import(sm, m, u, from, last_name(u), last_name(u).span);
         im->def = from->def;
@@ -219,7 +219,7 @@ static void load_plain_use(Sema *sm, Module *m, UseDecl *u)
         return;
     }
     Module *parent =
-        n > 1 ? find_or_read(sm, intern_path(sm, &u->module, n - 1), u->module.span) : NULL;
+        n > 1 ? module_find_or_read(sm, intern_path(sm, &u->module, n - 1), u->module.span) : NULL;
     if (!parent) {
         missing_module(sm, full, u->module.span);
         add_import(sm, m, u, NULL, last_name(u), last_name(u).span);
@@ -271,7 +271,7 @@ static void load_use(Sema *sm, Module *m, UseDecl *u)
         return;
     }
     Sym name = intern_path(sm, &u->module, u->module.segs.len);
-    Module *from = find_or_read(sm, name, u->module.span);
+    Module *from = module_find_or_read(sm, name, u->module.span);
     if (from)
         add_ref(sm, u->module.span, from->def);
     else
@@ -288,16 +288,31 @@ static void load_use(Sema *sm, Module *m, UseDecl *u)
     }
 }
 
+/* Whether `m` imports the module `name` under that name. */
+static bool is_imported(const Module *m, Sym name)
+{
+    for (uint32_t i = 0; i < m->import_list.len; i++) {
+        const Import *im = m->import_list.data[i];
+        if (im->name == name && im->from && im->from->name == name && !im->item.sym)
+            return true;
+    }
+    return false;
+}
+
 void load_modules(Sema *sm, SourceUnit *const *units, uint32_t n)
 {
     for (uint32_t i = 0; i < n; i++)
         add_submodules(sm, add_module(sm, units[i], unit_name(sm, units[i]), true));
-    sm->prelude = find_or_read(sm, intern_z(sm->s->names, "prelude"), (Span){0, 0});
+    sm->prelude = module_find_or_read(sm, intern_z(sm->s->names, "prelude"), (Span){0, 0});
     /* load_use appends the modules that it reads, so this loop visits them, too. */
     for (uint32_t i = 0; i < sm->p->modules.len && !session_cancelled(sm->s); i++) {
         Module *m = sm->p->modules.data[i];
         for (uint32_t k = 0; k < m->unit->uses.len; k++)
             load_use(sm, m, m->unit->uses.data[k]);
+        m->derived = crdt_derive(sm, m);
+        for (uint32_t k = 0; m->derived && k < m->derived->uses.len; k++)
+            if (!is_imported(m, last_name(m->derived->uses.data[k]).sym))
+                load_use(sm, m, m->derived->uses.data[k]);
     }
 }
 
@@ -408,6 +423,8 @@ static void report_missing_item(Sema *sm, Import *im)
     if (from->unit->syntax_errors || reported_member(sm, from->def, im->item))
         /* Report nothing. Either a syntax error in that module may have hidden the declaration, or
            the name has already been reported as missing. */
+        return;
+    if (crdt_report_underived(sm, im->item))
         return;
     Diag *d =
         diag_add(sm->d, DIAG_IMPORT_NOT_FOUND, im->item.span, from->name->text, im->item.sym->text);

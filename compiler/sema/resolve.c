@@ -1,5 +1,5 @@
 /* Resolves paths in expressions and patterns, such as `A::B` and `a.b.C::d`. */
-#include "sema/check.h"
+#include "sema/crdt.h"
 
 const FieldInfo *find_field_info(const TypeInfo *t, Sym name)
 {
@@ -308,7 +308,7 @@ static bool report_path(Sema *sm, const Path *p)
         return false;
     if (t.type && is_error(type_resolve(t.type)))
         return false;
-    if (is_broken(t.def) || reported_member(sm, t.def, last))
+    if (is_broken(t.def) || reported_member(sm, t.def, last) || crdt_report_underived(sm, last))
         return false;
     const char *in = t.def ? t.def->name->text : type_name(sm->tt, t.type);
     Diag *d = diag_add(sm->d, DIAG_NO_MEMBER, last.span, in, last.sym->text);

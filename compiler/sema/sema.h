@@ -269,7 +269,8 @@ typedef struct ClosureInfo { /* Expr.closure.info */
 struct Module {
     Sym name; /* "enr.core" */
     Version version;
-    SourceUnit *unit; /* a module is one file */
+    SourceUnit *unit;    /* a module is one file */
+    SourceUnit *derived; /* the declarations that `@crdt` adds to those of `unit`, or NULL */
     Def *def;
     VEC(Def *) defs;                  /* top level, source order */
     Map names;                        /* Sym -> Def, own declarations */

@@ -1,5 +1,5 @@
 /* Resolves type expressions: names, built-in types and their arguments. */
-#include "sema/check.h"
+#include "sema/crdt.h"
 
 #include <string.h>
 
@@ -59,6 +59,12 @@ static void note_key(Sema *sm, Type *t, Span at)
         return;
     Need n = {t->args.data[0], NEED_KEY, at, t->kind == TY_MAP ? "a Map key" : "a Set element"};
     vec_push(sm->a, &sm->key_checks, n);
+}
+
+TypeKind builtin_type_kind(Sema *sm, Sym name)
+{
+    uint16_t code = slot_of(sm, name)->type_code;
+    return code ? table[code - 1].kind : TY_ERROR;
 }
 
 Type *builtin_type(Sema *sm, Sym name, Type *const *args, uint32_t n, Span at)
@@ -135,7 +141,9 @@ static Type *unknown_type(Sema *sm, const Path *p)
     known = type_make(sm->tt, TY_ERROR, err, NULL, 0);
     err->type = known;
     map_put(sm->a, &sm->unknown_types, key, known);
-    Diag *d = NULL;
+    Diag *d = crdt_report_underived(sm, name);
+    if (!d && p->segs.len > 1)
+        d = crdt_report_underived(sm, p->segs.data[p->segs.len - 1].name);
     for (uint32_t i = 0; i < sizeof wide / sizeof *wide; i++)
         if (strcmp(name.sym->text, wide[i]) == 0)
             d = diag_add(sm->d, DIAG_TYPE_WIDE, p->span, name.sym->text);

@@ -94,10 +94,16 @@ void diags_set_limit(DiagBag *b, uint32_t limit)
     b->limit = limit;
 }
 
-static bool is_std(const DiagBag *b, Span at)
+/* Whether `at` is in code that the user cannot change. */
+static bool is_foreign(const DiagBag *b, Span at)
 {
     const SourceFile *f = b->sources && at.lo ? sources_find(b->sources, at.lo) : NULL;
-    return f && f->is_std;
+    return f && (f->is_std || f->origins.len);
+}
+
+static Span origin_of(const DiagBag *b, Span at)
+{
+    return b->sources ? sources_origin(b->sources, at) : at;
 }
 
 static Severity severity_of(const DiagBag *b, DiagCode c)
@@ -213,6 +219,7 @@ static bool is_repeat(DiagBag *b, DiagCode c, Span at, const char *message)
    error after a syntax error. */
 static Diag *add(DiagBag *b, DiagCode c, Span at, const char *message)
 {
+    at = origin_of(b, at);
     if (is_repeat(b, c, at, message) || is_echo(b, c, at))
         return NULL;
     Diag *d = ARENA_NEW(b->arena, Diag);
@@ -230,7 +237,7 @@ static Diag *add(DiagBag *b, DiagCode c, Span at, const char *message)
 static bool has_room(DiagBag *b, DiagCode c, Span at)
 {
     bool warning = infos[c].severity == SEV_WARNING;
-    if (warning && (b->off[c] || is_std(b, at)))
+    if (warning && (b->off[c] || is_foreign(b, at)))
         return false;
     if (b->list.len >= b->limit) {
         count(b, severity_of(b, c), 1);
@@ -296,7 +303,7 @@ void diag_peer(DiagBag *b, Diag *d, Span at, const char *fmt, ...)
         return;
     va_list ap;
     va_start(ap, fmt);
-    DiagPeer p = {at, message_text(b, fmt, ap)};
+    DiagPeer p = {origin_of(b, at), message_text(b, fmt, ap)};
     va_end(ap);
     vec_push(b->arena, &d->peers, p);
 }

@@ -44,6 +44,7 @@ typedef struct Session {
     void (*on_stage)(void *user, const char *stage); /* see session_stage; may be NULL */
     void *stage_user;
     bool allow_unfinished; /* compile the placeholder `...` to a trap instead of rejecting it */
+    bool check_merges;     /* also derive the functions that check `@crdt` (testing/merges.h) */
     bool verify;           /* run hir_verify after each pass */
 } Session;
 

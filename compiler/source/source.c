@@ -43,6 +43,21 @@ SourceFile *sources_find(const SourceMap *m, uint32_t offset)
     return NULL;
 }
 
+bool sources_is_derived(const SourceMap *m, Span at)
+{
+    const SourceFile *f = sources_find(m, at.lo);
+    return f && f->origins.len;
+}
+
+Span sources_origin(const SourceMap *m, Span at)
+{
+    const SourceFile *f = sources_find(m, at.lo);
+    for (uint32_t i = f ? f->origins.len : 0; i-- > 0;)
+        if (f->origins.data[i].offset <= at.lo - f->base)
+            return f->origins.data[i].span;
+    return at;
+}
+
 static void build_lines(SourceFile *f)
 {
     uint32_t count = 1;

@@ -10,13 +10,22 @@ typedef struct Span {
     uint32_t lo, hi; /* [lo, hi) in the session's offset space; {0,0} means no location */
 } Span;
 
+/* The text of a derived file from `offset` up to the next origin was derived from `span`. */
+typedef struct SourceOrigin {
+    uint32_t offset;
+    Span span;
+} SourceOrigin;
+typedef VEC(SourceOrigin) SourceOrigins;
+
 typedef struct SourceFile {
     const char *path; /* as given by the user */
     const char *text; /* `len` bytes and a NUL */
     uint32_t len;
     uint32_t base; /* session-wide offset of text[0]; at least 1 */
     uint32_t id;
-    bool is_std;     /* in the standard library: lints do not apply */
+    bool is_std; /* in the standard library: lints do not apply */
+    /* Empty unless the compiler has written this file. Sorted by offset; the first is at 0. */
+    SourceOrigins origins;
     uint32_t *lines; /* offset of each line, computed on demand */
     uint32_t line_count;
     uint32_t lines_before; /* if `text` is a fragment of a file: the number of lines before it */
@@ -38,6 +47,10 @@ void sources_init(SourceMap *m, Arena *a);
 SourceFile *sources_add(SourceMap *m, const char *path, const char *text, size_t len);
 /* Returns the file that contains `offset`, or NULL. */
 SourceFile *sources_find(const SourceMap *m, uint32_t offset);
+/* Whether `at` is in a file that the compiler has written. */
+bool sources_is_derived(const SourceMap *m, Span at);
+/* Returns the user's source from which `at` was derived, or `at` itself if it is not derived. */
+Span sources_origin(const SourceMap *m, Span at);
 
 typedef struct LineCol {
     uint32_t line;   /* 1-based */

@@ -2,6 +2,7 @@
 #include "testing/generated.h"
 
 #include "sema/flow.h"
+#include "testing/merges.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -83,17 +84,20 @@ static void add_laws(Tests *t)
 
 static int by_position(const void *a, const void *b)
 {
-    uint32_t x = ((const Test *)a)->span.lo, y = ((const Test *)b)->span.lo;
-    return (x > y) - (x < y);
+    const Test *x = a, *y = b;
+    /* The checks that are derived from one gene have the same position. */
+    return x->span.lo == y->span.lo ? strcmp(x->name, y->name) : x->span.lo < y->span.lo ? -1 : 1;
 }
 
 static void add_functions(Tests *t)
 {
     for (uint32_t i = 0; i < t->hir->funcs.len; i++) {
         HFunc *f = t->hir->funcs.data[i];
-        if (!generated_applies(f) || !hir_is_requested(t->hir, f->module))
+        if (!generated_applies(f) || !hir_is_requested(t->hir, f->module) ||
+            merge_role(t->hir, f) == MERGE_SUPPORT)
             continue;
-        Test one = {.kind = TEST_FUNCTION, .module = f->module, .span = f->span, .run = f};
+        Test one = {.kind = TEST_FUNCTION, .module = f->module, .run = f};
+        one.span = sources_origin(&t->session->sources, f->span);
         one.name = f->name + strlen(f->module) + 1;
         add(t, &one);
     }

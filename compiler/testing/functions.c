@@ -3,6 +3,7 @@
 #include "testing/generated.h"
 
 #include "testing/arguments.h"
+#include "testing/merges.h"
 #include "testing/mock_host.h"
 #include "testing/shrink.h"
 #include "testing/text.h"
@@ -118,6 +119,19 @@ static void shrink(TestCase *t)
     call_fails(t); /* rerun the shrunk input, so that eval_trap describes its trap */
 }
 
+static void report_merge(Tests *t, Test *one, const TestCase *test_case)
+{
+    Eval *ev = test_case->generator->ev;
+    DiagBag *bag = t->session->diags;
+    one->status = TEST_FAILED;
+    one->failure = diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name,
+                            "the merge of two valid replicas is not valid");
+    test_notes(t->session, one->failure, eval_trap(ev));
+    const MergeNotes notes = merge_describe(t->hir, ev, test_case->fn, test_case->args);
+    for (uint32_t i = 0; i < notes.len; i++)
+        diag_note(bag, one->failure, "%s", notes.data[i]);
+}
+
 static void report(Tests *t, Test *one, TestCase *test_case)
 {
     const EvalTrap *trap = eval_trap(test_case->generator->ev);
@@ -129,7 +143,7 @@ static void report(Tests *t, Test *one, TestCase *test_case)
     Out found = {.arena = t->session->arena};
     host_calls_attributes(&found, test_case->generator->ev, &asked, 1);
     text_test(&found, test_case->fn, test_case->args);
-    one->found = found.data;
+    one->found = merge_role(t->hir, test_case->fn) == MERGE_NONE ? found.data : NULL;
     host_calls_text(&call, &asked);
     Diag *d = one->failure =
         diag_add(bag, DIAG_COUNTEREXAMPLE, one->span, one->name, test_trap_text(t, trap));
@@ -157,7 +171,10 @@ static const char *try_once(Tests *t, Test *one, TestCase *test_case)
     test_case->rejected = test_case->was_slow = false;
     if (call_fails(test_case)) {
         shrink(test_case);
-        report(t, one, test_case);
+        if (merge_role(t->hir, test_case->fn) == MERGE_CONSTRAINTS)
+            report_merge(t, one, test_case);
+        else
+            report(t, one, test_case);
     }
     if (test_case->was_slow)
         return "every call exceeded the limit on steps or call depth";

@@ -8,6 +8,7 @@ libdolc_sources += \
     compiler/testing/generated.c compiler/testing/generated.h \
     compiler/testing/generator.c compiler/testing/generator.h \
     compiler/testing/linear_constraints.c compiler/testing/linear_constraints.h \
+    compiler/testing/merges.c compiler/testing/merges.h \
     compiler/testing/mock_host.c compiler/testing/mock_host.h \
     compiler/testing/mutate.c compiler/testing/mutate.h \
     compiler/testing/mutations.c compiler/testing/mutations.h \

@@ -159,6 +159,8 @@ static void visit_function(Finder *f, HFunc *fn)
 
 static void visit_constraints(Finder *f, HType *t)
 {
+    if (sources_is_derived(&f->session->sources, t->span))
+        return;
     for (uint32_t i = 0; i < t->constraints.len; i++)
         visit_function(f, t->constraints.data[i].holds);
 }
@@ -171,7 +173,8 @@ void mutations_find(HProgram *p, Arena *a, Mutations *out)
             visit_constraints(&f, p->types.data[i]);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         HFunc *fn = p->funcs.data[i];
-        if (is_mutable_code(fn) && fn->module[0] && hir_is_requested(p, fn->module))
+        if (is_mutable_code(fn) && fn->module[0] && hir_is_requested(p, fn->module) &&
+            !sources_is_derived(&p->session->sources, fn->span))
             visit_function(&f, fn);
     }
 }
