@@ -75,6 +75,8 @@ include runtime/enr/blobs/local.mk
 include runtime/enr/sandbox/local.mk
 include runtime/enr/worker/local.mk
 include runtime/enr/gateway/local.mk
+include runtime/enr/memory/local.mk
+include runtime/enr/pulse/local.mk
 include runtime/enr/spirits/local.mk
 include runtime/enr/chaos/local.mk
 include runtime/enr/client/local.mk
@@ -93,6 +95,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
     enr/host enr/leases spirits/patterns spirits/timetable \
     node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
+    memory/api memory/notes memory/replica memory/search pulse/health \
     trust/actions trust/delegation trust/roster trust/statements
 
 # dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.

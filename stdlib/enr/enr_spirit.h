@@ -52,6 +52,12 @@ void ENR_IMPORT(embed)(enr_Response *response, const char *model, size_t model_l
 void ENR_IMPORT(fetch)(enr_Response *response, const char *method, size_t method_len,
                        const char *url, size_t url_len, const char *headers, size_t headers_len,
                        const char *body, size_t body_len);
+void ENR_IMPORT(memory_add)(enr_Response *response, const char *space, size_t space_len,
+                            const char *text, size_t text_len);
+void ENR_IMPORT(memory_search)(enr_Response *response, const char *space, size_t space_len,
+                               const char *query, size_t query_len, int32_t limit);
+void ENR_IMPORT(memory_delete)(enr_Response *response, const char *space, size_t space_len,
+                               const char *id, size_t id_len);
 void ENR_IMPORT(json_get)(enr_String *value, const char *json, size_t json_len, const char *path,
                           size_t path_len);
 void ENR_IMPORT(request_header)(enr_String *value, const char *name, size_t len);

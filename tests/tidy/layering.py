@@ -29,7 +29,8 @@ C_LAYERS = {
     "sandbox": "util dol common core identity blobs",
     "worker": "dol sandbox gateway",  # only span.h
     "gateway": DAEMON + " node sandbox",
-    "spirits": DAEMON + " node blobs sandbox gateway",
+    "memory": DAEMON + " node gateway",
+    "spirits": DAEMON + " node blobs sandbox gateway memory",
     "node": DAEMON,
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",
@@ -52,7 +53,8 @@ DOL_LAYERS = {
     "paths": "enr mesh",
     "scheduler": "enr mesh",
     "gateway": "enr mesh scheduler",
-    "spirits": "enr mesh economy gateway",
+    "memory": "trust",
+    "spirits": "enr mesh economy gateway memory",
 }
 DOL_ON_TOP = {"node", "chaos", "demo"}
 # The other modules of specs/enr/ are about credits and prices.

@@ -32,7 +32,8 @@ enr_SOURCES += \
 endif
 if GATEWAY
 enr_SOURCES += \
-    runtime/enr/cli/cmd_gateway.c
+    runtime/enr/cli/cmd_gateway.c \
+    runtime/enr/cli/cmd_memory.c
 endif
 if SPIRITS
 enr_SOURCES += \

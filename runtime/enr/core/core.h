@@ -31,6 +31,7 @@ typedef enum core_Purpose {
     CORE_PURPOSE_ANNOUNCEMENT,
     CORE_PURPOSE_ACCUSATION,
     CORE_PURPOSE_SNAPSHOT,
+    CORE_PURPOSE_PULSE,
     CORE_PURPOSES
 } core_Purpose;
 

@@ -23,6 +23,7 @@ const char *core_purpose_name(core_Purpose purpose)
         [CORE_PURPOSE_ANNOUNCEMENT] = "enr: member announcement",
         [CORE_PURPOSE_ACCUSATION] = "enr: member accusation",
         [CORE_PURPOSE_SNAPSHOT] = "enr: balance snapshot",
+        [CORE_PURPOSE_PULSE] = "enr: pulse report",
     };
     assert(purpose < CORE_PURPOSES && names[purpose]);
     return names[purpose];
@@ -89,6 +90,11 @@ static Field field_of(core_ChannelId channel, void *message)
         recovery_subsystem_Message *m = message;
         if (m->tag == recovery_subsystem_Message_Endorsement)
             return (Field){&m->as.Endorsement.proof, CORE_PURPOSE_SNAPSHOT};
+    }
+    if (channel == CORE_CHANNEL_pulse) {
+        pulse_subsystem_Message *m = message;
+        if (m->tag == pulse_subsystem_Message_Report)
+            return (Field){&m->as.Report.proof, CORE_PURPOSE_PULSE};
     }
     return (Field){0};
 }
@@ -249,6 +255,10 @@ bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_Channe
         return is_economy_message_signed(ctx, node, message);
     if (channel == CORE_CHANNEL_recovery)
         return is_recovery_message_signed(ctx, node, from, message);
+    if (channel == CORE_CHANNEL_pulse) {
+        pulse_subsystem_Message report = *(const pulse_subsystem_Message *)message;
+        return !field_of(channel, &report).proof || verify(ctx, node, from, channel, &report);
+    }
     if (channel != CORE_CHANNEL_ledger)
         return true;
     ledger_messages_LedgerMessage copy = *(const ledger_messages_LedgerMessage *)message;

@@ -10,6 +10,9 @@ typedef struct Request Request;
 /* Returns the server for clients, or NULL if the gateway does not listen. */
 http_Server *gateway_server(const Gateway *gateway);
 
+/* Returns the name of the client whose key a request to that server carries, or "". */
+const char *gateway_client_name(const http_Request *http);
+
 /* ---- subrequests: requests that the node itself makes ---- */
 
 typedef struct gateway_Subrequest {
@@ -26,7 +29,15 @@ typedef struct gateway_Caller {
     uint64_t budget;  /* the most credits that other nodes are paid */
     bool is_foreign;  /* it acts for another member, so it gets only what this node shares */
     bool is_filter;   /* its requests bypass the filters, and go to no member and no cloud */
+    bool is_private;  /* its requests stay within the network */
 } gateway_Caller;
+
+typedef struct gateway_Activity {
+    uint64_t received, open; /* requests since the start, and in progress; with subrequests */
+    uint64_t foreign; /* other nodes' requests at the least busy provider of the model, or 0 */
+} gateway_Activity;
+
+gateway_Activity gateway_activity(const Gateway *gateway, const char *public_model);
 
 /* Returns the public name of the nth model that is available, loaded models first; or NULL. */
 const char *gateway_nth_model(const Gateway *gateway, size_t n);

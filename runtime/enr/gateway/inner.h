@@ -249,6 +249,7 @@ typedef struct Client {
     char name[64];
     node_Bytes keys; /* each NUL-terminated; empty once the client has been removed */
     bool limited;
+    bool is_private;                         /* see gateway_Caller */
     bool is_internal, is_foreign, is_filter; /* a gateway_Caller, whose budget is strict */
     uint64_t budget, spent, saved;           /* credits */
     uint64_t reserved; /* the expected cost of the requests in flight, up to `budget` */

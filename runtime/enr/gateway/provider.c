@@ -99,6 +99,8 @@ static bool may_serve(const Provider *provider, const Request *request)
     if (client && client->is_filter &&
         (provider->peer || provider->kind == gateway_config_ProviderKind_Cloud))
         return false;
+    if (client && client->is_private && provider->kind == gateway_config_ProviderKind_Cloud)
+        return false;
     if (client && client->is_foreign && provider->origin != ANNOUNCED) {
         const Model *model = provider_match(provider, request);
         return provider->is_shared && model && model->is_shared;

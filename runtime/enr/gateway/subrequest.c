@@ -60,6 +60,12 @@ uint64_t gateway_end_subrequest(gateway_Subrequest *subrequest)
     return spent;
 }
 
+const char *gateway_client_name(const http_Request *http)
+{
+    const Client *client = http_token_owner(http);
+    return client ? client->name : "";
+}
+
 /* ---- models ---- */
 
 const char *gateway_nth_model(const Gateway *gateway, size_t n)
@@ -74,6 +80,23 @@ const char *gateway_nth_model(const Gateway *gateway, size_t n)
                     return provider->models[k].public_name;
         }
     return NULL;
+}
+
+gateway_Activity gateway_activity(const Gateway *gateway, const char *public_model)
+{
+    gateway_Activity activity = {.received = gateway->turns};
+    bool has_provider = false;
+    for (const Request *request = gateway->first; request; request = request->next)
+        activity.open += request->stage != ENDED;
+    for (size_t i = 0; i < gateway->providers.count; i++) {
+        const Provider *provider = gateway->providers.list[i];
+        if (!provider->seen.healthy || !provider_find(provider, public_model))
+            continue;
+        if (!has_provider || provider->seen.outlook.foreign < activity.foreign)
+            activity.foreign = provider->seen.outlook.foreign;
+        has_provider = true;
+    }
+    return activity;
 }
 
 uint64_t gateway_highest_cost(Gateway *gateway, const char *model, size_t body_bytes,
@@ -123,6 +146,7 @@ void gateway_ask_model(Gateway *gateway, gateway_Subrequest *subrequest,
     state->client = (Client){.is_internal = true,
                              .is_foreign = caller->is_foreign,
                              .is_filter = caller->is_filter,
+                             .is_private = caller->is_private,
                              .budget = caller->budget};
     gateway_format(state->client.name, sizeof state->client.name, "%s", caller->name);
     state->request = request_new(gateway, &responder, subrequest, endpoint_find(path), body);

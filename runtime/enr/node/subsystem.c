@@ -5,10 +5,11 @@
 
 #include <assert.h>
 
-static const node_Driver *const drivers[CORE_SUBSYSTEMS] = {
+static const node_Driver *const drivers[NODE_DRIVERS] = {
 #define SUBSYSTEM(name, channel) &name##_driver,
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM
+    &memory_driver,
 };
 
 bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const char *config_path)
@@ -21,7 +22,7 @@ bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const c
         !node_read_settings(config_path, subsystems->settings_memory, &config,
                             &subsystems->settings))
         return false;
-    for (int i = 0; i < CORE_SUBSYSTEMS; i++) {
+    for (int i = 0; i < NODE_DRIVERS; i++) {
         if (!(subsystems->states[i] = drivers[i]->start(node, &subsystems->settings)))
             return false;
         if (drivers[i]->route_count)
@@ -34,7 +35,7 @@ bool node_subsystems_start(node_Subsystems *subsystems, node_Node *node, const c
 bool node_subsystems_drain(node_Subsystems *subsystems)
 {
     bool is_drained = true;
-    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+    for (int i = 0; i < NODE_DRIVERS; i++)
         if (drivers[i]->drain)
             is_drained &= drivers[i]->drain(subsystems->states[i]);
     return is_drained;
@@ -42,7 +43,7 @@ bool node_subsystems_drain(node_Subsystems *subsystems)
 
 void node_subsystems_stop(node_Subsystems *subsystems)
 {
-    for (int i = CORE_SUBSYSTEMS; i-- > 0;) {
+    for (int i = NODE_DRIVERS; i-- > 0;) {
         if (subsystems->states[i])
             drivers[i]->stop(subsystems->states[i]);
         subsystems->states[i] = NULL;
@@ -67,14 +68,14 @@ void *node_subsystem_state(const node_Subsystems *subsystems, core_ChannelId cha
 
 void node_subsystems_every_second(node_Subsystems *subsystems)
 {
-    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+    for (int i = 0; i < NODE_DRIVERS; i++)
         if (drivers[i]->every_second)
             drivers[i]->every_second(subsystems->states[i]);
 }
 
 void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metrics *metrics)
 {
-    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+    for (int i = 0; i < NODE_DRIVERS; i++)
         if (drivers[i]->write_metrics)
             drivers[i]->write_metrics(subsystems->states[i], metrics);
 }
@@ -82,7 +83,7 @@ void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metri
 void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *ctx,
                                 node_api_StatusResponse *response)
 {
-    for (int i = 0; i < CORE_SUBSYSTEMS; i++)
+    for (int i = 0; i < NODE_DRIVERS; i++)
         if (subsystems->states[i] && drivers[i]->add_status)
             drivers[i]->add_status(subsystems->states[i], ctx, response);
 }

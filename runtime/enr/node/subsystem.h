@@ -41,12 +41,17 @@ typedef struct node_Driver {
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM
 
+/* The memory uses only the signed logs and byte streams, so it has a driver but no channel. It
+   starts after the subsystems, and stops before them. */
+extern const node_Driver memory_driver;
+enum { NODE_MEMORY_DRIVER = CORE_SUBSYSTEMS, NODE_DRIVERS };
+
 /* The running drivers of a node. All zeros means that none has been started. */
 typedef struct node_Subsystems {
     const char *config_path;
     dol_Context *settings_memory;
     node_config_EnrConfig settings;
-    void *states[CORE_SUBSYSTEMS];
+    void *states[NODE_DRIVERS];
 } node_Subsystems;
 
 /* Returns false if a driver failed to start. node_subsystems_stop must be called in either case. */

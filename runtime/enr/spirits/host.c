@@ -162,6 +162,9 @@ void host_call(Run *run)
         run_reply(run, 0, dol_str(header_of(run->http, strings[0].data)));
         break;
     case HOST_set_response: set_response(run, numbers[0], strings[0]); break;
+    case HOST_memory_add:
+    case HOST_memory_search:
+    case HOST_memory_delete: spirit_notes_call(run); break;
     case SANDBOX_HOST_CALLS: abort();
     }
 }

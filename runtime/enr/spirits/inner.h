@@ -10,6 +10,7 @@
 #include "enr/core/runs.h"
 #include "enr/gateway/extension.h"
 #include "enr/gateway/text.h"
+#include "enr/memory/memory.h"
 #include "enr/sandbox/pool.h"
 #include "enr/storage/local_store.h"
 
@@ -123,6 +124,7 @@ typedef struct Run {
     bool awaits_reply;
     char model[256];
     gateway_Subrequest subrequest;
+    memory_Call *memory_call; /* or NULL */
 } Run;
 
 /* Queues a run. `order` needs only the trigger and the options. The Spirit must have its package.
@@ -138,7 +140,8 @@ void runs_end(Spirits *spirits);
 void runs_audit(Spirits *spirits, const sandbox_Package *package,
                 const spirits_protocol_Receipt *receipt);
 
-/* ---- host.c and outbound.c: the host functions; each leads to run_reply or run_end ---- */
+/* ---- host.c, outbound.c and notes.c: the host functions; each leads to run_reply or run_end ----
+ */
 
 void host_call(Run *run);
 /* Answers a call about the executing node. Returns false for any other call. */
@@ -149,6 +152,9 @@ void outbound_choose_model(Run *run); /* asks the core for an advance */
 void outbound_ask_model(Run *run, uint64_t advance);
 void outbound_reply(Run *run); /* once the subrequest is done */
 void outbound_stop(Run *run);
+
+void spirit_notes_call(Run *run);
+void spirit_notes_stop(Run *run);
 
 /* ---- visits.c: the runs that this node executes for other members ---- */
 

@@ -5,6 +5,7 @@ libnode_la_SOURCES += \
     runtime/enr/spirits/filters.c \
     runtime/enr/spirits/host.c \
     runtime/enr/spirits/inner.h \
+    runtime/enr/spirits/notes.c \
     runtime/enr/spirits/outbound.c \
     runtime/enr/spirits/registry.c \
     runtime/enr/spirits/replication.c \

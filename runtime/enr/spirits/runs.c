@@ -48,6 +48,7 @@ static void remove_run(Run *run)
         at = &(*at)->next;
     *at = run->next;
     gateway_end_subrequest(&run->subrequest);
+    spirit_notes_stop(run);
     disconnect(run);
     sandbox_release_package(run->package);
     node_bytes_free(&run->input);
@@ -90,6 +91,7 @@ void run_end(Run *run, spirits_protocol_Ending ending, const char *format, ...)
     gateway_format(why, sizeof why, "%s", raw);
     run->has_ended = true;
     outbound_stop(run);
+    spirit_notes_stop(run);
     disconnect(run);
     spirits_submit(run->spirits, CALL(Ended, run->id, {ending, dol_str(why), run->fuel}));
 }

@@ -285,7 +285,7 @@ void tlog_refresh(tlog_Store *store)
     store->is_delivering = false;
 }
 
-void tlog_subscribe(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user)
+static void add_subscription(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user)
 {
     assert(!store->is_delivering && store->subscription_count < TLOG_MAX_SUBSCRIPTIONS);
     size_t added = store->subscription_count++;
@@ -300,7 +300,18 @@ void tlog_subscribe(tlog_Store *store, const char *kind, tlog_Handler *handler, 
     }
     store->is_delivering = false;
     free(logs);
+}
+
+void tlog_subscribe(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user)
+{
+    add_subscription(store, kind, handler, user);
     tlog_refresh(store);
+}
+
+void tlog_replay(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user)
+{
+    add_subscription(store, kind, handler, user);
+    store->subscription_count--;
 }
 
 /* ---- opening and closing ---- */

@@ -84,6 +84,9 @@ const char *tlog_error(const tlog_Store *store);
    arbitrarily. A handler may append. `kind` must outlive the store. */
 typedef void tlog_Handler(void *user, const tlog_Entry *entry);
 void tlog_subscribe(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user);
+/* Calls a handler again for the valid entries of one kind that the subscribers have received. The
+   handler must not modify the store. Must not be called from a handler. */
+void tlog_replay(tlog_Store *store, const char *kind, tlog_Handler *handler, void *user);
 /* Delivers the entries that have become acceptable. Call it when the results of `limit` have
    changed for another reason than a delivered entry. */
 void tlog_refresh(tlog_Store *store);

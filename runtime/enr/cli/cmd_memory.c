@@ -1,0 +1,261 @@
+/* enr memory: adds, finds and deletes notes through the node's socket. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+#include "util/fs.h"
+#include "util/out.h"
+
+#include <getopt.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <string.h>
+#include <time.h>
+
+static const char usage[] =
+    "usage: enr memory add SPACE TEXT...\n"
+    "       enr memory search SPACE WORD... [--mode auto|text|meaning] [--limit N]\n"
+    "       enr memory list [SPACE] [--limit N] [--offset N]\n"
+    "       enr memory get SPACE ID\n"
+    "       enr memory delete SPACE ID\n"
+    "\n"
+    "The memory holds notes in named spaces. Each node keeps them, and erases deleted ones.\n"
+    "A space exists while it has a note. 'list' without a SPACE lists the spaces. With - as the\n"
+    "TEXT, 'add' reads standard input.\n"
+    "\n"
+    "options:\n"
+    "  -m, --mode MODE     search by words, by embeddings, or by both (default: auto)\n"
+    "  -n, --limit N       show at most N notes, up to 100 (default: 10)\n"
+    "      --offset N      skip the newest N notes\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json          print the node's response as JSON\n"
+    "  -h, --help          show this help\n"
+    "\n"
+    "Exit status: 0 on success, also if nothing is found, 2 on an error, 3 if the node has not\n"
+    "responded to 'add'.\n";
+
+enum { MAX_INPUT_BYTES = 20000 /* more than a note, so that the node reports the limit */ };
+
+typedef struct MemoryCommand {
+    enr_Request request;
+    Arena *arena;
+    const char *mode, *limit, *offset;
+    char **args; /* NULL-terminated, starting with the space */
+} MemoryCommand;
+
+/* ---- output ---- */
+
+static void print_note(const JsonValue *note)
+{
+    const JsonValue *author = client_member(note, "author");
+    const char *client = client_string(author, "client"), *text = client_string(note, "text");
+    const char *original = client_string(note, "duplicate_of");
+    const time_t seconds = (time_t)(client_u64(note, "created_at") / 1000);
+    char date[32] = "";
+    struct tm local;
+    if (localtime_r(&seconds, &local))
+        strftime(date, sizeof date, "%Y-%m-%d %H:%M", &local);
+    printf("%s  %s  %s%s%s%s%s\n", client_string(note, "id"), date, client, *client ? " on " : "",
+           client_string(author, "node"), *original ? "  duplicate of " : "", original);
+    if (!*text)
+        text = "(this node has not received the text yet)";
+    /* enr_request has escaped the line breaks. With an indent, no line can pass for a header. */
+    for (const char *end; (end = strstr(text, "\\u{a}")); text = end + strlen("\\u{a}"))
+        printf("    %.*s\n", (int)(end - text), text);
+    printf("    %s\n", text);
+}
+
+static uint32_t print_notes(const JsonValue *response)
+{
+    const JsonValue *notes = client_array(response, "notes");
+    for (uint32_t i = 0; i < notes->len; i++)
+        print_note(&notes->items[i]);
+    return notes->len;
+}
+
+static void print_list(const JsonValue *response)
+{
+    uint64_t shown = print_notes(response), total = client_u64(response, "total");
+    if (!total)
+        puts("This space has no notes.");
+    else if (shown < total)
+        printf("%" PRIu64 " of %" PRIu64 " notes; see --limit and --offset.\n", shown, total);
+}
+
+static void print_matches(const JsonValue *response)
+{
+    uint64_t unembedded = client_u64(response, "unembedded");
+    if (!print_notes(response))
+        puts("No note matches.");
+    if (unembedded && *client_string(response, "model"))
+        printf("%" PRIu64 " %s cannot be found by meaning yet.\n", unembedded,
+               NODE_PLURAL(unembedded, "note"));
+}
+
+static void print_spaces(const JsonValue *response)
+{
+    const JsonValue *spaces = client_array(response, "spaces");
+    if (spaces->len)
+        printf("%7s  %10s  %s\n", "NOTES", "DUPLICATES", "SPACE");
+    else
+        puts("There are no notes. Add one with 'enr memory add SPACE TEXT'.");
+    for (const JsonValue *space = spaces->items; space < spaces->items + spaces->len; space++)
+        printf("%7s  %10s  %s\n", client_string(space, "notes"), client_string(space, "duplicates"),
+               client_string(space, "name"));
+}
+
+static void print_id(const JsonValue *note)
+{
+    puts(client_string(note, "id"));
+}
+
+static void print_deletion(const JsonValue *response)
+{
+    (void)response;
+    puts("Erased the note here. Each other node erases it when it receives the deletion.");
+}
+
+/* ---- requests ---- */
+
+static void append_encoded(Out *path, const char *prefix, const char *value)
+{
+    if (!value)
+        return;
+    out_str(path, prefix);
+    for (; *value; value++)
+        out_printf(path, "%%%02X", (unsigned char)*value);
+}
+
+static const char *joined_words(const MemoryCommand *command)
+{
+    Out text = {.arena = command->arena};
+    for (char **word = command->args + 1; *word; word++)
+        out_printf(&text, "%s%s", word == command->args + 1 ? "" : " ", *word);
+    return text.data ? text.data : "";
+}
+
+static int ask(MemoryCommand *command, const char *method, const char *id, const char *query,
+               const Out *body, void (*print)(const JsonValue *))
+{
+    Out path = {.arena = command->arena};
+    if (command->args[0] && strchr(command->args[0], '/'))
+        return enr_error("'%s': the name of a space has no slash", command->args[0]);
+    out_str(&path, "/v1/memory");
+    append_encoded(&path, "/", command->args[0]);
+    append_encoded(&path, "/", id);
+    append_encoded(&path, "?limit=", command->limit ? command->limit : "10");
+    append_encoded(&path, "&offset=", command->offset);
+    append_encoded(&path, "&mode=", command->mode);
+    append_encoded(&path, "&q=", query);
+    int code = enr_request_with_body(&command->request, method, path.data, body ? body->data : NULL,
+                                     body ? body->len : 0);
+    if (!code && command->request.json)
+        fputs(command->request.response.body, stdout);
+    else if (!code)
+        print(command->request.response.json);
+    return code;
+}
+
+static int add(MemoryCommand *command)
+{
+    Out body = {.arena = command->arena};
+    char *input = NULL;
+    const char *text = joined_words(command);
+    size_t len = strlen(text);
+    int error = strcmp(text, "-") ? 0 : fs_read(command->arena, "-", MAX_INPUT_BYTES, &input, &len);
+    if (error)
+        return enr_error("standard input: %s; a note has at most 16 KiB", strerror(-error));
+    len -= input && len && input[len - 1] == '\n';
+    out_str(&body, "{\"text\":");
+    out_json_string(&body, input ? input : text, len);
+    out_char(&body, '}');
+    return ask(command, "POST", NULL, NULL, &body, print_id);
+}
+
+static int search(MemoryCommand *command)
+{
+    return ask(command, "GET", NULL, joined_words(command), NULL, print_matches);
+}
+
+static int list(MemoryCommand *command)
+{
+    return ask(command, "GET", NULL, NULL, NULL, command->args[0] ? print_list : print_spaces);
+}
+
+static int get(MemoryCommand *command)
+{
+    return ask(command, "GET", command->args[1], NULL, NULL, print_note);
+}
+
+static int delete_note(MemoryCommand *command)
+{
+    return ask(command, "DELETE", command->args[1], NULL, NULL, print_deletion);
+}
+
+/* ---- the command line ---- */
+
+typedef struct Subcommand {
+    const char *name;
+    int (*run)(MemoryCommand *command);
+    int min_args, max_args;
+    const char *options; /* their values in `names` below, besides --config and --json */
+} Subcommand;
+
+static const Subcommand subcommands[] = {{"add", add, 2, INT_MAX, ""},
+                                         {"search", search, 2, INT_MAX, "mn"},
+                                         {"list", list, 0, 1, "nO"},
+                                         {"get", get, 2, 2, ""},
+                                         {"delete", delete_note, 2, 2, ""}};
+
+static const struct option names[] = {{"mode", required_argument, NULL, 'm'},
+                                      {"limit", required_argument, NULL, 'n'},
+                                      {"offset", required_argument, NULL, 'O'},
+                                      {"config", required_argument, NULL, 'c'},
+                                      {"json", no_argument, NULL, 'j'},
+                                      {"help", no_argument, NULL, 'h'},
+                                      {NULL, 0, NULL, 0}};
+
+static int dispatch(const Subcommand *subcommand, MemoryCommand *command, const char *config,
+                    const bool given[UCHAR_MAX], int count)
+{
+    for (const struct option *option = names; option->name; option++)
+        if (given[option->val] && !strchr("cj", option->val) &&
+            !strchr(subcommand->options, option->val))
+            return enr_error("'enr memory %s' has no option --%s", subcommand->name, option->name);
+    if (count < subcommand->min_args || count > subcommand->max_args)
+        return enr_error("wrong number of arguments; see 'enr memory --help'");
+    if (!node_read_config(config, &command->request.config))
+        return ENR_EXIT_ERROR;
+    if (!(command->arena = arena_new(0, NULL, NULL)))
+        return enr_error("out of memory");
+    int code = subcommand->run(command);
+    client_response_free(&command->request.response);
+    arena_free(command->arena);
+    return code;
+}
+
+int cmd_memory(int argc, char **argv)
+{
+    MemoryCommand command = {0};
+    bool given[UCHAR_MAX] = {false};
+    char config[NODE_PATH];
+    enr_default_config(config);
+    for (int c; (c = getopt_long(argc, argv, "m:n:c:jh", names, NULL)) != -1; given[c] = true) {
+        switch (c) {
+        case 'm': command.mode = optarg; break;
+        case 'n': command.limit = optarg; break;
+        case 'O': command.offset = optarg; break;
+        case 'c': snprintf(config, sizeof config, "%s", optarg); break;
+        case 'j': command.request.json = true; break;
+        case 'h': break;
+        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
+        }
+    }
+    if (given['h'] || optind == argc) {
+        fputs(usage, given['h'] ? stdout : stderr);
+        return given['h'] ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    }
+    command.args = argv + optind + 1;
+    for (size_t i = 0; i < DOL_COUNT(subcommands); i++)
+        if (!strcmp(argv[optind], subcommands[i].name))
+            return dispatch(&subcommands[i], &command, config, given, argc - optind - 1);
+    return enr_error("unknown command 'memory %s'; see 'enr memory --help'", argv[optind]);
+}

@@ -1,0 +1,40 @@
+/* The memory: notes that every node keeps. See docs/enr/design/memory.md, and
+   docs/enr/reference/memory.md for the arguments, results and errors of each operation. */
+#ifndef ENR_MEMORY_MEMORY_H
+#define ENR_MEMORY_MEMORY_H
+
+#include "enr/node/node.h"
+
+typedef struct Memory Memory;
+typedef struct memory_Call memory_Call;
+
+/* Returns NULL until all subsystems have started, and once the node has begun to stop them. */
+Memory *memory_of(const node_Node *node);
+
+/* The caller has checked that its client may use the space. All strings are copied, and all but
+   `client` may be untrusted. */
+typedef struct memory_Request {
+    memory_api_Operation operation;
+    dol_String space;     /* ignored by the operation Spaces */
+    const char *client;   /* printable UTF-8, or "". Only the first 128 bytes are used. */
+    dol_String arguments; /* the JSON of a memory.api.Arguments */
+    /* Receives an HTTP status, and JSON that is valid during the callback. Unless the status is
+       200, the JSON is {"error": {"code", "message"}}. It is called once, from the event loop or
+       when the node stops, and never from a function of this header. */
+    void (*on_done)(void *user, unsigned status, dol_String json);
+    /* Selects the results of the operation Spaces. NULL selects all. */
+    bool (*may_list)(void *user, dol_String space);
+    void *user;
+} memory_Request;
+
+/* Starts an operation. The result is valid until `on_done` or memory_cancel is called. */
+memory_Call *memory_call(Memory *memory, const memory_Request *request);
+/* Ensures that `on_done` is not called. A change either has been made, or will not be. */
+void memory_cancel(memory_Call *call);
+
+static inline bool memory_is_write(memory_api_Operation operation)
+{
+    return operation == memory_api_Operation_Add || operation == memory_api_Operation_Delete;
+}
+
+#endif
