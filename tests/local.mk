@@ -46,7 +46,7 @@ tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_counted_SOURCES = tests/bench/local/counted.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
-bench: dolc enr $(bench_programs)
+bench: dolc enr $(bench_programs) $(test_helpers)
 	@for script in $(top_srcdir)/tests/bench/*.sh; do \
 	    $(SHELL) $$script "$(abs_top_builddir)" "$(abs_top_srcdir)" || exit 1; \
 	done

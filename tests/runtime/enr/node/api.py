@@ -58,6 +58,7 @@ def call(method, url, body=None, headers=None):
     """Returns the status and the body. Raises if the response contradicts openapi.json."""
     response, data = send(method, url, body, headers)
     path = re.sub(r"^/v1/payments/.*", "/v1/payments/{key}", url.partition("?")[0])
+    path = re.sub(r"^/v1/memory/\w+", "/v1/memory/{space}", re.sub(r"/[0-9a-f]{32}$", "/{id}", path))
     described = spec["components"]["responses"]["Error"]
     if response.status == 200:
         called.add(path)
@@ -218,6 +219,14 @@ if has_spirits:
 else:
     called.update(path for path in spec["paths"] if path.startswith("/v1/spirits"))
 
+has_memory = subprocess.run(["enr", "memory", "--help"], capture_output=True).returncode == 0
+if has_memory:
+    note = "/v1/memory/home/" + post("/v1/memory/home", '{"text": "a note"}')["id"]
+    reads = [call("GET", url)[0] for url in ("/v1/memory", "/v1/memory/home", "/v1/memory/home?q=note", note)]
+    check("memory", reads == [200] * 4 and status()["memory"]["notes"] == 1 and call("DELETE", note)[0] == 200)
+else:
+    called.update(path for path in spec["paths"] if path.startswith("/v1/memory"))
+
 call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")
@@ -231,7 +240,8 @@ check("doctor", [one["reachability"]["to"] for one in diagnoses] == [other], dia
 served = set(re.findall(r"^# TYPE (\w+) (\w+)$", call("GET", "/metrics")[1], re.M))
 listed = set(re.findall(r"^\| `(enr_\w+)` \| (\w+) ", open(f"{reference}/metrics.md").read(), re.M))
 listed = {metric for metric in listed if not metric[0].startswith("enr_gateway_")
-          and (has_spirits or not metric[0].startswith("enr_spirit_"))}
+          and (has_spirits or not metric[0].startswith("enr_spirit_"))
+          and (has_memory or not metric[0].startswith("enr_memory_"))}
 check("metrics.md lists the metrics", served == listed, served ^ listed)
 missing = [name for name in [*spec["paths"], *status()] if name + "`" not in api_doc]
 check("http-api.md lists the paths and status fields", not missing, missing)

@@ -1,0 +1,10 @@
+#!/bin/sh
+# Measures searches in the memory at 1,000 and 100,000 notes, beside plain SQLite.
+# usage: memory.sh BUILDDIR SRCDIR
+set -eu
+builddir=$(cd "$1" && pwd) srcdir=$(cd "$2" && pwd)
+echo "Memory:"
+"$builddir/enr" memory --help >/dev/null 2>&1 || { echo "  skipped, enr memory is not built"; exit 0; }
+export builddir srcdir PATH="$builddir:$PATH" ENR_TEST_TIMEOUT_S=600
+cd "$srcdir/tests"
+PYTHONPATH=runtime/enr/memory:runtime/enr/gateway:runtime/enr/security python3 -B bench/memory.py

@@ -1,0 +1,45 @@
+/* usage: append_entries DATA_DIRECTORY < LINES
+
+   Appends each line to the shared log of a stopped node, as the body of a `memory` entry. */
+#include "enr/identity/network.h"
+#include "enr/tlog/files.h"
+#include "enr/tlog/inner.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static bool append_lines(tlog_Store *store)
+{
+    node_Bytes bundle = {0};
+    char *line = NULL;
+    size_t size = 0;
+    bool ok = true;
+    while (ok && getline(&line, &size, stdin) > 0)
+        ok = tlog_add_entry(store, "memory", line, strcspn(line, "\n"), &bundle);
+    ok = ok && tlog_append_bundle(store, TLOG_SHARED, &bundle);
+    node_bytes_free(&bundle);
+    free(line);
+    return ok;
+}
+
+int main(int argc, char **argv)
+{
+    char error[TLOG_ERROR_BYTES], path[TLOG_PATH_BYTES];
+    node_Identity me;
+    node_Network network;
+    node_Bytes id;
+    if (argc != 2 || sodium_init() < 0 || node_load_network(argv[1], &network) ||
+        !node_read_file(tlog_path(path, argv[1], "node.id"), NODE_ID, &id) ||
+        !node_read_key(tlog_path(path, argv[1], "node.key"), &me))
+        return 2;
+    tlog_Options options = {.directory = argv[1], .me = &me, .id = (const char *)id.data};
+    memcpy(options.network, network.id, sizeof options.network);
+    tlog_Store *store = tlog_open(&options, error);
+    bool ok = store && append_lines(store);
+    if (!ok)
+        fprintf(stderr, "%s\n", store ? tlog_error(store) : error);
+    tlog_close(store);
+    node_identity_end(&me);
+    node_bytes_free(&id);
+    return !ok;
+}

@@ -1,0 +1,190 @@
+"""See network.sh."""
+import json
+import os
+import signal
+import socket
+import subprocess
+import threading
+
+from household import machine
+from lab import check, enr, expect, main, until
+from notes import (add, addition, append_entries, await_memory, await_texts, body, call, delete, embed, embedder,
+                   files_with, id_of, listed, search, store_notes, texts)
+from peer import Member
+
+
+def household(lab, *names):
+    nodes = [machine(lab, name) for name in names]
+    expect(until(lambda: all(a.accepts(b) for a in nodes for b in nodes)), "the nodes do not all connect")
+    return nodes
+
+
+def survive_a_partition(lab, a, b, c):
+    """The sides take turns in running, which to them is the same as a partition."""
+    kept, left, right, both = (add(a, text) for text in ("kept", "secret-left", "secret-right", "secret-both"))
+    expect(until(lambda: len(texts(b)) == len(texts(c)) == 4), "the notes are not replicated")
+    c.kill()
+    expected, chain = {kept: "kept"}, []
+    for turn in range(6):
+        writer = (a, b)[turn % 2]
+        expect(until(lambda: set(chain) <= set(texts(writer))), "a note does not reach the same side")
+        chain.append(add(writer, f"reply {turn}"))
+        expected[chain[-1]] = f"reply {turn}"
+    delete(b, left), delete(a, both)
+    a.kill(), b.kill()
+    c.start()
+    delete(c, right), delete(c, both), delete(c, add(c, "secret-brief"))
+    expected[add(c, "alone")] = "alone"
+    a.start(wait=False), b.start(wait=False)
+
+    def has_converged():
+        seen = texts(c)
+        visible = [bool(seen.get(note)) for note in chain if note in seen]
+        expect(all(note in seen for note in chain[:len(visible)]), f"a reply is visible before its cause: {seen}")
+        return seen == expected
+    expect(until(has_converged), lambda: str(texts(c)))
+    await_texts([a, b], expected)
+    expect(listed(a) == listed(b) == listed(c), "the nodes disagree on an author or a time")
+    expect(not (found := files_with(lab.directory, b"secret-")), f"a deleted text is in {found}")
+    return expected
+
+
+@check
+def both_sides_of_a_partition_converge(lab):
+    a, b, c = household(lab, "a", "b", "c")
+    expected = survive_a_partition(lab, a, b, c)
+    b.stop(), c.stop()
+    await_texts([machine(lab, "newcomer")], expected)
+
+    def median():
+        return a.status()["pulse"]["median"]
+    expect(until(lambda: a.status()["pulse"]["reports"] == 2 and median()["reachable"] == 0.5), lambda: str(median()))
+    expect(0 <= a.metric("pulse_ratio", '"health"') <= 0.5, "the metric is not the pulse")
+
+
+@check
+def the_result_is_the_same_over_nats(lab):
+    port = lab.port()
+    server = subprocess.Popen(["nats-server", "-a", "127.0.0.1", "-p", str(port)], stderr=subprocess.DEVNULL)
+    lab.cleanups += [server.wait, server.kill]
+    expect(until(lambda: not socket.create_connection(("127.0.0.1", port)).close()), "NATS does not start")
+    nodes = household(lab, "a", "b", "c")
+    for node in nodes:
+        node.stop()
+        config = node.read("enr.toml").decode()
+        node.write("enr.toml", config.replace("[gossip]\n", f'[gossip]\nbus = "nats://127.0.0.1:{port}"\n'))
+    for node in nodes:
+        node.start()
+    survive_a_partition(lab, *nodes)
+    expect('"Bus"' in json.dumps(nodes[0].status()["reachability"]), lambda: str(nodes[0].status()["reachability"]))
+
+
+@check
+def a_slow_node_holds_up_nobody_and_loses_nothing(lab):
+    """The node is frozen, and its model is stalled, for as long as the others work. SLOW_NODE_S
+    adds to that time."""
+    released = threading.Event()
+    lab.cleanups.append(released.set)
+    a, b = household(lab, "a", "b")
+    slow = machine(lab, "slow", embedder(lab, lambda request: released.wait() and embed(request)))
+    lab.cleanups.append(lambda: slow.process.send_signal(signal.SIGCONT))
+    expected = {}
+    for turn in range(2):
+        expected[add(slow, f"slow {turn}")] = f"slow {turn}"
+        slow.process.send_signal(signal.SIGSTOP)
+        for writer, reader in [(a, b), (b, a)] * 3:
+            expected[note := add(writer, "fast", "home")] = "fast"
+            expect(until(lambda: texts(reader)[note] == "fast"), "a note waits for the slow node")
+        a.let_run(int(os.environ.get("SLOW_NODE_S", 0)))
+        slow.process.send_signal(signal.SIGCONT)
+    await_texts([a, b, slow], expected)
+    released.set()
+    await_memory(b, unembedded=0)
+
+
+@check
+def a_liar_blocks_only_itself(lab):
+    a, b = household(lab, "a", "b")
+    honest = add(a, "honest")
+    node = lab.join(a, start=False, rights=["--guest"])
+    node.start()
+    expect(until(lambda: honest in texts(node)), "a guest gets no notes")
+    expect(call(node, "DELETE", "/home/" + honest)[0] == 403, "a guest deletes another node's note")
+    node.stop()
+    forged, unsent, binary = addition(b"promised"), addition(b"never sent"), addition(b"\xff\xfe")
+    store_notes(node, [(node.id, forged, b"replaced", None), (node.id, binary, b"\xff\xfe", None)])
+    unknown_log = f"{'0' * 32}/{'0' * 32}/1"
+    append_entries(node, [
+        [], {"change": "Add"}, body("Add", addition(b"x", "No Space")), body("Add", addition(b"x", client="\n")),
+        body("Add", addition(b"many"), {str(i): 0 for i in range(65)}),
+        body("Delete", {"id": honest, "owner": a.id, "client": ""}),
+        body("Delete", {"id": honest, "owner": node.id, "client": ""}),
+        body("Add", forged), body("Add", unsent), body("Add", binary),
+        body("Add", addition(b"blocked"), {unknown_log: 2**64 - 1})])
+    liar = Member(node)
+    expect(until(lambda: a.metric("memory_false_texts_total")), "the wrong text does not arrive")
+    expected = {honest: "honest", add(b, "meanwhile"): "meanwhile"}
+    expect(until(lambda: expected.items() <= texts(a).items()), "an honest note waits for the liar")
+    expected |= {id_of(node.id, added): None for added in (forged, unsent, binary)}
+    await_texts([a], expected)
+    expected[add(a, "afterwards")] = "afterwards"
+    await_texts([b], expected)
+    await_memory(b, waiting=1, missing_texts=3)
+
+    expect(liar.exchange(a, "memory", honest.encode() + b"x" * 40).endswith(b"honest"), "a text is not served")
+    expect(liar.exchange(a, "memory", honest.encode() * 1000) == b"", "a request has no limit")
+
+
+@check
+def entries_after_a_revocation_are_void(lab):
+    a, b, thief = household(lab, "a", "b", "thief")
+    before, victim = add(thief, "before"), add(a, "victim")
+    await_texts([a, thief], {before: "before", victim: "victim"})
+    a.stop()
+    after = add(thief, "secret-after")
+    delete(thief, victim)
+    await_texts([b], {before: "before", after: "secret-after"})
+    reply = add(b, "reply")
+    b.stop(), thief.stop()
+    a.start()
+    expect((result := a.enr("revoke", thief.id)).returncode == 0, result.output)
+    b.start()
+    await_texts([a, b], {before: "before", victim: "victim", reply: "reply"})
+    expect(not files_with(b.directory, b"secret-"), "the text of a void note stays")
+
+
+@check
+def all_nodes_apply_an_authors_quota(lab):
+    a, b = household(lab, "a", "b")
+    await_texts([a, b], {add(b, "small"): "small"})
+    b.stop()
+    large = [addition(b"%d" % i, "large", bytes=16384) for i in range(4100)]
+    append_entries(b, [body("Add", one) for one in large])
+    b.start()
+    expect(call(b, "POST", "/home", {"text": "x"})[0] == 507, "a node exceeds its quota")
+    for node in a, b:
+        await_memory(node, notes=4096, waiting=0)
+        statuses = [call(node, "GET", "/large/" + id_of(b.id, large[i]))[0] for i in (4094, 4095)]
+        expect(statuses == [200, 404], str(statuses))
+    add(a, "another author")
+
+
+def a_spirit_uses_the_spaces_of_its_manifest(lab):
+    from projects import deploy, project, run
+    node = machine(lab, "laptop")
+    add(node, "Rex likes bones", "facts")
+    deploy(node, project(lab, "diarist", """
+        fact = json_get(memory_search("facts", input, 1).body, "/notes/0/text")
+        brief = json_get(memory_add("diary", "brief").body, "/id")
+        [memory_add("diary", fact), memory_delete("diary", brief), memory_add("diary", ""), memory_add("facts", "x"),
+            memory_search("other", "x", 1), memory_search("facts:read", "x", 1)].map(|one| one.status).to_string()
+        """, 'capabilities = ["memory:diary", "memory:facts:read"]'))
+    record = run(node, "diarist", "bone")
+    expect(record["output"] == "[200,200,400,0,0,0]", str(record))
+    notes = [(note["text"], note["author"]["client"]) for note in listed(node, "diary").values()]
+    expect(notes == [("Rex likes bones", "spirit:diarist")] and not search(node, "x", "facts"), str(notes))
+
+
+if enr("spirit", "--help").returncode == 0:
+    check(a_spirit_uses_the_spaces_of_its_manifest)
+main()

@@ -1,0 +1,7 @@
+# RUN
+# WAITS
+# LONG
+# NEEDS: python3 nats-server
+# The memory on several nodes: partitions, NATS, a slow node, liars, revocations and Spirits.
+. runtime/enr/memory/memory.inc
+run_checks network "$@"
