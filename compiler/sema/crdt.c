@@ -2,6 +2,7 @@
    the syntax. That is enough, because DOL has no transparent type aliases. */
 #include "sema/crdt.h"
 #include "sema/tools.h"
+#include "syntax/token.h"
 #include "syntax/walk.h"
 
 #include <ctype.h>
@@ -204,7 +205,7 @@ static void read_type_parameters(Sema *sm, CrdtGene *g)
     g->type = arena_printf(sm->a, "%s%s", g->type, args);
 }
 
-/* Refuses fields whose names are those of derived methods. */
+/* Refuses the names of derived methods, and reserved words, which a literal cannot set. */
 static void check_field_names(Sema *sm, CrdtGene *g)
 {
     for (uint32_t i = 0; i < g->fields.len && !g->obstacle; i++) {
@@ -212,6 +213,9 @@ static void check_field_names(Sema *sm, CrdtGene *g)
         if (crdt_is_method(g, name.sym->text))
             refuse(g, name.span,
                    arena_printf(sm->a, "a derived method is also called `%s`", name.sym->text),
+                   "rename the field");
+        else if (token_class[name.sym->keyword] & TC_WORD)
+            refuse(g, name.span, arena_printf(sm->a, "`%s` is a reserved word", name.sym->text),
                    "rename the field");
     }
 }

@@ -267,14 +267,14 @@ static void write_scenario(CrdtText *to, const CrdtGene *g)
         "        let first = hybrid_clock.HybridTime {}\n"
         "        let last = hybrid_clock.HybridTime { counter: 9 }\n"
         "        let a = $NReplica::from_value(ancestor, \"ancestor\", first)\n"
-        "        let b = a.copy()\n"
+        "        var b = a\n"
         "        a.assign(left, \"left\", first)\n"
         "        b.assign(right, \"right\", first)\n",
         PART_DIVERGE);
     put_gene(to, g,
              "        (a, b)\n    }\n"
              "    private provides merged(a: $NReplica, b: $NReplica) -> $NReplica {\n"
-             "        let both = a.copy()\n"
+             "        var both = a\n"
              "        both.merge(b)\n"
              "        both\n    }\n");
 }
