@@ -153,4 +153,16 @@ case("textDocument/diagnostic", "fun f(n: Node) -> UInt64 {\n    n.nmae‸ + (\n
 case("textDocument/rename", "fun f(n: Node) -> UInt64 {\n    n.nmae + n.i‸d\n}\n", newName="number")
 case("textDocument/selectionRange", "fun f(n: Node) -> UInt64 {\n    (n.id‸ + \n}\n",
      positions=[{"line": 32, "character": 7}])
+
+# Declarations that are derived from `@crdt` have the location of their field.
+REPLICATED = "gene Poll {\n    @crdt(pn_counter)\n    has votes: Int64\n}\n"
+VOTE = "fun f(mut p: PollReplica) {\n    p.incre‸ment_votes(1, \"a\")\n}\n"
+completion(REPLICATED + "fun f(p: PollReplica) {\n    p.‸\n}\n", head="")
+for method in ("hover", "definition", "references"):
+    case("textDocument/" + method, REPLICATED + VOTE, head="", context={"includeDeclaration": True})
+case("textDocument/rename", REPLICATED + VOTE, head="", newName="vote")
+case("textDocument/rename", REPLICATED.replace("votes", "vo‸tes"), head="", newName="count")
+case("textDocument/rename", REPLICATED.replace("votes", "vo‸tes") + VOTE.replace("‸", ""), head="",
+     newName="count")
+case("textDocument/documentSymbol", REPLICATED + VOTE, lambda r: [s["name"] for s in r], head="")
 print("## exit\n%d" % client.stop())
