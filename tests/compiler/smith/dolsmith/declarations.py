@@ -412,11 +412,43 @@ class Declarations(Maker):
         head = f"({self.named(params)})" if params else ""
         return Stmt(f"law {self.name('c')}{head} ", Block([held]))
 
+    # ---- replicated genes ----
+
+    def replicated(self):
+        """A gene with `@crdt` fields, and a function that merges two of its replicas."""
+        t = Gene(self.name("G"), "record")
+        rows = []
+        for _ in range(self.rng.randint(1, 4)):
+            strategy = self.pick(("immutable", "lww", "mv_register", "or_set", "pn_counter"))
+            if strategy == "or_set":
+                p = kinds.set_of(self.key_type())
+            elif strategy == "pn_counter":
+                p = self.pick(p for p in kinds.SCALARS if isinstance(p, Int))
+            else:
+                p = self.type(1, lambda p: kinds.has_json(p) and kinds.comparable(p))
+            t.fields.append((self.name("g"), p))
+            rows.append(Stmt(f"@crdt({strategy}) has {t.fields[-1][0]}: {p}"))
+        self.declare(Stmt(f"gene {t} ", Block(rows)))
+        params = [Variable(self.name("v"), t) for _ in range(3)]
+        start, left, right = (p.name for p in params)
+        name, a, b, time = self.name("f"), self.name("v"), self.name("v"), self.name("v")
+        body = [f"let {time} = hybrid_clock.HybridTime {{ counter: {self.rng.randint(0, 2)} }}",
+                f'let {a} = {t}Replica::from_value({start}, "a", {time})',
+                f"let {b} = {self.pick((f'{a}.copy()', f'{t}Replica::default()'))}",
+                f'{a}.assign({left}, "a", {time})',
+                f'{a}.merge({b}.assign({right}, "{self.pick("ab")}", {time}))',
+                f"{b}.merge({a})",
+                f"({b}, {a}.to_value().ok())"]
+        self.declare(Stmt(f"fun {name}({self.named(params)}) -> ({t}Replica, Option<{t}>) ",
+                          Block([Stmt(row) for row in body])))
+        self.calls.append([(name, [t, t, t])])
+
     # ---- the whole module ----
 
     # The weights for making none, one, two … of each kind.
     plan = ((gene, (2, 4, 2)), (constant, (3, 1)), (changer, (3, 1)), (generic, (3, 1)),
-            (recursive, (4, 1)), (system, (3, 1)), (function, (0, 3, 3, 1)))
+            (recursive, (4, 1)), (system, (3, 1)), (function, (0, 3, 3, 1)),
+            (replicated, (7, 1)))
 
     def make(self, name):
         for make, weights in self.plan:
