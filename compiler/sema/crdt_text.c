@@ -103,8 +103,8 @@ static const Templates templates[CRDT_UNKNOWN] = {
                 "        $NReplica { $f: this.$f.decrement(amount, replica) }\n    }\n",
             [PART_ASSIGN] = "            $f: this.$f.assign($S, replica),\n",
             [PART_MERGE] = MERGE,
-            [PART_READ] =
-                "            $f: crdt.in_range(this.$f.value(), $L, $H, \"$M.$N\", \"$f\")? as $T,\n",
+            [PART_READ] = "            $f: crdt.in_range(this.$f.value(), $L, $H,"
+                          " \"$M.$N\", \"$f\")? as $T,\n",
             [PART_SHOW] = SHOW("value()"),
             [PART_PRECONDITION] = " and $S as $T == value.$f and $S >= $L and $S <= $H",
             [PART_RANGE] = "    has $f: Int64\n"
@@ -232,8 +232,8 @@ void crdt_write_replica(CrdtText *to, const CrdtGene *g)
         PART_MERGE);
     put(to, g,
         "    }\n"
-        "\n    /// The current value. Fails if a field has not arrived yet, or a constraint does not"
-        " hold.\n"
+        "\n    /// The current value. Fails if a field has not arrived yet, or a constraint"
+        " does not hold.\n"
         "    fun to_value() -> Result<$G, List<prelude.Violation>> {\n"
         "        try $N {\n",
         PART_READ);
