@@ -74,9 +74,11 @@ include runtime/enr/scheduler/local.mk
 include runtime/enr/blobs/local.mk
 include runtime/enr/sandbox/local.mk
 include runtime/enr/worker/local.mk
+include runtime/enr/keys/local.mk
 include runtime/enr/gateway/local.mk
 include runtime/enr/memory/local.mk
 include runtime/enr/pulse/local.mk
+include runtime/enr/federation/local.mk
 include runtime/enr/spirits/local.mk
 include runtime/enr/chaos/local.mk
 include runtime/enr/client/local.mk
@@ -93,6 +95,8 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
+    keys/alerts keys/authority keys/capability keys/caveats keys/registry keys/status keys/usage \
+    federation/directory federation/protocol federation/registry federation/status \
     enr/host enr/leases spirits/patterns spirits/timetable \
     node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \

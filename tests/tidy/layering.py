@@ -28,8 +28,10 @@ C_LAYERS = {
     "blobs": "util dol common net",
     "sandbox": "util dol common core identity blobs",
     "worker": "dol sandbox gateway",  # only span.h
-    "gateway": DAEMON + " node sandbox",
-    "memory": DAEMON + " node gateway",
+    "keys": DAEMON + " node",
+    "gateway": DAEMON + " node sandbox keys",
+    "federation": DAEMON + " node gateway keys",
+    "memory": DAEMON + " node gateway federation",
     "spirits": DAEMON + " node blobs sandbox gateway memory",
     "node": DAEMON,
     "payments": DAEMON + " node",
@@ -39,7 +41,7 @@ C_LAYERS = {
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery blobs sandbox",
+    "cli": DAEMON + " node sim client gateway chaos recovery blobs sandbox keys",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
@@ -52,6 +54,8 @@ DOL_LAYERS = {
     "recovery": "enr mesh ledger",
     "paths": "enr mesh",
     "scheduler": "enr mesh",
+    "keys": "enr mesh",
+    "federation": "enr mesh keys",
     "gateway": "enr mesh scheduler",
     "memory": "trust",
     "spirits": "enr mesh economy gateway memory",

@@ -67,6 +67,18 @@ static bool admit(http_Request *request, void *user)
     return true;
 }
 
+/* Compares hashes, so that the time taken does not depend on the token. */
+static bool authenticate(http_Request *request, http_Refusal *refusal, void *user)
+{
+    const node_Api *api = user;
+    const char *token = http_token(request);
+    uint8_t hash[sizeof api->token_hash];
+    (void)refusal;
+    return token &&
+           !crypto_generichash(hash, sizeof hash, (const uint8_t *)token, strlen(token), NULL, 0) &&
+           !sodium_memcmp(hash, api->token_hash, sizeof hash);
+}
+
 static void get_page(http_Request *request, void *user)
 {
     (void)user;
@@ -97,8 +109,8 @@ void node_api_rotate_token(node_Node *node)
     assert(node->api && node->api->web);
     randombytes_buf(random, sizeof random);
     sodium_bin2hex(token, sizeof token, random, sizeof random);
-    http_clear_tokens(node->api->web);
-    http_add_token(node->api->web, token, node->api);
+    crypto_generichash(node->api->token_hash, sizeof node->api->token_hash, (uint8_t *)token,
+                       TOKEN_CHARS, NULL, 0);
     node_data_path(&node->config, "api.token", path);
     if (!node_write_file(path, token, TOKEN_CHARS, 0600))
         fprintf(stderr, "enr: cannot write %s: %s; the status page is unavailable\n", path,
@@ -118,7 +130,6 @@ static bool start_socket_server(node_Api *api)
                                                                .max_body_bytes = MAX_BODY_BYTES,
                                                                .timeout_s = TIMEOUT_S,
                                                                .max_connections = MAX_CONNECTIONS,
-                                                               .allow_anonymous = true,
                                                                .send_error = send_error});
     if (!api->server) {
         fprintf(stderr, "enr: cannot listen on %s/enr.sock: %s\n", directory,
@@ -142,7 +153,8 @@ static bool start_web_server(node_Api *api)
     api->web = http_start(&api->node->loop, &(http_Options){.address = *address,
                                                             .timeout_s = TIMEOUT_S,
                                                             .max_connections = MAX_WEB_CONNECTIONS,
-                                                            .admit = admit,
+                                                            .authenticate = authenticate,
+.admit = admit,
                                                             .send_error = send_error,
                                                             .user = api});
     if (!api->web) {

@@ -14,6 +14,7 @@ struct node_Api {
     dol_Context *ctx;    /* scratch memory for building a response; reset after each use */
     api_Read *reads;     /* the requests that wait for a linearizable read */
     char host[80];       /* the TCP address as it appears in a Host header */
+    uint8_t token_hash[crypto_generichash_BYTES]; /* of the status page's token */
 };
 
 /* ---- routes: each handler receives the node_Api ---- */

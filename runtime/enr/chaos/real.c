@@ -443,12 +443,15 @@ static void run_steps(Real *real, uint64_t seconds, real_Clients *clients)
    a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
-    if (scenario_has_action(real->system,
-                            chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages))
-        return enr_error("SendArbitraryMessages works only in the simulator; omit --real") ==
-               ENR_EXIT_OK;
-    if (scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_ChangeAddress))
-        return enr_error("ChangeAddress works only in the simulator; omit --real") == ENR_EXIT_OK;
+    static const sim_FaultKind simulated[] = {
+        chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages,
+        chaos_scenarios_ChaosAction_action_type_ChangeAddress,
+        chaos_scenarios_ChaosAction_action_type_AbuseApiKey};
+    for (size_t i = 0; i < DOL_COUNT(simulated); i++)
+        if (scenario_has_action(real->system, simulated[i]))
+            return enr_error("%s works only in the simulator; omit --real",
+                             chaos_scenarios_ChaosAction_action_type_type.cases[simulated[i]].name) ==
+                   ENR_EXIT_OK;
     if ((scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) ||
          scenario_has_action(real->system,
                              chaos_scenarios_ChaosAction_action_type_BootWithWrongClock)) &&

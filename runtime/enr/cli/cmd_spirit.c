@@ -48,18 +48,6 @@ static bool connect_to_node(SpiritCommand *command)
     return node_read_config(command->config, &command->request.config);
 }
 
-static const char *parameter(SpiritCommand *command, const char *name, const char *value)
-{
-    Out text = {.arena = command->arena};
-    if (!value)
-        return "";
-    out_printf(&text, "%s=", name);
-    for (; *value; value++)
-        out_printf(&text, "%%%02X", (unsigned char)*value);
-    out_char(&text, '&');
-    return text.data;
-}
-
 /* Parses the body again, because enr_request has escaped the line breaks in logs and outputs. */
 static void show(SpiritCommand *command, const char *json, void (*print)(const JsonValue *))
 {
@@ -74,7 +62,7 @@ static int ask(SpiritCommand *command, const char *method, const char *route,
                void (*print)(const JsonValue *))
 {
     const char *path =
-        arena_printf(command->arena, "%s?%s", route, parameter(command, "name", command->target));
+        arena_printf(command->arena, "%s?%s", route, enr_parameter(command->arena, "name", command->target));
     int code =
         connect_to_node(command) ? enr_request(&command->request, method, path) : ENR_EXIT_ERROR;
     if (!code)
@@ -85,7 +73,7 @@ static int ask(SpiritCommand *command, const char *method, const char *route,
 int spirit_upload(SpiritCommand *command, const sandbox_Package *package, const char *author)
 {
     const char *path =
-        arena_printf(command->arena, "/v1/spirits/deploy?%s", parameter(command, "author", author));
+        arena_printf(command->arena, "/v1/spirits/deploy?%s", enr_parameter(command->arena, "author", author));
     return enr_request_with_body(&command->request, "POST", path, package->bytes.data,
                                  package->bytes.len);
 }
@@ -102,8 +90,8 @@ int spirit_run_deployed(SpiritCommand *command, const char *name)
     if (error)
         return enr_error("%s: %s", command->input, strerror(-error));
     const char *path = arena_printf(
-        command->arena, "/v1/spirits/run?%s%s%s", parameter(command, "name", name),
-        parameter(command, "node", command->node), parameter(command, "budget", command->budget));
+        command->arena, "/v1/spirits/run?%s%s%s", enr_parameter(command->arena, "name", name),
+        enr_parameter(command->arena, "node", command->node), enr_parameter(command->arena, "budget", command->budget));
     client_response_free(&request->response);
     request->response = client_send(&(client_Request){.directory = request->config.directory,
                                                       .method = "POST",

@@ -297,6 +297,18 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
     return enr_check_response(request, !strcmp(method, "POST"));
 }
 
+const char *enr_parameter(Arena *arena, const char *name, const char *value)
+{
+    Out text = {.arena = arena};
+    if (!value)
+        return "";
+    out_printf(&text, "%s=", name);
+    for (; *value; value++)
+        out_printf(&text, "%%%02X", (unsigned char)*value);
+    out_char(&text, '&');
+    return text.data;
+}
+
 int enr_check_response(enr_Request *request, bool is_post)
 {
     client_Response *response = &request->response;

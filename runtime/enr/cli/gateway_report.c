@@ -18,9 +18,9 @@ static void set_style(Style style)
         printf("\033[%dm", (int)style);
 }
 
-static int name_width(const JsonValue *rows, const char *key)
+int enr_column_width(const JsonValue *rows, const char *key, const char *heading)
 {
-    size_t width = strlen("PROVIDER");
+    size_t width = strlen(heading);
     for (uint32_t i = 0; i < rows->len; i++)
         if (strlen(client_string(&rows->items[i], key)) > width)
             width = strlen(client_string(&rows->items[i], key));
@@ -108,12 +108,12 @@ void enr_print_models(const JsonValue *gateway)
     fputs(client_string(gateway, "message"), stdout);
     set_style(PLAIN);
     putchar('\n');
-    int width = name_width(models, "name");
+    int width = enr_column_width(models, "name", "PROVIDER");
     if (models->len)
         print_heading(width, "MODEL", "STATE        CONTEXT  TOKENS/S  PROVIDERS");
     for (uint32_t i = 0; i < models->len; i++)
         print_model(&models->items[i], width);
-    width = name_width(providers, "name");
+    width = enr_column_width(providers, "name", "PROVIDER");
     if (providers->len)
         print_heading(width, "PROVIDER", "LOAD            TOKENS/S    MEMORY  STATE");
     for (uint32_t i = 0; i < providers->len; i++)
@@ -123,7 +123,7 @@ void enr_print_models(const JsonValue *gateway)
 void enr_print_recent(const JsonValue *gateway, uint32_t max_count)
 {
     const JsonValue *requests = client_array(gateway, "recent");
-    int width = name_width(requests, "model");
+    int width = enr_column_width(requests, "model", "PROVIDER");
     if (requests->len)
         print_heading(width, "REQUEST", "TIME      STATUS  TOKENS  SECONDS  DETAIL");
     for (uint32_t i = 0; i < requests->len && i < max_count; i++) {

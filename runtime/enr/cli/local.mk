@@ -11,10 +11,12 @@ enr_SOURCES += \
     runtime/enr/cli/user_module.c
 if NODE
 enr_SOURCES += \
+    runtime/enr/cli/access.c runtime/enr/cli/access.h \
     runtime/enr/cli/cmd_audit.c \
     runtime/enr/cli/cmd_backup.c \
     runtime/enr/cli/cmd_balance.c \
     runtime/enr/cli/cmd_doctor.c \
+    runtime/enr/cli/cmd_key.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
     runtime/enr/cli/payment.c \
@@ -33,7 +35,8 @@ endif
 if GATEWAY
 enr_SOURCES += \
     runtime/enr/cli/cmd_gateway.c \
-    runtime/enr/cli/cmd_memory.c
+    runtime/enr/cli/cmd_memory.c \
+    runtime/enr/cli/cmd_partner.c
 endif
 if SPIRITS
 enr_SOURCES += \

@@ -28,6 +28,8 @@ bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_ar
 int enr_request(enr_Request *request, const char *method, const char *path);
 int enr_request_with_body(enr_Request *request, const char *method, const char *path,
                           const void *body, size_t len);
+/* Returns "NAME=VALUE&" with the value URL-encoded, or "" if `value` is NULL. */
+const char *enr_parameter(Arena *arena, const char *name, const char *value);
 /* Checks request->response as enr_request does, and returns the exit status. */
 int enr_check_response(enr_Request *request, bool is_post);
 
@@ -84,6 +86,9 @@ int enr_run_read(int argc, char **argv, const enr_ReadCommand *command);
 enum { ENR_AGE_BYTES = 48 };
 /* Describes the field `age_ms` of a response, for example as "up to 3 s old". */
 void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES]);
+
+/* Returns the width of a column that has a heading, and the member `key` of each row. */
+int enr_column_width(const JsonValue *rows, const char *key, const char *heading);
 
 /* Returns the finding with this code in a /v1/status response, or NULL. */
 const JsonValue *enr_finding(const JsonValue *status, const char *code);

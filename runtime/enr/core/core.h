@@ -32,6 +32,7 @@ typedef enum core_Purpose {
     CORE_PURPOSE_ACCUSATION,
     CORE_PURPOSE_SNAPSHOT,
     CORE_PURPOSE_PULSE,
+    CORE_PURPOSE_ALERT,
     CORE_PURPOSES
 } core_Purpose;
 

@@ -1,5 +1,6 @@
 /* Signatures on the parts of messages that a third node must be able to verify: ledger requests,
-   attestations of transfers, leadership claims, gradient reports, aggregates and snapshots. */
+   attestations of transfers, leadership claims, gradient reports, aggregates, snapshots and
+   alerts. */
 #include "enr/core/inner.h"
 #include "enr/core/snapshots.h"
 
@@ -24,6 +25,7 @@ const char *core_purpose_name(core_Purpose purpose)
         [CORE_PURPOSE_ACCUSATION] = "enr: member accusation",
         [CORE_PURPOSE_SNAPSHOT] = "enr: balance snapshot",
         [CORE_PURPOSE_PULSE] = "enr: pulse report",
+        [CORE_PURPOSE_ALERT] = "enr: alert about a client",
     };
     assert(purpose < CORE_PURPOSES && names[purpose]);
     return names[purpose];
@@ -246,6 +248,18 @@ static bool is_recovery_message_signed(dol_Context *ctx, const core_Node *node, 
     return valid;
 }
 
+/* The driver signs an alert, because the nodes that forward it must not. */
+static bool is_keys_message_signed(dol_Context *ctx, const core_Node *node,
+                                   const keys_subsystem_Message *message)
+{
+    const keys_alerts_SignedAlert *raised = &message->as.Raised;
+    return message->tag != keys_subsystem_Message_Raised ||
+           keys_alerts_Alerts_knows(ctx, &core_state(node)->subsystems.keys.alerts, raised) ||
+           core_verify(node, CORE_PURPOSE_ALERT, raised->alert.by.value, CORE_CURRENT_KEY,
+                       core_signed_bytes(ctx, &keys_alerts_Alert_type, &raised->alert),
+                       raised->proof) == CORE_SIGNED;
+}
+
 bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_ChannelId channel,
                             dol_String from, const void *message)
 {
@@ -259,6 +273,8 @@ bool core_is_message_signed(dol_Context *ctx, const core_Node *node, core_Channe
         pulse_subsystem_Message report = *(const pulse_subsystem_Message *)message;
         return !field_of(channel, &report).proof || verify(ctx, node, from, channel, &report);
     }
+    if (channel == CORE_CHANNEL_keys)
+        return is_keys_message_signed(ctx, node, message);
     if (channel != CORE_CHANNEL_ledger)
         return true;
     ledger_messages_LedgerMessage copy = *(const ledger_messages_LedgerMessage *)message;

@@ -78,6 +78,7 @@ static void adopt_head(Attempt *attempt)
 {
     Request *request = attempt->request;
     strcpy(request->provider, attempt->provider->name);
+    request->is_refused_by_partner = attempt->provider->origin == PARTNER;
     node_bytes_free(&request->head.fields);
     request->head = attempt->transfer.head;
     attempt->transfer.head.fields = (node_Bytes){0};
@@ -233,9 +234,10 @@ static const char *defect_of(Attempt *attempt, const char *transport_error)
 static bool may_leak_output(const Attempt *attempt)
 {
     const Request *request = attempt->request;
-    bool is_metered = request->visitor || (request->client && request->client->limited);
-    return gateway_billing_hides_error(request->gateway->rules, status_code(attempt), is_metered,
-                                       attempt->price);
+    bool pays = attempt->price &&
+                (request->visitor || limits_include(request, keys_usage_Measure_Credits));
+    return gateway_billing_hides_error(request->gateway->rules, status_code(attempt),
+                                       pays || limits_include(request, keys_usage_Measure_Tokens));
 }
 
 /* Keeps the provider's error for the client, in case all retries fail. */
@@ -334,9 +336,9 @@ static void on_end(void *user, const char *error)
     }
     take_head(attempt);
     /* One member must not be able to end a request by reporting a crash of each of its servers. */
-    if (provider->origin != ANNOUNCED)
+    if (!provider_is_tunneled(provider))
         attempt->request->crashes += attempt->transfer.sends && error;
-    else if (!provider->catalog_index)
+    else if (provider->origin == ANNOUNCED && !provider->catalog_index)
         attempt->request->crashes += status_code(attempt) == 502;
     finish(attempt, error);
 }
@@ -402,8 +404,8 @@ static void prepare_body(Attempt *attempt)
     const Provider *provider = attempt->provider;
     const Body *body = &request->body;
     const Transcript *transcript = &request->transcript;
-    /* Not every provider accepts stream_options, so it is added only if the tokens have a price. */
-    bool asks_for_usage = body->stream && !body->wants_usage && attempt->price &&
+    /* Not every provider accepts stream_options, so it is added only if the tokens count. */
+    bool asks_for_usage = body->stream && !body->wants_usage && (attempt->price || limits_include(request, keys_usage_Measure_Tokens)) &&
                           (body->api == API_CHAT || body->api == API_COMPLETIONS);
     const BodyChanges changes = {
         .model = provider_model(provider, request),
@@ -415,8 +417,8 @@ static void prepare_body(Attempt *attempt)
                                .hides_usage = asks_for_usage,
                                .earlier = request->streaming ? transcript : NULL};
     body_rewrite(body, &changes, &attempt->body);
-    /* A member translates for its own servers. */
-    if (api_is_ollama(body->api) && provider->origin != ANNOUNCED &&
+    /* Another node translates for its own servers. */
+    if (api_is_ollama(body->api) && !provider_is_tunneled(provider) &&
         provider->kind != gateway_config_ProviderKind_Ollama)
         attempt->translator = translator_new(body, &attempt->body);
 }
@@ -453,7 +455,7 @@ static void attempt_funded(Attempt *attempt)
         return;
     attempt->sent_us = uv_hrtime() / 1000;
     attempt->last_data_ms = gateway_now(request->gateway);
-    if (attempt->provider->origin == ANNOUNCED)
+    if (provider_is_tunneled(attempt->provider))
         tunnel_start(attempt, body);
     else if (!send_over_http(attempt, body))
         request_fail(request, 500, "server_error", "the gateway is out of memory");

@@ -1,140 +1,227 @@
-/* The API keys and budgets of clients. Their spending is saved in the local store. */
+/* Who a request comes from, and what its API key or its partner's share allows. */
 #include "enr/gateway/inner.h"
 
-#include <errno.h>
-
-enum { MAX_FILE_BYTES = 1 << 20 };
-
-static const char space[] = "spending";
-
-/* Parses a line "NAME KEY [CREDITS]". Returns false if it is malformed. */
-static bool parse_client(const char *line, Client *client)
+Client *client_new(keys_Credential *credential)
 {
-    char name[sizeof client->name] = "", key[200] = "", credits[24] = "", more, *end = credits;
-    int words = sscanf(line, "%63s %199s %23s %c", name, key, credits, &more);
-    node_bytes_append(&client->keys, key, strlen(key) + 1);
-    gateway_format(client->name, sizeof client->name, "%s", name);
-    errno = 0;
-    client->limited = words == 3;
-    client->budget = client->limited && *credits != '-' ? strtoull(credits, &end, 10) : 0;
-    return (words == 2 || words == 3) && !*end && !errno;
+    Client *client = node_alloc(1, sizeof *client);
+    client->credential = credential;
+    strcpy(client->name, credential->name);
+    return client;
 }
 
-static Client *parse_clients(char *text, const char *path)
+void client_free(Client *client)
 {
-    Client *first = NULL, **end = &first;
-    unsigned number = 1;
-    for (char *line; (line = strsep(&text, "\n")); number++) {
-        if (*line == '#' || !line[strspn(line, " \t\r")])
-            continue;
-        *end = node_alloc(1, sizeof **end);
-        if (!parse_client(line, *end)) {
-            fprintf(stderr, "%s:%u: expected NAME KEY [CREDITS], for example: ada 6f1c09e2 1000\n",
-                    path, number);
-            clients_free(first);
-            return NULL;
-        }
-        end = &(*end)->next;
-    }
-    if (!first)
-        fprintf(stderr, "%s: no API keys; add a line NAME KEY [CREDITS] for each client\n", path);
-    return first;
-}
-
-Client *clients_read(const char *path)
-{
-    node_Bytes text;
-    if (!node_read_file(path, MAX_FILE_BYTES, &text)) {
-        fprintf(stderr, "enr: gateway.keys_file: %s: %s\n", path, strerror(errno));
-        return NULL;
-    }
-    Client *first = parse_clients((char *)text.data, path);
-    settings_free_secret(&text);
-    return first;
-}
-
-void clients_free(Client *first)
-{
-    for (Client *next; first; first = next) {
-        next = first->next;
-        settings_free_secret(&first->keys);
-        free(first);
+    if (client && client->credential) {
+        keys_credential_free(client->credential);
+        free(client);
     }
 }
 
-/* Logs only the first of several consecutive failures. */
-static bool check_store(Gateway *gateway, bool ok)
+const char *client_identity(const Client *client)
 {
-    if (!ok && !gateway->has_store_failed)
-        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.write_failed",
-                  "Cannot keep the spending of the clients: %s", node_local_error(gateway->store));
-    gateway->has_store_failed = !ok;
+    return !client ? "" : client->credential ? client->credential->fingerprint : client->name;
+}
+
+/* ---- authentication ---- */
+
+bool clients_need_keys(const Gateway *gateway, const http_Request *http)
+{
+    static const char *const proxy_headers[] = {"Forwarded", "X-Forwarded-For", "X-Real-Ip"};
+    const struct sockaddr_in6 *address = &gateway->settings->address;
+    bool is_proxied = false;
+    for (size_t i = 0; http && i < DOL_COUNT(proxy_headers); i++)
+        is_proxied |= http_header(http, proxy_headers[i]) != NULL;
+    return gateway_sharing_requires_key(gateway->rules, gateway->config,
+                                        !address->sin6_family || node_is_loopback(address),
+                                        is_proxied, gateway->keys && keys_exist(gateway->keys));
+}
+
+/* Stores the verified key, or NULL if the request needs none. */
+static bool identify(const Gateway *gateway, http_Request *http, http_Refusal *refusal,
+                     keys_Credential **credential)
+{
+    const struct sockaddr_in6 address = http_client_address(http);
+    const char *token = http_token(http);
+    char source[NODE_ADDRESS_BYTES];
+    *credential = NULL;
+    if (!gateway->keys)
+        return true; /* settings_load has made sure that no key is needed */
+    keys_subject_of(&address, source);
+    if (!keys_admits_address(gateway->keys, source, refusal->message))
+        refusal->status = 403;
+    else if (token && keys_is_key(token))
+        *credential = keys_authenticate(gateway->keys, token, source, refusal->message);
+    else if (!clients_need_keys(gateway, http))
+        return true;
+    else
+        snprintf(refusal->message, sizeof refusal->message,
+                 "%s; send a key from 'enr key add' in the header \"Authorization: Bearer KEY\"",
+                 token && *token ? "the API key is not valid" : "the request has no API key");
+    if (!*credential)
+        keys_log_refusal(gateway->keys, refusal->status == 403 ? "blocked_address" : "invalid_key",
+                         source, refusal->message);
+    return *credential != NULL;
+}
+
+bool clients_authenticate(http_Request *http, http_Refusal *refusal, void *gateway)
+{
+    keys_Credential *credential;
+    bool ok = identify(gateway, http, refusal, &credential);
+    keys_credential_free(credential);
     return ok;
 }
 
-static bool save_spent(Gateway *gateway, const char *name, uint64_t credits)
+bool client_of(const Gateway *gateway, http_Request *http, Client **client)
 {
-    uint8_t value[8];
-    node_store_le(value, credits, sizeof value);
-    return check_store(gateway, node_local_put(gateway->store, space, name, value, sizeof value));
+    http_Refusal refusal = {.status = 401};
+    keys_Credential *credential;
+    bool ok = identify(gateway, http, &refusal, &credential);
+    if (!ok)
+        http_fail(http, refusal.status, "unauthorized", "%s", refusal.message);
+    *client = credential ? client_new(credential) : NULL;
+    return ok;
 }
 
-/* Up to format 7, the gateway had a file of its own. */
-static void import_spent(Gateway *gateway)
+/* ---- caveats ---- */
+
+/* A partner reads what it is sent, so only a key can allow that. */
+static bool allows(const Client *client, keys_caveats_Access access, char why[KEYS_ERROR_BYTES])
 {
-    char path[NODE_PATH], name[64];
-    uint64_t credits;
-    bool ok = true;
-    node_data_path(&gateway->settings->node, "gateway.spent", path);
-    FILE *file = fopen(path, "re");
-    if (!file)
-        return;
-    while (ok && fscanf(file, "%63s %" SCNu64, name, &credits) == 2)
-        ok = save_spent(gateway, name, credits);
-    fclose(file);
-    if (ok)
-        remove(path);
+    if (client && client->credential)
+        return keys_allows(client->credential, access, why);
+    if (access.partner.some && why)
+        gateway_format(why, KEYS_ERROR_BYTES,
+                       "the partner %.*s would read the request, so it needs an API key that "
+                       "allows that; see the option --partners of 'enr key add'",
+                       (int)access.partner.value.len, access.partner.value.data);
+    return !access.partner.some;
 }
 
-static void read_spent(Gateway *gateway, Client *first)
+static void log_refusal(const Gateway *gateway, const Client *client, const char *why)
 {
-    import_spent(gateway);
-    for (Client *client = first; client; client = client->next) {
-        node_Bytes value = {0};
-        check_store(gateway, node_local_get(gateway->store, space, client->name, &value));
-        client->spent = client->saved = value.len == 8 ? node_load_le(value.data, 8) : 0;
-        node_bytes_free(&value);
+    if (gateway->keys)
+        keys_log_refusal(gateway->keys, "forbidden", client ? client->name : "localhost", why);
+}
+
+bool gateway_allows(Gateway *gateway, http_Request *http, keys_caveats_Access access,
+                    char name[KEYS_NAME_BYTES], http_Refusal *refusal)
+{
+    keys_Credential *credential;
+    http_Refusal result = {.status = 401};
+    bool is_known = identify(gateway, http, &result, &credential);
+    Client *client = credential ? client_new(credential) : NULL;
+    bool ok = is_known && allows(client, access, result.message);
+    if (name)
+        strcpy(name, client ? client->name : "");
+    if (is_known && !ok && refusal) {
+        result.status = 403;
+        log_refusal(gateway, client, result.message);
     }
+    if (refusal)
+        *refusal = result;
+    client_free(client);
+    return ok;
 }
 
-void clients_replace(Gateway *gateway, Client *listed)
+/* A foreign client gets only what the members share. It never reaches the cloud or a partner. */
+static bool is_shared_with_foreigners(const Provider *provider, const Model *model)
 {
-    read_spent(gateway, listed);
-    for (Client *old = gateway->clients; old; old = old->next)
-        settings_free_secret(&old->keys);
-    for (Client *next; listed; listed = next) {
-        Client **at = &gateway->clients;
-        while (*at && strcmp((*at)->name, listed->name) != 0)
-            at = &(*at)->next;
-        next = listed->next;
-        listed->next = NULL;
-        if (!*at) {
-            *at = listed;
+    return provider->origin == ANNOUNCED || (provider->is_shared && model && model->is_shared);
+}
+
+bool client_may_use(const Client *client, const Provider *provider, const Model *model,
+                    char why[KEYS_ERROR_BYTES])
+{
+    const Gateway *gateway = provider->gateway;
+    bool is_cloud = provider->kind == gateway_config_ProviderKind_Cloud;
+    dol_String names[] = {dol_str(model ? model->public_name : provider->fallback_model),
+                          dol_str(model ? model->original_name : "")};
+    const keys_caveats_Access access = {
+        .model = {names, model ? 2 : 1, 0},
+        .uses_cloud = is_cloud,
+        .partner = {provider->origin == PARTNER, dol_str(provider->partner)},
+        .foreign_tier = {*provider->foreign_tier != 0, dol_str(provider->foreign_tier)}};
+    if (why)
+        *why = 0;
+    if (client && ((client->is_filter && (provider->peer || is_cloud)) ||
+ (client->is_private && is_cloud) ||
+                   (client->is_foreign && !is_shared_with_foreigners(provider, model))))
+        return false;
+    if (client && !client->credential && is_cloud &&
+        !gateway_sharing_may_use_cloud(gateway->rules, gateway->config, dol_str(client->name))) {
+        if (why)
+            strcpy(why, "this client may not use the cloud; see gateway.cloud_clients");
+        return false;
+    }
+    return allows(client, access, why);
+}
+
+void client_forbid(Request *request, const char *why)
+{
+    log_refusal(request->gateway, request->client, why);
+    request_fail(request, 403, "permission_error", "%s", why);
+}
+
+static bool has_permitted_provider(const Request *request)
+{
+    const Providers *table = &request->gateway->providers;
+    for (size_t i = 0; i < table->count; i++)
+        if (provider_model(table->list[i], request))
+            return true;
+    return false;
+}
+
+/* The caveats apply to the model that would respond. The requested name matters only if there is
+   none, so that the status does not reveal whether a forbidden model exists. */
+bool client_check_request(Request *request)
+{
+    char why[KEYS_ERROR_BYTES];
+    Api api = request->body.api;
+    dol_String name = dol_str(request->model);
+    if (!request->client || !request->client->credential)
+        return true;
+    const keys_caveats_Access access = {
+        .operation = {api != API_OLLAMA_SHOW, api_generates(api) || api == API_TOKEN_COUNT
+                                                  ? keys_caveats_Operation_Chat
+                                                  : keys_caveats_Operation_Embeddings},
+        .model = {&name, has_permitted_provider(request) ? 0 : 1, 0}};
+    bool ok = allows(request->client, access, why);
+    if (!ok)
+        client_forbid(request, why);
+    return ok;
+}
+
+/* ---- requests in progress ---- */
+
+/* Returns the status with which a request must end now, or 0. */
+static unsigned recheck(const Request *request, char why[KEYS_ERROR_BYTES])
+{
+    const keys_Credential *credential = request->client->credential;
+    if (!credential->is_valid(credential, why))
+        return request->client->is_partner ? 403 : 401;
+    for (const Attempt *at = request->attempts; at < request->attempts + MAX_ATTEMPTS; at++) {
+        const Provider *provider = at->provider;
+        if (!provider || provider->origin != PARTNER)
             continue;
-        }
-        /* The keys of one name share its quota, which any of its lines may state. */
-        if (listed->limited || !(*at)->keys.len) {
-            (*at)->limited = listed->limited;
-            (*at)->budget = listed->budget;
-        }
-        node_bytes_append(&(*at)->keys, listed->keys.data, listed->keys.len);
-        clients_free(listed);
+        const Model *model = provider_match(provider, request);
+        if (provider->is_retired)
+            snprintf(why, KEYS_ERROR_BYTES, "the partner %s is no longer used", provider->partner);
+        if (provider->is_retired || (model && !client_may_use(request->client, provider, model, why)))
+            return 403;
     }
+    return 0;
 }
 
-void clients_save(Gateway *gateway)
+bool client_recheck(Request *request)
 {
-    for (Client *client = gateway->clients; client; client = client->next)
-        if (client->spent != client->saved && save_spent(gateway, client->name, client->spent))
-            client->saved = client->spent;
+    char why[KEYS_ERROR_BYTES];
+    unsigned status = request->client && request->client->credential ? recheck(request, why) : 0;
+    if (!status)
+        return true;
+    log_refusal(request->gateway, request->client, why);
+    *request->error = 0; /* a stream would otherwise end with the error of an earlier provider */
+    request->response.len = 0;
+    request_fail(request, status, status == 401 ? "authentication_error" : "permission_error", "%s",
+                 why);
+    return false;
 }

@@ -1,17 +1,19 @@
-/* What the gateway offers to other subsystems: subrequests, routes and request filters. */
+/* What the gateway offers to other subsystems: subrequests, routes, filters and partners. */
 #ifndef ENR_GATEWAY_EXTENSION_H
 #define ENR_GATEWAY_EXTENSION_H
 
-#include "enr/node/node.h"
+#include "enr/keys/keys.h"
 
 typedef struct Gateway Gateway;
 typedef struct Request Request;
 
 /* Returns the server for clients, or NULL if the gateway does not listen. */
 http_Server *gateway_server(const Gateway *gateway);
-
-/* Returns the name of the client whose key a request to that server carries, or "". */
-const char *gateway_client_name(const http_Request *http);
+/* Whether the API key of a request to that server allows an access. If so, stores the key's name,
+   or "" for a request without a key; `name` may be NULL. Otherwise fills in `refusal` and logs the
+   refusal, unless `refusal` is NULL. */
+bool gateway_allows(Gateway *gateway, http_Request *http, keys_caveats_Access access,
+                    char name[KEYS_NAME_BYTES], http_Refusal *refusal);
 
 /* ---- subrequests: requests that the node itself makes ---- */
 
@@ -78,5 +80,37 @@ void gateway_set_filters(Gateway *gateway, gateway_Filters filters);
 void gateway_fail_requests(Gateway *gateway);
 /* With status 200, `text` replaces the body. Otherwise, it is the message of an error. */
 void gateway_on_filtered(Request *request, unsigned status, dol_String text);
+
+/* ---- partner networks ---- */
+
+typedef struct gateway_Partners {
+    node_ByteStreams *streams; /* of the links to partners */
+    /* Whether a partner's node may send requests under any share. */
+    bool (*admits)(void *user, const node_Peer *peer);
+    /* Returns what the node may do under an untrusted share id, or NULL. */
+    keys_Credential *(*authorize)(void *user, const node_Peer *peer, const char *share,
+                                  char why[KEYS_ERROR_BYTES]);
+    void *user;
+} gateway_Partners;
+
+/* One node of a partner that lends models. */
+typedef struct gateway_Lender {
+    const char *partner, *share;
+    const char *foreign_tier; /* empty if the partner is in this network's tier */
+    unsigned number;          /* distinguishes the nodes of one partner */
+    node_Peer *peer;
+    const char *problem; /* why the node cannot be used now, or empty */
+    dol_List_federation_protocol_OfferedModel models;
+} gateway_Lender;
+
+void gateway_set_partners(Gateway *gateway, gateway_Partners partners);
+/* Ends all requests, and releases the byte streams and the peers of the partners. */
+void gateway_drop_partners(Gateway *gateway);
+/* Replaces the lenders, which are copied. The requests to a former lender end. */
+void gateway_set_lenders(Gateway *gateway, const gateway_Lender *lenders, size_t count);
+/* Returns the models that a share covers. Must be called inside dol_call. */
+dol_List_federation_protocol_OfferedModel gateway_offer_models(dol_Context *ctx,
+                                                               const Gateway *gateway,
+                                                               keys_Credential *credential);
 
 #endif

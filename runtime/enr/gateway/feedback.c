@@ -145,14 +145,9 @@ static void reserve(Attempt *attempt)
 {
     Request *request = attempt->request;
     Body *body = &request->body;
-    Client *client = request->client;
-    if (client && client->limited && client->reserved < client->budget) {
-        uint64_t left = client->budget - client->reserved;
-        uint64_t cost = cost_of(attempt, sum(prompt_tokens(request, body->text_bytes),
-                                             total_output(body, body->max_tokens)));
-        attempt->reserved = cost < left ? cost : left;
-        client->reserved += attempt->reserved;
-    }
+    attempt->expected_tokens = sum(
+        prompt_tokens(request, body->text_bytes),
+        total_output(body, body->max_tokens ? body->max_tokens : gateway_estimate_TYPICAL_OUTPUT_TOKENS));
     uint64_t allowance = usage_allowance(request, attempt->provider);
     attempt->allowance = allowance ? allowance : UINT64_MAX;
     if (!allowance)
@@ -184,10 +179,10 @@ static void charge(Attempt *attempt, uint64_t tokens)
     provider->tokens = sum(provider->tokens, tokens);
     provider->credits = sum(provider->credits, credits);
     hold_close(attempt, credits - attempt->settled);
-    if (!request->client || (request->client->is_internal && !provider->peer))
-        return;
-    request->client->reserved -= attempt->reserved;
-    request->client->spent = sum(request->client->spent, credits);
+    if (request->client && request->client->credential)
+        keys_charge(request->client->credential, tokens, credits);
+    else if (request->client && provider->peer)
+        request->client->spent = sum(request->client->spent, credits);
 }
 
 /* ---- the circuit breaker ---- */

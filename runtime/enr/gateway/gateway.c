@@ -72,7 +72,6 @@ static void on_tick(uv_timer_t *timer)
     rule_work(gateway);
     if (gateway->node && gateway->has_new_catalog)
         publish_catalog(gateway);
-    clients_save(gateway);
     if (!gateway->node && gateway->shutdown_ms && gateway_drain(gateway))
         uv_stop(gateway->loop);
 }
@@ -86,9 +85,10 @@ static void apply_settings(Gateway *gateway, Settings *settings)
     gateway->settings = settings;
     gateway->config = &settings->config;
     cache_begin(gateway);
-    clients_replace(gateway, settings->clients);
-    settings->clients = NULL;
-    server_set_keys(gateway);
+    if (gateway->config->keys_file.len)
+        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.keys_file_ignored",
+                  "The keys in gateway.keys_file no longer work. Add new keys with 'enr key add', "
+                  "and replace that setting by require_key = true.");
     providers_apply_settings(gateway);
     for (Request *request = gateway->first; request; request = request->next)
         if (request->stage != ENDED && !request->streaming)
@@ -127,7 +127,7 @@ static void on_hangup(uv_signal_t *signal, int number)
     apply_settings(gateway, settings);
     decisions_open(gateway);
     log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.reloaded",
-              "The gateway has read its settings and keys again. Other tables need a restart.");
+              "The gateway has read its settings again. Other tables need a restart.");
 }
 
 /* ---- start and stop ---- */
@@ -178,13 +178,13 @@ Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path)
     Gateway *gateway = node_alloc(1, sizeof *gateway);
     gateway->loop = loop;
     gateway->node = node;
+    gateway->keys = node ? node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys) : NULL;
     gateway->config_path = config_path;
     gateway->logger = node ? node->logger : (log_Logger){0};
     gateway->base = node_system_time_ms();
     gateway->started = node_uptime_ms();
     gateway->rules = dol_context_new(NULL);
     gateway->scratch = dol_context_new(NULL);
-    gateway->store = node_local_open(settings->node.directory);
     open_handles(gateway);
     if (!gateway->rules || !gateway->scratch || !transfers_begin(gateway))
         abort(); /* out of memory is fatal, as in node_alloc */
@@ -241,9 +241,6 @@ void gateway_free(Gateway *gateway)
     assert(!gateway->first);
     rule_free(&gateway->rule);
     hardware_cancel(gateway->hardware_job);
-    clients_save(gateway);
-    clients_free(gateway->clients);
-    node_local_close(gateway->store);
     cache_end(gateway);
     providers_free(&gateway->providers);
     providers_free(&gateway->scouts);

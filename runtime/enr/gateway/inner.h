@@ -17,7 +17,6 @@
 #include "enr/gateway/text.h"
 #include "enr/node/node.h"
 #include "enr/sandbox/pool.h"
-#include "enr/storage/local_store.h"
 #include "util/json.h"
 
 #include <assert.h>
@@ -121,7 +120,12 @@ typedef struct Model {
     uint64_t bypassed_us; /* see gateway.balancer.Outlook */
 } Model;
 
-typedef enum Origin { CONFIGURED, DISCOVERED, ANNOUNCED /* by another member */ } Origin;
+typedef enum Origin {
+    CONFIGURED,
+    DISCOVERED,
+    ANNOUNCED, /* by another member */
+    PARTNER    /* a node of a partner network */
+} Origin;
 
 typedef enum ProbePage {
     PROBE_MODELS,
@@ -152,14 +156,15 @@ typedef struct Provider {
     uint64_t serial; /* nonzero and never reused */
     Origin origin;
     char name[PROVIDER_NAME_BYTES];
-    char server[LABEL_BYTES]; /* its name in the catalog of its node */
+    char server[LABEL_BYTES]; /* its name in the catalog of its node, or the id of a share */
+    char partner[KEYS_NAME_BYTES], foreign_tier[KEYS_NAME_BYTES]; /* see gateway_Lender */
     gateway_config_ProviderKind kind;
     char url[500], root[500];              /* base URL, and the same without a trailing "/v1" */
     uint16_t loopback_port;                /* or 0 */
     char fallback_model[MODEL_NAME_BYTES]; /* may be empty */
     const char *key;        /* the Authorization header line, or NULL; belongs to the Settings */
     char node[LABEL_BYTES]; /* the setting `node` */
-    node_Peer *peer;        /* the other member on which it runs, or NULL */
+    node_Peer *peer;        /* the other node on which it runs, or NULL */
     uint64_t catalog_index;
     uint64_t base_price, price, demand; /* see gateway.billing.dynamic_price */
     bool can_continue, is_shared;
@@ -179,6 +184,12 @@ typedef struct Provider {
     gateway_balancer_Provider seen;
     uint64_t requests, failures, tokens, credits;
 } Provider;
+
+/* Whether requests reach the provider through another node's gateway, over a byte stream. */
+static inline bool provider_is_tunneled(const Provider *provider)
+{
+    return provider->origin == ANNOUNCED || provider->origin == PARTNER;
+}
 
 typedef struct Providers {
     Provider **list;
@@ -242,25 +253,42 @@ dol_Option_UInt64 publish_reference_price(dol_Context *ctx, const Gateway *gatew
 void calibration_tick(Gateway *gateway);
 void calibration_stop(Gateway *gateway);
 
-/* ---- clients.c: API keys and budgets ---- */
+/* ---- clients.c, limits.c and partners.c: who may use what, and how much ---- */
 
+/* A request from this machine that has no API key has no Client. */
 typedef struct Client {
-    struct Client *next;
-    char name[64];
-    node_Bytes keys; /* each NUL-terminated; empty once the client has been removed */
-    bool limited;
-    bool is_private;                         /* see gateway_Caller */
-    bool is_internal, is_foreign, is_filter; /* a gateway_Caller, whose budget is strict */
-    uint64_t budget, spent, saved;           /* credits */
-    uint64_t reserved; /* the expected cost of the requests in flight, up to `budget` */
+    char name[KEYS_NAME_BYTES];
+    keys_Credential *credential; /* NULL for a gateway_Caller */
+    bool is_partner;
+    bool is_foreign, is_filter, is_private; /* see gateway_Caller */
+    uint64_t budget, spent;     /* the credits of a gateway_Caller, whose budget is strict */
 } Client;
 
-/* Returns the clients in a keys file, or NULL after reporting an error. */
-Client *clients_read(const char *path);
-void clients_free(Client *first);
-/* Makes `listed` the valid keys, and takes it over. Spending and running requests are kept. */
-void clients_replace(Gateway *gateway, Client *listed);
-void clients_save(Gateway *gateway); /* stores the spending that has changed */
+/* Both functions take over the credential. */
+Client *client_new(keys_Credential *credential);
+Client *partner_client(keys_Credential *credential);
+void client_free(Client *client); /* ignores NULL and a gateway_Caller */
+/* Returns a string that differs between clients that must not see each other's requests. */
+const char *client_identity(const Client *client);
+
+bool clients_need_keys(const Gateway *gateway, const http_Request *http); /* `http` may be NULL */
+bool clients_authenticate(http_Request *http, http_Refusal *refusal, void *gateway);
+/* Stores the client of a request, which the caller frees. On failure, responds with an error. */
+bool client_of(const Gateway *gateway, http_Request *http, Client **client);
+
+/* Whether a client may use a model of a provider, or its fallback model if `model` is NULL. `why`
+   may be NULL, and becomes empty if the reason is not for the client to know. */
+bool client_may_use(const Client *client, const Provider *provider, const Model *model,
+                    char why[KEYS_ERROR_BYTES]);
+void client_forbid(Request *request, const char *why); /* logs that, and responds with 403 */
+/* These functions end the request and return false if it may not begin, or may not go on. */
+bool client_check_request(Request *request);
+bool client_recheck(Request *request);
+
+bool limits_include(const Request *request, keys_usage_Measure measure);
+/* If the result is Exhausted, the request has been refused. */
+gateway_billing_Admission limits_admit(Request *request);
+uint64_t limits_credits_left(const Request *request); /* UINT64_MAX without a limit */
 
 /* ---- cache.c: LRU cache of responses, keyed by a hash of the client, path and body ---- */
 
@@ -309,7 +337,7 @@ struct Attempt {
     uint64_t output_bytes; /* of `response`; only its generated part once it is complete */
     uint64_t price;        /* of 1,000 tokens, when the attempt started */
     uint64_t allowance;    /* the most tokens that are charged */
-    uint64_t reserved;     /* the attempt's part of Client.reserved */
+    uint64_t expected_tokens; /* counts towards the client's limits until the attempt ends */
     uint64_t settled;      /* the credits that earlier holds have paid */
     core_Hold *hold;       /* set if another node is paid */
 };
@@ -380,7 +408,7 @@ struct Request {
     Stage stage;      /* changed only by request_set_stage */
     bool streaming;   /* the responder has begun a stream */
     const Endpoint *endpoint;
-    Client *client;
+    Client *client; /* owned, unless it is a gateway_Caller */
     node_Peer *visitor; /* the member that has sent the request, or NULL */
     uint64_t pinned;    /* the serial of the provider that the visitor has chosen */
     node_Bytes text;    /* of the body */
@@ -394,6 +422,7 @@ struct Request {
     void *filter;                 /* the running job of gateway_Filters, or NULL */
     bool awaits_rule;
     bool is_cacheable, cached;
+    bool is_refused_by_partner; /* `head` is the response of a partner */
     bool is_cancelled; /* the client has disconnected */
     uint32_t crashes;  /* how many providers have closed their connections while serving it */
     uint64_t arrived, retry_at, dispatched_at; /* in ms */
@@ -506,9 +535,9 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
 
 /* Returns false and sets errno on failure. */
 bool server_begin(Gateway *gateway);
-void server_set_keys(Gateway *gateway);
 
 bool visits_accept(void *gateway, node_ByteStream *stream, node_Peer *peer);
+bool visits_accept_partner(void *gateway, node_ByteStream *stream, node_Peer *peer);
 void visits_sweep(Gateway *gateway); /* frees the visits that have ended or timed out */
 void visits_end(Gateway *gateway);
 
@@ -521,8 +550,9 @@ typedef struct Listing {
     bool loaded;
 } Listing;
 
-/* Returns all models, sorted by name. The caller frees the array. */
-Listing *models_list(const Gateway *gateway, uint32_t *count);
+/* Returns the models that a client may use, or all models if `client` is NULL, sorted by name. The
+   caller frees the array. */
+Listing *models_list(const Gateway *gateway, const Client *client, uint32_t *count);
 /* The result borrows the model's strings. */
 gateway_catalog_SharedModel model_describe(const Provider *provider, const Model *model);
 void models_handle_list(http_Request *http, void *user);
@@ -537,6 +567,7 @@ typedef struct Recent {
     gateway_status_RecentRequest entry; /* its strings point to the following arrays */
     char model[MODEL_NAME_BYTES], client[LABEL_BYTES], provider[PROVIDER_NAME_BYTES],
         detail[MESSAGE_BYTES];
+    char identity[KEYS_NAME_BYTES]; /* see client_identity */
 } Recent;
 
 void status_remember(const Request *request);
@@ -554,7 +585,6 @@ typedef struct Settings {
     gateway_config_GatewayConfig config;
     struct sockaddr_in6 address; /* all zeros if the gateway must not listen */
     bool has_default_address;
-    Client *clients;
     char **provider_keys; /* for Provider.key, parallel to config.providers */
     node_Bytes tls_certificate, tls_key;
 } Settings;
@@ -572,6 +602,8 @@ enum { CONVERSATIONS = 4096 };
 
 struct Gateway {
     node_Node *node; /* NULL in `enr gateway` */
+    keys_Keys *keys; /* NULL in `enr gateway` */
+    gateway_Partners partners;
     uv_loop_t *loop;
     const char *config_path;
     Settings *settings;
@@ -603,9 +635,6 @@ struct Gateway {
         uint64_t hash, serial;
     } conversations[CONVERSATIONS];
 
-    Client *clients;
-    node_LocalStore *store;
-    bool has_store_failed;
     struct Visit *visits;
     Cache cache;
     bool must_sweep; /* attempts_sweep has work to do */

@@ -21,12 +21,14 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/hardware.c \
     runtime/enr/gateway/hardware.h \
     runtime/enr/gateway/inner.h \
+    runtime/enr/gateway/limits.c \
     runtime/enr/gateway/members.c \
     runtime/enr/gateway/models.c \
     runtime/enr/gateway/ollama.h \
     runtime/enr/gateway/ollama_request.c \
     runtime/enr/gateway/ollama_response.c \
     runtime/enr/gateway/pages.c \
+    runtime/enr/gateway/partners.c \
     runtime/enr/gateway/probe.c \
     runtime/enr/gateway/provider.c \
     runtime/enr/gateway/publish.c \

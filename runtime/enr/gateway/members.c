@@ -112,6 +112,14 @@ static void assess_server(Provider *provider)
                       provider->known ? provider->check_error : "it has not been checked yet");
 }
 
+/* The requests that are running on a silent node must not wait for gateway.idle_timeout. */
+static void assess_partner(Provider *provider)
+{
+    set_condition(provider,
+                  provider->is_up ? gateway_health_Condition_Healthy : gateway_health_Condition_Lost,
+                  provider->check_error);
+}
+
 static void measure_distance(dol_Context *ctx, Provider *provider, enr_types_NodeId id)
 {
     const node_Node *node = provider->gateway->node;
@@ -171,7 +179,9 @@ static bool resolve_node(Provider *provider)
 
 void provider_assess(Provider *provider)
 {
-    if (provider->origin != ANNOUNCED && !resolve_node(provider))
+    if (provider->origin == PARTNER)
+        assess_partner(provider);
+    else if (provider->origin != ANNOUNCED && !resolve_node(provider))
         set_condition(provider, gateway_health_Condition_Withdrawn,
                       "its setting 'node' names no member, or several");
     else if (provider->peer)

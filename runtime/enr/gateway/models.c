@@ -14,7 +14,7 @@ static int compare_listings(const void *left, const void *right)
     return order ? order : strcmp(a->provider->name, b->provider->name);
 }
 
-Listing *models_list(const Gateway *gateway, uint32_t *count)
+Listing *models_list(const Gateway *gateway, const Client *client, uint32_t *count)
 {
     size_t total = 0, at = 0;
     for (size_t i = 0; i < gateway->providers.count; i++)
@@ -23,12 +23,13 @@ Listing *models_list(const Gateway *gateway, uint32_t *count)
     for (size_t i = 0; i < gateway->providers.count; i++) {
         const Provider *provider = gateway->providers.list[i];
         for (size_t k = 0; k < provider->model_count; k++)
-            all[at++] = (Listing){&provider->models[k], provider,
-                                  provider->models[k].loaded && provider->seen.healthy};
+            if (!client || client_may_use(client, provider, &provider->models[k], NULL))
+                all[at++] = (Listing){&provider->models[k], provider,
+                                      provider->models[k].loaded && provider->seen.healthy};
     }
-    qsort(all, total, sizeof *all, compare_listings);
+    qsort(all, at, sizeof *all, compare_listings);
     *count = 0;
-    for (size_t i = 0; i < total; i++)
+    for (size_t i = 0; i < at; i++)
         if (i && !strcasecmp(all[*count - 1].model->public_name, all[i].model->public_name))
             all[*count - 1].loaded |= all[i].loaded;
         else
@@ -37,16 +38,25 @@ Listing *models_list(const Gateway *gateway, uint32_t *count)
 }
 
 /* Returns a listing whose `model` is NULL if no provider has the model. */
-static Listing find_listing(const Gateway *gateway, const char *public_name)
+static Listing find_listing(const Gateway *gateway, const Client *client, const char *public_name)
 {
     uint32_t count;
-    Listing *all = models_list(gateway, &count), found = {0};
+    Listing *all = models_list(gateway, client, &count), found = {0};
     for (uint32_t i = 0; i < count; i++)
         if (!strcasecmp(all[i].model->public_name, public_name) ||
             (!found.model && !strcasecmp(all[i].model->original_name, public_name)))
             found = all[i];
     free(all);
     return found;
+}
+
+/* Returns the models of a request's client, or NULL after responding with an error. */
+static Listing *list_for(const Gateway *gateway, http_Request *http, uint32_t *count)
+{
+    Client *client;
+    Listing *all = client_of(gateway, http, &client) ? models_list(gateway, client, count) : NULL;
+    client_free(client);
+    return all;
 }
 
 /* ---- OpenAI ---- */
@@ -62,7 +72,9 @@ static gateway_openai_ModelEntry entry_of(const Listing *listing)
 void models_handle_list(http_Request *http, void *user)
 {
     uint32_t count;
-    Listing *all = models_list(user, &count);
+    Listing *all = list_for(user, http, &count);
+    if (!all)
+        return;
     gateway_openai_ModelEntry *entries = node_alloc(count + 1, sizeof *entries);
     for (uint32_t i = 0; i < count; i++)
         entries[i] = entry_of(&all[i]);
@@ -77,7 +89,11 @@ void models_handle_one(http_Request *http, void *user)
     char name[MODEL_NAME_BYTES], public_name[MODEL_NAME_BYTES];
     gateway_format(name, sizeof name, "%s", http_path(http) + strlen("/models/"));
     model_public_name(user, name, public_name);
-    Listing listing = find_listing(user, public_name);
+    Client *client;
+    if (!client_of(user, http, &client))
+        return;
+    Listing listing = find_listing(user, client, public_name);
+    client_free(client);
     if (!listing.model) {
         http_fail(http, 404, "not_found",
                   "no provider has that model; GET /v1/models lists the models");
@@ -128,8 +144,8 @@ static void respond_with_tags(dol_Context *ctx, void *data)
 void models_handle_ollama(http_Request *http, void *user)
 {
     TagsCall call = {.http = http};
-    call.all = models_list(user, &call.count);
-    if (!gateway_call(user, respond_with_tags, &call))
+    call.all = list_for(user, http, &call.count);
+    if (call.all && !gateway_call(user, respond_with_tags, &call))
         http_fail(http, 500, "internal_error", "cannot list the models");
     free(call.all);
 }
@@ -137,7 +153,7 @@ void models_handle_ollama(http_Request *http, void *user)
 static void write_description(dol_Context *ctx, void *data)
 {
     Request *request = data;
-    Listing listing = find_listing(request->gateway, request->model);
+    Listing listing = find_listing(request->gateway, request->client, request->model);
     if (!listing.model)
         return;
     gateway_catalog_SharedModel model = model_describe(listing.provider, listing.model);

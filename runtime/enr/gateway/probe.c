@@ -131,7 +131,7 @@ static void probe_if_due(Provider *provider, bool is_local, bool is_in_doubt)
     const Gateway *gateway = provider->gateway;
     Probe *probe = &provider->probe;
     uint64_t now = gateway_now(gateway);
-    if (provider->origin == ANNOUNCED || provider->is_retired || probe->arena ||
+    if (provider_is_tunneled(provider) || provider->is_retired || probe->arena ||
         (probe->started_ms &&
          now - probe->started_ms <
              gateway_health_check_interval_ms(gateway->rules, &gateway->config->check_interval,

@@ -90,25 +90,12 @@ Model *provider_match(const Provider *provider, const Request *request)
     return provider_find(provider, request->model);
 }
 
-static bool may_serve(const Provider *provider, const Request *request)
+static bool may_serve(const Provider *provider, const Model *model, const Request *request)
 {
-    const Gateway *gateway = provider->gateway;
-    const Client *client = request->client;
-    if (request->body.api == API_OLLAMA_SHOW)
-        return provider->kind == gateway_config_ProviderKind_Ollama;
-    if (client && client->is_filter &&
-        (provider->peer || provider->kind == gateway_config_ProviderKind_Cloud))
-        return false;
-    if (client && client->is_private && provider->kind == gateway_config_ProviderKind_Cloud)
-        return false;
-    if (client && client->is_foreign && provider->origin != ANNOUNCED) {
-        const Model *model = provider_match(provider, request);
-        return provider->is_shared && model && model->is_shared;
-    }
-    return provider->kind != gateway_config_ProviderKind_Cloud ||
-           gateway_sharing_may_use_cloud(
-               gateway->rules, gateway->config,
-               &(dol_Option_String){client != NULL, dol_str(client ? client->name : "")});
+    return (model || *provider->fallback_model) &&
+           (request->body.api != API_OLLAMA_SHOW ||
+            provider->kind == gateway_config_ProviderKind_Ollama) &&
+           client_may_use(request->client, provider, model, NULL);
 }
 
 /* Ollama repeats the name that it was given, so it gets the client's name if it accepts that. */
@@ -122,7 +109,7 @@ const char *provider_model(const Provider *provider, const Request *request)
 {
     const Model *model = provider_match(provider, request);
     const char *asked = request->body.model;
-    if (provider->is_retired || !may_serve(provider, request))
+    if (provider->is_retired || !may_serve(provider, model, request))
         return NULL;
     if (request->visitor &&
         !(provider->serial == request->pinned && provider->is_shared && model && model->is_shared))
@@ -324,7 +311,7 @@ void providers_apply_settings(Gateway *gateway)
     const Providers *table = &gateway->providers;
     providers_free(&gateway->scouts);
     for (size_t i = 0; i < table->count; i++)
-        table->list[i]->is_retired |= table->list[i]->origin != ANNOUNCED;
+        table->list[i]->is_retired |= !provider_is_tunneled(table->list[i]);
     for (uint32_t i = 0; i < gateway->config->providers.len; i++)
         apply_configured(gateway, i);
     for (uint32_t i = 0; i < gateway->config->discover_ports.len; i++)

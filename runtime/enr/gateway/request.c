@@ -38,6 +38,7 @@ void request_free(Request *request)
     node_bytes_free(&request->response);
     node_bytes_free(&request->trials);
     transcript_free(&request->transcript);
+    client_free(request->client);
     free(request);
 }
 
@@ -101,7 +102,15 @@ void request_append_error(Gateway *gateway, bool is_ollama, unsigned status, con
         gateway_append_json(gateway, out, &gateway_openai_ErrorResponse_type, &response);
 }
 
-void request_break(Request *request)
+/* The cause of a failure names this network's machines, which a partner need not know. */
+static bool hides_cause(const Request *request, unsigned status)
+{
+    return request->client && request->client->is_partner && (status >= 500 || status == 402);
+}
+
+static const char unavailable[] = "the partner network cannot serve the model at the moment";
+
+static void break_stream(Request *request, unsigned status, const char *type)
 {
     node_Bytes event = {0};
     bool is_ollama = api_is_ollama(request->endpoint->api);
@@ -113,14 +122,19 @@ void request_break(Request *request)
     if (request->response.len) /* the provider's own error */
         node_bytes_append(&event, request->response.data, request->response.len);
     else
-        request_append_error(request->gateway, is_ollama, 502, "provider_error", request->error,
-                             &event);
+        request_append_error(request->gateway, is_ollama, status, type,
+                             hides_cause(request, status) ? unavailable : request->error, &event);
     gateway_appendf(&event, "\n%s", is_ollama ? "" : "\n");
     if (has_events)
         request->responder->write(request, &event);
     node_bytes_free(&event);
-    request->head.status = 502; /* for the list of recent requests */
+    request->head.status = status; /* for the list of recent requests */
     end(request, has_events);
+}
+
+void request_break(Request *request)
+{
+    break_stream(request, 502, "provider_error");
 }
 
 void request_fail(Request *request, unsigned status, const char *type, const char *format, ...)
@@ -130,11 +144,14 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     va_start(args, format);
     vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    gateway_format(why, sizeof why, "%s", raw);
+    gateway_format(why, sizeof why, "%s", hides_cause(request, status) ? unavailable : raw);
     if (!request->streaming || !*request->error)
         gateway_format(request->error, sizeof request->error, "%s", why);
     if (request->streaming) {
-        request_break(request);
+        if (status == 401 || status == 403)
+            break_stream(request, status, type);
+        else
+            request_break(request);
         return;
     }
     request->gateway->errors++;
@@ -154,7 +171,7 @@ static void hash_for_client(const Request *request, Span text, uint8_t hash[CACH
 {
     crypto_generichash_state state;
     const char *const parts[] = {request->endpoint->path, request->model, request->beta,
-                                 request->client ? request->client->name : ""};
+                                 client_identity(request->client)};
     crypto_generichash_init(&state, NULL, 0, CACHE_KEY_BYTES);
     for (size_t i = 0; i < DOL_COUNT(parts); i++)
         crypto_generichash_update(&state, (const uint8_t *)parts[i], strlen(parts[i]) + 1);
@@ -165,7 +182,8 @@ static void hash_for_client(const Request *request, Span text, uint8_t hash[CACH
 /* Computes the request's cache key, and responds from the cache on a hit. Returns true on a hit. */
 static bool respond_from_cache(Request *request)
 {
-    request->is_cacheable = request->gateway->cache.buckets && !request->visitor;
+    request->is_cacheable = request->gateway->cache.buckets && !request->visitor &&
+ !(request->client && request->client->is_partner); /* its clients must not share entries */
     if (!request->is_cacheable)
         return false;
     hash_for_client(request, request->body.json, request->key);
@@ -194,6 +212,8 @@ void request_begin(Request *request)
         return;
     }
     model_public_name(request->gateway, request->body.model, request->model);
+    if (!client_check_request(request))
+        return;
     if (filter_is_due(request, false)) {
         filter_start(request, false);
         return;

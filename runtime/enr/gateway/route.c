@@ -11,13 +11,14 @@ enum {
 
 static bool needs_filter(const Provider *provider, const Request *request)
 {
-    return provider->kind == gateway_config_ProviderKind_Cloud && filter_is_due(request, true);
+    return (provider->kind == gateway_config_ProviderKind_Cloud || provider->origin == PARTNER) &&
+           filter_is_due(request, true);
 }
 
 static bool exceeds_budget(const Provider *provider, const Request *request)
 {
     const Client *client = request->client;
-    return client && client->is_internal && provider_model(provider, request) &&
+    return client && !client->credential && provider_model(provider, request) &&
            gateway_estimate_cost(request->gateway->rules, usage_allowance(request, provider),
                                  provider->price) > client->budget - client->spent;
 }
@@ -145,7 +146,7 @@ static void record(dol_Context *ctx, void *data)
 static void name_models(const Request *request, node_Bytes *text)
 {
     uint32_t count;
-    Listing *models = models_list(request->gateway, &count);
+    Listing *models = models_list(request->gateway, request->client, &count);
     for (uint32_t i = 0; i < count && i < MAX_NAMED; i++)
         gateway_appendf(text, "%s%s", i ? ", " : " Known models: ", models[i].model->public_name);
     gateway_appendf(text, "%s",
@@ -168,24 +169,28 @@ static void name_obstacles(const Request *request, node_Bytes *text)
 }
 
 /* The last provider's own error is more informative than a generic one. Statuses 401 and 403
-   concern the gateway's API key, not the client's. */
+   concern the gateway's API key, not the client's, unless a partner has refused. */
 static bool forward_error(Request *request)
 {
     unsigned status = request->head.status;
-    if (request->streaming || !status || status == 401 || status == 403 || !request->response.len)
+    if (request->streaming || !status || status == 401 || !request->response.len ||
+        (status == 403 && !request->is_refused_by_partner))
         return false;
     request_end(request);
     return true;
 }
 
-static bool is_only_in_the_cloud(const Request *request)
+/* Whether the model exists, but only at providers that the client may not use. */
+static bool is_forbidden(const Request *request, char why[KEYS_ERROR_BYTES])
 {
     const Providers *table = &request->gateway->providers;
-    for (size_t i = 0; i < table->count; i++)
-        if (table->list[i]->kind == gateway_config_ProviderKind_Cloud &&
-            provider_match(table->list[i], request))
-            return true;
-    return false;
+    *why = 0;
+    for (size_t i = 0; i < table->count && !*why; i++) {
+        const Model *model = provider_match(table->list[i], request);
+        if (model)
+            client_may_use(request->client, table->list[i], model, why);
+    }
+    return *why;
 }
 
 static bool is_too_dear(const Request *request)
@@ -201,6 +206,7 @@ static void refuse(Request *request, const RoutingCall *call)
 {
     gateway_balancer_Reason reason = call->record.decision.reason;
     node_Bytes details = {0};
+    char why[KEYS_ERROR_BYTES];
     unsigned status = 503;
     if (forward_error(request))
         return;
@@ -222,9 +228,9 @@ static void refuse(Request *request, const RoutingCall *call)
         status = 400;
     } else if (reason != gateway_balancer_Reason_UnknownModel) {
         name_obstacles(request, &details);
-    } else if (is_only_in_the_cloud(request)) {
-        status = 403;
-        gateway_appendf(&details, " This client may not use the cloud; see gateway.cloud_clients.");
+    } else if (is_forbidden(request, why)) {
+        client_forbid(request, why);
+        return;
     } else {
         status = 404;
         name_models(request, &details);
@@ -256,16 +262,10 @@ static void wait_in_queue(Request *request, uint64_t retry_ms)
 /* Rejects or queues the request if its client cannot afford it. A stream is always completed. */
 static bool is_affordable(Request *request)
 {
-    const Client *client = request->client;
-    if (!client || !client->limited || request->streaming)
+    if (request->streaming)
         return true;
-    gateway_billing_Admission admission = gateway_billing_admission(
-        request->gateway->rules, client->budget, client->spent, client->reserved);
-    if (admission == gateway_billing_Admission_Exhausted)
-        request_fail(request, 429, "insufficient_quota",
-                     "%s has exhausted its budget of %" PRIu64 " %s", client->name, client->budget,
-                     NODE_PLURAL(client->budget, "credit"));
-    else if (admission == gateway_billing_Admission_Deferred)
+    gateway_billing_Admission admission = limits_admit(request);
+    if (admission == gateway_billing_Admission_Deferred)
         wait_in_queue(request, RETRY_MS);
     return admission == gateway_billing_Admission_Affordable;
 }
@@ -307,11 +307,9 @@ static void dispatch(RoutingCall *call)
 
 static bool exceeds_quota(const Request *request, const Provider *provider)
 {
-    const Client *client = request->client;
-    return client && client->limited && !request->streaming &&
-           !gateway_billing_may_reserve(
-               request->gateway->rules, usage_allowance(request, provider), provider->price,
-               client->budget > client->spent ? client->budget - client->spent : 0);
+    return !request->streaming &&
+           !gateway_billing_may_reserve(request->gateway->rules, usage_allowance(request, provider),
+                                        provider->price, limits_credits_left(request));
 }
 
 /* Hedges a slow request by also sending it to a second provider, if one is available. */
@@ -339,7 +337,7 @@ void route_on_decision(Request *request, const gateway_balancer_Record *decided,
         wait_in_queue(request, 0);
     } else if (call.chosen && exceeds_quota(request, call.chosen)) {
         request_fail(request, 429, "insufficient_quota",
-                     "the request may cost far more than the rest of the budget of %s; "
+                     "the request may cost far more than the credits that %s has left today; "
                      "shorten it, or lower max_tokens",
                      request->client->name);
     } else if (call.chosen && needs_filter(call.chosen, request)) {
@@ -409,6 +407,8 @@ void request_route(Request *request)
     const Gateway *gateway = request->gateway;
     uint64_t now = gateway_now(gateway), timeout_ms = gateway->config->request_timeout.ms;
     assert(request->stage != ENDED);
+    if (!client_recheck(request))
+        return;
     if (request->stage != QUEUED)
         request->dispatched_at = now;
     if (now - request->arrived >= timeout_ms)
@@ -423,9 +423,6 @@ void request_route(Request *request)
     else if (request->trials.len >= gateway_retry_MAX_PROVIDERS * sizeof(Trial))
         request_fail(request, 503, "server_error", "too many providers have failed; %s",
                      request->error);
-    else if (request->client && !request->client->keys.len && !request->client->is_internal &&
-             !request->streaming)
-        request_fail(request, 401, "invalid_request_error", "the API key has been removed");
     else if (request->visitor)
         route_visit(request);
     else if (is_affordable(request))
@@ -446,6 +443,8 @@ void requests_tick(Gateway *gateway)
 {
     uint64_t now = gateway_now(gateway), delay = gateway->config->hedge_delay.ms;
     for (Request *request = gateway->first; request; request = request->next) {
+        if (request->stage == ENDED || !client_recheck(request))
+            continue;
         attempts_tick(request);
         if (request->stage == DISPATCHED && delay && !request->hedged && !request->streaming &&
             !request->visitor && request->dispatched_at + delay <= now) {

@@ -82,7 +82,7 @@ static void respond_to_preflight(http_Request *http)
     http_respond(http, 204, "text/plain", "", 0);
 }
 
-/* Implements CORS. If no API keys are configured, rejects
+/* Implements CORS. If the gateway needs no API key, rejects
    requests from other web pages, which could otherwise use the gateway through the user's
    browser. */
 static bool admit_origin(http_Request *http, const Gateway *gateway)
@@ -92,7 +92,7 @@ static bool admit_origin(http_Request *http, const Gateway *gateway)
         return true;
     bool is_preflight = http_header(http, "Access-Control-Request-Method") != NULL;
     if (!is_allowed_origin(gateway, origin)) {
-        if (gateway->config->keys_file.len && !is_preflight)
+        if (clients_need_keys(gateway, NULL) && !is_preflight)
             return true;
         http_fail(http, 403, "forbidden_origin",
                   "web pages of this origin may not use the gateway; add the origin to "
@@ -114,10 +114,10 @@ static bool admit(http_Request *http, void *user)
     if (hops && strcmp(hops, "1") != 0)
         http_fail(http, 508, "loop_detected",
                   "the request has passed two gateways; join the machines instead");
-    else if (!gateway->config->keys_file.len &&
+    else if (!clients_need_keys(gateway, http) &&
              !is_allowed_host(gateway, http_header(http, "Host")))
         http_fail(http, 403, "forbidden_host",
-                  "header Host: the gateway has no API keys, so use its address, or add the "
+                  "header Host: the gateway needs no API key, so use its address, or add the "
                   "origin to gateway.allowed_origins");
     else
         return admit_origin(http, gateway);
@@ -186,9 +186,12 @@ static void handle_inference(http_Request *http, void *user)
 {
     static const Responder responder = {respond, begin_stream, write_stream, end_stream};
     const char *beta = http_header(http, "anthropic-beta");
+    Client *client;
+    if (!client_of(user, http, &client))
+        return;
     Request *request =
         request_new(user, &responder, http, endpoint_find(http_path(http)), http_body(http));
-    request->client = http_token_owner(http);
+    request->client = client;
     request->forwarded = http_header(http, HOPS_HEADER) != NULL;
     if (beta && gateway_is_printable(beta))
         gateway_format(request->beta, sizeof request->beta, "%s", beta);
@@ -270,23 +273,12 @@ bool server_begin(Gateway *gateway)
                                   .disconnect_check_ms = DISCONNECT_CHECK_MS,
                                   .optional_prefix = "/v1",
                                   .token_header = "X-Api-Key",
-                                  .admit = admit,
+                                  .authenticate = clients_authenticate,
+.admit = admit,
                                   .send_error = send_error,
                                   .user = gateway};
     if (!(gateway->server = http_start(gateway->loop, &options)))
         return false;
     http_add_routes(gateway->server, routes, DOL_COUNT(routes), gateway);
-    server_set_keys(gateway);
     return true;
-}
-
-void server_set_keys(Gateway *gateway)
-{
-    if (!gateway->server)
-        return;
-    http_clear_tokens(gateway->server);
-    http_allow_anonymous(gateway->server, !gateway->config->keys_file.len);
-    for (Client *client = gateway->clients; client; client = client->next)
-        for (size_t at = 0; at < client->keys.len; at += strlen((char *)client->keys.data + at) + 1)
-            http_add_token(gateway->server, (char *)client->keys.data + at, client);
 }

@@ -60,15 +60,16 @@ static bool read_provider(Settings *settings, uint32_t index, bool has_node)
     return ok;
 }
 
-static bool read_keys(Settings *settings)
+/* API keys are in the signed logs, which only a node has. */
+static bool check_keys(const Settings *settings, bool has_node)
 {
-    char path[NODE_PATH];
-    settings_path(settings, settings->config.keys_file, path);
-    if (settings->config.keys_file.len)
-        return (settings->clients = clients_read(path)) != NULL;
-    if (!settings->address.sin6_family || node_is_loopback(&settings->address))
+    const struct sockaddr_in6 *address = &settings->address;
+    if (has_node || !gateway_sharing_requires_key(settings->memory, &settings->config,
+                                                  !address->sin6_family || node_is_loopback(address),
+                                                  false, false))
         return true;
-    fputs("enr: gateway.address: a non-loopback address requires API keys; set gateway.keys_file\n",
+    fputs("enr: a gateway with a non-loopback address, require_key or keys_file needs API keys, "
+          "which need a node; run 'enr init', 'enr node' and 'enr key add'\n",
           stderr);
     return false;
 }
@@ -98,7 +99,7 @@ Settings *settings_load(const char *path, bool has_node)
     const gateway_config_GatewayConfig *config = &settings->config;
     settings->memory = dol_context_new(NULL);
     bool ok =
-        settings->memory && read_config(settings, path) && read_keys(settings) &&
+        settings->memory && read_config(settings, path) && check_keys(settings, has_node) &&
         read_named_file(settings, "gateway.tls_certificate_file", config->tls_certificate_file,
                         &settings->tls_certificate) &&
         read_named_file(settings, "gateway.tls_key_file", config->tls_key_file, &settings->tls_key);
@@ -120,7 +121,6 @@ void settings_free(Settings *settings)
         settings_free_secret(&(node_Bytes){.data = (uint8_t *)key, .len = key ? strlen(key) : 0});
     }
     free(settings->provider_keys);
-    clients_free(settings->clients);
     node_bytes_free(&settings->tls_certificate);
     settings_free_secret(&settings->tls_key);
     dol_context_free(settings->memory);

@@ -30,6 +30,7 @@ void status_remember(const Request *request)
     strcpy(recent->client, request->visitor  ? request->visitor->name
                            : request->client ? request->client->name
                                              : "");
+    strcpy(recent->identity, request->visitor ? request->visitor->id : client_identity(request->client));
     strcpy(recent->detail, request->is_cancelled         ? "The client disconnected."
                            : request->head.status == 200 ? request->reason
                            : *request->error             ? request->error
@@ -102,7 +103,7 @@ static void add_machine(dol_Context *ctx, const Provider *provider,
 {
     const node_Node *node = provider->gateway->node;
     status->machine = dol_str("");
-    if (provider->peer) {
+    if (provider->peer && provider->origin != PARTNER) {
         const enr_types_NodeId id = {dol_str(provider->peer->id)};
         status->machine = dol_str(provider->peer->name);
         status->hardware.value =
@@ -168,7 +169,7 @@ static gateway_status_ModelStatus model_status(dol_Context *ctx, const Listing *
 static dol_List_gateway_status_ModelStatus model_statuses(dol_Context *ctx, const Gateway *gateway)
 {
     uint32_t count;
-    Listing *all = models_list(gateway, &count);
+    Listing *all = models_list(gateway, NULL, &count);
     gateway_status_ModelStatus *list = dol_alloc(ctx, (count + 1) * sizeof *list);
     for (uint32_t i = 0; i < count; i++)
         list[i] = model_status(ctx, &all[i]);
@@ -234,7 +235,7 @@ gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway)
                                           .providers = providers,
                                           .waiting = queued_requests(ctx, gateway),
                                           .url = dol_str(gateway->url),
-                                          .needs_key = gateway->config->keys_file.len != 0,
+                                          .needs_key = clients_need_keys(gateway, NULL),
                                           .models = model_statuses(ctx, gateway),
                                           .recent = recent_requests(ctx, gateway)};
 }
@@ -242,16 +243,17 @@ gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway)
 typedef struct StatusCall {
     const Gateway *gateway;
     http_Request *http;
+    Client *client;
 } StatusCall;
 
 static void respond_with_status(dol_Context *ctx, void *data)
 {
     const StatusCall *call = data;
-    const Client *client = http_token_owner(call->http);
-    gateway_status_GatewayStatus status = status_of(ctx, call->gateway);
+    const Gateway *gateway = call->gateway;
+    gateway_status_GatewayStatus status = status_of(ctx, gateway);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < status.recent.len; i++) /* a client sees only its own requests */
-        if (dol_string_equal(status.recent.data[i].client, dol_str(client ? client->name : "")))
+        if (!strcmp(gateway->recent[(gateway->recent_count - 1 - i) % RECENT_REQUESTS].identity, client_identity(call->client)))
             status.recent.data[kept++] = status.recent.data[i];
     status.recent.len = kept;
     http_respond_json(call->http, 200, &gateway_status_GatewayStatus_type, &status);
@@ -260,9 +262,12 @@ static void respond_with_status(dol_Context *ctx, void *data)
 void status_handle_status(http_Request *http, void *user)
 {
     Gateway *gateway = user;
+    StatusCall call = {.gateway = gateway, .http = http};
     dol_context_reset(gateway->rules);
-    if (!dol_call(gateway->rules, NULL, respond_with_status, &(StatusCall){gateway, http}))
+    if (client_of(gateway, http, &call.client) &&
+        !dol_call(gateway->rules, NULL, respond_with_status, &call))
         http_fail(http, 500, "internal_error", "cannot compute the gateway's status");
+    client_free(call.client);
 }
 
 /* ---- GET /metrics ---- */

@@ -60,12 +60,6 @@ uint64_t gateway_end_subrequest(gateway_Subrequest *subrequest)
     return spent;
 }
 
-const char *gateway_client_name(const http_Request *http)
-{
-    const Client *client = http_token_owner(http);
-    return client ? client->name : "";
-}
-
 /* ---- models ---- */
 
 const char *gateway_nth_model(const Gateway *gateway, size_t n)
@@ -143,8 +137,7 @@ void gateway_ask_model(Gateway *gateway, gateway_Subrequest *subrequest,
 {
     static const Responder responder = {respond, begin_response, write_part, end_response};
     State *state = begin(gateway, subrequest);
-    state->client = (Client){.is_internal = true,
-                             .is_foreign = caller->is_foreign,
+    state->client = (Client){.is_foreign = caller->is_foreign,
                              .is_filter = caller->is_filter,
                              .is_private = caller->is_private,
                              .budget = caller->budget};

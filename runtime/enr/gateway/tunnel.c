@@ -1,4 +1,4 @@
-/* Sends a request to another member's server over a byte stream. visits.c is the other end. In each
+/* Sends a request to a member's server or to a partner over a byte stream. visits.c is the other end. In each
    direction, a line of JSON precedes the body, and the end of the stream ends the body. */
 #include "enr/gateway/inner.h"
 
@@ -110,7 +110,8 @@ void tunnel_start(Attempt *attempt, const node_Bytes *body)
     gateway_append_json_string(&tunnel->line, request->beta);
     gateway_appendf(&tunnel->line, "}\n");
     tunnel->body = body;
-    tunnel->stream = node_bytestream_open(request->gateway->node->bytestreams, provider->peer,
+    const Gateway *gateway = request->gateway;
+    tunnel->stream = node_bytestream_open(provider->origin == PARTNER ? gateway->partners.streams : gateway->node->bytestreams, provider->peer,
                                           GATEWAY_SERVICE, on_stream, &attempt->transfer);
     send_request(&attempt->transfer);
 }

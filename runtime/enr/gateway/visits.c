@@ -1,11 +1,13 @@
 /* Serves the requests that other members send through tunnel.c. Each becomes an ordinary Request
-   that is pinned to one shared provider, so it can never reach the cloud or a third node. */
+   that is pinned to one shared provider, so it can never reach the cloud or a third node. The
+   request of a partner network is routed like that of a foreign client instead. */
 #include "enr/gateway/inner.h"
 #include "enr/node/audit.h"
 
 enum {
     CHUNK_BYTES = 32 << 10,
-    MAX_MEMBER_BYTES = MAX_TOTAL_BODY_BYTES / 4,
+    MAX_MEMBER_BYTES = MAX_TOTAL_BODY_BYTES / 4, /* all partners together count as one member */
+    MAX_PARTNER_VISITS = 256,
     STALL_TIMEOUT_MS = 60000 /* while the member neither sends its request nor reads the response */
 };
 
@@ -13,6 +15,7 @@ typedef struct Visit {
     struct Visit *next;
     Gateway *gateway;
     node_Peer *peer;
+    bool is_partner;
     node_ByteStream *stream;
     node_Bytes input, output;
     size_t received, sent; /* in total, and of `output` */
@@ -109,6 +112,32 @@ static bool is_underpaid(const Provider *provider, Api api, uint64_t price)
                                                 gateway->config->dynamic_pricing);
 }
 
+static void begin_for_member(Visit *visit, const char *server, uint64_t price)
+{
+    Request *request = visit->request;
+    const Provider *provider = publish_find(visit->gateway, server);
+    request->visitor = visit->peer;
+    request->pinned = provider ? provider->serial : 0;
+    if (provider && is_underpaid(provider, request->endpoint->api, price))
+        request_fail(request, 429, "rate_limit_error", "the price of %s has risen; retry shortly",
+                     provider->name);
+    else
+        request_begin(request);
+}
+
+static void begin_for_partner(Visit *visit, const char *share)
+{
+    const gateway_Partners *partners = &visit->gateway->partners;
+    char why[KEYS_ERROR_BYTES];
+    keys_Credential *credential = partners->authorize(partners->user, visit->peer, share, why);
+    if (!credential) {
+        request_fail(visit->request, 403, "permission_error", "%s", why);
+        return;
+    }
+    visit->request->client = partner_client(credential);
+    request_begin(visit->request);
+}
+
 static void start_request(Visit *visit)
 {
     char path[64], server[LABEL_BYTES], beta[sizeof visit->request->beta];
@@ -122,26 +151,23 @@ static void start_request(Visit *visit)
         refuse(visit);
         return;
     }
-    const Provider *provider = publish_find(visit->gateway, server);
     node_bytes_consume(&visit->input, size);
-    Request *request = visit->request =
+    visit->request =
         request_new(visit->gateway, &responder, visit, endpoint_find(path), &visit->input);
-    request->visitor = visit->peer;
-    request->pinned = provider ? provider->serial : 0;
-    request->forwarded = true;
-    strcpy(request->beta, beta);
-    if (provider && is_underpaid(provider, request->endpoint->api, price))
-        request_fail(request, 429, "rate_limit_error", "the price of %s has risen; retry shortly",
-                     provider->name);
+    visit->request->forwarded = true;
+    strcpy(visit->request->beta, beta);
+    if (visit->is_partner)
+        begin_for_partner(visit, server);
     else
-        request_begin(request);
+        begin_for_member(visit, server, price);
 }
 
 static bool is_within_limits(const Visit *visit)
 {
     size_t of_member = 0, total = 0;
     for (const Visit *other = visit->gateway->visits; other; other = other->next) {
-        of_member += other->peer == visit->peer ? other->received : 0;
+        if (other->peer == visit->peer || (other->is_partner && visit->is_partner))
+            of_member += other->received;
         total += other->received;
     }
     return visit->received <= MAX_BODY_BYTES + MAX_PREFILL_BYTES + MAX_LINE_BYTES &&
@@ -173,19 +199,38 @@ static void on_stream(void *user, node_ByteStream *stream)
         request_on_sent(visit->request, flush(visit));
 }
 
+static void add_visit(Gateway *gateway, node_ByteStream *stream, node_Peer *peer, bool is_partner)
+{
+    Visit *visit = node_alloc(1, sizeof *visit);
+    *visit = (Visit){.next = gateway->visits,
+                     .gateway = gateway,
+                     .peer = peer,
+                     .is_partner = is_partner,
+                     .stream = stream,
+                     .active_ms = gateway_now(gateway)};
+    gateway->visits = visit;
+    node_bytestream_set_handler(stream, on_stream, visit);
+}
+
 bool visits_accept(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Gateway *gateway = user;
     if (!gateway->config->share || gateway->shutdown_ms || peer->revoked)
         return false;
-    Visit *visit = node_alloc(1, sizeof *visit);
-    *visit = (Visit){.next = gateway->visits,
-                     .gateway = gateway,
-                     .peer = peer,
-                     .stream = stream,
-                     .active_ms = gateway_now(gateway)};
-    gateway->visits = visit;
-    node_bytestream_set_handler(stream, on_stream, visit);
+    add_visit(gateway, stream, peer, false);
+    return true;
+}
+
+bool visits_accept_partner(void *user, node_ByteStream *stream, node_Peer *peer)
+{
+    Gateway *gateway = user;
+    size_t count = 0;
+    for (const Visit *visit = gateway->visits; visit; visit = visit->next)
+        count += visit->is_partner;
+    if (gateway->shutdown_ms || count >= MAX_PARTNER_VISITS ||
+        !gateway->partners.admits(gateway->partners.user, peer))
+        return false;
+    add_visit(gateway, stream, peer, true);
     return true;
 }
 

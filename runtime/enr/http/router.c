@@ -1,8 +1,9 @@
 /* Route tables, bearer tokens and the accessors of a request. */
 #include "enr/http/server_internal.h"
 
+#include "enr/common/address.h"
+
 #include <assert.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,66 +17,47 @@ void http_add_routes(http_Server *server, const http_Route *routes, size_t count
     server->tables = table;
 }
 
-static void hash_token(const char *text, http_Token *token)
-{
-    crypto_generichash(token->hash, sizeof token->hash, (const uint8_t *)text, strlen(text), NULL,
-                       0);
-}
-
-void http_add_token(http_Server *server, const char *text, void *owner)
-{
-    assert(text && owner);
-    http_Token *token = node_alloc(1, sizeof *token);
-    hash_token(text, token);
-    token->owner = owner;
-    token->next = server->tokens;
-    server->tokens = token;
-}
-
-void http_clear_tokens(http_Server *server)
-{
-    while (server->tokens) {
-        http_Token *next = server->tokens->next;
-        free(server->tokens);
-        server->tokens = next;
-    }
-}
-
-void http_allow_anonymous(http_Server *server, bool is_allowed)
-{
-    server->options.allow_anonymous = is_allowed;
-}
-
-/* Finds the owner of the request's bearer token. The token is always compared with all registered
-   tokens, so that the timing does not reveal which one matched. */
-static void *authenticate(const http_Request *request)
+const char *http_token(const http_Request *request)
 {
     static const char scheme[] = "Bearer ";
     const char *header = http_header(request, "Authorization");
     const char *other = request->server->options.token_header;
-    const char *text = !header ? (other ? http_header(request, other) : NULL)
-                       : strncasecmp(header, scheme, strlen(scheme)) ? NULL
-                                                                     : header + strlen(scheme);
-    http_Token given;
-    void *owner = NULL;
-    if (!text)
+    if (!header)
+        return other ? http_header(request, other) : NULL;
+    if (strncasecmp(header, scheme, strlen(scheme)) != 0)
         return NULL;
-    hash_token(text, &given);
-    for (const http_Token *token = request->server->tokens; token; token = token->next)
-        if (sodium_memcmp(given.hash, token->hash, sizeof given.hash) == 0)
-            owner = token->owner;
-    return owner;
+    return header + strlen(scheme) + strspn(header + strlen(scheme), " ");
 }
 
-static void run_route(http_Request *request, const http_Route *route, void *user)
+static void authenticate(http_Request *request)
 {
-    if (request->lacks_token) {
+    const http_Options *options = &request->server->options;
+    request->refusal = (http_Refusal){.status = 401};
+    request->lacks_token =
+        options->authenticate && !options->authenticate(request, &request->refusal, options->user);
+}
+
+static void refuse(http_Request *request, const http_Route *route)
+{
+    const http_Refusal *refusal = &request->refusal;
+    if (refusal->status == 401)
         http_set_header(request, "WWW-Authenticate", "Bearer");
-        http_fail(request, 401, "unauthorized",
+    if (*refusal->message)
+        http_fail(request, refusal->status, "unauthorized", "%s", refusal->message);
+    else
+        http_fail(request, refusal->status, "unauthorized",
                   "%s %s: %s; send a valid one in the header \"Authorization: Bearer TOKEN\"",
                   route->method, route->path,
                   http_header(request, "Authorization") ? "the token is not valid"
                                                         : "the request has no token");
+}
+
+static void run_route(http_Request *request, const http_Route *route, void *user)
+{
+    if (route->needs_token && !request->lacks_token && request->body.len)
+        authenticate(request); /* the token may have been revoked during the upload */
+    if (request->lacks_token) {
+        refuse(request, route);
     } else if (request->body_too_large) {
         http_fail(request, 413, "body_too_large", "%s %s: the body exceeds the limit of %zu bytes",
                   route->method, route->path, request->max_body_bytes);
@@ -159,16 +141,16 @@ void http_authenticate(http_Request *request)
 {
     const char *path = path_without_prefix(request);
     request->max_body_bytes = request->server->options.max_body_bytes;
-    request->token_owner = authenticate(request);
-    request->lacks_token = !request->token_owner && !request->server->options.allow_anonymous;
     for (const http_RouteTable *table = request->server->tables; table; table = table->next)
         for (const http_Route *route = table->routes; route < table->routes + table->count; route++)
             if (matches(route->path, path) && !strcmp(route->method, request->method)) {
-                request->lacks_token &= route->needs_token;
+                if (route->needs_token)
+                    authenticate(request);
                 if (table->max_body_bytes)
                     request->max_body_bytes = table->max_body_bytes;
                 return;
             }
+    request->lacks_token = true; /* no handler will read the body */
 }
 
 void http_dispatch(http_Request *request)
@@ -242,9 +224,12 @@ node_Bytes *http_body(http_Request *request)
     return &request->body;
 }
 
-void *http_token_owner(const http_Request *request)
+struct sockaddr_in6 http_client_address(const http_Request *request)
 {
-    return request->token_owner;
+    const struct sockaddr *address =
+        MHD_get_connection_info(request->mhd, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+    return request->server->options.socket_directory ? (struct sockaddr_in6){0}
+                                                     : node_address_of(address);
 }
 
 void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data)

@@ -264,7 +264,6 @@ static void free_server(http_Server *server)
         next = table->next;
         free(table);
     }
-    http_clear_tokens(server);
     dol_context_free(server->json);
     free(server);
 }

@@ -21,6 +21,12 @@ typedef struct http_Route {
     void (*handle)(http_Request *request, void *user);
 } http_Route;
 
+/* The error response for a request that may not use the routes with needs_token. */
+typedef struct http_Refusal {
+    unsigned status; /* initially 401 */
+    char message[400];
+} http_Refusal;
+
 typedef struct http_Options {
     struct sockaddr_in6 address; /* an IPv4 address is given in IPv4-mapped form */
     /* If set, the server listens on the Unix socket enr.sock in this directory, with mode 0600,
@@ -42,7 +48,10 @@ typedef struct http_Options {
     unsigned disconnect_check_ms;
     /* A prefix such as "/v1" that is removed from the path, if present, before routing; or NULL. */
     const char *optional_prefix;
-    bool allow_anonymous; /* ignore needs_token */
+    /* Decides whether a request may use a route with needs_token; if NULL, every request may. It is
+       called after the headers, so that the body of a stranger is never buffered, and again after
+       the body. If it leaves the message empty, the server supplies a message. */
+    bool (*authenticate)(http_Request *request, http_Refusal *refusal, void *user);
     /* A header that may carry the token if Authorization is absent, or NULL. */
     const char *token_header;
     /* An optional hook that runs before routing. To reject a request, it sends a response and
@@ -53,7 +62,7 @@ typedef struct http_Options {
        overloaded and internal_error. */
     void (*send_error)(http_Request *request, unsigned status, const char *code,
                        const char *message, void *user);
-    void *user; /* for admit and send_error */
+    void *user; /* for the hooks */
 } http_Options;
 
 /* ---- server ---- */
@@ -66,11 +75,6 @@ uint16_t http_port(const http_Server *server); /* useful if the address has port
 void http_add_routes(http_Server *server, const http_Route *routes, size_t count, void *user);
 /* Replaces max_body_bytes for the routes of a table that has been added. */
 void http_limit_bodies(http_Server *server, const http_Route *routes, size_t max_bytes);
-/* Registers a valid bearer token, which is copied. For requests that carry the token,
-   http_token_owner returns `owner`. */
-void http_add_token(http_Server *server, const char *token, void *owner);
-void http_clear_tokens(http_Server *server);
-void http_allow_anonymous(http_Server *server, bool is_allowed); /* changes that option */
 /* Stops accepting connections. Open connections are still served. */
 void http_stop_accepting(http_Server *server);
 /* Sends the responses that are ready, aborts all other requests and closes the server, which may be
@@ -88,8 +92,9 @@ const char *http_query(const http_Request *request, const char *name);
 /* Returns the body. `data` is never NULL, and a NUL byte follows the `len` bytes. The caller may
    modify the buffer or take it over. */
 node_Bytes *http_body(http_Request *request);
-/* Returns the owner of the request's bearer token, or NULL if it has no valid token. */
-void *http_token_owner(const http_Request *request);
+const char *http_token(const http_Request *request); /* the bearer token, or NULL */
+/* Returns the client's address, which is all zeros on a Unix socket. */
+struct sockaddr_in6 http_client_address(const http_Request *request);
 /* Registers a function that is called once, just before the request is freed. `completed` is false
  * if the client disconnected or the response was aborted. The callback runs from the event loop or
  * from http_stop, never from within another http_ function. */

@@ -14,14 +14,6 @@ typedef struct http_RouteTable {
     size_t max_body_bytes; /* or 0 for the server's limit */
 } http_RouteTable;
 
-/* A bearer token, stored as a hash so that the time taken by a comparison does not depend on the
-   token's length. */
-typedef struct http_Token {
-    uint8_t hash[32];
-    void *owner;
-    struct http_Token *next;
-} http_Token;
-
 typedef struct http_Connection {
     struct http_Connection *previous, *next;
     struct MHD_Connection *mhd;
@@ -44,7 +36,6 @@ struct http_Server {
     unsigned open_handles;
     dol_Context *json; /* scratch memory of http_respond_json */
     http_RouteTable *tables;
-    http_Token *tokens;
     http_ConnectionList idle, active; /* oldest first */
     unsigned connection_count;
     size_t total_body_bytes;
@@ -66,7 +57,7 @@ struct http_Request {
     size_t max_body_bytes;
     uint64_t arrived_ms;
     node_Bytes body;
-    void *token_owner;
+    http_Refusal refusal; /* if `lacks_token` is set */
     size_t counted_bytes; /* its part of total_body_bytes */
     bool body_too_large, is_overloaded, lacks_token, dispatched, suspended, aborted;
     void (*on_close)(void *data, bool completed);
@@ -85,7 +76,7 @@ struct http_Request {
 int http_listen(const http_Options *options);
 /* Removes the file enr.sock from `directory`. */
 void http_unlink_socket(const char *directory);
-/* Checks the token as soon as the headers have arrived. Sets token_owner and lacks_token. */
+/* Checks the token as soon as the headers have arrived. Sets lacks_token. */
 void http_authenticate(http_Request *request);
 /* Calls the handler of a request that has been read completely, or responds with an error. */
 void http_dispatch(http_Request *request);

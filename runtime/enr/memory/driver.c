@@ -128,6 +128,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
     catch_up(memory); /* with many notes, this takes too long for a running event loop */
     texts_begin(memory);
     memory_routes_begin(memory);
+    memory_partners_begin(memory);
     return memory;
 }
 
@@ -150,6 +151,7 @@ static void stop(void *state)
 {
     Memory *memory = state;
     calls_end(memory);
+    memory_partners_end(memory);
     close_database(memory);
     dol_context_free(memory->scratch);
     dol_context_free(memory->entries);

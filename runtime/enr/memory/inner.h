@@ -6,6 +6,7 @@
 #define ENR_MEMORY_INNER_H
 
 #include "enr/core/json.h"
+#include "enr/federation/federation.h"
 #include "enr/gateway/extension.h"
 #include "enr/gateway/span.h"
 #include "enr/gateway/text.h"
@@ -161,11 +162,20 @@ void memory_routes_call(const Listener *listener, http_Request *http, memory_Req
                         void (*respond)(http_Request *http, unsigned status, dol_String json));
 void mcp_handle(http_Request *http, void *listener);
 
+/* Returns what a key must allow for an operation on a space. */
+keys_caveats_Access memory_access(memory_api_Operation operation, dol_String space);
+
+/* ---- partners.c ---- */
+
+void memory_partners_begin(Memory *memory);
+void memory_partners_end(Memory *memory); /* requires that no call is left */
+
 /* ---- driver.c ---- */
 
 struct Memory {
     node_Node *node;
     Gateway *gateway;
+    Federation *federation;
     const memory_api_MemoryConfig *config;
     dol_Context *scratch; /* see memory_evaluate */
     dol_Context *entries; /* for parsing an entry, and for calls on `replica` */

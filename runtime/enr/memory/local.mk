@@ -12,6 +12,7 @@ libnode_la_SOURCES += \
     runtime/enr/memory/mcp.c \
     runtime/enr/memory/memory.h \
     runtime/enr/memory/notes.c \
+    runtime/enr/memory/partners.c \
     runtime/enr/memory/replica.c \
     runtime/enr/memory/routes.c \
     runtime/enr/memory/search.c \

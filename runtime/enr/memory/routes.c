@@ -1,24 +1,35 @@
 /* The routes /v1/memory, on the gateway and on the node's socket. */
 #include "enr/memory/inner.h"
-#include "enr/node/audit.h"
+#include "util/utf8.h"
 
-/* Decides whether a client of the gateway may read or change a space. Returns the client's name,
-   which is valid as long as the request, or NULL to refuse. */
-static const char *authorize(const Memory *memory, dol_String space, bool is_write,
-                             const http_Request *http)
+keys_caveats_Access memory_access(memory_api_Operation operation, dol_String space)
 {
-    (void)memory, (void)space, (void)is_write;
-    return gateway_client_name(http);
+    return (keys_caveats_Access){
+        .operation = {true, memory_is_write(operation) ? keys_caveats_Operation_MemoryWrite
+                                                       : keys_caveats_Operation_MemoryRead},
+        .space = {operation != OPERATION(Spaces), space}};
 }
 
 /* ---- calls ---- */
 
+typedef void Respond(http_Request *http, unsigned status, dol_String json);
+
 typedef struct Pending {
     const Listener *listener;
     http_Request *http;
-    void (*respond)(http_Request *http, unsigned status, dol_String json);
+    Respond *respond;
     memory_Call *call;
+    federation_Call *remote; /* instead of `call`, for a partner's space */
 } Pending;
+
+static void fail(http_Request *http, Respond *respond, unsigned status, const char *code,
+                 const char *message)
+{
+    node_Bytes json = {0};
+    memory_append_error(&json, code, message);
+    respond(http, status, string_of(&json));
+    node_bytes_free(&json);
+}
 
 static void on_done(void *user, unsigned status, dol_String json)
 {
@@ -32,7 +43,10 @@ static void on_close(void *user, bool completed)
 {
     Pending *pending = user;
     (void)completed;
-    memory_cancel(pending->call);
+    if (pending->remote)
+        federation_cancel(pending->remote);
+    else
+        memory_cancel(pending->call);
     free(pending);
 }
 
@@ -40,33 +54,85 @@ static bool may_list(void *user, dol_String space)
 {
     const Pending *pending = user;
     return pending->listener->is_socket ||
-           authorize(pending->listener->memory, space, false, pending->http);
+           gateway_allows(pending->listener->memory->gateway, pending->http,
+                          memory_access(OPERATION(List), space), NULL, NULL);
+}
+
+/* ---- the spaces of partners: SPACE@PARTNER ---- */
+
+static void on_remote_result(void *user, const federation_Result *result)
+{
+    char message[PROBLEM_BYTES];
+    node_Bytes json = {0};
+    gateway_format(message, sizeof message, "the partner %s: %.*s",
+                   result->status == 403 ? "has refused" : "has failed", (int)result->body.len,
+                   result->body.data);
+    memory_append_error(&json, result->status == 403 ? "forbidden_space" : "partner_unreachable",
+                        message);
+    on_done(user, result->status, result->is_json ? result->body : string_of(&json));
+    node_bytes_free(&json);
+}
+
+static federation_Call *ask_partner(Pending *pending, const memory_Request *request,
+                                    dol_String partner)
+{
+    const federation_protocol_MemoryRequest asked = {
+        .operation = dol_str(memory_api_Operation_type.cases[request->operation].name),
+        .space = {request->space.data, request->space.len - partner.len - 1},
+        .client = dol_str(*request->client ? request->client : "owner"),
+        .arguments = request->arguments};
+    return federation_ask(pending->listener->memory->federation, partner, &asked, on_remote_result,
+                          pending);
+}
+
+/* ---- authorization ---- */
+
+/* The owner of the socket may name any space, but holds no capability to cross a tier. */
+static bool authorize(const Listener *listener, http_Request *http, keys_caveats_Access access,
+                      char client[KEYS_NAME_BYTES], http_Refusal *refusal)
+{
+    if (!listener->is_socket)
+        return gateway_allows(listener->memory->gateway, http, access, client, refusal);
+    *refusal = (http_Refusal){403, "the partner is in another tier; use an API key with --tiers"};
+    if (access.foreign_tier.some)
+        keys_log_refusal(node_subsystem_state(&listener->memory->node->subsystems, CORE_CHANNEL_keys),
+                         "forbidden", "localhost", refusal->message);
+    return !access.foreign_tier.some;
 }
 
 void memory_routes_call(const Listener *listener, http_Request *http, memory_Request request,
-                        void (*respond)(http_Request *http, unsigned status, dol_String json))
+                        Respond *respond)
 {
-    Memory *memory = listener->memory;
-    bool is_write = memory_is_write(request.operation);
-    request.client = listener->is_socket || request.operation == OPERATION(Spaces)
-                         ? ""
-                         : authorize(memory, request.space, is_write, http);
-    if (!request.client) {
-        node_Bytes json = {0};
-        node_audit_refusal(memory->node, "memory_space", gateway_client_name(http));
-        memory_append_error(&json, "forbidden_space",
-                            is_write ? "the API key may not change this space; use another key"
-                                     : "the API key may not read this space; use another key");
-        respond(http, 403, string_of(&json));
-        node_bytes_free(&json);
-        return;
+    const char *end = request.space.data + request.space.len,
+               *at = memchr(request.space.data, '@', request.space.len);
+    const dol_String partner = {at ? at + 1 : end, at ? (size_t)(end - at - 1) : 0};
+    const char *tier = at ? federation_foreign_tier(listener->memory->federation, partner) : "";
+    keys_caveats_Access access = memory_access(request.operation, request.space);
+    char client[KEYS_NAME_BYTES] = "";
+    http_Refusal refusal;
+    access.partner = (dol_Option_String){at != NULL, partner};
+    access.foreign_tier = (dol_Option_String){tier && *tier, dol_str(tier ? tier : "")};
+    request.client = client;
+    if (!utf8_is_valid(request.space.data, request.space.len) ||
+        (at && !utf8_is_valid(request.arguments.data, request.arguments.len))) {
+        fail(http, respond, 400, "invalid_argument", "the space or an argument is not UTF-8");
+    } else if (!authorize(listener, http, access, client, &refusal)) {
+        fail(http, respond, refusal.status, "forbidden_space", refusal.message);
+    } else if (!tier) {
+        fail(http, respond, 404, "unknown_partner",
+             "this node borrows from no such partner; see 'enr partner list'");
+    } else {
+        Pending *pending = node_alloc(1, sizeof *pending);
+        *pending = (Pending){.listener = listener, .http = http, .respond = respond};
+        request.on_done = on_done;
+        request.may_list = may_list;
+        request.user = pending;
+        if (at)
+            pending->remote = ask_partner(pending, &request, partner);
+        else
+            pending->call = memory_call(listener->memory, &request);
+        http_on_close(http, on_close, pending);
     }
-    Pending *pending = node_alloc(1, sizeof *pending);
-    request.on_done = on_done;
-    request.may_list = may_list;
-    request.user = pending;
-    *pending = (Pending){listener, http, respond, memory_call(memory, &request)};
-    http_on_close(http, on_close, pending);
 }
 
 /* ---- REST ---- */

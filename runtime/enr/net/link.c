@@ -342,6 +342,9 @@ static bool receive_hello(Connection *connection, const uint8_t *hello, size_t l
         }
         if (!node_stream_user(stream))
             return true; /* a callback has closed the connection */
+        /* After a reset of this node, the peer goes on with its session, which has not ended. */
+        if (session == link->ended_peer_session)
+            link->ended_peer_session = 0;
         link->peer_session = session;
         link->is_new_session = true;
     }
@@ -376,7 +379,8 @@ static node_Peer *identify(const node_Links *links, const node_Stream *stream, c
 
 static bool on_key(void *user, const node_Stream *stream, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
 {
-    return identify(user, stream, mldsa) != NULL;
+    const node_Links *links = user;
+    return links->handler.introduce || identify(links, stream, mldsa);
 }
 
 static bool on_ready(void *user, node_Stream *stream)
@@ -386,6 +390,8 @@ static bool on_ready(void *user, node_Stream *stream)
     const node_PublicKey *key = node_stream_peer_key(stream);
     if (node_stream_is_stranger(stream))
         return handler->stranger_ready && handler->stranger_ready(handler->user, stream);
+    if (handler->introduce)
+        handler->introduce(handler->user, key);
     node_Peer *peer = identify(links, stream, key->mldsa);
     Link *link = peer && !memcmp(&peer->key, key, sizeof *key) ? link_of(links, peer) : NULL;
     if (!link)

@@ -51,6 +51,9 @@ typedef struct node_LinkHandler {
                    node_StreamEnd end, const char *why);
     /* A message was queued on the bulk lane. */
     void (*bulk_used)(void *user, node_Peer *peer);
+    /* For links to partners, whose keys are known only by their fingerprints. If it is set, the TLS
+       handshake accepts any key. It is then called with the proved key, before `find_member`. */
+    void (*introduce)(void *user, const node_PublicKey *key);
     /* The events of stranger streams, both inbound and outbound: see node_Listener. */
     bool (*stranger_ready)(void *user, node_Stream *stream);
     void (*stranger_message)(void *user, node_Stream *stream, const uint8_t *data, size_t len);

@@ -19,6 +19,7 @@ enum {
     TCP_TIMEOUT_MS = 5000,
     FINISH_TIMEOUT_MS = 5000,
     PROTOCOL_BYTES = 64,
+    PROTOCOL_LIST_BYTES = 4 * PROTOCOL_BYTES,
     TLS_HANDSHAKE_RECORD = 22, /* the first byte of a connection (RFC 8446, section 5.1) */
     MAX_IDLE_BUFFER_BYTES = 1 << 18
 };
@@ -126,6 +127,26 @@ void node_stream_export(const node_Stream *stream, const char *label, uint8_t *s
         abort(); /* the handshake is incomplete; continuing would use a predictable secret */
 }
 
+/* ---- the listener's list ---- */
+
+static void enter_listener(node_Stream *stream, node_Listener *listener)
+{
+    stream->listener = listener;
+    stream->next = listener->streams;
+    stream->link = &listener->streams;
+    if (stream->next)
+        stream->next->link = &stream->next;
+    listener->streams = stream;
+}
+
+static void leave_listener(node_Stream *stream)
+{
+    *stream->link = stream->next;
+    if (stream->next)
+        stream->next->link = stream->link;
+    node_strangers_remove(&stream->listener->strangers, stream);
+}
+
 /* ---- closing ---- */
 
 static void on_closed(uv_handle_t *handle)
@@ -153,10 +174,7 @@ void node_stream_fail(node_Stream *stream, node_StreamEnd end, const char *why)
         return;
     set_end(stream, end, why);
     stream->phase = CLOSED;
-    *stream->link = stream->next;
-    if (stream->next)
-        stream->next->link = stream->link;
-    node_strangers_remove(&stream->listener->strangers, stream);
+    leave_listener(stream);
     const node_Transport *transport = stream->route.transport;
     if (transport)
         transport->end(transport->user, stream->other, stream->stream_id);
@@ -287,16 +305,31 @@ void node_stream_finish(node_Stream *stream)
 
 /* ---- the handshake ---- */
 
-static void stranger_protocol(char name[PROTOCOL_BYTES])
+static void stranger_protocol(const node_Listener *listener, char name[PROTOCOL_BYTES])
 {
-    snprintf(name, PROTOCOL_BYTES, "enr-stranger/%d", MESH_FORMAT);
+    snprintf(name, PROTOCOL_BYTES, "enr-%s/%d", listener->is_for_partners ? "invited" : "stranger",
+             MESH_FORMAT);
 }
 
-static void member_protocol(const uint8_t network[NODE_NETWORK], char name[PROTOCOL_BYTES])
+/* Stores an empty string if the node is not a member yet. */
+static void member_protocol(const node_Listener *listener, char name[PROTOCOL_BYTES])
 {
     char hex[2 * NODE_NETWORK + 1];
-    sodium_bin2hex(hex, sizeof hex, network, NODE_NETWORK);
-    snprintf(name, PROTOCOL_BYTES, "enr/%d/%s", MESH_FORMAT, hex);
+    *name = 0;
+    if (listener->is_for_partners)
+        snprintf(name, PROTOCOL_BYTES, "enr-partner/%d", MESH_FORMAT);
+    else if (listener->network)
+        snprintf(name, PROTOCOL_BYTES, "enr/%d/%s", MESH_FORMAT,
+                 sodium_bin2hex(hex, sizeof hex, listener->network, NODE_NETWORK));
+}
+
+static void add_protocol(char list[PROTOCOL_LIST_BYTES], const node_Listener *listener,
+                         bool of_strangers)
+{
+    char name[PROTOCOL_BYTES];
+    size_t len = strlen(list);
+    (of_strangers ? stranger_protocol : member_protocol)(listener, name);
+    snprintf(list + len, PROTOCOL_LIST_BYTES - len, "%s%s", len && *name ? " " : "", name);
 }
 
 static bool on_peer_key(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
@@ -308,18 +341,21 @@ static bool on_peer_key(void *user, const uint8_t mldsa[CRYPTO_MLDSA_KEY])
     return !stream->key_refused;
 }
 
-/* A client offers one protocol, and a server accepts both. */
+/* A client offers one protocol, and a server accepts all of its protocols. */
 static bool start_tls(node_Stream *stream)
 {
-    char member[PROTOCOL_BYTES] = "", stranger[PROTOCOL_BYTES] = "", both[2 * PROTOCOL_BYTES];
-    if (!stream->is_stranger && stream->listener->network)
-        member_protocol(stream->listener->network, member);
-    if (stream->is_stranger || !stream->initiator)
-        stranger_protocol(stranger);
-    snprintf(both, sizeof both, "%s%s%s", member, *member && *stranger ? " " : "", stranger);
+    const node_Listener *listener = stream->listener;
+    char protocols[PROTOCOL_LIST_BYTES] = "";
+    add_protocol(protocols, listener, stream->is_stranger);
+    if (!stream->initiator)
+        add_protocol(protocols, listener, true);
+    if (!stream->initiator && listener->partners && !stream->route.transport) {
+        add_protocol(protocols, listener->partners, false);
+        add_protocol(protocols, listener->partners, true);
+    }
     stream->tls = crypto_tls_new(&(CryptoTlsOptions){.key = stream->listener->me->mldsa,
                                                      .is_server = !stream->initiator,
-                                                     .protocols = both,
+                                                     .protocols = protocols,
                                                      .accepts = on_peer_key,
                                                      .user = stream});
     if (!stream->tls)
@@ -327,15 +363,28 @@ static bool start_tls(node_Stream *stream)
     return stream->tls != NULL;
 }
 
+static bool has_protocol(const node_Stream *stream, const node_Listener *listener, bool of_strangers)
+{
+    char name[PROTOCOL_BYTES];
+    size_t len;
+    const char *selected = crypto_tls_protocol(stream->tls, &len);
+    (of_strangers ? stranger_protocol : member_protocol)(listener, name);
+    return len && len == strlen(name) && !memcmp(selected, name, len);
+}
+
+static void add_stranger(node_Stream *stream);
+
 /* Notes which protocol the client has selected. The client sends its key only after the server's
    response, so this function has run by the time on_peer_key is called. */
 static void note_protocol(node_Stream *stream)
 {
-    char stranger[PROTOCOL_BYTES];
-    size_t len;
-    const char *name = crypto_tls_protocol(stream->tls, &len);
-    stranger_protocol(stranger);
-    stream->is_stranger = len == strlen(stranger) && !memcmp(name, stranger, len);
+    node_Listener *partners = stream->listener->partners;
+    if (partners && (has_protocol(stream, partners, false) || has_protocol(stream, partners, true))) {
+        leave_listener(stream);
+        enter_listener(stream, partners);
+        add_stranger(stream);
+    }
+    stream->is_stranger = has_protocol(stream, stream->listener, true);
 }
 
 /* Builds the bytes that a proof signs. The exported value ties the proof to this connection, and
@@ -500,7 +549,6 @@ static void receive_bytes(node_Stream *stream, const void *data, size_t len)
 static node_Stream *stream_new(node_Listener *listener, bool initiator)
 {
     node_Stream *stream = node_alloc(1, sizeof *stream);
-    stream->listener = listener;
     stream->initiator = initiator;
     stream->max_received = stream->max_sent = NODE_STRANGER_MAX_BYTES;
     stream->handles = 2;
@@ -508,11 +556,7 @@ static node_Stream *stream_new(node_Listener *listener, bool initiator)
     uv_timer_init(listener->loop, &stream->timer);
     stream->tcp.data = stream->timer.data = stream->connecting.data = stream;
     uv_timer_start(&stream->timer, on_timeout, HANDSHAKE_TIMEOUT_MS, 0);
-    stream->next = listener->streams;
-    stream->link = &listener->streams;
-    if (stream->next)
-        stream->next->link = &stream->next;
-    listener->streams = stream;
+    enter_listener(stream, listener);
     return stream;
 }
 

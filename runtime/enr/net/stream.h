@@ -73,6 +73,11 @@ typedef struct node_Listener {
     uv_loop_t *loop;
     const node_Identity *me;
     const uint8_t *network; /* the network id (NODE_NETWORK bytes); NULL if not a member yet */
+    /* Whether the streams lead to nodes of partner networks. Such a listener has its own two ALPN
+       protocols, so none of its streams can be taken for a member's. */
+    bool is_for_partners;
+    /* The listener that takes over the inbound streams with those protocols, or NULL. */
+    struct node_Listener *partners;
     /* Decides, during the TLS handshake of a member stream, whether the peer may use this key. It
        must not use the stream, except to call node_stream_user. */
     bool (*accepts)(void *user, const node_Stream *stream, const uint8_t mldsa[CRYPTO_MLDSA_KEY]);

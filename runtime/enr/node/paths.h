@@ -6,6 +6,7 @@
 #ifndef ENR_NODE_PATHS_H
 #define ENR_NODE_PATHS_H
 
+#include "enr/net/interfaces.h"
 #include "enr/node/node.h"
 
 /* Sends a datagram on the peer's active path, or on its connection if no path is known to work. */
@@ -29,5 +30,7 @@ void node_paths_on_peer(node_Node *node, node_Peer *peer);
 /* Finds the best known address of a node, which may be this node: the address in use, or else the
    first announced address. Returns false if there is none. */
 bool node_peer_address(const node_Node *node, const node_Peer *peer, struct sockaddr_in6 *address);
+/* Stores the endpoints that a node, which may be this node, has announced. */
+void node_announced_endpoints(const node_Peer *peer, node_Endpoints *endpoints);
 
 #endif

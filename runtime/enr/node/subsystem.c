@@ -87,3 +87,11 @@ void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *
         if (subsystems->states[i] && drivers[i]->add_status)
             drivers[i]->add_status(subsystems->states[i], ctx, response);
 }
+
+void node_subsystems_add_health(const node_Subsystems *subsystems, dol_Context *ctx,
+                                node_api_HealthResponse *response)
+{
+    for (int i = 0; i < NODE_DRIVERS; i++)
+        if (subsystems->states[i] && drivers[i]->add_health)
+            drivers[i]->add_health(subsystems->states[i], ctx, response);
+}

@@ -35,6 +35,8 @@ typedef struct node_Driver {
     void (*write_metrics)(void *state, http_Metrics *metrics);
     /* Fills in the subsystem's part of GET /v1/status, inside a call of `ctx`. */
     void (*add_status)(void *state, dol_Context *ctx, node_api_StatusResponse *response);
+    /* The same for GET /v1/health. */
+    void (*add_health)(void *state, dol_Context *ctx, node_api_HealthResponse *response);
 } node_Driver;
 
 #define SUBSYSTEM(name, channel) extern const node_Driver name##_driver;
@@ -66,5 +68,7 @@ void node_subsystems_every_second(node_Subsystems *subsystems);
 void node_subsystems_write_metrics(const node_Subsystems *subsystems, http_Metrics *metrics);
 void node_subsystems_add_status(const node_Subsystems *subsystems, dol_Context *ctx,
                                 node_api_StatusResponse *response);
+void node_subsystems_add_health(const node_Subsystems *subsystems, dol_Context *ctx,
+                                node_api_HealthResponse *response);
 
 #endif

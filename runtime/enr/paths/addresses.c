@@ -155,6 +155,14 @@ node_Addresses paths_addresses_of(const paths_Peer *peer)
     return usable;
 }
 
+void node_announced_endpoints(const node_Peer *peer, node_Endpoints *endpoints)
+{
+    const paths_Peer *state = peer->paths;
+    endpoints->count = state ? state->names.count : 0;
+    for (size_t i = 0; i < endpoints->count; i++)
+        strcpy(endpoints->list[i], state->names.list[i].endpoint);
+}
+
 /* Stores the addresses of this node's announcement, which a newer one is about to replace. */
 static void remember_addresses(node_Paths *paths, const paths_Names *names)
 {

@@ -86,6 +86,11 @@ static void hit(sim_World *world, uint32_t number, sim_Node *node, sim_Time unti
         world->hostile_credits += world->plan.balance + node->earned;
         sim_schedule(world, world->now, SIM_HOSTILE, node);
         break;
+    case KIND(AbuseApiKey):
+        fault->effects += sim_is_alive(node);
+        if (sim_is_alive(node))
+            sim_use_key(world, node, chaos_scenarios_ABUSED_TOKENS);
+        break;
     case KIND(DrainCredits):
         sim_schedule(world, world->now, SIM_DRAIN, node)->from = number;
         return;
@@ -153,6 +158,8 @@ void sim_heal(sim_World *world, uint32_t number)
             restore_image(world, &world->faults[number], node);
         if (kind == KIND(SendArbitraryMessages))
             sim_revoke(world, node);
+        if (kind == KIND(AbuseApiKey) && sim_is_alive(node))
+            sim_report_key(world, node);
         if (kind == KIND(CutPower))
             sim_restore_power(world, node);
         if (kind == KIND(JumpClock) || kind == KIND(BootWithWrongClock))

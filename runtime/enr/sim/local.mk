@@ -9,6 +9,7 @@ libsim_la_SOURCES += \
     runtime/enr/sim/hostile.c \
     runtime/enr/sim/household.c runtime/enr/sim/household.h \
     runtime/enr/sim/inner.h \
+    runtime/enr/sim/keys.c \
     runtime/enr/sim/machines.c \
     runtime/enr/sim/market.c \
     runtime/enr/sim/network.c \

@@ -226,6 +226,12 @@ bool sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const vo
 /* Returns the number of live nodes that run the service of sim_Config.service_replicas. */
 uint32_t sim_service_replicas(const sim_World *world);
 
+/* Make a running node serve or report the API key of the action AbuseApiKey. */
+void sim_use_key(sim_World *world, sim_Node *node, uint64_t tokens);
+void sim_report_key(sim_World *world, sim_Node *node);
+/* Must be called inside dol_call. */
+chaos_observation_KeyView sim_view_key(dol_Context *ctx, sim_World *world, const sim_Node *node);
+
 /* The protocols that a network drops. */
 typedef enum sim_Cut { SIM_CUT_NONE, SIM_CUT_UDP, SIM_CUT_TCP, SIM_CUT_ALL } sim_Cut;
 /* Sets what one of the sim_Config.networks drops in the direction from `from` to `to`. */

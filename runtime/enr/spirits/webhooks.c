@@ -30,13 +30,36 @@ static bool is_embedded(const http_Request *http)
     return site && !strcmp(site, "cross-site") && !http_header(http, "Origin");
 }
 
+/* Responds with an error unless the request's API key covers the Spirit, which may be unknown. */
+static bool check_key(Spirits *spirits, http_Request *http, const Spirit *spirit, dol_String label)
+{
+    char names[2][LABEL_BYTES + 1];
+    http_Refusal refusal;
+    gateway_format(names[0], sizeof names[0], "%.*s", (int)label.len, label.data);
+    if (spirit) {
+        gateway_format(names[0], sizeof names[0], "%s", spirit->name);
+        gateway_format(names[1], sizeof names[1], "%s@%s", spirit->name,
+                       node_name_of(&spirits->node->peers, spirit->owner));
+    }
+    const keys_caveats_Access access = {
+        .operation = {true, keys_caveats_Operation_RunSpirit},
+        .spirit = {(dol_String[]){dol_str(names[0]), dol_str(names[spirit != NULL])}, 2, 0}};
+    bool ok = gateway_allows(spirits->gateway, http, access, NULL, &refusal);
+    if (!ok)
+        http_fail(http, refusal.status, "forbidden", "%s", refusal.message);
+    return ok;
+}
+
 static void handle(http_Request *http, void *user)
 {
     Spirits *spirits = user;
     char error[ERROR_BYTES];
-    const char *label = http_path(http) + strlen(WEBHOOK_PREFIX);
-    Spirit *spirit = registry_find(spirits, (dol_String){label, strcspn(label, "/")}, true, error);
+    const char *path = http_path(http) + strlen(WEBHOOK_PREFIX);
+    const dol_String label = {path, strcspn(path, "/")};
+    Spirit *spirit = registry_find(spirits, label, true, error);
     Run *run;
+    if (!check_key(spirits, http, spirit, label))
+        return;
     if (is_embedded(http))
         http_fail(http, 403, "forbidden_origin", "another web site may not start a Spirit");
     else if (!spirit)

@@ -10,8 +10,8 @@ PORTS = itertools.cycle(range(FIRST_PORT, FIRST_PORT + 100))
 IDS, CASES, OPEN = itertools.count(1), [], []
 WORDS = [f"w{i} " for i in range(20)]
 TEXT, QUESTION = "".join(WORDS), "Say something. " * 40
-KEYS = {"keys": "ann key-ann 300\nbob key-bob\n"}
-ANN, BOB = {"Authorization": "Bearer key-ann"}, {"Authorization": "Bearer key-bob"}
+KEYS = {"ann": ["--credits-per-day", "300"], "bob": ["--cloud"]}  # the options of `enr key add`
+ANN, BOB = {"Authorization": "ann"}, {"Authorization": "bob"}  # see with_key
 DONE = b"data: [DONE]\n\n"
 
 
@@ -36,6 +36,25 @@ def until(condition, seconds=60):
     while not condition() and time.time() < end:
         time.sleep(0.03)
     return condition()
+
+
+def avoid_midnight(seconds=120):
+    """Daily limits are reset at 00:00 UTC, so a check that begins just before then has to wait."""
+    left = 86400 - time.time() % 86400
+    time.sleep(left + 1 if left < seconds else 0)
+
+
+def add_keys(config, keys):
+    """Adds API keys on a running admin, and returns them by name."""
+    avoid_midnight(120 if keys else 0)
+    return {name: subprocess.run([ENR, "key", "add", name, *options, "--config", config], check=True,
+                                 capture_output=True, text=True).stdout.strip()
+            for name, options in dict(keys).items()}
+
+
+def with_key(headers, keys):
+    """Replaces the name of a key in the headers by the key."""
+    return {name: "Bearer " + keys[value] if value in keys else value for name, value in dict(headers).items()}
 
 
 # ---- providers ----
@@ -184,13 +203,16 @@ class Answer:
 
 
 class Gateway:
-    """`enr gateway` in front of providers, which are named p0, p1 and so on."""
+    """`enr gateway` in front of providers, which are named p0, p1 and so on. With `keys`, it is a
+    node instead."""
 
-    def __init__(self, *providers, settings="", files=(), env=(), port=None, node="", wait=True):
+    def __init__(self, *providers, settings="", files=(), env=(), port=None, node="", wait=True, keys=()):
         self.folder, self.port = tempfile.mkdtemp(), port or free_port()
-        settings += '\nkeys_file = "keys"' if "keys" in files else ""
-        text = (f'[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n{node}\n'
-                f'[gateway]\naddress = "127.0.0.1:{self.port}"\ndiscover_ports = []\n{settings}\n')
+        self.command, self.keys = "node" if keys else "gateway", {}
+        text = f'[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n{node}\n'
+        if keys:
+            text, settings = self.found_network(), settings + "\nrequire_key = true"
+        text += f'[gateway]\naddress = "127.0.0.1:{self.port}"\ndiscover_ports = []\n{settings}\n'
         for i, provider in enumerate(providers):
             text += f'[[gateway.providers]]\nname = "p{i}"\nurl = "{provider.url}"\n{provider.toml}\n'
         for name, content in {"enr.toml": text, **dict(files)}.items():
@@ -198,12 +220,21 @@ class Gateway:
         self.env = {**{k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}, **dict(env)}
         self.start()
         OPEN.append(self)
-        if wait and not until(lambda: self.log().count("\n") > len(providers)):
+        if wait and not until(lambda: self.log().count(" gateway.") > len(providers)):
             raise RuntimeError("the gateway does not start: " + self.log())
+        self.keys = add_keys(self.folder + "/enr.toml", keys)
+
+    def found_network(self):
+        """Returns the new node's settings."""
+        port, http = [one for one in {free_port() for _ in range(3)} if one != self.port][:2]
+        subprocess.run([ENR, "init", "--data-dir", self.folder, "--address", f"127.0.0.1:{port}",
+                        "--http", f"127.0.0.1:{http}"], check=True, capture_output=True)
+        with open(self.folder + "/enr.toml") as file:
+            return file.read()
 
     def start(self):
         with open(self.folder + "/log", "w") as log:
-            self.process = subprocess.Popen([ENR, "gateway", "--config", self.folder + "/enr.toml"],
+            self.process = subprocess.Popen([ENR, self.command, "--config", self.folder + "/enr.toml"],
                                             stderr=log, env=self.env)
 
     def write(self, name, content):
@@ -228,7 +259,7 @@ class Gateway:
     def send(self, body=None, path="/v1/chat/completions", method="POST", headers=(), timeout=60):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=timeout)
         connection.request(method, path, json.dumps(body).encode() if isinstance(body, dict) else body,
-                           dict(headers))
+                           with_key(headers, self.keys))
         return connection
 
     def ask(self, *more, **named):
@@ -241,7 +272,7 @@ class Gateway:
 
     def total(self, what):
         """The sum of a number in /status over all providers."""
-        status = json.loads(self.ask(None, "/status", "GET", BOB).raw)
+        status = json.loads(self.ask(None, "/status", "GET", BOB if self.keys else ()).raw)
         return sum(provider[what] for provider in status["providers"])
 
     def close(self):
@@ -287,7 +318,7 @@ PRICE = "price_per_1k_tokens = 1000"  # one credit for a token; an answer of the
 
 @case
 def a1_stream_without_include_usage_is_charged():
-    gateway = Gateway(Stub(toml=PRICE), files=KEYS)
+    gateway = Gateway(Stub(toml=PRICE), keys=KEYS)
     answers = [gateway.ask(chat(stream=True), headers=ANN) for _ in range(10)]
     served, credits = sum(a.status == 200 for a in answers), gateway.total("credits")
     assert served <= 3 and credits >= 85, f"a budget for 2 answers gave {served}; {credits} credits were charged"
@@ -296,7 +327,7 @@ def a1_stream_without_include_usage_is_charged():
 
 @case
 def a2_hanging_up_before_the_usage_chunk_is_charged():
-    gateway = Gateway(Stub(lambda c: (c.stream(c.events()[:-2], end=False), time.sleep(60)), PRICE), files=KEYS)
+    gateway = Gateway(Stub(lambda c: (c.stream(c.events()[:-2], end=False), time.sleep(60)), PRICE), keys=KEYS)
     connection = gateway.send(chat(stream=True, stream_options={"include_usage": True}), headers=ANN)
     response = connection.getresponse()
     while b'"stop"' not in response.readline():
@@ -308,7 +339,7 @@ def a2_hanging_up_before_the_usage_chunk_is_charged():
 
 @case
 def a3_concurrent_requests_keep_the_budget():
-    gateway = Gateway(Stub(slow(0.1), PRICE + "\nmax_concurrency = 2"), files=KEYS)
+    gateway = Gateway(Stub(slow(0.1), PRICE + "\nmax_concurrency = 2"), keys=KEYS)
     together(30, lambda _: gateway.ask(chat(max_tokens=20), headers=ANN))
     credits = gateway.total("credits")
     assert 0 < credits <= 300 + 2 * 170, f"{credits} credits were spent of a budget of 300, with 2 slots"
@@ -324,7 +355,7 @@ def a4_usage_is_found_before_a_long_field():
 @case
 def a5_disconnecting_before_any_output_costs_the_prompt():
     stub, body = Stub(slow(60), PRICE), chat()
-    gateway = Gateway(stub, files=KEYS)
+    gateway = Gateway(stub, keys=KEYS)
     connection = gateway.send(body, headers=ANN)
     assert until(lambda: stub.calls)
     connection.close()
@@ -343,7 +374,7 @@ def a6_a_batch_is_not_charged_as_its_first_prompt():
 def a7_every_limit_is_reserved():
     for limits in {"n_predict": 1000}, {"n": 1000}, {"max_completion_tokens": 2**64 - 1}:
         stub = Stub(lambda c: (time.sleep(0.2), c.whole(200, {"usage": {"total_tokens": 1000}})), PRICE)
-        gateway = Gateway(stub, files=KEYS)
+        gateway = Gateway(stub, keys=KEYS)
         together(4, lambda _: gateway.ask(chat("hi", max_tokens=1, **limits), headers=ANN))
         assert len(stub.calls) == 1, f"{len(stub.calls)} requests with {limits}"
 
@@ -351,7 +382,7 @@ def a7_every_limit_is_reserved():
 @case
 def a8_an_error_does_not_reveal_unpaid_output():
     stub = Stub(lambda c: c.whole(500, {"error": {"message": "Failed to parse: " + TEXT}}), PRICE)
-    answer = Gateway(stub, files=KEYS).ask(chat(), headers=ANN)
+    answer = Gateway(stub, keys=KEYS).ask(chat(), headers=ANN)
     assert answer.status >= 500 and TEXT.encode() not in answer.raw, answer
 
 
@@ -432,7 +463,7 @@ def d2_one_clients_bad_requests_do_not_send_others_to_the_cloud():
     def local(call):
         bad = call.body["messages"][0]["content"] == "bad"
         call.whole(500, {"error": {"message": "this model takes no images"}}) if bad else fine(call)
-    gateway = Gateway(Stub(local), Stub(toml=CLOUD, models=["small"]), files=KEYS)
+    gateway = Gateway(Stub(local), Stub(toml=CLOUD, models=["small"]), keys=KEYS)
     together(4, lambda _: gateway.ask(chat("bad"), headers=ANN))
     answer = gateway.ask(chat("private"), headers=BOB)
     assert answer.header("X-Enr-Provider") == "p0", "the local machine is well, and the cloud got the next prompt"
@@ -536,9 +567,9 @@ def f7_the_names_of_one_model_fail_over():
 
 
 @case
-def f8_only_listed_keys_reach_the_cloud():
+def f8_only_keys_that_allow_it_reach_the_cloud():
     cloud = Stub(toml=CLOUD, models=["small"])
-    gateway = Gateway(cloud, settings='cloud_clients = ["bob"]', files=KEYS)
+    gateway = Gateway(cloud, keys=KEYS)
     assert [gateway.ask(chat(model=name), headers=ANN).status for name in ("m", "small")] == [404, 403]
     assert not cloud.calls and gateway.ask(chat(), headers=BOB).status == 200
 
@@ -553,7 +584,7 @@ def f6_one_model_can_be_retrieved():
 
 @case
 def g1_the_cache_is_separate_for_each_key():
-    gateway = Gateway(Stub(), settings="cache_size_mb = 1", files=KEYS)
+    gateway = Gateway(Stub(), settings="cache_size_mb = 1", keys=KEYS)
     gateway.ask(chat(), headers=ANN)
     assert not gateway.ask(chat(), headers=BOB).header("X-Enr-Cache"), "bob got the answer of ann, marked as a hit"
 
@@ -597,7 +628,7 @@ def h5_streams_tell_nginx_not_to_buffer():
 
 @case
 def h6_the_key_is_checked_before_the_body_is_read():
-    with socket.create_connection(("127.0.0.1", Gateway(Stub(), files=KEYS).port), 60) as client:
+    with socket.create_connection(("127.0.0.1", Gateway(Stub(), keys=KEYS).port), 60) as client:
         client.sendall(b"POST /v1/chat/completions HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\n"
                        b"Content-Length: 30000000\r\n\r\n")
         line = client.recv(200).split(b"\r\n")[0]
@@ -643,12 +674,12 @@ def h10_https_uses_the_users_certificate():
 # ---- I. Changing the configuration ----
 
 @case
-def i1_sighup_reads_the_keys_again():
-    gateway = Gateway(Stub(), files=KEYS)
-    gateway.write("keys", "malformed\n")
-    assert not gateway.reload() and gateway.ask(chat(), headers=ANN).status == 200
-    gateway.write("keys", "bob key-bob\n")
-    assert gateway.reload() and [gateway.ask(chat(), headers=key).status for key in (ANN, BOB)] == [401, 200]
+def i1_sighup_applies_require_key():
+    gateway = Gateway(Stub(), keys=KEYS)
+    gateway.edit("require_key = true", "require_key = 5")
+    assert not gateway.reload() and gateway.ask(chat()).status == 401
+    gateway.edit("require_key = 5", "")
+    assert gateway.reload() and gateway.ask(chat()).status == 200
 
 
 @case
@@ -672,11 +703,11 @@ def i3_a_stream_outlives_the_removal_of_its_provider():
 
 @case
 def i2_a_second_gateway_on_the_same_port_fails():
-    old = Gateway(Stub(), files=KEYS)
-    new = Gateway(Stub(), files={"keys": "bob key-bob\n"}, port=old.port, wait=False)
+    old = Gateway(Stub())
+    new = Gateway(Stub(models=["other"]), port=old.port, wait=False)
     until(lambda: new.process.poll() is not None)
-    statuses = [old.ask(chat(), headers=ANN).status for _ in range(20)]
-    assert new.process.poll(), f"both run; ann's key works {statuses.count(200)} times of 20"
+    statuses = [old.ask(chat()).status for _ in range(20)]
+    assert new.process.poll(), f"both run; the first one's model works {statuses.count(200)} times of 20"
 
 
 # ---- J. Ollama's API ----
@@ -789,11 +820,12 @@ def k4_provoked_error_events_do_not_send_others_to_the_cloud():
 
 
 @case
-def k5_a_second_key_does_not_renew_a_quota():
-    gateway = Gateway(Stub(toml=PRICE), files=KEYS)
+def k5_a_narrowed_key_does_not_renew_a_quota():
+    gateway = Gateway(Stub(toml=PRICE), keys=KEYS)
     assert [gateway.ask(chat(), headers=ANN).status for _ in range(3)] == [200, 200, 429]
-    gateway.write("keys", "ann key-ann 300\nann key-bob 300\n")
-    assert gateway.reload() and gateway.ask(chat(), headers=BOB).status == 429
+    gateway.keys["bob"] = subprocess.check_output(
+        [ENR, "key", "narrow", gateway.keys["ann"], "--credits-per-day", "9000"], text=True).strip()
+    assert gateway.ask(chat(), headers=BOB).status == 429
 
 
 @case

@@ -270,15 +270,6 @@ def health_checks_detect_failure_and_recovery(gateway, a):
     assert until(lambda: presence() == "Offline")
 
 
-@setting(("a", stub.fine, {}), settings='keys_file = "keys"',
-         files={"keys": "# clients\nada key-of-ada\n"})
-def keys_are_needed(gateway, a):
-    assert ask(gateway, chat())[0].status == 401
-    assert ask(gateway, chat(), headers={"Authorization": "Bearer key-of-bo"})[0].status == 401
-    assert ask(gateway, chat(), headers={"Authorization": "Bearer key-of-ada"})[0].status == 200
-    assert "Authorization" not in a.seen[0][1] and "key-of" not in gateway.said()
-
-
 @setting(("a", stub.fine, {}))
 def invalid_requests_get_errors(gateway, a):
     cases = [(b"{", 400, "not valid JSON"), (b"[" * 100000, 400, "not valid JSON"), (b"{}", 400, "'model'"),
@@ -429,27 +420,6 @@ def responses_are_cached(gateway, a):
     assert len(a.seen) == asked + 1
 
 
-def budgets_are_enforced():
-    provider = Stub()
-    home = os.path.join(directory, "budgets")
-    ada, bo = ({"Authorization": f"Bearer key-of-{name}"} for name in ("ada", "bo"))
-    try:
-        for expected in ([200, 200, 429], [429, 429, 429]):  # 8 credits each, also after a restart
-            gateway = Gateway(home, [("a", provider, "price_per_1k_tokens = 1000")], 'keys_file = "keys"',
-                              {"keys": "ada key-of-ada 10\nbo key-of-bo\n"})
-            assert [ask(gateway, chat(), headers=ada)[0].status for _ in range(3)] == expected
-            assert b"has exhausted its budget of 10 credits" in ask(gateway, chat(), headers=ada)[1]
-            assert ask(gateway, chat(), headers=bo)[0].status == 200
-            assert gateway.stop() == 0
-        gateway = Gateway(home, [("a", provider, "price_per_1k_tokens = 1000")], 'keys_file = "keys"',
-                          {"keys": "bo key-of-bo 99\n", "gateway.spent": "bo 99\n"})  # of format 7
-        assert ask(gateway, chat(), headers=bo)[0].status == 429
-        assert not os.path.exists(os.path.join(home, "gateway.spent"))
-    finally:
-        gateway.process.kill()
-        provider.stop()
-
-
 def a_loop_of_gateways_ends():
     class Place:
         def __init__(self):
@@ -509,7 +479,7 @@ def a_node_runs_its_gateway():
         provider.stop()
 
 
-tests += [budgets_are_enforced, a_loop_of_gateways_ends, a_node_runs_its_gateway]
+tests += [a_loop_of_gateways_ends, a_node_runs_its_gateway]
 wanted = sys.argv[2:]
 for test in tests:
     name = test.__name__.replace("_", " ")

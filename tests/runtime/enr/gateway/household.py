@@ -4,7 +4,7 @@ import json
 import signal
 import threading
 
-from cases import Answer, Stub, chat, fine
+from cases import Answer, Stub, add_keys, chat, fine, with_key
 from lab import TIMEOUT_S, expect, request, until
 
 TOKENS = 170  # of one answer of the stub
@@ -20,20 +20,23 @@ def engine(lab, answer=fine, models=("m",), owner="llamacpp", slots=4):
     return stub
 
 
-def machine(lab, name, *engines, settings="", rights=(), files=(), measures=False):
-    """Starts a node. The first one founds the network. Unless it `measures` their speed, its
-    engines receive only the requests of the check."""
+def machine(lab, name, *engines, settings="", rights=(), files=(), measures=False, keys=(),
+            founder=None, founds=False):
+    """Starts a node. It joins `founder` or else the first node, unless it `founds` a network. Unless
+    it `measures` their speed, its engines receive only the requests of the check. With `keys`, which
+    the founder adds, it requires a key."""
     port = lab.port()
     text = (f'\n[gateway]\naddress = "127.0.0.1:{port}"\ncheck_interval = "1s"\n'
-            f"measure_speed = {json.dumps(measures)}\n"
+            f"measure_speed = {json.dumps(measures)}\n" + ("require_key = true\n" if keys else "") +
             f"discover_ports = {[stub.server_port for stub in engines]}\n{settings}\n")
     options = {"start": False, "options": ["--name", name]}
-    node = (lab.join(lab.nodes[0], text, rights=rights, **options) if lab.nodes
-            else lab.found(text, **options))
+    founder = founder or (lab.nodes[0] if lab.nodes and not founds else None)
+    node = lab.join(founder, text, rights=rights, **options) if founder else lab.found(text, **options)
     for file, content in dict(files).items():
         node.write(file, content)
     expect(node.start(), "a node does not start")
-    node.gateway, node.name = port, name
+    node.gateway, node.name, node.keys = port, name, add_keys(founder.config if founder else node.config, keys)
+    expect(until(lambda: len(node.status()["api_keys"]["keys"]) >= len(keys)), "the keys do not arrive")
     return node
 
 
@@ -48,7 +51,7 @@ def await_providers(node, count):
 
 def send(node, body, path="/v1/chat/completions", headers=()):
     connection = http.client.HTTPConnection("127.0.0.1", node.gateway, timeout=2 * TIMEOUT_S)
-    connection.request("POST", path, json.dumps(body), {"Connection": "close", **dict(headers)})
+    connection.request("POST", path, json.dumps(body), {"Connection": "close", **with_key(headers, node.keys)})
     return connection.getresponse()
 
 

@@ -50,7 +50,7 @@ def neither_side_gets_around_the_limit_of_a_request(lab):
         call.stream([call.event({"content": "x" * 20_000})], end=False)
         call.die()
     stubs = [engine(lab, floods) for _ in range(3)]
-    buyer = machine(lab, "buyer", settings='keys_file = "keys"', files=KEYS)
+    buyer = machine(lab, "buyer", keys=KEYS)
     seller = machine(lab, "seller", *stubs, settings=PRICE)
     await_providers(buyer, 3)
     await_status(buyer, 429, headers=ANN, max_tokens=96_000)

@@ -1,7 +1,6 @@
 """Priced models under load. See paid_load.sh."""
 import json
 import resource
-import sqlite3
 import threading
 
 from cases import BOB, PRICE, Answer, chat, fine, together
@@ -17,8 +16,8 @@ def tokens_credits_and_budgets_agree_under_faults(lab):
     stalls, _ = stalling(lab)
     stub = engine(lab, lambda call: (stalls if "user" in call.body else fine)(call), slots=48)
     seller = machine(lab, "seller", stub, settings=PRICE, rights=["--guest"])
-    buyer = machine(lab, "buyer", settings='trust_guests = true\nkeys_file = "keys"',
-                    rights=["--guest"], files={"keys": "bob key-bob 900000\n"})
+    buyer = machine(lab, "buyer", settings="trust_guests = true", rights=["--guest"],
+                    keys={"bob": ["--credits-per-day", "900000"]})
     expect(until(lambda: voters[0].pay(buyer.id, 400_000) == "paid"), "the founder cannot pay")
     await_providers(buyer, 1)
 
@@ -46,8 +45,9 @@ def tokens_credits_and_budgets_agree_under_faults(lab):
     expect(len(survivors) == 2 and len(stub.calls) == 1000, f"{len(stub.calls)} requests ran")
     await_balance(survivors[0], seller, sum(served))
     buyer.stop()
-    spending = sqlite3.connect(buyer.directory + "/local.db").execute("SELECT key, value FROM entries")
-    expect(list(spending) == [("bob", sum(served).to_bytes(8, "little"))], "the budget disagrees")
+    buyer.start()
+    (key,) = buyer.status()["api_keys"]["keys"]
+    expect(key["today"]["credits"] == sum(served), f"the key's usage disagrees: {key}")
 
 
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)

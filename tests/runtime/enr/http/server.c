@@ -67,6 +67,12 @@ static void defer(http_Request *request, void *user)
     http_on_close(request, on_close, user);
 }
 
+static bool authenticate(http_Request *request, http_Refusal *refusal, void *user)
+{
+    (void)refusal, (void)user;
+    return http_token(request) && !strcmp(http_token(request), "second");
+}
+
 static void send_error(http_Request *request, unsigned status, const char *code,
                        const char *message, void *user)
 {
@@ -94,16 +100,14 @@ static int set_up(void **state)
                                                      .max_connections = 10,
                                                      .disconnect_check_ms = 5,
                                                      .optional_prefix = "/v1",
-                                                     .send_error = send_error});
+                                                     .authenticate = authenticate,
+.send_error = send_error});
     assert_non_null(f->server);
     http_add_routes(f->server, routes, DOL_COUNT(routes), f);
-    http_add_token(f->server, "second", f);
-    http_add_token(f->server, "first", &f->client);
     f->client = socket(AF_INET6, SOCK_STREAM, 0);
     assert_int_equal(connect(f->client, address, len), 0);
     assert_int_equal(write(f->client, request, strlen(request)), strlen(request));
     RUN_UNTIL(f, f->request);
-    assert_ptr_equal(http_token_owner(f->request), f);
     return 0;
 }
 

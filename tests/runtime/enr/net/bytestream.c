@@ -264,6 +264,25 @@ static void test_exceeding_the_window_resets_the_link(void **state)
     assert_failed(&client, "restarted");
 }
 
+/* The peer keeps its session, which this node must not take for that of a second machine. */
+static void test_streams_work_after_a_local_reset(void **state)
+{
+    World *world = *state;
+    Host *a = world->hosts, *b = a + 1;
+    for (int round = 0; round < 3; round++) {
+        Client client = {.total = 1000};
+        client.stream = node_bytestream_open(a->streams, host_peer(a, b), "echo", on_event, &client);
+        world_advance(world, 3000);
+        assert_null(client.stream);
+        assert_int_equal(client.response.len, client.total);
+        node_bytes_free(&client.response);
+        host_peer(a, b)->revoked = true;
+        node_links_recheck(a->links);
+        host_peer(a, b)->revoked = false;
+        world_advance(world, 1000);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -276,6 +295,7 @@ int main(void)
         WORLD_TEST(test_refusals),
         WORLD_TEST(test_early_close_is_a_reset),
         WORLD_TEST(test_restart_and_revocation),
+        WORLD_TEST(test_streams_work_after_a_local_reset),
         WORLD_TEST(test_exceeding_the_window_resets_the_link)};
     signal(SIGPIPE, SIG_IGN);
     return cmocka_run_group_tests(tests, NULL, NULL);

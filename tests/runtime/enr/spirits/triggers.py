@@ -3,7 +3,7 @@ import concurrent.futures
 import json
 import os
 
-from cases import BOB, KEYS
+from cases import ANN, BOB, with_key
 from household import ask, await_providers, engine, machine, reload
 from lab import check, expect, main, request
 from projects import build, deploy, example, has, project, run, succeeds
@@ -18,7 +18,7 @@ def cloud(stub):
 
 @check
 def a_route_has_its_request_and_a_transactional_store(lab):
-    node = machine(lab, "laptop", settings='keys_file = "keys"', files=KEYS)
+    node = machine(lab, "laptop", keys={"ann": ["--spirits", "other"], "bob": ["--spirits", "count@*"]})
     deploy(node, project(lab, "count", """
         _ = store_set("n", store_get("n") + "x")
         if input == "trap" { trap("no") }
@@ -27,8 +27,9 @@ def a_route_has_its_request_and_a_transactional_store(lab):
         """, 'capabilities = ["store"]\n[limits]\nconcurrency = 1\n[triggers]\nhttp = true'))
 
     def send(body, headers=BOB):
-        return request(node.gateway, "PUT", "/spirits/count/a?q=b", body, headers, seconds=120)
-    expect([send("", {})[0], send("trap")[0], send(b"\xff")[0]] == [401, 500, 400], "a bad request succeeds")
+        return request(node.gateway, "PUT", "/spirits/count/a?q=b", body, with_key(headers, node.keys), seconds=120)
+    expect([send("", {})[0], send("", ANN)[0], send("trap")[0], send(b"\xff")[0]] == [401, 403, 500, 400],
+           "a bad request succeeds")
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         responses = sorted((status, body.decode()) for status, body, _ in pool.map(send, [""] * 8))
     expect(responses == [(201, "PUT,/a,b,," + "x" * n) for n in range(1, 9)], str(responses))
@@ -36,7 +37,6 @@ def a_route_has_its_request_and_a_transactional_store(lab):
     succeeds(node.enr("backup", node.directory + ".copy"))
     os.rename(node.directory, node.directory + ".lost")
     os.rename(node.directory + ".copy", node.directory)
-    node.write("keys", KEYS["keys"])
     node.start()
     expect(send("")[1].endswith(b"," + b"x" * 9), "a write is lost")
 

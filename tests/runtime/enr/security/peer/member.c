@@ -64,6 +64,8 @@ static void on_input(uv_poll_t *input, int status, int events)
 node_Links *__wrap_node_links_new(uv_loop_t *loop, const node_Identity *me, const uint8_t *network,
                                   const node_LinkHandler *handler)
 {
+    if (handler->introduce) /* the links to partners */
+        return __real_node_links_new(loop, me, network, handler);
     node_LinkHandler hooked = peer_state.handler = *handler;
     hooked.message = on_message;
     hooked.datagram = on_datagram;

@@ -1,0 +1,230 @@
+/* enr share, enr federate and enr partner: lend to and borrow from other networks. */
+#include "enr/cli/access.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#define COMMON_OPTIONS                                                                    \
+    "  -c, --config FILE        configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
+    "  -j, --json               print the result as JSON\n"                                \
+    "  -h, --help               show this help\n"                                          \
+    "\n"                                                                                  \
+    "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n"
+
+static const char share_usage[] =
+    "usage: enr share NAME [--models LIST] [--spaces LIST] [--blocks] [OPTION]...\n"
+    "\n"
+    "Prints an invitation with which another network can use some of this network's resources,\n"
+    "without becoming a member. NAME is your name for that partner. The invitation can be used\n"
+    "once, within 24 hours, and the partner must be able to reach this node's TCP port. Run the\n"
+    "command on an admin. 'enr partner end NAME' ends the share.\n"
+    "\n"
+    "options (LIST has names or patterns such as 'qwen*', separated by commas):\n"
+    "      --models LIST        share these models\n"
+    "      --spaces LIST        share these memory spaces\n"
+    "      --blocks             share the list of blocked addresses\n"
+    "      --tokens-per-day N   at most N tokens on each UTC day\n"
+    "      --credits-per-day N  the same for the credits that this network pays for priced models\n"
+    "      --until TIME         end after a duration such as 30d, or at a date or time\n"
+    "      --only LIST          only chat, embeddings, memory, memory-read, memory-write\n"
+    "      --tier TIER          the partner's tier (default: this network's tier)\n"
+    "      --cross-tier         allow the share although the tiers differ\n" COMMON_OPTIONS;
+
+static const char federate_usage[] =
+    "usage: enr federate INVITATION [OPTION]...\n"
+    "\n"
+    "Accepts an invitation that 'enr share' has printed in another network. Its models then appear\n"
+    "at every node of this network. The partner can read the prompts, so only API keys that were\n"
+    "added with --partners reach it. Run the command on an admin.\n"
+    "\n"
+    "options:\n"
+    "      --name NAME          your name for the partner (default: the name of its node)\n"
+    "      --tier TIER          the partner's tier (default: this network's tier)\n"
+    "      --accept-blocks      also block the addresses that the partner blocks\n" COMMON_OPTIONS;
+
+static const char partner_usage[] =
+    "usage: enr partner list\n"
+    "       enr partner end NAME [--lending | --borrowing]\n"
+    "       enr partner tier NAME TIER\n"
+    "       enr partner tier --own TIER\n"
+    "\n"
+    "Lists and ends the partnerships that 'enr share' and 'enr federate' have begun. A tier is a\n"
+    "label that you give to a partner or to your own network. Traffic with a partner in another\n"
+    "tier needs a share with --cross-tier, or an API key with --tiers.\n"
+    "\n"
+    "options:\n"
+    "      --lending            end only what this network shares with the partner\n"
+    "      --borrowing          end only what the partner shares with this network\n"
+    "      --own                set the tier of this network\n" COMMON_OPTIONS;
+
+enum { OFFER_TIMEOUT_MS = 5000, OFFER_INTERVAL_MS = 100 };
+
+/* ---- enr share ---- */
+
+static void print_invitation(const AccessCommand *command, const JsonValue *invited)
+{
+    fprintf(stderr, "Shared with %s: ", client_string(invited, "name"));
+    access_print_caveats(stderr, client_array(invited, "caveats"));
+    fprintf(stderr, "%s.\nWithin 24 hours, run this on an admin of the other network:\n",
+            command->with_blocks ? "; the block list" : "");
+    printf("enr federate %s\n", client_string(invited, "invitation"));
+}
+
+static int share(AccessCommand *command)
+{
+    const federation_registry_NewShare wanted = {
+        .name = dol_str(command->args[0]),
+        .caveats = {command->caveats, command->caveat_count, 0},
+        .shares_blocks = command->with_blocks,
+        .tier = command->tier,
+        .crosses_tier = command->crosses_tier};
+    return access_post(command, "/v1/partners/share", &federation_registry_NewShare_type, &wanted,
+                       print_invitation);
+}
+
+int cmd_share(int argc, char **argv)
+{
+    static const AccessSubcommand only = {
+        NULL, share, 1, 1,
+        " models spaces blocks tokens-per-day credits-per-day until only tier cross-tier "};
+    return access_run(argc, argv, share_usage, &only, 1);
+}
+
+/* ---- the list ---- */
+
+static void print_names(const char *label, const JsonValue *names)
+{
+    for (uint32_t i = 0; i < names->len; i++)
+        printf("%s%s", i ? ", " : label, names->items[i].text);
+    if (names->len)
+        putchar('\n');
+}
+
+static void print_partner(const JsonValue *partner)
+{
+    const JsonValue *today = client_member(partner, "today");
+    const char *problem = client_string(partner, "problem");
+    bool lends = !strcmp(client_string(partner, "direction"), "lends");
+    printf("%s %s (tier %s): %s%s%s\n", lends ? "Lending to" : "Borrowing from",
+           client_string(partner, "name"), client_string(partner, "tier"),
+           client_string(partner, "state"), *problem ? ": " : "", problem);
+    if (lends) {
+        fputs("  Terms: ", stdout);
+        access_print_caveats(stdout, client_array(partner, "caveats"));
+        printf("%s\n  Tokens today: %" PRIu64 "\n",
+               client_is_true(partner, "with_blocks") ? "; the block list" : "",
+               client_u64(today, "tokens"));
+    }
+    print_names("  Models: ", client_array(partner, "models"));
+    print_names("  Memory spaces: ", client_array(partner, "spaces"));
+    print_names(client_is_true(partner, "with_blocks") ? "  Blocked there and here: "
+                                                       : "  Blocked there: ",
+                client_array(partner, "blocked_addresses"));
+}
+
+static void print_list(const AccessCommand *command, const JsonValue *list)
+{
+    const JsonValue *partners = client_array(list, "partners");
+    (void)command;
+    printf("This network is in the tier %s%s\n", client_string(list, "tier"),
+           partners->len ? "." : ", and has no partners. See 'enr share --help'.");
+    for (uint32_t i = 0; i < partners->len; i++)
+        print_partner(&partners->items[i]);
+}
+
+/* ---- enr federate ---- */
+
+static const JsonValue *find_lender(const JsonValue *list, const char *name)
+{
+    const JsonValue *partners = client_array(list, "partners");
+    for (uint32_t i = 0; i < partners->len; i++)
+        if (!strcmp(client_string(&partners->items[i], "name"), name) &&
+            !strcmp(client_string(&partners->items[i], "direction"), "borrows"))
+            return &partners->items[i];
+    return NULL;
+}
+
+/* Waits briefly for the first offer, so that the models are there when the command returns. */
+static const JsonValue *await_offer(AccessCommand *command, const char *name)
+{
+    int64_t deadline = client_now_ms() + OFFER_TIMEOUT_MS;
+    while (!access_ask(command, "GET", "/v1/partners", NULL)) {
+        const JsonValue *lender = find_lender(command->request.response.json, name);
+        if (strcmp(client_string(lender, "state"), "unreachable") != 0 || client_now_ms() > deadline)
+            return lender;
+        usleep(OFFER_INTERVAL_MS * 1000);
+    }
+    return NULL;
+}
+
+static int federate(AccessCommand *command)
+{
+    const federation_status_Acceptance acceptance = {
+        .invitation = dol_str(enr_remove_white_space(command->args[0])),
+        .name = command->name,
+        .tier = command->tier,
+        .accepts_blocks = command->with_blocks};
+    int code = access_post(command, "/v1/partners/federate", &federation_status_Acceptance_type,
+                           &acceptance, NULL);
+    if (code)
+        return code;
+    const client_Response *response = &command->request.response;
+    const char *name = arena_printf(command->arena, "%s", client_string(response->json, "name"));
+    const char *json = arena_printf(command->arena, "%s", response->body);
+    const JsonValue *lender = await_offer(command, name);
+    if (command->request.json) {
+        fputs(json, stdout);
+        return ENR_EXIT_OK;
+    }
+    if (lender)
+        print_partner(lender);
+    const char *tier = client_string(lender, "tier");
+    bool crosses = lender && strcmp(tier, client_string(response->json, "tier")) != 0;
+    printf("The partner can read what it is sent, so a client needs a key that allows it:\n"
+           "  enr key add NAME --partners %s%s%s\n",
+           name, crosses ? " --tiers " : "", crosses ? tier : "");
+    return ENR_EXIT_OK;
+}
+
+int cmd_federate(int argc, char **argv)
+{
+    static const AccessSubcommand only = {NULL, federate, 1, 1, " name tier accept-blocks "};
+    return access_run(argc, argv, federate_usage, &only, 1);
+}
+
+/* ---- enr partner ---- */
+
+static int list(AccessCommand *command)
+{
+    return access_ask(command, "GET", "/v1/partners", print_list);
+}
+
+static int end(AccessCommand *command)
+{
+    Arena *arena = command->arena;
+    return access_ask(command, "POST",
+                      arena_printf(arena, "/v1/partners/end?%s%s",
+                                   enr_parameter(arena, "name", command->args[0]),
+                                   enr_parameter(arena, "direction", command->direction)),
+                      print_list);
+}
+
+static int tier(AccessCommand *command)
+{
+    Arena *arena = command->arena;
+    if (command->is_own == (command->args[1] != NULL))
+        return enr_error("give either NAME TIER or --own TIER; see 'enr partner --help'");
+    return access_ask(command, "POST",
+                      arena_printf(arena, "/v1/partners/tier?%s%s",
+                                   enr_parameter(arena, "name", command->is_own ? NULL : command->args[0]),
+                                   enr_parameter(arena, "tier", command->args[!command->is_own])),
+                      print_list);
+}
+
+int cmd_partner(int argc, char **argv)
+{
+    static const AccessSubcommand subcommands[] = {{"list", list, 0, 0, ""},
+                                                   {"end", end, 1, 1, " lending borrowing "},
+                                                   {"tier", tier, 1, 2, " own "}};
+    return access_run(argc, argv, partner_usage, subcommands, DOL_COUNT(subcommands));
+}

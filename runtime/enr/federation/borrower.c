@@ -1,0 +1,196 @@
+/* Asks the nodes of each lender for their offer once a second, and tells the gateway. */
+#include "enr/federation/inner.h"
+
+enum { POLL_TIMEOUT_MS = 8000 };
+
+/* ---- the offers ---- */
+
+static void publish(Federation *federation)
+{
+    node_Bytes list = {0};
+    for (Lender *lender = federation->lenders; lender; lender = lender->next) {
+        const gateway_Lender item = {.partner = lender->name,
+                                     .share = lender->share,
+                                     .foreign_tier = lender->foreign_tier,
+                                     .number = lender->number,
+                                     .peer = &lender->remote->peer,
+                                     .problem = lender->problem,
+                                     .models = lender->offer.models};
+        if (lender->memory)
+            node_bytes_append(&list, &item, sizeof item);
+    }
+    gateway_set_lenders(federation->gateway, (const gateway_Lender *)list.data,
+                        list.len / sizeof(gateway_Lender));
+    node_bytes_free(&list);
+}
+
+static void drop_offer(Lender *lender)
+{
+    if (lender->memory)
+        dol_context_free(lender->memory);
+    lender->memory = NULL;
+    lender->offer = (federation_protocol_Offer){0};
+}
+
+typedef struct Outcome {
+    Lender *lender;
+    const federation_protocol_Response *response;
+} Outcome;
+
+static void take_response(dol_Context *ctx, void *data)
+{
+    const Outcome *outcome = data;
+    Lender *lender = outcome->lender;
+    if (outcome->response->tag == federation_protocol_Response_Offered) {
+        federation_update_directory(ctx, lender->remote->federation, dol_str(lender->id),
+                                    lender->remote, &lender->offer.directory);
+        return;
+    }
+    dol_String why = outcome->response->tag == federation_protocol_Response_Refused
+                         ? federation_protocol_quoted(ctx, outcome->response->as.Refused)
+                         : dol_str("its response is malformed");
+    COPY_STRING(lender->problem, why);
+}
+
+/* After a failure, the previous offer stays, so its models count as unavailable, not unknown. */
+static void on_polled(void *user, const federation_protocol_Response *response,
+                      dol_Context **memory, const char *error)
+{
+    Lender *lender = user;
+    Federation *federation = lender->remote->federation;
+    lender->poll = NULL;
+    if (federation->is_stopping)
+        return;
+    gateway_format(lender->problem, sizeof lender->problem, "%s", response ? "" : error);
+    if (response) {
+        drop_offer(lender);
+        lender->is_refused = response->tag != federation_protocol_Response_Offered;
+        if (!lender->is_refused) {
+            lender->offer = response->as.Offered;
+            lender->memory = *memory;
+            *memory = NULL;
+        }
+        federation_call(federation, take_response, &(Outcome){lender, response});
+    }
+    publish(federation);
+}
+
+static void poll(dol_Context *ctx, Lender *lender)
+{
+    const Federation *federation = lender->remote->federation;
+    federation_protocol_Request request = {
+        .share = dol_str(lender->share),
+        .directory.some = node_self(&federation->node->peers)->rights & NODE_RIGHT_ADMIN};
+    if (!node_is_connected(&lender->remote->peer) && !lender->is_refused)
+        strcpy(lender->problem, lender->remote->problem);
+    if (lender->poll || !node_is_connected(&lender->remote->peer))
+        return;
+    if (request.directory.some)
+        request.directory.value = federation_directory_borrower_directory(
+            ctx, federation_network_id(ctx, federation), federation_members(ctx, federation));
+    lender->poll = call_start(lender->remote, &request, POLL_TIMEOUT_MS, on_polled, lender);
+}
+
+/* ---- the list of lenders ---- */
+
+static Lender *lender_for(Federation *federation, dol_String id, Remote *remote)
+{
+    Lender **at = &federation->lenders;
+    while (*at && !((*at)->remote == remote && dol_string_equal(dol_str((*at)->id), id)))
+        at = &(*at)->next;
+    if (!*at) {
+        *at = node_alloc(1, sizeof **at);
+        (*at)->remote = remote;
+        COPY_STRING((*at)->id, id);
+        strcpy((*at)->problem, remote->problem);
+    }
+    return *at;
+}
+
+static void follow(dol_Context *ctx, Federation *federation, const Partnership *borrowed)
+{
+    const federation_registry_Agreement *agreement = &borrowed->agreement;
+    dol_List_federation_protocol_Contact nodes = borrowed->directory.value.nodes;
+    dol_Option_String tier = federation_registry_Registry_foreign_tier(
+        ctx, federation_registry(federation), agreement->name);
+    dol_String foreign_tier = tier.some ? tier.value : dol_str("");
+    for (uint32_t i = 0; i < nodes.len && i < federation_protocol_MAX_LENDER_NODES; i++) {
+        const federation_protocol_Contact *contact = NODE_ITEM(nodes, i);
+        Lender *lender = lender_for(federation, agreement->id, remote_for(federation, contact->key));
+        lender->is_listed = true;
+        lender->number = i + 1;
+        lender->accepts_blocks = agreement->terms.as.Borrowed.accepts_blocks;
+        COPY_STRING(lender->share, agreement->terms.as.Borrowed.share);
+        COPY_STRING(lender->name, agreement->name);
+        COPY_STRING(lender->foreign_tier, foreign_tier);
+        remote_connect(lender->remote, contact->endpoints);
+        poll(ctx, lender);
+    }
+}
+
+static void follow_all(dol_Context *ctx, void *data)
+{
+    Federation *federation = data;
+    dol_List_federation_registry_Partnership all =
+        federation_registry_Registry_current(ctx, federation_registry(federation));
+    for (uint32_t i = 0; i < all.len; i++)
+        if (!federation_registry_Partnership_is_lent(ctx, NODE_ITEM(all, i)))
+            follow(ctx, federation, NODE_ITEM(all, i));
+}
+
+static void drop_unlisted(Federation *federation)
+{
+    for (Lender **at = &federation->lenders, *lender; (lender = *at);) {
+        if (lender->is_listed) {
+            lender->is_listed = false;
+            at = &lender->next;
+            continue;
+        }
+        *at = lender->next;
+        if (lender->poll)
+            call_free(lender->poll);
+        drop_offer(lender);
+        free(lender);
+    }
+}
+
+void borrower_update(Federation *federation)
+{
+    const node_Peer *me = node_self(&federation->node->peers);
+    if (me->rights && !me->revoked) /* no directory lists a guest */
+        federation_call(federation, follow_all, federation);
+    drop_unlisted(federation);
+    publish(federation);
+}
+
+void borrower_end(Federation *federation)
+{
+    drop_unlisted(federation);
+}
+
+/* ---- queries ---- */
+
+static int rank_of(const Lender *lender)
+{
+    return !*lender->problem ? 2 : lender->is_refused;
+}
+
+Lender *borrower_find(const Federation *federation, dol_String name)
+{
+    Lender *best = NULL;
+    for (Lender *lender = federation->lenders; lender; lender = lender->next)
+        if (dol_string_equal(dol_str(lender->name), name) &&
+            (!best || rank_of(lender) > rank_of(best)))
+            best = lender;
+    return best;
+}
+
+const char *borrower_advise(void *user, const char *subject)
+{
+    for (const Lender *lender = ((Federation *)user)->lenders; lender; lender = lender->next)
+        for (uint32_t i = 0; lender->accepts_blocks && i < lender->offer.blocked.len; i++)
+            if (dol_string_equal(*(const dol_String *)NODE_ITEM(lender->offer.blocked, i),
+                                 dol_str(subject)))
+                return lender->name;
+    return NULL;
+}

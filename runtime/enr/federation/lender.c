@@ -1,0 +1,193 @@
+/* Serves the borrowers of this network's shares. Their prompts go to the gateway directly. */
+#include "enr/federation/inner.h"
+
+enum { SIGHTING_TTL_MS = 5000 };
+
+/* ---- credentials ---- */
+
+typedef struct Authorization {
+    Federation *federation;
+    dol_String share;
+    const char *key;
+    bool needs_credential, is_granted;
+    keys_Credential *credential;
+    char *why;
+} Authorization;
+
+static bool is_share_valid(const keys_Credential *credential, char why[KEYS_ERROR_BYTES]);
+
+static void decide(dol_Context *ctx, void *data)
+{
+    Authorization *call = data;
+    Federation *federation = call->federation;
+    const federation_registry_Registry *registry = federation_registry(federation);
+    dol_Result_keys_capability_Capability_String held = federation_registry_Registry_capability_of(
+        ctx, registry, call->share, dol_str(call->key), node_wall_ms(federation->node));
+    call->is_granted = held.ok;
+    if (!held.ok)
+        keys_copy_message(call->why, held.as.error);
+    if (!held.ok || !call->needs_credential)
+        return;
+    dol_String name = federation_registry_Registry_find(ctx, registry, call->share).value.agreement.name;
+    keys_Credential *credential = call->credential =
+        keys_credential_new(federation->keys, &held.as.value);
+    gateway_format(credential->name, sizeof credential->name, "partner:%.*s", (int)name.len,
+                   name.data);
+    COPY_STRING(credential->fingerprint, call->share);
+    strcpy(credential->source, call->key);
+    credential->is_valid = is_share_valid;
+    credential->issuer = federation;
+}
+
+static Authorization authorize_share(Authorization call)
+{
+    strcpy(call.why, "the lender is out of memory");
+    federation_call(call.federation, decide, &call);
+    return call;
+}
+
+static bool is_share_valid(const keys_Credential *credential, char why[KEYS_ERROR_BYTES])
+{
+    return authorize_share((Authorization){.federation = credential->issuer,
+                                           .share = credential->capability.id,
+                                           .key = credential->source,
+                                           .why = why})
+        .is_granted;
+}
+
+static keys_Credential *credential_for(Federation *federation, const node_Peer *peer,
+                                       dol_String share, char why[KEYS_ERROR_BYTES])
+{
+    return authorize_share((Authorization){.federation = federation,
+                                           .share = share,
+                                           .key = peer->id,
+                                           .needs_credential = true,
+                                           .why = why})
+        .credential;
+}
+
+/* ---- the gateway's hooks ---- */
+
+static keys_Credential *authorize_prompt(void *user, const node_Peer *peer, const char *share,
+                                         char why[KEYS_ERROR_BYTES])
+{
+    Federation *federation = user;
+    keys_Credential *credential = credential_for(federation, peer, dol_str(share), why);
+    if (!credential)
+        keys_log_refusal(federation->keys, "partner_share", peer->id, why);
+    return credential;
+}
+
+static void check_node(dol_Context *ctx, void *data)
+{
+    Authorization *call = data;
+    call->is_granted = federation_registry_Registry_has_lent_to(
+        ctx, federation_registry(call->federation), dol_str(call->key));
+}
+
+static bool admits_prompts(void *user, const node_Peer *peer)
+{
+    Authorization call = {.federation = user, .key = peer->id};
+    federation_call(user, check_node, &call);
+    if (!call.is_granted)
+        keys_log_refusal(call.federation->keys, "partner_share", peer->id,
+                         "this network shares nothing with that partner");
+    return call.is_granted && !peer->revoked;
+}
+
+void lender_begin(Federation *federation)
+{
+    gateway_set_partners(federation->gateway, (gateway_Partners){federation->streams, admits_prompts,
+                                                                 authorize_prompt, federation});
+}
+
+/* ---- contact ---- */
+
+static void note_sighting(Federation *federation, dol_String share)
+{
+    Sighting *list = (Sighting *)federation->sightings.data;
+    Sighting sighting = {.at_ms = node_now(federation->node)};
+    COPY_STRING(sighting.share, share);
+    for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
+        if (!strcmp(list[i].share, sighting.share)) {
+            list[i] = sighting;
+            return;
+        }
+    node_bytes_append(&federation->sightings, &sighting, sizeof sighting);
+}
+
+void lender_list_reached(const Federation *federation, node_Bytes *ids)
+{
+    const Sighting *list = (const Sighting *)federation->sightings.data;
+    for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
+        if (node_now(federation->node) < list[i].at_ms + SIGHTING_TTL_MS)
+            node_bytes_append(ids, &(dol_String){list[i].share, NODE_ID}, sizeof(dol_String));
+}
+
+/* ---- calls ---- */
+
+typedef struct Poll {
+    Call *call;
+    const federation_protocol_Request *request;
+    keys_Credential *credential;
+} Poll;
+
+static void offer(dol_Context *ctx, void *data)
+{
+    const Poll *poll = data;
+    Federation *federation = poll->call->remote->federation;
+    dol_String id = poll->credential->capability.id;
+    if (poll->request->directory.some)
+        federation_update_directory(ctx, federation, id, poll->call->remote,
+                                    &poll->request->directory.value);
+    const dol_Option_federation_registry_Partnership share =
+        federation_registry_Registry_find(ctx, federation_registry(federation), id);
+    const federation_protocol_Response response = {
+        .tag = federation_protocol_Response_Offered,
+        .as.Offered = federation_directory_offer(
+            ctx, &share.value, &poll->credential->capability,
+            gateway_offer_models(ctx, federation->gateway, poll->credential),
+            keys_blocked_addresses(ctx, federation->keys), federation_network_id(ctx, federation),
+            federation_members(ctx, federation))};
+    call_respond(poll->call, &response);
+}
+
+static void refuse(Call *call, const char *why)
+{
+    call_respond(call, &(federation_protocol_Response){.tag = federation_protocol_Response_Refused,
+                                                       .as.Refused = dol_str(why)});
+}
+
+/* A borrower repeats its poll every second, so only the first of several refusals is logged. */
+static void log_refusal(Remote *remote, const char *why, bool is_poll)
+{
+    uint64_t now = node_now(remote->federation->node);
+    if (!is_poll || strcmp(remote->refusal, why) != 0 || now > remote->refused_ms + SIGHTING_TTL_MS)
+        keys_log_refusal(remote->federation->keys, "partner_share", remote->peer.id, why);
+    if (is_poll) {
+        strcpy(remote->refusal, why);
+        remote->refused_ms = now;
+    }
+}
+
+void lender_serve(Call *call, dol_String json)
+{
+    Federation *federation = call->remote->federation;
+    const node_Peer *peer = &call->remote->peer;
+    char why[KEYS_ERROR_BYTES] = "the request is malformed";
+    dol_Context *memory = core_new_memory();
+    federation_protocol_Request request;
+    bool is_read = core_read_json(memory, &federation_protocol_Request_type, json, &request);
+    keys_Credential *credential = is_read ? credential_for(federation, peer, request.share, why) : NULL;
+    if (credential)
+        note_sighting(federation, request.share);
+    if (!credential ||
+        (request.memory.some && !spaces_serve(call, credential, &request.memory.value, why))) {
+        log_refusal(call->remote, why, is_read && !request.memory.some);
+        refuse(call, why);
+    } else if (!request.memory.some && !federation_call(federation, offer, &(Poll){call, &request, credential})) {
+        refuse(call, "the lender is out of memory");
+    }
+    keys_credential_free(credential);
+    dol_context_free(memory);
+}

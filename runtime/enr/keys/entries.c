@@ -1,0 +1,144 @@
+#include "enr/keys/entries.h"
+
+#include "enr/core/json.h"
+#include "enr/node/membership.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A node's promotion may arrive after its entries, so those of other members are kept too. */
+enum { MAX_ENTRIES_WITHOUT_RIGHT = 256 };
+
+typedef struct Entry {
+    const node_Peer *author;
+    uint64_t life, index, time_ms, counter;
+    tlog_Hash hash;
+    node_Bytes json;
+} Entry;
+
+static bool is_admin(const node_Peer *peer)
+{
+    return peer->rights & NODE_RIGHT_ADMIN;
+}
+
+static size_t count_of(const keys_Entries *entries, const node_Peer *author)
+{
+    const Entry *list = (const Entry *)entries->list.data;
+    size_t count = 0;
+    for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
+        count += list[i].author == author;
+    return count;
+}
+
+static void on_entry(void *user, const tlog_Entry *from)
+{
+    keys_Entries *entries = user;
+    const node_Peer *author = node_peer_by_id(&entries->node->peers, from->author, NODE_ID);
+    if (!author || (!is_admin(author) && count_of(entries, author) >= MAX_ENTRIES_WITHOUT_RIGHT))
+        return;
+    Entry entry = {author, from->life, from->index, from->time_ms, from->counter, from->hash, {0}};
+    node_bytes_append(&entry.json, from->json, from->json_len);
+    node_bytes_append(&entries->list, &entry, sizeof entry);
+    entries->is_stale |= is_admin(author);
+}
+
+typedef struct Evaluation {
+    keys_Entries *entries;
+    node_Bytes origins, statements;
+} Evaluation;
+
+/* An entry that this version cannot parse is ignored, as one of an unknown kind would be. */
+static void add_entry(Evaluation *evaluation, dol_Context *memory, const Entry *entry)
+{
+    const keys_Entries *entries = evaluation->entries;
+    const node_Peer *author = entry->author;
+    const keys_authority_Origin origin = {
+        .author = dol_str(author->id),
+        .at = entry->time_ms,
+        .counter = entry->counter < UINT32_MAX ? (uint32_t)entry->counter : UINT32_MAX,
+        .is_admin = is_admin(author),
+        .membership = dol_str(node_membership_of(author))};
+    void *statement = node_alloc(1, entries->type->size);
+    if (origin.is_admin &&
+        tlog_has_valid_entry(entries->node->logs, author->id, entry->life, entry->index,
+                             entry->hash) &&
+        core_read_json(memory, entries->type,
+                       (dol_String){(const char *)entry->json.data, entry->json.len}, statement)) {
+        node_bytes_append(&evaluation->origins, &origin, sizeof origin);
+        node_bytes_append(&evaluation->statements, statement, entries->type->size);
+    }
+    free(statement);
+}
+
+static void evaluate(dol_Context *ctx, void *data)
+{
+    const Evaluation *evaluation = data;
+    const keys_Entries *entries = evaluation->entries;
+    uint32_t count = (uint32_t)(evaluation->statements.len / entries->type->size);
+    entries->evaluate(ctx,
+                      (dol_List_keys_authority_Origin){(void *)evaluation->origins.data, count, 0},
+                      (dol_List){evaluation->statements.data, count, 0}, entries->registry);
+}
+
+bool keys_entries_refresh(keys_Entries *entries)
+{
+    const Entry *list = (const Entry *)entries->list.data;
+    Evaluation evaluation = {.entries = entries};
+    if (!entries->is_stale && entries->roster_version == entries->node->roster.version)
+        return false;
+    entries->is_stale = false;
+    entries->roster_version = entries->node->roster.version;
+    dol_context_reset(entries->memory);
+    for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
+        add_entry(&evaluation, entries->memory, &list[i]);
+    if (!dol_call(entries->memory, NULL, evaluate, &evaluation))
+        abort(); /* out of memory is fatal, as in node_alloc */
+    node_bytes_free(&evaluation.origins);
+    node_bytes_free(&evaluation.statements);
+    return true;
+}
+
+void keys_entries_begin(keys_Entries *entries)
+{
+    entries->memory = core_new_memory();
+    entries->is_stale = true;
+    tlog_subscribe(entries->node->logs, entries->kind, on_entry, entries);
+    keys_entries_refresh(entries);
+}
+
+void keys_entries_end(keys_Entries *entries)
+{
+    Entry *list = (Entry *)entries->list.data;
+    for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
+        node_bytes_free(&list[i].json);
+    node_bytes_free(&entries->list);
+    dol_context_free(entries->memory);
+}
+
+bool keys_entries_check_admin(const keys_Entries *entries, http_Request *http)
+{
+    const node_Node *node = entries->node;
+    const node_Peer *me = node_self(&node->peers);
+    if (me->revoked || node_is_refused(node))
+        http_fail(http, 403, "not_permitted", "this node is no longer a member of the network");
+    else if (!is_admin(me))
+        http_fail(http, 403, "not_permitted",
+                  "only an admin can do that; 'enr members' shows which nodes are admins");
+    else
+        return true;
+    return false;
+}
+
+bool keys_entries_append(keys_Entries *entries, const void *statement, http_Request *http)
+{
+    dol_Context *memory = core_new_memory();
+    node_Bytes json = {0};
+    bool ok = core_append_json(memory, entries->type, statement, &json) &&
+              tlog_append(entries->node->logs, entries->kind, (const char *)json.data, json.len);
+    if (!ok && http)
+        http_fail(http, 507, "not_recorded", "cannot write the log: %s",
+                  tlog_error(entries->node->logs));
+    node_bytes_free(&json);
+    dol_context_free(memory);
+    return ok;
+}

@@ -1,0 +1,47 @@
+/* Internal declarations of the driver of API keys. */
+#ifndef ENR_KEYS_INNER_H
+#define ENR_KEYS_INNER_H
+
+#include "enr/core/json.h"
+#include "enr/keys/entries.h"
+#include "enr/keys/keys.h"
+#include "enr/keys/macaroon.h"
+#include "enr/storage/local_store.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct keys_Keys {
+    node_Node *node;
+    keys_Entries entries;
+    keys_registry_Registry registry; /* read it through keys_registry */
+    dol_Context *scratch;            /* see keys_call */
+    uv_timer_t waker;
+    node_LocalStore *store;
+    uint64_t saved_revision, roles_version;
+    bool has_store_failed;
+    keys_Advisor *advisor;
+    void *advisor_user;
+    uint64_t refusals, log_due_ms; /* `log_due_ms` is the rate limit of keys_log_refusal */
+};
+
+/* Returns the current registry, which is valid until this function is next called. */
+const keys_registry_Registry *keys_registry(keys_Keys *keys);
+const keys_subsystem_State *keys_state(const keys_Keys *keys);
+/* Must be called inside dol_call. */
+dol_List_keys_alerts_Alert keys_alerts(dol_Context *ctx, const keys_Keys *keys);
+/* Like dol_call, with memory that is freed on return. `body` must not call keys_call. */
+bool keys_call(keys_Keys *keys, void (*body)(dol_Context *, void *), void *data);
+/* Passes a call to the core, whose further work is left to the event loop. */
+void keys_submit(keys_Keys *keys, keys_subsystem_Call call);
+/* Tells the core about the admins and guests, if the roster has changed. */
+void keys_update_roles(keys_Keys *keys);
+
+/* ---- routes.c ---- */
+
+void keys_add_routes(keys_Keys *keys);
+/* Must be called inside dol_call. */
+keys_status_KeyList keys_list(dol_Context *ctx, keys_Keys *keys);
+
+#endif

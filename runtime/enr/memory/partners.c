@@ -1,0 +1,52 @@
+/* Runs the operations of partner networks on the spaces that this network shares with them. */
+#include "enr/memory/inner.h"
+
+static void on_done(void *call, unsigned status, dol_String json)
+{
+    federation_answer(call, status, json);
+}
+
+/* Returns false for an unknown name, and for Spaces, which would reveal the other spaces. */
+static bool find_operation(dol_String name, memory_api_Operation *operation)
+{
+    for (uint32_t i = 0; i < memory_api_Operation_case_count; i++)
+        if (dol_string_equal(dol_str(memory_api_Operation_type.cases[i].name), name)) {
+            *operation = (memory_api_Operation)i;
+            return *operation != OPERATION(Spaces);
+        }
+    return false;
+}
+
+static void *start(void *memory, federation_Call *call, const keys_Credential *share,
+                   const federation_protocol_MemoryRequest *asked, char why[KEYS_ERROR_BYTES])
+{
+    char client[2 * KEYS_NAME_BYTES];
+    memory_Request request = {.space = asked->space,
+                              .client = client,
+                              .arguments = asked->arguments,
+                              .on_done = on_done,
+                              .user = call};
+    gateway_format(client, sizeof client, "%s/%.*s", share->name, (int)asked->client.len,
+                   asked->client.data);
+    strcpy(why, "the operation is not supported");
+    return find_operation(asked->operation, &request.operation) &&
+                   keys_allows(share, memory_access(request.operation, asked->space), why)
+               ? memory_call(memory, &request)
+               : NULL;
+}
+
+static void cancel(void *job)
+{
+    memory_cancel(job);
+}
+
+void memory_partners_begin(Memory *memory)
+{
+    memory->federation = node_subsystem_state(&memory->node->subsystems, CORE_CHANNEL_federation);
+    federation_set_spaces(memory->federation, (federation_Spaces){start, cancel, memory});
+}
+
+void memory_partners_end(Memory *memory)
+{
+    federation_set_spaces(memory->federation, (federation_Spaces){0});
+}
