@@ -154,7 +154,7 @@ static bool start_web_server(node_Api *api)
                                                             .timeout_s = TIMEOUT_S,
                                                             .max_connections = MAX_WEB_CONNECTIONS,
                                                             .authenticate = authenticate,
-.admit = admit,
+                                                            .admit = admit,
                                                             .send_error = send_error,
                                                             .user = api});
     if (!api->web) {

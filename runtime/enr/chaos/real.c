@@ -449,8 +449,9 @@ static bool prepare_nodes(Real *real)
         chaos_scenarios_ChaosAction_action_type_AbuseApiKey};
     for (size_t i = 0; i < DOL_COUNT(simulated); i++)
         if (scenario_has_action(real->system, simulated[i]))
-            return enr_error("%s works only in the simulator; omit --real",
-                             chaos_scenarios_ChaosAction_action_type_type.cases[simulated[i]].name) ==
+            return enr_error(
+                       "%s works only in the simulator; omit --real",
+                       chaos_scenarios_ChaosAction_action_type_type.cases[simulated[i]].name) ==
                    ENR_EXIT_OK;
     if ((scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) ||
          scenario_has_action(real->system,

@@ -112,7 +112,7 @@ static void observe(dol_Context *ctx, void *data)
                                      .side = node->side != 0,
                                      .cut_off = !sim_can_write(run->world, node),
                                      .served = since_start(node->served),
-.key = sim_view_key(ctx, run->world, node)};
+                                     .key = sim_view_key(ctx, run->world, node)};
     }
     chaos_runner_ScenarioRun *state = dol_state(ctx);
     dol_List_node_status_NodeStatus statuses = sim_statuses(run->world, ctx);

@@ -51,7 +51,8 @@ static void add_caveat(dol_Context *ctx, void *data)
     dol_Option_String text =
         kind == UNTIL ? keys_caveats_expiry_caveat(ctx, dol_str(optarg), node_system_time_ms())
                       : (dol_Option_String){
-                            true, dol_str(kind == CAVEAT ? arena_printf(command->arena, "%s = %s", option->row->name, optarg)
+                            true, dol_str(kind == CAVEAT  ? arena_printf(command->arena, "%s = %s",
+                                                                         option->row->name, optarg)
                                           : kind == CLOUD ? "cloud = yes"
                                                           : "cloud = no")};
     if (!text.some) {
@@ -95,9 +96,10 @@ static int read_options(int argc, char **argv, AccessCommand *command, bool give
     for (int i = 1; i < argc; i++)
         if (!utf8_is_valid(argv[i], strlen(argv[i])))
             return enr_error("argument %d is not valid UTF-8", i);
-    for (int c, index = -1; (c = getopt_long(argc, argv, "c:jh", options, &index)) != -1; index = -1) {
+    for (int c, index = -1; (c = getopt_long(argc, argv, "c:jh", options, &index)) != -1;
+         index = -1) {
         if (c == '?')
-            return ENR_EXIT_ERROR; /* getopt has reported the error */
+            return ENR_EXIT_ERROR;                   /* getopt has reported the error */
         while (index < 0 || options[index].val != c) /* a short option */
             index++;
         if (given[index] && c >= CAVEAT)
@@ -121,7 +123,8 @@ static int dispatch(AccessCommand *command, const char *name, const AccessSubcom
     for (size_t i = 0; options[i].name; i++)
         if (given[i] && options[i].val >= CAVEAT &&
             !strstr(subcommand->options, arena_printf(command->arena, " %s ", options[i].name)))
-            return enr_error("--%s does not apply here; see 'enr %s --help'", options[i].name, name);
+            return enr_error("--%s does not apply here; see 'enr %s --help'", options[i].name,
+                             name);
     if (count < subcommand->min_args || count > subcommand->max_args)
         return enr_error("wrong number of arguments%s; see 'enr %s --help'",
                          count > subcommand->max_args && command->caveat_count
@@ -147,7 +150,8 @@ static int run(AccessCommand *command, int argc, char **argv, const char *usage,
             command->args = argv + optind + (one->name != NULL);
             return dispatch(command, argv[0], one, given);
         }
-    return enr_error("unknown command '%s %s'; see 'enr %s --help'", argv[0], argv[optind], argv[0]);
+    return enr_error("unknown command '%s %s'; see 'enr %s --help'", argv[0], argv[optind],
+                     argv[0]);
 }
 
 int access_run(int argc, char **argv, const char *usage, const AccessSubcommand *subcommands,
@@ -202,11 +206,14 @@ int access_post(AccessCommand *command, const char *path, const dol_Type *type, 
 void access_print_caveats(FILE *out, const JsonValue *caveats)
 {
     const char *separator = "";
-    for (const JsonValue *one = caveats->items; caveats->len && one < caveats->items + caveats->len; one++) {
-        bool is_default = one->kind != JSON_STRING || !strcmp(one->text, "cloud = no") ||
-                          (one->len && one->text[one->len - 1] == '=' && strcmp(one->text, "models ="));
+    for (const JsonValue *one = caveats->items; caveats->len && one < caveats->items + caveats->len;
+         one++) {
+        bool is_default =
+            one->kind != JSON_STRING || !strcmp(one->text, "cloud = no") ||
+            (one->len && one->text[one->len - 1] == '=' && strcmp(one->text, "models ="));
         if (!is_default)
-            fprintf(out, "%s%s", separator, strcmp(one->text, "models =") ? one->text : "no models");
+            fprintf(out, "%s%s", separator,
+                    strcmp(one->text, "models =") ? one->text : "no models");
         separator = is_default ? separator : "; ";
     }
     fputs(*separator ? "" : "all models of this network", out);

@@ -500,7 +500,8 @@ int cmd_chaos(int argc, char **argv)
     for (int i = optind; i < argc && !code; i++)
         code = choose(&chaos, argv[i]);
     /* The last two built-in scenarios work only in the simulator. */
-    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count - (chaos.options.real ? 2 : 0)))
+    if (optind == argc &&
+        !add(&chaos, chaos.scenarios, chaos.scenario_count - (chaos.options.real ? 2 : 0)))
         code = enr_error("out of memory");
     if (!code && chaos.options.list) {
         list(&chaos);

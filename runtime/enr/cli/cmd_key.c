@@ -38,7 +38,8 @@ static const char usage[] =
     "\n"
     "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n";
 
-#define LIMITS " models tokens-per-day credits-per-day until only no-cloud spaces spirits partners tiers "
+#define LIMITS \
+    " models tokens-per-day credits-per-day until only no-cloud spaces spirits partners tiers "
 
 /* ---- with a node ---- */
 
@@ -76,12 +77,14 @@ static void print_list(const AccessCommand *command, const JsonValue *list)
     for (uint32_t i = 0; i < keys->len; i++) {
         const JsonValue *key = &keys->items[i], *today = client_member(key, "today");
         printf("%-*s  %-11s  %12" PRIu64 "  %13" PRIu64 "  ", width, client_string(key, "name"),
-               client_string(key, "state"), client_u64(today, "tokens"), client_u64(today, "credits"));
+               client_string(key, "state"), client_u64(today, "tokens"),
+               client_u64(today, "credits"));
         access_print_caveats(stdout, client_array(key, "caveats"));
         putchar('\n');
     }
     for (uint32_t i = 0; i < blocks->len; i++)
-        printf("%sThe address %s is %s.\n", i ? "" : "\n", client_string(&blocks->items[i], "subject"),
+        printf("%sThe address %s is %s.\n", i ? "" : "\n",
+               client_string(&blocks->items[i], "subject"),
                client_u64(&blocks->items[i], "until") ? "blocked for a few minutes" : "blocked");
 }
 

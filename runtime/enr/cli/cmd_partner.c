@@ -4,11 +4,11 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-#define COMMON_OPTIONS                                                                    \
+#define COMMON_OPTIONS                                                                     \
     "  -c, --config FILE        configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
     "  -j, --json               print the result as JSON\n"                                \
     "  -h, --help               show this help\n"                                          \
-    "\n"                                                                                  \
+    "\n"                                                                                   \
     "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n"
 
 static const char share_usage[] =
@@ -150,7 +150,8 @@ static const JsonValue *await_offer(AccessCommand *command, const char *name)
     int64_t deadline = client_now_ms() + OFFER_TIMEOUT_MS;
     while (!access_ask(command, "GET", "/v1/partners", NULL)) {
         const JsonValue *lender = find_lender(command->request.response.json, name);
-        if (strcmp(client_string(lender, "state"), "unreachable") != 0 || client_now_ms() > deadline)
+        if (strcmp(client_string(lender, "state"), "unreachable") != 0 ||
+            client_now_ms() > deadline)
             return lender;
         usleep(OFFER_INTERVAL_MS * 1000);
     }
@@ -214,11 +215,12 @@ static int tier(AccessCommand *command)
     Arena *arena = command->arena;
     if (command->is_own == (command->args[1] != NULL))
         return enr_error("give either NAME TIER or --own TIER; see 'enr partner --help'");
-    return access_ask(command, "POST",
-                      arena_printf(arena, "/v1/partners/tier?%s%s",
-                                   enr_parameter(arena, "name", command->is_own ? NULL : command->args[0]),
-                                   enr_parameter(arena, "tier", command->args[!command->is_own])),
-                      print_list);
+    return access_ask(
+        command, "POST",
+        arena_printf(arena, "/v1/partners/tier?%s%s",
+                     enr_parameter(arena, "name", command->is_own ? NULL : command->args[0]),
+                     enr_parameter(arena, "tier", command->args[!command->is_own])),
+        print_list);
 }
 
 int cmd_partner(int argc, char **argv)

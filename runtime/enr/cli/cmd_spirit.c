@@ -61,8 +61,8 @@ static void show(SpiritCommand *command, const char *json, void (*print)(const J
 static int ask(SpiritCommand *command, const char *method, const char *route,
                void (*print)(const JsonValue *))
 {
-    const char *path =
-        arena_printf(command->arena, "%s?%s", route, enr_parameter(command->arena, "name", command->target));
+    const char *path = arena_printf(command->arena, "%s?%s", route,
+                                    enr_parameter(command->arena, "name", command->target));
     int code =
         connect_to_node(command) ? enr_request(&command->request, method, path) : ENR_EXIT_ERROR;
     if (!code)
@@ -72,8 +72,8 @@ static int ask(SpiritCommand *command, const char *method, const char *route,
 
 int spirit_upload(SpiritCommand *command, const sandbox_Package *package, const char *author)
 {
-    const char *path =
-        arena_printf(command->arena, "/v1/spirits/deploy?%s", enr_parameter(command->arena, "author", author));
+    const char *path = arena_printf(command->arena, "/v1/spirits/deploy?%s",
+                                    enr_parameter(command->arena, "author", author));
     return enr_request_with_body(&command->request, "POST", path, package->bytes.data,
                                  package->bytes.len);
 }
@@ -89,9 +89,10 @@ int spirit_run_deployed(SpiritCommand *command, const char *name)
                                : 0;
     if (error)
         return enr_error("%s: %s", command->input, strerror(-error));
-    const char *path = arena_printf(
-        command->arena, "/v1/spirits/run?%s%s%s", enr_parameter(command->arena, "name", name),
-        enr_parameter(command->arena, "node", command->node), enr_parameter(command->arena, "budget", command->budget));
+    const char *path = arena_printf(command->arena, "/v1/spirits/run?%s%s%s",
+                                    enr_parameter(command->arena, "name", name),
+                                    enr_parameter(command->arena, "node", command->node),
+                                    enr_parameter(command->arena, "budget", command->budget));
     client_response_free(&request->response);
     request->response = client_send(&(client_Request){.directory = request->config.directory,
                                                       .method = "POST",

@@ -116,7 +116,8 @@ static void follow(dol_Context *ctx, Federation *federation, const Partnership *
     dol_String foreign_tier = tier.some ? tier.value : dol_str("");
     for (uint32_t i = 0; i < nodes.len && i < federation_protocol_MAX_LENDER_NODES; i++) {
         const federation_protocol_Contact *contact = NODE_ITEM(nodes, i);
-        Lender *lender = lender_for(federation, agreement->id, remote_for(federation, contact->key));
+        Lender *lender =
+            lender_for(federation, agreement->id, remote_for(federation, contact->key));
         lender->is_listed = true;
         lender->number = i + 1;
         lender->accepts_blocks = agreement->terms.as.Borrowed.accepts_blocks;

@@ -124,7 +124,8 @@ static bool accept_call(void *user, node_ByteStream *stream, node_Peer *peer)
     if (peer->revoked || count >= MAX_INBOUND_CALLS ||
         remote->calls_due_ms > now + CALL_BURST * CALL_INTERVAL_MS)
         return false;
-    remote->calls_due_ms = (remote->calls_due_ms > now ? remote->calls_due_ms : now) + CALL_INTERVAL_MS;
+    remote->calls_due_ms =
+        (remote->calls_due_ms > now ? remote->calls_due_ms : now) + CALL_INTERVAL_MS;
     Call *call = call_new(remote, INBOUND_TIMEOUT_MS);
     call->io.stream = stream;
     node_bytestream_set_handler(stream, on_inbound, call);

@@ -15,7 +15,7 @@ const char *federation_foreign_tier(const Federation *federation, dol_String par
 
 typedef struct federation_Result {
     unsigned status; /* of HTTP */
-    bool is_json;    /* `body` is a JSON object from the lender, rather than the cause of a failure */
+    bool is_json; /* `body` is a JSON object from the lender, rather than the cause of a failure */
     dol_String body;
 } federation_Result;
 typedef void federation_ResultHandler(void *user, const federation_Result *result);
@@ -38,7 +38,8 @@ typedef struct federation_Spaces {
     void *user;
 } federation_Spaces;
 
-void federation_set_spaces(Federation *federation, federation_Spaces spaces); /* accepts all zeros */
+void federation_set_spaces(Federation *federation,
+                           federation_Spaces spaces); /* accepts all zeros */
 void federation_answer(federation_Call *call, unsigned status, dol_String json);
 
 #endif

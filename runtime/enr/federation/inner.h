@@ -175,6 +175,7 @@ dol_List_federation_directory_Member federation_members(dol_Context *ctx,
 /* Records the directory that a partner's node has sent, if this node is an admin and the policy
    accepts it. */
 void federation_update_directory(dol_Context *ctx, Federation *federation, dol_String id,
-                                 const Remote *from, const federation_protocol_Directory *directory);
+                                 const Remote *from,
+                                 const federation_protocol_Directory *directory);
 
 #endif

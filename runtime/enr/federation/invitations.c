@@ -46,7 +46,8 @@ static bool read_invitation(dol_Context *memory, dol_String text,
                           invitation);
 }
 
-static void send_json(dol_Context *ctx, node_Stream *stream, const dol_Type *type, const void *value)
+static void send_json(dol_Context *ctx, node_Stream *stream, const dol_Type *type,
+                      const void *value)
 {
     dol_String json = dol_json_write(ctx, type, value);
     node_stream_send(stream, json.data, json.len);
@@ -83,8 +84,8 @@ static void welcome(dol_Context *ctx, void *data)
     if (dol_violations(ctx, &federation_protocol_Redemption_type, &redemption).len)
         return;
     keys_id_of(redemption.secret, hash);
-    const federation_registry_Own own = {dol_str(node->me.id),
-                                         federation_network_id(ctx, federation), node_wall_ms(node)};
+    const federation_registry_Own own = {
+        dol_str(node->me.id), federation_network_id(ctx, federation), node_wall_ms(node)};
     dol_Result_federation_registry_Partnership_String found = federation_registry_Registry_redeem(
         ctx, federation_registry(federation), dol_str(hash), dol_str(from), &redemption, &own);
     if (!found.ok) {
@@ -106,8 +107,9 @@ static void welcome(dol_Context *ctx, void *data)
     }
     const federation_protocol_Welcome response = {
         .tag = federation_protocol_Welcome_Accepted,
-        .as.Accepted = {share->id, federation_directory_lender_directory(
-                                       ctx, own.network, federation_members(ctx, federation), own.node)}};
+        .as.Accepted = {share->id,
+                        federation_directory_lender_directory(
+                            ctx, own.network, federation_members(ctx, federation), own.node)}};
     send_json(ctx, step->stream, &federation_protocol_Welcome_type, &response);
 }
 
@@ -205,8 +207,8 @@ static void begin_borrowing(dol_Context *ctx, void *data)
     dol_Option_String tier = check_name(ctx, attempt);
     const federation_registry_Agreement agreement = {dol_str(id), attempt->name, terms.as.value};
     http_Request *http = take_request(attempt);
-    if (tier.some && federation_begin_partnership(ctx, step->federation, &agreement, tier.value, http) &&
-        http)
+    if (tier.some &&
+        federation_begin_partnership(ctx, step->federation, &agreement, tier.value, http) && http)
         http_respond_json(http, 200, &federation_status_Federated_type,
                           &(federation_status_Federated){attempt->name});
 }
@@ -215,8 +217,9 @@ static void dial(void *user, const node_Addresses *addresses)
 {
     Attempt *attempt = user;
     for (size_t i = 0; i < addresses->count; i++) {
-        node_Stream *stream = node_stream_connect(node_links_listener(attempt->federation->links),
-                                                  &(node_Route){.address = addresses->list[i]}, NULL, true);
+        node_Stream *stream =
+            node_stream_connect(node_links_listener(attempt->federation->links),
+                                &(node_Route){.address = addresses->list[i]}, NULL, true);
         node_stream_set_user(stream, attempt);
         attempt->references++;
     }
@@ -245,14 +248,16 @@ void invitation_accept(Federation *federation, http_Request *http)
         http_on_close(http, on_http_closed, attempt);
         if (!read_invitation(attempt->memory, attempt->acceptance.invitation, &attempt->invitation))
             fail(attempt, 400, "invalid_invitation", "",
-                 dol_str("the invitation is damaged; copy all of it from the output of 'enr share'"));
+                 dol_str(
+                     "the invitation is damaged; copy all of it from the output of 'enr share'"));
         else if (!dol_call(attempt->memory, NULL, prepare, attempt))
             fail(attempt, 500, "internal_error", "", dol_str("out of memory"));
     }
     for (uint32_t i = 0; attempt->http && i < attempt->invitation.endpoints.len; i++) {
         attempt->references++;
-        resolve_endpoint(federation, *(const dol_String *)NODE_ITEM(attempt->invitation.endpoints, i),
-                         dial, attempt);
+        resolve_endpoint(federation,
+                         *(const dol_String *)NODE_ITEM(attempt->invitation.endpoints, i), dial,
+                         attempt);
     }
     release(attempt);
 }
@@ -278,7 +283,8 @@ void invitation_on_message(void *federation, node_Stream *stream, const uint8_t 
     federation_call(federation, attempt ? begin_borrowing : welcome,
                     &(Step){federation, stream, {(const char *)data, len}});
     if (attempt) {
-        fail(attempt, 502, "partner_unreachable", "", dol_str("the lender's response is malformed"));
+        fail(attempt, 502, "partner_unreachable", "",
+             dol_str("the lender's response is malformed"));
         borrower_update(federation);
     }
     node_stream_finish(stream);

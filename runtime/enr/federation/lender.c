@@ -28,7 +28,8 @@ static void decide(dol_Context *ctx, void *data)
         keys_copy_message(call->why, held.as.error);
     if (!held.ok || !call->needs_credential)
         return;
-    dol_String name = federation_registry_Registry_find(ctx, registry, call->share).value.agreement.name;
+    dol_String name =
+        federation_registry_Registry_find(ctx, registry, call->share).value.agreement.name;
     keys_Credential *credential = call->credential =
         keys_credential_new(federation->keys, &held.as.value);
     gateway_format(credential->name, sizeof credential->name, "partner:%.*s", (int)name.len,
@@ -97,8 +98,9 @@ static bool admits_prompts(void *user, const node_Peer *peer)
 
 void lender_begin(Federation *federation)
 {
-    gateway_set_partners(federation->gateway, (gateway_Partners){federation->streams, admits_prompts,
-                                                                 authorize_prompt, federation});
+    gateway_set_partners(
+        federation->gateway,
+        (gateway_Partners){federation->streams, admits_prompts, authorize_prompt, federation});
 }
 
 /* ---- contact ---- */
@@ -178,14 +180,16 @@ void lender_serve(Call *call, dol_String json)
     dol_Context *memory = core_new_memory();
     federation_protocol_Request request;
     bool is_read = core_read_json(memory, &federation_protocol_Request_type, json, &request);
-    keys_Credential *credential = is_read ? credential_for(federation, peer, request.share, why) : NULL;
+    keys_Credential *credential =
+        is_read ? credential_for(federation, peer, request.share, why) : NULL;
     if (credential)
         note_sighting(federation, request.share);
     if (!credential ||
         (request.memory.some && !spaces_serve(call, credential, &request.memory.value, why))) {
         log_refusal(call->remote, why, is_read && !request.memory.some);
         refuse(call, why);
-    } else if (!request.memory.some && !federation_call(federation, offer, &(Poll){call, &request, credential})) {
+    } else if (!request.memory.some &&
+               !federation_call(federation, offer, &(Poll){call, &request, credential})) {
         refuse(call, "the lender is out of memory");
     }
     keys_credential_free(credential);

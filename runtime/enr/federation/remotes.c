@@ -17,9 +17,9 @@ typedef struct Admission {
 static void decide(dol_Context *ctx, void *data)
 {
     Admission *call = data;
-    call->is_admitted =
-        federation_registry_Registry_admits(ctx, federation_registry(call->federation),
-                                            dol_str(call->key), node_wall_ms(call->federation->node));
+    call->is_admitted = federation_registry_Registry_admits(
+        ctx, federation_registry(call->federation), dol_str(call->key),
+        node_wall_ms(call->federation->node));
 }
 
 static bool is_admitted(Federation *federation, const char *key)
@@ -82,7 +82,8 @@ static void dial(void *user, const node_Addresses *addresses)
     Remote *remote = user;
     const Federation *federation = remote->federation;
     remote->lookups--;
-    for (const struct sockaddr_in6 *at = addresses->list; at < addresses->list + addresses->count; at++)
+    for (const struct sockaddr_in6 *at = addresses->list; at < addresses->list + addresses->count;
+         at++)
         if (node_is_unicast(at) &&
             (!node_is_loopback(at) || node_uses_loopback(&federation->node->config)))
             node_link_dial(federation->links, &remote->peer, &(node_Route){.address = *at});

@@ -41,7 +41,8 @@ federation_status_PartnerList federation_list(dol_Context *ctx, Federation *fede
     const node_Node *node = federation->node;
     const node_node_Node *state = core_state(node->mesh);
     const federation_registry_Registry *registry = federation_registry(federation);
-    dol_List_federation_registry_Partnership all = federation_registry_Registry_current(ctx, registry);
+    dol_List_federation_registry_Partnership all =
+        federation_registry_Registry_current(ctx, registry);
     dol_List_federation_status_PartnerStatus list = {
         .data = dol_alloc(ctx, (all.len + 1) * sizeof *list.data)};
     for (; list.len < all.len; list.len++) {
@@ -76,9 +77,9 @@ static bool set_tier(Federation *federation, dol_String name, dol_String tier, h
                                                      .as.Tier = {name, tier}};
     if (!keys_entries_append(&federation->entries, &statement, http))
         return false;
-    node_log_event(federation->node, LOG_LEVEL_INFO, "partner.tier_set", "%s%.*s is in the tier %.*s.",
-                   name.len ? "The partner " : "This network", (int)name.len, name.data,
-                   (int)tier.len, tier.data);
+    node_log_event(federation->node, LOG_LEVEL_INFO, "partner.tier_set",
+                   "%s%.*s is in the tier %.*s.", name.len ? "The partner " : "This network",
+                   (int)name.len, name.data, (int)tier.len, tier.data);
     return true;
 }
 
@@ -89,8 +90,9 @@ bool federation_begin_partnership(dol_Context *ctx, Federation *federation,
 {
     const federation_registry_Statement statement = {.tag = federation_registry_Statement_Begin,
                                                      .as.Begin = *agreement};
-    bool has_tier = dol_string_equal(
-        tier, federation_registry_Registry_tier_of(ctx, federation_registry(federation), agreement->name));
+    bool has_tier =
+        dol_string_equal(tier, federation_registry_Registry_tier_of(
+                                   ctx, federation_registry(federation), agreement->name));
     if ((!has_tier && !set_tier(federation, agreement->name, tier, http)) ||
         !keys_entries_append(&federation->entries, &statement, http))
         return false;
@@ -124,8 +126,8 @@ static void share(dol_Context *ctx, void *data)
         wanted->name,
         {.tag = federation_registry_Terms_Lent,
          .as.Lent = {dol_str(hash), caveats.as.value, wanted->shares_blocks}}};
-    const federation_status_Invited invited = {wanted->name, invitation_write(ctx, federation, secret),
-                                               caveats.as.value};
+    const federation_status_Invited invited = {
+        wanted->name, invitation_write(ctx, federation, secret), caveats.as.value};
     if (federation_begin_partnership(
             ctx, federation, &agreement,
             federation_registry_Registry_tier_for(ctx, registry, wanted->name, &wanted->tier),
@@ -138,7 +140,8 @@ static void post_share(http_Request *http, void *user)
     Federation *federation = user;
     Exchange exchange = {.federation = federation, .http = http};
     if (keys_entries_check_admin(&federation->entries, http) &&
-        keys_read_body(http, federation->scratch, &federation_registry_NewShare_type, &exchange.share))
+        keys_read_body(http, federation->scratch, &federation_registry_NewShare_type,
+                       &exchange.share))
         handle(share, exchange);
     dol_context_reset(federation->scratch);
 }
@@ -186,7 +189,8 @@ static void end(dol_Context *ctx, void *data)
             return;
         node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
                        "This network no longer %s the partner %.*s.",
-                       federation_registry_Partnership_is_lent(ctx, one) ? "lends to" : "borrows from",
+                       federation_registry_Partnership_is_lent(ctx, one) ? "lends to"
+                                                                         : "borrows from",
                        (int)one->agreement.name.len, one->agreement.name.data);
     }
     if (found.len)
@@ -202,11 +206,13 @@ static void label(dol_Context *ctx, void *data)
         http_fail(exchange->http, 400, "invalid_parameter", "%.*s", (int)error.value.len,
                   error.value.data);
     else if ((!http_query(exchange->http, "name") || find_named(ctx, exchange, dol_str("")).len) &&
-             set_tier(exchange->federation, parameter(exchange->http, "name"), tier, exchange->http))
+             set_tier(exchange->federation, parameter(exchange->http, "name"), tier,
+                      exchange->http))
         respond_with_list(ctx, data);
 }
 
-static void change(void (*handler)(dol_Context *, void *), http_Request *http, Federation *federation)
+static void change(void (*handler)(dol_Context *, void *), http_Request *http,
+                   Federation *federation)
 {
     if (!keys_entries_check_admin(&federation->entries, http))
         return;

@@ -24,14 +24,16 @@ static void on_response(void *user, const federation_protocol_Response *response
                         dol_Context **memory, const char *error)
 {
     const Call *call = user;
-    federation_Result result = {502, false, dol_str(response ? "its response is malformed" : error)};
+    federation_Result result = {502, false,
+                                dol_str(response ? "its response is malformed" : error)};
     if (response && response->tag == federation_protocol_Response_Refused) {
         result.status = 403;
         if (!federation_protocol_quoted_call(*memory, response->as.Refused, &result.body))
             result.body = dol_str("out of memory");
     } else if (response && response->tag == federation_protocol_Response_Answered &&
                is_acceptable(response->as.Answered.status, response->as.Answered.body)) {
-        result = (federation_Result){response->as.Answered.status, true, response->as.Answered.body};
+        result =
+            (federation_Result){response->as.Answered.status, true, response->as.Answered.body};
     }
     call->on_result(call->asker, &result);
 }

@@ -234,8 +234,8 @@ static const char *defect_of(Attempt *attempt, const char *transport_error)
 static bool may_leak_output(const Attempt *attempt)
 {
     const Request *request = attempt->request;
-    bool pays = attempt->price &&
-                (request->visitor || limits_include(request, keys_usage_Measure_Credits));
+    bool pays =
+        attempt->price && (request->visitor || limits_include(request, keys_usage_Measure_Credits));
     return gateway_billing_hides_error(request->gateway->rules, status_code(attempt),
                                        pays || limits_include(request, keys_usage_Measure_Tokens));
 }
@@ -405,7 +405,8 @@ static void prepare_body(Attempt *attempt)
     const Body *body = &request->body;
     const Transcript *transcript = &request->transcript;
     /* Not every provider accepts stream_options, so it is added only if the tokens count. */
-    bool asks_for_usage = body->stream && !body->wants_usage && (attempt->price || limits_include(request, keys_usage_Measure_Tokens)) &&
+    bool asks_for_usage = body->stream && !body->wants_usage &&
+                          (attempt->price || limits_include(request, keys_usage_Measure_Tokens)) &&
                           (body->api == API_CHAT || body->api == API_COMPLETIONS);
     const BodyChanges changes = {
         .model = provider_model(provider, request),

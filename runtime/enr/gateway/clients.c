@@ -143,9 +143,9 @@ bool client_may_use(const Client *client, const Provider *provider, const Model 
         .foreign_tier = {*provider->foreign_tier != 0, dol_str(provider->foreign_tier)}};
     if (why)
         *why = 0;
-    if (client && ((client->is_filter && (provider->peer || is_cloud)) ||
- (client->is_private && is_cloud) ||
-                   (client->is_foreign && !is_shared_with_foreigners(provider, model))))
+    if (client &&
+        ((client->is_filter && (provider->peer || is_cloud)) || (client->is_private && is_cloud) ||
+         (client->is_foreign && !is_shared_with_foreigners(provider, model))))
         return false;
     if (client && !client->credential && is_cloud &&
         !gateway_sharing_may_use_cloud(gateway->rules, gateway->config, dol_str(client->name))) {
@@ -206,7 +206,8 @@ static unsigned recheck(const Request *request, char why[KEYS_ERROR_BYTES])
         const Model *model = provider_match(provider, request);
         if (provider->is_retired)
             snprintf(why, KEYS_ERROR_BYTES, "the partner %s is no longer used", provider->partner);
-        if (provider->is_retired || (model && !client_may_use(request->client, provider, model, why)))
+        if (provider->is_retired ||
+            (model && !client_may_use(request->client, provider, model, why)))
             return 403;
     }
     return 0;

@@ -109,8 +109,7 @@ void gateway_drop_partners(Gateway *gateway);
 /* Replaces the lenders, which are copied. The requests to a former lender end. */
 void gateway_set_lenders(Gateway *gateway, const gateway_Lender *lenders, size_t count);
 /* Returns the models that a share covers. Must be called inside dol_call. */
-dol_List_federation_protocol_OfferedModel gateway_offer_models(dol_Context *ctx,
-                                                               const Gateway *gateway,
-                                                               keys_Credential *credential);
+dol_List_federation_protocol_OfferedModel
+gateway_offer_models(dol_Context *ctx, const Gateway *gateway, keys_Credential *credential);
 
 #endif

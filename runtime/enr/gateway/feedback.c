@@ -145,9 +145,10 @@ static void reserve(Attempt *attempt)
 {
     Request *request = attempt->request;
     Body *body = &request->body;
-    attempt->expected_tokens = sum(
-        prompt_tokens(request, body->text_bytes),
-        total_output(body, body->max_tokens ? body->max_tokens : gateway_estimate_TYPICAL_OUTPUT_TOKENS));
+    attempt->expected_tokens =
+        sum(prompt_tokens(request, body->text_bytes),
+            total_output(body, body->max_tokens ? body->max_tokens
+                                                : gateway_estimate_TYPICAL_OUTPUT_TOKENS));
     uint64_t allowance = usage_allowance(request, attempt->provider);
     attempt->allowance = allowance ? allowance : UINT64_MAX;
     if (!allowance)

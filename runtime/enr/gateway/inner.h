@@ -261,7 +261,7 @@ typedef struct Client {
     keys_Credential *credential; /* NULL for a gateway_Caller */
     bool is_partner;
     bool is_foreign, is_filter, is_private; /* see gateway_Caller */
-    uint64_t budget, spent;     /* the credits of a gateway_Caller, whose budget is strict */
+    uint64_t budget, spent; /* the credits of a gateway_Caller, whose budget is strict */
 } Client;
 
 /* Both functions take over the credential. */
@@ -331,15 +331,15 @@ struct Attempt {
     node_Bytes body;        /* the request's body if it was rewritten for the provider, or empty */
     Translator *translator; /* set if the provider lacks the request's API */
     bool has_head;
-    bool reads_events;     /* the response goes to `events` instead of `response` */
-    Events events;         /* its usage and its error are also used for other responses */
-    node_Bytes response;   /* received but not yet forwarded */
-    uint64_t output_bytes; /* of `response`; only its generated part once it is complete */
-    uint64_t price;        /* of 1,000 tokens, when the attempt started */
-    uint64_t allowance;    /* the most tokens that are charged */
+    bool reads_events;        /* the response goes to `events` instead of `response` */
+    Events events;            /* its usage and its error are also used for other responses */
+    node_Bytes response;      /* received but not yet forwarded */
+    uint64_t output_bytes;    /* of `response`; only its generated part once it is complete */
+    uint64_t price;           /* of 1,000 tokens, when the attempt started */
+    uint64_t allowance;       /* the most tokens that are charged */
     uint64_t expected_tokens; /* counts towards the client's limits until the attempt ends */
-    uint64_t settled;      /* the credits that earlier holds have paid */
-    core_Hold *hold;       /* set if another node is paid */
+    uint64_t settled;         /* the credits that earlier holds have paid */
+    core_Hold *hold;          /* set if another node is paid */
 };
 
 void attempt_start(Request *request, Provider *provider);
@@ -408,7 +408,7 @@ struct Request {
     Stage stage;      /* changed only by request_set_stage */
     bool streaming;   /* the responder has begun a stream */
     const Endpoint *endpoint;
-    Client *client; /* owned, unless it is a gateway_Caller */
+    Client *client;     /* owned, unless it is a gateway_Caller */
     node_Peer *visitor; /* the member that has sent the request, or NULL */
     uint64_t pinned;    /* the serial of the provider that the visitor has chosen */
     node_Bytes text;    /* of the body */
@@ -423,8 +423,8 @@ struct Request {
     bool awaits_rule;
     bool is_cacheable, cached;
     bool is_refused_by_partner; /* `head` is the response of a partner */
-    bool is_cancelled; /* the client has disconnected */
-    uint32_t crashes;  /* how many providers have closed their connections while serving it */
+    bool is_cancelled;          /* the client has disconnected */
+    uint32_t crashes; /* how many providers have closed their connections while serving it */
     uint64_t arrived, retry_at, dispatched_at; /* in ms */
     uint64_t turn;
     uint64_t charged_tokens, paid_tokens; /* by all attempts; to other nodes */

@@ -17,14 +17,16 @@ bool limits_include(const Request *request, keys_usage_Measure measure)
     return false;
 }
 
-static bool shares_counter(const Request *request, dol_String id, const keys_capability_Limit *limit)
+static bool shares_counter(const Request *request, dol_String id,
+                           const keys_capability_Limit *limit)
 {
     dol_List_keys_capability_Limit limits = limits_of(request);
     if (!request->client || !request->client->credential ||
         !dol_string_equal(request->client->credential->capability.id, id))
         return false;
     for (uint32_t i = 0; i < limits.len; i++)
-        if (dol_string_equal(((const keys_capability_Limit *)NODE_ITEM(limits, i))->scope, limit->scope))
+        if (dol_string_equal(((const keys_capability_Limit *)NODE_ITEM(limits, i))->scope,
+                             limit->scope))
             return true;
     return !limit->scope.len; /* WHOLE_KEY */
 }
@@ -37,10 +39,10 @@ static uint64_t reserved_for(const Request *request, const keys_capability_Limit
         for (const Attempt *at = other->attempts; at < other->attempts + MAX_ATTEMPTS; at++) {
             if (!at->provider || !shares_counter(other, id, limit))
                 continue;
-            uint64_t amount =
-                limit->measure == keys_usage_Measure_Tokens
-                    ? at->expected_tokens
-                    : gateway_estimate_cost(request->gateway->rules, at->expected_tokens, at->price);
+            uint64_t amount = limit->measure == keys_usage_Measure_Tokens
+                                  ? at->expected_tokens
+                                  : gateway_estimate_cost(request->gateway->rules,
+                                                          at->expected_tokens, at->price);
             total = amount > UINT64_MAX - total ? UINT64_MAX : total + amount;
         }
     return total;

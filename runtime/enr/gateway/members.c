@@ -116,7 +116,8 @@ static void assess_server(Provider *provider)
 static void assess_partner(Provider *provider)
 {
     set_condition(provider,
-                  provider->is_up ? gateway_health_Condition_Healthy : gateway_health_Condition_Lost,
+                  provider->is_up ? gateway_health_Condition_Healthy
+                                  : gateway_health_Condition_Lost,
                   provider->check_error);
 }
 

@@ -28,7 +28,8 @@ static void import_lender(Gateway *gateway, const gateway_Lender *lender)
     node_Bytes list = {0};
     gateway_format(provider->name, sizeof provider->name, "partner:%s/%u", lender->partner,
                    lender->number);
-    gateway_format(provider->foreign_tier, sizeof provider->foreign_tier, "%s", lender->foreign_tier);
+    gateway_format(provider->foreign_tier, sizeof provider->foreign_tier, "%s",
+                   lender->foreign_tier);
     gateway_format(provider->check_error, sizeof provider->check_error, "%s", lender->problem);
     provider->is_retired = false;
     provider->is_up = !*lender->problem;
@@ -65,9 +66,8 @@ Client *partner_client(keys_Credential *credential)
     return client;
 }
 
-dol_List_federation_protocol_OfferedModel gateway_offer_models(dol_Context *ctx,
-                                                               const Gateway *gateway,
-                                                               keys_Credential *credential)
+dol_List_federation_protocol_OfferedModel
+gateway_offer_models(dol_Context *ctx, const Gateway *gateway, keys_Credential *credential)
 {
     uint32_t count;
     Listing *all =

@@ -182,8 +182,9 @@ static void hash_for_client(const Request *request, Span text, uint8_t hash[CACH
 /* Computes the request's cache key, and responds from the cache on a hit. Returns true on a hit. */
 static bool respond_from_cache(Request *request)
 {
-    request->is_cacheable = request->gateway->cache.buckets && !request->visitor &&
- !(request->client && request->client->is_partner); /* its clients must not share entries */
+    request->is_cacheable =
+        request->gateway->cache.buckets && !request->visitor &&
+        !(request->client && request->client->is_partner); /* its clients must not share entries */
     if (!request->is_cacheable)
         return false;
     hash_for_client(request, request->body.json, request->key);

@@ -274,7 +274,7 @@ bool server_begin(Gateway *gateway)
                                   .optional_prefix = "/v1",
                                   .token_header = "X-Api-Key",
                                   .authenticate = clients_authenticate,
-.admit = admit,
+                                  .admit = admit,
                                   .send_error = send_error,
                                   .user = gateway};
     if (!(gateway->server = http_start(gateway->loop, &options)))

@@ -64,9 +64,9 @@ static bool read_provider(Settings *settings, uint32_t index, bool has_node)
 static bool check_keys(const Settings *settings, bool has_node)
 {
     const struct sockaddr_in6 *address = &settings->address;
-    if (has_node || !gateway_sharing_requires_key(settings->memory, &settings->config,
-                                                  !address->sin6_family || node_is_loopback(address),
-                                                  false, false))
+    if (has_node || !gateway_sharing_requires_key(
+                        settings->memory, &settings->config,
+                        !address->sin6_family || node_is_loopback(address), false, false))
         return true;
     fputs("enr: a gateway with a non-loopback address, require_key or keys_file needs API keys, "
           "which need a node; run 'enr init', 'enr node' and 'enr key add'\n",

@@ -30,7 +30,8 @@ void status_remember(const Request *request)
     strcpy(recent->client, request->visitor  ? request->visitor->name
                            : request->client ? request->client->name
                                              : "");
-    strcpy(recent->identity, request->visitor ? request->visitor->id : client_identity(request->client));
+    strcpy(recent->identity,
+           request->visitor ? request->visitor->id : client_identity(request->client));
     strcpy(recent->detail, request->is_cancelled         ? "The client disconnected."
                            : request->head.status == 200 ? request->reason
                            : *request->error             ? request->error
@@ -253,7 +254,8 @@ static void respond_with_status(dol_Context *ctx, void *data)
     gateway_status_GatewayStatus status = status_of(ctx, gateway);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < status.recent.len; i++) /* a client sees only its own requests */
-        if (!strcmp(gateway->recent[(gateway->recent_count - 1 - i) % RECENT_REQUESTS].identity, client_identity(call->client)))
+        if (!strcmp(gateway->recent[(gateway->recent_count - 1 - i) % RECENT_REQUESTS].identity,
+                    client_identity(call->client)))
             status.recent.data[kept++] = status.recent.data[i];
     status.recent.len = kept;
     http_respond_json(call->http, 200, &gateway_status_GatewayStatus_type, &status);

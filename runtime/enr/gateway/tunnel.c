@@ -1,5 +1,6 @@
-/* Sends a request to a member's server or to a partner over a byte stream. visits.c is the other end. In each
-   direction, a line of JSON precedes the body, and the end of the stream ends the body. */
+/* Sends a request to a member's server or to a partner over a byte stream. visits.c is the other
+   end. In each direction, a line of JSON precedes the body, and the end of the stream ends the
+   body. */
 #include "enr/gateway/inner.h"
 
 enum { CHUNK_BYTES = 32 << 10 };
@@ -111,8 +112,9 @@ void tunnel_start(Attempt *attempt, const node_Bytes *body)
     gateway_appendf(&tunnel->line, "}\n");
     tunnel->body = body;
     const Gateway *gateway = request->gateway;
-    tunnel->stream = node_bytestream_open(provider->origin == PARTNER ? gateway->partners.streams : gateway->node->bytestreams, provider->peer,
-                                          GATEWAY_SERVICE, on_stream, &attempt->transfer);
+    tunnel->stream = node_bytestream_open(
+        provider->origin == PARTNER ? gateway->partners.streams : gateway->node->bytestreams,
+        provider->peer, GATEWAY_SERVICE, on_stream, &attempt->transfer);
     send_request(&attempt->transfer);
 }
 

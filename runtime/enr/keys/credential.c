@@ -172,7 +172,8 @@ static void verify(dol_Context *ctx, void *data)
     keys_id_of(call->macaroon.identifier, id);
     dol_Option_keys_registry_Key key = keys_registry_Registry_key(ctx, registry, dol_str(id));
     if (!key.some ||
-        !node_from_hex(key.value.root_key.data, key.value.root_key.len, root_key, sizeof root_key) ||
+        !node_from_hex(key.value.root_key.data, key.value.root_key.len, root_key,
+                       sizeof root_key) ||
         !macaroon_verify(&call->macaroon, root_key))
         return;
     dol_Result_keys_capability_Capability_String held = keys_registry_Registry_capability_of(
@@ -181,7 +182,8 @@ static void verify(dol_Context *ctx, void *data)
         keys_copy_message(call->why, held.as.error);
         return;
     }
-    keys_Credential *credential = call->credential = keys_credential_new(call->keys, &held.as.value);
+    keys_Credential *credential = call->credential =
+        keys_credential_new(call->keys, &held.as.value);
     snprintf(credential->name, sizeof credential->name, "%.*s", (int)key.value.name.len,
              key.value.name.data);
     strcpy(credential->fingerprint, id);

@@ -124,7 +124,8 @@ static dol_List_String find_subjects(dol_Context *ctx, const Exchange *exchange,
         http_fail(exchange->http, 400, "missing_parameter",
                   "parameter client: expected the name of a key, or an address");
     } else if (keys_only || !read_address(client, address)) {
-        found = keys_registry_Registry_ids_named(ctx, keys_registry(exchange->keys), dol_str(client));
+        found =
+            keys_registry_Registry_ids_named(ctx, keys_registry(exchange->keys), dol_str(client));
         for (uint32_t i = 0; i < found.len; i++)
             found.data[i].data = dol_capture(ctx, found.data[i].data, found.data[i].len);
         if (!found.len)
@@ -145,8 +146,8 @@ static keys_alerts_Alert new_alert(dol_Context *ctx, const node_Node *node, dol_
 {
     char *id = dol_alloc(ctx, NODE_ID + 1);
     keys_random_id(id);
-    return (keys_alerts_Alert){dol_str(id), {dol_str(node->me.id)}, subject, is_report,
-                               node_wall_ms(node)};
+    return (keys_alerts_Alert){
+        dol_str(id), {dol_str(node->me.id)}, subject, is_report, node_wall_ms(node)};
 }
 
 static void raise_alert(dol_Context *ctx, keys_Keys *keys, const keys_alerts_Alert *alert)

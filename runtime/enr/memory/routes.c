@@ -4,10 +4,10 @@
 
 keys_caveats_Access memory_access(memory_api_Operation operation, dol_String space)
 {
-    return (keys_caveats_Access){
-        .operation = {true, memory_is_write(operation) ? keys_caveats_Operation_MemoryWrite
-                                                       : keys_caveats_Operation_MemoryRead},
-        .space = {operation != OPERATION(Spaces), space}};
+    return (keys_caveats_Access){.operation = {true, memory_is_write(operation)
+                                                         ? keys_caveats_Operation_MemoryWrite
+                                                         : keys_caveats_Operation_MemoryRead},
+                                 .space = {operation != OPERATION(Spaces), space}};
 }
 
 /* ---- calls ---- */
@@ -95,8 +95,9 @@ static bool authorize(const Listener *listener, http_Request *http, keys_caveats
         return gateway_allows(listener->memory->gateway, http, access, client, refusal);
     *refusal = (http_Refusal){403, "the partner is in another tier; use an API key with --tiers"};
     if (access.foreign_tier.some)
-        keys_log_refusal(node_subsystem_state(&listener->memory->node->subsystems, CORE_CHANNEL_keys),
-                         "forbidden", "localhost", refusal->message);
+        keys_log_refusal(
+            node_subsystem_state(&listener->memory->node->subsystems, CORE_CHANNEL_keys),
+            "forbidden", "localhost", refusal->message);
     return !access.foreign_tier.some;
 }
 

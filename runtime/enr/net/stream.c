@@ -363,7 +363,8 @@ static bool start_tls(node_Stream *stream)
     return stream->tls != NULL;
 }
 
-static bool has_protocol(const node_Stream *stream, const node_Listener *listener, bool of_strangers)
+static bool has_protocol(const node_Stream *stream, const node_Listener *listener,
+                         bool of_strangers)
 {
     char name[PROTOCOL_BYTES];
     size_t len;
@@ -379,7 +380,8 @@ static void add_stranger(node_Stream *stream);
 static void note_protocol(node_Stream *stream)
 {
     node_Listener *partners = stream->listener->partners;
-    if (partners && (has_protocol(stream, partners, false) || has_protocol(stream, partners, true))) {
+    if (partners &&
+        (has_protocol(stream, partners, false) || has_protocol(stream, partners, true))) {
         leave_listener(stream);
         enter_listener(stream, partners);
         add_stranger(stream);

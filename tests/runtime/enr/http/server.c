@@ -101,7 +101,7 @@ static int set_up(void **state)
                                                      .disconnect_check_ms = 5,
                                                      .optional_prefix = "/v1",
                                                      .authenticate = authenticate,
-.send_error = send_error});
+                                                     .send_error = send_error});
     assert_non_null(f->server);
     http_add_routes(f->server, routes, DOL_COUNT(routes), f);
     f->client = socket(AF_INET6, SOCK_STREAM, 0);

@@ -44,14 +44,17 @@ static void step(dol_Context *ctx, Node *nodes, uint32_t index, uint64_t now, si
     bool is_new;
     if (node->arrival_ms == now)
         assert_true(keys_alerts_Alerts_learn_call(ctx, node->alerts, now, now, &block, &is_new));
-    dol_Option_UInt64 due = ((const keys_alerts_Alerts *)dol_system_state(node->alerts))->next_round;
+    dol_Option_UInt64 due =
+        ((const keys_alerts_Alerts *)dol_system_state(node->alerts))->next_round;
     if (!due.some || due.value > now)
         return;
-    assert_true(keys_alerts_Alerts_round_call(ctx, node->alerts, now, NODES - 1, &node->random, &round));
+    assert_true(
+        keys_alerts_Alerts_round_call(ctx, node->alerts, now, NODES - 1, &node->random, &round));
     assert_int_equal(round.alerts.len, 1);
     for (uint32_t i = 0; i < round.listeners.len; i++) {
         Node *to = &nodes[(index + 1 + round.listeners.data[i]) % NODES];
-        uint64_t arrival = now + MIN_LATENCY_MS + sim_below(network, MAX_LATENCY_MS - MIN_LATENCY_MS);
+        uint64_t arrival =
+            now + MIN_LATENCY_MS + sim_below(network, MAX_LATENCY_MS - MIN_LATENCY_MS);
         if (sim_below(network, 100) >= LOSS_PERCENT && arrival < to->arrival_ms)
             to->arrival_ms = arrival;
     }
@@ -72,7 +75,8 @@ static uint64_t run(uint64_t seed)
                           i ? UINT64_MAX : 0};
     for (uint64_t now = 0; now < HORIZON_MS; now++)
         for (uint32_t i = 0; i < NODES; i++)
-            if (nodes[i].arrival_ms <= now && (now - nodes[i].arrival_ms) % keys_alerts_ROUND_INTERVAL_MS == 0)
+            if (nodes[i].arrival_ms <= now &&
+                (now - nodes[i].arrival_ms) % keys_alerts_ROUND_INTERVAL_MS == 0)
                 step(ctx, nodes, i, now, &network);
     for (uint32_t i = 0; i < NODES; i++) {
         last = nodes[i].arrival_ms > last ? nodes[i].arrival_ms : last;
@@ -85,7 +89,8 @@ static uint64_t run(uint64_t seed)
 
 static int compare(const void *a, const void *b)
 {
-    return (*(const uint64_t *)a > *(const uint64_t *)b) - (*(const uint64_t *)a < *(const uint64_t *)b);
+    return (*(const uint64_t *)a > *(const uint64_t *)b) -
+           (*(const uint64_t *)a < *(const uint64_t *)b);
 }
 
 static void test_alert_reaches_all_nodes_in_two_seconds(void **state)

@@ -44,7 +44,8 @@ static void test_the_bytes_equal_those_of_pymacaroons(void **state)
     assert_null(macaroon_read(&macaroon, narrowed));
     assert_true(macaroon_verify(&macaroon, root_key));
     assert_int_equal(macaroon.caveat_count, 2);
-    assert_string_equal(macaroon_read(&macaroon, third_party), "third-party caveats are not supported");
+    assert_string_equal(macaroon_read(&macaroon, third_party),
+                        "third-party caveats are not supported");
 }
 
 static void test_the_largest_macaroon_can_be_read(void **state)

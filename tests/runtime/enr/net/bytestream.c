@@ -271,7 +271,8 @@ static void test_streams_work_after_a_local_reset(void **state)
     Host *a = world->hosts, *b = a + 1;
     for (int round = 0; round < 3; round++) {
         Client client = {.total = 1000};
-        client.stream = node_bytestream_open(a->streams, host_peer(a, b), "echo", on_event, &client);
+        client.stream =
+            node_bytestream_open(a->streams, host_peer(a, b), "echo", on_event, &client);
         world_advance(world, 3000);
         assert_null(client.stream);
         assert_int_equal(client.response.len, client.total);
