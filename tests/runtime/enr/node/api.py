@@ -227,6 +227,17 @@ if has_memory:
 else:
     called.update(path for path in spec["paths"] if path.startswith("/v1/memory"))
 
+expect("add a key", post("/v1/api-keys/add", '{"name": "anna", "caveats": ["models = m"]}'), name="anna")
+states = [post(f"/v1/api-keys/{route}?client=anna")["keys"][0]["state"] for route in ("report", "block", "unblock")]
+check("block a key", states == ["reported", "blocked", "active"], states)
+fails(400, "invalid_key", "no such caveat", "POST", "/v1/api-keys/add", '{"name": "bob", "caveats": ["a = b"]}')
+check("remove a key", post("/v1/api-keys/remove?client=anna")["keys"] == call("GET", "/v1/api-keys")[1]["keys"] == [])
+invited = post("/v1/partners/share", '{"name": "lab", "caveats": ["models = m"]}')
+fails(403, "invitation_refused", "itself", "POST", "/v1/partners/federate", json.dumps({"invitation": invited["invitation"]}))
+called.add("/v1/partners/federate")  # federation.sh has a second network
+expect("set a tier", post("/v1/partners/tier?name=lab&tier=work")["partners"][0], tier="work")
+check("end a share", post("/v1/partners/end?name=lab")["partners"] == call("GET", "/v1/partners")[1]["partners"] == [])
+
 call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")

@@ -1,0 +1,10 @@
+#!/bin/sh
+# Measures how long real nodes take to refuse a blocked API key and an ended share.
+# usage: keys.sh BUILDDIR SRCDIR
+set -eu
+builddir=$(cd "$1" && pwd) srcdir=$(cd "$2" && pwd)
+echo "API keys and partners:"
+"$builddir/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
+export PATH="$builddir:$PATH"
+cd "$srcdir/tests"
+PYTHONPATH=runtime/enr/keys:runtime/enr/gateway:runtime/enr/security python3 -B bench/keys.py

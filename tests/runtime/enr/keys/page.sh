@@ -1,0 +1,7 @@
+# RUN
+# WAITS
+# LONG
+# NEEDS: chromium python3
+# Keys and partners on the status page. $SCREENSHOTS may name a directory for screenshots.
+. runtime/enr/keys/keys.inc
+python3 -B runtime/enr/keys/status_page.py
