@@ -105,7 +105,7 @@ static void on_inbound(void *user, node_ByteStream *stream)
     }
 }
 
-void call_respond(Call *call, const federation_protocol_Response *response)
+void call_send_response(Call *call, const federation_protocol_Response *response)
 {
     assert(call->is_received && !call->is_answered);
     call->is_answered = true;

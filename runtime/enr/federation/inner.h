@@ -77,13 +77,13 @@ void calls_begin(Federation *federation);
 Call *call_start(Remote *remote, const federation_protocol_Request *request, uint64_t timeout_ms,
                  CallHandler *handler, void *user);
 void call_free(Call *call); /* does not call the handler */
-void call_respond(Call *call, const federation_protocol_Response *response); /* may free it */
+void call_send_response(Call *call, const federation_protocol_Response *response); /* may free it */
 void calls_expire(Federation *federation, uint64_t now_ms);
 
 /* ---- lender.c: this network's shares ---- */
 
 void lender_begin(Federation *federation);
-/* Handles the request of a borrower's node. Leads to call_respond. */
+/* Handles the request of a borrower's node. Leads to call_send_response. */
 void lender_serve(Call *call, dol_String json);
 /* Appends the ids of the shares whose borrower has recently called, as dol_String. */
 void lender_list_reached(const Federation *federation, node_Bytes *ids);
@@ -122,7 +122,7 @@ void invitation_on_closed(void *federation, node_Stream *stream);
 
 /* ---- spaces.c: shared memory spaces ---- */
 
-/* Starts a borrower's operation on a space, which leads to call_respond, or returns false. */
+/* Starts a borrower's operation on a space, which leads to call_send_response, or returns false. */
 bool spaces_serve(Call *call, const keys_Credential *credential,
                   const federation_protocol_MemoryRequest *request, char why[KEYS_ERROR_BYTES]);
 

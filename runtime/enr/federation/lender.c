@@ -151,12 +151,13 @@ static void offer(dol_Context *ctx, void *data)
             gateway_offer_models(ctx, federation->gateway, poll->credential),
             keys_blocked_addresses(ctx, federation->keys), federation_network_id(ctx, federation),
             federation_members(ctx, federation))};
-    call_respond(poll->call, &response);
+    call_send_response(poll->call, &response);
 }
 
 static void refuse(Call *call, const char *why)
 {
-    call_respond(call, &(federation_protocol_Response){.tag = federation_protocol_Response_Refused,
+    call_send_response(call,
+                       &(federation_protocol_Response){.tag = federation_protocol_Response_Refused,
                                                        .as.Refused = dol_str(why)});
 }
 

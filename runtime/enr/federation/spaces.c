@@ -28,8 +28,7 @@ static void on_response(void *user, const federation_protocol_Response *response
                                 dol_str(response ? "its response is malformed" : error)};
     if (response && response->tag == federation_protocol_Response_Refused) {
         result.status = 403;
-        if (!federation_protocol_quoted_call(*memory, response->as.Refused, &result.body))
-            result.body = dol_str("out of memory");
+        result.body = federation_protocol_quoted(*memory, response->as.Refused);
     } else if (response && response->tag == federation_protocol_Response_Answered &&
                is_acceptable(response->as.Answered.status, response->as.Answered.body)) {
         result =
@@ -79,6 +78,7 @@ bool spaces_serve(Call *call, const keys_Credential *credential,
 void federation_answer(federation_Call *call, unsigned status, dol_String json)
 {
     call->job = NULL;
-    call_respond(call, &(federation_protocol_Response){.tag = federation_protocol_Response_Answered,
+    call_send_response(call,
+                       &(federation_protocol_Response){.tag = federation_protocol_Response_Answered,
                                                        .as.Answered = {(uint16_t)status, json}});
 }
