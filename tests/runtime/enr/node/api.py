@@ -227,7 +227,7 @@ if has_memory:
 else:
     called.update(path for path in spec["paths"] if path.startswith("/v1/memory"))
 
-expect("add a key", post("/v1/api-keys/add", '{"name": "anna", "caveats": ["models = m"]}'), name="anna")
+check("add a key", post("/v1/api-keys/add", '{"name": "anna", "caveats": ["models = m"]}')["key"].startswith("Ag"))
 states = [post(f"/v1/api-keys/{route}?client=anna")["keys"][0]["state"] for route in ("report", "block", "unblock")]
 check("block a key", states == ["reported", "blocked", "active"], states)
 fails(400, "invalid_key", "no such caveat", "POST", "/v1/api-keys/add", '{"name": "bob", "caveats": ["a = b"]}')
