@@ -10,5 +10,6 @@ enr_SOURCES += \
     runtime/enr/chaos/history_real.c \
     runtime/enr/chaos/inject.c \
     runtime/enr/chaos/netns.c \
+    runtime/enr/chaos/notes_real.c \
     runtime/enr/chaos/real.c runtime/enr/chaos/real.h
 endif

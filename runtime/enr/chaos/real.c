@@ -487,13 +487,28 @@ static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
     return true;
 }
 
-static bool run(Real *real, const scenario_Info *scenario, uint64_t seed, const char *history)
+static bool run(Real *real, const scenario_Info *scenario, uint64_t seed,
+                const scenario_RealOptions *options)
 {
+    const char *history = options->history;
     real_Clients *clients = history ? real_open_history(real, history, seed) : NULL;
     if (history && !clients)
         return false;
+    real_Notes *notes = options->notes ? real_start_notes(real) : NULL;
     run_steps(real, scenario->seconds, clients);
+    if (notes)
+        real->note_violation = real_finish_notes(notes);
     return !clients || real_finish_history(clients);
+}
+
+static void add_note_violation(const Real *real, scenario_Result *result)
+{
+    size_t len = strlen(result->text);
+    if (!real->note_violation)
+        return;
+    snprintf(result->text + len, sizeof result->text - len, "{\"Memory\":\"%s\"}\n",
+             real->note_violation);
+    result->findings++;
 }
 
 bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
@@ -519,7 +534,7 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
     }
     up_catch_interrupts();
     if (byzantine != MAP_FAILED && up_make_directory(&real->up)) {
-        ok = begin(real, scenario, seed) && run(real, scenario, seed, options->history);
+        ok = begin(real, scenario, seed) && run(real, scenario, seed, options);
         if (up_interrupted)
             ok = enr_error("the run was interrupted") == ENR_EXIT_OK;
         up_stop_nodes(&real->up);
@@ -529,6 +544,7 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
         effects[i] = real->effects[i].done;
     ok = ok && scenario_verdict(real->ctx, real->system, real->checker, effects, real->action_count,
                                 result);
+    add_note_violation(real, result);
     for (uint32_t side = 0; side < 2; side++)
         if (ok && atomic_load(&real->done[side]))
             real_trace(real,

@@ -67,6 +67,7 @@ typedef struct Real {
     atomic_bool writes[2];
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
+    const char *note_violation; /* see real_finish_notes */
     struct {
         uint64_t region, applied;
         char accounts[20];
@@ -102,6 +103,15 @@ void real_start_clients(real_Clients *clients);
 /* Call it once real->over is set and the faults have ended. Completes the history and frees
    `clients`. Returns false after reporting an error. */
 bool real_finish_history(real_Clients *clients);
+
+/* ---- notes_real.c: clients of the memory ---- */
+
+typedef struct real_Notes real_Notes;
+
+real_Notes *real_start_notes(Real *real);
+/* Call it once real->over is set and the faults have ended. Waits for the nodes to agree, and frees
+   `notes`. Returns a static description of a broken guarantee, or NULL. */
+const char *real_finish_notes(real_Notes *notes);
 
 /* ---- inject.c ---- */
 

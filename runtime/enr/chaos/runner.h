@@ -74,6 +74,7 @@ typedef struct scenario_RealOptions {
     /* If not NULL, the workload of history.h replaces the purchases, and is recorded in this file.
        It is required for more than one region. */
     const char *history;
+    bool notes; /* clients also use the memory, and check its guarantees */
 } scenario_RealOptions;
 
 /* Like scenario_run, but with real processes in network namespaces. Requires root. */

@@ -32,6 +32,7 @@ static const char usage[] =
     "      --history FILE      with --real and one scenario: make payments and reads, and record\n"
     "                          them for a linearizability checker\n"
     "      --regions N         with --history: number of regions (default: 1)\n"
+    "      --notes             with --real: also add and delete notes, and check the memory\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --json FILE         write the results as JSON\n"
     "      --junit FILE        write the results as JUnit XML\n"
@@ -45,7 +46,7 @@ enum { MAX_JOBS = 64, MAX_SHOWN_FAILURES = 3 };
 
 typedef struct Options {
     uint64_t seeds, first, jobs, nodes, regions;
-    bool single, shrink, real, no_consensus, list, help;
+    bool single, shrink, real, notes, no_consensus, list, help;
     const char *json, *junit, *html, *history; /* output paths, or NULL */
 } Options;
 
@@ -91,7 +92,8 @@ static int read_options(int argc, char **argv, Options *o)
         REAL,
         NODES,
         REGIONS,
-        HISTORY
+        HISTORY,
+        NOTES
     };
     static const struct option names[] = {{"all", no_argument, NULL, 'a'},
                                           {"seeds", required_argument, NULL, 's'},
@@ -104,6 +106,7 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"nodes", required_argument, NULL, NODES},
                                           {"regions", required_argument, NULL, REGIONS},
                                           {"history", required_argument, NULL, HISTORY},
+                                          {"notes", no_argument, NULL, NOTES},
                                           {"shrink", no_argument, NULL, SHRINK},
                                           {"json", required_argument, NULL, JSON},
                                           {"junit", required_argument, NULL, JUNIT},
@@ -133,6 +136,7 @@ static int read_options(int argc, char **argv, Options *o)
         case REAL: o->real = true; break;
         case NODES: ok = read_range("nodes", 3, 50, &o->nodes); break;
         case REGIONS: ok = read_range("regions", 1, 25, &o->regions); break;
+        case NOTES: o->notes = true; break;
         case HISTORY: o->history = optarg; break;
         case JSON: o->json = optarg; break;
         case JUNIT: o->junit = optarg; break;
@@ -146,6 +150,8 @@ static int read_options(int argc, char **argv, Options *o)
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink requires the --seed of a failing run");
+    if (o->notes && !o->real)
+        return enr_error("--notes requires --real, because the simulator has no signed logs");
     if (o->history && !o->real)
         return enr_error("--history requires --real; for the simulator, use 'enr sim --history'");
     if (o->regions > 1 && (!o->history || o->nodes < 2 * o->regions))
@@ -458,7 +464,8 @@ static int run_real(const Chaos *chaos)
     int code = ENR_EXIT_OK;
 #ifdef ENR_NODE
     const Options *o = &chaos->options;
-    const scenario_RealOptions options = {(uint32_t)o->nodes, (uint32_t)o->regions, o->history};
+    const scenario_RealOptions options = {(uint32_t)o->nodes, (uint32_t)o->regions, o->history,
+                                          o->notes};
     if (o->history && (chaos->chosen_count != 1 || chaos->chosen->seconds > HISTORY_MAX_SECONDS))
         return enr_error("--history requires exactly one scenario, of at most %d s",
                          HISTORY_MAX_SECONDS);
