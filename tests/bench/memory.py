@@ -34,7 +34,6 @@ def fill(lab, texts):
     """Returns a stopped node with all notes. Several nodes have written them, because of the quota."""
     vector = [draw.uniform(-1, 1) for _ in range(DIMENSIONS)]
     stub = engine(lab, lambda request: request.whole(200, {"data": [{"embedding": vector}]}), models=[MODEL])
-    stub.RequestHandlerClass.disable_nagle_algorithm = True
     reader = machine(lab, "reader", stub, settings="[memory]\nconsolidate = false")
     call(reader, "GET", "")
     authors = [machine(lab, f"author{i}", rights=["--guest"]) for i in range(0, len(texts), QUOTA)]

@@ -1,6 +1,8 @@
-/* usage: append_entries DATA_DIRECTORY < LINES
+/* usage: append_entries DATA_DIRECTORY AHEAD_MS < LINES
 
-   Appends each line to the shared log of a stopped node, as the body of a `memory` entry. */
+   Appends each line to the shared log of a stopped node, as the body of a `memory` entry.
+   AHEAD_MS, which is less than an hour, is added to the time of the entries. */
+#include "enr/common/clock.h"
 #include "enr/identity/network.h"
 #include "enr/tlog/files.h"
 #include "enr/tlog/inner.h"
@@ -8,12 +10,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static bool append_lines(tlog_Store *store)
+static bool append_lines(tlog_Store *store, uint64_t ahead_ms)
 {
     node_Bytes bundle = {0};
     char *line = NULL;
     size_t size = 0;
     bool ok = true;
+    store->clock.wall.ms = node_system_time_ms() + ahead_ms;
     while (ok && getline(&line, &size, stdin) > 0)
         ok = tlog_add_entry(store, "memory", line, strcspn(line, "\n"), &bundle);
     ok = ok && tlog_append_bundle(store, TLOG_SHARED, &bundle);
@@ -28,14 +31,14 @@ int main(int argc, char **argv)
     node_Identity me;
     node_Network network;
     node_Bytes id;
-    if (argc != 2 || sodium_init() < 0 || node_load_network(argv[1], &network) ||
+    if (argc != 3 || sodium_init() < 0 || node_load_network(argv[1], &network) ||
         !node_read_file(tlog_path(path, argv[1], "node.id"), NODE_ID, &id) ||
         !node_read_key(tlog_path(path, argv[1], "node.key"), &me))
         return 2;
     tlog_Options options = {.directory = argv[1], .me = &me, .id = (const char *)id.data};
     memcpy(options.network, network.id, sizeof options.network);
     tlog_Store *store = tlog_open(&options, error);
-    bool ok = store && append_lines(store);
+    bool ok = store && append_lines(store, strtoull(argv[2], NULL, 10));
     if (!ok)
         fprintf(stderr, "%s\n", store ? tlog_error(store) : error);
     tlog_close(store);

@@ -13,16 +13,16 @@ from notes import await_memory
 
 MODEL = "all-MiniLM-L6-v2"
 # No question has a word of its note.
-NOTES = {"The spare key is with the neighbours at number 12.": "locked out of my house",
+NOTES = {"The spare key is with the neighbours at number 12.": "who can unlock our front door",
          "Grandma cannot eat peanuts or shellfish.": "food allergies in our family",
          "The Volvo needs new winter tyres before December.": "car maintenance",
          "Rex gets his rabies shot every March.": "dog vaccination",
-         "The router password is on a sticker behind the sofa.": "how do I get onto wifi"}
+         "The router password is on a sticker in the office.": "how do I get onto wifi"}
 
 
 def minilm():
     """Returns the answer of a model server: the mean of the model's outputs for a text's tokens."""
-    tokenizer = tokenizers.Tokenizer.from_file(os.environ["MINILM"] + "/tokenizer.json")
+    tokenizer = tokenizers.Tokenizer.from_file(os.environ["MINILM"] + "/tokenizer.json").compile()
     session = onnxruntime.InferenceSession(os.environ["MINILM"] + "/onnx/model.onnx")
 
     def embedding(text):

@@ -120,7 +120,7 @@ def a_liar_blocks_only_itself(lab):
         body("Delete", {"id": honest, "owner": a.id, "client": ""}),
         body("Delete", {"id": honest, "owner": node.id, "client": ""}),
         body("Add", forged), body("Add", unsent), body("Add", binary),
-        body("Add", addition(b"blocked"), {unknown_log: 2**64 - 1})])
+        body("Add", addition(b"blocked"), {unknown_log: 2**64 - 1})], ahead_ms=3_000_000)
     liar = Member(node)
     expect(until(lambda: a.metric("memory_false_texts_total")), "the wrong text does not arrive")
     expected = {honest: "honest", add(b, "meanwhile"): "meanwhile"}
@@ -130,6 +130,7 @@ def a_liar_blocks_only_itself(lab):
     expected[add(a, "afterwards")] = "afterwards"
     await_texts([b], expected)
     await_memory(b, waiting=1, missing_texts=3)
+    expect(next(iter(texts(a).values())) == "afterwards", "a note from the future stays at the top")
 
     expect(liar.exchange(a, "memory", honest.encode() + b"x" * 40).endswith(b"honest"), "a text is not served")
     expect(liar.exchange(a, "memory", honest.encode() * 1000) == b"", "a request has no limit")

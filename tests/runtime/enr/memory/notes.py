@@ -106,9 +106,9 @@ def body(kind, value, after=None):
     return {"change": {kind: value}, "after": after or {}}
 
 
-def append_entries(node, bodies):
+def append_entries(node, bodies, ahead_ms=0):
     """The node must be stopped."""
-    subprocess.run([os.environ["builddir"] + "/tests/runtime/enr/memory/append_entries", node.directory],
+    subprocess.run([os.environ["builddir"] + "/tests/runtime/enr/memory/append_entries", node.directory, str(ahead_ms)],
                    input="".join(json.dumps(one) + "\n" for one in bodies), text=True, check=True)
 
 

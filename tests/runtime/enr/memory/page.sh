@@ -1,6 +1,6 @@
 # RUN
 # WAITS
-# LONG
+# SLOW
 # NEEDS: chromium python3
 # Uses the memory and the pulse on the status page. $SCREENSHOTS may name a directory for screenshots.
 . runtime/enr/memory/memory.inc

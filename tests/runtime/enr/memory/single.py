@@ -127,7 +127,7 @@ def an_idle_node_embeds_notes_and_yields_to_requests(lab):
     expect(until(lambda: started == [True]), "no embedding is requested")
     chat = threading.Thread(target=ask, args=[node])
     chat.start()
-    expect(until(lambda: node.metric("memory_yields_total") == 1), "the batch does not yield")
+    expect(until(lambda: node.metric("memory_yields_total") == 1 and False in started), "the batch does not yield")
     node.let_run(2)
     expect(started == [True, False], f"a batch starts during a request: {started}")
     may_embed.set(), may_chat.set(), chat.join()
