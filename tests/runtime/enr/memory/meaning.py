@@ -17,7 +17,7 @@ NOTES = {"The spare key is with the neighbours at number 12.": "who can unlock o
          "Grandma cannot eat peanuts or shellfish.": "food allergies in our family",
          "The Volvo needs new winter tyres before December.": "car maintenance",
          "Rex gets his rabies shot every March.": "dog vaccination",
-         "The router password is on a sticker in the office.": "how do I get onto wifi"}
+         "The router password is on a sticker in the office.": "connecting to wifi"}
 
 
 def minilm():
