@@ -1,6 +1,5 @@
-"""See network.sh."""
+"""See network.sh, quota.sh and slow_node.sh."""
 import json
-import os
 import signal
 import socket
 import subprocess
@@ -81,8 +80,8 @@ def the_result_is_the_same_over_nats(lab):
 
 @check
 def a_slow_node_holds_up_nobody_and_loses_nothing(lab):
-    """The node is frozen, and its model is stalled, for as long as the others work. SLOW_NODE_S
-    adds to that time."""
+    """The node is frozen, and its model is stalled, for as long as the others work and another
+    45 seconds."""
     released = threading.Event()
     lab.cleanups.append(released.set)
     a, b = household(lab, "a", "b")
@@ -95,7 +94,7 @@ def a_slow_node_holds_up_nobody_and_loses_nothing(lab):
         for writer, reader in [(a, b), (b, a)] * 3:
             expected[note := add(writer, "fast", "home")] = "fast"
             expect(until(lambda: texts(reader)[note] == "fast"), "a note waits for the slow node")
-        a.let_run(int(os.environ.get("SLOW_NODE_S", 0)))
+        a.let_run(45)
         slow.process.send_signal(signal.SIGCONT)
     await_texts([a, b, slow], expected)
     released.set()

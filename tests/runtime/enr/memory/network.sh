@@ -2,6 +2,6 @@
 # WAITS
 # LONG
 # NEEDS: python3 nats-server
-# The memory on several nodes: partitions, NATS, a slow node, liars, revocations and Spirits.
+# The memory on several nodes: partitions, NATS, liars, revocations and Spirits.
 . runtime/enr/memory/memory.inc
-run_checks network "$@"
+run_checks network partition nats liar revocation spirit
