@@ -33,9 +33,9 @@ static const char share_usage[] =
 static const char federate_usage[] =
     "usage: enr federate INVITATION [OPTION]...\n"
     "\n"
-    "Accepts an invitation that 'enr share' has printed in another network. Its models then appear\n"
-    "at every node of this network. The partner can read the prompts, so only API keys that were\n"
-    "added with --partners reach it. Run the command on an admin.\n"
+    "Accepts an invitation that 'enr share' has printed in another network. Its models then\n"
+    "appear at every node of this network. The partner can read the prompts, so only API keys\n"
+    "that were added with --partners reach it. Run the command on an admin.\n"
     "\n"
     "options:\n"
     "      --name NAME          your name for the partner (default: the name of its node)\n"

@@ -82,7 +82,7 @@ static void poll(dol_Context *ctx, Lender *lender)
         .share = dol_str(lender->share),
         .directory.some = node_self(&federation->node->peers)->rights & NODE_RIGHT_ADMIN};
     if (!node_is_connected(&lender->remote->peer) && !lender->is_refused)
-        strcpy(lender->problem, lender->remote->problem);
+        snprintf(lender->problem, sizeof lender->problem, "%s", lender->remote->problem);
     if (lender->poll || !node_is_connected(&lender->remote->peer))
         return;
     if (request.directory.some)
@@ -102,7 +102,7 @@ static Lender *lender_for(Federation *federation, dol_String id, Remote *remote)
         *at = node_alloc(1, sizeof **at);
         (*at)->remote = remote;
         COPY_STRING((*at)->id, id);
-        strcpy((*at)->problem, remote->problem);
+        snprintf((*at)->problem, sizeof(*at)->problem, "%s", remote->problem);
     }
     return *at;
 }

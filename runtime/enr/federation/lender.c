@@ -35,14 +35,14 @@ static void decide(dol_Context *ctx, void *data)
     gateway_format(credential->name, sizeof credential->name, "partner:%.*s", (int)name.len,
                    name.data);
     COPY_STRING(credential->fingerprint, call->share);
-    strcpy(credential->source, call->key);
+    snprintf(credential->source, sizeof credential->source, "%s", call->key);
     credential->is_valid = is_share_valid;
     credential->issuer = federation;
 }
 
 static Authorization authorize_share(Authorization call)
 {
-    strcpy(call.why, "the lender is out of memory");
+    snprintf(call.why, sizeof call.why, "the lender is out of memory");
     federation_call(call.federation, decide, &call);
     return call;
 }
@@ -168,7 +168,7 @@ static void log_refusal(Remote *remote, const char *why, bool is_poll)
     if (!is_poll || strcmp(remote->refusal, why) != 0 || now > remote->refused_ms + SIGHTING_TTL_MS)
         keys_log_refusal(remote->federation->keys, "partner_share", remote->peer.id, why);
     if (is_poll) {
-        strcpy(remote->refusal, why);
+        snprintf(remote->refusal, sizeof remote->refusal, "%s", why);
         remote->refused_ms = now;
     }
 }

@@ -41,7 +41,7 @@ Remote *remote_for(Federation *federation, dol_String key)
     remote->next = federation->remotes;
     remote->peer.revoked = true; /* until it has proved its key */
     memcpy(remote->peer.id, key.data, NODE_ID);
-    strcpy(remote->problem, "this node has not connected to it yet");
+    snprintf(remote->problem, sizeof remote->problem, "this node has not connected to it yet");
     return federation->remotes = remote;
 }
 

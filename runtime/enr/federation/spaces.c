@@ -70,7 +70,7 @@ bool spaces_serve(Call *call, const keys_Credential *credential,
                   const federation_protocol_MemoryRequest *request, char why[KEYS_ERROR_BYTES])
 {
     const federation_Spaces *spaces = &call->remote->federation->spaces;
-    strcpy(why, "the lender's node is stopping");
+    snprintf(why, KEYS_ERROR_BYTES, "the lender's node is stopping");
     call->job = spaces->start ? spaces->start(spaces->user, call, credential, request, why) : NULL;
     return call->job != NULL;
 }

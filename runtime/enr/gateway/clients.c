@@ -5,7 +5,7 @@ Client *client_new(keys_Credential *credential)
 {
     Client *client = node_alloc(1, sizeof *client);
     client->credential = credential;
-    strcpy(client->name, credential->name);
+    snprintf(client->name, sizeof client->name, "%s", credential->name);
     return client;
 }
 
@@ -112,7 +112,7 @@ bool gateway_allows(Gateway *gateway, http_Request *http, keys_caveats_Access ac
     Client *client = credential ? client_new(credential) : NULL;
     bool ok = is_known && allows(client, access, result.message);
     if (name)
-        strcpy(name, client ? client->name : "");
+        snprintf(name, KEYS_NAME_BYTES, "%s", client ? client->name : "");
     if (is_known && !ok && refusal) {
         result.status = 403;
         log_refusal(gateway, client, result.message);
@@ -150,7 +150,8 @@ bool client_may_use(const Client *client, const Provider *provider, const Model 
     if (client && !client->credential && is_cloud &&
         !gateway_sharing_may_use_cloud(gateway->rules, gateway->config, dol_str(client->name))) {
         if (why)
-            strcpy(why, "this client may not use the cloud; see gateway.cloud_clients");
+            snprintf(why, KEYS_ERROR_BYTES,
+                     "this client may not use the cloud; see gateway.cloud_clients");
         return false;
     }
     return allows(client, access, why);

@@ -55,7 +55,7 @@ static void decide(Check *check, dol_Option_String refusal)
 static bool ask(void (*question)(dol_Context *, void *), Check check)
 {
     if (!keys_call(check.keys, question, &check) && check.why)
-        strcpy(check.why, "the node is out of memory");
+        snprintf(check.why, sizeof check.why, "the node is out of memory");
     return check.is_allowed;
 }
 
@@ -186,7 +186,7 @@ static void verify(dol_Context *ctx, void *data)
         keys_credential_new(call->keys, &held.as.value);
     snprintf(credential->name, sizeof credential->name, "%.*s", (int)key.value.name.len,
              key.value.name.data);
-    strcpy(credential->fingerprint, id);
+    snprintf(credential->fingerprint, sizeof credential->fingerprint, "%s", id);
 }
 
 keys_Credential *keys_authenticate(keys_Keys *keys, const char *token, const char *source,

@@ -28,7 +28,7 @@ static void *start(void *memory, federation_Call *call, const keys_Credential *s
                               .user = call};
     gateway_format(client, sizeof client, "%s/%.*s", share->name, (int)asked->client.len,
                    asked->client.data);
-    strcpy(why, "the operation is not supported");
+    snprintf(why, KEYS_ERROR_BYTES, "the operation is not supported");
     return find_operation(asked->operation, &request.operation) &&
                    keys_allows(share, memory_access(request.operation, asked->space), why)
                ? memory_call(memory, &request)
