@@ -176,7 +176,7 @@ struct Memory {
     node_Node *node;
     Gateway *gateway;
     Federation *federation;
-    const memory_api_MemoryConfig *config;
+    const memory_config_MemoryConfig *config;
     dol_Context *scratch; /* see memory_evaluate */
     dol_Context *entries; /* for parsing an entry, and for calls on `replica` */
     uv_idle_t soon;
