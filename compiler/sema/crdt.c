@@ -102,8 +102,18 @@ static bool read_integer(const Expr *e, int64_t *value)
     return true;
 }
 
+/* A misspelled bound would otherwise be neither tested nor proved. */
+static void refuse_argument(Sema *sm, CrdtGene *g, const Attr *a, const AttrArg *arg)
+{
+    const char *remedy = "the arguments of `pn_counter` are `min_value = N` and `max_value = N`";
+    Span at = arg->name.sym ? arg->name.span : a->span;
+    Diag *d = diag_add(sm->d, DIAG_CRDT_TYPE, at, "pn_counter", "other arguments");
+    diag_note(sm->d, d, "%s", remedy);
+    refuse(g, at, "a counter has an unknown argument", remedy);
+}
+
 /* Narrows the range of a counter to the arguments `min_value` and `max_value`. */
-static void apply_bounds(CrdtGene *g, CrdtField *f, const Attr *a)
+static void apply_bounds(Sema *sm, CrdtGene *g, CrdtField *f, const Attr *a)
 {
     for (uint32_t i = 1; i < a->args.len; i++) {
         const AttrArg *arg = &a->args.data[i];
@@ -111,8 +121,8 @@ static void apply_bounds(CrdtGene *g, CrdtField *f, const Attr *a)
         bool is_least = strcmp(name, "min_value") == 0;
         int64_t bound;
         if (!is_least && strcmp(name, "max_value") != 0)
-            continue;
-        if (!read_integer(arg->value, &bound))
+            refuse_argument(sm, g, a, arg);
+        else if (!read_integer(arg->value, &bound))
             refuse(g, arg->value->span, "the bound of a counter is not an Int64 literal",
                    "write the number, or state the bound as a constraint");
         else if (is_least && bound > f->least)
@@ -152,7 +162,7 @@ static void read_type(Sema *sm, CrdtGene *g, CrdtField *f, const Attr *a)
             refuse_type(sm, g, f, "a `Set`");
     } else if (f->strategy == CRDT_PN_COUNTER) {
         if (set_range(f, kind))
-            apply_bounds(g, f, a);
+            apply_bounds(sm, g, f, a);
         else
             refuse_type(sm, g, f, "an integer type");
     }

@@ -115,6 +115,9 @@ static void print_partner(const JsonValue *partner)
                client_is_true(partner, "with_blocks") ? "; the block list" : "",
                client_u64(today, "tokens"));
     }
+    if (!lends && !*problem && !client_array(partner, "models")->len &&
+        !client_array(partner, "spaces")->len)
+        puts("  It offers no model and no memory space at the moment.");
     print_names("  Models: ", client_array(partner, "models"));
     print_names("  Memory spaces: ", client_array(partner, "spaces"));
     print_names(client_is_true(partner, "with_blocks") ? "  Blocked there and here: "
@@ -184,6 +187,9 @@ static int federate(AccessCommand *command)
     printf("The partner can read what it is sent, so a client needs a key that allows it:\n"
            "  enr key add NAME --partners %s%s%s\n",
            name, crosses ? " --tiers " : "", crosses ? tier : "");
+    if (client_array(lender, "spaces")->len)
+        printf("For its memory spaces, add --spaces '*@%s'.\n", name);
+    puts("Existing keys whose --partners match that name reach the partner too.");
     return ENR_EXIT_OK;
 }
 
@@ -200,6 +206,17 @@ static int list(AccessCommand *command)
     return access_ask(command, "GET", "/v1/partners", print_list);
 }
 
+static void print_end(const AccessCommand *command, const JsonValue *list)
+{
+    const char *direction = command->direction ? command->direction : "";
+    (void)list;
+    printf("This network no longer %s %s.\n",
+           !*direction         ? "lends to or borrows from"
+           : *direction == 'l' ? "lends to"
+                               : "borrows from",
+           command->args[0]);
+}
+
 static int end(AccessCommand *command)
 {
     Arena *arena = command->arena;
@@ -207,7 +224,7 @@ static int end(AccessCommand *command)
                       arena_printf(arena, "/v1/partners/end?%s%s",
                                    enr_parameter(arena, "name", command->args[0]),
                                    enr_parameter(arena, "direction", command->direction)),
-                      print_list);
+                      print_end);
 }
 
 static int tier(AccessCommand *command)

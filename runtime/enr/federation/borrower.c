@@ -107,6 +107,19 @@ static Lender *lender_for(Federation *federation, dol_String id, Remote *remote)
     return *at;
 }
 
+static dol_List_String endpoints_of(dol_Context *ctx, const Lender *lender,
+                                    const federation_protocol_Contact *contact)
+{
+    const uint64_t most = federation_protocol_MAX_LENDER_NODES;
+    federation_protocol_Directory *offered = dol_alloc(ctx, most * sizeof *offered);
+    uint32_t count = 0;
+    for (const Lender *other = lender->remote->federation->lenders; other; other = other->next)
+        if (other->memory && !strcmp(other->id, lender->id) && count < most)
+            offered[count++] = other->offer.directory;
+    return federation_directory_endpoints_of(
+        ctx, contact, (dol_List_federation_protocol_Directory){offered, count, 0});
+}
+
 static void follow(dol_Context *ctx, Federation *federation, const Partnership *borrowed)
 {
     const federation_registry_Agreement *agreement = &borrowed->agreement;
@@ -124,7 +137,7 @@ static void follow(dol_Context *ctx, Federation *federation, const Partnership *
         COPY_STRING(lender->share, agreement->terms.as.Borrowed.share);
         COPY_STRING(lender->name, agreement->name);
         COPY_STRING(lender->foreign_tier, foreign_tier);
-        remote_connect(lender->remote, contact->endpoints);
+        remote_connect(lender->remote, &lender->backoff, endpoints_of(ctx, lender, contact));
         poll(ctx, lender);
     }
 }
@@ -162,6 +175,22 @@ void borrower_update(Federation *federation)
         federation_call(federation, follow_all, federation);
     drop_unlisted(federation);
     publish(federation);
+}
+
+static void ignore_response(void *user, const federation_protocol_Response *response,
+                            dol_Context **memory, const char *error)
+{
+    (void)user, (void)response, (void)memory, (void)error;
+}
+
+void borrower_announce_end(Federation *federation, dol_String id)
+{
+    for (const Lender *lender = federation->lenders; lender; lender = lender->next) {
+        const federation_protocol_Request request = {.share = dol_str(lender->share),
+                                                     .is_last = true};
+        if (dol_string_equal(dol_str(lender->id), id) && node_is_connected(&lender->remote->peer))
+            call_start(lender->remote, &request, POLL_TIMEOUT_MS, ignore_response, NULL);
+    }
 }
 
 void borrower_end(Federation *federation)

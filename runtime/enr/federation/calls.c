@@ -5,7 +5,6 @@
 enum {
     MAX_REQUEST_BYTES = 256 << 10,
     MAX_RESPONSE_BYTES = 8 << 20,
-    MAX_INBOUND_CALLS = 256,
     INBOUND_TIMEOUT_MS = 60000,
     /* The rate limit for each node of a partner. */
     CALL_INTERVAL_MS = 20,
@@ -113,16 +112,25 @@ void call_send_response(Call *call, const federation_protocol_Response *response
     on_inbound(call, call->io.stream);
 }
 
+static bool has_room(Federation *federation, const node_Peer *peer)
+{
+    node_Bytes ids = {0};
+    for (const Call *call = federation->calls; call; call = call->next)
+        if (!call->handler)
+            node_bytes_append(&ids, &(dol_String){call->remote->peer.id, NODE_ID},
+                              sizeof(dol_String));
+    const dol_List_String open = {(void *)ids.data, (uint32_t)(ids.len / sizeof(dol_String)), 0};
+    bool ok = lender_has_room(federation, peer, open, false);
+    node_bytes_free(&ids);
+    return ok;
+}
+
 static bool accept_call(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Federation *federation = user;
     Remote *remote = (Remote *)peer;
     uint64_t now = node_now(federation->node);
-    size_t count = 0;
-    for (const Call *call = federation->calls; call; call = call->next)
-        count += !call->handler;
-    if (peer->revoked || count >= MAX_INBOUND_CALLS ||
-        remote->calls_due_ms > now + CALL_BURST * CALL_INTERVAL_MS)
+    if (remote->calls_due_ms > now + CALL_BURST * CALL_INTERVAL_MS || !has_room(federation, peer))
         return false;
     remote->calls_due_ms =
         (remote->calls_due_ms > now ? remote->calls_due_ms : now) + CALL_INTERVAL_MS;

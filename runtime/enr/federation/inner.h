@@ -30,18 +30,22 @@ typedef struct Remote {
     struct Remote *next;
     Federation *federation;
     unsigned lookups;
-    uint64_t next_dial_ms, dial_interval_ms;
     uint64_t calls_due_ms;          /* the rate limit of its calls */
     char problem[KEYS_ERROR_BYTES]; /* why the latest dial has failed */
     char refusal[KEYS_ERROR_BYTES]; /* why its latest poll was refused, at `refused_ms` */
     uint64_t refused_ms;
 } Remote;
 
+/* Each partnership has its own, because a lender can list the key of another lender's node. */
+typedef struct Backoff {
+    uint64_t next_ms, interval_ms;
+} Backoff;
+
 void remotes_begin(Federation *federation);
 void remotes_end(Federation *federation);
 Remote *remote_for(Federation *federation, dol_String key); /* creates it if necessary */
 /* Dials unless the node is connected, with exponential backoff. */
-void remote_connect(Remote *remote, dol_List_String endpoints);
+void remote_connect(Remote *remote, Backoff *backoff, dol_List_String endpoints);
 void remotes_recheck(Federation *federation); /* disconnects those that are no longer admitted */
 
 /* ---- resolve.c ---- */
@@ -83,6 +87,9 @@ void calls_expire(Federation *federation, uint64_t now_ms);
 /* ---- lender.c: this network's shares ---- */
 
 void lender_begin(Federation *federation);
+/* Whether a partner's node may open another stream; see Registry.has_room. Logs a refusal. */
+bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
+                     bool is_prompt);
 /* Handles the request of a borrower's node. Leads to call_send_response. */
 void lender_serve(Call *call, dol_String json);
 /* Appends the ids of the shares whose borrower has recently called, as dol_String. */
@@ -98,6 +105,7 @@ typedef struct Lender {
     char name[KEYS_NAME_BYTES], foreign_tier[KEYS_NAME_BYTES];
     unsigned number;
     bool accepts_blocks, is_listed, is_refused;
+    Backoff backoff;
     Call *poll;
     dol_Context *memory;             /* owns `offer`; NULL without one */
     federation_protocol_Offer offer; /* the latest */
@@ -106,6 +114,8 @@ typedef struct Lender {
 
 void borrower_update(Federation *federation); /* follows the registry, dials and polls */
 void borrower_end(Federation *federation);
+/* Tells the lender's nodes that this network has ended the partnership with this id. */
+void borrower_announce_end(Federation *federation, dol_String id);
 /* Returns the node of a lender that is in the best state, or NULL if there is no such lender. */
 Lender *borrower_find(const Federation *federation, dol_String name);
 keys_Advisor borrower_advise;

@@ -79,21 +79,35 @@ static keys_Credential *authorize_prompt(void *user, const node_Peer *peer, cons
     return credential;
 }
 
-static void check_node(dol_Context *ctx, void *data)
+typedef struct Opening {
+    Federation *federation;
+    const char *key;
+    dol_List_String open;
+    bool is_prompt, has_room;
+} Opening;
+
+static void check_room(dol_Context *ctx, void *data)
 {
-    Authorization *call = data;
-    call->is_granted = federation_registry_Registry_has_lent_to(
-        ctx, federation_registry(call->federation), dol_str(call->key));
+    Opening *call = data;
+    call->has_room =
+        federation_registry_Registry_has_room(ctx, federation_registry(call->federation),
+                                              dol_str(call->key), call->open, call->is_prompt);
 }
 
-static bool admits_prompts(void *user, const node_Peer *peer)
+bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
+                     bool is_prompt)
 {
-    Authorization call = {.federation = user, .key = peer->id};
-    federation_call(user, check_node, &call);
-    if (!call.is_granted)
-        keys_log_refusal(call.federation->keys, "partner_share", peer->id,
-                         "this network shares nothing with that partner");
-    return call.is_granted && !peer->revoked;
+    Opening call = {federation, peer->id, open, is_prompt, false};
+    federation_call(federation, check_room, &call);
+    if (!call.has_room)
+        keys_log_refusal(federation->keys, "partner_share", peer->id,
+                         "that partner has no share, or too many requests in progress");
+    return call.has_room && !peer->revoked;
+}
+
+static bool admits_prompts(void *federation, const node_Peer *peer, dol_List_String open)
+{
+    return lender_has_room(federation, peer, open, true);
 }
 
 void lender_begin(Federation *federation)
@@ -133,6 +147,26 @@ typedef struct Poll {
     const federation_protocol_Request *request;
     keys_Credential *credential;
 } Poll;
+
+/* Only an admin can record the end, so the borrower tells all nodes that it reaches. */
+static void follow_end(dol_Context *ctx, void *data)
+{
+    const Poll *poll = data;
+    Federation *federation = poll->call->remote->federation;
+    const node_Peer *me = node_self(&federation->node->peers);
+    const Partnership share = federation_registry_Registry_find(
+                                  ctx, federation_registry(federation), poll->request->share)
+                                  .value;
+    const federation_registry_Statement statement = {.tag = federation_registry_Statement_End,
+                                                     .as.End = share.agreement.id};
+    if (me->rights & NODE_RIGHT_ADMIN && !me->revoked &&
+        federation_registry_Partnership_has_admin(ctx, &share,
+                                                  dol_str(poll->call->remote->peer.id)) &&
+        keys_entries_append(&federation->entries, &statement, NULL))
+        node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
+                       "The partner %.*s has ended the share.", (int)share.agreement.name.len,
+                       share.agreement.name.data);
+}
 
 static void offer(dol_Context *ctx, void *data)
 {
@@ -189,6 +223,9 @@ void lender_serve(Call *call, dol_String json)
         (request.memory.some && !spaces_serve(call, credential, &request.memory.value, why))) {
         log_refusal(call->remote, why, is_read && !request.memory.some);
         refuse(call, why);
+    } else if (!request.memory.some && request.is_last) {
+        federation_call(federation, follow_end, &(Poll){call, &request, credential});
+        refuse(call, "the share has ended");
     } else if (!request.memory.some &&
                !federation_call(federation, offer, &(Poll){call, &request, credential})) {
         refuse(call, "the lender is out of memory");

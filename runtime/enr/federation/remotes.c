@@ -4,7 +4,7 @@
 
 #include "enr/net/interfaces.h"
 
-enum { MIN_DIAL_INTERVAL_MS = 900, MAX_DIAL_INTERVAL_MS = 15000 };
+enum { MAX_LOOKUPS = 32, MIN_DIAL_INTERVAL_MS = 900, MAX_DIAL_INTERVAL_MS = 15000 };
 
 /* ---- who is admitted ---- */
 
@@ -89,21 +89,20 @@ static void dial(void *user, const node_Addresses *addresses)
             node_link_dial(federation->links, &remote->peer, &(node_Route){.address = *at});
 }
 
-void remote_connect(Remote *remote, dol_List_String endpoints)
+void remote_connect(Remote *remote, Backoff *backoff, dol_List_String endpoints)
 {
     uint64_t now = node_now(remote->federation->node);
     if (node_is_connected(&remote->peer))
-        remote->dial_interval_ms = 0;
-    if (node_is_connected(&remote->peer) || node_link_is_dialing(&remote->peer) ||
-        remote->lookups || now < remote->next_dial_ms)
+        backoff->interval_ms = 0;
+    if (node_is_connected(&remote->peer) || remote->lookups > MAX_LOOKUPS || now < backoff->next_ms)
         return;
-    remote->dial_interval_ms += remote->dial_interval_ms / 2;
-    if (remote->dial_interval_ms < MIN_DIAL_INTERVAL_MS)
-        remote->dial_interval_ms = MIN_DIAL_INTERVAL_MS;
-    if (remote->dial_interval_ms > MAX_DIAL_INTERVAL_MS)
-        remote->dial_interval_ms = MAX_DIAL_INTERVAL_MS;
-    remote->next_dial_ms = now + remote->dial_interval_ms;
-    remote->lookups = endpoints.len;
+    backoff->interval_ms += backoff->interval_ms / 2;
+    if (backoff->interval_ms < MIN_DIAL_INTERVAL_MS)
+        backoff->interval_ms = MIN_DIAL_INTERVAL_MS;
+    if (backoff->interval_ms > MAX_DIAL_INTERVAL_MS)
+        backoff->interval_ms = MAX_DIAL_INTERVAL_MS;
+    backoff->next_ms = now + backoff->interval_ms;
+    remote->lookups += endpoints.len;
     for (uint32_t i = 0; i < endpoints.len; i++)
         resolve_endpoint(remote->federation, *(const dol_String *)NODE_ITEM(endpoints, i), dial,
                          remote);

@@ -29,11 +29,14 @@ static federation_status_Observation observe(dol_Context *ctx, const Federation 
             .problem = dol_str(node_self(&federation->node->peers)->rights
                                    ? "this node has not connected to it yet"
                                    : "a guest takes no part in partnerships")};
-    return (federation_status_Observation){.problem = dol_str(lender->problem),
-                                           .is_refused = lender->is_refused,
-                                           .models = lender->offer.models,
-                                           .spaces = lender->offer.spaces,
-                                           .blocked_addresses = lender->offer.blocked};
+    return (federation_status_Observation){
+        .problem = dol_str(lender->problem),
+        .is_refused = lender->is_refused,
+        .strangers = federation_directory_count_strangers(ctx, lender->offer.admitted,
+                                                          federation_members(ctx, federation)),
+        .models = lender->offer.models,
+        .spaces = lender->offer.spaces,
+        .blocked_addresses = lender->offer.blocked};
 }
 
 federation_status_PartnerList federation_list(dol_Context *ctx, Federation *federation)
@@ -187,6 +190,7 @@ static void end(dol_Context *ctx, void *data)
                                                          .as.End = one->agreement.id};
         if (!keys_entries_append(&federation->entries, &statement, exchange->http))
             return;
+        borrower_announce_end(federation, one->agreement.id);
         node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
                        "This network no longer %s the partner %.*s.",
                        federation_registry_Partnership_is_lent(ctx, one) ? "lends to"

@@ -212,6 +212,8 @@ static void measure(Body *body, const Span fields[FIELDS])
 /* Providers differ in which of several limits wins, and in what they make of -1 or "5". */
 static void read_limits(Body *body, const Span fields[FIELDS])
 {
+    Span standard = fields[body->api == API_RESPONSES ? MAX_OUTPUT_TOKENS : MAX_TOKENS];
+    body->is_limit_standard = !span_is_empty(standard);
     body->is_limit_clear = true;
     for (Field field = MAX_TOKENS; field <= N_PREDICT; field++) {
         uint64_t limit = 0;
@@ -234,6 +236,7 @@ static void read_ollama_fields(Body *body, const Span fields[FIELDS])
     body->options = fields[OPTIONS];
     body->stream = api_generates(body->api) && !span_is(fields[STREAM], "false");
     body->choices = 1;
+    body->is_limit_standard = true;
     body->is_limit_clear = span_number(limit, &body->max_tokens) || span_is_empty(limit) ||
                            span_starts_with(limit, '-');
 }
@@ -268,6 +271,16 @@ static bool are_options_clear(Span options, char error[BODY_ERROR_BYTES])
     return false;
 }
 
+/* Some providers take 1 or "true" for true, and the gateway would not meter their stream. */
+static bool is_stream_clear(Span stream, char error[BODY_ERROR_BYTES])
+{
+    if (!stream.text || span_is(stream, "true") || span_is(stream, "false") ||
+        span_is(stream, "null"))
+        return true;
+    snprintf(error, BODY_ERROR_BYTES, "'stream' must be true or false");
+    return false;
+}
+
 bool body_read(Body *body, Api api, const void *text, size_t len, char error[BODY_ERROR_BYTES])
 {
     JsonError syntax;
@@ -281,6 +294,7 @@ bool body_read(Body *body, Api api, const void *text, size_t len, char error[BOD
         return false;
     }
     if (!is_simple_enough(api, structure_bytes, error) || !find_fields(body->json, fields, error) ||
+        !is_stream_clear(fields[STREAM], error) ||
         (api_is_ollama(api) && !are_options_clear(fields[OPTIONS], error)))
         return false;
     if (api == API_OLLAMA_SHOW && span_is_empty(fields[MODEL]))

@@ -53,12 +53,13 @@ typedef struct Body {
     bool is_follow_up; /* the conversation has a message of the assistant */
     char model[MODEL_NAME_BYTES];
     bool stream;
-    bool wants_usage;    /* stream_options.include_usage */
-    uint64_t choices;    /* `n`, or 0 if it is invalid */
-    uint64_t inputs;     /* the number of prompts, which is 1 unless the request is a batch */
-    uint64_t max_tokens; /* the largest limit of each choice, or 0 if there may be none */
-    bool is_limit_clear; /* all providers agree on `max_tokens` */
-    uint64_t text_bytes; /* of the whole body, without images, audio and files */
+    bool wants_usage;       /* stream_options.include_usage */
+    uint64_t choices;       /* `n`, or 0 if it is invalid */
+    uint64_t inputs;        /* the number of prompts, which is 1 unless the request is a batch */
+    uint64_t max_tokens;    /* the largest limit of each choice, or 0 if there may be none */
+    bool is_limit_clear;    /* all providers agree on `max_tokens` */
+    bool is_limit_standard; /* a limit is in the field that every provider of the API reads */
+    uint64_t text_bytes;    /* of the whole body, without images, audio and files */
     /* What the model must hold at once: `text_bytes`, or the longest input of a batch. */
     uint64_t context_bytes;
     uint64_t media_count;

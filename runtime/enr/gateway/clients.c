@@ -103,24 +103,22 @@ static void log_refusal(const Gateway *gateway, const Client *client, const char
         keys_log_refusal(gateway->keys, "forbidden", client ? client->name : "localhost", why);
 }
 
-bool gateway_allows(Gateway *gateway, http_Request *http, keys_caveats_Access access,
-                    char name[KEYS_NAME_BYTES], http_Refusal *refusal)
+bool gateway_allows(const Gateway *gateway, http_Request *http, keys_caveats_Access access,
+                    keys_Credential **credential, http_Refusal *refusal)
 {
-    keys_Credential *credential;
-    http_Refusal result = {.status = 401};
-    bool is_known = identify(gateway, http, &result, &credential);
-    Client *client = credential ? client_new(credential) : NULL;
-    bool ok = is_known && allows(client, access, result.message);
-    if (name)
-        snprintf(name, KEYS_NAME_BYTES, "%s", client ? client->name : "");
-    if (is_known && !ok && refusal) {
-        result.status = 403;
-        log_refusal(gateway, client, result.message);
+    *refusal = (http_Refusal){.status = 401};
+    if (!identify(gateway, http, refusal, credential))
+        return false;
+    Client *client = *credential ? client_new(*credential) : NULL;
+    if (allows(client, access, refusal->message)) {
+        free(client);
+        return true;
     }
-    if (refusal)
-        *refusal = result;
+    refusal->status = 403;
+    log_refusal(gateway, client, refusal->message);
     client_free(client);
-    return ok;
+    *credential = NULL;
+    return false;
 }
 
 /* A foreign client gets only what the members share. It never reaches the cloud or a partner. */

@@ -9,11 +9,11 @@ typedef struct Request Request;
 
 /* Returns the server for clients, or NULL if the gateway does not listen. */
 http_Server *gateway_server(const Gateway *gateway);
-/* Whether the API key of a request to that server allows an access. If so, stores the key's name,
-   or "" for a request without a key; `name` may be NULL. Otherwise fills in `refusal` and logs the
-   refusal, unless `refusal` is NULL. */
-bool gateway_allows(Gateway *gateway, http_Request *http, keys_caveats_Access access,
-                    char name[KEYS_NAME_BYTES], http_Refusal *refusal);
+/* Whether the API key of a request to that server allows an access. If so, stores the key, which
+   the caller frees, or NULL for a request without a key. Otherwise stores NULL, fills in `refusal`
+   and logs the refusal. */
+bool gateway_allows(const Gateway *gateway, http_Request *http, keys_caveats_Access access,
+                    keys_Credential **credential, http_Refusal *refusal);
 
 /* ---- subrequests: requests that the node itself makes ---- */
 
@@ -85,8 +85,9 @@ void gateway_on_filtered(Request *request, unsigned status, dol_String text);
 
 typedef struct gateway_Partners {
     node_ByteStreams *streams; /* of the links to partners */
-    /* Whether a partner's node may send requests under any share. */
-    bool (*admits)(void *user, const node_Peer *peer);
+    /* Whether a partner's node may send one more request. `open` has the id of the node of each
+       request of a partner that is in progress. */
+    bool (*admits)(void *user, const node_Peer *peer, dol_List_String open);
     /* Returns what the node may do under an untrusted share id, or NULL. */
     keys_Credential *(*authorize)(void *user, const node_Peer *peer, const char *share,
                                   char why[KEYS_ERROR_BYTES]);

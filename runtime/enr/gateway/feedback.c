@@ -50,7 +50,8 @@ uint64_t usage_output_tokens(const Attempt *attempt)
                                                 : 0;
     uint64_t tokens = gateway_estimate_completion_tokens(attempt->request->gateway->rules,
                                                          attempt->events.chunks, bytes);
-    uint64_t limit = body->choices ? total_output(body, body->max_tokens) : 0;
+    uint64_t limit =
+        body->choices && body->is_limit_standard ? total_output(body, body->max_tokens) : 0;
     /* More events than the limit show that the provider has ignored that limit. */
     return limit && tokens > limit && attempt->events.chunks <= limit ? limit : tokens;
 }
@@ -100,6 +101,17 @@ static gateway_billing_Ending ending_of(const Attempt *attempt, Outcome outcome)
                                     : gateway_billing_Ending_Unused;
 }
 
+/* A partner could otherwise use up the limits of a key with one false report. */
+static uint64_t most_tokens(const Attempt *attempt)
+{
+    const Request *request = attempt->request;
+    if (attempt->provider->origin != PARTNER)
+        return attempt->allowance;
+    return gateway_billing_allowance(request->gateway->rules, request->body.text_bytes,
+                                     request->body.media_count,
+                                     sum(attempt->output_bytes, attempt->events.chunk_bytes));
+}
+
 static uint64_t tokens_to_charge(const Attempt *attempt, Outcome outcome)
 {
     const Request *request = attempt->request;
@@ -111,7 +123,7 @@ static uint64_t tokens_to_charge(const Attempt *attempt, Outcome outcome)
         .estimated_total = usage_estimate(request, output).total,
         .estimated_output = output,
         .is_batch = total_output(body, 1) > 1,
-        .allowance = attempt->allowance};
+        .allowance = most_tokens(attempt)};
     return gateway_billing_Metering_tokens(request->gateway->rules, &metering);
 }
 
@@ -145,10 +157,10 @@ static void reserve(Attempt *attempt)
 {
     Request *request = attempt->request;
     Body *body = &request->body;
+    uint64_t output = gateway_billing_reserved_output(request->gateway->rules, body->max_tokens,
+                                                      body->is_limit_standard);
     attempt->expected_tokens =
-        sum(prompt_tokens(request, body->text_bytes),
-            total_output(body, body->max_tokens ? body->max_tokens
-                                                : gateway_estimate_TYPICAL_OUTPUT_TOKENS));
+        sum(prompt_tokens(request, body->text_bytes), total_output(body, output));
     uint64_t allowance = usage_allowance(request, attempt->provider);
     attempt->allowance = allowance ? allowance : UINT64_MAX;
     if (!allowance)

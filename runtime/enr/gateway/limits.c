@@ -54,8 +54,9 @@ static void refuse(Request *request, const keys_capability_Limit *limit)
     dol_String title = request->client->credential->capability.title;
     char why[KEYS_ERROR_BYTES];
     snprintf(why, sizeof why,
-             "%.*s has used up its limit of %" PRIu64 " %s per day, which resets at 00:00 UTC",
-             (int)title.len, title.data, limit->per_day,
+             "%s%.*s has used up its limit of %" PRIu64 " %s per day, which resets at 00:00 UTC",
+             limit->scope.len ? "this narrowed copy of " : "", (int)title.len, title.data,
+             limit->per_day,
              limit->measure == keys_usage_Measure_Tokens ? NODE_PLURAL(limit->per_day, "token")
                                                          : NODE_PLURAL(limit->per_day, "credit"));
     keys_log_refusal(gateway->keys, "limit", request->client->name, why);

@@ -261,12 +261,24 @@ static void respond_with_status(dol_Context *ctx, void *data)
     http_respond_json(call->http, 200, &gateway_status_GatewayStatus_type, &status);
 }
 
+static bool may_monitor(const Gateway *gateway, http_Request *http, Client **client)
+{
+    const keys_caveats_Access access = {.operation = {true, keys_caveats_Operation_Monitor}};
+    http_Refusal refusal;
+    keys_Credential *credential;
+    bool ok = gateway_allows(gateway, http, access, &credential, &refusal);
+    if (!ok)
+        http_fail(http, refusal.status, "permission_error", "%s", refusal.message);
+    *client = credential ? client_new(credential) : NULL;
+    return ok;
+}
+
 void status_handle_status(http_Request *http, void *user)
 {
     Gateway *gateway = user;
     StatusCall call = {.gateway = gateway, .http = http};
     dol_context_reset(gateway->rules);
-    if (client_of(gateway, http, &call.client) &&
+    if (may_monitor(gateway, http, &call.client) &&
         !dol_call(gateway->rules, NULL, respond_with_status, &call))
         http_fail(http, 500, "internal_error", "cannot compute the gateway's status");
     client_free(call.client);
@@ -308,6 +320,10 @@ void status_handle_metrics(http_Request *http, void *user)
 {
     const Gateway *gateway = user;
     http_Metrics metrics = {0};
+    Client *client;
+    if (!may_monitor(gateway, http, &client))
+        return;
+    client_free(client);
     add_provider_metrics(&metrics, gateway);
     http_metric(&metrics, HTTP_COUNTER, "enr_gateway_responses_total",
                 "Provider responses forwarded in full.", (double)gateway->responses);

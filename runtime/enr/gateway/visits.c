@@ -7,7 +7,6 @@
 enum {
     CHUNK_BYTES = 32 << 10,
     MAX_MEMBER_BYTES = MAX_TOTAL_BODY_BYTES / 4, /* all partners together count as one member */
-    MAX_PARTNER_VISITS = 256,
     STALL_TIMEOUT_MS = 60000 /* while the member neither sends its request nor reads the response */
 };
 
@@ -224,14 +223,16 @@ bool visits_accept(void *user, node_ByteStream *stream, node_Peer *peer)
 bool visits_accept_partner(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Gateway *gateway = user;
-    size_t count = 0;
+    node_Bytes ids = {0};
     for (const Visit *visit = gateway->visits; visit; visit = visit->next)
-        count += visit->is_partner;
-    if (gateway->shutdown_ms || count >= MAX_PARTNER_VISITS ||
-        !gateway->partners.admits(gateway->partners.user, peer))
-        return false;
-    add_visit(gateway, stream, peer, true);
-    return true;
+        if (visit->is_partner)
+            node_bytes_append(&ids, &(dol_String){visit->peer->id, NODE_ID}, sizeof(dol_String));
+    const dol_List_String open = {(void *)ids.data, (uint32_t)(ids.len / sizeof(dol_String)), 0};
+    bool ok = !gateway->shutdown_ms && gateway->partners.admits(gateway->partners.user, peer, open);
+    if (ok)
+        add_visit(gateway, stream, peer, true);
+    node_bytes_free(&ids);
+    return ok;
 }
 
 void visits_sweep(Gateway *gateway)

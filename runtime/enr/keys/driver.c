@@ -76,18 +76,18 @@ void keys_update_roles(keys_Keys *keys)
         return;
     keys->roles_version = keys->node->roster.version;
     dol_List_enr_types_NodeId admins = {node_alloc(peers->count, sizeof *admins.data), 0, 0};
-    dol_List_enr_types_NodeId guests = {node_alloc(peers->count, sizeof *guests.data), 0, 0};
+    dol_List_enr_types_NodeId trusted = {node_alloc(peers->count, sizeof *trusted.data), 0, 0};
     for (size_t i = 0; i < peers->count; i++) {
         const node_Peer *peer = peers->list[i];
         if (!peer->revoked && peer->rights & NODE_RIGHT_ADMIN)
             admins.data[admins.len++] = (enr_types_NodeId){dol_str(peer->id)};
-        else if (!peer->rights)
-            guests.data[guests.len++] = (enr_types_NodeId){dol_str(peer->id)};
+        if (!peer->revoked && peer->rights)
+            trusted.data[trusted.len++] = (enr_types_NodeId){dol_str(peer->id)};
     }
     keys_submit(keys, (keys_subsystem_Call){.tag = keys_subsystem_Call_Roles,
-                                            .as.Roles = {admins, guests}});
+                                            .as.Roles = {admins, trusted}});
     free(admins.data);
-    free(guests.data);
+    free(trusted.data);
 }
 
 /* ---- the stored usage ---- */
@@ -106,7 +106,7 @@ static void write_usage(dol_Context *ctx, void *data)
 {
     keys_Keys *keys = data;
     const keys_subsystem_State *state = keys_state(keys);
-    const keys_usage_Saved saved = {keys_usage_Usage_records(ctx, &state->usage)};
+    const keys_usage_Saved saved = keys_usage_Usage_saved(ctx, &state->usage);
     dol_String json = dol_json_write(ctx, &keys_usage_Saved_type, &saved);
     if (check_store(keys, node_local_put(keys->store, space, usage_key, json.data, json.len)))
         keys->saved_revision = state->revision;
@@ -126,7 +126,7 @@ static void load_usage(keys_Keys *keys)
     check_store(keys, node_local_get(keys->store, space, usage_key, &json));
     if (json.len && core_read_json(keys->scratch, &keys_usage_Saved_type,
                                    (dol_String){(const char *)json.data, json.len}, &saved))
-        call.as.Restore = saved.records;
+        call.as.Restore = saved;
     keys_submit(keys, call);
     keys->saved_revision = keys_state(keys)->revision;
     dol_context_reset(keys->scratch);

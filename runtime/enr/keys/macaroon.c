@@ -110,7 +110,9 @@ static const char *parse(Macaroon *macaroon)
 
 bool macaroon_is_likely(const char *text)
 {
-    return !strncmp(text, "AgE", 3) || !strncmp(text, "AgI", 3); /* LOCATION or IDENTIFIER */
+    /* The first field is LOCATION or IDENTIFIER. The location also marks a damaged or quoted key.
+     */
+    return !strncmp(text, "AgE", 3) || !strncmp(text, "AgI", 3) || strstr(text, "ZW5yAi");
 }
 
 const char *macaroon_read(Macaroon *macaroon, const char *text)

@@ -130,7 +130,8 @@ static dol_List_String find_subjects(dol_Context *ctx, const Exchange *exchange,
             found.data[i].data = dol_capture(ctx, found.data[i].data, found.data[i].len);
         if (!found.len)
             http_fail(exchange->http, 404, "unknown_key",
-                      "there is no key \"%.64s\"; see 'enr key list'", client);
+                      "there is no key \"%.40s\"; give a name from 'enr key list'%s", client,
+                      keys_only ? "" : ", or one IP address");
     } else if (keys_registry_is_blockable_address(ctx, dol_str(address))) {
         found = (dol_List_String){dol_alloc(ctx, sizeof *found.data), 1, 0};
         found.data[0] = dol_str(address);

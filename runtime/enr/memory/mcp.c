@@ -21,7 +21,8 @@ typedef struct Tool {
 
 #define SPACE_PROPERTY                                                                  \
     "\"space\":{\"type\":\"string\",\"default\":\"default\",\"description\":\"A named " \
-    "collection of notes: lower-case letters, digits, - and _.\"}"
+    "collection of notes: lower-case letters, digits, - and _. SPACE@PARTNER is a "     \
+    "space that another network shares.\"}"
 #define LIMIT_PROPERTY \
     "\"limit\":{\"type\":\"integer\",\"minimum\":1,\"maximum\":100,\"default\":10}"
 

@@ -18,6 +18,7 @@ typedef struct Pending {
     const Listener *listener;
     http_Request *http;
     Respond *respond;
+    keys_Credential *credential; /* NULL for a client without a key */
     memory_Call *call;
     federation_Call *remote; /* instead of `call`, for a partner's space */
 } Pending;
@@ -36,6 +37,7 @@ static void on_done(void *user, unsigned status, dol_String json)
     Pending *pending = user;
     http_cancel_on_close(pending->http);
     pending->respond(pending->http, status, json);
+    keys_credential_free(pending->credential);
     free(pending);
 }
 
@@ -47,15 +49,15 @@ static void on_close(void *user, bool completed)
         federation_cancel(pending->remote);
     else
         memory_cancel(pending->call);
+    keys_credential_free(pending->credential);
     free(pending);
 }
 
 static bool may_list(void *user, dol_String space)
 {
     const Pending *pending = user;
-    return pending->listener->is_socket ||
-           gateway_allows(pending->listener->memory->gateway, pending->http,
-                          memory_access(OPERATION(List), space), NULL, NULL);
+    return !pending->credential ||
+           keys_allows(pending->credential, memory_access(OPERATION(List), space), NULL);
 }
 
 /* ---- the spaces of partners: SPACE@PARTNER ---- */
@@ -89,10 +91,10 @@ static federation_Call *ask_partner(Pending *pending, const memory_Request *requ
 
 /* The owner of the socket may name any space, but holds no capability to cross a tier. */
 static bool authorize(const Listener *listener, http_Request *http, keys_caveats_Access access,
-                      char client[KEYS_NAME_BYTES], http_Refusal *refusal)
+                      keys_Credential **credential, http_Refusal *refusal)
 {
     if (!listener->is_socket)
-        return gateway_allows(listener->memory->gateway, http, access, client, refusal);
+        return gateway_allows(listener->memory->gateway, http, access, credential, refusal);
     *refusal = (http_Refusal){403, "the partner is in another tier; use an API key with --tiers"};
     if (access.foreign_tier.some)
         keys_log_refusal(
@@ -109,22 +111,24 @@ void memory_routes_call(const Listener *listener, http_Request *http, memory_Req
     const dol_String partner = {at ? at + 1 : end, at ? (size_t)(end - at - 1) : 0};
     const char *tier = at ? federation_foreign_tier(listener->memory->federation, partner) : "";
     keys_caveats_Access access = memory_access(request.operation, request.space);
-    char client[KEYS_NAME_BYTES] = "";
+    keys_Credential *credential = NULL;
     http_Refusal refusal;
     access.partner = (dol_Option_String){at != NULL, partner};
     access.foreign_tier = (dol_Option_String){tier && *tier, dol_str(tier ? tier : "")};
-    request.client = client;
     if (!utf8_is_valid(request.space.data, request.space.len) ||
         (at && !utf8_is_valid(request.arguments.data, request.arguments.len))) {
         fail(http, respond, 400, "invalid_argument", "the space or an argument is not UTF-8");
-    } else if (!authorize(listener, http, access, client, &refusal)) {
+    } else if (!authorize(listener, http, access, &credential, &refusal)) {
         fail(http, respond, refusal.status, "forbidden_space", refusal.message);
     } else if (!tier) {
+        keys_credential_free(credential);
         fail(http, respond, 404, "unknown_partner",
              "this node borrows from no such partner; see 'enr partner list'");
     } else {
         Pending *pending = node_alloc(1, sizeof *pending);
-        *pending = (Pending){.listener = listener, .http = http, .respond = respond};
+        *pending = (Pending){
+            .listener = listener, .http = http, .respond = respond, .credential = credential};
+        request.client = credential ? credential->name : "";
         request.on_done = on_done;
         request.may_list = may_list;
         request.user = pending;

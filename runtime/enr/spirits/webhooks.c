@@ -44,7 +44,9 @@ static bool check_key(Spirits *spirits, http_Request *http, const Spirit *spirit
     const keys_caveats_Access access = {
         .operation = {true, keys_caveats_Operation_RunSpirit},
         .spirit = {(dol_String[]){dol_str(names[0]), dol_str(names[spirit != NULL])}, 2, 0}};
-    bool ok = gateway_allows(spirits->gateway, http, access, NULL, &refusal);
+    keys_Credential *credential;
+    bool ok = gateway_allows(spirits->gateway, http, access, &credential, &refusal);
+    keys_credential_free(credential);
     if (!ok)
         http_fail(http, refusal.status, "forbidden", "%s", refusal.message);
     return ok;

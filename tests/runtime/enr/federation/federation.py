@@ -256,4 +256,23 @@ def a_partnership_follows_both_networks(lab):
     expect(until(lambda: ask(late, headers=bearer(key)).status != 200), "a revoked node keeps the share")
 
 
+@check
+def a_borrower_follows_a_moved_admin_and_tells_of_its_end(lab):
+    alice, gpu = machine(lab, "alice"), machine(lab, "gpu", engine(lab))
+    bob = machine(lab, "bob", founds=True)
+    federate(bob, share(alice, "bob", "--models", "m"))
+    expect(until(lambda: len(partner(gpu, "bob", "lends")["reached_by"]) == 2), "a node is not reached")
+    alice.stop()
+    with open(alice.config, encoding="utf-8") as file:
+        settings = file.read()
+    with open(alice.config, "w", encoding="utf-8") as file:
+        file.write(settings.replace(f":{alice.port}", f":{lab.port()}"))
+    alice.start()
+    expect(until(lambda: "partner.changed" in bob.log() and
+                 any(one["node"] == alice.id for one in partner(alice, "bob", "lends")["reached_by"])),
+           lambda: f"the new address is not used: {alice.status()['federation']}")
+    succeeds(bob.enr("partner", "end", "alice"))
+    expect(until(lambda: not gpu.status()["federation"]["partners"]), "the lender does not learn of the end")
+
+
 main()

@@ -82,6 +82,24 @@ def caveats_only_narrow(lab):
     expect(succeeds(enr("key", "inspect", encode(limited))) == "only = embeddings", "inspect is wrong")
     stored = b"".join(path.read_bytes() for path in pathlib.Path(node.directory).rglob("*") if path.is_file())
     expect(decode(key)[8:40] not in stored + node.log().encode(), "the node has stored the key's identifier")
+    monitor = add_key(node, "monitor", "--only", "status")
+    expect([request(node.gateway, "GET", path, headers=bearer(held))[0] for path in ("/status", "/metrics")
+            for held in (key, monitor, narrow(monitor, "--models", "llama3"))] == [403, 200, 403] * 2,
+           "a key sees models that it may not use")
+    expect({status_of(node, damaged, model="llama3") for damaged in (key[1:], f'"{key}"')} == {401},
+           "a damaged key counts as a placeholder")
+
+
+@check
+def running_requests_cannot_outrun_a_limit(lab):
+    avoid_midnight()
+    node = machine(lab, "laptop", engine(lab, slow(0.02), slots=16))
+    await_providers(node, 1)
+    for name, fields in ("unlimited", {}), ("ignored", {"max_output_tokens": 1}):
+        key = add_key(node, name, "--tokens-per-day", str(TOKENS))
+        statuses = together(6, lambda _: status_of(node, key, **fields))
+        expect(sorted(statuses) == [200] + [429] * 5, f"{name}: {statuses}")
+    expect(status_of(node, add_key(node, "other"), stream=1) == 400, "a stream is not metered")
 
 
 @check
