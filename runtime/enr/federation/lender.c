@@ -42,7 +42,7 @@ static void decide(dol_Context *ctx, void *data)
 
 static Authorization authorize_share(Authorization call)
 {
-    snprintf(call.why, sizeof call.why, "the lender is out of memory");
+    snprintf(call.why, KEYS_ERROR_BYTES, "the lender is out of memory");
     federation_call(call.federation, decide, &call);
     return call;
 }

@@ -55,7 +55,7 @@ static void decide(Check *check, dol_Option_String refusal)
 static bool ask(void (*question)(dol_Context *, void *), Check check)
 {
     if (!keys_call(check.keys, question, &check) && check.why)
-        snprintf(check.why, sizeof check.why, "the node is out of memory");
+        snprintf(check.why, KEYS_ERROR_BYTES, "the node is out of memory");
     return check.is_allowed;
 }
 
