@@ -67,7 +67,8 @@ const char *gateway_nth_model(const Gateway *gateway, size_t n)
     for (int loaded = 1; loaded >= 0; loaded--)
         for (size_t i = 0; i < gateway->providers.count; i++) {
             const Provider *provider = gateway->providers.list[i];
-            if (!provider->seen.healthy || provider->kind == gateway_config_ProviderKind_Cloud)
+            if (!provider->seen.healthy || provider->origin == PARTNER ||
+                provider->kind == gateway_config_ProviderKind_Cloud)
                 continue;
             for (size_t k = 0; k < provider->model_count; k++)
                 if (provider->models[k].loaded == loaded && !n--)

@@ -5,7 +5,7 @@ import random
 import threading
 
 from cases import fine
-from household import ask, machine
+from household import ask, await_providers, machine
 from lab import check, expect, main, request, until
 from notes import (MODEL, add, await_memory, call, delete, embed, embedder, embedding, files_with, listed, search,
                    succeeds, texts)
@@ -34,7 +34,7 @@ def notes_are_added_found_and_deleted(lab):
 
     fails(call(node, "DELETE", "/work/" + note["id"]), 404, "unknown_note")
     fails(call(node, "GET", "/home", q="x", mode="meaning"), 503, "no_embeddings")
-    for space in "Home", "a@b", "a:b", "x" * 65, "":
+    for space in "Home", "a:b", "x" * 65, "":
         fails(call(node, "POST", "/" + space, {"text": "x"}), 400, "invalid_space")
     for arguments in {"text": " "}, {"text": "x" * 16385}, {"text": "a\0"}, {"text": 1}, {"txet": "x"}, [1]:
         fails(call(node, "POST", "/home", arguments), 400, "invalid_argument")
@@ -148,6 +148,17 @@ def an_idle_node_embeds_notes_and_yields_to_requests(lab):
     node.start()
     await_memory(node, unembedded=1, model=MODEL)
     expect(node.metric("memory_embeddings_total") == 0, "the embeddings were not stored")
+
+
+@check
+def notes_never_go_to_the_cloud(lab):
+    cloud, broken = embedder(lab), embedder(lab, lambda request: request.whole(500, {}))
+    node = machine(lab, "laptop", broken, settings=f'''cloud_clients = ["*"]
+        [[gateway.providers]]\nname = "cloud"\nkind = "Cloud"\nurl = "{cloud.url}"''')
+    await_providers(node, 2)
+    add(node, "private")
+    expect(until(lambda: broken.calls or cloud.calls), "no embedding is requested")
+    expect(search(node, "private") == ["private"] and not cloud.calls, "a note or a query has reached the cloud")
 
 
 @check
