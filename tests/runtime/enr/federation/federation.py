@@ -9,29 +9,8 @@ from clients import (add_key, await_audit, await_key, await_refusal, bearer, fai
                      succeeds)
 from household import TOKENS, ask, await_providers, engine, machine, read_words, send, stalling
 from lab import check, expect, main, request, until
+from partners import await_models, await_state, federate, partner, share
 from peer import FORMAT, TYPES, Stranger
-
-
-def share(node, name, *options):
-    return succeeds(node.enr("share", name, *options)).split()[-1]
-
-
-def federate(node, invitation, *options):
-    succeeds(node.enr("federate", invitation, *options))
-
-
-def partner(node, name, direction):
-    return next(one for one in node.status()["federation"]["partners"]
-                if (one["name"], one["direction"]) == (name, direction))
-
-
-def await_state(node, name, direction, state):
-    expect(until(lambda: partner(node, name, direction)["state"] == state),
-           lambda: f"not {state}: {node.status()['federation']}")
-
-
-def await_models(node, models, key="none"):
-    expect(until(lambda: models_of(node, key) == models), lambda: f"{models_of(node, key)} instead of {models}")
 
 
 @check
@@ -156,6 +135,27 @@ def a_modified_borrower_gets_only_its_share(lab):
     expect(len(outsider.receive_all()) == 1, "a third network gets more than the node's proof")
     await_refusal(alice, "unknown_partner")
     await_audit(alice, "refusals", "partner_mesh_frame")
+
+
+@check
+def a_thief_in_the_directory_is_reported_and_false_usage_is_bounded(lab):
+    def overstates(call):
+        call.whole(200, {**call.result(), "usage": {"total_tokens": 10**15}})
+    alice, bob = machine(lab, "alice", engine(lab, overstates)), machine(lab, "bob", founds=True)
+    stolen = machine(lab, "stolen", founder=bob, rights=["--admin"])
+    federate(bob, share(alice, "bob", "--models", "m"))
+    key = add_key(bob, "anna", "--partners", "alice", "--tokens-per-day", "5000")
+    await_key(bob, key, 200)
+    expect(status_of(bob, key) == 200, "a lender has used up a key with one response")
+    entries = [json.loads(line) for line in alice.enr("audit", "--kind", "partner", "--json").stdout.splitlines()]
+    nodes = next(entry["body"]["Nodes"] for entry in entries if "Nodes" in entry["body"])
+    stolen.stop()
+    thief = Borrower(lab, stolen)
+    thief.link(alice, 1)
+    forged = {**nodes["directory"], "version": 2**64 - 1}
+    thief.exchange(b"federation", json.dumps({"share": nodes["id"], "directory": forged}).encode())
+    succeeds(bob.enr("revoke", "stolen"))
+    expect(until(lambda: "not a member" in partner(bob, "alice", "borrows")["problem"]), "there is no warning")
 
 
 @check

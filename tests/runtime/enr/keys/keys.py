@@ -272,6 +272,24 @@ def a_member_forges_neither_keys_nor_alerts(lab):
 
 
 @check
+def false_usage_counts_neither_from_a_guest_nor_after_a_revocation(lab):
+    avoid_midnight()
+    admin = machine(lab, "admin")
+    add_key(admin, "anna")
+    guest, member = Member.join(lab, [admin], rights=["--guest"]), Member.join(lab, [admin])
+
+    def shows(tokens):
+        for liar, amount in (guest, 1000), (member, 7):
+            record = {"day": admin.status()["now"] // 86_400_000, "key": listed(admin, "anna")["id"],
+                      "scopes": {"": {"tokens": amount, "credits": 0}}}
+            liar.send_frame(admin, "keys", {"Counted": [record]})
+        return listed(admin, "anna")["today"]["tokens"] == tokens
+    expect(until(lambda: shows(7)), lambda: str(listed(admin, "anna")))
+    succeeds(admin.enr("revoke", member.id))
+    expect(until(lambda: listed(admin, "anna")["today"]["tokens"] == 0), "the false usage stays")
+
+
+@check
 def mistakes_are_explained(lab):
     node = machine(lab, "laptop")
     key = add_key(node, "anna")

@@ -32,7 +32,7 @@ def notes_are_added_found_and_deleted(lab):
     page = succeeds(call(node, "GET", "/home", limit=1, offset=1))
     expect(page == {"notes": [note], "total": 2}, str(page))
 
-    fails(call(node, "DELETE", "/work/" + note["id"]), 404, "unknown_note")
+    fails(call(node, "DELETE", "/other/" + note["id"]), 404, "unknown_note")
     fails(call(node, "GET", "/home", q="x", mode="meaning"), 503, "no_embeddings")
     for space in "Home", "a:b", "x" * 65, "":
         fails(call(node, "POST", "/" + space, {"text": "x"}), 400, "invalid_space")
