@@ -172,17 +172,31 @@ static void stop(void *state)
     uv_close((uv_handle_t *)&keys->waker, on_closed);
 }
 
-static void on_action(void *state, const void *value)
+typedef struct Report {
+    keys_Keys *keys;
+    const keys_alerts_Alert *alert;
+} Report;
+
+static void log_report(dol_Context *ctx, void *data)
 {
-    keys_Keys *keys = state;
-    const keys_subsystem_Action *action = value;
-    const keys_alerts_Alert *alert = &action->alert;
-    const node_Peer *by =
-        node_peer_by_id(&keys->node->peers, alert->by.value.data, alert->by.value.len);
-    if (by && alert->is_report && !action->is_own)
-        node_log_event(keys->node, LOG_LEVEL_WARN, "api_key.reported",
+    const Report *report = data;
+    const keys_alerts_Alert *alert = report->alert;
+    node_Node *node = report->keys->node;
+    const node_Peer *by = node_peer_by_id(&node->peers, alert->by.value.data, alert->by.value.len);
+    dol_Option_keys_registry_Key key =
+        keys_registry_Registry_key(ctx, keys_registry(report->keys), alert->subject);
+    dol_String client = key.some ? key.value.name : alert->subject;
+    if (by)
+        node_log_event(node, LOG_LEVEL_WARN, "api_key.reported",
                        "Node %s has reported the client %.*s, which is blocked for ten minutes.",
-                       by->name, (int)alert->subject.len, alert->subject.data);
+                       by->name, (int)client.len, client.data);
+}
+
+static void on_action(void *keys, const void *value)
+{
+    const keys_subsystem_Action *action = value;
+    if (action->alert.is_report && !action->is_own)
+        keys_call(keys, log_report, &(Report){keys, &action->alert});
 }
 
 static void every_second(void *keys)

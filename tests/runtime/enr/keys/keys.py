@@ -241,7 +241,7 @@ def members_report_within_a_limit_and_guests_cannot(lab):
         await_key(node, key, 401, b"blocked for now")
         expect(until(lambda: from_address(node, "127.0.0.5") == 403), "the address is not blocked")
         expect(from_address(node, "127.0.0.6") == 200, "another address is blocked")
-    await_audit(admin, "api_key.reported", "member")
+    await_audit(admin, "api_key.reported", "member", "anna")
     succeeds(admin.enr("key", "unblock", "anna"))
     await_key(guest, key, 200)
 
