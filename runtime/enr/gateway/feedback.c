@@ -165,8 +165,10 @@ static void reserve(Attempt *attempt)
     attempt->allowance = allowance ? allowance : UINT64_MAX;
     if (!allowance)
         return;
-    if (api_generates(body->api)) /* a provider that continues the stream gets only the rest */
+    if (api_generates(body->api)) { /* a provider that continues the stream gets only the rest */
         body->max_tokens = paid_limit(request, attempt->provider);
+        body->is_limit_standard = true;
+    }
     hold_open(attempt, cost_of(attempt, allowance));
 }
 

@@ -195,8 +195,10 @@ static void log_report(dol_Context *ctx, void *data)
 static void on_action(void *keys, const void *value)
 {
     const keys_subsystem_Action *action = value;
-    if (action->alert.is_report && !action->is_own)
-        keys_call(keys, log_report, &(Report){keys, &action->alert});
+    if (action->tag == keys_subsystem_Action_Store)
+        save_usage(keys);
+    else
+        keys_call(keys, log_report, &(Report){keys, &action->as.Reported});
 }
 
 static void every_second(void *keys)

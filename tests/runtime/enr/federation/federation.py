@@ -48,14 +48,14 @@ def either_side_ends_a_running_stream(lab):
     stalls, _ = stalling(lab)
     alice, bob = machine(lab, "alice", engine(lab, stalls)), machine(lab, "bob", founds=True)
     key = add_key(bob, "anna", "--partners", "*")
-    for first, second in ((alice, "bob"), (bob, "alice")), ((bob, "alice"), (alice, "bob")):
+    for node, name in (bob, "alice"), (alice, "bob"):
         federate(bob, share(alice, "bob", "--models", "*"))
         await_models(bob, ["m"], key)
         stream = send(bob, chat(stream=True), headers=bearer(key))
         read_words(stream)
-        succeeds(first[0].enr("partner", "end", first[1]))
+        succeeds(node.enr("partner", "end", name))
         expect(Answer(stream, stream.read()).errors, "the stream ends without an error")
-        succeeds(second[0].enr("partner", "end", second[1]))
+        expect(until(lambda: not alice.status()["federation"]["partners"]), "the share stays")
 
 
 @check
