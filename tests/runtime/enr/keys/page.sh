@@ -1,6 +1,6 @@
 # RUN
 # WAITS
-# LONG
+# SLOW
 # NEEDS: chromium python3
 # Keys and partners on the status page. $SCREENSHOTS may name a directory for screenshots.
 . runtime/enr/keys/keys.inc
