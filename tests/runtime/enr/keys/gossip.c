@@ -29,7 +29,8 @@ typedef struct Node {
     uint64_t arrival_ms; /* of the first copy, or UINT64_MAX */
 } Node;
 
-static const keys_alerts_SignedAlert block = {.alert = {{"1", 1}, {{"admin", 5}}, {"key", 3}}};
+static const keys_alerts_SignedAlert block = {
+    .alert = {.id = {"1", 1}, .by = {{"admin", 5}}, .subject = {"key", 3}}};
 
 static void create(dol_Context *ctx, void *state)
 {
