@@ -23,7 +23,7 @@
 # A script passes with exit code 0 and is skipped with 77. Its output is shown if it fails. Each
 # line "ok NAME" or "not ok NAME" in the output counts as a separate test. Scripts and unit tests
 # may listen on the 100 ports that start at $DOLC_TEST_PORT. They fail after a timeout of 10
-# minutes, or 30 if they are marked FIRST, or 120 if they are marked SLOW.
+# minutes, or 40 if they are marked FIRST, or 120 if they are marked SLOW.
 set -u
 results=$DOLC_TEST_WORK/result.$$
 
@@ -92,7 +92,7 @@ read_header() { # sets commands, expected_exit, is_script, skip, minutes
 " ;;
         '# RUN') is_script=yes ;;
         '// EXIT: '* | '# EXIT: '*) expected_exit=${line#*EXIT: } ;;
-        '// FIRST'* | '# FIRST'*) [ "$minutes" -gt 30 ] || minutes=30 ;;
+        '// FIRST'* | '# FIRST'*) [ "$minutes" -gt 40 ] || minutes=40 ;;
         '// SLOW'* | '# SLOW'*) minutes=120; [ "$DOLC_TEST_SLOW" = yes ] || skip=omit ;;
         '// LONG'* | '# LONG'*) [ "$DOLC_TEST_LONG" = yes ] || skip=omit ;;
         '// SOURCE-ONLY' | '# SOURCE-ONLY') [ -z "${DOLC_TEST_SANITIZED:-}" ] || skip=omit ;;

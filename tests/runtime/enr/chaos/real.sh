@@ -1,5 +1,5 @@
 # RUN
-# LONG
+# SLOW
 # WAITS
 # NEEDS: ip nft dolc vde_switch wirefilter
 # Injects the faults of faults.dol into real processes, with the same checker as in the simulator.

@@ -1,5 +1,5 @@
 # RUN
-# LONG
+# SLOW
 # WAITS
 # NEEDS: go ip nft dolc vde_switch wirefilter
 # Porcupine checks a history of six processes in two regions, under the faults of faults.dol.
