@@ -22,7 +22,9 @@ meaning >"$scratch/before"
 [ "$(wc -l <"$scratch/before")" -gt 1000 ] && echo "ok there is a program" || echo "not ok there is a program"
 
 dolc migrate --to modern specs stdlib 2>"$scratch/notes"
-grep -rlE '^(gene|evolves) |^    (exegesis|constraint) |: UInt64\b|List<' --include='*.dol' . >"$scratch/left"
+grep -rlE '^(gene|evolves) |^    (exegesis|constraint) |: UInt64\b' --include='*.dol' . >"$scratch/left"
+# A module that declares the name List keeps its spelling.
+grep -rl 'List<' --include='*.dol' . | xargs -r grep -L '^ *List,$' >>"$scratch/left"
 [ -s "$scratch/left" ] && { echo "not ok classic words are gone"; cat "$scratch/left"; } ||
     echo "ok classic words are gone"
 meaning >"$scratch/after"
