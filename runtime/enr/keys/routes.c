@@ -161,9 +161,9 @@ static void raise_alert(dol_Context *ctx, keys_Keys *keys, const keys_alerts_Ale
 }
 
 /* Logs what has been done to the client, and responds with the list. */
-static void finish(dol_Context *ctx, Exchange *exchange, const char *event, const char *verb)
+static void finish(dol_Context *ctx, Exchange *exchange, level, const char *event, const char *verb)
 {
-    node_log_event(exchange->keys->node, LOG_LEVEL_INFO, event, "%s the client %s.", verb,
+    node_log_event(exchange->keys->node, level, event, "%s the client %s.", verb,
                    http_query(exchange->http, "client"));
     respond_with_list(ctx, exchange);
 }
@@ -184,9 +184,9 @@ static void withdraw(dol_Context *ctx, Exchange *exchange, bool is_removal)
         raise_alert(ctx, keys, &alert);
     }
     if (subjects.len && is_removal)
-        finish(ctx, exchange, "api_key.removed", "Removed");
+        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.removed", "Removed");
     else if (subjects.len)
-        finish(ctx, exchange, "api_key.blocked", "Blocked");
+        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.blocked", "Blocked");
 }
 
 static void block(dol_Context *ctx, void *exchange)
@@ -212,7 +212,7 @@ static void unblock(dol_Context *ctx, void *data)
         http_fail(exchange->http, 409, "not_blocked", "this network has not blocked %s",
                   http_query(exchange->http, "client"));
     else if (subjects.len && keys_entries_append(&keys->entries, &statement, exchange->http))
-        finish(ctx, exchange, "api_key.unblocked", "Unblocked");
+        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.unblocked", "Unblocked");
 }
 
 static void report(dol_Context *ctx, void *data)
@@ -234,7 +234,7 @@ static void report(dol_Context *ctx, void *data)
         raise_alert(ctx, keys, &alert);
     }
     if (subjects.len)
-        finish(ctx, exchange, "api_key.reported", "Reported");
+        finish(ctx, exchange, LOG_LEVEL_WARN, "api_key.reported", "Reported");
 }
 
 static void handle_as_admin(void (*handler)(dol_Context *, void *), http_Request *http,

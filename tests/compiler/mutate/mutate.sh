@@ -6,9 +6,17 @@
 # errors in one file must be reported. A fix that is marked certain must not make a file worse.
 set -u
 . "$srcdir/tests/harness/enr.inc"
-n=120
-[ "${DOLC_TEST_SLOW:-no}" = yes ] && n=1000
-copy_enr_corpus "$scratch/specs" && copy_enr_corpus "$scratch/copy" || exit 2
+if [ "${DOLC_TEST_SLOW:-no}" = yes ]; then
+    n=1000
+    copy_enr_corpus "$scratch/specs" || exit 2
+else
+    # The mean of so few faults depends on the sample, which any edit of the specs would redraw.
+    # The short run therefore uses a fixed copy of them.
+    n=120
+    mkdir -p "$scratch/specs" &&
+        tar xzf "$srcdir/tests/compiler/mutate/sample.tar.gz" -C "$scratch/specs" || exit 2
+fi
+cp -R "$scratch/specs" "$scratch/copy" || exit 2
 if PYTHONDONTWRITEBYTECODE=1 python3 "$srcdir/tests/compiler/mutate/measure.py" dolc "$scratch/specs" \
     "$scratch/copy" "$n" 1 >"$scratch/report" 2>&1; then
     echo "ok planted faults are found"
