@@ -161,7 +161,8 @@ static void raise_alert(dol_Context *ctx, keys_Keys *keys, const keys_alerts_Ale
 }
 
 /* Logs what has been done to the client, and responds with the list. */
-static void finish(dol_Context *ctx, Exchange *exchange, level, const char *event, const char *verb)
+static void finish(dol_Context *ctx, Exchange *exchange, log_Level level, const char *event,
+                   const char *verb)
 {
     node_log_event(exchange->keys->node, level, event, "%s the client %s.", verb,
                    http_query(exchange->http, "client"));
