@@ -26,10 +26,10 @@ command -v python3 >/dev/null || exit 0
 if python3 - "$scratch/json" "$scratch/xml" <<'END'
 import json, sys, xml.etree.ElementTree as tree
 found = json.load(open(sys.argv[1]))["scenarios"]
-assert len(found) == 9 and all(len(s["runs"]) == 2 for s in found)
+assert len(found) == 10 and all(len(s["runs"]) == 2 for s in found)
 assert all(len(r["seen_after_ms"]) == len(s["behaviours"]) for s in found for r in s["runs"])
 suites = tree.parse(sys.argv[2]).getroot()
 assert [s.get("name") for s in suites] == [s["name"] for s in found]
-assert len(suites.findall("*/testcase")) == 18
+assert len(suites.findall("*/testcase")) == 20
 END
 then echo "ok the results as JSON and JUnit"; else echo "not ok the results as JSON and JUnit"; fi
