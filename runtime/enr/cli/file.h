@@ -1,0 +1,34 @@
+/* Adds and fetches files through the local node, for every command that needs one.
+
+   The functions need only `config` and `json` of the request. They show progress on standard error
+   unless `json` is set, print nothing to standard output, report their own errors, and return the
+   exit status. They leave request->response empty. */
+#ifndef ENR_CLI_FILE_H
+#define ENR_CLI_FILE_H
+
+#include "enr/blobs/store.h"
+#include "enr/cli/node_commands.h"
+
+enum { ENR_FILE_NAME_BYTES = 201 };
+
+typedef struct enr_File {
+    char name[ENR_FILE_NAME_BYTES];
+    blobs_Name hash;
+    uint64_t size;        /* in bytes */
+    char path[NODE_PATH]; /* the node's own read-only copy */
+} enr_File;
+
+/* Whether `text` is a source rather than a name or a hash: an http or https URL,
+   hf:OWNER/REPO/FILE, ollama:NAME, or the path of an existing file. */
+bool enr_is_file_source(const char *text);
+
+/* Adds a source to the network's files. A URL or hf: source that the network already has is fetched
+   from its holders, not from its origin. `name` may be NULL, for the last part of the source, and
+   `copies` may be 0, for the default. Adding the same source again changes nothing. */
+int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
+                 enr_File *file);
+
+/* Waits until the local node has the file with this name or "sha256:HEX". */
+int enr_get_file(enr_Request *request, const char *reference, enr_File *file);
+
+#endif
