@@ -76,6 +76,7 @@ include runtime/enr/sandbox/local.mk
 include runtime/enr/worker/local.mk
 include runtime/enr/keys/local.mk
 include runtime/enr/gateway/local.mk
+include runtime/enr/inference/local.mk
 include runtime/enr/memory/local.mk
 include runtime/enr/pulse/local.mk
 include runtime/enr/federation/local.mk
