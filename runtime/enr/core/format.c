@@ -30,6 +30,14 @@ const core_Change *core_find_change(const dol_Type *type, const dol_Case *of_cas
     return NULL;
 }
 
+static bool has_changed(const dol_Type *type)
+{
+    const core_Change *change = core_history().changes;
+    while (change->type && change->type != type)
+        change++;
+    return change->type != NULL;
+}
+
 dol_String core_default_of(dol_Context *ctx, const dol_Field *field)
 {
     const dol_Type *type = field->type;
@@ -55,6 +63,7 @@ typedef struct Pass {
     size_t len, capacity;
     unsigned depth;
     Needs needs;
+    bool has_new_fields; /* whether the bytes depend on the format, even with default values */
 } Pass;
 
 static void convert(Pass *pass, const dol_Type *type);
@@ -114,6 +123,7 @@ static void note_use(Pass *pass, const core_Change *change)
 static void convert_new_field(Pass *pass, const dol_Field *field, const core_Change *change)
 {
     const dol_String absent = core_default_of(pass->ctx, field);
+    pass->has_new_fields = true;
     if (change->format > pass->from) {
         write_bytes(pass, absent.data, absent.len);
         return;
@@ -131,8 +141,10 @@ static void convert_new_field(Pass *pass, const dol_Field *field, const core_Cha
 static void convert_fields(Pass *pass, const dol_Type *type, const dol_Case *of_case)
 {
     const dol_Field *fields = of_case ? of_case->fields : type->fields;
-    for (uint32_t i = 0; i < (of_case ? of_case->count : type->count); i++) {
-        const core_Change *change = core_find_change(type, of_case, &fields[i]);
+    const uint32_t count = of_case ? of_case->count : type->count;
+    const bool is_changed = count && has_changed(type);
+    for (uint32_t i = 0; i < count; i++) {
+        const core_Change *change = is_changed ? core_find_change(type, of_case, &fields[i]) : NULL;
         if (change)
             convert_new_field(pass, &fields[i], change);
         else
@@ -153,6 +165,11 @@ static bool has_fields(const dol_Type *type, uint8_t format)
 /* A record without fields is packed as a zero byte. */
 static void convert_record(Pass *pass, const dol_Type *type)
 {
+    if (type->count && !has_changed(type)) {
+        for (uint32_t i = 0; i < type->count; i++)
+            convert(pass, type->fields[i].type);
+        return;
+    }
     if (!has_fields(type, pass->from))
         require(pass, pass->at < pass->end && !*pass->at++);
     convert_fields(pass, type, NULL);
@@ -189,10 +206,26 @@ static void convert_case(Pass *pass, const dol_Type *type)
     pass->is_writing = before.is_writing;
 }
 
+/* Copies LEB128 integers at once. Keys and signatures are lists of them, and are most of the
+   traffic. */
+static void copy_integers(Pass *pass, uint64_t count)
+{
+    const char *end = pass->at;
+    while (count && end < pass->end)
+        count -= (uint8_t)*end++ < 0x80;
+    require(pass, !count);
+    copy_bytes(pass, (uint64_t)(end - pass->at));
+}
+
 /* Every item takes at least one byte, so the input's size bounds the loop. */
 static void convert_items(Pass *pass, const dol_Type *type)
 {
-    for (uint64_t count = copy_integer(pass); count; count--) {
+    uint64_t count = copy_integer(pass);
+    if (type->kind == DOL_KIND_LIST && type->elem->kind == DOL_KIND_U8) {
+        copy_integers(pass, count);
+        return;
+    }
+    for (; count; count--) {
         if (type->kind == DOL_KIND_MAP)
             convert(pass, type->key);
         convert(pass, type->elem);
@@ -257,12 +290,15 @@ static core_Packed pack(dol_Context *ctx, const dol_Type *type, const void *valu
     const core_Packed newest = {dol_pack(ctx, type, value), history.newest};
     if (!history.changes->type)
         return (core_Packed){newest.bytes, MESH_FORMAT};
-    const Pass survey = {
+    Pass survey = {
         .ctx = ctx, .from = newest.format, .to = newest.format, .keeps_cases = keeps_cases};
-    const Needs needs = run(survey, type, newest.bytes).needs;
+    survey = run(survey, type, newest.bytes);
+    const Needs needs = survey.needs;
     uint8_t format = needs.all < reader ? needs.all : reader;
     if (format < needs.mandatory)
         format = needs.mandatory;
+    if (!survey.has_new_fields && format >= needs.all)
+        return (core_Packed){newest.bytes, format};
     return (core_Packed){convert_bytes(ctx, type, newest, format), format};
 }
 
