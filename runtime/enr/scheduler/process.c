@@ -35,7 +35,8 @@ static void close_descriptors_on_exec(void)
 }
 
 /* Runs in the child, and returns only on failure. */
-static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox, pid_t parent)
+static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox,
+                          const scheduler_Inheritance *inheritance, pid_t parent)
 {
     sigset_t none;
     sigemptyset(&none);
@@ -46,13 +47,16 @@ static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox
     int null = open("/dev/null", O_RDONLY);
     if (null < 0 || dup2(null, STDIN_FILENO) < 0)
         return (Failure){"open /dev/null", errno};
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+        if (inheritance->streams[fd] >= 0 && dup2(inheritance->streams[fd], fd) < 0)
+            return (Failure){"redirect the standard streams", errno};
     close_descriptors_on_exec();
     const char *step = scheduler_sandbox_enter(sandbox);
     if (step)
         return (Failure){step, errno};
     prctl(PR_SET_PDEATHSIG, SIGTERM); /* after the sandbox, because changing the user clears it */
     if (getppid() == parent)
-        execvp(command[0], command);
+        execvpe(command[0], command, inheritance->environment ? inheritance->environment : environ);
     return (Failure){NULL, errno};
 }
 
@@ -69,9 +73,17 @@ static void describe(Failure failure, const char *program, char *error)
                  strerror(failure.error));
 }
 
-/* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
 pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
                       char error[SCHEDULER_ERROR_BYTES])
+{
+    const scheduler_Inheritance defaults = {.streams = {-1, -1, -1}};
+    return scheduler_spawn_with(command, sandbox, &defaults, error);
+}
+
+/* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
+pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
+                           const scheduler_Inheritance *inheritance,
+                           char error[SCHEDULER_ERROR_BYTES])
 {
     assert(command[0]);
     Failure failure;
@@ -82,7 +94,7 @@ pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
     }
     pid_t parent = getpid(), pid = fork();
     if (pid == 0) {
-        failure = exec_child(command, sandbox, parent);
+        failure = exec_child(command, sandbox, inheritance, parent);
         (void)!write(ends[1], &failure, sizeof failure);
         _exit(127);
     }
@@ -135,6 +147,16 @@ static void signal_groups(const pid_t *pids, size_t count, int number)
     for (size_t i = 0; i < count; i++)
         if (pids[i])
             kill(-pids[i], number); /* a session leader cannot leave its process group */
+}
+
+bool scheduler_reap(pid_t pid, int *status)
+{
+    assert(pid > 0);
+    if (count_running(&pid, 1))
+        return false;
+    signal_groups(&pid, 1, SIGKILL);
+    waitpid(pid, status, 0);
+    return true;
 }
 
 size_t scheduler_terminate(const pid_t *pids, size_t count, unsigned grace_ms)

@@ -11,6 +11,17 @@
    be run, returns 0 and stores the cause and the remedy in `error`. */
 pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
                       char error[SCHEDULER_ERROR_BYTES]);
+/* What a child gets instead of the node's own standard streams and environment. */
+typedef struct scheduler_Inheritance {
+    int streams[3]; /* descriptors above 2, which the caller still owns; -1 keeps the default */
+    char *const *environment; /* NULL-terminated, or NULL for the node's */
+} scheduler_Inheritance;
+pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
+                           const scheduler_Inheritance *inheritance,
+                           char error[SCHEDULER_ERROR_BYTES]);
+/* If the child has exited, kills the rest of its process group, stores its wait status and returns
+   true. The process id is then invalid. */
+bool scheduler_reap(pid_t pid, int *status);
 /* Returns the CPU time that a process has used so far in ms, or 0 if it cannot be read. */
 uint64_t scheduler_cpu_time_ms(pid_t pid);
 /* Terminates the process groups of these children. Sends SIGTERM, waits up to `grace_ms` for the
