@@ -12,6 +12,7 @@
 
 /* An option of the kind CAVEAT has the name of its caveat. */
 enum { CAVEAT = 256, UNTIL, CLOUD, NO_CLOUD, NAME, TIER, CROSS_TIER, BLOCKS, OWN, DIRECTION };
+enum { TOKEN_FILE = 512 };
 
 static const struct option options[] = {{"models", required_argument, NULL, CAVEAT},
                                         {"only", required_argument, NULL, CAVEAT},
@@ -32,6 +33,7 @@ static const struct option options[] = {{"models", required_argument, NULL, CAVE
                                         {"own", no_argument, NULL, OWN},
                                         {"lending", no_argument, NULL, DIRECTION},
                                         {"borrowing", no_argument, NULL, DIRECTION},
+                                        {"token-file", required_argument, NULL, TOKEN_FILE},
                                         {"config", required_argument, NULL, 'c'},
                                         {"json", no_argument, NULL, 'j'},
                                         {"help", no_argument, NULL, 'h'},
@@ -82,6 +84,7 @@ static int apply_option(AccessCommand *command, const struct option *row)
     case DIRECTION:
         command->direction = command->direction ? "" : *row->name == 'l' ? "lends" : "borrows";
         break;
+    case TOKEN_FILE: command->token_file = optarg; break;
     case 'c': snprintf(command->config, sizeof command->config, "%s", optarg); break;
     case 'j': command->request.json = true; break;
     case 'h': break;
@@ -141,7 +144,7 @@ static int run(AccessCommand *command, int argc, char **argv, const char *usage,
     if (read_options(argc, argv, command, given))
         return ENR_EXIT_ERROR;
     bool wants_help = given[DOL_COUNT(options) - 2];
-    if (wants_help || optind == argc) {
+    if (wants_help || (optind == argc && (subcommands->name || !command->token_file))) {
         fputs(usage, wants_help ? stdout : stderr);
         return wants_help ? ENR_EXIT_OK : ENR_EXIT_ERROR;
     }

@@ -17,7 +17,7 @@ typedef struct AccessCommand {
     dol_String caveats[MACAROON_MAX_CAVEATS];
     uint32_t caveat_count;
     dol_Option_String name, tier;
-    const char *direction; /* or NULL */
+    const char *direction, *token_file; /* or NULL */
     bool with_blocks, crosses_tier, is_own;
 } AccessCommand;
 

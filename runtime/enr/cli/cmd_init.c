@@ -1,10 +1,13 @@
 /* enr init, invite and join: the commands that create a network and add nodes to it. */
 #include "enr/core/core.h"
 #include "enr/cli/cli.h"
+#include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
 #include "enr/net/interfaces.h"
 #include "enr/net/join.h"
 #include "enr/node/node.h"
+#include "util/fs.h"
+#include "util/utf8.h"
 
 #include <ctype.h>
 #include <getopt.h>
@@ -33,17 +36,20 @@ static const char init_usage[] =
 
 static const char join_usage[] =
     "usage: enr join ADDRESS TOKEN [OPTION]...\n"
+    "       enr join ADDRESS --token-file FILE [OPTION]...\n"
     "\n"
     "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
     "get the address and a token. If the command fails before it has joined, it can be repeated.\n"
     "\n"
     "options:\n" SETUP_OPTIONS "      --region N          region to join (default: 0)\n"
     "      --new-region        create that region and its ledger; it must not exist yet\n"
+    "      --token-file FILE   read the token from FILE (- for standard input), so that other\n"
+    "                          users cannot see it in the list of processes\n"
     "      --no-start          write the data directory, but do not run the node\n"
     "  -h, --help              show this help\n";
 
 static const char invite_usage[] =
-    "usage: enr invite [--guest | --admin] [--credits N] [--config FILE]\n"
+    "usage: enr invite [--guest | --admin] [--credits N] [--config FILE] [--json]\n"
     "\n"
     "Prints the command that joins another machine to the network. Its token is single-use and\n"
     "expires after an hour. By default, the new node may invite others within a quota. If this\n"
@@ -54,12 +60,13 @@ static const char invite_usage[] =
     "      --admin         the new node may invite, vote and revoke any node\n"
     "      --credits N     this node pays the new node N credits once it runs\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json          print a JSON object with the members address and token\n"
     "  -h, --help          show this help\n";
 
 typedef struct SetupOptions {
     node_Setup setup; /* points to the following arrays */
     char directory[NODE_PATH - 100], config[NODE_PATH], settings[NODE_ADDRESS_SETTINGS_BYTES];
-    const char *address;
+    const char *address, *token_file;
     uint64_t balance;
     bool no_start;
 } SetupOptions;
@@ -85,13 +92,15 @@ static bool read_size(bool joins, uint32_t *size)
 /* Returns an exit status, or -1 after printing the help. */
 static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *options)
 {
-    enum { HTTP = 256, BALANCE, NO_START, REGION, NEW_REGION, MAX_LEAVES, MIN_LEAVES, MERGE_DELAY };
+    enum { HTTP = 256, BALANCE, NO_START, TOKEN_FILE, REGION, NEW_REGION };
+    enum { MAX_LEAVES = 512, MIN_LEAVES, MERGE_DELAY };
     static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
                                           {"name", required_argument, NULL, 'n'},
                                           {"address", required_argument, NULL, 'a'},
                                           {"http", required_argument, NULL, HTTP},
                                           {"balance", required_argument, NULL, BALANCE},
                                           {"no-start", no_argument, NULL, NO_START},
+                                          {"token-file", required_argument, NULL, TOKEN_FILE},
                                           {"region", required_argument, NULL, REGION},
                                           {"new-region", no_argument, NULL, NEW_REGION},
                                           {"max-leaves", required_argument, NULL, MAX_LEAVES},
@@ -136,6 +145,7 @@ static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *
             break;
         case NEW_REGION: setup->founds_region = true; break;
         case NO_START: options->no_start = true; break;
+        case TOKEN_FILE: options->token_file = optarg; break;
         case 'h': fputs(joins ? join_usage : init_usage, stdout); return -1;
         default: return ENR_EXIT_ERROR;
         }
@@ -187,7 +197,16 @@ static bool may_admit_successors(const char *directory)
     return may;
 }
 
-static int print_invitation(const char *config_path, node_Invitation invitation)
+static void print_invitation_json(const char *addresses, const char *token)
+{
+    jw_Writer w = {.out = stdout};
+    jw_begin_object(&w, NULL);
+    jw_string(&w, "address", addresses);
+    jw_string(&w, "token", token);
+    jw_end_object(&w);
+}
+
+static int print_invitation(const char *config_path, node_Invitation invitation, bool json)
 {
     char addresses[NODE_INVITE_BYTES];
     node_Config config;
@@ -197,10 +216,13 @@ static int print_invitation(const char *config_path, node_Invitation invitation)
     if (!token)
         return ENR_EXIT_ERROR;
     node_invite_endpoints(&config, addresses);
-    printf("To add a machine, run this command on it. The token is single-use and "
-           "expires in an hour:\n\n    enr join %s %s\n\n",
-           addresses, token);
-    if (may_admit_successors(config.directory))
+    if (json)
+        print_invitation_json(addresses, token);
+    else
+        printf("To add a machine, run this command on it. The token is single-use and "
+               "expires in an hour:\n\n    enr join %s %s\n\n",
+               addresses, token);
+    if (!json && may_admit_successors(config.directory))
         printf("On a node of the previous generation, stop the node and run this command "
                "instead:\n\n    enr follow %s %s\n\n",
                addresses, token);
@@ -228,6 +250,8 @@ int cmd_init(int argc, char **argv)
         return code == -1 ? ENR_EXIT_OK : code;
     if (optind < argc)
         return enr_error("unexpected argument '%s'; see 'enr init --help'", argv[optind]);
+    if (options.token_file)
+        return enr_error("--token-file applies only to 'enr join'");
     if (prepare_addresses(&options, NULL) ||
         !node_found_network(&options.setup, options.balance, options.balance) ||
         print_node(&options, "Created", "Start it with"))
@@ -236,7 +260,7 @@ int cmd_init(int argc, char **argv)
            "can revoke any node, including this one.\n\n",
            options.directory);
     return print_invitation(options.config,
-                            (node_Invitation){.kind = trust_actions_InvitationKind_Default});
+                            (node_Invitation){.kind = trust_actions_InvitationKind_Default}, false);
 }
 
 int cmd_invite(int argc, char **argv)
@@ -246,13 +270,14 @@ int cmd_invite(int argc, char **argv)
                                           {"admin", no_argument, NULL, ADMIN},
                                           {"credits", required_argument, NULL, CREDITS},
                                           {"config", required_argument, NULL, 'c'},
+                                          {"json", no_argument, NULL, 'j'},
                                           {"help", no_argument, NULL, 'h'},
                                           {NULL, 0, NULL, 0}};
     char path[NODE_PATH];
-    bool guest = false, admin = false;
+    bool guest = false, admin = false, json = false;
     node_Invitation invitation = {0};
     enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
+    for (int c; (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
         switch (c) {
         case GUEST: guest = true; break;
         case ADMIN: admin = true; break;
@@ -261,6 +286,7 @@ int cmd_invite(int argc, char **argv)
                 return enr_error("invalid --credits '%s': expected an integer up to 2^53", optarg);
             break;
         case 'c': snprintf(path, sizeof path, "%s", optarg); break;
+        case 'j': json = true; break;
         case 'h': fputs(invite_usage, stdout); return ENR_EXIT_OK;
         default: return ENR_EXIT_ERROR;
         }
@@ -274,7 +300,7 @@ int cmd_invite(int argc, char **argv)
     invitation.kind = guest   ? trust_actions_InvitationKind_Guest
                       : admin ? trust_actions_InvitationKind_Admin
                               : trust_actions_InvitationKind_Default;
-    return print_invitation(path, invitation);
+    return print_invitation(path, invitation, json);
 }
 
 char *enr_remove_white_space(char *text)
@@ -287,18 +313,44 @@ char *enr_remove_white_space(char *text)
     return text;
 }
 
+char *enr_read_token(Arena *arena, const char *path)
+{
+    enum { MAX_TOKEN_FILE_BYTES = 64 * 1024 };
+    const char *name = strcmp(path, "-") ? path : "standard input";
+    char *text;
+    size_t len;
+    int error = fs_read(arena, path, MAX_TOKEN_FILE_BYTES, &text, &len);
+    if (error)
+        enr_error("%s: %s", name, strerror(-error));
+    else if (!utf8_is_valid(text, len) || !*enr_remove_white_space(text))
+        enr_error("%s: expected a token, but it is empty or is not text", name);
+    else
+        return text;
+    return NULL;
+}
+
+static bool join(SetupOptions *options, const char *addresses, char *argument)
+{
+    Arena *arena = arena_new(0, NULL, NULL);
+    const char *token =
+        argument ? enr_remove_white_space(argument) : enr_read_token(arena, options->token_file);
+    bool good = token && !prepare_addresses(options, addresses) &&
+                node_join(&options->setup, addresses, token);
+    arena_free(arena);
+    return good;
+}
+
 int cmd_join(int argc, char **argv)
 {
     SetupOptions options;
     int code = parse_setup_options(argc, argv, true, &options);
     if (code)
         return code == -1 ? ENR_EXIT_OK : code;
-    if (argc - optind != 2)
-        return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'");
+    if (argc - optind != (options.token_file ? 1 : 2))
+        return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'%s",
+                         options.token_file ? "; with --token-file, give only the address" : "");
     signal(SIGPIPE, SIG_IGN);
-    const char *addresses = enr_remove_white_space(argv[optind]);
-    const char *token = enr_remove_white_space(argv[optind + 1]);
-    if (prepare_addresses(&options, addresses) || !node_join(&options.setup, addresses, token))
+    if (!join(&options, enr_remove_white_space(argv[optind]), argv[optind + 1]))
         return ENR_EXIT_ERROR;
     if (options.no_start)
         return print_node(&options, "Joined the network as", "Start it with");

@@ -32,12 +32,15 @@ static const char share_usage[] =
 
 static const char federate_usage[] =
     "usage: enr federate INVITATION [OPTION]...\n"
+    "       enr federate --token-file FILE [OPTION]...\n"
     "\n"
     "Accepts an invitation that 'enr share' has printed in another network. Its models then\n"
     "appear at every node of this network. The partner can read the prompts, so only API keys\n"
     "that were added with --partners reach it. Run the command on an admin.\n"
     "\n"
     "options:\n"
+    "      --token-file FILE    read the invitation from FILE (- for standard input), so that\n"
+    "                           other users cannot see it in the list of processes\n"
     "      --name NAME          your name for the partner (default: the name of its node)\n"
     "      --tier TIER          the partner's tier (default: this network's tier)\n"
     "      --accept-blocks      also block the addresses that the partner blocks\n" COMMON_OPTIONS;
@@ -163,11 +166,17 @@ static const JsonValue *await_offer(AccessCommand *command, const char *name)
 
 static int federate(AccessCommand *command)
 {
-    const federation_status_Acceptance acceptance = {
-        .invitation = dol_str(enr_remove_white_space(command->args[0])),
-        .name = command->name,
-        .tier = command->tier,
-        .accepts_blocks = command->with_blocks};
+    if (command->token_file && command->args[0])
+        return enr_error("give either an invitation or --token-file; see 'enr federate --help'");
+    const char *invitation = command->token_file
+                                 ? enr_read_token(command->arena, command->token_file)
+                                 : enr_remove_white_space(command->args[0]);
+    if (!invitation)
+        return ENR_EXIT_ERROR;
+    const federation_status_Acceptance acceptance = {.invitation = dol_str(invitation),
+                                                     .name = command->name,
+                                                     .tier = command->tier,
+                                                     .accepts_blocks = command->with_blocks};
     int code = access_post(command, "/v1/partners/federate", &federation_status_Acceptance_type,
                            &acceptance, NULL);
     if (code)
@@ -195,7 +204,8 @@ static int federate(AccessCommand *command)
 
 int cmd_federate(int argc, char **argv)
 {
-    static const AccessSubcommand only = {NULL, federate, 1, 1, " name tier accept-blocks "};
+    static const AccessSubcommand only = {NULL, federate, 0, 1,
+                                          " name tier accept-blocks token-file "};
     return access_run(argc, argv, federate_usage, &only, 1);
 }
 

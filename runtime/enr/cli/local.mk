@@ -24,6 +24,7 @@ enr_SOURCES += \
     runtime/enr/cli/recovery_report.c runtime/enr/cli/recovery_report.h \
     runtime/enr/cli/cmd_status.c \
     runtime/enr/cli/cmd_trade.c \
+    runtime/enr/cli/cmd_wait.c \
     runtime/enr/cli/cmd_identity.c \
     runtime/enr/cli/cmd_init.c \
     runtime/enr/cli/gateway_report.c runtime/enr/cli/gateway_report.h \

@@ -57,6 +57,9 @@ int enr_await_drain(enr_Request *request, const char **blocker);
 
 /* Removes the white space from a pasted address or token, in place, and returns the string. */
 char *enr_remove_white_space(char *text);
+/* Reads a token from a file, or from standard input if `path` is "-", without its white space.
+   Returns a string in `arena`, or NULL after reporting an error. */
+char *enr_read_token(Arena *arena, const char *path);
 
 #define ENR_NODE_CHARS "abcdefghijklmnopqrstuvwxyz0123456789-."
 /* Whether a string can be a node's name, id or id prefix. Such a string needs no URL encoding. */

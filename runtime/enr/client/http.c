@@ -216,3 +216,11 @@ const JsonValue *client_array(const JsonValue *object, const char *key)
     const JsonValue *value = client_member(object, key);
     return value && value->kind == JSON_ARRAY ? value : &empty;
 }
+
+const JsonValue *client_find(const JsonValue *array, const char *key, const char *value)
+{
+    for (uint32_t i = 0; i < array->len; i++)
+        if (!strcmp(client_string(&array->items[i], key), value))
+            return &array->items[i];
+    return NULL;
+}

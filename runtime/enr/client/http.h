@@ -68,5 +68,7 @@ uint64_t client_u64(const JsonValue *object, const char *key);
 bool client_is_true(const JsonValue *object, const char *key);
 /* Returns an array member, or an empty array. Never returns NULL. */
 const JsonValue *client_array(const JsonValue *object, const char *key);
+/* Returns the first object of `array` whose member `key` has the text `value`, or NULL. */
+const JsonValue *client_find(const JsonValue *array, const char *key, const char *value);
 
 #endif

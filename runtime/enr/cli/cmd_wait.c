@@ -1,0 +1,184 @@
+/* enr wait: polls the local node until it meets some conditions. */
+#include "enr/cli/cli.h"
+#include "enr/cli/node_commands.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <unistd.h>
+
+static const char usage[] =
+    "usage: enr wait [CONDITION]... [OPTION]...\n"
+    "\n"
+    "Waits until the local node responds, its region has a leader, and all conditions hold. The\n"
+    "node need not be running yet.\n"
+    "\n"
+    "conditions (each can be given several times):\n"
+    "      --members N     at least N members are alive, including this node\n"
+    "      --model NAME    the node's gateway has a provider for the model\n"
+    "      --partner NAME  the partner network is connected\n"
+    "\n"
+    "options:\n"
+    "      --timeout S     give up after S seconds (default: 60); 0 checks once\n"
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -h, --help          show this help\n"
+    "\n"
+    "Exit status: 0 if the conditions hold, 1 after the timeout, 2 on a usage or system error.\n";
+
+enum { POLL_INTERVAL_MS = 200, RESPONSE_TIMEOUT_S = 5, MAX_TIMEOUT_S = 7 * 86400 };
+
+/* What the node has reported in one round. */
+typedef struct Report {
+    Arena *arena;
+    const JsonValue *status;
+} Report;
+
+/* Returns NULL if a condition holds, and otherwise the reason, which lives as long as `report`. */
+typedef const char *Check(const Report *report, const char *argument);
+
+typedef struct Condition {
+    Check *check;
+    const char *argument;
+} Condition;
+
+typedef struct Wait {
+    node_Config config;
+    Condition *conditions;
+    size_t count;
+    uint64_t timeout_s;
+} Wait;
+
+/* ---- conditions ---- */
+
+static const char *check_node(const Report *report, const char *argument)
+{
+    static const char *const obstacles[] = {"not_a_member", "superseded", "no_quorum", "no_leader"};
+    (void)argument;
+    for (size_t i = 0; i < DOL_COUNT(obstacles); i++)
+        if (enr_finding(report->status, obstacles[i]))
+            return client_string(enr_finding(report->status, obstacles[i]), "problem");
+    return *client_string(client_member(report->status, "node"), "nexus")
+               ? NULL
+               : "the region has no leader";
+}
+
+static const char *check_members(const Report *report, const char *argument)
+{
+    const JsonValue *peers = client_array(report->status, "peers");
+    uint64_t alive = 0, wanted = 0;
+    enr_read_number(argument, UINT32_MAX, &wanted);
+    for (uint32_t i = 0; i < peers->len; i++)
+        alive += !client_is_true(&peers->items[i], "revoked") &&
+                 !strcmp(client_string(&peers->items[i], "state"), "Alive");
+    return alive >= wanted ? NULL
+                           : arena_printf(report->arena, "%" PRIu64 " of %s members are alive",
+                                          alive, argument);
+}
+
+static const char *check_model(const Report *report, const char *name)
+{
+    const JsonValue *models = client_array(client_member(report->status, "gateway"), "models");
+    return client_array(client_find(models, "name", name), "providers")->len
+               ? NULL
+               : arena_printf(report->arena, "no provider serves the model %s", name);
+}
+
+static const char *check_partner(const Report *report, const char *name)
+{
+    const JsonValue *partners =
+        client_array(client_member(report->status, "federation"), "partners");
+    const char *state = "unknown";
+    /* A partner that both lends and borrows is listed twice. */
+    for (uint32_t i = 0; i < partners->len && strcmp(state, "connected") != 0; i++)
+        if (!strcmp(client_string(&partners->items[i], "name"), name))
+            state = client_string(&partners->items[i], "state");
+    return strcmp(state, "connected") == 0
+               ? NULL
+               : arena_printf(report->arena, "the state of the partner %s is %s", name, state);
+}
+
+/* ---- polling ---- */
+
+static client_Response get(const Wait *wait, const char *path)
+{
+    return client_send(&(client_Request){.directory = wait->config.directory,
+                                         .method = "GET",
+                                         .path = path,
+                                         .timeout_s = RESPONSE_TIMEOUT_S});
+}
+
+/* Checks the conditions once. Returns the exit status, or -1 if the command must go on waiting. */
+static int poll_once(const Wait *wait, bool is_last)
+{
+    client_Response status = get(wait, "/v1/status");
+    if (status.connect_error == EACCES)
+        return enr_check_response(&(enr_Request){.config = wait->config, .response = status},
+                                  false);
+    const Report report = {arena_new(0, NULL, NULL), status.json};
+    const char *reason = status.status == 200 ? NULL
+                         : status.sent        ? "the node does not respond"
+                                              : "the node is not running";
+    for (size_t i = 0; i < wait->count && !reason; i++)
+        reason = wait->conditions[i].check(&report, wait->conditions[i].argument);
+    if (reason && is_last)
+        enr_error("timed out after %" PRIu64 " s: %s", wait->timeout_s, reason);
+    arena_free(report.arena);
+    client_response_free(&status);
+    return !reason ? ENR_EXIT_OK : is_last ? ENR_EXIT_VIOLATION : -1;
+}
+
+/* Returns an exit status, or -1 after printing the help. */
+static int parse_options(int argc, char **argv, Wait *wait)
+{
+    enum { MEMBERS = 256, MODEL, PARTNER, TIMEOUT };
+    static Check *const checks[] = {check_members, check_model, check_partner};
+    static const struct option names[] = {{"members", required_argument, NULL, MEMBERS},
+                                          {"model", required_argument, NULL, MODEL},
+                                          {"partner", required_argument, NULL, PARTNER},
+                                          {"timeout", required_argument, NULL, TIMEOUT},
+                                          {"config", required_argument, NULL, 'c'},
+                                          {"help", no_argument, NULL, 'h'},
+                                          {NULL, 0, NULL, 0}};
+    char path[NODE_PATH];
+    uint64_t members;
+    enr_default_config(path);
+    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
+        if (c == MEMBERS && !enr_read_number(optarg, UINT32_MAX, &members))
+            return enr_error("invalid --members '%s': expected a number of nodes", optarg);
+        switch (c) {
+        case TIMEOUT:
+            if (!enr_read_number(optarg, MAX_TIMEOUT_S, &wait->timeout_s))
+                return enr_error("invalid --timeout '%s': expected seconds, up to %d", optarg,
+                                 MAX_TIMEOUT_S);
+            break;
+        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
+        case 'h': fputs(usage, stdout); return -1;
+        case '?': return ENR_EXIT_ERROR;
+        default: wait->conditions[wait->count++] = (Condition){checks[c - MEMBERS], optarg};
+        }
+    }
+    if (optind < argc)
+        return enr_error("unexpected argument '%s'; see 'enr wait --help'", argv[optind]);
+    return node_read_config(path, &wait->config) ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+}
+
+static int await_conditions(const Wait *wait)
+{
+    int64_t deadline_ms = client_now_ms() + 1000 * (int64_t)wait->timeout_s;
+    int code;
+    while ((code = poll_once(wait, client_now_ms() >= deadline_ms)) == -1)
+        usleep(POLL_INTERVAL_MS * 1000);
+    return code;
+}
+
+int cmd_wait(int argc, char **argv)
+{
+    Arena *arena = arena_new(0, NULL, NULL);
+    Wait wait = {.conditions = ARENA_ARRAY(arena, Condition, argc), .timeout_s = 60};
+    wait.conditions[wait.count++] = (Condition){check_node, NULL};
+    int code = parse_options(argc, argv, &wait);
+    if (!code)
+        code = await_conditions(&wait);
+    arena_free(arena);
+    return code == -1 ? ENR_EXIT_OK : code;
+}
