@@ -35,6 +35,7 @@ enr_SOURCES += \
 endif
 if GATEWAY
 enr_SOURCES += \
+    runtime/enr/cli/apply.h \
     runtime/enr/cli/cmd_gateway.c \
     runtime/enr/cli/cmd_memory.c \
     runtime/enr/cli/cmd_partner.c
