@@ -96,6 +96,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
+    inference/commands inference/supervision \
     keys/alerts keys/authority keys/capability keys/caveats keys/registry keys/status keys/usage \
     federation/directory federation/protocol federation/registry federation/status \
     enr/host enr/leases spirits/patterns spirits/timetable \

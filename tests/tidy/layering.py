@@ -31,6 +31,7 @@ C_LAYERS = {
     "keys": DAEMON + " node",
     "gateway": DAEMON + " node sandbox keys",
     "federation": DAEMON + " node gateway keys",
+    "inference": DAEMON + " node gateway scheduler",
     "memory": DAEMON + " node gateway federation",
     "spirits": DAEMON + " node blobs sandbox gateway memory",
     "node": DAEMON,

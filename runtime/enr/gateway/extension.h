@@ -81,6 +81,24 @@ void gateway_fail_requests(Gateway *gateway);
 /* With status 200, `text` replaces the body. Otherwise, it is the message of an error. */
 void gateway_on_filtered(Request *request, unsigned status, dol_String text);
 
+/* ---- the model servers that the fleet runs ---- */
+
+typedef struct gateway_ServerState {
+    bool is_up;         /* it has loaded its model, and has passed its latest health check */
+    bool is_awaited;    /* a request waits for its output */
+    uint64_t output_ms; /* changes whenever such a request begins or receives output */
+} gateway_ServerState;
+
+/* Makes a llama-server on a loopback port a provider. Returns its serial, which is not 0. */
+uint64_t gateway_add_server(Gateway *gateway, uint16_t port);
+void gateway_set_standby(Gateway *gateway, uint64_t serial, bool is_standby);
+/* The server gets no more requests. Those in progress fail over when the server exits. */
+void gateway_remove_server(Gateway *gateway, uint64_t serial);
+gateway_ServerState gateway_server_state(const Gateway *gateway, uint64_t serial);
+/* Replaces the models that the fleet has placed. While one of them has no provider, its requests
+   and interrupted streams wait for up to gateway.placement_timeout. The names are copied. */
+void gateway_expect_models(Gateway *gateway, const char *const *names, size_t count);
+
 /* ---- partner networks ---- */
 
 typedef struct gateway_Partners {

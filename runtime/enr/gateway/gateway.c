@@ -247,6 +247,7 @@ void gateway_free(Gateway *gateway)
     transfers_end(gateway);
     decisions_close(&gateway->decisions);
     node_bytes_free(&gateway->changed_peers);
+    node_bytes_free(&gateway->expected_models);
     settings_free(gateway->settings);
     dol_context_free(gateway->rules);
     dol_context_free(gateway->scratch);

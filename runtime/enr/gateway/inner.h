@@ -123,6 +123,7 @@ typedef struct Model {
 typedef enum Origin {
     CONFIGURED,
     DISCOVERED,
+    MANAGED,   /* the fleet has started it on this node */
     ANNOUNCED, /* by another member */
     PARTNER    /* a node of a partner network */
 } Origin;
@@ -167,7 +168,7 @@ typedef struct Provider {
     node_Peer *peer;        /* the other node on which it runs, or NULL */
     uint64_t catalog_index;
     uint64_t base_price, price, demand; /* see gateway.billing.dynamic_price */
-    bool can_continue, is_shared;
+    bool can_continue, is_shared, is_standby;
     bool is_retired; /* it is freed once its requests have ended */
 
     Model *models;
@@ -199,6 +200,7 @@ typedef struct Providers {
 Provider *provider_new(Gateway *gateway, Providers *table, Origin origin);
 /* Gives a discovered provider the settings of its engine; see gateway.sharing.discovered. */
 void provider_identify(Provider *provider, const char *owner);
+void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config);
 /* Moves a provider from gateway->scouts to gateway->providers. Returns false if it is there. */
 bool provider_promote(Provider *provider);
 void provider_retire(Provider *provider);
@@ -247,6 +249,14 @@ void publish_load(Gateway *gateway); /* call it once a second */
 /* Returns the oracle's price of a model. Must be called inside dol_call. */
 dol_Option_UInt64 publish_reference_price(dol_Context *ctx, const Gateway *gateway,
                                           const Model *model);
+
+/* ---- managed.c: the fleet's servers and models ---- */
+
+void managed_configure(Provider *provider);
+/* Whether the fleet has placed the request's model. */
+bool managed_is_expected(const Request *request);
+/* Called when no provider can take a request. Returns whether it should wait for the fleet. */
+bool managed_hold(Request *request);
 
 /* ---- calibrate.c ---- */
 
@@ -426,6 +436,7 @@ struct Request {
     bool is_cancelled;          /* the client has disconnected */
     uint32_t crashes; /* how many providers have closed their connections while serving it */
     uint64_t arrived, retry_at, dispatched_at; /* in ms */
+    uint64_t kept_alive_at;                    /* in ms; see managed_hold */
     uint64_t turn;
     uint64_t charged_tokens, paid_tokens; /* by all attempts; to other nodes */
     node_Bytes trials;                    /* an array of Trial */
@@ -627,7 +638,8 @@ struct Gateway {
     Providers providers;
     Providers scouts; /* the ports on which no model server has been found yet */
     uint64_t serials;
-    node_Bytes changed_peers; /* pointers to the members whose catalogs have changed */
+    node_Bytes changed_peers;   /* pointers to the members whose catalogs have changed */
+    node_Bytes expected_models; /* NUL-terminated names; see gateway_expect_models */
     Hardware hardware;
     struct HardwareJob *hardware_job;
     bool has_new_catalog;

@@ -22,6 +22,7 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/hardware.h \
     runtime/enr/gateway/inner.h \
     runtime/enr/gateway/limits.c \
+    runtime/enr/gateway/managed.c \
     runtime/enr/gateway/members.c \
     runtime/enr/gateway/models.c \
     runtime/enr/gateway/ollama.h \

@@ -48,6 +48,7 @@ static void import_server(Provider *provider, const gateway_catalog_SharedServer
     provider->kind = server->kind;
     provider->is_up = server->healthy;
     provider->seen.slots = server->slots;
+    provider->seen.rank = server->is_standby ? gateway_sharing_STANDBY_PRIORITY : 0;
     provider->can_continue = server->supports_prefill;
     provider->price = server->price_per_1k_tokens;
     for (uint32_t i = 0; i < server->models.len; i++)

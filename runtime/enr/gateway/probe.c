@@ -86,6 +86,8 @@ static void on_end(void *user, const char *error)
         fail(provider, status, error);
     } else if (pages_next(provider) != PROBE_PAGES) {
         fetch(provider, pages_next(provider));
+    } else if (provider->origin == MANAGED && !probe->pages[PROBE_PROPERTIES]) {
+        fail(provider, status, error); /* some versions list their model while they load it */
     } else {
         /* Without its other pages, an engine and its cloud models would be misidentified. */
         if ((!error && (status < 500 || status == 501)) || provider->origin != DISCOVERED)

@@ -221,10 +221,10 @@ static void set_url(Provider *provider, dol_String url)
     provider->loopback_port = transfer_loopback_port(provider->url);
 }
 
-static void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config)
+void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config)
 {
     const Gateway *gateway = provider->gateway;
-    bool has_prefix = provider->origin == DISCOVERED && gateway->node;
+    bool has_prefix = provider->origin != CONFIGURED && gateway->node;
     COPY_STRING(provider->server, config->name);
     COPY_STRING(provider->fallback_model, config->fallback_model);
     COPY_STRING(provider->node, config->node);
@@ -311,7 +311,8 @@ void providers_apply_settings(Gateway *gateway)
     const Providers *table = &gateway->providers;
     providers_free(&gateway->scouts);
     for (size_t i = 0; i < table->count; i++)
-        table->list[i]->is_retired |= !provider_is_tunneled(table->list[i]);
+        table->list[i]->is_retired |=
+            table->list[i]->origin == CONFIGURED || table->list[i]->origin == DISCOVERED;
     for (uint32_t i = 0; i < gateway->config->providers.len; i++)
         apply_configured(gateway, i);
     for (uint32_t i = 0; i < gateway->config->discover_ports.len; i++)
@@ -320,6 +321,8 @@ void providers_apply_settings(Gateway *gateway)
         Provider *provider = table->list[i];
         if (provider->is_retired)
             provider_retire(provider);
+        else if (provider->origin == MANAGED)
+            managed_configure(provider);
         for (size_t k = 0; k < provider->model_count; k++)
             update_name(gateway, &provider->models[k]);
         provider->probe.started_ms = 0;

@@ -26,7 +26,8 @@ static gateway_catalog_SharedServer describe_server(dol_Context *ctx, const Prov
                                           .slots = provider->seen.slots,
                                           .supports_prefill = provider->can_continue,
                                           .price_per_1k_tokens = provider->price,
-                                          .models = {models, count, 0}};
+                                          .models = {models, count, 0},
+                                          .is_standby = provider->is_standby};
 }
 
 Provider *publish_find(const Gateway *gateway, const char *server)

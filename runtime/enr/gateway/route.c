@@ -231,6 +231,9 @@ static void refuse(Request *request, const RoutingCall *call)
     } else if (is_forbidden(request, why)) {
         client_forbid(request, why);
         return;
+    } else if (managed_is_expected(request)) {
+        gateway_appendf(&details,
+                        " The fleet has placed it, but it is not ready; see 'enr fleet'.");
     } else {
         status = 404;
         name_models(request, &details);
@@ -333,7 +336,8 @@ void route_on_decision(Request *request, const gateway_balancer_Record *decided,
         request_fail(request, 500, "server_error", "%s", why);
     } else if (!call.chosen && call.record.decision.reason == gateway_balancer_Reason_AllBusy) {
         wait_in_queue(request, RETRY_MS);
-    } else if ((!call.chosen || call.chosen->seen.rank) && expects_provider(request)) {
+    } else if (((!call.chosen || call.chosen->seen.rank) && expects_provider(request)) ||
+               (!call.chosen && managed_hold(request))) {
         wait_in_queue(request, 0);
     } else if (call.chosen && exceeds_quota(request, call.chosen)) {
         request_fail(request, 429, "insufficient_quota",

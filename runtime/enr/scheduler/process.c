@@ -41,7 +41,7 @@ static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
+    signal(SIGPIPE, inheritance->ignores_sigpipe ? SIG_IGN : SIG_DFL);
     setsid(); /* without a controlling terminal, the child cannot type into the user's shell */
     umask(022);
     int null = open("/dev/null", O_RDONLY);

@@ -15,6 +15,7 @@ pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
 typedef struct scheduler_Inheritance {
     int streams[3]; /* descriptors above 2, which the caller still owns; -1 keeps the default */
     char *const *environment; /* NULL-terminated, or NULL for the node's */
+    bool ignores_sigpipe;
 } scheduler_Inheritance;
 pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
                            const scheduler_Inheritance *inheritance,

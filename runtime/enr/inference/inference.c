@@ -1,0 +1,163 @@
+/* The chains that should exist, and what this node's settings allow it to run. */
+#include "enr/inference/inner.h"
+
+/* ---- chains ---- */
+
+const inference_Chain *chain_find(const inference_Inference *inference, uint64_t id)
+{
+    for (size_t i = 0; i < inference->chain_count; i++)
+        if (inference->chains[i].id == id)
+            return &inference->chains[i];
+    return NULL;
+}
+
+const inference_Shard *chain_worker(const inference_Chain *chain, const char *node)
+{
+    for (size_t i = 0; i < chain->shard_count && strcmp(node, chain->head); i++)
+        if (chain->shards[i].layers && !strcmp(chain->shards[i].node, node))
+            return &chain->shards[i];
+    return NULL;
+}
+
+void inference_set_chains(inference_Inference *inference, const inference_Chain *chains,
+                          size_t count)
+{
+    const char **models = node_alloc(count + 1, sizeof *models);
+    free(inference->chains);
+    inference->chains = node_alloc(count + 1, sizeof *chains);
+    inference->chain_count = count;
+    for (size_t i = 0; i < count; i++) {
+        assert(chains[i].shard_count <= INFERENCE_MAX_SHARDS);
+        inference->chains[i] = chains[i];
+        models[i] = chains[i].model;
+    }
+    gateway_expect_models(inference->gateway, models, count);
+    free(models);
+    heads_update(inference);
+    workers_update(inference);
+}
+
+typedef struct Liveness {
+    const node_Node *node;
+    const node_Peer *peer;
+    gateway_health_Condition condition;
+} Liveness;
+
+static void ask_membership(dol_Context *ctx, void *data)
+{
+    Liveness *query = data;
+    query->condition = gateway_health_condition_of(ctx, &core_state(query->node->mesh)->mesh,
+                                                   (enr_types_NodeId){dol_str(query->peer->id)},
+                                                   node_is_connected(query->peer));
+}
+
+/* A suspicion is not enough, because a false one would cost a transfer of all weights. */
+bool peer_is_lost(inference_Inference *inference, const node_Peer *peer)
+{
+    Liveness query = {inference->node, peer, gateway_health_Condition_Healthy};
+    dol_context_reset(inference->scratch);
+    dol_call(inference->scratch, NULL, ask_membership, &query);
+    return peer->revoked || query.condition == gateway_health_Condition_Lost;
+}
+
+/* ---- abilities ---- */
+
+static dol_List_String help_command(dol_Context *ctx, const void *program)
+{
+    dol_String *words = dol_alloc(ctx, 2 * sizeof *words);
+    words[0] = *(const dol_String *)program;
+    words[1] = dol_str("--help");
+    return (dol_List_String){words, 2, 0};
+}
+
+static void report_unusable(inference_Inference *inference, const char *setting, const char *why)
+{
+    node_log_event(inference->node, LOG_LEVEL_ERROR, "inference.unusable",
+                   "The fleet cannot use inference.%s: %s.", setting, why);
+}
+
+static void start_trial(inference_Inference *inference, Program *trial, const char *setting,
+                        const dol_String *program)
+{
+    char error[SCHEDULER_ERROR_BYTES];
+    if (program->len && !program_start(trial, inference, help_command, program, -1, error))
+        report_unusable(inference, setting, error);
+}
+
+/* Returns true once, when the program has printed its help. */
+static bool passes_trial(inference_Inference *inference, Program *trial, const char *setting)
+{
+    char how[INFERENCE_MESSAGE_BYTES];
+    if (!program_has_exited(trial, how))
+        return false;
+    if (trial->status)
+        report_unusable(inference, setting, how);
+    return !trial->status;
+}
+
+inference_Abilities inference_abilities(const inference_Inference *inference)
+{
+    return inference->abilities;
+}
+
+void inference_every_second(inference_Inference *inference)
+{
+    inference_Abilities *abilities = &inference->abilities;
+    abilities->can_serve |= passes_trial(inference, &inference->server_help, "server");
+    abilities->can_work |= passes_trial(inference, &inference->worker_help, "worker");
+    abilities->can_split = abilities->can_serve && inference->server_help.mentions_rpc;
+    workers_every_second(inference);
+    heads_every_second(inference);
+    programs_reap(inference);
+}
+
+/* ---- start and stop ---- */
+
+static bool prepare_sandbox(inference_Inference *inference)
+{
+    const inference_config_InferenceConfig *config = inference->config;
+    const scheduler_config_ServiceConfig like_a_service = {
+        .port = UINT16_MAX, .isolate = config->isolate, .user = config->user};
+    char error[SCHEDULER_ERROR_BYTES];
+    if ((!config->server.len && !config->worker.len) ||
+        scheduler_sandbox_init(&inference->sandbox, &inference->node->config, &like_a_service,
+                               error))
+        return true;
+    node_log_event(inference->node, LOG_LEVEL_ERROR, "node.start_failed", "[inference]: %s.",
+                   error);
+    return false;
+}
+
+inference_Inference *inference_new(node_Node *node, const node_config_EnrConfig *settings)
+{
+    inference_Inference *inference = node_alloc(1, sizeof *inference);
+    inference->node = node;
+    inference->gateway = node_subsystem_state(&node->subsystems, CORE_CHANNEL_gateway);
+    inference->config = &settings->inference;
+    inference->millicores = settings->budget.cpu_millicores;
+    assert(inference->gateway);
+    if (!prepare_sandbox(inference)) {
+        free(inference);
+        return NULL;
+    }
+    if (!(inference->scratch = dol_context_new(NULL)))
+        abort(); /* out of memory is fatal, as in node_alloc */
+    start_trial(inference, &inference->server_help, "server", &inference->config->server);
+    start_trial(inference, &inference->worker_help, "worker", &inference->config->worker);
+    workers_serve(inference);
+    return inference;
+}
+
+void inference_free(inference_Inference *inference)
+{
+    if (!inference)
+        return;
+    inference_set_chains(inference, NULL, 0);
+    program_stop(&inference->server_help);
+    program_stop(&inference->worker_help);
+    scheduler_terminate((pid_t *)inference->killed.data, inference->killed.len / sizeof(pid_t), 0);
+    node_bytes_free(&inference->killed);
+    free(inference->chains);
+    dol_context_free(inference->scratch);
+    free(inference);
+}
