@@ -75,6 +75,7 @@ include runtime/enr/blobs/local.mk
 include runtime/enr/sandbox/local.mk
 include runtime/enr/worker/local.mk
 include runtime/enr/keys/local.mk
+include runtime/enr/files/local.mk
 include runtime/enr/gateway/local.mk
 include runtime/enr/inference/local.mk
 include runtime/enr/memory/local.mk
@@ -99,6 +100,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     inference/commands inference/supervision \
     keys/alerts keys/authority keys/capability keys/caveats keys/registry keys/status keys/usage \
     federation/directory federation/protocol federation/registry federation/status \
+    files/registry files/status files/view \
     enr/host enr/leases spirits/patterns spirits/timetable \
     node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \

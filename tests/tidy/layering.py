@@ -29,6 +29,7 @@ C_LAYERS = {
     "sandbox": "util dol common core identity blobs",
     "worker": "dol sandbox gateway",  # only span.h
     "keys": DAEMON + " node",
+    "files": DAEMON + " node keys blobs",
     "gateway": DAEMON + " node sandbox keys",
     "federation": DAEMON + " node gateway keys",
     "inference": DAEMON + " node gateway scheduler",
@@ -42,7 +43,7 @@ C_LAYERS = {
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery blobs sandbox keys",
+    "cli": DAEMON + " node sim client gateway chaos recovery blobs files sandbox keys",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
@@ -57,6 +58,7 @@ DOL_LAYERS = {
     "scheduler": "enr mesh",
     "keys": "enr mesh",
     "federation": "enr mesh keys",
+    "files": "enr mesh keys",
     "gateway": "enr mesh scheduler",
     "memory": "trust",
     "spirits": "enr mesh economy gateway memory",

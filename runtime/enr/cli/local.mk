@@ -16,6 +16,10 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_backup.c \
     runtime/enr/cli/cmd_balance.c \
     runtime/enr/cli/cmd_doctor.c \
+    runtime/enr/cli/cmd_file.c \
+    runtime/enr/cli/file.c runtime/enr/cli/file.h \
+    runtime/enr/cli/file_import.h runtime/enr/cli/file_ollama.c runtime/enr/cli/file_url.c \
+    runtime/enr/cli/progress.c runtime/enr/cli/progress.h \
     runtime/enr/cli/cmd_key.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \

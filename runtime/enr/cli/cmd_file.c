@@ -1,0 +1,224 @@
+/* enr file: adds, fetches, lists and removes the network's files. */
+#include "enr/cli/file_import.h"
+#include "enr/cli/json_writer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <getopt.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
+static const char usage[] =
+    "usage: enr file add SOURCE [--name NAME] [--copies N]\n"
+    "       enr file get FILE [--output PATH]\n"
+    "       enr file list\n"
+    "       enr file remove FILE\n"
+    "\n"
+    "The nodes keep several copies of each file, and replace lost ones. 'get' fetches a file from\n"
+    "all nodes that have it, and prints the path of this node's copy. An interrupted download\n"
+    "continues when you repeat the command. Only an admin can add and remove files.\n"
+    "\n"
+    "FILE is a name or sha256:HEX. SOURCE is one of:\n"
+    "  PATH                  a file on this machine\n"
+    "  https://...           a URL; http:// also works\n"
+    "  hf:OWNER/REPO/FILE    a file on Hugging Face; uses $HF_TOKEN and $HF_ENDPOINT.\n"
+    "                        Write REPO@REVISION for another revision than main\n"
+    "  ollama:MODEL[:TAG]    the weights of a model that Ollama has pulled; uses $OLLAMA_MODELS\n"
+    "\n"
+    "options:\n"
+    "      --name NAME       the file's name (default: the last part of SOURCE)\n"
+    "      --copies N        how many nodes keep the file (default: 3)\n"
+    "  -o, --output PATH     also copy the file to PATH\n"
+    "  -c, --config FILE     configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
+    "  -j, --json            print the result as JSON, and no progress\n"
+    "  -h, --help            show this help\n"
+    "\n"
+    "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n";
+
+typedef struct Command {
+    enr_Request request;
+    Arena *arena;
+    const char *argument, *name, *output;
+    uint64_t copies;
+} Command;
+
+static void print_json(const enr_File *file)
+{
+    jw_Writer writer = {.out = stdout};
+    jw_begin_object(&writer, NULL);
+    jw_string(&writer, "name", file->name);
+    jw_string(&writer, "sha256", file->hash.hex);
+    jw_u64(&writer, "size", file->size);
+    jw_string(&writer, "path", file->path);
+    jw_end_object(&writer);
+}
+
+static int add(Command *command)
+{
+    enr_File file;
+    char size[ENR_SIZE_BYTES];
+    int code =
+        enr_add_file(&command->request, command->argument, command->name, command->copies, &file);
+    if (!code && command->request.json)
+        print_json(&file);
+    else if (!code)
+        printf("Added %s (%s), sha256:%s\n", file.name, enr_show_size(file.size, size), file.hash.hex);
+    return code;
+}
+
+static int copy_out(const Command *command, const enr_File *file)
+{
+    const char *temporary = arena_printf(command->arena, "%s.%ld.part", command->output, (long)getpid());
+    signal(SIGXFSZ, SIG_IGN);
+    int from = open(file->path, O_RDONLY | O_CLOEXEC);
+    int to = from < 0 ? -1 : open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+    int error = to < 0 ? errno : enr_copy_file(from, to, file->size, command->request.json);
+    if (to >= 0) {
+        if (!node_finish_file(temporary, command->output, !error && fsync(to) == 0) && !error)
+            error = errno;
+        close(to);
+    }
+    if (from >= 0)
+        close(from);
+    return error ? enr_error("cannot copy %s to %s: %s", file->path, command->output, strerror(error))
+                 : ENR_EXIT_OK;
+}
+
+static int get(Command *command)
+{
+    enr_File file;
+    int code = enr_get_file(&command->request, command->argument, &file);
+    if (code || (command->output && (code = copy_out(command, &file))))
+        return code;
+    if (command->output)
+        snprintf(file.path, sizeof file.path, "%s", command->output);
+    if (command->request.json)
+        print_json(&file);
+    else
+        puts(file.path);
+    return ENR_EXIT_OK;
+}
+
+static void print_row(const Command *command, const JsonValue *file, int width)
+{
+    const JsonValue *holders = client_array(file, "holders");
+    const JsonValue *transfer = client_member(file, "transfer");
+    uint64_t size = client_u64(file, "size");
+    char text[ENR_SIZE_BYTES];
+    const char *here = *client_string(file, "path") ? "yes" : "no";
+    if (transfer && transfer->kind == JSON_OBJECT && size)
+        here = arena_printf(command->arena, "%" PRIu64 "%%", client_u64(transfer, "received") * 100 / size);
+    printf("%-*s  %-12.12s  %10s  %6s  %-4s  %s", width, client_string(file, "name"),
+           client_string(file, "sha256"), enr_show_size(size, text),
+           arena_printf(command->arena, "%" PRIu32 "/%" PRIu64, holders->len, client_u64(file, "copies")),
+           here, holders->len ? "" : "none is reachable");
+    for (uint32_t i = 0; i < holders->len; i++)
+        printf("%s%s", i ? ", " : "", holders->items[i].text);
+    putchar('\n');
+}
+
+static int list(Command *command)
+{
+    char used[ENR_SIZE_BYTES], budget[ENR_SIZE_BYTES];
+    int code = enr_request(&command->request, "GET", "/v1/files");
+    if (!code && command->request.json)
+        fputs(command->request.response.body, stdout);
+    if (code || command->request.json)
+        return code;
+    const JsonValue *response = command->request.response.json, *files = client_array(response, "files");
+    int width = enr_column_width(files, "name", "NAME");
+    if (!files->len) {
+        puts("The network has no files. 'enr file add SOURCE' adds one.");
+        return ENR_EXIT_OK;
+    }
+    printf("%-*s  %-12s  %10s  COPIES  HERE  HOLDERS\n", width, "NAME", "SHA-256", "SIZE");
+    for (uint32_t i = 0; i < files->len; i++)
+        print_row(command, &files->items[i], width);
+    printf("\nThis node uses %s of its disk budget of %s.\n",
+           enr_show_size(client_u64(response, "used"), used),
+           enr_show_size(client_u64(response, "budget"), budget));
+    return ENR_EXIT_OK;
+}
+
+static int remove_file(Command *command)
+{
+    int code = enr_request(&command->request, "POST",
+                           arena_printf(command->arena, "/v1/files/remove?%s",
+                                        enr_parameter(command->arena, "file", command->argument)));
+    if (!code && command->request.json)
+        fputs(command->request.response.body, stdout);
+    else if (!code)
+        printf("Removed %s. Each node deletes its copy when it learns of that.\n", command->argument);
+    return code;
+}
+
+/* Returns false if the command must exit at once, with the exit status in *code. */
+static bool read_options(int argc, char **argv, Command *command, char config[NODE_PATH], int *code)
+{
+    enum { NAME = 256, COPIES };
+    static const struct option options[] = {{"name", required_argument, NULL, NAME},
+                                            {"copies", required_argument, NULL, COPIES},
+                                            {"output", required_argument, NULL, 'o'},
+                                            {"config", required_argument, NULL, 'c'},
+                                            {"json", no_argument, NULL, 'j'},
+                                            {"help", no_argument, NULL, 'h'},
+                                            {NULL, 0, NULL, 0}};
+    *code = ENR_EXIT_ERROR;
+    for (int c; (c = getopt_long(argc, argv, "o:c:jh", options, NULL)) != -1;) {
+        switch (c) {
+        case NAME: command->name = optarg; break;
+        case COPIES:
+            if (enr_read_number(optarg, files_registry_MAX_COPIES, &command->copies) && command->copies)
+                break;
+            enr_error("--copies %s: expected a number from 1 to 1000", optarg);
+            return false;
+        case 'o': command->output = optarg; break;
+        case 'c': snprintf(config, NODE_PATH, "%s", optarg); break;
+        case 'j': command->request.json = true; break;
+        case 'h':
+            fputs(usage, stdout);
+            *code = ENR_EXIT_OK;
+            return false;
+        default: return false; /* getopt has reported the error */
+        }
+    }
+    if (optind == argc)
+        fputs(usage, stderr);
+    return optind < argc;
+}
+
+static int run(Command *command, int argc, char **argv)
+{
+    char config[NODE_PATH];
+    int code;
+    enr_default_config(config);
+    if (!read_options(argc, argv, command, config, &code))
+        return code;
+    const char *verb = argv[optind];
+    int (*action)(Command *) = !strcmp(verb, "add")      ? add
+                               : !strcmp(verb, "get")    ? get
+                               : !strcmp(verb, "list")   ? list
+                               : !strcmp(verb, "remove") ? remove_file
+                                                         : NULL;
+    if (!action)
+        return enr_error("unknown command 'file %s'; see 'enr file --help'", verb);
+    if (argc - optind != (action == list ? 1 : 2))
+        return enr_error("wrong number of arguments; see 'enr file --help'");
+    if (((command->name || command->copies) && action != add) || (command->output && action != get))
+        return enr_error("an option does not apply to 'file %s'; see 'enr file --help'", verb);
+    command->argument = argv[optind + 1];
+    return node_read_config(config, &command->request.config) ? action(command) : ENR_EXIT_ERROR;
+}
+
+int cmd_file(int argc, char **argv)
+{
+    Command command = {.arena = arena_new(0, NULL, NULL)};
+    if (!command.arena)
+        return enr_error("out of memory");
+    int code = run(&command, argc, argv);
+    client_response_free(&command.request.response);
+    arena_free(command.arena);
+    return code;
+}

@@ -1,0 +1,353 @@
+#include "enr/cli/file_import.h"
+
+#include "util/fs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum {
+    POLL_INTERVAL_MS = 100,
+    /* A node that has just started needs some seconds to hear of the holders. */
+    HOLDER_TIMEOUT_MS = 20000,
+    DISK_ERROR_TIMEOUT_MS = 1000,
+    ROOM_TIMEOUT_MS = 60000,
+    COPY_STEP_BYTES = 4 << 20
+};
+
+static bool starts_with(const char *text, const char *prefix)
+{
+    return !strncmp(text, prefix, strlen(prefix));
+}
+
+static bool is_remote(const char *source)
+{
+    return starts_with(source, "https://") || starts_with(source, "http://") ||
+           starts_with(source, "hf:");
+}
+
+bool enr_is_file_source(const char *text)
+{
+    return is_remote(text) || starts_with(text, "ollama:") || (fs_exists(text) && !fs_is_dir(text));
+}
+
+static void read_status(const JsonValue *status, enr_File *file)
+{
+    const char *hash = client_string(status, "sha256");
+    blobs_parse_name(hash, strlen(hash), &file->hash);
+    file->size = client_u64(status, "size");
+    snprintf(file->name, sizeof file->name, "%s", client_string(status, "name"));
+    snprintf(file->path, sizeof file->path, "%s", client_string(status, "path"));
+}
+
+/* ---- getting ---- */
+
+/* Returns whether to poll again. If not, sets the exit status. */
+static bool check_progress(const JsonValue *status, enr_Progress *progress, int64_t *healthy_ms,
+                           int *code)
+{
+    const JsonValue *transfer = client_member(status, "transfer");
+    const char *error = client_string(status, "error");
+    if (*client_string(status, "path"))
+        return false;
+    if (client_u64(transfer, "received"))
+        enr_show_progress(progress, client_u64(transfer, "received"), client_u64(status, "size"));
+    if (!*error)
+        *healthy_ms = client_now_ms();
+    if (client_now_ms() - *healthy_ms <
+        (client_is_true(status, "is_disk_error") ? DISK_ERROR_TIMEOUT_MS : HOLDER_TIMEOUT_MS))
+        return true;
+    enr_end_progress(progress);
+    *code = enr_error("cannot get %s: %s", client_string(status, "name"), error);
+    return false;
+}
+
+int enr_get_file(enr_Request *request, const char *reference, enr_File *file)
+{
+    Arena *arena = arena_new(0, NULL, NULL);
+    if (!arena)
+        return enr_error("out of memory");
+    const char *path = arena_printf(arena, "/v1/files/get?%s", enr_parameter(arena, "file", reference));
+    enr_Progress progress = {.verb = "Fetching", .is_quiet = request->json};
+    int64_t healthy_ms = client_now_ms();
+    int code = enr_request(request, "POST", arena_printf(arena, "%sretry=true", path));
+    while (!code && check_progress(request->response.json, &progress, &healthy_ms, &code)) {
+        usleep(POLL_INTERVAL_MS * 1000);
+        code = enr_request(request, "POST", path);
+    }
+    enr_end_progress(&progress);
+    if (!code)
+        read_status(request->response.json, file);
+    client_response_free(&request->response);
+    arena_free(arena);
+    return code;
+}
+
+/* ---- the incoming file ---- */
+
+int enr_make_room(enr_Import *import, uint64_t size)
+{
+    enr_Request *request = import->request;
+    const char *path = arena_printf(import->arena, "/v1/files/prepare?%ssize=%" PRIu64,
+                                    enr_parameter(import->arena, "name", import->name), size);
+    for (int64_t end = client_now_ms() + ROOM_TIMEOUT_MS; client_now_ms() < end;) {
+        int code = enr_request(request, "POST", path);
+        if (code || client_is_true(request->response.json, "is_ready"))
+            return code;
+        usleep(POLL_INTERVAL_MS * 1000);
+    }
+    return enr_error("the node cannot free enough space; raise budget.disk_mb, or remove a file");
+}
+
+int enr_fail_write(const enr_Import *import, int error)
+{
+    return enr_error("cannot copy %s to %s/files: %s%s", import->source,
+                     import->request->config.directory, strerror(error),
+                     error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file" : "");
+}
+
+static const char *incoming_path(const enr_Import *import, char path[NODE_PATH])
+{
+    return files_path(import->request->config.directory, &import->id, FILES_INCOMING, path);
+}
+
+/* The directory belongs to the node's user, so root must not follow a link in it. */
+static int open_incoming(enr_Import *import)
+{
+    char path[NODE_PATH];
+    struct stat info;
+    int file = open(incoming_path(import, path), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
+    if (file < 0)
+        return enr_fail_write(import, errno);
+    if (flock(file, LOCK_EX | LOCK_NB) != 0 || fstat(file, &info) != 0 || info.st_nlink != 1) {
+        close(file);
+        return enr_error("another command is adding %s; wait until it has ended", import->source);
+    }
+    import->incoming = file;
+    return ENR_EXIT_OK;
+}
+
+/* Where the file system can, copy_file_range shares the blocks instead of copying them. */
+static ssize_t copy_step(int from, int to, uint64_t offset, size_t len, char *buffer)
+{
+    off_t in = (off_t)offset, out = in;
+    ssize_t n = copy_file_range(from, &in, to, &out, len, 0);
+    if (n > 0) {
+        sync_file_range(to, (off_t)offset, n, SYNC_FILE_RANGE_WRITE);
+        return n;
+    }
+    n = pread(from, buffer, len, (off_t)offset);
+    return n <= 0 || files_write_at(to, buffer, (size_t)n, offset) ? n : -1;
+}
+
+int enr_copy_file(int from, int to, uint64_t size, bool is_quiet)
+{
+    enr_Progress progress = {.verb = "Copying", .is_quiet = is_quiet};
+    char *buffer = node_alloc(COPY_STEP_BYTES, 1);
+    int error = ftruncate(to, 0) ? errno : 0;
+    for (uint64_t done = 0; !error && done < size;) {
+        size_t len = size - done < COPY_STEP_BYTES ? (size_t)(size - done) : COPY_STEP_BYTES;
+        ssize_t n = copy_step(from, to, done, len, buffer);
+        error = n < 0 ? errno : n == 0 ? ENODATA : 0;
+        done += n > 0 ? (uint64_t)n : 0;
+        enr_show_progress(&progress, done, size);
+    }
+    enr_end_progress(&progress);
+    free(buffer);
+    return error;
+}
+
+/* ---- adding ---- */
+
+typedef struct Addition {
+    enr_Import import;
+    uint64_t copies;
+    const char *recorded; /* the source as the network sees it, or NULL */
+    files_Content content;
+    node_Bytes manifest;
+    bool can_resume;
+} Addition;
+
+/* Computes the content's hash and manifest. */
+static int hash_file(Addition *addition, int file)
+{
+    const enr_Import *import = &addition->import;
+    files_Content *content = &addition->content;
+    enr_Progress progress = {.verb = "Hashing", .is_quiet = import->request->json};
+    node_Bytes chunk = {0};
+    uint8_t hash[FILES_HASH_BYTES];
+    off_t size = lseek(file, 0, SEEK_END);
+    if (size <= 0 || (uint64_t)size > files_registry_MAX_FILE_BYTES)
+        return enr_error("%s: a file must have between 1 byte and 512 GiB", import->source);
+    content->size = (uint64_t)size;
+    files_derive(content);
+    files_Hasher *hasher = files_hasher_new();
+    int error = 0;
+    for (uint32_t i = 0; !error && i < content->chunks; i++) {
+        error = files_read_chunk(file, content, i, &chunk) ? 0 : errno;
+        files_hash(chunk.data, chunk.len, hash);
+        files_hasher_add(hasher, chunk.data, chunk.len);
+        node_bytes_append(&addition->manifest, hash, sizeof hash);
+        enr_show_progress(&progress, (uint64_t)i * content->chunk_bytes, content->size);
+    }
+    enr_end_progress(&progress);
+    content->hash = files_hasher_finish(hasher);
+    node_bytes_free(&chunk);
+    if (error)
+        return enr_error("cannot read %s: %s", import->source, strerror(error));
+    if (*import->expected.hex && strcmp(import->expected.hex, content->hash.hex) != 0)
+        return enr_error("%s is damaged: its SHA-256 hash is %s, not %s; download it again",
+                         import->source, content->hash.hex, import->expected.hex);
+    return ENR_EXIT_OK;
+}
+
+/* Signs the entry. Without an incoming file, the network must have the content already. */
+static int commit(Addition *addition, enr_File *file)
+{
+    enr_Import *import = &addition->import;
+    Arena *arena = import->arena;
+    bool is_new = import->incoming >= 0;
+    if (is_new && (fchmod(import->incoming, 0444) != 0 || fsync(import->incoming) != 0))
+        return enr_fail_write(import, errno);
+    const char *path = arena_printf(
+        arena, "/v1/files/add?%s%ssha256=%s&size=%" PRIu64 "&copies=%" PRIu64 "&incoming=%s",
+        enr_parameter(arena, "name", import->name), enr_parameter(arena, "source", addition->recorded),
+        addition->content.hash.hex, addition->content.size, addition->copies, import->id.hex);
+    int code = enr_request_with_body(import->request, "POST", path, addition->manifest.data,
+                                     is_new ? addition->manifest.len : 0);
+    if (!code)
+        read_status(import->request->response.json, file);
+    return code;
+}
+
+/* Finds a file of the network that has this value in the member `key` and a non-empty member
+   `needed`, and sets *found to its status or to NULL. */
+static int find_known(enr_Import *import, const char *key, const char *value, const char *needed,
+                      const JsonValue **found)
+{
+    int code = enr_request(import->request, "GET", "/v1/files");
+    const JsonValue *files = client_array(import->request->response.json, "files");
+    *found = NULL;
+    for (uint32_t i = 0; !code && i < files->len; i++) {
+        const JsonValue *member = client_member(&files->items[i], needed);
+        if (member && member->len && !strcmp(client_string(&files->items[i], key), value))
+            *found = &files->items[i];
+    }
+    return code;
+}
+
+static int add_from_disk(Addition *addition, int from, const struct stat *before, enr_File *file)
+{
+    enr_Import *import = &addition->import;
+    const JsonValue *known;
+    struct stat after;
+    int code;
+    if ((code = hash_file(addition, from)) ||
+        (code = find_known(import, "sha256", addition->content.hash.hex, "path", &known)))
+        return code;
+    if (known)
+        return commit(addition, file);
+    if ((code = enr_make_room(import, addition->content.size)) || (code = open_incoming(import)))
+        return code;
+    int error = enr_copy_file(from, import->incoming, addition->content.size, import->request->json);
+    if (error)
+        return enr_fail_write(import, error);
+    if (fstat(from, &after) != 0 || after.st_size != before->st_size ||
+        memcmp(&after.st_mtim, &before->st_mtim, sizeof after.st_mtim) != 0)
+        return enr_error("%s has changed while it was read; try again", import->source);
+    return commit(addition, file);
+}
+
+static int add_local(Addition *addition, enr_File *file)
+{
+    enr_Import *import = &addition->import;
+    const char *path = import->source;
+    struct stat info;
+    if (starts_with(path, "ollama:") && enr_find_in_ollama(import, path + strlen("ollama:"), &path))
+        return ENR_EXIT_ERROR;
+    int from = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (from < 0)
+        return enr_error("cannot open %s: %s; give a path, a URL, hf:OWNER/REPO/FILE or ollama:NAME",
+                         path, strerror(errno));
+    int code = fstat(from, &info) == 0 && S_ISREG(info.st_mode)
+                   ? add_from_disk(addition, from, &info, file)
+                   : enr_error("%s is not a regular file", path);
+    close(from);
+    return code;
+}
+
+/* A password or a query may be secret, so the logs get only a part of the hash of such a URL. */
+static const char *recorded_source(const enr_Import *import)
+{
+    const char *source = import->source, *host = strstr(source, "://");
+    if (!host)
+        return source;
+    host += strlen("://");
+    const char *at = memrchr(host, '@', strcspn(host, "/?#")), *start = at ? at + 1 : host;
+    size_t len = strcspn(start, "?#");
+    return !at && !start[len] ? source
+                              : arena_printf(import->arena, "%.*s%.*s#%.8s", (int)(host - source),
+                                             source, (int)len, start, import->id.hex);
+}
+
+static int add_remote(Addition *addition, enr_File *file)
+{
+    enr_Import *import = &addition->import;
+    const JsonValue *known;
+    addition->recorded = recorded_source(import);
+    int code = find_known(import, "source", addition->recorded, "holders", &known);
+    if (known) {
+        read_status(known, file);
+        addition->content.hash = file->hash;
+        return (code = commit(addition, file)) ? code
+                                               : enr_get_file(import->request, import->name, file);
+    }
+    if (code || (code = open_incoming(import)) ||
+        (code = enr_download(import, &addition->can_resume)) ||
+        (code = hash_file(addition, import->incoming)))
+        return code;
+    return commit(addition, file);
+}
+
+static const char *default_name(Arena *arena, const char *source)
+{
+    if (starts_with(source, "ollama:"))
+        return fs_name(source + strlen("ollama:"));
+    return fs_name(is_remote(source) ? arena_printf(arena, "%.*s", (int)strcspn(source, "?#"), source)
+                                     : source);
+}
+
+int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
+                 enr_File *file)
+{
+    char path[NODE_PATH];
+    Arena *arena = arena_new(0, NULL, NULL);
+    if (!arena)
+        return enr_error("out of memory");
+    Addition addition = {
+        .import = {.request = request,
+                   .arena = arena,
+                   .source = source,
+                   .name = name ? name : default_name(arena, source),
+                   .id = blobs_name_of(&(node_Bytes){(uint8_t *)source, strlen(source), 0}),
+                   .incoming = -1},
+        .copies = copies};
+    signal(SIGXFSZ, SIG_IGN); /* so that a limit on the file size fails the write, as a full disk does */
+    int code = enr_make_room(&addition.import, 0);
+    if (!code)
+        code = is_remote(source) ? add_remote(&addition, file) : add_local(&addition, file);
+    if (addition.import.incoming >= 0) {
+        if (code && !addition.can_resume)
+            unlink(incoming_path(&addition.import, path));
+        close(addition.import.incoming);
+    }
+    node_bytes_free(&addition.manifest);
+    client_response_free(&request->response);
+    arena_free(arena);
+    return code;
+}

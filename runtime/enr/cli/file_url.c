@@ -1,0 +1,241 @@
+/* Downloads a file from a URL or from Hugging Face, and resumes with a range request (RFC 9110,
+   sections 13.1.5 and 14). */
+#include "enr/cli/file_import.h"
+
+#ifdef ENR_GATEWAY
+
+#include <curl/curl.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum {
+    MAX_FRUITLESS_ATTEMPTS = 3,
+    MAX_REDIRECTS = 10,
+    STALL_TIMEOUT_S = 30,
+    MAX_VALIDATOR_BYTES = 256,
+    BUFFER_BYTES = 512 << 10,
+    ROOM_STEP_BYTES = 16 << 20 /* how often the space for a body of unknown length is checked */
+};
+
+typedef struct Transfer {
+    enr_Import *import;
+    CURL *easy;
+    const char *url, *token;
+    char validator_path[NODE_PATH], error[CURL_ERROR_SIZE];
+    enr_Progress progress;
+    uint64_t size, total; /* of the incoming file, and of the source or 0 */
+    uint64_t room_until;  /* the size up to which the node has room */
+    bool has_body;
+    int code; /* of an error that a callback has reported */
+} Transfer;
+
+/* hf:OWNER/REPO[@REVISION]/FILE */
+static int resolve_hugging_face(Transfer *transfer, const char *path)
+{
+    const char *endpoint = getenv("HF_ENDPOINT"), *token = getenv("HF_TOKEN");
+    const char *first = strchr(path, '/'), *file = first ? strchr(first + 1, '/') : NULL;
+    if (!file || !file[1] || path[strcspn(path, " ?#%")])
+        return enr_error("hf:%s: expected hf:OWNER/REPO/FILE or hf:OWNER/REPO@REVISION/FILE", path);
+    const char *at = memchr(first, '@', (size_t)(file - first));
+    endpoint = endpoint && *endpoint ? endpoint : "https://huggingface.co";
+    transfer->token = token && *token ? token : NULL;
+    transfer->url = arena_printf(transfer->import->arena, "%.*s/%.*s/resolve/%.*s%s",
+                                 (int)strlen(endpoint) - (endpoint[strlen(endpoint) - 1] == '/'),
+                                 endpoint, (int)((at ? at : file) - path), path,
+                                 at ? (int)(file - at - 1) : 4, at ? at + 1 : "main", file);
+    return ENR_EXIT_OK;
+}
+
+/* Returns a header of the response with this number, of which -1 is the last, or "". */
+static const char *header(const Transfer *transfer, const char *name, int response)
+{
+    struct curl_header *found;
+    return curl_easy_header(transfer->easy, name, 0, CURLH_HEADER, response, &found) ? ""
+                                                                                     : found->value;
+}
+
+/* Hugging Face's redirect gives the SHA-256 hash of a large file. */
+static void note_promised_hash(Transfer *transfer)
+{
+    blobs_Name hash;
+    for (int i = 0; i <= MAX_REDIRECTS; i++) {
+        const char *tag = header(transfer, "X-Linked-ETag", i);
+        tag += *tag == '"';
+        if (blobs_parse_name(tag, strcspn(tag, "\""), &hash))
+            transfer->import->expected = hash;
+    }
+}
+
+static int restart(Transfer *transfer)
+{
+    transfer->size = 0;
+    unlink(transfer->validator_path);
+    return ftruncate(transfer->import->incoming, 0) ? enr_fail_write(transfer->import, errno) : 0;
+}
+
+static int begin_body(Transfer *transfer)
+{
+    long status = 0;
+    curl_off_t length = -1;
+    uint64_t first = 0;
+    curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+    note_promised_hash(transfer);
+    if (status == 206) {
+        if (sscanf(header(transfer, "Content-Range", -1), "bytes %" SCNu64 "-%*[0-9]/%" SCNu64,
+                   &first, &transfer->total) != 2 ||
+            first != transfer->size || first > transfer->total)
+            return enr_error("the server has sent another range than was requested; try again");
+    } else if (status != 200) {
+        return enr_error("the server has responded with HTTP status %ld, not with a file", status);
+    } else {
+        const char *tag = header(transfer, "ETag", -1);
+        tag = *tag == '"' ? tag : header(transfer, "Last-Modified", -1); /* a weak tag is no use */
+        transfer->total = length > 0 ? (uint64_t)length : 0;
+        if (restart(transfer))
+            return ENR_EXIT_ERROR;
+        if (*tag && !node_write_file(transfer->validator_path, tag, strlen(tag), 0644))
+            return enr_fail_write(transfer->import, errno);
+    }
+    return ENR_EXIT_OK;
+}
+
+static size_t take_body(char *data, size_t size, size_t count, void *user)
+{
+    Transfer *transfer = user;
+    size_t len = size * count;
+    if (!transfer->has_body && (transfer->code = begin_body(transfer)))
+        return 0;
+    transfer->has_body = true;
+    if (transfer->size + len > transfer->room_until) {
+        uint64_t needed = transfer->total ? transfer->total : transfer->size + len;
+        transfer->room_until = transfer->total ? UINT64_MAX : needed + ROOM_STEP_BYTES;
+        if ((transfer->code = enr_make_room(transfer->import, needed)))
+            return 0;
+    }
+    if (!files_write_at(transfer->import->incoming, data, len, transfer->size)) {
+        int error = errno;
+        enr_end_progress(&transfer->progress);
+        transfer->code = enr_fail_write(transfer->import, error);
+        return 0;
+    }
+    transfer->size += len;
+    enr_show_progress(&transfer->progress, transfer->size, transfer->total);
+    return len;
+}
+
+static void configure(Transfer *transfer)
+{
+    CURL *easy = transfer->easy;
+    curl_easy_setopt(easy, CURLOPT_URL, transfer->url);
+    curl_easy_setopt(easy, CURLOPT_USERAGENT, "enr/" ENR_VERSION);
+    curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(easy, CURLOPT_REDIR_PROTOCOLS_STR,
+                     strncmp(transfer->url, "https:", 6) ? "http,https" : "https");
+    curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 1L);
+    curl_easy_setopt(easy, CURLOPT_MAXREDIRS, (long)MAX_REDIRECTS);
+    curl_easy_setopt(easy, CURLOPT_FAILONERROR, 1L);
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)STALL_TIMEOUT_S);
+    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, (long)STALL_TIMEOUT_S);
+    curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, (long)BUFFER_BYTES);
+    curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, transfer->error);
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);
+    curl_easy_setopt(easy, CURLOPT_WRITEDATA, transfer);
+    if (getenv("SSL_CERT_FILE"))
+        curl_easy_setopt(easy, CURLOPT_CAINFO, getenv("SSL_CERT_FILE"));
+    /* libcurl does not pass the token on to another host. */
+    if (transfer->token) {
+        curl_easy_setopt(easy, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
+        curl_easy_setopt(easy, CURLOPT_XOAUTH2_BEARER, transfer->token);
+    }
+}
+
+/* Without a validator, the server's file may have changed, so the download starts anew. */
+static CURLcode attempt(Transfer *transfer)
+{
+    Arena *arena = transfer->import->arena;
+    struct curl_slist *headers = NULL;
+    node_Bytes validator = {0};
+    if (transfer->size && node_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, &validator))
+        headers = curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator.data));
+    curl_easy_setopt(transfer->easy, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(transfer->easy, CURLOPT_RANGE,
+                     headers ? arena_printf(arena, "%" PRIu64 "-", transfer->size) : NULL);
+    transfer->has_body = false;
+    CURLcode result = curl_easy_perform(transfer->easy);
+    enr_end_progress(&transfer->progress);
+    curl_slist_free_all(headers);
+    node_bytes_free(&validator);
+    return result;
+}
+
+static int report_failure(const Transfer *transfer, CURLcode result, long status)
+{
+    const char *source = transfer->import->source;
+    bool needs_token = (status == 401 || status == 403) && !strncmp(source, "hf:", 3);
+    if (result == CURLE_HTTP_RETURNED_ERROR)
+        return enr_error("cannot download %s: HTTP status %ld; check the name%s", source, status,
+                         needs_token ? ", and set HF_TOKEN for a gated or private model" : "");
+    return enr_error("cannot download %s: %s; run the command again to continue", source,
+                     !result            ? "the response is empty or incomplete"
+                     : *transfer->error ? transfer->error
+                                        : curl_easy_strerror(result));
+}
+
+static int download(Transfer *transfer, bool *can_resume)
+{
+    uint64_t most = transfer->size;
+    for (unsigned fruitless = 0;; sleep(fruitless)) {
+        long status = 0;
+        CURLcode result = attempt(transfer);
+        curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
+        if (transfer->code || (!result && transfer->has_body && transfer->size >= transfer->total))
+            return transfer->code;
+        /* 416 means that the incoming file is as long as the source, or longer. */
+        if (status == 416 && restart(transfer))
+            return ENR_EXIT_ERROR;
+        fruitless = transfer->size > most ? 0 : fruitless + 1;
+        most = transfer->size > most ? transfer->size : most;
+        if (fruitless >= MAX_FRUITLESS_ATTEMPTS || (status / 100 == 4 && status != 416)) {
+            *can_resume = transfer->size != 0;
+            return report_failure(transfer, result, status);
+        }
+    }
+}
+
+int enr_download(enr_Import *import, bool *can_resume)
+{
+    off_t size = lseek(import->incoming, 0, SEEK_END);
+    Transfer transfer = {.import = import,
+                         .url = import->source,
+                         .size = size > 0 ? (uint64_t)size : 0,
+                         .progress = {.verb = "Downloading", .is_quiet = import->request->json}};
+    files_path(import->request->config.directory, &import->id, FILES_VALIDATOR,
+               transfer.validator_path);
+    if (!strncmp(import->source, "hf:", 3) && resolve_hugging_face(&transfer, import->source + 3))
+        return ENR_EXIT_ERROR;
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK || !(transfer.easy = curl_easy_init()))
+        return enr_error("cannot initialize libcurl");
+    configure(&transfer);
+    int code = download(&transfer, can_resume);
+    if (!*can_resume)
+        unlink(transfer.validator_path);
+    curl_easy_cleanup(transfer.easy);
+    curl_global_cleanup();
+    return code;
+}
+
+#else
+
+int enr_download(enr_Import *import, bool *can_resume)
+{
+    *can_resume = false;
+    return enr_error("this enr was built without libcurl; download %s yourself, and add that file",
+                     import->source);
+}
+
+#endif

@@ -1,0 +1,101 @@
+/* Limits what transfers take of the worker threads and of the network. */
+#include "enr/files/inner.h"
+
+enum {
+    /* The other two threads of libuv's pool stay free for the write-ahead log. */
+    MAX_RUNNING_JOBS = 2,
+    PACING_INTERVAL_MS = 2,
+    /* A longer burst would fill the queue of a slow link, in which other traffic then waits. */
+    BURST_MS = 20,
+    MIN_BURST_BYTES = 4096,
+    MIN_PORTION_BYTES = 2048
+};
+
+#define NS_PER_S UINT64_C(1000000000)
+
+static void start_next(files_Files *files);
+
+static void run_in_thread(uv_work_t *work)
+{
+    const files_Job *job = work->data;
+    job->run(job->owner);
+}
+
+static void finish(files_Job *job)
+{
+    job->is_pending = false;
+    job->done(job->owner);
+}
+
+static void on_done(uv_work_t *work, int status)
+{
+    files_Job *job = work->data;
+    files_Files *files = job->files;
+    (void)status;
+    files->running_jobs--;
+    finish(job);
+    start_next(files);
+    files_release(files);
+}
+
+static void start_next(files_Files *files)
+{
+    while (files->first_job && files->running_jobs < MAX_RUNNING_JOBS) {
+        files_Job *job = files->first_job;
+        files->first_job = job->next;
+        if (files->is_stopping) {
+            finish(job);
+            continue;
+        }
+        files->running_jobs++;
+        files->references++;
+        job->work.data = job;
+        uv_queue_work(&files->node->loop, &job->work, run_in_thread, on_done);
+    }
+}
+
+void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner),
+                     void (*done)(void *owner), void *owner)
+{
+    assert(!job->is_pending && !files->is_stopping);
+    *job = (files_Job){.files = files, .run = run, .done = done, .owner = owner, .is_pending = true};
+    *(files->first_job ? &files->last_job->next : &files->first_job) = job;
+    files->last_job = job;
+    start_next(files);
+}
+
+static void on_pace(uv_timer_t *timer)
+{
+    files_continue_uploads(timer->data);
+    files_continue_downloads(timer->data);
+}
+
+static void refill(files_Limiter *limiter)
+{
+    uint64_t now_ns = uv_hrtime(), burst = limiter->bytes_per_s / 1000 * BURST_MS + MIN_BURST_BYTES;
+    double earned = (double)(now_ns - limiter->filled_ns) * (double)limiter->bytes_per_s / NS_PER_S;
+    /* Small amounts are left to accumulate, which keeps the rounding error and the messages few. */
+    if (earned < MIN_PORTION_BYTES)
+        return;
+    limiter->filled_ns = now_ns;
+    limiter->tokens =
+        earned < (double)(burst - limiter->tokens) ? limiter->tokens + (uint64_t)earned : burst;
+}
+
+size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted)
+{
+    if (!limiter->bytes_per_s)
+        return wanted;
+    refill(limiter);
+    if (limiter->tokens >= wanted)
+        return wanted;
+    if (!uv_is_active((uv_handle_t *)&files->pacer))
+        uv_timer_start(&files->pacer, on_pace, PACING_INTERVAL_MS, 0);
+    return (size_t)limiter->tokens;
+}
+
+void files_spend(files_Limiter *limiter, size_t bytes)
+{
+    assert(!limiter->bytes_per_s || bytes <= limiter->tokens);
+    limiter->tokens -= limiter->bytes_per_s ? bytes : 0;
+}
