@@ -64,13 +64,15 @@ static int add(Command *command)
     if (!code && command->request.json)
         print_json(&file);
     else if (!code)
-        printf("Added %s (%s), sha256:%s\n", file.name, enr_show_size(file.size, size), file.hash.hex);
+        printf("Added %s (%s), sha256:%s\n", file.name, enr_show_size(file.size, size),
+               file.hash.hex);
     return code;
 }
 
 static int copy_out(const Command *command, const enr_File *file)
 {
-    const char *temporary = arena_printf(command->arena, "%s.%ld.part", command->output, (long)getpid());
+    const char *temporary =
+        arena_printf(command->arena, "%s.%ld.part", command->output, (long)getpid());
     signal(SIGXFSZ, SIG_IGN);
     int from = open(file->path, O_RDONLY | O_CLOEXEC);
     int to = from < 0 ? -1 : open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
@@ -82,8 +84,9 @@ static int copy_out(const Command *command, const enr_File *file)
     }
     if (from >= 0)
         close(from);
-    return error ? enr_error("cannot copy %s to %s: %s", file->path, command->output, strerror(error))
-                 : ENR_EXIT_OK;
+    return error
+               ? enr_error("cannot copy %s to %s: %s", file->path, command->output, strerror(error))
+               : ENR_EXIT_OK;
 }
 
 static int get(Command *command)
@@ -109,10 +112,12 @@ static void print_row(const Command *command, const JsonValue *file, int width)
     char text[ENR_SIZE_BYTES];
     const char *here = *client_string(file, "path") ? "yes" : "no";
     if (transfer && transfer->kind == JSON_OBJECT && size)
-        here = arena_printf(command->arena, "%" PRIu64 "%%", client_u64(transfer, "received") * 100 / size);
+        here = arena_printf(command->arena, "%" PRIu64 "%%",
+                            client_u64(transfer, "received") * 100 / size);
     printf("%-*s  %-12.12s  %10s  %6s  %-4s  %s", width, client_string(file, "name"),
            client_string(file, "sha256"), enr_show_size(size, text),
-           arena_printf(command->arena, "%" PRIu32 "/%" PRIu64, holders->len, client_u64(file, "copies")),
+           arena_printf(command->arena, "%" PRIu32 "/%" PRIu64, holders->len,
+                        client_u64(file, "copies")),
            here, holders->len ? "" : "none is reachable");
     for (uint32_t i = 0; i < holders->len; i++)
         printf("%s%s", i ? ", " : "", holders->items[i].text);
@@ -127,7 +132,8 @@ static int list(Command *command)
         fputs(command->request.response.body, stdout);
     if (code || command->request.json)
         return code;
-    const JsonValue *response = command->request.response.json, *files = client_array(response, "files");
+    const JsonValue *response = command->request.response.json,
+                    *files = client_array(response, "files");
     int width = enr_column_width(files, "name", "NAME");
     if (!files->len) {
         puts("The network has no files. 'enr file add SOURCE' adds one.");
@@ -150,7 +156,8 @@ static int remove_file(Command *command)
     if (!code && command->request.json)
         fputs(command->request.response.body, stdout);
     else if (!code)
-        printf("Removed %s. Each node deletes its copy when it learns of that.\n", command->argument);
+        printf("Removed %s. Each node deletes its copy when it learns of that.\n",
+               command->argument);
     return code;
 }
 
@@ -170,7 +177,8 @@ static bool read_options(int argc, char **argv, Command *command, char config[NO
         switch (c) {
         case NAME: command->name = optarg; break;
         case COPIES:
-            if (enr_read_number(optarg, files_registry_MAX_COPIES, &command->copies) && command->copies)
+            if (enr_read_number(optarg, files_registry_MAX_COPIES, &command->copies) &&
+                command->copies)
                 break;
             enr_error("--copies %s: expected a number from 1 to 1000", optarg);
             return false;

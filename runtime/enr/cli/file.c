@@ -72,7 +72,8 @@ int enr_get_file(enr_Request *request, const char *reference, enr_File *file)
     Arena *arena = arena_new(0, NULL, NULL);
     if (!arena)
         return enr_error("out of memory");
-    const char *path = arena_printf(arena, "/v1/files/get?%s", enr_parameter(arena, "file", reference));
+    const char *path =
+        arena_printf(arena, "/v1/files/get?%s", enr_parameter(arena, "file", reference));
     enr_Progress progress = {.verb = "Fetching", .is_quiet = request->json};
     int64_t healthy_ms = client_now_ms();
     int code = enr_request(request, "POST", arena_printf(arena, "%sretry=true", path));
@@ -108,7 +109,8 @@ int enr_fail_write(const enr_Import *import, int error)
 {
     return enr_error("cannot copy %s to %s/files: %s%s", import->source,
                      import->request->config.directory, strerror(error),
-                     error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file" : "");
+                     error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file"
+                                                        : "");
 }
 
 static const char *incoming_path(const enr_Import *import, char path[NODE_PATH])
@@ -216,8 +218,9 @@ static int commit(Addition *addition, enr_File *file)
         return enr_fail_write(import, errno);
     const char *path = arena_printf(
         arena, "/v1/files/add?%s%ssha256=%s&size=%" PRIu64 "&copies=%" PRIu64 "&incoming=%s",
-        enr_parameter(arena, "name", import->name), enr_parameter(arena, "source", addition->recorded),
-        addition->content.hash.hex, addition->content.size, addition->copies, import->id.hex);
+        enr_parameter(arena, "name", import->name),
+        enr_parameter(arena, "source", addition->recorded), addition->content.hash.hex,
+        addition->content.size, addition->copies, import->id.hex);
     int code = enr_request_with_body(import->request, "POST", path, addition->manifest.data,
                                      is_new ? addition->manifest.len : 0);
     if (!code)
@@ -254,7 +257,8 @@ static int add_from_disk(Addition *addition, int from, const struct stat *before
         return commit(addition, file);
     if ((code = enr_make_room(import, addition->content.size)) || (code = open_incoming(import)))
         return code;
-    int error = enr_copy_file(from, import->incoming, addition->content.size, import->request->json);
+    int error =
+        enr_copy_file(from, import->incoming, addition->content.size, import->request->json);
     if (error)
         return enr_fail_write(import, error);
     if (fstat(from, &after) != 0 || after.st_size != before->st_size ||
@@ -272,8 +276,9 @@ static int add_local(Addition *addition, enr_File *file)
         return ENR_EXIT_ERROR;
     int from = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     if (from < 0)
-        return enr_error("cannot open %s: %s; give a path, a URL, hf:OWNER/REPO/FILE or ollama:NAME",
-                         path, strerror(errno));
+        return enr_error(
+            "cannot open %s: %s; give a path, a URL, hf:OWNER/REPO/FILE or ollama:NAME", path,
+            strerror(errno));
     int code = fstat(from, &info) == 0 && S_ISREG(info.st_mode)
                    ? add_from_disk(addition, from, &info, file)
                    : enr_error("%s is not a regular file", path);
@@ -318,8 +323,9 @@ static const char *default_name(Arena *arena, const char *source)
 {
     if (starts_with(source, "ollama:"))
         return fs_name(source + strlen("ollama:"));
-    return fs_name(is_remote(source) ? arena_printf(arena, "%.*s", (int)strcspn(source, "?#"), source)
-                                     : source);
+    return fs_name(is_remote(source)
+                       ? arena_printf(arena, "%.*s", (int)strcspn(source, "?#"), source)
+                       : source);
 }
 
 int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
@@ -337,7 +343,8 @@ int enr_add_file(enr_Request *request, const char *source, const char *name, uin
                    .id = blobs_name_of(&(node_Bytes){(uint8_t *)source, strlen(source), 0}),
                    .incoming = -1},
         .copies = copies};
-    signal(SIGXFSZ, SIG_IGN); /* so that a limit on the file size fails the write, as a full disk does */
+    signal(SIGXFSZ,
+           SIG_IGN); /* so that a limit on the file size fails the write, as a full disk does */
     int code = enr_make_room(&addition.import, 0);
     if (!code)
         code = is_remote(source) ? add_remote(&addition, file) : add_local(&addition, file);

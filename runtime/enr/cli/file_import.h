@@ -1,7 +1,7 @@
 /* The state of enr_add_file, which the files for the kinds of source share.
 
-   The command reads the source, not the node. So the node needs neither the user's tokens nor access
-   to the user's files, and never opens a path or a URL that a request names. */
+   The command reads the source, not the node. So the node needs neither the user's tokens nor
+   access to the user's files, and never opens a path or a URL that a request names. */
 #ifndef ENR_CLI_FILE_IMPORT_H
 #define ENR_CLI_FILE_IMPORT_H
 

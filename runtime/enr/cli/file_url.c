@@ -161,7 +161,8 @@ static CURLcode attempt(Transfer *transfer)
     struct curl_slist *headers = NULL;
     node_Bytes validator = {0};
     if (transfer->size && node_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, &validator))
-        headers = curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator.data));
+        headers =
+            curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator.data));
     curl_easy_setopt(transfer->easy, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(transfer->easy, CURLOPT_RANGE,
                      headers ? arena_printf(arena, "%" PRIu64 "-", transfer->size) : NULL);

@@ -14,7 +14,8 @@ const char *enr_show_size(uint64_t bytes, char text[ENR_SIZE_BYTES])
     unsigned unit = 0;
     for (; amount >= 1024; unit++)
         amount /= 1024;
-    return snprintf(text, ENR_SIZE_BYTES, "%.*f %s", unit != 0, amount, units[unit]) > 0 ? text : "";
+    return snprintf(text, ENR_SIZE_BYTES, "%.*f %s", unit != 0, amount, units[unit]) > 0 ? text
+                                                                                         : "";
 }
 
 void enr_show_progress(enr_Progress *progress, uint64_t done, uint64_t total)
@@ -35,7 +36,8 @@ void enr_show_progress(enr_Progress *progress, uint64_t done, uint64_t total)
     bool is_known = total && done <= total;
     fprintf(stderr, "%s%s", progress->has_bar ? "\r\033[K" : "", progress->verb);
     if (progress->has_bar && is_known)
-        fprintf(stderr, " [%-*.*s]", BAR_WIDTH, (int)(done * BAR_WIDTH / total), "################");
+        fprintf(stderr, " [%-*.*s]", BAR_WIDTH, (int)(done * BAR_WIDTH / total),
+                "################");
     fprintf(stderr, " %s%s%s, %s/s", enr_show_size(done, sizes[0]), is_known ? " of " : "",
             is_known ? enr_show_size(total, sizes[1]) : "", enr_show_size(rate, sizes[2]));
     if (is_known && rate) {

@@ -131,7 +131,8 @@ static uint64_t room_on_disk(const files_Files *files)
 {
     uint64_t share = files->listing.total_bytes / RESERVE_DIVISOR;
     uint64_t reserve = share < MAX_RESERVE_BYTES ? share : MAX_RESERVE_BYTES;
-    return files->listing.free_bytes > reserve ? (files->listing.free_bytes - reserve) / MB * MB : 0;
+    return files->listing.free_bytes > reserve ? (files->listing.free_bytes - reserve) / MB * MB
+                                               : 0;
 }
 
 uint64_t files_available_bytes(const files_Files *files)
@@ -146,7 +147,8 @@ void files_explain_no_room(const files_Files *files, uint64_t size, char text[FI
     snprintf(text, FILES_ERROR_BYTES,
              "not enough space: the file needs %" PRIu64 " MiB, and %s has %" PRIu64
              " MiB left; %s, or remove a file",
-             size / MB + (size % MB != 0), is_budget ? "this node's disk budget" : "this node's disk",
+             size / MB + (size % MB != 0),
+             is_budget ? "this node's disk budget" : "this node's disk",
              files_available_bytes(files) / MB,
              is_budget ? "raise budget.disk_mb in enr.toml" : "free some space");
 }

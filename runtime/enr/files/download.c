@@ -51,7 +51,8 @@ static void fail(Download *download)
                  error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file" : "");
     node_log_event(files->node, LOG_LEVEL_ERROR, "file.failed", "Cannot fetch %.12s: %s",
                    download->content.hash.hex, text);
-    files_set_note(&files->failures, download->content.key, node_now(files->node) + FAILURE_MS, text);
+    files_set_note(&files->failures, download->content.key, node_now(files->node) + FAILURE_MS,
+                   text);
     if (!files_is_complete(files, &download->content))
         files_delete(files, &download->content.hash);
     cancel(download);
@@ -81,9 +82,10 @@ static void store_in_thread(void *owner)
 {
     Download *download = owner;
     const files_Piece *piece = download->piece;
-    conclude(download, piece->request == FILES_REQUEST_MANIFEST
-                           ? files_partial_put_manifest(&download->partial, &piece->data)
-                           : files_partial_put_chunk(&download->partial, piece->request, &piece->data));
+    conclude(download,
+             piece->request == FILES_REQUEST_MANIFEST
+                 ? files_partial_put_manifest(&download->partial, &piece->data)
+                 : files_partial_put_chunk(&download->partial, piece->request, &piece->data));
 }
 
 static void hash_in_thread(void *owner)
@@ -241,12 +243,13 @@ static Download *begin(files_Files *files, uint64_t key)
     if (copy ? copy->is_complete : content.size > files_available_bytes(files))
         return NULL;
     Download *download = node_alloc(1, sizeof *download);
-    *download = (Download){.next = files->downloads,
-                           .files = files,
-                           .content = content,
-                           .states = node_alloc(content.chunks, 1),
-                           .checked = copy ? 0 : content.chunks,
-                           .partial = {.directory = files->directory, .content = content, .file = -1}};
+    *download =
+        (Download){.next = files->downloads,
+                   .files = files,
+                   .content = content,
+                   .states = node_alloc(content.chunks, 1),
+                   .checked = copy ? 0 : content.chunks,
+                   .partial = {.directory = files->directory, .content = content, .file = -1}};
     files->downloads = download;
     files_work(download);
     return download;

@@ -40,14 +40,14 @@ typedef struct files_Download {
     files_Files *files;
     files_Content content;
     bool is_repair, is_cancelled, is_open, has_manifest;
-    uint8_t *states;           /* a files_ChunkState for each chunk */
-    uint32_t checked;          /* the leading chunks that have been looked for on disk */
-    uint32_t first_missing;    /* no earlier chunk is missing */
+    uint8_t *states;        /* a files_ChunkState for each chunk */
+    uint32_t checked;       /* the leading chunks that have been looked for on disk */
+    uint32_t first_missing; /* no earlier chunk is missing */
     uint64_t stored_bytes;
     files_Source sources[FILES_MAX_SOURCES];
-    unsigned turn;             /* the source that reads first */
-    unsigned attempts; /* rotates the holders, if there are more of them than sources */
-    files_Piece *pieces;       /* oldest first */
+    unsigned turn;       /* the source that reads first */
+    unsigned attempts;   /* rotates the holders, if there are more of them than sources */
+    files_Piece *pieces; /* oldest first */
     /* While the job is pending, only its thread uses the remaining fields. */
     files_Job job;
     files_Partial partial;

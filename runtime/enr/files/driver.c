@@ -291,7 +291,8 @@ static void write_metrics(void *state, http_Metrics *metrics)
     http_metric(metrics, HTTP_GAUGE, "enr_files", "Files of the network.",
                 files_registry(files)->files.len);
     http_metric(metrics, HTTP_GAUGE, "enr_file_store_bytes",
-                "Size of this node's complete and partial copies.", (double)files_used_bytes(files));
+                "Size of this node's complete and partial copies.",
+                (double)files_used_bytes(files));
     http_metric(metrics, HTTP_COUNTER, "enr_file_received_bytes_total",
                 "Bytes of files that other nodes have sent.", (double)files->received_bytes);
     http_metric(metrics, HTTP_COUNTER, "enr_file_sent_bytes_total",

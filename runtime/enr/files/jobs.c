@@ -58,7 +58,8 @@ void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner
                      void (*done)(void *owner), void *owner)
 {
     assert(!job->is_pending && !files->is_stopping);
-    *job = (files_Job){.files = files, .run = run, .done = done, .owner = owner, .is_pending = true};
+    *job =
+        (files_Job){.files = files, .run = run, .done = done, .owner = owner, .is_pending = true};
     *(files->first_job ? &files->last_job->next : &files->first_job) = job;
     files->last_job = job;
     start_next(files);

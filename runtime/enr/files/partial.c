@@ -48,7 +48,8 @@ files_Verdict files_partial_put_manifest(files_Partial *partial, const node_Byte
     assert(!partial->manifest.len);
     if (strcmp(found.hex, partial->content.manifest.hex) != 0)
         return FILES_WRONG;
-    if (!node_write_file(path_of(partial, FILES_MANIFEST, path), manifest->data, manifest->len, 0600))
+    if (!node_write_file(path_of(partial, FILES_MANIFEST, path), manifest->data, manifest->len,
+                         0600))
         return FILES_IO_ERROR;
     node_bytes_append(&partial->manifest, manifest->data, manifest->len);
     return FILES_RIGHT;
@@ -104,8 +105,9 @@ files_Verdict files_partial_finish(files_Partial *partial)
     partial->hasher = NULL;
     if (strcmp(found.hex, partial->content.hash.hex) != 0)
         return FILES_WRONG;
-    bool ok = fchmod(partial->file, 0444) == 0 && fsync(partial->file) == 0 &&
-              rename(path_of(partial, FILES_PARTIAL, from), path_of(partial, FILES_COMPLETE, to)) == 0 &&
-              node_sync_directory(to);
+    bool ok =
+        fchmod(partial->file, 0444) == 0 && fsync(partial->file) == 0 &&
+        rename(path_of(partial, FILES_PARTIAL, from), path_of(partial, FILES_COMPLETE, to)) == 0 &&
+        node_sync_directory(to);
     return ok ? FILES_RIGHT : FILES_IO_ERROR;
 }

@@ -37,8 +37,10 @@ static void explain(dol_Context *ctx, const files_Files *files, const files_Cont
     status->is_disk_error = true;
     if (failure) {
         status->error = dol_str(strcpy(text, failure->text));
-    } else if (!files_stored(files, &content->hash) && content->size > files_available_bytes(files) &&
-               content->size > files_state(files)->plan.room && files_state(files)->version.number) {
+    } else if (!files_stored(files, &content->hash) &&
+               content->size > files_available_bytes(files) &&
+               content->size > files_state(files)->plan.room &&
+               files_state(files)->version.number) {
         files_explain_no_room(files, content->size, text);
         status->error = dol_str(text);
     } else {
@@ -161,9 +163,9 @@ static void list(dol_Context *ctx, void *data)
     files_status_FileStatus *all = dol_alloc(ctx, (count + 1) * sizeof *all);
     for (uint32_t i = 0; i < count; i++)
         all[i] = status_of(ctx, files, stores, &registry->files.entries[i].value);
-    http_respond_json(
-        exchange->http, 200, &files_status_FileList_type,
-        &(files_status_FileList){{all, count, 0}, files_budget_bytes(files), files_used_bytes(files)});
+    http_respond_json(exchange->http, 200, &files_status_FileList_type,
+                      &(files_status_FileList){
+                          {all, count, 0}, files_budget_bytes(files), files_used_bytes(files)});
 }
 
 static void get(dol_Context *ctx, void *data)
@@ -214,7 +216,8 @@ static void prepare(dol_Context *ctx, void *data)
                                                                  text_parameter(exchange, "name"));
     bool fits = size <= files_available_bytes(files);
     if (error.some) {
-        http_fail(exchange->http, 400, "invalid_file", "%.*s", (int)error.value.len, error.value.data);
+        http_fail(exchange->http, 400, "invalid_file", "%.*s", (int)error.value.len,
+                  error.value.data);
     } else if (!fits && size > files_state(files)->plan.room) {
         files_explain_no_room(files, size, text);
         http_fail(exchange->http, 507, "no_space", "%s", text);
@@ -261,7 +264,8 @@ static bool take_incoming(const Exchange *exchange, const files_Content *content
 static bool record(dol_Context *ctx, const Exchange *exchange, const files_registry_File *file)
 {
     files_Files *files = exchange->files;
-    const files_registry_Statement statement = {.tag = files_registry_Statement_Add, .as.Add = *file};
+    const files_registry_Statement statement = {.tag = files_registry_Statement_Add,
+                                                .as.Add = *file};
     if (files_registry_Registry_lists(ctx, &files->registry, file))
         return true;
     if (!keys_entries_append(&files->entries, &statement, exchange->http))
@@ -279,13 +283,16 @@ static void add(dol_Context *ctx, void *data)
     dol_String hash = text_parameter(exchange, "sha256");
     const files_registry_File *known = files_by_key(files, files_registry_file_key(ctx, hash));
     const blobs_Name manifest = blobs_name_of(http_body(exchange->http));
-    bool is_known = !http_body(exchange->http)->len && known && dol_string_eq(known->sha256, hash);
+    bool is_known =
+        !http_body(exchange->http)->len && known && dol_string_equal(known->sha256, hash);
     uint64_t size, copies;
-    if (!number_parameter(exchange, "size", &size) || !number_parameter(exchange, "copies", &copies))
+    if (!number_parameter(exchange, "size", &size) ||
+        !number_parameter(exchange, "copies", &copies))
         return;
     dol_Result_files_registry_File_String file = files_registry_Registry_draft(
-        ctx, &files->registry, text_parameter(exchange, "name"), hash, is_known ? known->size : size,
-        is_known ? known->manifest : dol_str(manifest.hex), copies, text_parameter(exchange, "source"));
+        ctx, &files->registry, text_parameter(exchange, "name"), hash,
+        is_known ? known->size : size, is_known ? known->manifest : dol_str(manifest.hex), copies,
+        text_parameter(exchange, "source"));
     if (!file.ok) {
         http_fail(exchange->http, 400, "invalid_file", "%.*s", (int)file.as.error.len,
                   file.as.error.data);

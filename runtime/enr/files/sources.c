@@ -188,7 +188,7 @@ static files_Source *source_of(files_Download *download, const node_Peer *peer)
 static bool is_listed(dol_List_enr_types_NodeId nodes, const node_Peer *peer)
 {
     for (uint32_t i = 0; i < nodes.len; i++)
-        if (dol_string_eq(nodes.data[i].value, dol_str(peer->id)))
+        if (dol_string_equal(nodes.data[i].value, dol_str(peer->id)))
             return true;
     return false;
 }
@@ -209,11 +209,13 @@ void files_set_sources(files_Download *download, dol_List_enr_types_NodeId nodes
 {
     node_Node *node = download->files->node;
     uint64_t now = node_now(node);
-    for (files_Source *one = download->sources; one < download->sources + FILES_MAX_SOURCES; one++) {
+    for (files_Source *one = download->sources; one < download->sources + FILES_MAX_SOURCES;
+         one++) {
         if (!one->peer)
             continue;
         bool is_waiting = one->stream && (one->request_count || !one->is_greeted);
-        if (!is_listed(nodes, one->peer) || (!one->stream && now - one->active_ms > RETRY_DELAY_MS)) {
+        if (!is_listed(nodes, one->peer) ||
+            (!one->stream && now - one->active_ms > RETRY_DELAY_MS)) {
             disconnect(one);
             one->peer = NULL;
             download->attempts++;
@@ -243,9 +245,10 @@ void files_drop_liar(files_Download *download, const files_Piece *piece)
     if (!source || !source->stream)
         return;
     node_audit_refusal(files->node, "file_chunk", piece->from->id);
-    node_log_event(files->node, LOG_LEVEL_WARN, "file.wrong_chunk",
-                   "Node %s has sent a wrong part of %.12s, and is not used for it for ten minutes.",
-                   piece->from->name, download->content.hash.hex);
+    node_log_event(
+        files->node, LOG_LEVEL_WARN, "file.wrong_chunk",
+        "Node %s has sent a wrong part of %.12s, and is not used for it for ten minutes.",
+        piece->from->name, download->content.hash.hex);
     if (piece->request != FILES_REQUEST_MANIFEST)
         send_request(source, piece->request | FILES_REQUEST_COMPLAINT);
     /* The plan drops the source before the delay of a retry has passed. */

@@ -48,8 +48,9 @@ static void end(Upload *upload)
 static bool read_chunk(Upload *upload, uint32_t index)
 {
     char path[NODE_PATH];
-    int file = open(files_path(upload->files->directory, &upload->content.hash, FILES_COMPLETE, path),
-                    O_RDONLY | O_CLOEXEC);
+    int file =
+        open(files_path(upload->files->directory, &upload->content.hash, FILES_COMPLETE, path),
+             O_RDONLY | O_CLOEXEC);
     bool ok = file >= 0 && files_read_chunk(file, &upload->content, index, &upload->output);
     int saved_errno = errno;
     if (file >= 0)
@@ -131,7 +132,8 @@ static bool send_output(Upload *upload)
 {
     files_Files *files = upload->files;
     size_t rest = upload->output.len - upload->sent, room = node_bytestream_room(upload->stream);
-    size_t len = rest && room ? files_allowance(files, &files->sending, rest < room ? rest : room) : 0;
+    size_t len =
+        rest && room ? files_allowance(files, &files->sending, rest < room ? rest : room) : 0;
     if (len) {
         len = node_bytestream_write(upload->stream, upload->output.data + upload->sent, len);
         files_spend(&files->sending, len);
