@@ -102,7 +102,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     federation/directory federation/protocol federation/registry federation/status \
     files/registry files/status files/view \
     enr/host enr/leases spirits/patterns spirits/timetable \
-    node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
+    node/entropy node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \
     trust/actions trust/delegation trust/roster trust/statements
 

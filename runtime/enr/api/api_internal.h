@@ -38,6 +38,9 @@ dol_List_paths_matrix_ReachabilityRow api_matrix(dol_Context *ctx, const node_No
 dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *node);
 /* Makes a stale read of all balances in the node's region. Call it inside dol_call. */
 dol_Option_node_api_BalancesResponse api_local_balances(dol_Context *ctx, const node_Node *node);
+/* `ledger` is the result of api_local_balances. */
+enr_core_EntropyAccount api_entropy(dol_Context *ctx, const node_Node *node,
+                                    const dol_Option_node_api_BalancesResponse *ledger);
 
 /* ---- responses ---- */
 

@@ -2,6 +2,7 @@ EXTRA_DIST += runtime/enr/api/openapi.in.json runtime/enr/api/page.html
 if NODE
 libnode_la_SOURCES += \
     runtime/enr/api/admin_routes.c \
+    runtime/enr/api/entropy.c \
     runtime/enr/api/idempotency.c runtime/enr/api/idempotency.h \
     runtime/enr/api/identity_routes.c \
     runtime/enr/api/api.c runtime/enr/api/api_internal.h \

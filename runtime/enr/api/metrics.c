@@ -64,26 +64,35 @@ static void write_formats(http_Metrics *metrics, const node_Node *node)
                 core_ledger_format(node->mesh));
 }
 
-typedef struct Age {
+typedef struct Readings {
     const node_Node *node;
-    double seconds;
-} Age;
+    double age_s;
+    enr_core_EntropyAccount entropy;
+} Readings;
 
-static void find_age(dol_Context *ctx, void *data)
+static void take_readings(dol_Context *ctx, void *data)
 {
-    Age *age = data;
-    dol_Option_node_api_BalancesResponse local = api_local_balances(ctx, age->node);
+    Readings *readings = data;
+    dol_Option_node_api_BalancesResponse local = api_local_balances(ctx, readings->node);
     if (local.some && local.value.age_ms.some)
-        age->seconds = (double)local.value.age_ms.value / 1000;
+        readings->age_s = (double)local.value.age_ms.value / 1000;
+    readings->entropy = api_entropy(ctx, readings->node, &local);
 }
 
-static void write_age(http_Metrics *metrics, const node_Api *api)
+static void write_readings(http_Metrics *metrics, const node_Api *api)
 {
-    Age age = {api->node, -1};
-    dol_call(api->ctx, NULL, find_age, &age);
+    Readings readings = {.node = api->node, .age_s = -1};
+    dol_call(api->ctx, NULL, take_readings, &readings);
     dol_context_reset(api->ctx);
     http_metric(metrics, HTTP_GAUGE, "enr_ledger_age_seconds",
-                "Age of this node's copy of its region's ledger, or -1 if unknown.", age.seconds);
+                "Age of this node's copy of its region's ledger, or -1 if unknown.",
+                readings.age_s);
+    http_metric_family(metrics, HTTP_GAUGE, "enr_entropy",
+                       "Entropy of this node from 0 to 10, by dimension.");
+    http_metric_sample(metrics, "dimension", dol_str("network"), readings.entropy.network);
+    http_metric_sample(metrics, "dimension", dol_str("compute"), readings.entropy.compute);
+    http_metric_sample(metrics, "dimension", dol_str("storage"), readings.entropy.storage);
+    http_metric_sample(metrics, "dimension", dol_str("temporal"), readings.entropy.temporal);
 }
 
 void api_get_metrics(http_Request *request, void *user)
@@ -123,7 +132,7 @@ void api_get_metrics(http_Request *request, void *user)
     for (size_t i = 0; i < DOL_COUNT(rows); i++)
         http_metric(&metrics, rows[i].type, rows[i].name, rows[i].help, (double)rows[i].value);
     write_formats(&metrics, node);
-    write_age(&metrics, user);
+    write_readings(&metrics, user);
     write_drops(&metrics, node);
     write_refusals(&metrics, node);
     write_connections(&metrics, node);

@@ -7,6 +7,7 @@
 /* ---- responses ---- */
 
 typedef struct Conversion {
+    const node_Node *node;
     const node_reads_DatedReading *dated;
     dol_Option_node_api_BalancesResponse balances;
     dol_Option_node_api_MarketResponse market;
@@ -16,13 +17,14 @@ static void convert(dol_Context *ctx, void *data)
 {
     Conversion *conversion = data;
     conversion->balances = node_reads_balances_response(ctx, conversion->dated);
-    conversion->market = node_reads_market_response(ctx, conversion->dated);
+    conversion->market =
+        node_reads_market_response(ctx, conversion->dated, core_state(conversion->node->mesh));
 }
 
 static void respond(node_Api *api, http_Request *request, const node_reads_DatedReading *dated,
                     bool is_market)
 {
-    Conversion result = {.dated = dated};
+    Conversion result = {.node = api->node, .dated = dated};
     if (!dol_call(api->ctx, NULL, convert, &result))
         http_fail(request, 500, "internal_error", "cannot build the response; try again");
     else if (is_market && result.market.some)

@@ -126,7 +126,7 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
         core_missing_format(node->mesh) != 0, skewed);
 }
 
-/* Fills in everything except response.node. */
+/* Completes a response that has only response.node, as the core reports it. */
 static void build_response(dol_Context *ctx, void *data)
 {
     StatusCall *call = data;
@@ -155,6 +155,7 @@ static void build_response(dol_Context *ctx, void *data)
                                                 .data_directory = node->directory_format};
     response->accounts_hash = (dol_Option_String){hash != 0, dol_str(call->accounts_hash)};
     response->ledger = api_local_balances(ctx, node);
+    response->node.entropy = api_entropy(ctx, node, &response->ledger);
     response->payments =
         (node_api_PaymentCounts){.paid = node->counts.paid, .failed = node->counts.unpaid};
     response->peers = list_peers(ctx, node);

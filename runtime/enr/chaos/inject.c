@@ -1,6 +1,7 @@
 /* Fault injection for enr chaos --real: applies the actions of specs/chaos/scenarios.dol to real
    processes. */
 #include "enr/cli/cli.h"
+#include "enr/chaos/forge.h"
 #include "enr/chaos/real.h"
 #include "enr/node/node.h"
 
@@ -322,6 +323,32 @@ static uint64_t restore_image(Real *real, const real_Effect *effect, uint32_t no
     return was_alive ? restart(real, effect, node) : 0;
 }
 
+/* Kills the node, runs `command` in its directory, appends an entry to its log and restarts it. */
+static bool sign_branch(Real *real, uint32_t node, const char *command, const char *entry)
+{
+    const char *directory = real->up.nodes[node].directory;
+    const real_Effect none = {0};
+    bool ok = kill_node(real, &none, node) && real_run("cd %s && %s", directory, command) &&
+              chaos_forge_entry(directory, entry);
+    restart(real, &none, node);
+    return ok;
+}
+
+/* One branch is no fork yet, so it does not count as an effect. */
+static bool sign_first_branch(Real *real, const real_Effect *effect, uint32_t node)
+{
+    (void)effect;
+    sign_branch(real, node, "cp -a logs logs.before", "\"first\"");
+    return false;
+}
+
+static uint64_t sign_second_branch(Real *real, const real_Effect *effect, uint32_t node)
+{
+    (void)effect;
+    return sign_branch(real, node, "[ -d logs.before ] && rm -r logs && mv logs.before logs",
+                       "\"second\"");
+}
+
 static bool slow(Real *real, const real_Effect *effect, uint32_t node)
 {
     atomic_fetch_add(&real->machines[node].stopped_ms,
@@ -550,8 +577,9 @@ static const Injection injections[] = {
     [KIND(CutPower)] = {"loses power", "has power again", kill_node, restart, false},
     [KIND(BootWithWrongClock)] = {"boots with a wrong clock", "has the correct time again",
                                   boot_with_wrong_clock, jump_back, true},
-    [KIND(JumpClock)] = {"has a wrong clock", "has the correct time again", jump, jump_back,
-                         false}};
+    [KIND(JumpClock)] = {"has a wrong clock", "has the correct time again", jump, jump_back, false},
+    [KIND(ForkLog)] = {"signs an entry of its log", "signs a conflicting entry", sign_first_branch,
+                       sign_second_branch, true}};
 
 /* Reapplies the faults on `node` that were cancelled as a side effect of ending the fault `ended`.
    For example, resetting a link removes both its latency and its packet corruption. Faults with the

@@ -446,6 +446,7 @@ static bool prepare_nodes(Real *real)
     static const sim_FaultKind simulated[] = {
         chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages,
         chaos_scenarios_ChaosAction_action_type_ChangeAddress,
+        chaos_scenarios_ChaosAction_action_type_FailPath,
         chaos_scenarios_ChaosAction_action_type_AbuseApiKey};
     for (size_t i = 0; i < DOL_COUNT(simulated); i++)
         if (scenario_has_action(real->system, simulated[i]))

@@ -315,6 +315,14 @@ bool scenario_has_action(const dol_System *run, chaos_scenarios_ChaosAction_acti
     return false;
 }
 
+/* Path selection is costly, so it runs only for the actions that need it. */
+static uint32_t networks_for(const dol_System *run)
+{
+    if (scenario_has_action(run, chaos_scenarios_ChaosAction_action_type_FailPath))
+        return 2;
+    return scenario_has_action(run, chaos_scenarios_ChaosAction_action_type_ChangeAddress);
+}
+
 static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
                     const scenario_Options *options)
 {
@@ -324,6 +332,10 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         run->ctx ? scenario_new_system(run->ctx, scenario, seed, options->without, &cluster) : NULL;
     if (!run->system) {
         enr_error("cannot start the scenario");
+        return false;
+    }
+    if (scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ForkLog)) {
+        enr_error("ForkLog needs --real, because the simulator has no signed logs");
         return false;
     }
     sim_Config config = {
@@ -338,8 +350,7 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 1000, .twice = 1000},
         .skew = 200,
         .drift = 50,
-        .networks =
-            scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ChangeAddress),
+        .networks = networks_for(run->system),
         .no_consensus = options->no_consensus};
     sim_Listener listener = {.user = run, .leader = on_leader, .fault = on_fault};
     char *why;

@@ -53,6 +53,7 @@ typedef enum enr_FaultKind {
     ENR_PARTITION,
     ENR_PARTITION_IN,
     ENR_PARTITION_OUT,
+    ENR_FAIL_PATH,
     ENR_HOSTILE
 } enr_FaultKind;
 
@@ -74,5 +75,13 @@ bool enr_fault_has_targets(sim_World *world, const enr_Fault *fault);
    count. `nodes` must have space for every node of the network. */
 uint32_t enr_pick_fault_targets(sim_World *world, const enr_Fault *fault, sim_Random *random,
                                 uint32_t *nodes);
+
+enum { ENR_MAX_TOPOLOGY_NODES = 100 };
+
+/* Parses NODES@MS and links these nodes in a sim_Config.topology of `count` nodes. Returns an exit
+   status, after reporting any error. */
+int enr_add_network(const char *text, uint32_t count, sim_Time *latencies);
+/* Prints how the pairs of live nodes reach each other. Requires sim_Config.networks. */
+void enr_print_paths(sim_World *world);
 
 #endif

@@ -167,6 +167,19 @@ void enr_print_findings(const JsonValue *response)
     }
 }
 
+static void print_route(const JsonValue *status, const JsonValue *route)
+{
+    char name[LABEL_BYTES];
+    if (!route->len)
+        return;
+    fputs("  Best chain of direct paths: this node", stdout);
+    for (uint32_t i = 0; i < route->len; i++)
+        printf(" -> %s", label(status, route->items[i].text, LABEL_BYTES - 1, name));
+    putchar('\n');
+    if (route->len > 2)
+        puts("  Traffic takes at most one relay, so connect two nodes of this chain directly.");
+}
+
 static void print_diagnosis(const JsonValue *status, const JsonValue *diagnosis)
 {
     char name[LABEL_BYTES], via[LABEL_BYTES], rtt[40] = "";
@@ -188,6 +201,7 @@ static void print_diagnosis(const JsonValue *status, const JsonValue *diagnosis)
         log_print_line("  - %s", client_string(&findings->items[i], "problem"));
         log_print_line("    %s", client_string(&findings->items[i], "remedy"));
     }
+    print_route(status, client_array(diagnosis, "route"));
 }
 
 static void print_report(const JsonValue *status, const JsonValue *report)

@@ -35,6 +35,8 @@ static const char usage[] =
     "      --spirit N          have the last node schedule a Spirit every N seconds\n"
     "      --price N           charge N credits for 1,000 tokens or 10^9 fuel (default: 0)\n"
     "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
+    "      --network NODES@MS  link nodes such as n00,n01 with this latency; if the option is\n"
+    "                          used, only nodes that share a network have a direct path\n"
     "      --history FILE      make payments and reads instead of purchases, and record them for\n"
     "                          a linearizability checker\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
@@ -56,6 +58,7 @@ static const char usage[] =
     "      --partition F       partition the nodes from the rest of the network\n"
     "      --partition-in F    drop only the traffic to the nodes\n"
     "      --partition-out F   drop only the traffic from the nodes\n"
+    "      --fail-path F       give all machines two networks, and take the first from these\n"
     "      --hostile F         have the nodes send arbitrary messages, then revoke them\n"
     "\n"
     "TARGET is a node name such as n07, a role (nexus, leaf or poteau-mitan), a number of nodes\n"
@@ -70,6 +73,7 @@ static const char usage[] =
 
 enum {
     MAX_FAULTS = 64,
+    MAX_NETWORKS = 64,
     YEAR_S = 365 * 86400,
     STEP_US = 100 * SIM_MS,
     PERCENT = 10000 /* parts per million */
@@ -103,6 +107,7 @@ static const struct {
                           "unable to receive from the others", 0},
     [ENR_PARTITION_OUT] = {"partition-out", KIND(PartitionNetwork), SIM_OUTGOING,
                            "unable to send to the others", 0},
+    [ENR_FAIL_PATH] = {"fail-path", KIND(FailPath), 0, "cut off from the first network", 0},
     [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
@@ -112,6 +117,8 @@ typedef struct Options {
     const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
+    const char *networks[MAX_NETWORKS];
+    uint32_t network_count;
 } Options;
 
 /* Tracks how long the network takes to detect a killed node and, for a leader, to replace it. */
@@ -142,6 +149,42 @@ static int add_fault(Options *o, enr_FaultKind kind, const char *text)
     if (!enr_read_fault(kind, text, &o->faults[o->fault_count++], &help))
         return enr_error("invalid fault '--%s %s': expected %s", kinds[kind].option, text, help);
     return ENR_EXIT_OK;
+}
+
+static int add_network(Options *o, const char *text)
+{
+    if (o->network_count == MAX_NETWORKS)
+        return enr_error("at most %d networks are supported", MAX_NETWORKS);
+    o->networks[o->network_count++] = text;
+    return ENR_EXIT_OK;
+}
+
+/* Sets *topology, which the caller frees, if there are --network options. */
+static int read_topology(const Options *o, sim_Time **topology)
+{
+    int code = ENR_EXIT_OK;
+    if (!o->network_count)
+        return code;
+    if (o->nodes > ENR_MAX_TOPOLOGY_NODES)
+        return enr_error("--network supports at most %d nodes", ENR_MAX_TOPOLOGY_NODES);
+    *topology = calloc(o->nodes * o->nodes, sizeof **topology);
+    if (!*topology)
+        return enr_error("out of memory");
+    for (uint32_t i = 0; !code && i < o->network_count; i++)
+        code = enr_add_network(o->networks[i], (uint32_t)o->nodes, *topology);
+    return code;
+}
+
+/* Returns sim_Config.networks. */
+static uint32_t networks_for(const Options *o)
+{
+    uint32_t networks = o->network_count > 0;
+    for (uint32_t i = 0; i < o->fault_count; i++) {
+        if (o->faults[i].kind == ENR_FAIL_PATH)
+            return 2;
+        networks |= o->faults[i].kind == ENR_CHANGE_ADDRESS;
+    }
+    return networks;
 }
 
 static int read_integer(const char *option, uint64_t max, uint64_t *value)
@@ -179,6 +222,8 @@ static int read_options(int argc, char **argv, Options *o)
         PARTITION,
         PARTITION_IN,
         PARTITION_OUT,
+        FAIL_PATH,
+        NETWORK,
         HOSTILE,
         NO_CONSENSUS,
         COST,
@@ -204,6 +249,8 @@ static int read_options(int argc, char **argv, Options *o)
         {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
         {"partition-in", required_argument, NULL, PARTITION_IN},
         {"partition-out", required_argument, NULL, PARTITION_OUT},
+        {"fail-path", required_argument, NULL, FAIL_PATH},
+        {"network", required_argument, NULL, NETWORK},
         {"hostile", required_argument, NULL, HOSTILE},
         {"restore-image", required_argument, NULL, RESTORE_IMAGE},
         {"restore-copy", required_argument, NULL, RESTORE_COPY},
@@ -254,6 +301,8 @@ static int read_options(int argc, char **argv, Options *o)
         case PARTITION: code = add_fault(o, ENR_PARTITION, optarg); break;
         case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
         case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
+        case FAIL_PATH: code = add_fault(o, ENR_FAIL_PATH, optarg); break;
+        case NETWORK: code = add_network(o, optarg); break;
         case HOSTILE: code = add_fault(o, ENR_HOSTILE, optarg); break;
         case HOUSEHOLD: o->household = true; break;
         case DAYS: code = read_integer("days", 10000, &o->days); break;
@@ -406,6 +455,8 @@ static void heal(Simulation *run, const enr_Fault *fault)
     sim_heal(run->world, fault->number);
     if (kinds[fault->kind].kind == KIND(PartitionNetwork))
         trace(run, "the partition heals");
+    if (fault->kind == ENR_FAIL_PATH)
+        trace(run, "the first network works again");
     if (fault->kind == ENR_SUSPEND)
         trace(run, "the suspend ends");
     if (fault->kind == ENR_POWER_CUT)
@@ -524,6 +575,8 @@ static bool report(Simulation *run)
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
            counts->frames, counts->lost, counts->largest);
+    if (sim_config(world)->topology)
+        enr_print_paths(world);
     printf("refuted   %" PRIu64 " false %s\n", count_refutations(world),
            NODE_PLURAL(count_refutations(world), "suspicion"));
     print_refusals(world);
@@ -631,6 +684,11 @@ int cmd_sim(int argc, char **argv)
     }
     if (o->household)
         return run_household(o);
+    sim_Time *topology = NULL;
+    if ((code = read_topology(o, &topology)) != ENR_EXIT_OK) {
+        free(topology);
+        return code;
+    }
     sim_Config config = sim_default_config((uint32_t)o->nodes, (uint32_t)o->regions);
     config.seed = o->seed;
     config.trade_every = o->trade * SIM_SECOND;
@@ -640,8 +698,8 @@ int cmd_sim(int argc, char **argv)
     config.price = o->price;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.speed_spread = (uint32_t)o->speed_spread;
-    for (uint32_t i = 0; i < o->fault_count; i++)
-        config.networks |= o->faults[i].kind == ENR_CHANGE_ADDRESS;
+    config.networks = networks_for(o);
+    config.topology = topology;
     config.no_consensus = o->no_consensus;
     sim_Listener listener = {.user = &run, .leader = on_leader, .fault = on_fault};
     if (o->history) {
@@ -674,6 +732,7 @@ int cmd_sim(int argc, char **argv)
     free(nodes);
     free(run.failures);
     sim_free(world);
+    free(topology);
     history_clients_free(run.clients);
     return history_close(&run.history) ? code : ENR_EXIT_ERROR;
 }

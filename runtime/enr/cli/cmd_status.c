@@ -75,6 +75,15 @@ static void print_formats(const JsonValue *formats)
     puts(".");
 }
 
+static void print_entropy(const JsonValue *entropy)
+{
+    printf(
+        "  Its entropy, from 0 to 10, is %.1f (network), %.1f (compute), %.1f (storage) and %.1f "
+        "(temporal).\n",
+        atof(client_string(entropy, "network")), atof(client_string(entropy, "compute")),
+        atof(client_string(entropy, "storage")), atof(client_string(entropy, "temporal")));
+}
+
 static int print_status(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "node"),
@@ -106,6 +115,7 @@ static int print_status(const JsonValue *status)
            client_string(log, "bytes"), client_string(log, "applied"),
            client_u64(log, "applied") == 1 ? "entry is" : "entries are");
     print_formats(client_member(status, "formats"));
+    print_entropy(client_member(node_status, "entropy"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         log_print_line("  - %s", client_string(&events->items[i], "text"));
     print_gateway(status);
@@ -183,6 +193,20 @@ static bool contains_string(const JsonValue *array, const char *text)
     return false;
 }
 
+static void print_phase(const char *phase)
+{
+    static const char *const steps[][2] = {
+        {"CreditsFrozen", "its reservations have yet to expire"},
+        {"ReservationsReleased", "its leases have yet to expire"},
+        {"StateReclaimed", "it has yet to be replaced as a voter"},
+        {"TopologyUpdated",
+         "its credits go to the pool unless it returns within the escrow period"},
+        {"Complete", "its credits have gone to the pool"}};
+    for (size_t i = 0; i < DOL_COUNT(steps); i++)
+        if (!strcmp(phase, steps[i][0]))
+            printf("%31sphase %zu of %u: %s\n", "", i + 1, DOL_COUNT(steps), steps[i][1]);
+}
+
 /* Omits former members, whose gates never open again. */
 static int print_gates(const JsonValue *status)
 {
@@ -200,6 +224,7 @@ static int print_gates(const JsonValue *status)
                is_closed ? "gate closed: this node does not trade with it" : "",
                is_closed && is_isolated ? "; " : "",
                is_isolated ? "isolated: its credits are in escrow" : "");
+        print_phase(client_string(client_member(node_status, "phases"), id));
     }
     if (all_open)
         puts("All gates are open.");

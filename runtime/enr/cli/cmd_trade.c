@@ -209,6 +209,14 @@ static void print_orders(const JsonValue *status, const char *kind, const JsonVa
     }
 }
 
+static void print_quote(const JsonValue *quote)
+{
+    if (quote && quote->kind == JSON_OBJECT)
+        printf("  suggested prices: bid %s, ask %s\n",
+               client_string(client_member(quote, "bid"), "amount"),
+               client_string(client_member(quote, "ask"), "amount"));
+}
+
 static void print_order_books(const JsonValue *status, const JsonValue *markets)
 {
     for (uint32_t i = 0; i < markets->len; i++) {
@@ -218,6 +226,7 @@ static void print_order_books(const JsonValue *status, const JsonValue *markets)
         if (trades->len)
             printf(": the latest price was %s", amount_of(&trades->items[trades->len - 1]));
         putchar('\n');
+        print_quote(client_member(market, "quote"));
         print_orders(status, "bid", client_array(market, "bids"));
         print_orders(status, "ask", client_array(market, "asks"));
     }

@@ -6,6 +6,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_sim.c \
     runtime/enr/cli/commands.def \
     runtime/enr/cli/faults.c \
+    runtime/enr/cli/topology.c \
     runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
     runtime/enr/cli/main.c \
     runtime/enr/cli/user_module.c

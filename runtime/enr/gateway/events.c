@@ -59,6 +59,18 @@ static void count_output(Events *events, size_t bytes)
     events->chunk_bytes += bytes;
 }
 
+static void keep_latest(Events *events, Span text)
+{
+    char *latest = events->latest_output;
+    size_t added = text.len < LATEST_OUTPUT_BYTES ? text.len : LATEST_OUTPUT_BYTES;
+    size_t len = strlen(latest),
+           kept = len + added > LATEST_OUTPUT_BYTES ? LATEST_OUTPUT_BYTES - added : len;
+    memmove(latest, latest + len - kept, kept);
+    for (size_t i = text.len - added; i < text.len; i++)
+        latest[kept++] = text.text[i] & 0x80 ? ' ' : text.text[i];
+    latest[kept] = 0;
+}
+
 static void fail_with_event(Events *events, Span event)
 {
     events->failure = "it sent an error event";
@@ -82,6 +94,9 @@ static void read_delta(Events *events, Span delta, Span *text)
         } else if (!span_is(key, "role") && !span_is_empty(item)) {
             events->transcript.is_opaque = true;
             count_output(events, item.len);
+            if (span_is(key, "reasoning_content") || span_is(key, "reasoning") ||
+                span_is(key, "thinking"))
+                keep_latest(events, span_unquoted(item));
         }
     }
 }
@@ -91,6 +106,7 @@ static void read_text(Events *events, Span text)
     Transcript *transcript = &events->transcript;
     if (text.len)
         count_output(events, text.len);
+    keep_latest(events, text);
     transcript->is_opaque |= transcript->text.len + text.len > MAX_PREFILL_BYTES;
     if (!transcript->is_opaque)
         span_append(&transcript->text, text);
@@ -208,6 +224,7 @@ static bool read_ollama_line(Events *events, Span line)
     Span text = span_get(line, "response"), thinking = span_unquoted(span_get(line, "thinking"));
     read_delta(events, span_get(line, "message"), &text);
     read_text(events, span_unquoted(text));
+    keep_latest(events, thinking);
     if (thinking.len)
         count_output(events, thinking.len);
     if (!events->transcript.model.len)

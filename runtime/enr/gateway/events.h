@@ -11,6 +11,7 @@
 
 enum {
     MAX_EVENT_BYTES = 16 << 20,
+    LATEST_OUTPUT_BYTES = 256,
     MAX_PREFILL_BYTES = 1 << 20 /* a longer completion is not continued */
 };
 
@@ -54,6 +55,8 @@ typedef struct Events {
     Usage usage;
     uint64_t chunks, chunk_bytes; /* the events with output, and the size of that output */
     Transcript transcript;        /* of this stream alone */
+    /* The end of the reasoning and the text so far, with spaces for bytes that are not ASCII. */
+    char latest_output[LATEST_OUTPUT_BYTES + 1];
 
     /* private */
     node_Bytes pending, data;

@@ -584,6 +584,7 @@ typedef struct Recent {
 void status_remember(const Request *request);
 void status_handle_health(http_Request *http, void *user);
 void status_handle_status(http_Request *http, void *user);
+void status_handle_summary(http_Request *http, void *user);
 void status_handle_metrics(http_Request *http, void *user);
 /* Must be called inside dol_call. The result borrows strings from the gateway. */
 gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway);

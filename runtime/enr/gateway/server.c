@@ -242,6 +242,7 @@ static const http_Route routes[] = {
     {"HEAD", "/", false, handle_root},
     {"GET", "/health", false, status_handle_health},
     {"GET", "/status", true, status_handle_status},
+    {"GET", "/status.txt", true, status_handle_summary},
     {"GET", "/metrics", true, status_handle_metrics},
 };
 

@@ -67,13 +67,17 @@ static uint32_t in_flight(const Provider *provider)
     return own >= slots ? own : foreign >= slots - own ? slots : own + (uint32_t)foreign;
 }
 
-static const char *task_of(const Gateway *gateway, const Provider *provider)
+/* Adds what the provider is doing for a request. The task is the oldest request's model. */
+static void observe(dol_Context *ctx, const Request *request, const Attempt *attempt,
+                    gateway_presence_Activity *activity)
 {
-    for (const Request *request = gateway->first; request; request = request->next)
-        for (int i = 0; i < MAX_ATTEMPTS; i++)
-            if (request->attempts[i].provider == provider)
-                return request->body.model;
-    return "a request";
+    uint64_t trials = request->trials.len / sizeof(Trial);
+    if (!activity->task.some)
+        activity->task = (dol_Option_String){true, dol_str(request->body.model)};
+    if (trials > activity->retries + 1)
+        activity->retries = trials - 1;
+    activity->contradiction |=
+        gateway_presence_corrects_itself(ctx, dol_str(attempt->events.latest_output));
 }
 
 static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gateway,
@@ -83,9 +87,11 @@ static gateway_presence_Member member_of(dol_Context *ctx, const Gateway *gatewa
     gateway_presence_Member member = {.name = dol_str(provider->name),
                                       .healthy = provider->seen.healthy};
     gateway_presence_Activity activity = {
-        .queue = busy,
-        .busy = {.some = true, .value = busy * UINT64_C(1000000) / slots},
-        .task = {.some = true, .value = dol_str(task_of(gateway, provider))}};
+        .queue = busy, .busy = {.some = true, .value = busy * UINT64_C(1000000) / slots}};
+    for (const Request *request = gateway->first; request; request = request->next)
+        for (int i = 0; i < MAX_ATTEMPTS; i++)
+            if (request->attempts[i].provider == provider)
+                observe(ctx, request, &request->attempts[i], &activity);
     member.mind.some = busy != 0;
     if (busy)
         member.mind.value = gateway_presence_cognitive_load(ctx, &activity);
@@ -231,20 +237,24 @@ gateway_status_GatewayStatus status_of(dol_Context *ctx, const Gateway *gateway)
     gateway_presence_Fleet fleet =
         gateway_presence_fleet(ctx, (dol_List_gateway_presence_Member){members, count, 0});
     dol_Option_String outage = gateway_status_outage(ctx, providers);
-    return (gateway_status_GatewayStatus){.status = outage.some ? dol_str("offline") : fleet.status,
-                                          .message = outage.some ? outage.value : fleet.message,
-                                          .providers = providers,
-                                          .waiting = queued_requests(ctx, gateway),
-                                          .url = dol_str(gateway->url),
-                                          .needs_key = clients_need_keys(gateway, NULL),
-                                          .models = model_statuses(ctx, gateway),
-                                          .recent = recent_requests(ctx, gateway)};
+    return (gateway_status_GatewayStatus){
+        .status = outage.some ? dol_str("offline") : fleet.status,
+        .message = outage.some ? outage.value : fleet.message,
+        .summary = outage.some ? outage.value
+                               : gateway_presence_render(ctx, dol_str("Model servers"), &fleet),
+        .providers = providers,
+        .waiting = queued_requests(ctx, gateway),
+        .url = dol_str(gateway->url),
+        .needs_key = clients_need_keys(gateway, NULL),
+        .models = model_statuses(ctx, gateway),
+        .recent = recent_requests(ctx, gateway)};
 }
 
 typedef struct StatusCall {
     const Gateway *gateway;
     http_Request *http;
     Client *client;
+    bool is_text;
 } StatusCall;
 
 static void respond_with_status(dol_Context *ctx, void *data)
@@ -252,6 +262,11 @@ static void respond_with_status(dol_Context *ctx, void *data)
     const StatusCall *call = data;
     const Gateway *gateway = call->gateway;
     gateway_status_GatewayStatus status = status_of(ctx, gateway);
+    if (call->is_text) {
+        dol_String text = dol_string_concat(ctx, status.summary, dol_str("\n"));
+        http_respond(call->http, 200, "text/plain; charset=utf-8", text.data, text.len);
+        return;
+    }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < status.recent.len; i++) /* a client sees only its own requests */
         if (!strcmp(gateway->recent[(gateway->recent_count - 1 - i) % RECENT_REQUESTS].identity,
@@ -273,15 +288,24 @@ static bool may_monitor(const Gateway *gateway, http_Request *http, Client **cli
     return ok;
 }
 
-void status_handle_status(http_Request *http, void *user)
+static void handle_status(http_Request *http, Gateway *gateway, bool is_text)
 {
-    Gateway *gateway = user;
-    StatusCall call = {.gateway = gateway, .http = http};
+    StatusCall call = {.gateway = gateway, .http = http, .is_text = is_text};
     dol_context_reset(gateway->rules);
     if (may_monitor(gateway, http, &call.client) &&
         !dol_call(gateway->rules, NULL, respond_with_status, &call))
         http_fail(http, 500, "internal_error", "cannot compute the gateway's status");
     client_free(call.client);
+}
+
+void status_handle_status(http_Request *http, void *user)
+{
+    handle_status(http, user, false);
+}
+
+void status_handle_summary(http_Request *http, void *user)
+{
+    handle_status(http, user, true);
 }
 
 /* ---- GET /metrics ---- */

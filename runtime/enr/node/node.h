@@ -266,6 +266,8 @@ bool node_raft_transfer_leader(node_Node *node);
 uint64_t node_raft_due(const node_Node *node);    /* when node_raft_work must next be called */
 uint64_t node_raft_age_ms(const node_Node *node); /* see core_voter_age_ms */
 
+enum { NODE_MAX_LOG_ENTRIES = 4096 }; /* see core_VoterDriver.max_entries */
+
 typedef struct node_RaftStatus {
     bool votes, leads;
     uint64_t term, committed, applied, entries, log_bytes, records;

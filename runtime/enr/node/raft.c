@@ -412,7 +412,7 @@ static bool join_group(node_Node *node)
                                             .send = send_message,
                                             .tag = tag,
                                             .restart = on_restart,
-                                            .max_entries = 4096,
+                                            .max_entries = NODE_MAX_LOG_ENTRIES,
                                             .max_bytes = 16 << 20,
                                             .kept_entries = 256};
     node_Raft *raft = node->raft;

@@ -146,6 +146,39 @@ double node_free_bandwidth(node_Resources *resources, const char *directory, uin
     return least;
 }
 
+/* ---- this process ---- */
+
+static uint64_t nanoseconds(uv_timeval_t time)
+{
+    return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_usec * 1000;
+}
+
+static void measure_process(node_Resources *resources, uint64_t now_ms)
+{
+    uv_rusage_t used;
+    size_t resident;
+    if (uv_getrusage(&used) || uv_resident_set_memory(&resident))
+        return;
+    const node_entropy_ProcessUsage before = resources->totals;
+    const node_entropy_ProcessUsage now = {.interval_ms = now_ms,
+                                           .cpu_ns = nanoseconds(used.ru_utime) +
+                                                     nanoseconds(used.ru_stime),
+                                           .waits = used.ru_nvcsw,
+                                           .preemptions = used.ru_nivcsw,
+                                           .minor_faults = used.ru_minflt,
+                                           .major_faults = used.ru_majflt};
+    resources->totals = now;
+    if (before.interval_ms) /* the cost of starting is not typical */
+        resources->process =
+            (node_entropy_ProcessUsage){.interval_ms = now.interval_ms - before.interval_ms,
+                                        .cpu_ns = now.cpu_ns - before.cpu_ns,
+                                        .waits = now.waits - before.waits,
+                                        .preemptions = now.preemptions - before.preemptions,
+                                        .minor_faults = now.minor_faults - before.minor_faults,
+                                        .major_faults = now.major_faults - before.major_faults};
+    resources->process.resident_bytes = resident;
+}
+
 enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
                                        const char *directory)
 {
@@ -159,5 +192,6 @@ enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loo
     if (statvfs(directory, &disk) == 0)
         gradient.storage_available = fraction((double)disk.f_bavail, (double)disk.f_blocks);
     gradient.memory_available = free_memory();
+    measure_process(resources, uv_now(loop));
     return gradient;
 }

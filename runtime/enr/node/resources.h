@@ -22,10 +22,12 @@ typedef struct node_Resources {
     bool is_querying;
     uint64_t next_query_ms;
     double nvidia, queried;
+    node_entropy_ProcessUsage totals;  /* since the process started */
+    node_entropy_ProcessUsage process; /* between the latest two measurements */
 } node_Resources;
 
 /* Returns the free fractions of all resources. Disk space is measured on the file system that
-   contains `directory`. The caller fills in the credit balance. */
+   contains `directory`. The caller fills in the credit balance. Also updates resources->process. */
 enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
                                        const char *directory);
 

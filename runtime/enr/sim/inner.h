@@ -306,6 +306,8 @@ void sim_post(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_N
               dol_String bytes);
 bool sim_reaches(const sim_Node *a, const sim_Node *b); /* in both directions */
 sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to);
+/* Returns the pair's element of sim_Config.topology. */
+sim_Time sim_direct_latency(const sim_World *world, const sim_Node *from, const sim_Node *to);
 
 /* Finds the initial voters of a region, as reported by one of its nodes, and returns their
    count. */

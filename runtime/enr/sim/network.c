@@ -21,10 +21,33 @@ static bool happens(sim_World *world, uint64_t parts)
     return parts && sim_below(&world->network, MILLION) < parts;
 }
 
+sim_Time sim_direct_latency(const sim_World *world, const sim_Node *from, const sim_Node *to)
+{
+    assert(world->plan.topology);
+    return world->plan.topology[(size_t)from->index * world->count + to->index];
+}
+
+/* A pair without a direct path gets the latency of its best relay, whichever one it uses. */
+static sim_Time base_latency(const sim_World *world, const sim_Node *from, const sim_Node *to)
+{
+    if (!world->plan.topology)
+        return world->plan.link.latency;
+    sim_Time best = sim_direct_latency(world, from, to);
+    if (best)
+        return best;
+    for (const sim_Node *via = world->nodes; via < world->nodes + world->count; via++) {
+        sim_Time first = sim_direct_latency(world, from, via),
+                 second = sim_direct_latency(world, via, to);
+        if (first && second && (!best || first + second < best))
+            best = first + second;
+    }
+    return best;
+}
+
 sim_Time sim_travel(sim_World *world, const sim_Node *from, const sim_Node *to)
 {
     const sim_Link *link = &world->plan.link;
-    sim_Time time = link->latency + sim_below(&world->network, link->jitter + 1);
+    sim_Time time = base_latency(world, from, to) + sim_below(&world->network, link->jitter + 1);
     sim_Fault *latency = sim_suffers(world, KIND(AddLatency), from, to);
     sim_Fault *full = sim_suffers(world, KIND(SaturateBandwidth), from, to);
     sim_Fault *slow = from->faults[KIND(DelayResponses)]

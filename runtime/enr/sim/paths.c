@@ -95,6 +95,19 @@ static Route route_of(sim_World *world, const paths_candidate_Path *path)
 
 /* ---- the networks ---- */
 
+/* Returns the fault that has taken the first network from one of the nodes, or NULL. */
+static sim_Fault *path_failure(const sim_World *world, const sim_Node *from, const sim_Node *to)
+{
+    return sim_suffers(world, chaos_scenarios_ChaosAction_action_type_FailPath, from, to);
+}
+
+static bool share_network(const sim_World *world, const sim_Node *from, const sim_Node *to,
+                          uint32_t network)
+{
+    return (!world->plan.topology || sim_direct_latency(world, from, to)) &&
+           (network || !path_failure(world, from, to));
+}
+
 /* Whether a route delivers TCP segments, if `protocol` is SIM_CUT_TCP, or else UDP datagrams. A
    relay forwards both on its own direct connections. */
 static bool carries(const sim_World *world, const sim_Node *from, const sim_Node *to, Route route,
@@ -102,7 +115,8 @@ static bool carries(const sim_World *world, const sim_Node *from, const sim_Node
 {
     const sim_Pair *pair = pair_of(world, from, to);
     if (route.kind == DIRECT)
-        return route.address == to->address && !(pair->cuts[route.index] & protocol) &&
+        return route.address == to->address && share_network(world, from, to, route.index) &&
+               !(pair->cuts[route.index] & protocol) &&
                (protocol == SIM_CUT_UDP ||
                 !(pair_of(world, to, from)->cuts[route.index] & SIM_CUT_TCP));
     if (route.kind == STREAM)
@@ -168,6 +182,8 @@ bool sim_route(sim_World *world, sim_Kind kind, const sim_Node *from, const sim_
     }
     bool is_carried = carries(
         world, from, to, kind == SIM_GROUP ? (Route){.kind = STREAM} : pair->active, SIM_CUT_UDP);
+    if (!is_carried && path_failure(world, from, to))
+        path_failure(world, from, to)->effects++;
     if (!is_carried && !pair->is_unanswered) {
         pair->is_unanswered = true;
         schedule(world, SIM_SECOND, from, to, (Packet){.type = UNANSWERED});

@@ -53,6 +53,10 @@ typedef struct sim_Config {
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */
     uint32_t networks;
+    /* The latency from node A to node B at [A * number of nodes + B], or 0 if they have no direct
+       path. NULL gives all pairs `link.latency`. It requires `networks`, and must outlive the
+       world. */
+    const sim_Time *topology;
     /* See `recovered` in specs/node/options.dol. The map must outlive the world. */
     dol_Map_enr_types_NodeId_enr_core_Credits recovered;
 } sim_Config;

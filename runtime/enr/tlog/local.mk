@@ -40,7 +40,8 @@ tests_runtime_enr_tlog_write_example_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_tlog_write_example_LDADD = $(node_libs)
 enr_objects += $(tests_runtime_enr_tlog_write_example_OBJECTS)
 test_helpers += tests/runtime/enr/tlog/append_note
-tests_runtime_enr_tlog_append_note_SOURCES = tests/runtime/enr/tlog/append_note.c
+tests_runtime_enr_tlog_append_note_SOURCES = tests/runtime/enr/tlog/append_note.c \
+    runtime/enr/chaos/forge.c
 tests_runtime_enr_tlog_append_note_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_tlog_append_note_LDADD = $(node_libs)
 enr_objects += $(tests_runtime_enr_tlog_append_note_OBJECTS)

@@ -84,6 +84,45 @@ def fails_over_to_another_provider(gateway, dead, fine):
     assert dead.seen and len(fine.seen) == 6
 
 
+def thinks_aloud(handler, request):
+    """Streams the request's `thoughts` as reasoning, and then waits for the end of the test."""
+    handler.begin_stream()
+    for thought in request["thoughts"]:
+        chunk = {"id": "c1", "choices": [{"index": 0, "delta": {"reasoning_content": thought}}]}
+        handler.chunk(b"data: " + json.dumps(chunk).encode() + b"\n\n")
+    handler.server.stub.ending.wait(60)
+
+
+def status_while(gateway, thoughts):
+    """Returns the JSON and the text of the status after the thoughts have passed the gateway."""
+    connection = http.client.HTTPConnection("127.0.0.1", gateway.port, timeout=60)
+    connection.request("POST", CHAT, json.dumps(chat(stream=True, thoughts=thoughts)))
+    response = connection.getresponse()
+    for _ in thoughts:
+        assert response.readline().startswith(b"data: ") and response.readline()
+    texts = [ask(gateway, None, path, "GET")[1].decode() for path in ("/status", "/status.txt")]
+    connection.close()
+    return json.loads(texts[0]), texts[1]
+
+
+@setting(("a", thinks_aloud, {}))
+def the_status_shows_a_model_that_corrects_itself(gateway, _):
+    # The retraction is long past.
+    status, box = status_while(gateway, ["But wait", "x" * 300])
+    assert "Grappling" not in status["providers"][0]["presence"] + box, status
+    assert box.startswith("┌") and box.endswith("┘\n") and status["message"] in box, box
+    status, box = status_while(gateway, ["x" * 300, "So it is 5. But", " wait", ", it is even."])
+    assert status["providers"][0]["presence"] == "Grappling with contradiction in m", status
+    assert "a: Grappling with contradiction in m" in box and "[█████████░]" in box, box
+
+
+@setting(*[(f"wrong{i}", stub.wrong, {}) for i in range(3)],
+         ("last", thinks_aloud, {"toml": ["priority = 1"]}))
+def the_status_shows_a_request_that_was_retried_three_times(gateway, *_):
+    status, _ = status_while(gateway, ["So"])
+    assert status["providers"][3]["presence"] == "Deep recursive thinking: m", status
+
+
 @setting(("half", stub.dies_in_the_middle, {}),
          ("fine", stub.fine, {"toml": ["priority = 1"]}))
 def a_truncated_response_is_retried(gateway, half, fine):

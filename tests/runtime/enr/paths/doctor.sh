@@ -34,6 +34,8 @@ verdict "enr doctor on the blocking machine names that machine" $?
 drop 3 input 'ip saddr 10.0.0.2'
 eventually path_is 2 2 3 '.path == "Relay"' && pay_each_other 2 3
 verdict "a running pair moves to a relay" $?
+eventually doctor_says 2 3 0 'Best chain of direct paths: this node -> [^ ]* -> [^ ]*$'
+verdict "enr doctor finds the route through the third node" $?
 on 3 nft flush ruleset
 eventually doctor_says 2 3 0 'direct at' && eventually path_is 3 3 2 '.path == "Udp"'
 verdict "the pair returns to the direct path" $?

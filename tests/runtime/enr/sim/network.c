@@ -599,6 +599,52 @@ static void test_return(void **state)
     sim_free(world);
 }
 
+/* Reports go up from the leaves to their region's voters, and aggregates on to the other hubs. */
+static void test_gradients_follow_the_hierarchy(void **state)
+{
+    (void)state;
+    sim_World *world = begin(1, 0);
+    uint32_t leaves = 0;
+    sim_run(world, 45 * SIM_SECOND);
+    for (uint32_t i = 0; i < NODES; i++) {
+        const sim_Node *node = sim_node(world, i);
+        const node_node_Node *core = core_state(node->mesh);
+        const economy_gradients_Gradients *known = &core->economy.gradients;
+        uint32_t neighbours = 0;
+        for (uint32_t k = 0; k < NODES; k++)
+            neighbours += sim_node(world, k)->region == node->region;
+        if (node == nexus_of(world, node->region)) {
+            assert_int_equal(known->reports.len, neighbours);
+            assert_true(known->claimed.len >= 2);
+        } else if (core->mesh.record.role == enr_types_NodeRole_PoteauMitan) {
+            assert_int_equal(known->claimed.len, 3);
+        } else if (!core->ledger.replica.some) {
+            assert_int_equal(known->reports.len + known->claimed.len, 0);
+            leaves++;
+        }
+    }
+    assert_true(leaves > 0);
+    sim_free(world);
+}
+
+/* The last phase takes 30 days; tests/specs/ledger/revival.dol covers it. */
+static void test_decomposition(void **state)
+{
+    (void)state;
+    sim_Config plan = sim_default_config(8, 1);
+    plan.pay_every = 0;
+    sim_World *world = begin_with(plan);
+    node_status_NodeStatus node_status;
+    sim_run(world, 30 * SIM_SECOND);
+    sim_kill(world, nexus_of(world, 0));
+    sim_run(world, 120 * SIM_SECOND);
+    assert_true(core_status(nexus_of(world, 0)->mesh, &node_status));
+    assert_int_equal(node_status.phases.len, 1);
+    assert_int_equal(node_status.phases.entries[0].value,
+                     enr_revival_DecompositionState_phase_TopologyUpdated);
+    sim_free(world);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
@@ -610,6 +656,8 @@ int main(int argc, char **argv)
         cmocka_unit_test(test_order_survives),
         cmocka_unit_test(test_pause),
         cmocka_unit_test(test_return),
+        cmocka_unit_test(test_decomposition),
+        cmocka_unit_test(test_gradients_follow_the_hierarchy),
         cmocka_unit_test(test_forged_claim),
         cmocka_unit_test(test_insistence),
         cmocka_unit_test(test_forged_transfer),

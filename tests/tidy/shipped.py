@@ -1,0 +1,83 @@
+"""Finds the modules of specs/ that enr does not use.
+usage: shipped.py GENERATED.c, in the top folder
+
+GENERATED.c is the C code that dolc has generated for enr. The roots are the names that the C files
+of runtime/enr/ mention. A module is used if a root leads to one of its functions or
+constraints, so an import or an entry in enr_modules is not enough. A module without functions is used
+if a root leads to one of its types or constants."""
+import pathlib
+import re
+import sys
+
+NOISE = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
+WORD = re.compile(r"[A-Za-z_]\w*")
+# A definition starts in the first column, and its other lines are indented or start with a brace.
+DEFINITION = re.compile(r"^[A-Za-z_].*(?:\n(?:[ {}].*|\w+:.*|(?=\n )))*", re.M)
+DEFINED = re.compile(r"^typedef[^{]*\{.*\} (\w+);|^[^=;{(]*?(\w+)(?:\[\d*\])? ?[(=]", re.S)
+FUNCTION = re.compile(r"^\s*(?:(?:private|atomic|effect) )*(?:fun|provides|is) (\w+)", re.M)
+DECLARATION = re.compile(r"^(?:private )?(?:gene|const|system) (\w+)", re.M)
+# The table of all functions, through which dol_invoke calls one of them.
+FUNCTION_TABLE = "node_node_functions"
+# A program of its own, which is installed for `dolc run`. What it calls does not count as used.
+DEMONSTRATION = pathlib.Path("specs/demo.dol")
+
+
+def code_of(path):
+    return NOISE.sub(" ", path.read_text(encoding="utf-8"))
+
+
+def references(generated):
+    """Maps each function, type and variable of the generated code to the names that it mentions."""
+    graph = {}
+    for text in DEFINITION.findall(code_of(generated.with_suffix(".h")) + code_of(generated)):
+        match = DEFINED.match(text)
+        if match and FUNCTION_TABLE != match[2]:
+            name = match[1] or match[2]
+            graph.setdefault(name, set()).update(WORD.findall(text))
+            if FUNCTION_TABLE in graph[name]:
+                graph[name].add(name.removesuffix("_call"))
+    return graph
+
+
+def roots(graph):
+    """Includes the names that macros build for each subsystem and layer."""
+    code = " ".join(code_of(path) for path in pathlib.Path("runtime/enr").rglob("*.[ch]"))
+    channels = re.findall(r"\b(?:SUBSYSTEM|LAYER)\((\w+),",
+                          code + code_of(pathlib.Path("runtime/enr/core/subsystems.def")))
+    names = set(WORD.findall(code))
+    for pasted in set(re.findall(r"\b\w+(?:##\w+)+", code)):
+        names.update(re.sub(r"(?:^|##)(?:name|layer|subsystem)##", channel, pasted) for channel in channels)
+    return names
+
+
+def reachable(graph, start):
+    found, pending = set(start), list(start)
+    while pending:
+        new = graph.get(pending.pop(), set()) - found
+        found |= new
+        pending += new
+    return found
+
+
+def is_used(path, names):
+    source = path.read_text(encoding="utf-8")
+    prefix = "_".join(path.relative_to("specs").with_suffix("").parts) + "_"
+    own = {name.removeprefix(prefix) for name in names if name.startswith(prefix)}
+    functions, declarations = FUNCTION.findall(source), DECLARATION.findall(source)
+    if functions and re.search(r"^\s+constraint \w+ \{", source, re.M):
+        functions.append("check")  # the generated function that tests a gene's constraints
+    if functions:
+        return any(owner + function in own for function in functions
+                   for owner in [""] + [name + "_" for name in declarations])
+    return any(name in own or name + "_type" in own for name in declarations)
+
+
+def main():
+    graph = references(pathlib.Path(sys.argv[1]))
+    names = reachable(graph, roots(graph))
+    for path in sorted(pathlib.Path("specs").rglob("*.dol")):
+        if path != DEMONSTRATION and not is_used(path, names):
+            print(f"{path}: enr does not use this module; call it, or move it out of specs/")
+
+
+main()
