@@ -65,7 +65,7 @@ def is_used(path, names):
     own = {name.removeprefix(prefix) for name in names if name.startswith(prefix)}
     functions, declarations = FUNCTION.findall(source), DECLARATION.findall(source)
     if functions and re.search(r"^\s+constraint \w+ \{", source, re.M):
-        functions.append("check")  # the generated function that tests a gene's constraints
+        functions.append("type")  # a gene's descriptor, through which C checks its constraints
     if functions:
         return any(owner + function in own for function in functions
                    for owner in [""] + [name + "_" for name in declarations])
