@@ -40,6 +40,7 @@ C_LAYERS = {
     "recovery": DAEMON + " node",
     "paths": DAEMON + " node",
     "scheduler": DAEMON + " node",
+    "jobs": DAEMON + " node scheduler",
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
@@ -60,6 +61,7 @@ DOL_LAYERS = {
     "federation": "enr mesh keys",
     "files": "enr mesh keys",
     "gateway": "enr mesh scheduler",
+    "jobs": "enr mesh ledger economy scheduler",
     "memory": "trust",
     "spirits": "enr mesh economy gateway memory",
 }

@@ -49,7 +49,8 @@ void api_read(node_Api *api, http_Request *request, dol_Option_enr_types_RegionI
 
 void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
 {
-    node_Api *api = ((node_Node *)user)->api;
+    const node_Node *node = user;
+    node_Api *api = node->api;
     const api_Read *read = api ? take_read(api, request) : NULL;
     if (read && result->tag == ledger_queries_ReadResult_Read)
         read->respond(api, read->request, &result->as.Read);
@@ -58,6 +59,8 @@ void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult
                   "cannot read the ledger of region %" PRIu64
                   ": its leader or a majority of its voters is unreachable; try again later",
                   result->as.Unavailable.value);
+    else if (node->reader.on_result)
+        node->reader.on_result(node->reader.user, request, result);
 }
 
 void api_abandon_reads(node_Api *api)

@@ -21,6 +21,7 @@ enr_SOURCES += \
     runtime/enr/cli/file.c runtime/enr/cli/file.h \
     runtime/enr/cli/file_import.h runtime/enr/cli/file_ollama.c runtime/enr/cli/file_url.c \
     runtime/enr/cli/progress.c runtime/enr/cli/progress.h \
+    runtime/enr/cli/cmd_job.c \
     runtime/enr/cli/cmd_key.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \

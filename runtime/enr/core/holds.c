@@ -70,6 +70,12 @@ core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
     return hold;
 }
 
+enr_types_ReservationId core_hold_reservation(const core_Hold *hold)
+{
+    assert(hold->state == HELD);
+    return hold->reservation;
+}
+
 void core_hold_set_price(core_Hold *hold, const char *model, uint64_t price_per_1k_tokens)
 {
     assert(!hold->model.len);

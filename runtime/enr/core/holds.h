@@ -42,6 +42,8 @@ typedef struct core_Holds {
 /* `payee` is a node id. The owner must close the result. */
 core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
                           core_HoldHandler *handler, void *owner);
+/* Valid from CORE_HOLD_RESERVED on. */
+enr_types_ReservationId core_hold_reservation(const core_Hold *hold);
 /* Makes the hold report its payment to the price oracle, once that payment is settled. */
 void core_hold_set_price(core_Hold *hold, const char *model, uint64_t price_per_1k_tokens);
 /* Pays `credits`, releases the rest, and ends the owner's use of the hold. */

@@ -146,6 +146,11 @@ typedef struct node_Node {
     const node_Peer *grantee; /* whose grant is being paid, or NULL; see node/grants.h */
     bool has_no_grants;
     uint64_t requests;
+    /* Receives the results of the ledger reads that no HTTP request waits for, as an effect. */
+    struct {
+        void (*on_result)(void *user, uint64_t request, const ledger_queries_ReadResult *result);
+        void *user;
+    } reader;
     node_Counts counts;
     node_Resources resources;
     node_Event events[NODE_EVENTS];

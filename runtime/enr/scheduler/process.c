@@ -1,11 +1,14 @@
 #include "enr/scheduler/process.h"
 
+#include "enr/common/bytes.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -21,6 +24,29 @@ typedef struct Failure {
     const char *sandbox_step; /* a literal, so valid in the parent too; NULL if exec has failed */
     int error;
 } Failure;
+
+static char *string_at(dol_List_String list, uint32_t i)
+{
+    const dol_String *item = dol_get((dol_List){list.data, list.len, list.cap}, i, sizeof *item);
+    return memcpy(node_alloc(item->len + 1, 1), item->data, item->len);
+}
+
+char **scheduler_argv_new(dol_List_String command, dol_List_String arguments)
+{
+    char **argv = node_alloc(command.len + arguments.len + 1, sizeof *argv);
+    for (uint32_t i = 0; i < command.len; i++)
+        argv[i] = string_at(command, i);
+    for (uint32_t i = 0; i < arguments.len; i++)
+        argv[command.len + i] = string_at(arguments, i);
+    return argv;
+}
+
+void scheduler_argv_free(char **argv)
+{
+    for (char **at = argv; at && *at; at++)
+        free(*at);
+    free(argv);
+}
 
 /* Libraries and the node's own parent leave descriptors open that may refer to private files. */
 static void close_descriptors_on_exec(void)

@@ -6,6 +6,10 @@
 
 #include <sys/types.h>
 
+/* Returns a NULL-terminated copy of `command` followed by `arguments`. */
+char **scheduler_argv_new(dol_List_String command, dol_List_String arguments);
+void scheduler_argv_free(char **argv); /* accepts NULL */
+
 /* Starts `command`, a NULL-terminated argument vector, inside the sandbox. The child inherits only
    standard output and standard error, and gets SIGTERM if this process dies. If the program cannot
    be run, returns 0 and stores the cause and the remedy in `error`. */

@@ -227,6 +227,15 @@ if has_memory:
 else:
     called.update(path for path in spec["paths"] if path.startswith("/v1/memory"))
 
+job = post("/v1/jobs/run", '{"name": "unlisted"}')["job"]["id"]
+until(lambda: call("GET", f"/v1/jobs/show?id={job}")[1]["job"]["state"] == "dead")
+check("the dead-letter list", [one["id"] for one in call("GET", "/v1/jobs?state=dead")[1]["jobs"]] == [job])
+expect("retry a job", post(f"/v1/jobs/retry?id={job}")["job"], state="queued")
+expect("cancel a job", post(f"/v1/jobs/cancel?id={job}")["job"], state="cancelled")
+fails(409, "job_not_dead", "dead-letter", "POST", f"/v1/jobs/retry?id={job}")
+fails(404, "unknown_job", "no job 99", "GET", "/v1/jobs/show?id=99")
+fails(400, "invalid_body", "arguments", "POST", "/v1/jobs/run", '{"name": "a", "arguments": ["\\u0000"]}')
+
 check("add a key", post("/v1/api-keys/add", '{"name": "anna", "caveats": ["models = m"]}')["key"].startswith("Ag"))
 states = [post(f"/v1/api-keys/{route}?client=anna")["keys"][0]["state"] for route in ("report", "block", "unblock")]
 check("block a key", states == ["reported", "blocked", "active"], states)

@@ -1,0 +1,137 @@
+/* The owner's reservations for priced jobs, and the worker's checks of them. */
+#include "enr/jobs/inner.h"
+
+typedef struct jobs_Payment {
+    struct jobs_Payment *next;
+    jobs_Jobs *jobs;
+    uint64_t job, credits;
+    char payee[NODE_ID + 1];
+    core_Hold *hold; /* NULL if it has failed */
+} Payment;
+
+typedef struct jobs_Check {
+    struct jobs_Check *next;
+    uint64_t request, ticket;
+} Check;
+
+/* ---- the owner ---- */
+
+static void on_hold_event(void *owner, core_HoldEvent event, const char *why);
+
+static void open_hold(Payment *payment)
+{
+    payment->hold = core_hold_open(&payment->jobs->node->holds, dol_str(payment->payee),
+                                   payment->credits, on_hold_event, payment);
+}
+
+static void on_hold_event(void *owner, core_HoldEvent event, const char *why)
+{
+    Payment *payment = owner;
+    jobs_subsystem_Call call = {
+        .tag = jobs_subsystem_Call_ReservationFailed,
+        .as.ReservationFailed = {payment->job, event == CORE_HOLD_UNAFFORDABLE, dol_str(why)}};
+    if (event == CORE_HOLD_RESERVED) {
+        call = (jobs_subsystem_Call){
+            .tag = jobs_subsystem_Call_Reserved,
+            .as.Reserved = {payment->job, core_hold_reservation(payment->hold)}};
+    } else {
+        core_hold_close(payment->hold, 0);
+        payment->hold = NULL;
+    }
+    if (event == CORE_HOLD_EXPIRING)
+        open_hold(payment);
+    else
+        node_submit(payment->jobs->node, CORE_CHANNEL_jobs, &call);
+}
+
+void jobs_reserve(jobs_Jobs *jobs, uint64_t job, dol_String payee, uint64_t credits)
+{
+    Payment *payment = node_alloc(1, sizeof *payment);
+    *payment = (Payment){.next = jobs->payments, .jobs = jobs, .job = job, .credits = credits};
+    snprintf(payment->payee, sizeof payment->payee, "%.*s", STRING(payee));
+    jobs->payments = payment;
+    open_hold(payment);
+}
+
+static void close_payment(Payment **at, uint64_t credits)
+{
+    Payment *payment = *at;
+    *at = payment->next;
+    if (payment->hold)
+        core_hold_close(payment->hold, credits);
+    free(payment);
+}
+
+void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
+                 dol_Option_enr_types_ReservationId cover, uint64_t credits)
+{
+    Payment **at = &jobs->payments;
+    while (*at && (*at)->job != job)
+        at = &(*at)->next;
+    if (*at)
+        close_payment(at, credits);
+    else if (cover.some) /* the reservation is from before a restart */
+        jobs_defer(jobs, CORE_CHANNEL_economy,
+                   &(economy_calls_EconomyCall){.tag = economy_calls_EconomyCall_Release,
+                                                .as.Release = {cover.value, payee, {credits}}});
+}
+
+/* ---- the worker ---- */
+
+void jobs_verify(jobs_Jobs *jobs, uint64_t ticket, enr_types_ReservationId reservation)
+{
+    Check *check = node_alloc(1, sizeof *check);
+    *check = (Check){jobs->checks, ++jobs->node->requests, ticket};
+    jobs->checks = check;
+    const ledger_queries_LedgerCall call = {
+        .tag = ledger_queries_LedgerCall_Read,
+        .as.Read = {
+            .request = check->request,
+            .query = {.tag = ledger_queries_Query_Reservation, .as.Reservation = reservation}}};
+    jobs_defer(jobs, CORE_CHANNEL_ledger, &call);
+}
+
+typedef struct Answer {
+    const ledger_queries_ReadResult *result;
+    jobs_subsystem_Call call;
+} Answer;
+
+static void read_cover(dol_Context *ctx, void *data)
+{
+    Answer *answer = data;
+    answer->call.as.Verified.found = jobs_protocol_cover_of(ctx, answer->result);
+}
+
+static void on_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
+{
+    jobs_Jobs *jobs = user;
+    Check **at = &jobs->checks;
+    while (*at && (*at)->request != request)
+        at = &(*at)->next;
+    Check *check = *at;
+    if (!check)
+        return;
+    Answer answer = {result,
+                     {.tag = jobs_subsystem_Call_Verified, .as.Verified.ticket = check->ticket}};
+    *at = check->next;
+    free(check);
+    if (dol_call(jobs->scratch, NULL, read_cover, &answer))
+        jobs_defer(jobs, CORE_CHANNEL_jobs, &answer.call);
+}
+
+void jobs_begin_billing(jobs_Jobs *jobs)
+{
+    jobs->node->reader.on_result = on_read;
+    jobs->node->reader.user = jobs;
+}
+
+/* The reservations stay open, so that the node can pay after a restart. The holds are not run
+   again once the drivers stop. */
+void jobs_end_billing(jobs_Jobs *jobs)
+{
+    jobs->node->reader.on_result = NULL;
+    for (Payment *payment; (payment = jobs->payments); free(payment))
+        jobs->payments = payment->next;
+    for (Check *check; (check = jobs->checks); free(check))
+        jobs->checks = check->next;
+}

@@ -1,0 +1,287 @@
+/* The daemon's driver for specs/jobs/subsystem.dol. */
+#include "enr/jobs/inner.h"
+
+#include <unistd.h>
+
+enum { SUPERVISION_INTERVAL_MS = 50 };
+
+typedef struct jobs_Deferred {
+    struct jobs_Deferred *next;
+    core_ChannelId channel;
+    node_Bytes json;
+} Deferred;
+
+const jobs_subsystem_State *jobs_state(const jobs_Jobs *jobs)
+{
+    return &core_state(jobs->node->mesh)->subsystems.jobs;
+}
+
+/* ---- calls to the core ---- */
+
+static Deferred *take_deferred(jobs_Jobs *jobs)
+{
+    Deferred *first = jobs->deferred;
+    jobs->deferred = first ? first->next : NULL;
+    return first;
+}
+
+static void free_deferred(Deferred *deferred)
+{
+    node_bytes_free(&deferred->json);
+    free(deferred);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    jobs_Jobs *jobs = timer->data;
+    union {
+        jobs_subsystem_Call jobs;
+        ledger_queries_LedgerCall ledger;
+        economy_calls_EconomyCall economy;
+    } call;
+    jobs_update_members(jobs);
+    jobs_supervise(jobs);
+    for (Deferred *next; (next = take_deferred(jobs)); free_deferred(next)) {
+        if (core_read_json(jobs->memory, core_channel(next->channel)->call_type,
+                           (dol_String){(const char *)next->json.data, next->json.len}, &call))
+            node_submit(jobs->node, next->channel, &call);
+        dol_context_reset(jobs->memory);
+    }
+    if (!jobs->runs)
+        uv_timer_stop(timer);
+}
+
+void jobs_wake(jobs_Jobs *jobs)
+{
+    uv_timer_start(&jobs->timer, on_timer, 0, SUPERVISION_INTERVAL_MS);
+}
+
+void jobs_defer(jobs_Jobs *jobs, core_ChannelId channel, const void *call)
+{
+    Deferred **end = &jobs->deferred;
+    while (*end)
+        end = &(*end)->next;
+    *end = node_alloc(1, sizeof **end);
+    (*end)->channel = channel;
+    core_append_json(jobs->scratch, core_channel(channel)->call_type, call, &(*end)->json);
+    dol_context_reset(jobs->scratch);
+    jobs_wake(jobs);
+}
+
+void jobs_update_members(jobs_Jobs *jobs)
+{
+    const node_Peers *peers = &jobs->node->peers;
+    if (jobs->members_version == jobs->node->roster.version)
+        return;
+    jobs->members_version = jobs->node->roster.version;
+    dol_List_jobs_config_Member members = {node_alloc(peers->count + 1, sizeof *members.data), 0,
+                                           0};
+    for (size_t i = 0; i < peers->count; i++) {
+        const node_Peer *peer = peers->list[i];
+        if (!peer->revoked)
+            members.data[members.len++] =
+                (jobs_config_Member){.node = {dol_str(peer->id)},
+                                     .name = dol_str(peer->name),
+                                     .is_admin = peer->rights & NODE_RIGHT_ADMIN,
+                                     .is_guest = !peer->rights};
+    }
+    node_submit(jobs->node, CORE_CHANNEL_jobs,
+                &(jobs_subsystem_Call){.tag = jobs_subsystem_Call_Members, .as.Members = members});
+    free(members.data);
+}
+
+/* ---- the budget ---- */
+
+typedef struct Measurement {
+    const jobs_Jobs *jobs;
+    const node_budget_BudgetConfig *budget;
+    scheduler_offer_Capacity result;
+} Measurement;
+
+static void measure_budget(dol_Context *ctx, void *data)
+{
+    Measurement *m = data;
+    uint64_t memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+    if (m->budget->reserved_for_embeddings)
+        return;
+    m->result.cpu = node_budget_BudgetConfig_millicores_of(ctx, m->budget,
+                                                           (uint64_t)sysconf(_SC_NPROCESSORS_ONLN));
+    m->result.memory = node_budget_BudgetConfig_memory_of(ctx, m->budget, memory >> 20);
+}
+
+static void measure_other_work(dol_Context *ctx, void *data)
+{
+    Measurement *m = data;
+    m->result = node_workload_besides_jobs(ctx, &core_state(m->jobs->node->mesh)->subsystems);
+}
+
+static void update_other_work(jobs_Jobs *jobs)
+{
+    Measurement used = {.jobs = jobs};
+    const scheduler_offer_Capacity *known = &jobs_state(jobs)->worker.other_work;
+    bool ok = dol_call(jobs->scratch, NULL, measure_other_work, &used);
+    dol_context_reset(jobs->scratch);
+    if (ok && (used.result.cpu != known->cpu || used.result.memory != known->memory))
+        node_submit(jobs->node, CORE_CHANNEL_jobs,
+                    &(jobs_subsystem_Call){.tag = jobs_subsystem_Call_OtherWork,
+                                           .as.OtherWork = used.result});
+}
+
+static void every_second(void *state)
+{
+    jobs_Jobs *jobs = state;
+    jobs_update_members(jobs);
+    if (jobs->configs.len)
+        update_other_work(jobs);
+}
+
+/* ---- actions ---- */
+
+static void act_as_owner(jobs_Jobs *jobs, const jobs_owner_OwnerAction *action)
+{
+    switch (action->tag) {
+    case jobs_owner_OwnerAction_Save: jobs_save(jobs, &action->as.Save); break;
+    case jobs_owner_OwnerAction_Delete: jobs_delete(jobs, action->as.Delete.job); break;
+    case jobs_owner_OwnerAction_Reserve:
+        jobs_reserve(jobs, action->as.Reserve.job, action->as.Reserve.payee.value,
+                     action->as.Reserve.credits);
+        break;
+    case jobs_owner_OwnerAction_Settle:
+        jobs_settle(jobs, action->as.Settle.job, action->as.Settle.payee, action->as.Settle.cover,
+                    action->as.Settle.credits);
+        break;
+    case jobs_owner_OwnerAction_Succeeded:
+        node_log_event(jobs->node, LOG_LEVEL_INFO, "job.succeeded",
+                       "Job %" PRIu64 " has succeeded.", action->as.Succeeded.job);
+        break;
+    case jobs_owner_OwnerAction_Retrying:
+        node_log_event(jobs->node, LOG_LEVEL_INFO, "job.retrying",
+                       "Retrying job %" PRIu64 ": %.*s.", action->as.Retrying.job,
+                       STRING(action->as.Retrying.reason));
+        break;
+    case jobs_owner_OwnerAction_Sunk:
+        jobs->sunk++;
+        node_log_event(jobs->node, LOG_LEVEL_WARN, "job.dead",
+                       "Moved job %" PRIu64 " to the dead-letter list: %.*s.", action->as.Sunk.job,
+                       STRING(action->as.Sunk.reason));
+        break;
+    }
+}
+
+static void act_as_worker(jobs_Jobs *jobs, const jobs_worker_WorkerAction *action)
+{
+    switch (action->tag) {
+    case jobs_worker_WorkerAction_Verify:
+        jobs_verify(jobs, action->as.Verify.ticket, action->as.Verify.reservation);
+        break;
+    case jobs_worker_WorkerAction_Start:
+        jobs_start_run(jobs, action->as.Start.name, action->as.Start.owner.value,
+                       &action->as.Start.order);
+        break;
+    case jobs_worker_WorkerAction_Stop: jobs_stop_run(jobs, action->as.Stop.ticket); break;
+    }
+}
+
+static void on_action(void *jobs, const void *value)
+{
+    const jobs_subsystem_Action *action = value;
+    if (action->tag == jobs_subsystem_Action_AsOwner)
+        act_as_owner(jobs, &action->as.AsOwner);
+    else
+        act_as_worker(jobs, &action->as.AsWorker);
+}
+
+static void write_metrics(void *state, http_Metrics *metrics)
+{
+    const jobs_Jobs *jobs = state;
+    http_metric(metrics, HTTP_GAUGE, "enr_jobs_active",
+                "Jobs of this node that are queued or running.",
+                jobs_state(jobs)->owner.phases.len);
+    http_metric(metrics, HTTP_COUNTER, "enr_jobs_dead_total",
+                "Jobs that this node has moved to its dead-letter list.", (double)jobs->sunk);
+    http_metric(metrics, HTTP_COUNTER, "enr_job_runs_total",
+                "Processes that this node has started for jobs.", (double)jobs->started);
+}
+
+/* ---- start and stop ---- */
+
+static bool prepare_sandboxes(jobs_Jobs *jobs)
+{
+    for (uint32_t i = 0; i < jobs->configs.len; i++) {
+        const jobs_config_JobConfig *config = &jobs->configs.data[i];
+        const scheduler_config_ServiceConfig as_service = {
+            .isolate = config->isolate, .user = config->user, .port = UINT16_MAX};
+        char error[SCHEDULER_ERROR_BYTES];
+        if (!scheduler_sandbox_init(&jobs->sandboxes[i], &jobs->node->config, &as_service, error)) {
+            node_log_event(jobs->node, LOG_LEVEL_ERROR, "node.start_failed", "Job %.*s: %s.",
+                           STRING(config->name), error);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The subsystem ignores messages and solicits no offers until it knows the members. They are
+   passed later, because actions are dropped until `start` has returned. */
+static bool configure(jobs_Jobs *jobs, const node_config_EnrConfig *settings)
+{
+    Measurement budget = {.budget = &settings->budget};
+    jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Configure,
+                                .as.Configure.configs = jobs->configs};
+    randombytes_buf(&call.as.Configure.seed, sizeof call.as.Configure.seed);
+    call.as.Configure.seed >>= 1;
+    bool ok = dol_call(jobs->memory, NULL, measure_budget, &budget);
+    jobs->is_loaded = jobs_load(jobs, jobs->memory, &call.as.Configure.stored);
+    call.as.Configure.budget = budget.result;
+    ok = ok && node_submit(jobs->node, CORE_CHANNEL_jobs, &call);
+    free(call.as.Configure.stored.data);
+    dol_context_reset(jobs->memory);
+    return ok;
+}
+
+static void on_closed(uv_handle_t *timer)
+{
+    free(timer->data);
+}
+
+static void stop(void *state)
+{
+    jobs_Jobs *jobs = state;
+    jobs_end_runs(jobs);
+    jobs_end_billing(jobs);
+    while (jobs->deferred)
+        free_deferred(take_deferred(jobs));
+    node_local_close(jobs->store);
+    dol_context_free(jobs->scratch);
+    dol_context_free(jobs->memory);
+    free(jobs->sandboxes);
+    uv_close((uv_handle_t *)&jobs->timer, on_closed);
+}
+
+static void *start(node_Node *node, const node_config_EnrConfig *settings)
+{
+    jobs_Jobs *jobs = node_alloc(1, sizeof *jobs);
+    *jobs = (jobs_Jobs){.node = node,
+                        .configs = settings->jobs,
+                        .sandboxes = node_alloc(settings->jobs.len + 1, sizeof *jobs->sandboxes),
+                        .scratch = core_new_memory(),
+                        .memory = core_new_memory(),
+                        .store = node_local_open(node->config.directory),
+                        .members_version = UINT64_MAX};
+    uv_timer_init(&node->loop, &jobs->timer);
+    jobs->timer.data = jobs;
+    if (!prepare_sandboxes(jobs) || !configure(jobs, settings)) {
+        stop(jobs);
+        return NULL;
+    }
+    jobs_begin_billing(jobs);
+    jobs_add_routes(jobs);
+    jobs_wake(jobs);
+    return jobs;
+}
+
+const node_Driver jobs_driver = {.start = start,
+                                 .stop = stop,
+                                 .on_action = on_action,
+                                 .every_second = every_second,
+                                 .write_metrics = write_metrics};

@@ -1,0 +1,71 @@
+/* Declarations that the files of the jobs' driver share. See docs/enr/design/jobs.md. */
+#ifndef ENR_JOBS_INNER_H
+#define ENR_JOBS_INNER_H
+
+#include "enr/core/json.h"
+#include "enr/node/node.h"
+#include "enr/scheduler/process.h"
+#include "enr/storage/local_store.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define STRING(s) (int)(s).len, (s).data
+
+typedef struct jobs_Jobs {
+    node_Node *node;
+    dol_List_jobs_config_JobConfig configs;
+    scheduler_Sandbox *sandboxes; /* parallel to `configs` */
+    dol_Context *scratch;         /* for actions */
+    dol_Context *memory;          /* for the callers of node_submit, which causes actions */
+    node_LocalStore *store;
+    bool is_loaded; /* if not, a new job could overwrite a stored one */
+    bool has_store_failed;
+    struct jobs_Deferred *deferred;
+    struct jobs_Run *runs;
+    struct jobs_Payment *payments;
+    struct jobs_Check *checks;
+    uv_timer_t timer;
+    uint64_t members_version; /* of the roster */
+    uint64_t started, sunk;
+} jobs_Jobs;
+
+/* ---- driver.c ---- */
+
+const jobs_subsystem_State *jobs_state(const jobs_Jobs *jobs);
+/* Makes a copy of a call from the event loop, because an effect must not call the core. */
+void jobs_defer(jobs_Jobs *jobs, core_ChannelId channel, const void *call);
+void jobs_wake(jobs_Jobs *jobs); /* asks for a call of jobs_supervise */
+void jobs_update_members(jobs_Jobs *jobs);
+
+/* ---- store.c: each function logs its failure ---- */
+
+/* Reads all records into `ctx`. The caller frees `records->data`, even after a failure. */
+bool jobs_load(jobs_Jobs *jobs, dol_Context *ctx, dol_List_jobs_record_Record *records);
+bool jobs_save_new(jobs_Jobs *jobs, const jobs_record_Record *record);
+bool jobs_save(jobs_Jobs *jobs, const jobs_record_Record *record);
+void jobs_delete(jobs_Jobs *jobs, uint64_t id);
+
+/* ---- runs.c ---- */
+
+void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
+                    const jobs_protocol_Order *order);
+void jobs_stop_run(jobs_Jobs *jobs, uint64_t ticket);
+void jobs_supervise(jobs_Jobs *jobs); /* reports the processes that have exited */
+void jobs_end_runs(jobs_Jobs *jobs);
+
+/* ---- billing.c ---- */
+
+void jobs_begin_billing(jobs_Jobs *jobs);
+void jobs_reserve(jobs_Jobs *jobs, uint64_t job, dol_String payee, uint64_t credits);
+void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
+                 dol_Option_enr_types_ReservationId cover, uint64_t credits);
+void jobs_verify(jobs_Jobs *jobs, uint64_t ticket, enr_types_ReservationId reservation);
+void jobs_end_billing(jobs_Jobs *jobs);
+
+/* ---- routes.c ---- */
+
+void jobs_add_routes(jobs_Jobs *jobs);
+
+#endif

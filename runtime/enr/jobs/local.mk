@@ -1,0 +1,9 @@
+if NODE
+libnode_la_SOURCES += \
+    runtime/enr/jobs/billing.c \
+    runtime/enr/jobs/driver.c \
+    runtime/enr/jobs/inner.h \
+    runtime/enr/jobs/routes.c \
+    runtime/enr/jobs/runs.c \
+    runtime/enr/jobs/store.c
+endif

@@ -1,0 +1,180 @@
+"""The checks of jobs.sh."""
+import json
+import pathlib
+import shutil
+import subprocess
+import tempfile
+
+from lab import ENR, TIMEOUT_S, check, expect, main, until
+
+BUDGET = "\n[budget]\ncpu_millicores = 1000\n"
+
+
+def shared_directory(lab):
+    """Returns a directory in which a job can leave traces, whichever user it runs as."""
+    path = pathlib.Path(tempfile.mkdtemp(prefix="enr-jobs-", dir="/tmp"))
+    path.chmod(0o777)
+    lab.cleanups.append(lambda: shutil.rmtree(path))
+    return path
+
+
+def job(name, script, settings=""):
+    return f'\n[[jobs]]\nname = "{name}"\ncommand = {json.dumps(["sh", "-c", script, "sh"])}\n{settings}\n'
+
+
+def enr_job(node, command, *arguments, text=""):
+    return subprocess.run([ENR, "job", command, "--config", node.config, *arguments], input=text,
+                          capture_output=True, text=True, timeout=2 * TIMEOUT_S)
+
+
+def submit(node, *arguments):
+    result = enr_job(node, "run", "--detach", *arguments)
+    expect(result.returncode == 0, result.stderr)
+    return result.stdout.strip()
+
+
+def details(node, number):
+    return json.loads(node.request("GET", f"/v1/jobs/show?id={number}")[1])
+
+
+def await_state(node, number, state):
+    expect(until(lambda: details(node, number)["job"]["state"] == state),
+           lambda: f"not {state}: {details(node, number)}")
+    return details(node, number)
+
+
+def lines(path):
+    return path.read_text().split() if path.exists() else []
+
+
+def equal(seen, wanted):
+    expect(seen == wanted, f"got {seen!r} instead of {wanted!r}")
+
+
+def is_running(pid):
+    try:
+        return ") Z" not in pathlib.Path(f"/proc/{pid}/stat").read_text()
+    except OSError:
+        return False
+
+
+@check
+def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
+    traces = shared_directory(lab)
+    owner = lab.found()
+    worker = lab.member(owner, BUDGET + "".join([
+        job("echo", f'echo $ENR_JOB_ID >>{traces}/echo; echo "$@"; cat >&2',
+            'arguments_from = ["admins"]\nstdin_from = ["members"]'),
+        job("long", "seq 20000"),
+        job("key", f"cat {lab.directory}/n2/node.key"),
+        job("flaky", f"echo $ENR_JOB_ATTEMPT >>{traces}/flaky; echo no; test -e {traces}/fixed || exit 7"),
+        job("slow", "sleep 600", 'timeout = "200ms"'),
+        job("hang", f"sleep 600 & echo $! >{traces}/hang; wait"),
+        '\n[[jobs]]\nname = "missing"\ncommand = ["/no/such/program"]\n']))
+    expect(until(lambda: owner.accepts(worker) and worker.accepts(owner)), "no connection")
+
+    result = enr_job(owner, "run", "echo", "--stdin", "--", "-x", "$(id)", text="é\n")
+    equal((result.returncode, result.stdout, result.stderr[-2:]), (0, "-x $(id)\n", "é\n"))
+    equal(lines(traces / "echo"), [f"{owner.id}-1"])
+    whole = "".join(f"{number}\n" for number in range(1, 20001))
+    equal(await_state(owner, submit(owner, "long"), "succeeded")["output"],
+          {"out": whole[-32768:], "err": "", "omitted_bytes": len(whole) - 32768})
+
+    for node, arguments, code, message in (
+            (worker, ["echo", "--", "x"], 125, "`arguments_from`"),
+            (owner, ["sh"], 125, "no eligible node has this job"),
+            (owner, ["key"], 1, "exited with status 1"),
+            (owner, ["slow"], 125, "exceeded its timeout"),
+            (owner, ["missing"], 125, "cannot run /no/such/program")):
+        result = enr_job(node, "run", "--attempts", "1", *arguments)
+        expect(result.returncode == code and message in result.stderr, f"{arguments}: {result}")
+
+    hanging = submit(owner, "hang")
+    pid = expect(until(lambda: lines(traces / "hang")), "the job does not start")[0]
+    queued = submit(owner, "echo")
+    expect(until(lambda: "no spare capacity" in details(owner, queued)["job"]["reason"]),
+           "the budget does not hold a job back")
+    equal(enr_job(owner, "cancel", hanging).returncode, 0)
+    await_state(owner, queued, "succeeded")
+    expect(until(lambda: not is_running(pid)), "a cancelled job's child is still running")
+
+    result = enr_job(owner, "run", "flaky", "--attempts", "2", "--json")
+    number = str(json.loads(result.stdout)["job"]["id"])
+    equal((result.returncode, lines(traces / "flaky")), (7, ["1", "2"]))
+    dead = enr_job(owner, "list", "--dead").stdout
+    equal(len(dead.splitlines()), 1 + 5)
+    owner.kill()
+    owner.start()
+    expect(until(lambda: enr_job(owner, "list", "--dead").stdout == dead), "dead letters are lost")
+    expect("status 7\n\nno\n" in enr_job(owner, "show", number).stdout, "the output is lost")
+    (traces / "fixed").touch()
+    equal(enr_job(owner, "retry", number).returncode, 0)
+    equal(lines(traces / "flaky"), ["1", "2", "1"])
+
+
+@check
+def jobs_are_paid_for_and_survive_the_death_of_a_node(lab):
+    traces = shared_directory(lab)
+    wait = f"echo $ENR_JOB_ATTEMPT >>{traces}/$1; until test -e {traces}/$1.go; do sleep 0.2; done"
+    nodes = lab.network(3, BUDGET + "".join([
+        job("fixed", 'exit "$1"', 'arguments_from = ["members"]\nprice = 100'),
+        job("scarce", f"set -- sold; {wait}", 'price = 50\nauction = "10s"'),
+        job("wait", wait, 'arguments_from = ["members"]')]))
+    seller, ada, bo = nodes
+
+    def wallets():
+        balances = json.loads(seller.request("GET", "/v1/balances")[1])["balances"]
+        return [(balances[node.id]["available"], balances[node.id]["reserved"]) for node in nodes]
+
+    def await_payment(before, buyer, price):
+        """The buyer also pays 2 % tax, and a surcharge that depends on the measured latency."""
+        def is_settled():
+            now = wallets()
+            return now[0][0] == before[0][0] + price and not any(held for _, held in now) and now
+        after = expect(until(is_settled), lambda: f"{price} credits: {before} -> {wallets()}")
+        for index in 1, 2:
+            spent = before[index][0] - after[index][0]
+            expect(price * 102 // 100 <= spent < price * 3 // 2 if nodes[index] is buyer else spent == 0,
+                   f"{price} credits: {before} -> {after}")
+        return after
+
+    on_seller = ["--on", seller.id, "--attempts", "1"]
+    before = wallets()
+    result = enr_job(ada, "run", "fixed", *on_seller, "--max-price", "99", "0")
+    expect(result.returncode == 125 and "asks for 100 credits" in result.stderr, str(result))
+    result = enr_job(ada, "run", "scarce", *on_seller, "--max-price", "999999")
+    expect(result.returncode == 125 and "too few credits" in result.stderr, str(result))
+    equal(enr_job(ada, "run", "fixed", *on_seller, "--max-price", "100", "3").returncode, 3)
+    await_payment(before, None, 0)
+    equal(enr_job(ada, "run", "fixed", *on_seller, "--max-price", "500", "0").returncode, 0)
+    before = await_payment(before, ada, 100)
+
+    loser = submit(ada, "scarce", *on_seller, "--max-price", "200")
+    winner = submit(bo, "scarce", *on_seller, "--max-price", "400")
+    await_state(bo, winner, "running")
+    expect(until(lambda: wallets()[1] == before[1]), "the loser's bid is not refunded")
+    equal(enr_job(ada, "cancel", loser).returncode, 0)
+    (traces / "sold.go").touch()
+    equal(await_state(bo, winner, "succeeded")["job"]["price"], 200)
+    await_payment(before, bo, 200)
+
+    # An owner that restarts resumes the attempt.
+    number = submit(ada, "wait", "--on", bo.id, "resumed")
+    expect(until(lambda: lines(traces / "resumed")), "the job does not start")
+    ada.kill()
+    (traces / "resumed.go").touch()
+    ada.start()
+    await_state(ada, number, "succeeded")
+    equal(lines(traces / "resumed"), ["1"])
+
+    number = submit(ada, "wait", "--on", bo.id, "--on", seller.id, "moved")
+    expect(until(lambda: lines(traces / "moved")), "the job does not start")
+    first = next(node for node in nodes if json.loads(node.request("GET", "/v1/jobs")[1])["running_here"])
+    first.kill()
+    (traces / "moved.go").touch()
+    history = await_state(ada, number, "succeeded")["history"]
+    expect("lost" in history[0]["outcome"] and history[0]["node"] != history[1]["node"], str(history))
+    equal(lines(traces / "moved"), ["1", "2"])
+
+
+main()
