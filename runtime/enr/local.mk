@@ -83,6 +83,7 @@ include runtime/enr/pulse/local.mk
 include runtime/enr/federation/local.mk
 include runtime/enr/spirits/local.mk
 include runtime/enr/jobs/local.mk
+include runtime/enr/fleet/local.mk
 include runtime/enr/chaos/local.mk
 include runtime/enr/client/local.mk
 include runtime/enr/cli/local.mk
@@ -103,6 +104,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     federation/directory federation/protocol federation/registry federation/status \
     files/registry files/status files/view \
     jobs/config jobs/owner jobs/protocol jobs/record jobs/status node/workload node/budget \
+    fleet/chain fleet/changes fleet/desired fleet/machine fleet/manifest fleet/model fleet/status \
     enr/host enr/leases spirits/patterns spirits/timetable \
     node/entropy node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \

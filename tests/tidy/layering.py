@@ -35,6 +35,7 @@ C_LAYERS = {
     "inference": DAEMON + " node gateway scheduler",
     "memory": DAEMON + " node gateway federation",
     "spirits": DAEMON + " node blobs sandbox gateway memory",
+    "fleet": DAEMON + " node blobs files gateway inference keys",
     "node": DAEMON,
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",
@@ -62,6 +63,7 @@ DOL_LAYERS = {
     "files": "enr mesh keys",
     "gateway": "enr mesh scheduler",
     "jobs": "enr mesh ledger economy scheduler",
+    "fleet": "enr mesh scheduler keys federation gateway spirits",
     "memory": "trust",
     "spirits": "enr mesh economy gateway memory",
 }

@@ -26,6 +26,8 @@ enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
 	    $(srcdir)/specs/jobs/status.dol $(srcdir)/specs/jobs/record.dol \
 	    $(srcdir)/specs/keys/status.dol $(srcdir)/specs/federation/status.dol \
 	    $(srcdir)/specs/federation/registry.dol $(srcdir)/specs/files/status.dol \
+	    $(srcdir)/specs/fleet/changes.dol $(srcdir)/specs/fleet/desired.dol \
+	    $(srcdir)/specs/fleet/status.dol \
 	    -I $(srcdir)/specs --target json-schema -o - >$@.schema && \
 	sed -e '1,/^  "\$$defs": {$$/d' -e '$$d' -e 's|#/\$$defs/|#/components/schemas/|g' \
 	    $@.schema >$@.defs && \

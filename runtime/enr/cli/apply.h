@@ -13,9 +13,9 @@ typedef struct enr_ApplyOptions {
 } enr_ApplyOptions;
 
 /* Needs only `config` and `json` of the request, and leaves its response for the caller to free.
-   Reports errors and progress on standard error, and returns the exit status. Unless it fails before
-   the first change, it appends to `result` what `enr apply --json` prints, with a final NUL. So the
-   tokens of new keys are in `result` even if a later step has failed. */
+   Reports errors and progress on standard error, and returns the exit status. Once the declaration
+   is recorded, it appends to `result` what `enr apply --json` prints, with a final NUL. So the
+   tokens of new keys are in `result` even if another step has failed. */
 int enr_apply(enr_Request *request, const enr_ApplyOptions *options, node_Bytes *result);
 
 #endif

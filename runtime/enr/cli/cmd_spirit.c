@@ -171,17 +171,22 @@ static void print_deployment(const spirits_manifest_Manifest *manifest)
         puts("It filters the requests of this node only. Other nodes list it in gateway.filters.");
 }
 
-static int deploy(SpiritCommand *command)
+int spirit_deploy(SpiritCommand *command, const sandbox_Package *package)
 {
     node_Identity own = {0};
-    sandbox_Package *package = connect_to_node(command) ? spirit_open(command) : NULL;
-    if (!package)
-        return ENR_EXIT_ERROR;
     const char *author = command->author;
     if (!author && spirit_read_key(command, false, &own) && !strcmp(own.id, package->author))
         author = package->author;
     node_identity_end(&own);
-    int code = spirit_upload(command, package, author);
+    return spirit_upload(command, package, author);
+}
+
+static int deploy(SpiritCommand *command)
+{
+    sandbox_Package *package = connect_to_node(command) ? spirit_open(command) : NULL;
+    if (!package)
+        return ENR_EXIT_ERROR;
+    int code = spirit_deploy(command, package);
     if (!code && command->request.json)
         fputs(command->request.response.body, stdout);
     else if (!code)

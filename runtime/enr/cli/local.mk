@@ -13,6 +13,10 @@ enr_SOURCES += \
 if NODE
 enr_SOURCES += \
     runtime/enr/cli/access.c runtime/enr/cli/access.h \
+    runtime/enr/cli/apply.c runtime/enr/cli/apply.h \
+    runtime/enr/cli/apply_inner.h \
+    runtime/enr/cli/apply_models.c \
+    runtime/enr/cli/apply_spirits.c \
     runtime/enr/cli/cmd_audit.c \
     runtime/enr/cli/cmd_backup.c \
     runtime/enr/cli/cmd_balance.c \
@@ -22,6 +26,7 @@ enr_SOURCES += \
     runtime/enr/cli/file_import.h runtime/enr/cli/file_ollama.c runtime/enr/cli/file_url.c \
     runtime/enr/cli/progress.c runtime/enr/cli/progress.h \
     runtime/enr/cli/cmd_job.c \
+    runtime/enr/cli/cmd_fleet.c \
     runtime/enr/cli/cmd_key.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
@@ -41,7 +46,6 @@ enr_SOURCES += \
 endif
 if GATEWAY
 enr_SOURCES += \
-    runtime/enr/cli/apply.h \
     runtime/enr/cli/cmd_gateway.c \
     runtime/enr/cli/cmd_memory.c \
     runtime/enr/cli/cmd_partner.c

@@ -40,6 +40,8 @@ sandbox_Package *spirit_open(SpiritCommand *command);  /* builds a directory, or
 /* Both use the node of command->request. `author` may be NULL. */
 int spirit_upload(SpiritCommand *command, const sandbox_Package *package, const char *author);
 int spirit_run_deployed(SpiritCommand *command, const char *name);
+/* Uploads a package whose author is command->author or the user. */
+int spirit_deploy(SpiritCommand *command, const sandbox_Package *package);
 int spirit_run_on_trial(SpiritCommand *command); /* on a temporary network */
 
 /* These functions print the JSON types of spirits.status. */

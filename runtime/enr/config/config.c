@@ -27,6 +27,7 @@ typedef struct Reader {
     dol_List_Violation violations;
     Arena *arena;
     const JsonValue *tree;
+    bool is_json; /* the caller has put JSON into `text` */
     bool good;
 } Reader;
 
@@ -472,15 +473,15 @@ static bool apply_settings(const Reader *r, node_Config *config)
 static bool decode(Reader *r, dol_Context *ctx)
 {
     JsonError error;
-    if (!node_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
+    if (!r->is_json && !node_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
     }
-    r->tree = r->arena && ctx
-                  ? toml_parse(r->arena, (char *)r->text.data, r->text.len, MAX_NESTING, &error)
-                  : NULL;
     if (!r->arena || !ctx)
         return false;
+    char *text = (char *)r->text.data;
+    r->tree = r->is_json ? json_parse(r->arena, text, r->text.len, MAX_NESTING, &error)
+                         : toml_parse(r->arena, text, r->text.len, MAX_NESTING, &error);
     if (!r->tree) {
         report_error(r, error.offset, "", error.message);
         return false;
@@ -532,6 +533,20 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
 bool node_read_toml(const char *path, dol_Context *ctx, const dol_Type *type, void *value)
 {
     Reader r = {.path = path, .arena = arena_new(0, NULL, NULL), .type = type, .value = value};
+    bool good = decode(&r, ctx);
+    reader_free(&r);
+    return good;
+}
+
+bool node_read_json(const char *name, dol_String text, dol_Context *ctx, const dol_Type *type,
+                    void *value)
+{
+    Reader r = {.path = name,
+                .arena = arena_new(0, NULL, NULL),
+                .type = type,
+                .value = value,
+                .is_json = true};
+    node_bytes_append(&r.text, text.data, text.len);
     bool good = decode(&r, ctx);
     reader_free(&r);
     return good;

@@ -47,6 +47,9 @@ bool node_read_settings(const char *path, dol_Context *ctx, node_Config *config,
 
 /* Like node_read_settings, for a TOML file with a value of any type. */
 bool node_read_toml(const char *path, dol_Context *ctx, const dol_Type *type, void *value);
+/* The same for JSON that has been read. `name` stands for the file in the errors. */
+bool node_read_json(const char *name, dol_String text, dol_Context *ctx, const dol_Type *type,
+                    void *value);
 
 /* Stores the path of the file `name` in the data directory. `name` must be shorter than
    NODE_FILE. */

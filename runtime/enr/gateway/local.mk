@@ -1,5 +1,8 @@
 if NODE
-libnode_la_SOURCES += runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
+libnode_la_SOURCES += \
+    runtime/enr/gateway/hardware.c runtime/enr/gateway/hardware.h \
+    runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h \
+    runtime/enr/gateway/text.c runtime/enr/gateway/text.h
 if GATEWAY
 libnode_la_SOURCES += \
     runtime/enr/gateway/attempt.c \
@@ -18,8 +21,6 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/filter.c \
     runtime/enr/gateway/gateway.c \
     runtime/enr/gateway/gateway.h \
-    runtime/enr/gateway/hardware.c \
-    runtime/enr/gateway/hardware.h \
     runtime/enr/gateway/inner.h \
     runtime/enr/gateway/limits.c \
     runtime/enr/gateway/managed.c \
@@ -43,8 +44,6 @@ libnode_la_SOURCES += \
     runtime/enr/gateway/span.h \
     runtime/enr/gateway/status.c \
     runtime/enr/gateway/subrequest.c \
-    runtime/enr/gateway/text.c \
-    runtime/enr/gateway/text.h \
     runtime/enr/gateway/transfer.c \
     runtime/enr/gateway/tunnel.c \
     runtime/enr/gateway/visits.c
