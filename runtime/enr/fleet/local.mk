@@ -6,3 +6,9 @@ libnode_la_SOURCES += \
     runtime/enr/fleet/observe.c \
     runtime/enr/fleet/routes.c
 endif
+
+unit_programs += tests/runtime/enr/fleet/simulated
+tests_runtime_enr_fleet_simulated_SOURCES = tests/runtime/enr/fleet/simulated.c
+tests_runtime_enr_fleet_simulated_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_fleet_simulated_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_fleet_simulated_OBJECTS)

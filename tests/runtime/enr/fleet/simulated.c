@@ -1,0 +1,325 @@
+/* Runs the fleet's subsystem in the simulator. This file takes the place of the driver: a chain is
+   ready as soon as its head has admitted it. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "enr/sim/sim.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { NODES = 6, MODELS = 3, LAYERS = 10, MEGABYTE = 1 << 20 };
+/* What the model of `declare` needs: see tests/specs/fleet/controller.dol. */
+enum { HEAD_MB = 66, PROCESS_MB = 32, LAYER_MB = 20, WHOLE_MB = HEAD_MB + LAYERS * LAYER_MB };
+
+#define ITEM(list, index) \
+    dol_get((dol_List){(list).data, (list).len, (list).cap}, index, sizeof *(list).data)
+
+static const char file[] = "ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff";
+static const char *const model_names[MODELS] = {"m", "n", "o"};
+
+typedef struct Fleet {
+    sim_World *world;
+    uint64_t memory_mb[NODES], vram_mb[NODES];
+    uint64_t replicas[MODELS]; /* 0 if the model is not declared */
+} Fleet;
+
+static Fleet fleet_new(uint64_t seed, uint64_t memory_mb)
+{
+    sim_Config config = sim_default_config(NODES, 1);
+    char *why = NULL;
+    config.seed = seed;
+    config.pay_every = config.trade_every = 0;
+    Fleet fleet = {.world = sim_new(&config, &(sim_Listener){0}, &why), .replicas = {1}};
+    assert_non_null(fleet.world);
+    for (uint32_t i = 0; i < NODES; i++)
+        fleet.memory_mb[i] = memory_mb;
+    return fleet;
+}
+
+static const fleet_subsystem_State *state_of(const Fleet *fleet, uint32_t index)
+{
+    return &core_state(sim_node(fleet->world, index)->mesh)->subsystems.fleet;
+}
+
+static bool is_alive(const Fleet *fleet, uint32_t index)
+{
+    return sim_is_alive(sim_node(fleet->world, index));
+}
+
+static uint32_t index_of(const Fleet *fleet, dol_String name)
+{
+    return sim_find(fleet->world, name)->index;
+}
+
+/* ---- the driver ---- */
+
+static void declare(const Fleet *fleet, uint32_t index)
+{
+    fleet_model_DeclaredModel models[MODELS];
+    fleet_subsystem_Call call = {.tag = fleet_subsystem_Call_Declare, .as.Declare.data = models};
+    for (int i = 0; i < MODELS; i++)
+        if (fleet->replicas[i])
+            models[call.as.Declare.len++] =
+                (fleet_model_DeclaredModel){.name = dol_str(model_names[i]),
+                                            .file = dol_str(file),
+                                            .source = dol_str(""),
+                                            .shape = {.layers = LAYERS,
+                                                      .layer_bytes = 16 * MEGABYTE,
+                                                      .other_bytes = 32 * MEGABYTE,
+                                                      .kv_bytes_per_token = 30 * 1024},
+                                            .replicas = fleet->replicas[i],
+                                            .context = 1024,
+                                            .max_latency_ms = 20};
+    assert_true(sim_call(fleet->world, sim_node(fleet->world, index), CORE_CHANNEL_fleet, &call));
+}
+
+static fleet_machine_Machine machine_with(uint64_t memory_mb, uint64_t vram_mb)
+{
+    return (fleet_machine_Machine){.memory_mb = memory_mb,
+                                   .vram_mb = vram_mb,
+                                   .cpu_millicores = 1000,
+                                   .can_serve = true,
+                                   .can_split = true,
+                                   .can_work = true};
+}
+
+static void observe(const Fleet *fleet, uint32_t index)
+{
+    sim_Node *node = sim_node(fleet->world, index);
+    dol_List_fleet_chain_Chain chains = state_of(fleet, index)->chains;
+    fleet_subsystem_RoundTrip trips[NODES];
+    fleet_subsystem_HeadState heads[MODELS * NODES];
+    fleet_subsystem_Call call = {
+        .tag = fleet_subsystem_Call_Observe,
+        .as.Observe = {machine_with(fleet->memory_mb[index], fleet->vram_mb[index]),
+                       {trips, NODES, 0},
+                       {heads, 0, 0},
+                       (node->starts * NODES + index) << 32}};
+    for (uint32_t i = 0; i < NODES; i++)
+        trips[i] = (fleet_subsystem_RoundTrip){{dol_str(sim_node(fleet->world, i)->name)}, 5};
+    for (uint32_t i = 0; i < chains.len; i++) {
+        const fleet_chain_Chain *chain = ITEM(chains, i);
+        const fleet_chain_Shard *head = ITEM(chain->shards, 0);
+        if (index_of(fleet, head->node) == index)
+            heads[call.as.Observe.heads.len++] = (fleet_subsystem_HeadState){
+                chain->id, {.phase = fleet_chain_Phase_Ready, .message = dol_str("")}};
+    }
+    assert_true(sim_call(fleet->world, node, CORE_CHANNEL_fleet, &call));
+}
+
+static void check_budget(const Fleet *fleet, uint32_t index, dol_List_fleet_chain_Chain chains)
+{
+    uint64_t memory_mb = 0, vram_mb = 0;
+    for (uint32_t i = 0; i < chains.len; i++) {
+        const fleet_chain_Chain *chain = ITEM(chains, i);
+        for (uint32_t k = 0; k < chain->shards.len; k++) {
+            const fleet_chain_Shard *shard = ITEM(chain->shards, k);
+            if (index_of(fleet, shard->node) != index)
+                continue;
+            memory_mb += k ? PROCESS_MB : HEAD_MB;
+            vram_mb += shard->uses_gpu ? PROCESS_MB : 0;
+            *(shard->uses_gpu ? &vram_mb : &memory_mb) += shard->layers * LAYER_MB;
+        }
+    }
+    assert_true(memory_mb <= fleet->memory_mb[index]);
+    assert_true(vram_mb <= fleet->vram_mb[index]);
+}
+
+/* No node ever runs more than its budget, whatever its controller believes. */
+static void run(const Fleet *fleet, unsigned seconds)
+{
+    while (seconds--) {
+        for (uint32_t i = 0; i < NODES; i++)
+            if (is_alive(fleet, i)) {
+                declare(fleet, i);
+                observe(fleet, i);
+            }
+        sim_run(fleet->world, sim_now(fleet->world) + SIM_SECOND);
+        for (uint32_t i = 0; i < NODES; i++)
+            if (is_alive(fleet, i))
+                check_budget(fleet, i, state_of(fleet, i)->chains);
+    }
+}
+
+/* ---- what the nodes agree on ---- */
+
+typedef struct Agreement {
+    uint64_t controller, chain_count, ids[MODELS * NODES];
+} Agreement;
+
+static Agreement view_of(const Fleet *fleet, uint32_t index)
+{
+    const fleet_subsystem_State *state = state_of(fleet, index);
+    assert_true(state->controller.some);
+    Agreement view = {.controller = index_of(fleet, state->controller.value),
+                      .chain_count = state->chains.len};
+    assert_int_equal(state->chains.len, state->plan.chains.len);
+    for (uint32_t i = 0; i < state->chains.len; i++) {
+        const fleet_chain_Chain *chain = ITEM(state->chains, i);
+        view.ids[i] = chain->id;
+        for (uint32_t k = 0; k < chain->shards.len; k++) {
+            const fleet_chain_Shard *shard = ITEM(chain->shards, k);
+            assert_true(is_alive(fleet, index_of(fleet, shard->node)));
+        }
+    }
+    return view;
+}
+
+static Agreement agreement_of(const Fleet *fleet)
+{
+    uint32_t first = 0;
+    while (!is_alive(fleet, first))
+        first++;
+    const Agreement agreement = view_of(fleet, first);
+    assert_true(is_alive(fleet, (uint32_t)agreement.controller));
+    for (uint32_t i = first + 1; i < NODES; i++) {
+        const Agreement view = is_alive(fleet, i) ? view_of(fleet, i) : agreement;
+        assert_memory_equal(&view, &agreement, sizeof view);
+    }
+    return agreement;
+}
+
+/* A version changes with each report that a node publishes. */
+static uint64_t sum_of_versions(const Fleet *fleet)
+{
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < NODES; i++)
+        sum += is_alive(fleet, i) ? state_of(fleet, i)->version : 0;
+    return sum;
+}
+
+/* ---- tests ---- */
+
+static void disturb(Fleet *fleet, sim_Random *random, uint32_t *partition)
+{
+    uint32_t index = (uint32_t)sim_below(random, NODES), side[] = {index, (index + 1) % NODES};
+    sim_Node *node = sim_node(fleet->world, index);
+    switch (sim_below(random, 4)) {
+    case 0: (sim_is_alive(node) ? sim_kill : sim_start)(fleet->world, node); break;
+    case 1: fleet->replicas[index % MODELS] = sim_below(random, 3); break;
+    case 2:
+        fleet->memory_mb[index] = sim_below(random, 400);
+        fleet->vram_mb[index] = sim_below(random, 300);
+        break;
+    default:
+        if (*partition)
+            sim_heal(fleet->world, *partition);
+        *partition = *partition
+                         ? 0
+                         : sim_inject_fault(fleet->world,
+                                            chaos_scenarios_ChaosAction_action_type_PartitionNetwork,
+                                            side, 2, SIM_BOTH_WAYS, 0, SIM_NEVER);
+    }
+}
+
+static void converges_after_any_history_and_then_does_nothing(void **seeds)
+{
+    uint64_t chain_count = 0, count = *(uint64_t *)*seeds;
+    for (uint64_t seed = 1; seed <= count; seed++) {
+        Fleet fleet = fleet_new(seed, 200);
+        sim_Random random = {seed};
+        uint32_t partition = 0;
+        for (int step = 0; step < 12; step++) {
+            run(&fleet, 1 + (unsigned)sim_below(&random, 6));
+            disturb(&fleet, &random, &partition);
+        }
+        if (partition)
+            sim_heal(fleet.world, partition);
+        for (uint32_t i = 0; i < NODES; i++)
+            if (!is_alive(&fleet, i) && (i != seed % NODES))
+                sim_start(fleet.world, sim_node(fleet.world, i));
+        run(&fleet, 40);
+        const Agreement before = agreement_of(&fleet);
+        uint64_t versions = sum_of_versions(&fleet);
+        run(&fleet, 25);
+        const Agreement after = agreement_of(&fleet);
+        assert_memory_equal(&before, &after, sizeof after);
+        assert_int_equal(sum_of_versions(&fleet), versions);
+        assert_int_equal(sim_counts(fleet.world)->faults, 0);
+        chain_count += after.chain_count;
+        sim_free(fleet.world);
+    }
+    assert_true(chain_count >= count);
+}
+
+static void replaces_a_dead_worker_within_ten_seconds(void **unused)
+{
+    Fleet fleet = fleet_new(1, 200);
+    (void)unused;
+    run(&fleet, 10);
+    const Agreement before = agreement_of(&fleet);
+    assert_int_equal(before.chain_count, 1);
+    const fleet_chain_Chain *chain = ITEM(state_of(&fleet, 0)->chains, 0);
+    assert_int_equal(chain->shards.len, 2);
+    const fleet_chain_Shard *worker = ITEM(chain->shards, 1);
+    sim_kill(fleet.world, sim_find(fleet.world, worker->node));
+    run(&fleet, 10);
+    const Agreement after = agreement_of(&fleet);
+    assert_int_equal(after.chain_count, 1);
+    assert_int_not_equal(after.ids[0], before.ids[0]);
+    sim_free(fleet.world);
+}
+
+static void a_change_of_controller_moves_nothing(void **unused)
+{
+    Fleet fleet = fleet_new(1, 0);
+    (void)unused;
+    run(&fleet, 10);
+    uint32_t first = (uint32_t)agreement_of(&fleet).controller;
+    fleet.memory_mb[(first + 3) % NODES] = 2 * WHOLE_MB;
+    run(&fleet, 5);
+    const Agreement before = agreement_of(&fleet);
+    assert_int_equal(before.chain_count, 1);
+    fleet.memory_mb[(first + 2) % NODES] = WHOLE_MB; /* a fresh plan would choose it */
+    sim_kill(fleet.world, sim_node(fleet.world, first));
+    sim_start(fleet.world, sim_node(fleet.world, first));
+    run(&fleet, 20);
+    assert_int_equal(agreement_of(&fleet).ids[0], before.ids[0]);
+    sim_kill(fleet.world, sim_node(fleet.world, (uint32_t)agreement_of(&fleet).controller));
+    run(&fleet, 15);
+    assert_int_equal(agreement_of(&fleet).ids[0], before.ids[0]);
+    sim_free(fleet.world);
+}
+
+static void a_lying_controller_cannot_exceed_a_budget(void **unused)
+{
+    Fleet fleet = fleet_new(1, WHOLE_MB - 1);
+    (void)unused;
+    run(&fleet, 10);
+    uint32_t liar = (uint32_t)agreement_of(&fleet).controller, victim = (liar + 1) % NODES;
+    sim_Node *node = sim_node(fleet.world, victim);
+    fleet_chain_Shard shard = {.node = dol_str(node->name), .layers = LAYERS};
+    fleet_chain_Chain chain = {.id = 7,
+                               .model = dol_str("m"),
+                               .file = dol_str(file),
+                               .context = 1024,
+                               .shards = {&shard, 1, 0}};
+    const fleet_subsystem_Message listing = {
+        .tag = fleet_subsystem_Message_Listing,
+        .as.Listing.report = {
+            .machine = machine_with(0, 0), .is_controller = true, .chains = {&chain, 1, 0}}};
+    sim_send_now(fleet.world, sim_node(fleet.world, liar), node, CORE_CHANNEL_fleet, &listing);
+    sim_kill(fleet.world, sim_node(fleet.world, liar)); /* or its beacons would undo the lie */
+    run(&fleet, 1);
+    const fleet_chain_Chain *believed = ITEM(state_of(&fleet, victim)->plan.chains, 0);
+    assert_int_equal(believed->id, 7);
+    assert_int_equal(state_of(&fleet, victim)->chains.len, 0);
+    sim_free(fleet.world);
+}
+
+/* The argument is the number of random histories. */
+int main(int argc, char **argv)
+{
+    uint64_t seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 4;
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_prestate(converges_after_any_history_and_then_does_nothing, &seeds),
+        cmocka_unit_test(replaces_a_dead_worker_within_ten_seconds),
+        cmocka_unit_test(a_change_of_controller_moves_nothing),
+        cmocka_unit_test(a_lying_controller_cannot_exceed_a_budget)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
