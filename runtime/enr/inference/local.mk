@@ -2,6 +2,12 @@ if NODE
 libnode_la_SOURCES += \
     runtime/enr/inference/gguf.c runtime/enr/inference/gguf.h \
     runtime/enr/inference/inference.h
+
+unit_programs += tests/runtime/enr/inference/gguf
+tests_runtime_enr_inference_gguf_SOURCES = tests/runtime/enr/inference/gguf.c
+tests_runtime_enr_inference_gguf_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_inference_gguf_LDADD = $(node_libs) $(CMOCKA_LIBS)
+
 if GATEWAY
 libnode_la_SOURCES += \
     runtime/enr/inference/head.c \

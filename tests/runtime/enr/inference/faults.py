@@ -1,0 +1,173 @@
+"""Faults of the processes that run a model. stub.py stands in for llama.cpp."""
+import hashlib
+import itertools
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import sys
+
+import ask
+from lab import TIMEOUT_S, check, expect, main, request, until
+from peer import Member
+
+STUB = pathlib.Path(__file__).with_name("stub.py")
+WHOLE_MB, HALF_MB = 200, 90  # budgets for all layers of the stub's model, and for three of six
+
+
+def install(lab):
+    lab.model, lab.pause = pathlib.Path(lab.directory, "m.gguf"), pathlib.Path(lab.directory, "pause")
+    subprocess.run([sys.executable, STUB, lab.model], check=True)
+    for name in ("llama-server", "rpc-server"):
+        os.chmod(shutil.copy(STUB, os.path.join(lab.directory, name)), 0o755)
+
+
+def machine(lab, memory_mb, inference="", gateway=""):
+    """Isolation may need privileges, so split.sh tests it."""
+    port = lab.port()
+    settings = f"""
+[gateway]
+address = "127.0.0.1:{port}"
+discover_ports = []
+{gateway}
+[budget]
+memory_mb = {memory_mb}
+[inference]
+server = "{lab.directory}/llama-server"
+worker = "{lab.directory}/rpc-server"
+isolate = false
+{inference}
+"""
+    name = f"n{len(lab.nodes) + 1}"
+    options = {"options": ["--name", name]}
+    node = lab.member(lab.nodes[0], settings, **options) if lab.nodes else lab.found(settings, **options)
+    node.gateway, node.name = port, name
+    return node
+
+
+def model_of(node):
+    return json.loads(node.request("GET", "/v1/fleet")[1])["models"][0]
+
+
+def declare(lab, **fields):
+    path = pathlib.Path(lab.directory, "fleet.json")
+    path.write_text(json.dumps({"models": [{"name": "m", "file": str(lab.model), **fields}]}))
+    result = lab.nodes[0].enr("apply", path)
+    expect(result.returncode == 0, result.output)
+
+
+def await_placements(lab):
+    """Returns the nodes of each copy, starting with its head."""
+    first = lab.nodes[0]
+    model = expect(until(lambda: (one := model_of(first))["reason"] == "Ready" and one),
+                   lambda: f"the model is not ready: {model_of(first)}")
+    named = {node.name: node for node in lab.nodes}
+    return [[named[shard["node"]] for shard in placement["shards"]]
+            for placement in sorted(model["placements"], key=lambda one: one["standby"])]
+
+
+def pid_of(node, role):
+    return int(re.findall(rf"inference\.{role}_started: .*?\(pid (\d+)\)", node.log())[-1])
+
+
+def answer(node):
+    return "".join(ask.tokens(node.gateway, "m", 2 * TIMEOUT_S))
+
+
+def expected_answer(lab):
+    """Computes what the stub's model says, without any of its processes."""
+    weights = hashlib.shake_128(lab.model.read_bytes()).digest(6 * 300_000)
+    layers = [hashlib.sha256(weights[i * 300_000:][:300_000]).digest() for i in range(6)]
+    text = ""
+    for _ in range(20):
+        state = hashlib.sha256((ask.PROMPT + text).encode()).digest()
+        for layer in layers:
+            state = hashlib.sha256(layer + state).digest()
+        text += state[:2].hex() + " "
+    return text
+
+
+def interrupted_answer(lab, node, fault):
+    lab.pause.touch()
+    stream = filter(None, ask.tokens(node.gateway, "m", 2 * TIMEOUT_S))
+    start = "".join(itertools.islice(stream, 5))
+    fault()
+    lab.pause.unlink()
+    return start + "".join(stream)
+
+
+@check
+def a_split_model_survives_its_worker_and_refuses_other_members(lab):
+    install(lab)
+    for _ in range(2):
+        machine(lab, HALF_MB, 'stall_timeout = "4s"')
+    declare(lab, max_latency_ms=60_000)
+    [[head, worker]], expected = await_placements(lab), expected_answer(lab)
+
+    for number, complaint in ((signal.SIGSTOP, "no progress"), (signal.SIGKILL, f"node {worker.name}")):
+        pid, seen = pid_of(worker, "worker"), len(head.log())
+        text = interrupted_answer(lab, worker, lambda: os.kill(pid, number))
+        expect(text == expected, f"after {number.name}, the answer is {text}")
+        expect(re.search(f"inference.failed: .*{complaint}", head.log()[seen:]), "the cause is not logged")
+        expect(until(lambda: not os.path.exists(f"/proc/{pid}")), "the old worker is still there")
+
+    intruder = Member.join(lab, [head, worker])
+    pid = pid_of(worker, "worker")
+    chain = int(re.findall(r"of chain (\d+)", worker.log())[-1]).to_bytes(8, "little")
+    expect(intruder.exchange(worker, "echo", b"hello") == b"hello", "the intruder has no link")
+    for service in ("inference.lease", "inference.rpc"):
+        expect(intruder.exchange(worker, service, chain) == b"", f"{service} answers another member")
+    expect(pid_of(worker, "worker") == pid, "another member has replaced the worker")
+
+    pids = [pid, pid_of(head, "head")]
+    head.stop()
+    expect(until(lambda: not any(os.path.exists(f"/proc/{one}") for one in pids)),
+           "a process outlives its head's node")
+
+
+@check
+def a_standby_is_idle_until_it_takes_over(lab):
+    install(lab)
+    for _ in range(2):
+        machine(lab, WHOLE_MB, gateway='strategy = "RoundRobin"')
+    declare(lab, standby=1)
+    [[active], [standby]], expected = await_placements(lab), expected_answer(lab)
+
+    def requests(node):
+        providers = node.status()["gateway"]["providers"]
+        return {one["name"].split("/")[0]: one["requests"] for one in providers if one["healthy"]}
+    for node in lab.nodes:
+        expect(until(lambda: len(requests(node)) == 2), "a gateway does not know both copies")
+        expect([answer(node), answer(node)] == [expected] * 2, "the answers are wrong")
+    expect(requests(standby)[standby.name] == 0, "the standby has served a request")
+    text = interrupted_answer(lab, standby, active.kill)
+    expect(text == expected, f"the answer is {text}")
+
+
+@check
+def enr_run_chats_stops_and_explains_a_failure(lab):
+    install(lab)
+    node = machine(lab, WHOLE_MB, gateway='placement_timeout = "1s"')
+    expect(until(lambda: json.loads(node.request("GET", "/v1/fleet")[1])["nodes"]), "no abilities")
+    result = node.enr("run", lab.model, "--detach")
+    expect("m is ready: 6 layers on n1" in result.stderr, result.output)
+    result = node.enr("run", "m", *ask.PROMPT.split())
+    expect(result.stdout == expected_answer(lab) + "\n", result.output)
+
+    pathlib.Path(lab.directory, "llama-server").write_text("#!/bin/sh\necho error: no magic; exit 3")
+    os.kill(pid_of(node, "head"), signal.SIGKILL)
+    expect(until(lambda: "exited (status 3): error: no magic" in model_of(node)["message"]),
+           lambda: f"the failure is not explained: {model_of(node)}")
+    body = json.dumps({"model": "m", "messages": [{"role": "user", "content": "Hello"}]})
+    status, text, _ = request(node.gateway, "POST", "/v1/chat/completions", body)
+    expect(status == 503, f"a request for a failing model gets {status} {text}")
+
+    expect(node.enr("run", "--stop", "m").returncode == 0, "enr run --stop fails")
+    expect(until(lambda: request(node.gateway, "POST", "/v1/chat/completions", body)[0] == 404),
+           "the model is still known")
+
+
+main()

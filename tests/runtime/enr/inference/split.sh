@@ -1,0 +1,18 @@
+# RUN
+# LONG
+# WAITS
+# NEEDS: jq python3 ss
+# Splits a model over network namespaces, with stubs for the programs of llama.cpp.
+enr run --help >/dev/null 2>&1 || { echo "enr run is not in this build"; exit 77; }
+. runtime/enr/cluster/nodes.inc
+
+programs=/run/programs model=$scratch/stub.gguf context=4096 budget_mb=70
+mkdir -m 755 $programs
+install -m 755 runtime/enr/inference/stub.py $programs/llama-server
+install -m 755 runtime/enr/inference/stub.py $programs/rpc-server
+python3 runtime/enr/inference/stub.py "$model"
+
+is_continuation() { # BEFORE ANSWER EXPECTED
+    cmp "$2" "$3" >"$scratch/out"
+}
+. runtime/enr/inference/split.inc
