@@ -8,6 +8,7 @@ enr_files="enr demo.dol
     chaos/scenarios.dol chaos/observation.dol chaos/checker.dol
     node/config.dol node/budget.dol gateway/config.dol memory/config.dol scheduler/config.dol
     files/config.dol jobs/config.dol spirits/config.dol spirits/patterns.dol"
+    inference/config.dol spirits/config.dol spirits/patterns.dol"
 enr_corpus="-I $srcdir/specs"
 for enr_file in $enr_files; do
     enr_corpus="$enr_corpus $srcdir/specs/$enr_file"
