@@ -86,7 +86,8 @@ static int report_error(Turn *turn, const char *json, size_t len)
     const JsonValue *body = json_parse(turn->arena, json, len, CLIENT_MAX_JSON_DEPTH, &error);
     const char *message = client_string(client_member(body, "error"), "message");
     curl_easy_getinfo(turn->curl, CURLINFO_RESPONSE_CODE, &status);
-    out_escaped(&text, *message ? message : json, *message ? strlen(message) : len, OUT_ESCAPE_LINE);
+    out_escaped(&text, *message ? message : json, *message ? strlen(message) : len,
+                OUT_ESCAPE_LINE);
     enr_error("%s%s", text.data, status == 401 ? " (set ENR_API_KEY)" : "");
     return ENR_EXIT_VIOLATION;
 }
@@ -123,7 +124,8 @@ static void remember(enr_Chat *chat, const char *prompt, const char *answer)
     append_message(&chat->messages, "assistant", answer);
     if (chat->json) {
         Out line = {0};
-        out_escaped(&line, chat->messages.data + start, chat->messages.len - start, OUT_ESCAPE_JSON);
+        out_escaped(&line, chat->messages.data + start, chat->messages.len - start,
+                    OUT_ESCAPE_JSON);
         puts(line.data);
         out_free(&line);
     }

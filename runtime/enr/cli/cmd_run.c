@@ -123,12 +123,13 @@ static int stop(Run *run)
 
 static void print_placement(const Run *run, const JsonValue *model)
 {
-    const JsonValue *shards = client_array(
-        client_find(client_array(model, "placements"), "state", "ready"), "shards");
+    const JsonValue *shards =
+        client_array(client_find(client_array(model, "placements"), "state", "ready"), "shards");
     fprintf(stderr, "%s is ready", run->name);
     for (uint32_t i = 0; i < shards->len; i++)
         fprintf(stderr, "%s%s layers on %s", i ? ", " : ": ",
-                client_string(&shards->items[i], "layers"), client_string(&shards->items[i], "node"));
+                client_string(&shards->items[i], "layers"),
+                client_string(&shards->items[i], "node"));
     fputs(".\n", stderr);
 }
 
@@ -227,14 +228,11 @@ static int talk(const Run *run, char **words)
 static int parse_options(int argc, char **argv, Run *run)
 {
     enum { CONTEXT = 256, STOP };
-    static const struct option names[] = {{"name", required_argument, NULL, 'n'},
-                                          {"context", required_argument, NULL, CONTEXT},
-                                          {"detach", no_argument, NULL, 'd'},
-                                          {"stop", no_argument, NULL, STOP},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"name", required_argument, NULL, 'n'},   {"context", required_argument, NULL, CONTEXT},
+        {"detach", no_argument, NULL, 'd'},       {"stop", no_argument, NULL, STOP},
+        {"config", required_argument, NULL, 'c'}, {"json", no_argument, NULL, 'j'},
+        {"help", no_argument, NULL, 'h'},         {NULL, 0, NULL, 0}};
     char path[NODE_PATH];
     enr_default_config(path);
     for (int c; (c = getopt_long(argc, argv, "n:dc:jh", names, NULL)) != -1;)

@@ -117,7 +117,10 @@ static void start(const Caller *caller, const inference_Chain *chain, const infe
         fail(worker, error);
     else
         node_log_event(inference->node, LOG_LEVEL_INFO, "inference.worker_started",
-                       "Started a worker (pid %d) of chain %" PRIu64 " for node %s, with %" PRIu32 " %s of %s.", (int)worker->program.pid, chain->id, worker->head->name, shard->layers, NODE_PLURAL(shard->layers, "layer"), chain->model);
+                       "Started a worker (pid %d) of chain %" PRIu64 " for node %s, with %" PRIu32
+                       " %s of %s.",
+                       (int)worker->program.pid, chain->id, worker->head->name, shard->layers,
+                       NODE_PLURAL(shard->layers, "layer"), chain->model);
 }
 
 static void supervise(Worker *worker)

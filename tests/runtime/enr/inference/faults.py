@@ -103,7 +103,7 @@ def interrupted_answer(lab, node, fault):
 def a_split_model_survives_its_worker_and_refuses_other_members(lab):
     install(lab)
     for _ in range(2):
-        machine(lab, HALF_MB, 'stall_timeout = "4s"')
+        machine(lab, HALF_MB, 'stall_timeout = "6s"')
     declare(lab, max_latency_ms=60_000)
     [[head, worker]], expected = await_placements(lab), expected_answer(lab)
 
