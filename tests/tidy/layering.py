@@ -40,7 +40,7 @@ C_LAYERS = {
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",
     "paths": DAEMON + " node",
-    "scheduler": DAEMON + " node",
+    "scheduler": DAEMON + " node keys",
     "jobs": DAEMON + " node scheduler",
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
@@ -57,7 +57,7 @@ DOL_LAYERS = {
     "economy": "enr mesh ledger",
     "recovery": "enr mesh ledger",
     "paths": "enr mesh",
-    "scheduler": "enr mesh",
+    "scheduler": "enr mesh keys",
     "keys": "enr mesh",
     "federation": "enr mesh keys",
     "files": "enr mesh keys",

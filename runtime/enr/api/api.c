@@ -98,6 +98,7 @@ static void get_openapi(http_Request *request, void *user)
 /* The routes that both servers have. On TCP, a route that returns private data needs the token. */
 static const http_Route web_routes[] = {{"GET", "/", false, get_page},
                                         {"GET", "/v1/openapi.json", false, get_openapi},
+                                        {"GET", "/v1/services/check", false, api_check_token},
                                         {"GET", "/v1/status", true, api_get_status},
                                         {"GET", "/v1/health", false, api_get_health},
                                         {"GET", "/metrics", false, api_get_metrics}};

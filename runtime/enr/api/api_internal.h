@@ -63,6 +63,9 @@ typedef void api_ReadResponder(node_Api *api, http_Request *request,
    specs/ledger/queries.dol. */
 void api_read(node_Api *api, http_Request *request, dol_Option_enr_types_RegionId region,
               const ledger_queries_Query *query, api_ReadResponder *respond);
+/* GET /v1/services/check. It is also on the TCP port, because an isolated service cannot open the
+   socket. */
+void api_check_token(http_Request *request, void *api);
 /* Responds with status 503 to all reads in progress. */
 void api_abandon_reads(node_Api *api);
 

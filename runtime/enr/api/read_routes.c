@@ -1,6 +1,8 @@
-/* GET /v1/balances and /v1/market. Both are linearizable unless the request asks for a stale
-   read. */
+/* GET /v1/balances, /v1/market and /v1/services/check. All are linearizable unless the request asks
+   for a stale read. */
 #include "enr/api/api_internal.h"
+
+#include "util/utf8.h"
 
 #include <inttypes.h>
 
@@ -145,6 +147,57 @@ static void get_balances(http_Request *request, void *user)
 static void get_market(http_Request *request, void *user)
 {
     serve(user, request, &(ledger_queries_Query){.tag = ledger_queries_Query_Markets});
+}
+
+/* ---- fencing tokens ---- */
+
+static void respond_check(node_Api *api, http_Request *request,
+                          const ledger_queries_Reading *reading)
+{
+    uint64_t token;
+    (void)api;
+    if (reading->answer.tag != ledger_queries_QueryAnswer_Primary) {
+        http_fail(request, 503, "unavailable", "the ledger has not sent the lease; try again");
+    } else if (api_integer(request, "token", 0, UINT64_MAX, &token)) {
+        const dol_Option_enr_leases_Lease *lease = &reading->answer.as.Primary;
+        scheduler_subsystem_TokenCheck check = {0};
+        if (lease->some && lease->value.claim)
+            check = (scheduler_subsystem_TokenCheck){token == lease->value.token,
+                                                     {true, lease->value.token}};
+        http_respond_json(request, 200, &scheduler_subsystem_TokenCheck_type, &check);
+    }
+}
+
+/* A resource may run on a node that does not have the service in its settings. */
+static enr_types_RegionId lease_region(const node_Node *node, dol_String service)
+{
+    dol_List_scheduler_config_ServiceConfig services = node->subsystems.settings.services;
+    for (uint32_t i = 0; i < services.len; i++)
+        if (dol_string_equal(services.data[i].name, service))
+            return services.data[i].lease_region;
+    return (enr_types_RegionId){0};
+}
+
+void api_check_token(http_Request *request, void *user)
+{
+    node_Api *api = user;
+    dol_Option_enr_types_RegionId region;
+    uint64_t token;
+    const char *name = http_query(request, "service");
+    dol_String service = dol_str(name ? name : "");
+    if (!service.len || service.len > enr_leases_MAX_LEASE_NAME_BYTES ||
+        !utf8_is_valid(service.data, service.len)) {
+        http_fail(request, 400, "invalid_parameter",
+                  "parameter \"service\" must be the name of a service");
+        return;
+    }
+    if (!api_integer(request, "token", 0, UINT64_MAX, &token) ||
+        !parse_region(api, request, &region))
+        return;
+    if (!region.some)
+        region = (dol_Option_enr_types_RegionId){true, lease_region(api->node, service)};
+    const ledger_queries_Query query = {.tag = ledger_queries_Query_Primary, .as.Primary = service};
+    api_read(api, request, region, &query, respond_check);
 }
 
 void api_add_read_routes(node_Api *api)

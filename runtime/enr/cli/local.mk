@@ -28,6 +28,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_job.c \
     runtime/enr/cli/cmd_fleet.c \
     runtime/enr/cli/cmd_key.c \
+    runtime/enr/cli/cmd_service.c \
     runtime/enr/cli/cmd_node.c \
     runtime/enr/cli/cmd_pay.c \
     runtime/enr/cli/payment.c \

@@ -7,7 +7,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-enum { ASSUMED_MBIT_PER_S = 100, NVIDIA_INTERVAL_MS = 30000 };
+enum { ASSUMED_MBIT_PER_S = 100, NVIDIA_INTERVAL_MS = 30000, MEGABYTE = 1 << 20 };
 
 static double fraction(double free, double total)
 {
@@ -44,38 +44,38 @@ static double read_attribute(const char *directory, const char *device, const ch
 /* ---- GPUs ---- */
 
 /* A GPU with unified memory reports no size. */
-static double free_part(double busy_percent, double used, double total)
+static void add_gpu(node_Gpus *gpus, double busy_percent, double used_mb, double total_mb)
 {
-    return fmin(fraction(100 - busy_percent, 100), total > 0 ? fraction(total - used, total) : 1);
+    double free_mb = total_mb - used_mb;
+    gpus->count++;
+    gpus->free_part = fmax(gpus->free_part, fmin(fraction(100 - busy_percent, 100),
+                                                 total_mb > 0 ? fraction(free_mb, total_mb) : 1));
+    gpus->free_mb = (uint64_t)fmax((double)gpus->free_mb, free_mb);
+    gpus->total_mb = (uint64_t)fmax((double)gpus->total_mb, total_mb);
 }
 
-double node_free_gpu(const char *directory)
+void node_read_gpus(node_Gpus *gpus, const char *directory)
 {
-    double best = 0;
     DIR *cards = opendir(directory);
     for (const struct dirent *card; cards && (card = readdir(cards));) {
         double busy = read_attribute(directory, card->d_name, "device/gpu_busy_percent");
         if (busy >= 0)
-            best =
-                fmax(best,
-                     free_part(
-                         busy, read_attribute(directory, card->d_name, "device/mem_info_vram_used"),
-                         read_attribute(directory, card->d_name, "device/mem_info_vram_total")));
+            add_gpu(gpus, busy,
+                    read_attribute(directory, card->d_name, "device/mem_info_vram_used") / MEGABYTE,
+                    read_attribute(directory, card->d_name, "device/mem_info_vram_total") /
+                        MEGABYTE);
     }
     if (cards)
         closedir(cards);
-    return best;
 }
 
-double node_free_nvidia_gpu(FILE *output)
+void node_read_nvidia_gpus(node_Gpus *gpus, FILE *output)
 {
-    double best = 0;
     for (char line[200]; fgets(line, sizeof line, output);) {
         unsigned busy, used = 0, total = 0;
         if (sscanf(line, "%u, %u, %u", &busy, &used, &total) > 0)
-            best = fmax(best, free_part(busy, used, total));
+            add_gpu(gpus, busy, used, total);
     }
-    return best;
 }
 
 static void query_nvidia(uv_work_t *work)
@@ -85,9 +85,17 @@ static void query_nvidia(uv_work_t *work)
         popen("timeout 5 nvidia-smi --query-gpu=utilization.gpu,memory.used,memory.total "
               "--format=csv,noheader,nounits 2>/dev/null",
               "re");
-    resources->queried = output ? node_free_nvidia_gpu(output) : 0;
-    if (output)
+    resources->queried = (node_Gpus){0};
+    if (output) {
+        node_read_nvidia_gpus(&resources->queried, output);
         pclose(output);
+    }
+}
+
+static void collect_gpus(node_Resources *resources)
+{
+    resources->gpus = resources->nvidia;
+    node_read_gpus(&resources->gpus, "/sys/class/drm");
 }
 
 static void on_queried(uv_work_t *work, int status)
@@ -96,17 +104,19 @@ static void on_queried(uv_work_t *work, int status)
     (void)status;
     resources->nvidia = resources->queried;
     resources->is_querying = false;
+    collect_gpus(resources);
 }
 
 static double free_gpu(node_Resources *resources, uv_loop_t *loop)
 {
-    if (!resources->is_querying && uv_now(loop) >= resources->next_query_ms &&
-        access("/dev/nvidiactl", F_OK) == 0) {
+    bool is_due = uv_now(loop) >= resources->next_query_ms && access("/dev/nvidiactl", F_OK) == 0;
+    if (!resources->is_querying && (is_due || resources->follows_gpus)) {
         resources->next_query_ms = uv_now(loop) + NVIDIA_INTERVAL_MS;
         resources->query.data = resources;
         resources->is_querying = !uv_queue_work(loop, &resources->query, query_nvidia, on_queried);
     }
-    return fmax(resources->nvidia, node_free_gpu("/sys/class/drm"));
+    collect_gpus(resources);
+    return resources->gpus.free_part;
 }
 
 /* ---- bandwidth ---- */

@@ -14,6 +14,14 @@ typedef struct node_Traffic {
     double bytes[2]; /* received and sent */
 } node_Traffic;
 
+/* The free part of a GPU is the lesser of its idle time and its free memory. Each of the last three
+   fields is the largest value of any GPU. */
+typedef struct node_Gpus {
+    unsigned count;
+    double free_part;
+    uint64_t free_mb, total_mb;
+} node_Gpus;
+
 /* What one measurement leaves for the next. Start with all zeros. */
 typedef struct node_Resources {
     node_Traffic traffic[NODE_MAX_METERED_INTERFACES];
@@ -21,7 +29,9 @@ typedef struct node_Resources {
     uv_work_t query; /* nvidia-smi can take seconds */
     bool is_querying;
     uint64_t next_query_ms;
-    double nvidia, queried;
+    node_Gpus nvidia, queried;
+    node_Gpus gpus;    /* the latest measurement */
+    bool follows_gpus; /* a service needs a GPU, so nvidia-smi runs at every measurement */
     node_entropy_ProcessUsage totals;  /* since the process started */
     node_entropy_ProcessUsage process; /* between the latest two measurements */
 } node_Resources;
@@ -31,11 +41,10 @@ typedef struct node_Resources {
 enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
                                        const char *directory);
 
-/* The free part of a GPU is the lesser of its idle time and its free memory. Both functions return
-   the largest such part, or 0. The first reads a directory such as /sys/class/drm, and the second
-   the output of nvidia-smi for utilization.gpu, memory.used and memory.total. */
-double node_free_gpu(const char *directory);
-double node_free_nvidia_gpu(FILE *output);
+/* Both functions add GPUs to `gpus`. The first reads a directory such as /sys/class/drm, and the
+   second the output of nvidia-smi for utilization.gpu, memory.used and memory.total. */
+void node_read_gpus(node_Gpus *gpus, const char *directory);
+void node_read_nvidia_gpus(node_Gpus *gpus, FILE *output);
 /* Returns the unused part of the busiest physical interface in a directory such as /sys/class/net,
    since the previous call. An interface that reports no speed is taken to have 100 Mbit/s. */
 double node_free_bandwidth(node_Resources *resources, const char *directory, uint64_t now_ms);

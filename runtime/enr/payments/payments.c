@@ -37,7 +37,8 @@ void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint6
     node_Payment *payment = add_payment(node, user);
     payment->on_result = on_result;
     payment->is_uncounted = call->tag == economy_calls_EconomyCall_LookUp ||
-                            call->tag == economy_calls_EconomyCall_Lease;
+                            call->tag == economy_calls_EconomyCall_Lease ||
+                            call->tag == economy_calls_EconomyCall_Primary;
     *request = payment->request;
     /* The core will not report a failed call. An earlier call with the same key may have paid. */
     if (!node_submit(node, CORE_CHANNEL_economy, call))

@@ -1,35 +1,19 @@
 /* The daemon's driver for specs/scheduler/subsystem.dol, which decides where services run. The
-   driver starts and measures their processes, and publishes their addresses. */
-#include "enr/node/node.h"
+   driver carries out its actions, and connects it with the ledger's leases. */
+#include "enr/scheduler/inner.h"
+
+#include "enr/core/json.h"
 #include "enr/node/paths.h"
-#include "enr/scheduler/process.h"
-#include "util/out.h"
 
 #include <assert.h>
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-enum { STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */, HOST_BYTES = 80 };
+enum { HOST_BYTES = 80, EXIT_POLL_INTERVAL_MS = 50 };
 
-typedef struct Service {
-    const scheduler_config_ServiceConfig *config;
-    scheduler_Sandbox sandbox;
-    pid_t pid;         /* 0 if the service does not run on this node */
-    bool spawn_failed; /* the program could not be run, and the core has not been notified yet */
-    uint64_t cpu_ms;   /* the CPU time of `pid` at the previous measurement */
-    pid_t hook;        /* the running `on_change` command, or 0 */
-    char **next_hook;  /* the `on_change` command to run once `hook` has exited, or NULL */
-} Service;
-
-typedef struct Scheduler {
-    node_Node *node;
-    uint64_t hosts_hash; /* of the latest Located call */
-    uint32_t count;
-    Service services[];
-} Scheduler;
+typedef scheduler_Scheduler Scheduler;
+typedef scheduler_Service Service;
 
 /* Returns the service with this name. It always exists, because the core only refers to services
  * that this driver has configured. */
@@ -42,105 +26,78 @@ static Service *find(Scheduler *scheduler, dol_String name)
     return &scheduler->services[i];
 }
 
-static char *string_at(dol_List_String list, uint32_t i)
+/* ---- leases ---- */
+
+static void work(uv_timer_t *waker);
+
+static void wake(Scheduler *scheduler)
 {
-    const dol_String *item = dol_get((dol_List){list.data, list.len, list.cap}, i, sizeof *item);
-    return memcpy(node_alloc(item->len + 1, 1), item->data, item->len);
+    uv_timer_start(&scheduler->waker, work, 0, 0);
 }
 
-static char **argv_new(dol_List_String command, dol_List_String arguments)
+static void on_lease(void *user, const economy_calls_PaymentResult *result)
 {
-    char **argv = node_alloc(command.len + arguments.len + 1, sizeof *argv);
-    for (uint32_t i = 0; i < command.len; i++)
-        argv[i] = string_at(command, i);
-    for (uint32_t i = 0; i < arguments.len; i++)
-        argv[command.len + i] = string_at(arguments, i);
-    return argv;
+    Service *service = user;
+    scheduler_Exchange *exchange = &service->exchange;
+    exchange->stage = SCHEDULER_ANSWERED;
+    exchange->lease.some = result->tag == economy_calls_PaymentResult_Leased;
+    if (exchange->lease.some) {
+        exchange->lease.value = result->as.Leased.lease;
+        dol_String *holder = &exchange->lease.value.holder.value;
+        snprintf(exchange->holder, sizeof exchange->holder, "%.*s", STRING(*holder));
+        *holder = dol_str(exchange->holder);
+    }
+    wake(service->scheduler);
 }
 
-static void argv_free(char **argv)
+static void continue_exchange(Service *service)
 {
-    for (char **at = argv; at && *at; at++)
-        free(*at);
-    free(argv);
+    node_Node *node = service->scheduler->node;
+    scheduler_Exchange *exchange = &service->exchange;
+    dol_String name = service->config->name;
+    if (exchange->stage == SCHEDULER_TO_SEND) {
+        economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Primary,
+                                          .as.Primary = {0, name, exchange->claim}};
+        exchange->stage = SCHEDULER_SENT;
+        node_submit_payment(node, &call, &call.as.Primary.request, on_lease, service);
+    } else if (exchange->stage == SCHEDULER_ANSWERED) {
+        const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Leased,
+                                               .as.Leased = {name, exchange->lease}};
+        exchange->stage = SCHEDULER_IDLE;
+        node_submit(node, CORE_CHANNEL_scheduler, &call);
+    }
+}
+
+/* Does what effects may not do. A failover waits for a stopping process, so that is polled. */
+static void work(uv_timer_t *waker)
+{
+    Scheduler *scheduler = waker->data;
+    for (Service *one = scheduler->services; one < scheduler->services + scheduler->count; one++) {
+        continue_exchange(one);
+        if (one->stop_by)
+            scheduler_check_exit(one);
+        if (one->stop_by && !uv_is_active((uv_handle_t *)waker))
+            uv_timer_start(waker, work, EXIT_POLL_INTERVAL_MS, 0);
+    }
 }
 
 /* ---- actions ---- */
 
-static void start_service(Scheduler *scheduler, Service *service)
+static void claim(Service *service, enr_primaries_Claim claim)
 {
-    assert(!service->pid);
-    dol_String name = service->config->name;
-    char **argv = argv_new(service->config->command, (dol_List_String){0});
-    char error[SCHEDULER_ERROR_BYTES];
-    service->cpu_ms = 0;
-    service->pid = scheduler_spawn(argv, &service->sandbox, error);
-    service->spawn_failed = !service->pid;
-    if (service->pid)
-        node_log_event(scheduler->node, LOG_LEVEL_INFO, "service.started",
-                       "Started service %.*s (pid %d).", (int)name.len, name.data,
-                       (int)service->pid);
-    else
-        node_log_event(scheduler->node, LOG_LEVEL_ERROR, "service.start_failed",
-                       "Cannot start service %.*s: %s.", (int)name.len, name.data, error);
-    argv_free(argv);
+    assert(service->exchange.stage == SCHEDULER_IDLE);
+    service->exchange.stage = SCHEDULER_TO_SEND;
+    service->exchange.claim = claim;
+    wake(service->scheduler);
 }
 
-/* Starts the next `on_change` command. The commands run one at a time, so that a command with
-   outdated addresses cannot finish after a newer one. */
-static void run_next_hook(Scheduler *scheduler, Service *service)
+static const char *describe_overload(scheduler_sense_Event resource)
 {
-    int status = 0;
-    dol_String name = service->config->name;
-    if (service->hook && waitpid(service->hook, &status, WNOHANG) != 0)
-        service->hook = 0;
-    if (status)
-        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.on_change_failed",
-                       "The on_change command of service %.*s failed (%s %d).", (int)name.len,
-                       name.data, WIFSIGNALED(status) ? "signal" : "status",
-                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-    if (service->hook || !service->next_hook)
-        return;
-    char error[SCHEDULER_ERROR_BYTES];
-    if (!(service->hook = scheduler_spawn(service->next_hook, &service->sandbox, error)))
-        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.on_change_failed",
-                       "The on_change command of service %.*s failed: %s.", (int)name.len,
-                       name.data, error);
-    argv_free(service->next_hook);
-    service->next_hook = NULL;
+    return resource == scheduler_sense_Event_CpuHigh ? "uses more than 80 % of its cpu_millicores"
+           : resource == scheduler_sense_Event_MemoryHigh
+               ? "uses more than 85 % of its memory_mb"
+               : "needs a GPU that is more than 90 % in use";
 }
-
-static void publish_addresses(Scheduler *scheduler, Service *service, dol_List_String addresses)
-{
-    char file[NODE_FILE], path[NODE_PATH];
-    dol_String name = service->config->name;
-    char **argv = argv_new(service->config->on_change, addresses);
-    node_Bytes lines = {0};
-    for (char **address = argv + service->config->on_change.len; *address; address++) {
-        Out escaped = {0};
-        out_escaped(&escaped, *address, strlen(*address), OUT_ESCAPE_LINE);
-        free(*address);
-        *address = strcpy(node_alloc(escaped.len + 1, 1), escaped.data);
-        out_free(&escaped);
-        node_bytes_append(&lines, *address, strlen(*address));
-        node_bytes_append(&lines, "\n", 1);
-    }
-    snprintf(file, sizeof file, "%.*s.addresses", (int)name.len, name.data);
-    node_data_path(&scheduler->node->config, file, path);
-    if (!node_write_file(path, lines.data, lines.len, 0600))
-        node_log_event(scheduler->node, LOG_LEVEL_ERROR, "service.write_failed",
-                       "Cannot write %s: %s.", path, strerror(errno));
-    node_bytes_free(&lines);
-    if (!service->config->on_change.len) {
-        argv_free(argv);
-        return;
-    }
-    argv_free(service->next_hook);
-    service->next_hook = argv;
-    run_next_hook(scheduler, service);
-}
-
-#define STRING(s) (int)(s).len, (s).data
 
 static void on_action(void *state, const void *data)
 {
@@ -149,16 +106,34 @@ static void on_action(void *state, const void *data)
     const scheduler_subsystem_Action *action = data;
     switch (action->tag) {
     case scheduler_subsystem_Action_Start:
-        start_service(scheduler, find(scheduler, action->as.Start.service));
+        scheduler_start_service(find(scheduler, action->as.Start.service), action->as.Start.token,
+                                action->as.Start.kill_at);
+        break;
+    case scheduler_subsystem_Action_Extend:
+        scheduler_extend_service(find(scheduler, action->as.Extend.service),
+                                 action->as.Extend.kill_at);
+        break;
+    case scheduler_subsystem_Action_Stop:
+        scheduler_stop_service(find(scheduler, action->as.Stop.service), action->as.Stop.reason);
+        wake(scheduler);
+        break;
+    case scheduler_subsystem_Action_Claim:
+        claim(find(scheduler, action->as.Claim.service), action->as.Claim.claim);
         break;
     case scheduler_subsystem_Action_AddressesChanged:
-        publish_addresses(scheduler, find(scheduler, action->as.AddressesChanged.service),
-                          action->as.AddressesChanged.addresses);
+        scheduler_publish_addresses(find(scheduler, action->as.AddressesChanged.service),
+                                    action->as.AddressesChanged.addresses,
+                                    action->as.AddressesChanged.primary);
         break;
     case scheduler_subsystem_Action_Overloaded:
-        node_log_event(node, LOG_LEVEL_WARN, "service.overloaded",
-                       "Service %.*s uses more than 80 %% of its cpu_millicores.",
-                       STRING(action->as.Overloaded.service));
+        node_log_event(node, LOG_LEVEL_WARN, "service.overloaded", "Service %.*s %s.",
+                       STRING(action->as.Overloaded.service),
+                       describe_overload(action->as.Overloaded.resource));
+        break;
+    case scheduler_subsystem_Action_Waiting:
+        node_log_event(node, LOG_LEVEL_WARN, "service.waiting",
+                       "Service %.*s cannot have its primary here: %.*s.",
+                       STRING(action->as.Waiting.service), STRING(action->as.Waiting.reason));
         break;
     case scheduler_subsystem_Action_Searching:
         node_log_event(node, LOG_LEVEL_INFO, "service.searching",
@@ -178,40 +153,7 @@ static void on_action(void *state, const void *data)
     }
 }
 
-/* ---- supervision ---- */
-
-static void log_exit(node_Node *node, dol_String name, int status)
-{
-    node_log_event(node, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
-                   STRING(name), WIFSIGNALED(status) ? "signal" : "status",
-                   WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-}
-
-static void supervise(Scheduler *scheduler, Service *service)
-{
-    int status = 0;
-    dol_String name = service->config->name;
-    scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Exited, .as.Exited = {name}};
-    if (service->spawn_failed) {
-        service->spawn_failed = false;
-    } else if (!service->pid) {
-        return;
-    } else if (waitpid(service->pid, &status, WNOHANG) != 0) {
-        service->pid = 0;
-        log_exit(scheduler->node, name, status);
-    } else {
-        /* Measurements are one second apart, so the CPU time used since the previous one, in ms,
-           equals the usage in millicores. The first measurement is discarded because it includes
-           the program's startup. */
-        uint64_t before = service->cpu_ms;
-        service->cpu_ms = scheduler_cpu_time_ms(service->pid);
-        call.tag = scheduler_subsystem_Call_Measured;
-        call.as.Measured.service = name;
-        call.as.Measured.millicores =
-            before && service->cpu_ms > before ? service->cpu_ms - before : 0;
-    }
-    node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
-}
+/* ---- measurements ---- */
 
 /* Writes the address at which this node reaches a member, without the port. Returns false if there
    is none. */
@@ -246,15 +188,31 @@ static void locate_members(Scheduler *scheduler)
     free(addresses);
 }
 
+static void measure_gpu(dol_Context *ctx, void *data)
+{
+    const Scheduler *scheduler = data;
+    const node_Gpus *gpus = &scheduler->node->resources.gpus;
+    const scheduler_subsystem_Call call = {
+        .tag = scheduler_subsystem_Call_MeasuredGpu,
+        .as.MeasuredGpu = {
+            .load = gpus->count ? (uint64_t)((1 - gpus->free_part) * 1e6 + 0.5) : 0,
+            .free_mb = gpus->free_mb,
+            .budget_mb = node_budget_BudgetConfig_vram_of(ctx, scheduler->budget, gpus->total_mb)}};
+    node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
+}
+
 static void every_second(void *state)
 {
     Scheduler *scheduler = state;
-    if (scheduler->count)
-        locate_members(scheduler);
-    for (uint32_t i = 0; i < scheduler->count; i++) {
-        run_next_hook(scheduler, &scheduler->services[i]);
-        supervise(scheduler, &scheduler->services[i]);
-    }
+    if (!scheduler->count)
+        return;
+    locate_members(scheduler);
+    scheduler_update_approvals(scheduler);
+    if (scheduler->node->resources.follows_gpus)
+        dol_call(scheduler->scratch, NULL, measure_gpu, scheduler);
+    dol_context_reset(scheduler->scratch);
+    for (uint32_t i = 0; i < scheduler->count; i++)
+        scheduler_supervise(&scheduler->services[i]);
 }
 
 /* ---- status and metrics ---- */
@@ -295,60 +253,97 @@ static void write_metrics(void *state, http_Metrics *metrics)
 
 /* ---- start and stop ---- */
 
-static bool configure(node_Node *node, const node_config_EnrConfig *settings)
+typedef struct Demand {
+    const node_config_EnrConfig *settings;
+    scheduler_offer_Capacity capacity;
+    bool uses_gpu;
+} Demand;
+
+static void apply_budget(dol_Context *ctx, void *data)
 {
-    uint64_t seed, memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+    Demand *demand = data;
+    const node_config_EnrConfig *settings = demand->settings;
+    uint64_t memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+    if (!settings->budget.reserved_for_embeddings)
+        demand->capacity = (scheduler_offer_Capacity){
+            .cpu = node_budget_BudgetConfig_millicores_of(ctx, &settings->budget,
+                                                          (uint64_t)sysconf(_SC_NPROCESSORS_ONLN)),
+            .memory = node_budget_BudgetConfig_memory_of(ctx, &settings->budget, memory >> 20)};
+    for (uint32_t i = 0; i < settings->services.len; i++)
+        demand->uses_gpu |=
+            scheduler_config_ServiceConfig_uses_gpu(ctx, &settings->services.data[i]);
+}
+
+static bool configure(Scheduler *scheduler, const node_config_EnrConfig *settings)
+{
+    uint64_t seed;
+    Demand demand = {.settings = settings};
+    if (!dol_call(scheduler->scratch, NULL, apply_budget, &demand))
+        return false;
+    scheduler->node->resources.follows_gpus = demand.uses_gpu;
     randombytes_buf(&seed, sizeof seed);
     const scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_Configure,
-        .as.Configure = {.services = settings->services,
-                         .capacity = {.cpu = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN) * 1000,
-                                      .memory = memory >> 20},
-                         .seed = seed >> 1}};
-    return node_submit(node, CORE_CHANNEL_scheduler, &call);
+        .as.Configure = {settings->services, demand.capacity, seed >> 1}};
+    return node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
 }
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+static bool prepare_services(Scheduler *scheduler, const node_config_EnrConfig *settings)
 {
-    if (!configure(node, settings))
-        return NULL;
-    uint32_t count = settings->services.len;
-    Scheduler *scheduler = node_alloc(1, sizeof *scheduler + count * sizeof(Service));
-    scheduler->node = node;
-    scheduler->count = count;
-    for (uint32_t i = 0; i < count; i++) {
+    node_Node *node = scheduler->node;
+    for (uint32_t i = 0; i < scheduler->count; i++) {
         Service *service = &scheduler->services[i];
         char error[SCHEDULER_ERROR_BYTES];
+        service->scheduler = scheduler;
         service->config = &settings->services.data[i];
         if (!scheduler_sandbox_init(&service->sandbox, &node->config, service->config, error)) {
             node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Service %.*s: %s.",
                            STRING(service->config->name), error);
-            free(scheduler);
-            return NULL;
+            return false;
         }
     }
+    return true;
+}
+
+static void on_closed(uv_handle_t *waker)
+{
+    Scheduler *scheduler = waker->data;
+    dol_context_free(scheduler->scratch);
+    free(scheduler);
+}
+
+static void *start(node_Node *node, const node_config_EnrConfig *settings)
+{
+    uint32_t count = settings->services.len;
+    Scheduler *scheduler = node_alloc(1, sizeof *scheduler + count * sizeof(Service));
+    scheduler->node = node;
+    scheduler->budget = &settings->budget;
+    scheduler->scratch = core_new_memory();
+    scheduler->count = count;
+    uv_timer_init(&node->loop, &scheduler->waker);
+    scheduler->waker.data = scheduler;
+    if (!prepare_services(scheduler, settings) || !configure(scheduler, settings)) {
+        uv_close((uv_handle_t *)&scheduler->waker, on_closed);
+        return NULL;
+    }
+    scheduler_begin_approvals(scheduler);
     return scheduler;
 }
 
 static void stop(void *state)
 {
     Scheduler *scheduler = state;
-    pid_t *pids = node_alloc(2 * scheduler->count + 1, sizeof *pids);
-    for (uint32_t i = 0; i < scheduler->count; i++) {
-        pids[2 * i] = scheduler->services[i].pid;
-        pids[2 * i + 1] = scheduler->services[i].hook;
-        argv_free(scheduler->services[i].next_hook);
-    }
-    size_t killed = scheduler_terminate(pids, 2 * scheduler->count, STOP_GRACE_MS);
-    if (killed)
-        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.killed",
-                       "Sent SIGKILL to %zu process%s that ignored SIGTERM for %d s.", killed,
-                       killed == 1 ? "" : "es", STOP_GRACE_MS / 1000);
-    free(pids);
-    free(scheduler);
+    for (uint32_t i = 0; i < scheduler->count; i++)
+        node_forget_payments(scheduler->node, &scheduler->services[i]);
+    scheduler_end_services(scheduler);
+    keys_entries_end(&scheduler->decisions);
+    uv_close((uv_handle_t *)&scheduler->waker, on_closed);
 }
 
-static const http_Route routes[] = {{"GET", "/v1/services", false, get_services}};
+static const http_Route routes[] = {
+    {"GET", "/v1/services", false, get_services},
+    {"POST", "/v1/services/approve", true, scheduler_post_approve},
+    {"POST", "/v1/services/withdraw", true, scheduler_post_withdraw}};
 
 const node_Driver scheduler_driver = {.start = start,
                                       .stop = stop,

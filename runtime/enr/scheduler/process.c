@@ -69,6 +69,8 @@ static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox
     sigprocmask(SIG_SETMASK, &none, NULL);
     signal(SIGPIPE, inheritance->ignores_sigpipe ? SIG_IGN : SIG_DFL);
     setsid(); /* without a controlling terminal, the child cannot type into the user's shell */
+    if (inheritance->watchdog && !scheduler_watchdog_attach(inheritance->watchdog))
+        return (Failure){NULL, errno};
     umask(022);
     int null = open("/dev/null", O_RDONLY);
     if (null < 0 || dup2(null, STDIN_FILENO) < 0)
@@ -153,6 +155,19 @@ uint64_t scheduler_cpu_time_ms(pid_t pid)
                         &user, &system) != 2)
         return 0;
     return (user + system) * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
+}
+
+uint64_t scheduler_resident_mb(pid_t pid)
+{
+    char path[40];
+    uint64_t pages;
+    snprintf(path, sizeof path, "/proc/%d/statm", (int)pid);
+    FILE *file = fopen(path, "re");
+    if (!file || fscanf(file, "%*u %" SCNu64, &pages) != 1)
+        pages = 0;
+    if (file)
+        fclose(file);
+    return pages * (uint64_t)sysconf(_SC_PAGESIZE) >> 20;
 }
 
 /* Returns how many of the children are still running. Children that have exited are not reaped,

@@ -3,6 +3,7 @@
 #define ENR_SCHEDULER_PROCESS_H
 
 #include "enr/scheduler/sandbox.h"
+#include "enr/scheduler/watchdog.h"
 
 #include <sys/types.h>
 
@@ -20,6 +21,7 @@ typedef struct scheduler_Inheritance {
     int streams[3]; /* descriptors above 2, which the caller still owns; -1 keeps the default */
     char *const *environment; /* NULL-terminated, or NULL for the node's */
     bool ignores_sigpipe;
+    const scheduler_Watchdog *watchdog; /* that is to watch the child, or NULL */
 } scheduler_Inheritance;
 pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
                            const scheduler_Inheritance *inheritance,
@@ -29,6 +31,8 @@ pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbo
 bool scheduler_reap(pid_t pid, int *status);
 /* Returns the CPU time that a process has used so far in ms, or 0 if it cannot be read. */
 uint64_t scheduler_cpu_time_ms(pid_t pid);
+/* Returns the resident memory of a process in megabytes, or 0 if it cannot be read. */
+uint64_t scheduler_resident_mb(pid_t pid);
 /* Terminates the process groups of these children. Sends SIGTERM, waits up to `grace_ms` for the
    children to exit, and then sends SIGKILL. Entries of 0 are skipped. Returns the number of
    children that were still running after the wait. */

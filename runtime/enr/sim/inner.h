@@ -13,6 +13,7 @@ typedef enum sim_Kind {
     SIM_HOLDS,        /* the holds of a node are due */
     SIM_GATEWAY,      /* a request for a model makes progress */
     SIM_SPIRITS,      /* a run of a Spirit makes progress */
+    SIM_SERVICE_WORK, /* the scheduler's driver has a call to make */
     SIM_DRAIN,        /* a wallet is emptied */
     SIM_HOSTILE,      /* a hostile node sends its next message */
     SIM_REBOOT,       /* one step of a node's reboot: stopping it, or starting it again */
@@ -238,6 +239,9 @@ bool sim_has_led(const sim_Node *node);
 
 /* The scheduler's driver. sim_configure_services must be called whenever a node has started. */
 void sim_configure_services(sim_World *world, sim_Node *node);
+void sim_run_service(sim_Node *node);
+/* Returns false for the result of any other call than a claim of the service's lease. */
+bool sim_on_claim(sim_Node *node, uint64_t request, const economy_calls_PaymentResult *result);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
 
 /* The drivers of the holds and of the gateway, which must be started whenever a node has started.

@@ -46,6 +46,8 @@ typedef struct sim_Config {
     ledger_region_size_RegionSizes sizes; /* all zero selects the defaults */
     bool no_remote_balances;              /* see NodeOptions */
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
+    bool service_primary;      /* the service's setting `primary` */
+    scheduler_replication_Replication service_replication;
     uint32_t models;         /* how many of the last nodes share a model, at most SIM_MAX_MODELS */
     uint64_t price;          /* of 1,000 tokens, and of 10^9 fuel */
     uint32_t spirit_every_s; /* the interval of a scheduled Spirit; 0 for none */
@@ -99,6 +101,15 @@ typedef struct sim_Traffic {
     sim_Time slowest;
 } sim_Traffic;
 
+/* A node's side of the lease of the service. */
+typedef struct sim_Service {
+    uint64_t token;   /* with which the latest process has started; 0 unless it is a primary */
+    sim_Time kill_at; /* when the watchdog ends that process, even if the node is paused */
+    bool is_stopping, has_claim, has_reply;
+    enr_primaries_Claim claim;
+    dol_Option_enr_leases_Lease reply;
+} sim_Service;
+
 typedef struct sim_Node {
     sim_World *world;
     core_Node *mesh; /* NULL if the node does not run */
@@ -147,6 +158,7 @@ typedef struct sim_Node {
     bool runs_service;
     /* number of service replicas in the node's latest AddressesChanged action */
     uint32_t service_addresses;
+    sim_Service service;
     core_Holds holds;
     sim_Time holds_due;
     struct sim_Gateway *gateway; /* NULL unless sim_Config.models is set */
@@ -185,6 +197,10 @@ typedef struct sim_Listener {
                  const ledger_queries_ReadResult *result);
     /* If set, receives the results of calls to the economy instead of the built-in workload. */
     void (*ended)(void *user, sim_World *world, uint32_t node, uint64_t request,
+                  const economy_calls_PaymentResult *result);
+    /* Receives each request for the lease of the service twice: when it is sent, with `result` NULL,
+       and when it ends. */
+    void (*lease)(void *user, uint32_t node, const enr_primaries_Claim *claim,
                   const economy_calls_PaymentResult *result);
 } sim_Listener;
 
@@ -229,6 +245,8 @@ void sim_show_remains(const sim_World *world, dol_Context *ctx, chaos_audit_Audi
 bool sim_call(sim_World *world, sim_Node *node, core_ChannelId channel, const void *call);
 /* Returns the number of live nodes that run the service of sim_Config.service_replicas. */
 uint32_t sim_service_replicas(const sim_World *world);
+/* Whether the node's machine runs the service as the primary. A paused node's process runs on. */
+bool sim_is_primary(const sim_Node *node);
 
 /* Make a running node serve or report the API key of the action AbuseApiKey. */
 void sim_use_key(sim_World *world, sim_Node *node, uint64_t tokens);

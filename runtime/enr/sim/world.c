@@ -34,7 +34,8 @@ static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult e
 {
     sim_Node *node = user;
     const sim_Listener *listener = &node->world->listener;
-    if (core_holds_on_result(&node->holds, request, &end) || sim_on_lease(node, request, &end))
+    if (core_holds_on_result(&node->holds, request, &end) || sim_on_lease(node, request, &end) ||
+        sim_on_claim(node, request, &end))
         return;
     if (listener->ended)
         listener->ended(listener->user, node->world, node->index, request, &end);
@@ -237,6 +238,7 @@ static void happen(sim_World *world, const sim_Event *event)
     case SIM_HOLDS: sim_run_holds(node); break;
     case SIM_GATEWAY: sim_run_gateway(world, node); break;
     case SIM_SPIRITS: sim_run_spirits(node); break;
+    case SIM_SERVICE_WORK: sim_run_service(node); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
     default: world->consensus_mode->happen(world, event); break;

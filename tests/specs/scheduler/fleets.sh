@@ -6,7 +6,8 @@ set -u
 runs=20 races=1000
 [ "${DOLC_TEST_SLOW:-no}" = no ] || { runs=1000 races=100000; }
 files="-I $srcdir/specs $srcdir/specs/scheduler
-    $srcdir/tests/specs/scheduler/fleets.dol $srcdir/tests/specs/scheduler/faults.dol"
+    $srcdir/tests/specs/scheduler/fleets.dol $srcdir/tests/specs/scheduler/faults.dol
+    $srcdir/tests/specs/scheduler/primaries.dol"
 
 compute "calls($runs, 1, 0.3, $seed)" "calls($runs, 50, 0.3, $seed)" \
     "repeated($runs, $seed)" "races($races, $seed)" \

@@ -4,4 +4,5 @@
 set -u
 . "$srcdir/tests/harness/values.sh"
 here=$srcdir/tests/specs/scheduler
-values "$here/values.tsv" scheduler -I "$srcdir/specs" "$srcdir/specs/scheduler" "$here/cases.dol"
+values "$here/values.tsv" scheduler -I "$srcdir/specs" "$srcdir/specs/scheduler" "$here/cases.dol" \
+    "$here/primaries.dol"

@@ -20,8 +20,8 @@ import (
 
 type event struct {
 	Event, Node, To, Status, Source string
-	ID, Region                      uint64
-	Amount, Balance                 int64
+	ID, Region, Claim, Token        uint64
+	Amount, Balance, Ms             int64
 	Balances                        map[string]int64
 	// The position in the file, which is the order of the events in real time.
 	line int64
@@ -217,9 +217,13 @@ func (h *history) check(r *region, timeout time.Duration) porcupine.CheckResult 
 func main() {
 	source := flag.String("source", "leader", "check the reads from: leader, replica or snapshot")
 	timeout := flag.Duration("timeout", time.Minute, "the time limit for each region")
+	isLease := flag.Bool("lease", false, "the history is that of a service's lease")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fail("usage: checker [-source SOURCE] [-timeout DURATION] HISTORY")
+		fail("usage: checker [-lease | -source SOURCE] [-timeout DURATION] HISTORY")
+	}
+	if *isLease {
+		os.Exit(checkLease(readEvents(flag.Arg(0)), *timeout))
 	}
 	h := build(readEvents(flag.Arg(0)), *source)
 	var ids []uint64

@@ -2,7 +2,7 @@
 # downloaded.
 set -u
 export GO111MODULE=on GOFLAGS=-buildvcs=false GOCACHE="$builddir/go-cache"
-cp runtime/enr/history/go.mod runtime/enr/history/go.sum runtime/enr/history/checker.go "$scratch"
+cp runtime/enr/history/go.mod runtime/enr/history/go.sum runtime/enr/history/*.go "$scratch"
 if ! (cd "$scratch" && timeout 60 go mod download) >"$scratch/download" 2>&1; then
     grep 'checksum mismatch' "$scratch/download" && exit 1
     echo "cannot download Porcupine: $(head -n 1 "$scratch/download")"

@@ -250,6 +250,13 @@ check("end a share", post("/v1/partners/end?name=lab")["partners"] == call("GET"
 call("GET", "/")
 call("GET", "/v1/openapi.json")
 call("GET", "/v1/services")
+approval = {"service": "db", "change_request": "CRQ-7"}
+check("approve a change request", post("/v1/services/approve", json.dumps(approval)) == approval)
+fails(400, "invalid_body", "change_request", "POST", "/v1/services/approve", '{"service": "db", "change_request": ""}')
+check("withdraw it", post("/v1/services/withdraw?service=db") == approval)
+fails(404, "not_approved", "no approved", "POST", "/v1/services/withdraw?service=db")
+check("a token without a lease is refused",
+      call("GET", "/v1/services/check?service=db&token=0")[1] == {"valid": False, "current": None})
 expect("probe", post("/v1/probe"), ok=True)
 measured = post(f"/v1/throughput?node={other}")
 check("throughput", 0 < measured["bytes"] <= 32 << 20 and measured["duration_us"] > 0, measured)

@@ -1,0 +1,70 @@
+/* The state that the files of the scheduler's driver share. */
+#ifndef ENR_SCHEDULER_INNER_H
+#define ENR_SCHEDULER_INNER_H
+
+#include "enr/keys/entries.h"
+#include "enr/scheduler/process.h"
+
+enum { SCHEDULER_STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
+
+#define STRING(s) (int)(s).len, (s).data
+
+/* A request for a service's lease. Actions and results are effects, so both wait for the waker. */
+typedef struct scheduler_Exchange {
+    enum { SCHEDULER_IDLE, SCHEDULER_TO_SEND, SCHEDULER_SENT, SCHEDULER_ANSWERED } stage;
+    enr_primaries_Claim claim;
+    dol_Option_enr_leases_Lease lease;
+    char holder[NODE_ID + 1]; /* the text of lease.value.holder */
+} scheduler_Exchange;
+
+typedef struct scheduler_Service {
+    struct scheduler_Scheduler *scheduler;
+    const scheduler_config_ServiceConfig *config;
+    scheduler_Sandbox sandbox;
+    pid_t pid;         /* 0 if the service does not run on this node */
+    bool spawn_failed; /* the program could not be run, and the core has not been notified yet */
+    uint64_t cpu_ms;   /* the CPU time of `pid` at the previous measurement */
+    uint64_t stop_by;  /* when `pid` is killed, once it has been asked to exit; otherwise 0 */
+    scheduler_Watchdog watchdog; /* of a primary */
+    scheduler_Exchange exchange;
+    pid_t hook;         /* the running `on_change` command, or 0 */
+    char **next_hook;   /* the `on_change` command to run once `hook` has exited, or NULL */
+    char *next_primary; /* the variable ENR_PRIMARY of that command */
+} scheduler_Service;
+
+typedef struct scheduler_Scheduler {
+    node_Node *node;
+    const node_budget_BudgetConfig *budget;
+    dol_Context *scratch;
+    uv_timer_t waker;
+    keys_Entries decisions;
+    dol_List_scheduler_approvals_Approval approvals; /* computed from `decisions` */
+    uint64_t hosts_hash;                             /* of the latest Located call */
+    uint32_t count;
+    scheduler_Service services[];
+} scheduler_Scheduler;
+
+/* ---- supervise.c: a service's processes. `kill_at` is a value of node_now. ---- */
+
+void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_t kill_at);
+void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at);
+void scheduler_stop_service(scheduler_Service *service, dol_String reason);
+void scheduler_publish_addresses(scheduler_Service *service, dol_List_String addresses,
+                                 dol_Option_String primary);
+/* Tells the core if the process has exited. */
+void scheduler_check_exit(scheduler_Service *service);
+/* Also measures the process, and runs the `on_change` command. Call it once a second. */
+void scheduler_supervise(scheduler_Service *service);
+/* Terminates the processes of all services, without calling the core. */
+void scheduler_end_services(scheduler_Scheduler *scheduler);
+
+/* ---- approvals.c ---- */
+
+/* Reads the approved change requests from the signed logs. End with keys_entries_end. */
+void scheduler_begin_approvals(scheduler_Scheduler *scheduler);
+/* Passes the approvals to the core if they may have changed. */
+void scheduler_update_approvals(scheduler_Scheduler *scheduler);
+void scheduler_post_approve(http_Request *request, void *scheduler);
+void scheduler_post_withdraw(http_Request *request, void *scheduler);
+
+#endif
