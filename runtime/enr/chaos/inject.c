@@ -323,30 +323,34 @@ static uint64_t restore_image(Real *real, const real_Effect *effect, uint32_t no
     return was_alive ? restart(real, effect, node) : 0;
 }
 
-/* Kills the node, runs `command` in its directory, appends an entry to its log and restarts it. */
-static bool sign_branch(Real *real, uint32_t node, const char *command, const char *entry)
+/* A running node notices a rollback before it contradicts itself, so both branches are signed while
+   it is down. One goes straight to the disk of a witness, which stays down until the end time. */
+static bool fork_log(Real *real, const real_Effect *effect, uint32_t node)
 {
-    const char *directory = real->up.nodes[node].directory;
     const real_Effect none = {0};
-    bool ok = kill_node(real, &none, node) && real_run("cd %s && %s", directory, command) &&
-              chaos_forge_entry(directory, entry);
+    const up_Process *author = &real->up.nodes[node];
+    uint32_t witness = untargeted_machine(real, effect, node);
+    real->machines[witness].has_fork = kill_node(real, &none, witness);
+    bool ok =
+        kill_node(real, &none, node) &&
+        real_run("cd %s && cp -a logs logs.before", author->directory) &&
+        chaos_forge_entry(author->directory, "\"first\"") &&
+        real_run("cd %s && cp -a logs/%s.*.shared %s/logs && rm -r logs && mv logs.before logs",
+                 author->directory, author->id, real->up.nodes[witness].directory) &&
+        chaos_forge_entry(author->directory, "\"second\"");
     restart(real, &none, node);
     return ok;
 }
 
-/* One branch is no fork yet, so it does not count as an effect. */
-static bool sign_first_branch(Real *real, const real_Effect *effect, uint32_t node)
+static uint64_t restart_witness(Real *real, const real_Effect *effect, uint32_t node)
 {
-    (void)effect;
-    sign_branch(real, node, "cp -a logs logs.before", "\"first\"");
-    return false;
-}
-
-static uint64_t sign_second_branch(Real *real, const real_Effect *effect, uint32_t node)
-{
-    (void)effect;
-    return sign_branch(real, node, "[ -d logs.before ] && rm -r logs && mv logs.before logs",
-                       "\"second\"");
+    (void)node;
+    for (uint32_t i = 0; i < real->up.count; i++)
+        if (real->machines[i].has_fork) {
+            real->machines[i].has_fork = false;
+            restart(real, effect, i);
+        }
+    return 0;
 }
 
 static bool slow(Real *real, const real_Effect *effect, uint32_t node)
@@ -578,8 +582,9 @@ static const Injection injections[] = {
     [KIND(BootWithWrongClock)] = {"boots with a wrong clock", "has the correct time again",
                                   boot_with_wrong_clock, jump_back, true},
     [KIND(JumpClock)] = {"has a wrong clock", "has the correct time again", jump, jump_back, false},
-    [KIND(ForkLog)] = {"signs an entry of its log", "signs a conflicting entry", sign_first_branch,
-                       sign_second_branch, true}};
+    [KIND(ForkLog)] = {"forks its log", "has its fork revealed", fork_log, restart_witness, true},
+    [KIND(CorruptChunk)] = {"has a damaged copy of a file", "has been asked for the file",
+                            real_corrupt_file, real_read_corrupt_file, false}};
 
 /* Reapplies the faults on `node` that were cancelled as a side effect of ending the fault `ended`.
    For example, resetting a link removes both its latency and its packet corruption. Faults with the

@@ -7,6 +7,7 @@ enr_SOURCES += \
 if NODE
 enr_SOURCES += \
     runtime/enr/chaos/crash_test.c \
+    runtime/enr/chaos/files_real.c \
     runtime/enr/chaos/forge.c runtime/enr/chaos/forge.h \
     runtime/enr/chaos/history_real.c \
     runtime/enr/chaos/inject.c \

@@ -502,13 +502,13 @@ static bool run(Real *real, const scenario_Info *scenario, uint64_t seed,
     return !clients || real_finish_history(clients);
 }
 
-static void add_note_violation(const Real *real, scenario_Result *result)
+static void add_violation(const char *subject, const char *violation, scenario_Result *result)
 {
     size_t len = strlen(result->text);
-    if (!real->note_violation)
+    if (!violation)
         return;
-    snprintf(result->text + len, sizeof result->text - len, "{\"Memory\":\"%s\"}\n",
-             real->note_violation);
+    snprintf(result->text + len, sizeof result->text - len, "{\"%s\":\"%s\"}\n", subject,
+             violation);
     result->findings++;
 }
 
@@ -545,7 +545,8 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
         effects[i] = real->effects[i].done;
     ok = ok && scenario_verdict(real->ctx, real->system, real->checker, effects, real->action_count,
                                 result);
-    add_note_violation(real, result);
+    add_violation("Memory", real->note_violation, result);
+    add_violation("Files", real->file_violation, result);
     for (uint32_t side = 0; side < 2; side++)
         if (ok && atomic_load(&real->done[side]))
             real_trace(real,

@@ -24,6 +24,7 @@ typedef struct real_Machine {
     int netns; /* file descriptor of its network namespace */
     real_Byzantine *byzantine;
     atomic_bool alive, paused;
+    bool has_fork; /* it is down with one branch of a forked log */
     /* To slow the process down, it is paused for this many milliseconds out of every
        REAL_PERIOD_MS. */
     atomic_uint stopped_ms;
@@ -68,6 +69,7 @@ typedef struct Real {
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
     const char *note_violation; /* see real_finish_notes */
+    const char *file_violation; /* see real_read_corrupt_file */
     struct {
         uint64_t region, applied;
         char accounts[20];
@@ -112,6 +114,12 @@ real_Notes *real_start_notes(Real *real);
 /* Call it once real->over is set and the faults have ended. Waits for the nodes to agree, and frees
    `notes`. Returns a static description of a broken guarantee, or NULL. */
 const char *real_finish_notes(real_Notes *notes);
+
+/* ---- files_real.c: the start and the end of the action CorruptChunk ---- */
+
+bool real_corrupt_file(Real *real, const real_Effect *effect, uint32_t node);
+/* Sets real->file_violation if a node cannot read the file. Returns 1 if the damage was noticed. */
+uint64_t real_read_corrupt_file(Real *real, const real_Effect *effect, uint32_t node);
 
 /* ---- inject.c ---- */
 

@@ -334,8 +334,9 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         enr_error("cannot start the scenario");
         return false;
     }
-    if (scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ForkLog)) {
-        enr_error("ForkLog needs --real, because the simulator has no signed logs");
+    if (scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ForkLog) ||
+        scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_CorruptChunk)) {
+        enr_error("ForkLog and CorruptChunk damage real files, so they need --real");
         return false;
     }
     sim_Config config = {
