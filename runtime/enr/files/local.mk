@@ -17,3 +17,9 @@ libnode_la_SOURCES += \
     runtime/enr/files/store.h \
     runtime/enr/files/upload.c
 endif
+
+unit_programs += tests/runtime/enr/files/placement
+tests_runtime_enr_files_placement_SOURCES = tests/runtime/enr/files/placement.c
+tests_runtime_enr_files_placement_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_files_placement_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_files_placement_OBJECTS)

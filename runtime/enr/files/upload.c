@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 /* Each upload buffers one chunk. A downloader that is refused tries again. */
-enum { MAX_UPLOADS = 24, MAX_UPLOADS_PER_PEER = 6, IDLE_TIMEOUT_MS = 30000 };
+enum { MAX_UPLOADS = 24, MAX_UPLOADS_PER_PEER = 6, IDLE_TIMEOUT_MS = 120000 };
 
 typedef struct files_Upload {
     struct files_Upload *next;
