@@ -4,9 +4,8 @@
 enum {
     /* The other two threads of libuv's pool stay free for the write-ahead log. */
     MAX_RUNNING_JOBS = 2,
-    PACING_INTERVAL_MS = 2,
     /* A longer burst would fill the queue of a slow link, in which other traffic then waits. */
-    BURST_MS = 20,
+    BURST_MS = 5,
     MIN_BURST_BYTES = 4096,
     MIN_PORTION_BYTES = 2048
 };
@@ -90,8 +89,9 @@ size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted
     refill(limiter);
     if (limiter->tokens >= wanted)
         return wanted;
-    if (!uv_is_active((uv_handle_t *)&files->pacer))
-        uv_timer_start(&files->pacer, on_pace, PACING_INTERVAL_MS, 0);
+    uint64_t wait_ms = 1 + MIN_PORTION_BYTES * 1000 / limiter->bytes_per_s;
+    if (!uv_is_active((uv_handle_t *)&files->pacer) || uv_timer_get_due_in(&files->pacer) > wait_ms)
+        uv_timer_start(&files->pacer, on_pace, wait_ms, 0);
     return (size_t)limiter->tokens;
 }
 

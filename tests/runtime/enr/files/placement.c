@@ -1,5 +1,6 @@
 /* Placement, repair and deletion of files in the simulator. This program is each node's driver: it
-   knows what is really on each disk, and a transfer succeeds only from a running node with a copy. */
+   knows what is really on each disk, and a transfer succeeds only from a running node with a copy.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

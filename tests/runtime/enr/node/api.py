@@ -1,7 +1,9 @@
 """The checks of api.sh. Arguments: scratch directory, HTTP port of node 1, docs/enr/reference."""
 import glob
+import hashlib
 import http.client
 import json
+import pathlib
 import re
 import subprocess
 import sys
@@ -241,6 +243,13 @@ states = [post(f"/v1/api-keys/{route}?client=anna")["keys"][0]["state"] for rout
 check("block a key", states == ["reported", "blocked", "active"], states)
 fails(400, "invalid_key", "no such caveat", "POST", "/v1/api-keys/add", '{"name": "bob", "caveats": ["a = b"]}')
 check("remove a key", post("/v1/api-keys/remove?client=anna")["keys"] == call("GET", "/v1/api-keys")[1]["keys"] == [])
+check("prepare for a file", post("/v1/files/prepare?name=f&size=1")["is_ready"])
+digest = hashlib.sha256(b"x")
+pathlib.Path(data_dir(), "files", digest.hexdigest() + ".incoming").write_text("x")
+post(f"/v1/files/add?name=f&size=1&sha256={digest.hexdigest()}&incoming={digest.hexdigest()}", digest.digest())
+check("get a file", pathlib.Path(post("/v1/files/get?file=f")["path"]).read_text() == "x")
+check("remove a file", post("/v1/files/remove?file=f")["files"] == call("GET", "/v1/files")[1]["files"] == [])
+fails(404, "unknown_file", "enr file list", "POST", "/v1/files/get?file=f")
 invited = post("/v1/partners/share", '{"name": "lab", "caveats": ["models = m"]}')
 fails(403, "invitation_refused", "itself", "POST", "/v1/partners/federate", json.dumps({"invitation": invited["invitation"]}))
 called.add("/v1/partners/federate")  # federation.sh has a second network
