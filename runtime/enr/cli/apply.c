@@ -1,6 +1,6 @@
-/* Applies a manifest. The node records the declaration, and says what differs from it. Keys, Spirits
-   and partners are then changed through their own routes, because those take or return secrets and
-   packages that do not belong in the logs. */
+/* Applies a manifest. The node records the declaration, and says what differs from it. Keys,
+   Spirits and partners are then changed through their own routes, because those take or return
+   secrets and packages that do not belong in the logs. */
 #include "enr/cli/apply_inner.h"
 
 #include <assert.h>
@@ -94,10 +94,10 @@ static int post(Apply *apply, const char *path, const dol_Type *type, const void
 static int read_changes(Apply *apply, fleet_changes_FleetChanges *changes)
 {
     int code = post(apply, "/v1/fleet/plan", &fleet_desired_Declaration_type, &apply->declaration);
-    if (!code && !core_read_json(apply->memory, &fleet_changes_FleetChanges_type,
-                                 dol_str(arena_printf(apply->arena, "%s",
-                                                      apply->request->response.body)),
-                                 changes))
+    if (!code &&
+        !core_read_json(apply->memory, &fleet_changes_FleetChanges_type,
+                        dol_str(arena_printf(apply->arena, "%s", apply->request->response.body)),
+                        changes))
         return enr_error("cannot read the node's plan; use the same version of enr as the node");
     return code;
 }
@@ -113,11 +113,11 @@ static int remove_resource(Apply *apply, const fleet_changes_FleetChange *change
     if (!route)
         return ENR_EXIT_OK;
     client_response_free(&request->response);
-    request->response = client_send(
-        &(client_Request){.directory = request->config.directory,
-                          .method = "POST",
-                          .path = enr_parameter(apply->arena, route, apply_text(apply, change->name)),
-                          .timeout_s = ENR_REQUEST_TIMEOUT_S});
+    request->response = client_send(&(client_Request){
+        .directory = request->config.directory,
+        .method = "POST",
+        .path = enr_parameter(apply->arena, route, apply_text(apply, change->name)),
+        .timeout_s = ENR_REQUEST_TIMEOUT_S});
     return request->response.status == 404 ? ENR_EXIT_OK : enr_check_response(request, true);
 }
 

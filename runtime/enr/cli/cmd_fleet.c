@@ -8,9 +8,9 @@
 #include <getopt.h>
 #include <inttypes.h>
 
-#define COMMON_OPTIONS                                                              \
+#define COMMON_OPTIONS                                                                \
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
-    "  -j, --json          print the result as JSON\n"                              \
+    "  -j, --json          print the result as JSON\n"                                \
     "  -h, --help          show this help\n"
 #define APPLY_OPTIONS \
     "options:\n"      \

@@ -67,8 +67,8 @@ static dol_List_fleet_subsystem_RoundTrip round_trips(dol_Context *ctx, const no
         .data = dol_alloc(ctx, peers->count * sizeof *trips.data)};
     for (size_t i = 0; i < peers->count; i++) {
         enr_types_NodeId id = {dol_str(peers->list[i]->id)};
-        uint64_t us = paths_subsystem_State_round_trip_us(
-            ctx, &core_state(node->mesh)->subsystems.paths, id);
+        uint64_t us =
+            paths_subsystem_State_round_trip_us(ctx, &core_state(node->mesh)->subsystems.paths, id);
         if (us)
             trips.data[trips.len++] = (fleet_subsystem_RoundTrip){id, (us + 999) / 1000};
     }
@@ -118,7 +118,8 @@ static dol_List_fleet_subsystem_HeadState head_states(dol_Context *ctx, const Fl
         if (status.state == INFERENCE_STARTING)
             describe_download(fleet, chain->file, &status);
         heads.data[heads.len++] = (fleet_subsystem_HeadState){
-            chain->id, {phases[status.state], status.failures, printable_copy(ctx, status.message)}};
+            chain->id,
+            {phases[status.state], status.failures, printable_copy(ctx, status.message)}};
     }
     return heads;
 }

@@ -209,11 +209,11 @@ static void disturb(Fleet *fleet, sim_Random *random, uint32_t *partition)
     default:
         if (*partition)
             sim_heal(fleet->world, *partition);
-        *partition = *partition
-                         ? 0
-                         : sim_inject_fault(fleet->world,
-                                            chaos_scenarios_ChaosAction_action_type_PartitionNetwork,
-                                            side, 2, SIM_BOTH_WAYS, 0, SIM_NEVER);
+        *partition =
+            *partition ? 0
+                       : sim_inject_fault(fleet->world,
+                                          chaos_scenarios_ChaosAction_action_type_PartitionNetwork,
+                                          side, 2, SIM_BOTH_WAYS, 0, SIM_NEVER);
     }
 }
 
@@ -299,10 +299,10 @@ static void a_lying_controller_cannot_exceed_a_budget(void **unused)
                                .file = dol_str(file),
                                .context = 1024,
                                .shards = {&shard, 1, 0}};
-    const fleet_subsystem_Message listing = {
-        .tag = fleet_subsystem_Message_Listing,
-        .as.Listing.report = {
-            .machine = machine_with(0, 0), .is_controller = true, .chains = {&chain, 1, 0}}};
+    const fleet_subsystem_Message listing = {.tag = fleet_subsystem_Message_Listing,
+                                             .as.Listing.report = {.machine = machine_with(0, 0),
+                                                                   .is_controller = true,
+                                                                   .chains = {&chain, 1, 0}}};
     sim_send_now(fleet.world, sim_node(fleet.world, liar), node, CORE_CHANNEL_fleet, &listing);
     sim_kill(fleet.world, sim_node(fleet.world, liar)); /* or its beacons would undo the lie */
     run(&fleet, 1);
