@@ -548,6 +548,8 @@ bool node_read_json(const char *name, dol_String text, dol_Context *ctx, const d
                 .value = value,
                 .is_json = true};
     node_bytes_append(&r.text, text.data, text.len);
+    node_bytes_append(&r.text, "", 1); /* as node_read_file does */
+    r.text.len--;
     bool good = decode(&r, ctx);
     reader_free(&r);
     return good;
