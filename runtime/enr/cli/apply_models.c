@@ -2,10 +2,10 @@
 #include "enr/cli/apply_inner.h"
 
 #include "enr/cli/file.h"
+#include "enr/files/hash.h"
 #include "enr/inference/gguf.h"
 
 #include <errno.h>
-#include <sodium.h>
 
 static int read_shape(const char *path, const char *name, fleet_model_Shape *to)
 {
@@ -22,18 +22,16 @@ static int read_shape(const char *path, const char *name, fleet_model_Shape *to)
 /* A plan adds nothing to the network's files. */
 static int hash_file(const char *path, blobs_Name *name)
 {
-    uint8_t block[1 << 16], hash[crypto_hash_sha256_BYTES];
-    crypto_hash_sha256_state state;
+    uint8_t block[1 << 16];
     FILE *file = fopen(path, "re");
     if (!file)
         return enr_error("%s: %s", path, strerror(errno));
-    crypto_hash_sha256_init(&state);
+    files_Hasher *hasher = files_hasher_new();
     for (size_t len; (len = fread(block, 1, sizeof block, file));)
-        crypto_hash_sha256_update(&state, block, len);
+        files_hasher_add(hasher, block, len);
     int code = ferror(file) ? enr_error("%s: %s", path, strerror(errno)) : ENR_EXIT_OK;
     fclose(file);
-    crypto_hash_sha256_final(&state, hash);
-    sodium_bin2hex(name->hex, sizeof name->hex, hash, sizeof hash);
+    *name = files_hasher_finish(hasher);
     return code;
 }
 

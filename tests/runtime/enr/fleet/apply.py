@@ -83,6 +83,7 @@ def a_model_is_explained_split_kept_and_removed(lab):
     expect(model["ready"] and shards(model) == [[(3, 81), (3, 82)]], str(model))
     expect(run(lab, "apply", MODEL) == {"changed": False, "changes": [], "warnings": [], "secrets": {}},
            "a second apply is not empty")
+    expect(not run(lab, "plan", MODEL)["changed"], "a plan finds another hash than the apply")
     fails(second.enr("apply", write(lab, "")), "only an admin")
 
     model_host(lab, 500)
