@@ -45,7 +45,7 @@ C_LAYERS = {
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery blobs files sandbox keys",
+    "cli": DAEMON + " node sim client gateway chaos recovery blobs files sandbox keys inference",
 }
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
