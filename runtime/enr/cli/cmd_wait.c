@@ -16,6 +16,7 @@ static const char usage[] =
     "conditions (each can be given several times):\n"
     "      --members N     at least N members are alive, including this node\n"
     "      --model NAME    the node's gateway has a provider for the model\n"
+    "      --file FILE     a reachable node has the file with this name or sha256:HEX\n"
     "      --partner NAME  the partner network is connected\n"
     "\n"
     "options:\n"
@@ -30,7 +31,7 @@ enum { POLL_INTERVAL_MS = 200, RESPONSE_TIMEOUT_S = 5, MAX_TIMEOUT_S = 7 * 86400
 /* What the node has reported in one round. */
 typedef struct Report {
     Arena *arena;
-    const JsonValue *status;
+    const JsonValue *status, *files; /* `files` is NULL unless a condition needs it */
 } Report;
 
 /* Returns NULL if a condition holds, and otherwise the reason, which lives as long as `report`. */
@@ -45,6 +46,7 @@ typedef struct Wait {
     node_Config config;
     Condition *conditions;
     size_t count;
+    bool needs_files;
     uint64_t timeout_s;
 } Wait;
 
@@ -83,6 +85,17 @@ static const char *check_model(const Report *report, const char *name)
                : arena_printf(report->arena, "no provider serves the model %s", name);
 }
 
+static const char *check_file(const Report *report, const char *name)
+{
+    const JsonValue *files = client_array(report->files, "files");
+    size_t len = strlen("sha256:");
+    const JsonValue *file = strncmp(name, "sha256:", len) ? client_find(files, "name", name)
+                                                          : client_find(files, "sha256", name + len);
+    return client_array(file, "holders")->len
+               ? NULL
+               : arena_printf(report->arena, "no reachable node has the file %s", name);
+}
+
 static const char *check_partner(const Report *report, const char *name)
 {
     const JsonValue *partners =
@@ -114,7 +127,8 @@ static int poll_once(const Wait *wait, bool is_last)
     if (status.connect_error == EACCES)
         return enr_check_response(&(enr_Request){.config = wait->config, .response = status},
                                   false);
-    const Report report = {arena_new(0, NULL, NULL), status.json};
+    client_Response files = wait->needs_files ? get(wait, "/v1/files") : (client_Response){0};
+    const Report report = {arena_new(0, NULL, NULL), status.json, files.json};
     const char *reason = status.status == 200 ? NULL
                          : status.sent        ? "the node does not respond"
                                               : "the node is not running";
@@ -123,6 +137,7 @@ static int poll_once(const Wait *wait, bool is_last)
     if (reason && is_last)
         enr_error("timed out after %" PRIu64 " s: %s", wait->timeout_s, reason);
     arena_free(report.arena);
+    client_response_free(&files);
     client_response_free(&status);
     return !reason ? ENR_EXIT_OK : is_last ? ENR_EXIT_VIOLATION : -1;
 }
@@ -130,10 +145,11 @@ static int poll_once(const Wait *wait, bool is_last)
 /* Returns an exit status, or -1 after printing the help. */
 static int parse_options(int argc, char **argv, Wait *wait)
 {
-    enum { MEMBERS = 256, MODEL, PARTNER, TIMEOUT };
-    static Check *const checks[] = {check_members, check_model, check_partner};
+    enum { MEMBERS = 256, MODEL, FILE_NAME, PARTNER, TIMEOUT };
+    static Check *const checks[] = {check_members, check_model, check_file, check_partner};
     static const struct option names[] = {{"members", required_argument, NULL, MEMBERS},
                                           {"model", required_argument, NULL, MODEL},
+                                          {"file", required_argument, NULL, FILE_NAME},
                                           {"partner", required_argument, NULL, PARTNER},
                                           {"timeout", required_argument, NULL, TIMEOUT},
                                           {"config", required_argument, NULL, 'c'},
@@ -145,6 +161,7 @@ static int parse_options(int argc, char **argv, Wait *wait)
     for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
         if (c == MEMBERS && !enr_read_number(optarg, UINT32_MAX, &members))
             return enr_error("invalid --members '%s': expected a number of nodes", optarg);
+        wait->needs_files |= c == FILE_NAME;
         switch (c) {
         case TIMEOUT:
             if (!enr_read_number(optarg, MAX_TIMEOUT_S, &wait->timeout_s))

@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
 
 static void put_string(FILE *out, const char *string)
 {
@@ -107,4 +108,45 @@ void jw_string(jw_Writer *w, const char *key, const char *value)
     }
     begin_value(w, key);
     put_string(w->out, value);
+}
+
+void jw_value(jw_Writer *w, const char *key, const JsonValue *value)
+{
+    switch (value->kind) {
+    case JSON_NULL: jw_null(w, key); break;
+    case JSON_FALSE:
+    case JSON_TRUE: jw_bool(w, key, value->kind == JSON_TRUE); break;
+    case JSON_NUMBER: jw_raw(w, key, value->text, value->len); break;
+    case JSON_STRING: jw_string(w, key, value->text); break;
+    case JSON_ARRAY:
+        jw_begin_array(w, key);
+        for (size_t i = 0; i < value->len; i++)
+            jw_value(w, NULL, &value->items[i]);
+        jw_end_array(w);
+        break;
+    case JSON_OBJECT:
+        jw_begin_object(w, key);
+        for (size_t i = 0; i < value->len; i++)
+            jw_value(w, value->items[2 * i].text, &value->items[2 * i + 1]);
+        jw_end_object(w);
+        break;
+    }
+}
+
+jw_Writer jw_begin_text(jw_Text *text)
+{
+    jw_Writer w = {.out = open_memstream(&text->data, &text->len)};
+    if (!w.out)
+        abort();
+    return w;
+}
+
+const char *jw_end_text(jw_Writer *w, jw_Text *text, Arena *arena)
+{
+    assert(w->depth == 0);
+    if (ferror(w->out) || fclose(w->out) != 0)
+        abort();
+    const char *copy = arena_strndup(arena, text->data, text->len);
+    free(text->data);
+    return copy;
 }

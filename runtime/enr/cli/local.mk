@@ -51,6 +51,11 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_gateway.c \
     runtime/enr/cli/cmd_run.c \
     runtime/enr/cli/cmd_memory.c \
+    runtime/enr/cli/cmd_operator.c \
+    runtime/enr/cli/kubernetes.c runtime/enr/cli/kubernetes.h \
+    runtime/enr/cli/operator.h \
+    runtime/enr/cli/operator_apply.c \
+    runtime/enr/cli/operator_status.c \
     runtime/enr/cli/cmd_partner.c
 endif
 if SPIRITS

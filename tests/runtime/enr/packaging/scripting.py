@@ -1,4 +1,5 @@
 """Sets up two networks as a script would, without a secret in any command line."""
+import hashlib
 import json
 import subprocess
 
@@ -38,6 +39,11 @@ def a_script_joins_federates_and_waits(lab):
     times_out(founder, "1 of 2 members are alive", "--model", "m", "--members", "2")
     times_out(founder, "no provider serves the model x", "--model", "m", "--model", "x")
     fails(founder.enr("wait", "--members", "two"), 2, "invalid --members")
+
+    times_out(founder, "no reachable node has the file notes", "--file", "notes")
+    founder.write("notes", "abc")
+    succeeds(founder.enr("file", "add", founder.directory + "/notes"))
+    wait(founder, "--file", "notes", "--file", "sha256:" + hashlib.sha256(b"abc").hexdigest())
 
     invitation = json.loads(succeeds(founder.enr("invite", "--json", "--guest")))
     guest = Node(lab)
