@@ -80,7 +80,7 @@ all:
       hosts:
         one: {ansible_host: 10.0.0.1}
         two: {ansible_host: 10.0.0.2}
-        three: {ansible_host: 10.0.0.3, enr_settings: "[budget]\nmemory_mb = 1000\n"}
+        three: {ansible_host: 10.0.0.3, enr_settings: "[gateway]\nmeasure_speed = false\n"}
       vars:
         enr_partners: [{name: lab, lender: four, known_as: home, share: [--models, "*"]}]
     others:
