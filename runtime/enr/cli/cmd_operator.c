@@ -100,8 +100,8 @@ static void apply(const Operator *op, Collection *collection, int64_t resync_ms)
     collection->outcome = operator_apply(op, collection, arena);
     const char *error = collection->outcome.error;
     if (error)
-        log_write(&op->logger, LOG_LEVEL_WARN, "operator.apply_failed",
-                  "Cannot apply the %s: %s", collection->name, error);
+        log_write(&op->logger, LOG_LEVEL_WARN, "operator.apply_failed", "Cannot apply the %s: %s",
+                  collection->name, error);
     *retry_ms = !error ? 0 : *retry_ms ? 2 * *retry_ms : FIRST_APPLY_RETRY_MS;
     *retry_ms = *retry_ms < resync_ms ? *retry_ms : resync_ms;
     collection->apply_at_ms = client_now_ms() + (error ? *retry_ms : resync_ms);
@@ -138,14 +138,14 @@ static void run(const Operator *op, Arena *arena, int signals, int64_t resync_ms
     static const char *const names[] = {"keys", "partners", "models"};
     Collection collections[DOL_COUNT(names)];
     for (size_t i = 0; i < DOL_COUNT(names); i++)
-        collections[i] =
-            (Collection){.name = names[i],
-                         .path = arena_printf(arena, "/apis/" OPERATOR_API_VERSION "/namespaces/%s/%s",
-                                              op->namespace_name, names[i]),
-                         .manager = arena_printf(arena, "%s-%s", op->manager, names[i]),
-                         .versions = ""};
-    log_write(&op->logger, LOG_LEVEL_INFO, "operator.started",
-              "Watching the namespace %s at %s.", op->namespace_name, op->kube.server);
+        collections[i] = (Collection){
+            .name = names[i],
+            .path = arena_printf(arena, "/apis/" OPERATOR_API_VERSION "/namespaces/%s/%s",
+                                 op->namespace_name, names[i]),
+            .manager = arena_printf(arena, "%s-%s", op->manager, names[i]),
+            .versions = ""};
+    log_write(&op->logger, LOG_LEVEL_INFO, "operator.started", "Watching the namespace %s at %s.",
+              op->namespace_name, op->kube.server);
     do {
         for (size_t i = 0; i < DOL_COUNT(names); i++)
             reconcile(op, &collections[i], resync_ms);
@@ -192,8 +192,8 @@ static int complete_options(Operator *op, Arena *arena)
     char *text;
     size_t len;
     if (!kube->server && host && port)
-        kube->server =
-            arena_printf(arena, strchr(host, ':') ? "https://[%s]:%s" : "https://%s:%s", host, port);
+        kube->server = arena_printf(arena, strchr(host, ':') ? "https://[%s]:%s" : "https://%s:%s",
+                                    host, port);
     if (!op->namespace_name && !fs_read(arena, ACCOUNT_DIRECTORY "namespace", 0, &text, &len))
         op->namespace_name = enr_remove_white_space(text);
     if (!kube->server || !op->namespace_name)

@@ -14,7 +14,7 @@ static const char usage[] =
     "node need not be running yet.\n"
     "\n"
     "conditions (each can be given several times):\n"
-    "      --members N     at least N members are alive, including this node\n"
+    "      --members N     at least N members are alive and connected, including this node\n"
     "      --model NAME    the node's gateway has a provider for the model\n"
     "      --file FILE     a reachable node has the file with this name or sha256:HEX\n"
     "      --partner NAME  the partner network is connected\n"
@@ -69,11 +69,14 @@ static const char *check_members(const Report *report, const char *argument)
     const JsonValue *peers = client_array(report->status, "peers");
     uint64_t alive = 0, wanted = 0;
     enr_read_number(argument, UINT32_MAX, &wanted);
+    /* A node counts as alive from its admission until it misses a probe, even if it never starts.
+     */
     for (uint32_t i = 0; i < peers->len; i++)
-        alive += !client_is_true(&peers->items[i], "revoked") &&
+        alive += client_is_true(&peers->items[i], "connected") &&
+                 !client_is_true(&peers->items[i], "revoked") &&
                  !strcmp(client_string(&peers->items[i], "state"), "Alive");
     return alive >= wanted ? NULL
-                           : arena_printf(report->arena, "%" PRIu64 " of %s members are alive",
+                           : arena_printf(report->arena, "%" PRIu64 " of %s members are connected",
                                           alive, argument);
 }
 
@@ -89,8 +92,9 @@ static const char *check_file(const Report *report, const char *name)
 {
     const JsonValue *files = client_array(report->files, "files");
     size_t len = strlen("sha256:");
-    const JsonValue *file = strncmp(name, "sha256:", len) ? client_find(files, "name", name)
-                                                          : client_find(files, "sha256", name + len);
+    const JsonValue *file = strncmp(name, "sha256:", len)
+                                ? client_find(files, "name", name)
+                                : client_find(files, "sha256", name + len);
     return client_array(file, "holders")->len
                ? NULL
                : arena_printf(report->arena, "no reachable node has the file %s", name);

@@ -31,8 +31,8 @@ void jw_raw(jw_Writer *w, const char *key, const char *json, size_t len);
 /* Writes a parsed value. */
 void jw_value(jw_Writer *w, const char *key, const JsonValue *value);
 
-/* To write a document to memory, get a writer from jw_begin_text. jw_end_text closes it, and returns
-   the document in `arena`. Both abort if memory runs out. */
+/* To write a document to memory, get a writer from jw_begin_text. jw_end_text closes it, and
+   returns the document in `arena`. Both abort if memory runs out. */
 typedef struct jw_Text {
     char *data;
     size_t len;

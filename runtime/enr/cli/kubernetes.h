@@ -25,7 +25,8 @@ kube_Response kube_get(const kube_Client *client, Arena *arena, const char *path
 /* Sends a JSON merge patch (RFC 7386). */
 kube_Response kube_merge(const kube_Client *client, Arena *arena, const char *path,
                          const char *json);
-/* Creates or updates an object with server-side apply. A dry run only checks that this would work. */
+/* Creates or updates an object with server-side apply. A dry run only checks that this would work.
+ */
 kube_Response kube_apply(const kube_Client *client, Arena *arena, const char *path,
                          const char *json, bool is_dry_run);
 

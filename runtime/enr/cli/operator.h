@@ -39,7 +39,7 @@ typedef struct Collection {
     Arena *apply_arena;
     const char *versions; /* the uid and generation of each resource */
     Outcome outcome;
-    int64_t apply_at_ms;  /* when to repeat it, even if no resource has changed */
+    int64_t apply_at_ms; /* when to repeat it, even if no resource has changed */
     int64_t retry_delay_ms;
 } Collection;
 

@@ -30,11 +30,8 @@ static const JsonValue *parse(Arena *arena, const char *text)
 const JsonValue *operator_ask_node(const Operator *op, Arena *arena, const char *path)
 {
     enum { TIMEOUT_S = 10 };
-    client_Response response =
-        client_send(&(client_Request){.directory = op->config.directory,
-                                      .method = "GET",
-                                      .path = path,
-                                      .timeout_s = TIMEOUT_S});
+    client_Response response = client_send(&(client_Request){
+        .directory = op->config.directory, .method = "GET", .path = path, .timeout_s = TIMEOUT_S});
     const JsonValue *json = response.status == 200 ? parse(arena, response.body) : NULL;
     client_response_free(&response);
     return json;
@@ -72,7 +69,7 @@ static const char *snake_case(Arena *arena, const char *camel_case)
 }
 
 /* `reference` is a SecretKeySelector, whose name the schema has validated. Returns NULL and sets
-   *error on failure. */
+ *error on failure. */
 static const char *read_secret(const Pass *pass, const JsonValue *reference, const char **error)
 {
     const char *name = client_string(reference, "name"), *key = client_string(reference, "key");
@@ -207,7 +204,7 @@ static const char *write_secret(const Pass *pass, const JsonValue *key, const ch
 /* Stores the id that the network has for a key. */
 static const char *find_key_id(const Pass *pass, const JsonValue *key, const char **id)
 {
-    const JsonValue *list = operator_ask_node(pass->operator, pass->arena, "/v1/api-keys");
+    const JsonValue *list = operator_ask_node(pass->op, pass->arena, "/v1/api-keys");
     const char *name = operator_entry_name(key);
     *id = client_string(client_find(client_array(list, "keys"), "name", name), "id");
     return **id ? NULL : arena_printf(pass->arena, "the node does not report the key %s", name);

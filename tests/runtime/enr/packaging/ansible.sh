@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: ansible-playbook ssh curl jq dpkg-shlibdeps start-stop-daemon
+# NEEDS: ansible-playbook ssh curl jq python3 dpkg-shlibdeps start-stop-daemon
 # The playbooks take three fresh hosts over ssh to a first answer, distribute a file, and federate
 # with a fourth host. A second run of each changes nothing, and no secret is logged or appears in a
 # command line.
@@ -43,8 +43,8 @@ changed() { # prints the hosts that the last playbook has changed
 ask() { # N KEY_NAME MODEL: prints the answer to a chat request
     at "$1" curl -sf --noproxy '*' --max-time 60 http://127.0.0.1:7948/v1/chat/completions \
         -H "Authorization: Bearer $(cat "$scratch/enr-keys/$2")" -H 'Content-Type: application/json' \
-        -d "{\"model\": \"$3\", \"messages\": [{\"role\": \"user\", \"content\": \"Hello\"}]}" |
-        jq -r '.choices[0].message.content // empty'
+        -d "{\"model\": \"$3\", \"stream\": true, \"messages\": [{\"role\": \"user\", \"content\": \"Hello\"}]}" |
+        sed -n 's/^data: {/{/p' | jq -j '.choices[0].delta.content // empty'
 }
 
 # ---- hosts ----
@@ -64,7 +64,15 @@ for host in 1 2 3 4; do
     eventually grep -q 'listening\|mount:' "$scratch/sshd$host" || setup_failed "sshd starts"
     ! grep 'mount:' "$scratch/sshd$host" || exit 77
 done
-#MODEL
+
+# The model comes from a web server, and only host 3 can run it.
+stub=$PWD/runtime/enr/inference/stub.py
+at 3 install -m 755 "$stub" /usr/local/bin/llama-server
+origin=http://10.0.0.9:8000
+mkdir "$scratch/origin"
+python3 "$stub" "$scratch/origin/tiny.gguf"
+head -c 3000000 /dev/urandom >"$scratch/origin/image"
+on 9 python3 -m http.server --directory "$scratch/origin" 8000 >"$scratch/downloads" 2>&1 &
 
 export ANSIBLE_REMOTE_USER=root ANSIBLE_PIPELINING=1 ANSIBLE_REMOTE_TMP=/run/ansible ANSIBLE_TIMEOUT=60
 export ANSIBLE_SSH_CONTROL_PATH_DIR=/run/ssh ANSIBLE_PRIVATE_KEY_FILE="$scratch/user"
@@ -80,8 +88,16 @@ all:
       hosts:
         one: {ansible_host: 10.0.0.1}
         two: {ansible_host: 10.0.0.2}
-        three: {ansible_host: 10.0.0.3, enr_settings: "[gateway]\nmeasure_speed = false\n"}
+        three:
+          ansible_host: 10.0.0.3
+          enr_settings: |
+            [inference]
+            server = "/usr/local/bin/llama-server"
       vars:
+        enr_fleet:
+          models: [{name: tiny, file: "$origin/tiny.gguf"}]
+          keys: [{name: anna, models: [tiny]}]
+        enr_files: [{name: image, source: "$origin/image"}]
         enr_partners: [{name: lab, lender: four, known_as: home, share: [--models, "*"]}]
     others:
       hosts:
@@ -96,8 +112,8 @@ END
 # ---- bootstrap ----
 
 started=$(date +%s)
-play bootstrap hosts && [ "$(changed)" = "one three two" ]
-verdict "bootstrap sets up three fresh hosts" $?
+play bootstrap hosts && [ "$(changed)" = "one three two" ] && [ "$(ask 2 anna tiny | wc -w)" = 20 ]
+verdict "bootstrap takes three fresh hosts to a first answer" $?
 echo "# $(($(date +%s) - started)) s from fresh hosts to the first answer"
 
 nodes() { # prints the process ID of each node
@@ -106,6 +122,24 @@ nodes() { # prints the process ID of each node
 before=$(nodes)
 play bootstrap hosts && [ -z "$(changed)" ] && [ "$(nodes)" = "$before" ]
 verdict "a second run changes nothing" $?
+
+! play bootstrap hosts --limit two -e enr_settings=nonsense && grep -q 'failed to validate' "$scratch/out" &&
+    enr_at 2 wait && [ "$(nodes)" = "$before" ]
+verdict "invalid settings are refused before they stop a node" $?
+! play bootstrap hosts --limit one,four -e enr_admin=four -i "$scratch/lender.yml" &&
+    grep -q '"msg": "Other hosts already belong to a network' "$scratch/out"
+verdict "a fresh admin does not create a second network" $?
+
+# ---- distribute ----
+
+has_image() { # N
+    at "$1" cat "$(enr_at "$1" file list --json | jq -r '.files[] | select(.name == "image").path')" |
+        cmp -s - "$scratch/origin/image"
+}
+play distribute hosts && has_image 1 && has_image 2 && has_image 3
+verdict "distribute puts a file on every host" $?
+play distribute hosts && [ -z "$(changed)" ] && [ "$(grep -c '"GET /' "$scratch/downloads")" = 2 ]
+verdict "a second run of distribute changes nothing, and each file was downloaded once" $?
 
 # ---- federate ----
 
@@ -126,5 +160,6 @@ verdict "an error is shown although the command has a secret" $?
 token_length=$(enr_at 1 invite --json | jq '.token | length')
 for host in 1 2 3 4; do at $host cat /run/commands; done >>"$scratch/transcript"
 grep -q '^-u enr .* enr join ' "$scratch/transcript" &&
-    ! grep -E "[0-9a-f]{$token_length}|enr-share-" "$scratch/transcript" >"$scratch/out"
+    ! grep -E "[0-9a-f]{$token_length}|enr-share-|$(cat "$scratch/enr-keys/anna")" \
+        "$scratch/transcript" >"$scratch/out"
 verdict "no secret is logged or appears in a command line" $?

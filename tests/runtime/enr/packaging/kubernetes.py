@@ -3,7 +3,9 @@ import base64
 import json
 import os
 import pathlib
+import shutil
 import subprocess
+import sys
 
 from cases import chat
 from household import engine, machine
@@ -11,6 +13,7 @@ from lab import TIMEOUT_S, check, expect, main, request, until
 from operators import Operator, key_ids
 
 MANIFESTS = pathlib.Path(__file__).resolve().parents[4] / "runtime/enr/packaging/kubernetes"
+STUB = pathlib.Path(__file__).resolve().parents[1] / "inference/stub.py"
 
 
 class Cluster:
@@ -74,7 +77,7 @@ def resource(kind, name, spec):
 
 
 def ask(node, token, model):
-    return request(node.gateway, "POST", "/v1/chat/completions", json.dumps(chat(model=model)),
+    return request(node.gateway, "POST", "/v1/chat/completions", json.dumps(chat(model=model, stream=True)),
                    {"Authorization": "Bearer " + token}, seconds=TIMEOUT_S)[0]
 
 
@@ -107,8 +110,8 @@ def resources_are_created_and_changed(cluster, node, operator):
 
 
 def every_field_reaches_the_fleet(cluster, node, operator):
-    cluster.apply("Key", "full", models=["a*", "b"], only=["chat"], spaces=["s"], spirits=["t"], partners=["p"],
-                  tiers=["work"], tokensPerDay=5, creditsPerDay=6, until="2999-01-01", cloud=True)
+    cluster.apply("Key", "full", models=["a*", "b"], only=["chat", "memory", "spirits"], spaces=["s"], spirits=["t"],
+                  partners=["p"], tiers=["work"], tokensPerDay=5, creditsPerDay=6, until="2999-01-01", cloud=True)
     cluster.apply("Model", "full", file="tiny.gguf", replicas=2, standby=1, context=64, embeddings=False,
                   maxLatencyMs=5)
     cluster.await_ready("key/full")
@@ -183,8 +186,11 @@ def only_its_own_entries_are_deleted(cluster, node, operator):
 
 @check
 def the_operator_stops_cleanly(lab):
-    node = machine(lab, "admin", settings="require_key = true\n" + SETTINGS)
-    MODEL
+    server = shutil.copy(STUB, lab.directory + "/llama-server")
+    os.chmod(server, 0o755)
+    subprocess.run([sys.executable, STUB, lab.directory + "/tiny.gguf"], check=True)
+    node = machine(lab, "admin", settings=f'require_key = true\n[inference]\nserver = "{server}"\nisolate = false')
+    expect(node.enr("file", "add", lab.directory + "/tiny.gguf").returncode == 0, "enr file add has failed")
     node.write("fleet.toml", '[[keys]]\nname = "manual"\n')
     expect(node.enr("apply", node.directory + "/fleet.toml").returncode == 0, "enr apply has failed")
     cluster = Cluster(lab)

@@ -36,7 +36,7 @@ def times_out(node, message, *conditions):
 def a_script_joins_federates_and_waits(lab):
     founder = machine(lab, "founder", engine(lab))
     wait(founder, "--members", "1", "--model", "m")
-    times_out(founder, "1 of 2 members are alive", "--model", "m", "--members", "2")
+    times_out(founder, "1 of 2 members are connected", "--model", "m", "--members", "2")
     times_out(founder, "no provider serves the model x", "--model", "m", "--model", "x")
     fails(founder.enr("wait", "--members", "two"), 2, "invalid --members")
 
@@ -54,7 +54,7 @@ def a_script_joins_federates_and_waits(lab):
     succeeds(with_input(invitation["token"] + "\r\n", *join, "-"))
     guest.write("enr.toml", NO_GATEWAY, "a")
     times_out(guest, "the node is not running")
-    times_out(founder, "1 of 2 members are alive", "--members", "2")
+    times_out(founder, "1 of 2 members are connected", "--members", "2")
     guest.start(wait=False)
     wait(guest, "--members", "2", "--model", "m")
     expect(guest.status()["node"]["nexus"] == founder.id, "enr wait has ended too early")
