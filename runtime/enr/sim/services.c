@@ -33,8 +33,8 @@ void sim_configure_services(sim_World *world, sim_Node *node)
                                               .port = SERVICE_PORT,
                                               .replicas = world->plan.service_replicas,
                                               .cpu_millicores = 100,
-.primary = world->plan.service_primary,
-.replication = world->plan.service_replication};
+                                              .primary = world->plan.service_primary,
+                                              .replication = world->plan.service_replication};
     const scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_Configure,
         .as.Configure = {.services = {&service, 1, 0},

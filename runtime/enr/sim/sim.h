@@ -198,8 +198,8 @@ typedef struct sim_Listener {
     /* If set, receives the results of calls to the economy instead of the built-in workload. */
     void (*ended)(void *user, sim_World *world, uint32_t node, uint64_t request,
                   const economy_calls_PaymentResult *result);
-    /* Receives each request for the lease of the service twice: when it is sent, with `result` NULL,
-       and when it ends. */
+    /* Receives each request for the lease of the service twice: when it is sent, with `result`
+       NULL, and when it ends. */
     void (*lease)(void *user, uint32_t node, const enr_primaries_Claim *claim,
                   const economy_calls_PaymentResult *result);
 } sim_Listener;

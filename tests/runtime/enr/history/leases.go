@@ -62,19 +62,18 @@ func stepLease(l lease, op leaseOperation) (bool, lease) {
 	return !isEarly && op.end.Claim == l.claim && op.end.Token == l.token, l
 }
 
-// leaseOperations keeps only those operations without a result that can explain another result.
+// leaseOperations keeps only those operations without a result that can explain another result. It
+// ends them with that result, because the search is exponential in the number of open operations.
 func leaseOperations(events []event) (operations []porcupine.Operation, terms int) {
 	ends := map[uint64]event{}
-	tokens := map[uint64]map[uint64]bool{} // that each claim has been seen with
+	var firsts []event // for each token, the first result that shows its holder
+	seen := map[uint64]bool{}
 	for _, e := range events {
 		if e.Event == "return" {
 			ends[e.ID] = e
-			if tokens[e.Claim] == nil {
-				tokens[e.Claim] = map[uint64]bool{}
-			}
-			if e.Claim != 0 && !tokens[e.Claim][e.Token] {
-				tokens[e.Claim][e.Token] = true
-				terms++
+			if e.Claim != 0 && !seen[e.Token] {
+				seen[e.Token] = true
+				firsts = append(firsts, e)
 			}
 		}
 	}
@@ -82,6 +81,7 @@ func leaseOperations(events []event) (operations []porcupine.Operation, terms in
 		operations = append(operations, porcupine.Operation{
 			Input: leaseOperation{call, end, isOpen}, Call: call.line, Return: end.line})
 	}
+	explained := map[uint64]bool{}
 	for _, e := range events {
 		end, hasEnded := ends[e.ID]
 		switch {
@@ -89,15 +89,23 @@ func leaseOperations(events []event) (operations []porcupine.Operation, terms in
 		case hasEnded:
 			add(e, end, false)
 		case e.Event == "release":
-			add(e, event{line: math.MaxInt64}, true)
-		case e.Event == "acquire":
-			for token := range tokens[e.Claim] {
-				add(e, event{Claim: e.Claim, Token: token, line: math.MaxInt64}, true)
+			end.line = math.MaxInt64
+			for _, first := range firsts {
+				if first.Token > e.Token && first.line < end.line {
+					end.line = later(first.line, e.line)
+				}
 			}
-			delete(tokens, e.Claim)
+			add(e, end, true)
+		case e.Event == "acquire":
+			for _, first := range firsts {
+				if first.Claim == e.Claim && first.line > e.line && !explained[first.Token] {
+					explained[first.Token] = true
+					add(e, first, true)
+				}
+			}
 		}
 	}
-	return operations, terms
+	return operations, len(firsts)
 }
 
 // checkLease prints the verdict, and returns the exit status.

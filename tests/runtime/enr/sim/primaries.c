@@ -247,7 +247,8 @@ static void test_the_primary_outlives_the_nexus(void **state)
 }
 
 /* A voter that restarts while the region has no quorum misses that time, so as the nexus it runs
-   behind the voter that has stayed up. If that one is elected next, the lease must not end early. */
+   behind the voter that has stayed up. If that one is elected next, the lease must not end early.
+ */
 static void test_ledger_time_does_not_jump_past_a_lease(void **state)
 {
     (void)state;
@@ -318,7 +319,8 @@ static void test_the_most_current_replica_is_promoted(void **state)
         config.service_replication = PATTERN(StatefulRead);
         start(&f, config);
         run_ms(&f, 15000);
-        assert_true(sim_service_replicas(f.world) == 3 && !primary(&f)); /* reads need no approval */
+        assert_true(sim_service_replicas(f.world) == 3 &&
+                    !primary(&f)); /* reads need no approval */
         approve(&f, true);
         sim_Node *first = await_primary(&f, 0, FAILOVER_MS);
         sim_Node *ahead = sim_node(f.world, (first->index + offset) % 3);
@@ -374,9 +376,9 @@ static void test_offers_have_the_level_of_the_role(void **state)
     run_ms(&f, 20000);
     for (uint32_t i = 0; i < 5; i++) {
         sim_Node *node = sim_node(f.world, i);
-        const scheduler_subsystem_Message request = {
-            .tag = scheduler_subsystem_Message_OfferRequest,
-            .as.OfferRequest = {1, dol_str(SIM_SERVICE)}};
+        const scheduler_subsystem_Message request = {.tag =
+                                                         scheduler_subsystem_Message_OfferRequest,
+                                                     .as.OfferRequest = {1, dol_str(SIM_SERVICE)}};
         crash_process(&f, node);
         sim_send_now(f.world, sim_node(f.world, (i + 1) % 5), node, CORE_CHANNEL_scheduler,
                      &request);
