@@ -142,10 +142,13 @@ def writes_and_gpu_singletons_wait_for_an_admin(lab):
 
     for name in ("db", "train"):
         expect(admin.enr("service", "approve", name, "CRQ-7").returncode == 0, "cannot approve")
-    address = f"127.0.0.{nodes.index(primary(nodes, 'db')[0]) + 1}:9001\n"
-    expect(until(lambda: admin.enr("service", "address", "db").stdout == address),
+
+    def address():
+        return f"127.0.0.{nodes.index(primary(nodes, 'db')[0]) + 1}:9001\n"
+
+    expect(until(lambda: address() == admin.enr("service", "address", "db").stdout),
            "the address of the primary is missing")
-    expect(until(lambda: pathlib.Path(member.directory + ".hook").read_text() == address),
+    expect(until(lambda: address() == pathlib.Path(member.directory + ".hook").read_text()),
            "on_change is not told of the primary")
     expect(not any(process(node, "train") for node in nodes), "another change request counts")
 
@@ -187,7 +190,7 @@ def inference_follows_the_free_vram_and_overload_is_sensed(lab):
 def services_stay_within_the_budget(lab):
     node = lab.found("\n[budget]\nmemory_mb = 100\n", start=False)
     hungry = "exec python3 -c 'import time; x = b\"x\" * (55 << 20); time.sleep(600)'"
-    add_service(node, "first", 9005, hungry, memory_mb=60)
+    add_service(node, "first", 9005, hungry, memory_mb=60, cpu_millicores=800)
     add_service(node, "second", 9006, memory_mb=41)
     add_service(node, "third", 9007, memory_mb=40)
     expect(node.start(), "the node does not start")
