@@ -4,6 +4,7 @@ import itertools
 import json
 import os
 import pathlib
+import pty
 import re
 import shutil
 import signal
@@ -11,7 +12,7 @@ import subprocess
 import sys
 
 import ask
-from lab import TIMEOUT_S, check, expect, main, request, until
+from lab import ENR, TIMEOUT_S, check, expect, main, request, until
 from peer import Member
 
 STUB = pathlib.Path(__file__).with_name("stub.py")
@@ -25,7 +26,7 @@ def install(lab):
         os.chmod(shutil.copy(STUB, os.path.join(lab.directory, name)), 0o755)
 
 
-def machine(lab, memory_mb, inference="", gateway=""):
+def machine(lab, memory_mb, inference="", gateway="", budget=""):
     """Isolation may need privileges, so split.sh tests it."""
     port = lab.port()
     settings = f"""
@@ -35,6 +36,7 @@ discover_ports = []
 {gateway}
 [budget]
 memory_mb = {memory_mb}
+{budget}
 [inference]
 server = "{lab.directory}/llama-server"
 worker = "{lab.directory}/rpc-server"
@@ -77,13 +79,13 @@ def answer(node):
     return "".join(ask.tokens(node.gateway, "m", 2 * TIMEOUT_S))
 
 
-def expected_answer(lab):
+def expected_answer(lab, prompt=ask.PROMPT):
     """Computes what the stub's model says, without any of its processes."""
     weights = hashlib.shake_128(lab.model.read_bytes()).digest(6 * 300_000)
     layers = [hashlib.sha256(weights[i * 300_000:][:300_000]).digest() for i in range(6)]
     text = ""
     for _ in range(20):
-        state = hashlib.sha256((ask.PROMPT + text).encode()).digest()
+        state = hashlib.sha256((prompt + text).encode()).digest()
         for layer in layers:
             state = hashlib.sha256(layer + state).digest()
         text += state[:2].hex() + " "
@@ -157,6 +159,14 @@ def enr_run_chats_stops_and_explains_a_failure(lab):
     result = node.enr("run", "m", *ask.PROMPT.split())
     expect(result.stdout == expected_answer(lab) + "\n", result.output)
 
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"one\ntwo\n/clear\ntwo\n\x04")
+    output = subprocess.run([ENR, "run", "m", "--config", node.config], stdin=terminal, text=True,
+                            capture_output=True, timeout=2 * TIMEOUT_S).stdout
+    first = expected_answer(lab, "one")
+    answers = [first, expected_answer(lab, f"one\n{first}\ntwo"), expected_answer(lab, "two")]
+    expect(output.splitlines() == answers, f"the conversation is {output}")
+
     pathlib.Path(lab.directory, "llama-server").write_text("#!/bin/sh\necho error: no magic; exit 3")
     os.kill(pid_of(node, "head"), signal.SIGKILL)
     expect(until(lambda: "exited (status 3): error: no magic" in model_of(node)["message"]),
@@ -168,6 +178,19 @@ def enr_run_chats_stops_and_explains_a_failure(lab):
     expect(node.enr("run", "--stop", "m").returncode == 0, "enr run --stop fails")
     expect(until(lambda: request(node.gateway, "POST", "/v1/chat/completions", body)[0] == 404),
            "the model is still known")
+
+
+@check
+def a_reserved_machine_runs_only_embeddings(lab):
+    install(lab)
+    node = machine(lab, WHOLE_MB, budget="reserved_for_embeddings = true")
+    declare(lab, embeddings=True)
+    await_placements(lab)
+    status, text, _ = request(node.gateway, "POST", "/v1/embeddings", '{"model": "m", "input": "a"}')
+    expect(status == 200 and json.loads(text)["data"][0]["embedding"] == [1.0], f"{status} {text}")
+    declare(lab)
+    expect(until(lambda: model_of(node)["reason"] == "NoMachine"), lambda: str(model_of(node)))
+    expect(until(lambda: not os.path.exists(f"/proc/{pid_of(node, 'head')}")), "the head still runs")
 
 
 main()
