@@ -7,6 +7,10 @@ ask() { # N PORT
     on "$1" python3 -B runtime/enr/inference/ask.py "$2" smol 2>"$scratch/out"
 }
 
+ask_reference() {
+    ask 5 8080 >"$scratch/expected"
+}
+
 fleet() { # N FILTER
     on "$1" enr fleet --json | jq -r "$2"
 }
@@ -33,7 +37,7 @@ nsenter --net=/run/netns/m5 "$programs/llama-server" --model "$model" --alias sm
     --ctx-size "$context" --parallel 1 --threads 1 -ub 16 --host 127.0.0.1 --port 8080 \
     >"$scratch/whole" 2>&1 &
 reference=$!
-eventually ask 5 8080 >/dev/null && ask 5 8080 >"$scratch/expected" && [ -s "$scratch/expected" ] ||
+eventually ask_reference && [ -s "$scratch/expected" ] ||
     setup_failed "one machine answers"
 kill $reference
 
@@ -48,7 +52,7 @@ cpu_millicores = 1000
 [inference]
 server = "$programs/llama-server"
 worker = "$programs/rpc-server"
-arguments = ["-ub", "16"]
+arguments = ["-ub", "16", "--temp", "0"]
 END
 done
 eventually fleet_is 1 '.nodes | length == 4' && eventually has_voters 1 3 ||
