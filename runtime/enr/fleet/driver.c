@@ -23,6 +23,24 @@ static void evaluate(dol_Context *ctx, dol_List_keys_authority_Origin origins, d
         ctx, origins, (dol_List_fleet_desired_Declaration){statements.data, statements.len, 0});
 }
 
+/* A service that is not declared has the replicas of enr.toml. */
+static void scale_services(dol_Context *ctx, Fleet *fleet)
+{
+    node_Node *node = fleet->node;
+    for (uint32_t i = 0; i < fleet->settings->services.len; i++) {
+        const scheduler_config_ServiceConfig
+            *own = NODE_ITEM(fleet->settings->services, i),
+            *current = NODE_ITEM(core_state(node->mesh)->subsystems.scheduler.services, i);
+        dol_Option_UInt64 declared =
+            fleet_desired_Desired_replicas_of(ctx, &fleet->desired, own->name);
+        const scheduler_subsystem_Call call = {
+            .tag = scheduler_subsystem_Call_Scale,
+            .as.Scale = {own->name, declared.some ? declared.value : own->replicas}};
+        if (call.as.Scale.replicas != current->replicas)
+            node_submit(node, CORE_CHANNEL_scheduler, &call);
+    }
+}
+
 static void declare(dol_Context *ctx, void *data)
 {
     Fleet *fleet = data;
@@ -31,6 +49,7 @@ static void declare(dol_Context *ctx, void *data)
                                            fleet_desired_Desired_models(ctx, &fleet->desired)};
     if (call.as.Declare.len || fleet_state(fleet)->models.len)
         node_submit(fleet->node, CORE_CHANNEL_fleet, &call);
+    scale_services(ctx, fleet);
 }
 
 void fleet_refresh(Fleet *fleet)

@@ -131,6 +131,22 @@ def keys_are_created_repaired_replaced_and_removed(lab):
 
 
 @check
+def a_service_is_scaled_up_and_down(lab):
+    service = f'[[services]]\nname = "s"\ncommand = ["sleep", "999"]\nport = {lab.port()}\nisolate = false\n'
+    nodes = [machine(lab, service) for _ in range(2)]
+    def await_replicas(count):
+        def running():
+            return sum(node.log().count("service.started") - node.log().count("service.exited") for node in nodes)
+        expect(until(lambda: running() == count), lambda: f"{running()} replicas instead of {count}")
+    run(lab, "apply", '[[services]]\nname = "s"\nreplicas = 2\n')
+    await_replicas(2)
+    await_reason(nodes[1], "services", "Ready")
+    run(lab, "apply", '[[services]]\nname = "other"\nreplicas = 1\n')
+    await_replicas(1)
+    await_reason(nodes[1], "services", "NotConfigured")
+
+
+@check
 def a_bad_file_is_refused_with_its_place(lab):
     node = machine(lab)
     write(lab, "not a model", "m.gguf")
