@@ -75,7 +75,8 @@ static dol_List_fleet_subsystem_RoundTrip round_trips(dol_Context *ctx, const no
     return trips;
 }
 
-/* A download is the more useful news. Progress is rounded, because each change is sent to all. */
+/* Replaces the message during a download. Progress is rounded, because each change is sent to all.
+ */
 static void describe_download(const Fleet *fleet, dol_String hash, inference_Status *status)
 {
     files_Info file;

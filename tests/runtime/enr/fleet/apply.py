@@ -1,4 +1,4 @@
-"""Checks of the desired state. A stub stands in for llama.cpp.
+"""Checks of the desired state. A stub replaces llama.cpp.
 
 The stub's model has six layers with 16 MB of cache each, and almost no weights. So a head needs
 34 MB, a worker 33 MB, and each 16 MB more for each layer.
