@@ -76,6 +76,7 @@ with_timeout() { # minutes, command...
 }
 
 run_unit() {
+    [ "$DOLC_TEST_LONG" = yes ] || ! grep -qsxF '/* LONG */' "$srcdir/$1.c" || return 0
     out=$DOLC_TEST_WORK/unit.$$
     claim_ports
     (cd "$builddir" && with_timeout 10 env LD_PRELOAD="${DOLC_TEST_PRELOAD:-}" \
