@@ -124,6 +124,12 @@ http_Server *node_api_server(const node_Node *node)
     return node->api->server;
 }
 
+void node_api_add_page_route(node_Node *node, const http_Route *route, void *user)
+{
+    assert(node->api && node->api->web && route->needs_token && !strcmp(route->method, "GET"));
+    http_add_routes(node->api->web, route, 1, user);
+}
+
 static bool start_socket_server(node_Api *api)
 {
     const char *directory = api->node->config.directory;

@@ -352,5 +352,6 @@ void files_add_routes(files_Files *files)
                                         {"POST", "/v1/files/add", true, post_add},
                                         {"POST", "/v1/files/remove", true, post_remove}};
     http_add_routes(node_api_server(files->node), routes, DOL_COUNT(routes), files);
+    node_api_add_page_route(files->node, &routes[0], files);
     http_limit_bodies(node_api_server(files->node), routes, BLOBS_MAX_BYTES);
 }

@@ -145,4 +145,5 @@ void fleet_add_routes(Fleet *fleet)
                                         {"POST", "/v1/fleet/plan", true, post_plan},
                                         {"POST", "/v1/fleet/apply", true, post_apply}};
     http_add_routes(node_api_server(fleet->node), routes, DOL_COUNT(routes), fleet);
+    node_api_add_page_route(fleet->node, &routes[0], fleet);
 }

@@ -206,5 +206,6 @@ void jobs_add_routes(jobs_Jobs *jobs)
                                         {"POST", "/v1/jobs/cancel", true, post_cancel},
                                         {"POST", "/v1/jobs/retry", true, post_retry}};
     http_add_routes(node_api_server(jobs->node), routes, DOL_COUNT(routes), jobs);
+    node_api_add_page_route(jobs->node, &routes[0], jobs);
     http_limit_bodies(node_api_server(jobs->node), routes, MAX_BODY_BYTES);
 }

@@ -297,6 +297,8 @@ void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult
 /* Starts the HTTP server. Returns false after reporting an error. */
 bool node_api_begin(node_Node *node);
 http_Server *node_api_server(const node_Node *node); /* valid after node_api_begin */
+/* Also serves a GET route on the TCP port, to the holder of the status page's token. */
+void node_api_add_page_route(node_Node *node, const http_Route *route, void *user);
 /* Replaces the status page's token and writes it to api.token. The old token becomes invalid even
    if writing fails, in which case the function prints an error. */
 void node_api_rotate_token(node_Node *node);

@@ -21,8 +21,8 @@ command = ["false"]
 @check
 def the_page_shows_placements_transfers_and_jobs(lab):
     install(lab)
-    node = machine(lab, HALF_MB, SETTINGS, budget="bandwidth_kb_per_s = 500")
     other = machine(lab, HALF_MB)
+    node = machine(lab, HALF_MB, SETTINGS, budget="bandwidth_kb_per_s = 500")
     browser = Browser(f"{node.directory}-browser")
     lab.cleanups.append(browser.close)
     browser.call("Page.navigate", url=re.search(r"http\S+#token=\w+", node.enr("status").stdout)[0])
