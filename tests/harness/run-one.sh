@@ -13,6 +13,8 @@
 #   // FIRST                     the test takes minutes, so it starts before the others
 #   // SOURCE-ONLY               the test runs no code of the build, so sanitized builds omit it
 #
+# A unit test may have the line /* WAITS */ or /* LONG */ in its source file.
+#
 # A .sh file has # instead of //. If it contains just "# RUN", the file itself is the command.
 # %s stands for the test, %b for its name without suffix, and %t for a path where this test alone can
 # write files. The working directory is tests/compiler/ for the compiler's tests and tests/ for all

@@ -2,9 +2,9 @@
 # LONG
 # FIRST
 # NEEDS: z3
-# Proves specs/, except the directories of proofs_slow.sh.
+# Proves the rules that handle credits. proofs_slow.sh proves the rest of specs/.
 cd "$srcdir" || exit 2
-sources=$(ls -d specs/* | grep -vxE 'specs/(federation|keys|memory|pulse)')
+sources='specs/enr specs/ledger'
 baseline=unproved.txt
 . tests/specs/proofs.inc
 grep -q 'proved: ledger.machine.CreditLedger.apply: the law `conservation`' "$scratch/all" &&

@@ -1,8 +1,8 @@
 # RUN
 # SLOW
 # NEEDS: z3
-# Proves the directories of specs/ that proofs.sh omits, whose strings take the prover minutes.
+# Proves the directories of specs/ that proofs.sh omits.
 cd "$srcdir" || exit 2
-sources='specs/federation specs/keys specs/memory specs/pulse'
+sources=$(ls -d specs/* | grep -vxE 'specs/(enr|ledger)')
 baseline=unproved_slow.txt
 . tests/specs/proofs.inc

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # Calls that change lists, maps and sets of a system in place must do the same as on a plain value.
 set -u
 here=$srcdir/tests/compiler/emit/c

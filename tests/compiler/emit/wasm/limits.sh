@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # If a module exceeds a limit of the engines, there must be an error and no output.
 set -u
 . "$srcdir/tests/harness/wasm.sh"

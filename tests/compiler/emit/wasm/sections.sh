@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: node
 # Tests the custom sections and the source map of -g. The output must not depend on the number of
 # Binaryen's threads.

@@ -1,6 +1,6 @@
 # RUN
 # LONG
-# Runs every scenario of specs/chaos/scenarios.dol with two seeds; .ci/run uses more.
+# Runs every scenario of specs/chaos/scenarios.dol with two seeds; campaign.sh uses more.
 set -u
 if enr chaos --seeds 2 --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
