@@ -105,7 +105,7 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     files/registry files/status files/view \
     jobs/config jobs/owner jobs/protocol jobs/record jobs/status node/workload node/budget \
     fleet/chain fleet/changes fleet/desired fleet/machine fleet/manifest fleet/model fleet/status \
-    scheduler/approvals scheduler/config \
+    scheduler/approvals scheduler/config scheduler/status \
     enr/host enr/leases spirits/patterns spirits/timetable \
     node/entropy node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \

@@ -23,6 +23,7 @@ endif
 enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
 	$(AM_V_GEN)./dolc compile $(srcdir)/specs/node/api.dol $(srcdir)/specs/*/subsystem.dol \
 	    $(srcdir)/specs/spirits/status.dol $(srcdir)/specs/memory/api.dol \
+	    $(srcdir)/specs/scheduler/approvals.dol $(srcdir)/specs/scheduler/status.dol \
 	    $(srcdir)/specs/jobs/status.dol $(srcdir)/specs/jobs/record.dol \
 	    $(srcdir)/specs/keys/status.dol $(srcdir)/specs/federation/status.dol \
 	    $(srcdir)/specs/federation/registry.dol $(srcdir)/specs/files/status.dol \

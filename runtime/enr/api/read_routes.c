@@ -160,11 +160,11 @@ static void respond_check(node_Api *api, http_Request *request,
         http_fail(request, 503, "unavailable", "the ledger has not sent the lease; try again");
     } else if (api_integer(request, "token", 0, UINT64_MAX, &token)) {
         const dol_Option_enr_leases_Lease *lease = &reading->answer.as.Primary;
-        scheduler_subsystem_TokenCheck check = {0};
+        scheduler_status_TokenCheck check = {0};
         if (lease->some && lease->value.claim)
-            check = (scheduler_subsystem_TokenCheck){token == lease->value.token,
-                                                     {true, lease->value.token}};
-        http_respond_json(request, 200, &scheduler_subsystem_TokenCheck_type, &check);
+            check = (scheduler_status_TokenCheck){token == lease->value.token,
+                                                  {true, lease->value.token}};
+        http_respond_json(request, 200, &scheduler_status_TokenCheck_type, &check);
     }
 }
 

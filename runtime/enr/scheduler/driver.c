@@ -122,8 +122,8 @@ static void on_action(void *state, const void *data)
         break;
     case scheduler_subsystem_Action_AddressesChanged:
         scheduler_publish_addresses(find(scheduler, action->as.AddressesChanged.service),
-                                    action->as.AddressesChanged.addresses,
-                                    action->as.AddressesChanged.primary);
+                                    action->as.AddressesChanged.endpoints.addresses,
+                                    action->as.AddressesChanged.endpoints.primary);
         break;
     case scheduler_subsystem_Action_Overloaded:
         node_log_event(node, LOG_LEVEL_WARN, "service.overloaded", "Service %.*s %s.",
@@ -219,7 +219,7 @@ static void every_second(void *state)
 
 typedef struct StatusQuery {
     const scheduler_subsystem_State *state;
-    scheduler_subsystem_Status status;
+    scheduler_status_Status status;
 } StatusQuery;
 
 static void query_status(dol_Context *ctx, void *data)
@@ -234,7 +234,7 @@ static void get_services(http_Request *request, void *state)
     StatusQuery query = {.state = &core_state(scheduler->node->mesh)->subsystems.scheduler};
     dol_Context *ctx = dol_context_new(NULL);
     if (ctx && dol_call(ctx, NULL, query_status, &query))
-        http_respond_json(request, 200, &scheduler_subsystem_Status_type, &query.status);
+        http_respond_json(request, 200, &scheduler_status_Status_type, &query.status);
     else
         http_fail(request, 500, "internal_error", "cannot compute the services' status; try again");
     if (ctx)

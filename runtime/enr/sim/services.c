@@ -79,7 +79,7 @@ void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *a
         service->has_claim = true;
         work_at(node, node->world->now);
     } else if (action->tag == scheduler_subsystem_Action_AddressesChanged) {
-        node->service_addresses = action->as.AddressesChanged.addresses.len;
+        node->service_addresses = action->as.AddressesChanged.endpoints.addresses.len;
     }
 }
 
