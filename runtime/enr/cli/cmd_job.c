@@ -18,8 +18,8 @@ static const char usage[] =
     "       enr job cancel ID\n"
     "       enr job retry ID [--detach]\n"
     "\n"
-    "'run' starts the job NAME on one of the nodes that have it in the [[jobs]] of their enr.toml,\n"
-    "waits, and prints the end of its output. The job continues if you interrupt the command.\n"
+    "'run' starts the job NAME on one of the nodes that have it in the [[jobs]] of their\n"
+    "enr.toml, waits, and prints the end of its output. The job continues if you press Ctrl-C.\n"
     "A job that fails or loses its node is retried, so it may run more than once. After its last\n"
     "attempt it goes to the dead-letter list, where it stays until 'retry' or 'cancel'.\n"
     "\n"
@@ -86,7 +86,8 @@ static void print_output(Command *command, FILE *errors)
     const JsonValue *output = client_member(
         json_parse(command->arena, body, strlen(body), CLIENT_MAX_JSON_DEPTH, &error), "output");
     if (client_u64(output, "omitted_bytes"))
-        fprintf(stderr, "enr: the first %" PRIu64 " bytes of the job's output were not kept\n",
+        fprintf(stderr,
+                "enr: the start of the job's output is missing (bytes omitted: %" PRIu64 ")\n",
                 client_u64(output, "omitted_bytes"));
     write_stream(command, client_member(output, "out"), stdout);
     fflush(stdout);

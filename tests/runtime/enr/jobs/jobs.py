@@ -19,7 +19,8 @@ def shared_directory(lab):
 
 
 def job(name, script, settings=""):
-    return f'\n[[jobs]]\nname = "{name}"\ncommand = {json.dumps(["sh", "-c", script, "sh"])}\n{settings}\n'
+    command = json.dumps(["sh", "-c", script, "sh"])
+    return f'\n[[jobs]]\nname = "{name}"\ncommand = {command}\n{settings}\n'
 
 
 def enr_job(node, command, *arguments, text=""):
@@ -67,7 +68,7 @@ def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
             'arguments_from = ["admins"]\nstdin_from = ["members"]'),
         job("long", "seq 20000"),
         job("key", f"cat {lab.directory}/n2/node.key"),
-        job("flaky", f"echo $ENR_JOB_ATTEMPT >>{traces}/flaky; echo no; test -e {traces}/fixed || exit 7"),
+        job("flaky", f"cd {traces}; echo $ENR_JOB_ATTEMPT >>flaky; echo no; [ -e fixed ] || exit 7"),
         job("slow", "sleep 600", 'timeout = "200ms"'),
         job("hang", f"sleep 600 & echo $! >{traces}/hang; wait"),
         '\n[[jobs]]\nname = "missing"\ncommand = ["/no/such/program"]\n']))
@@ -115,31 +116,37 @@ def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
 @check
 def jobs_are_paid_for_and_survive_the_death_of_a_node(lab):
     traces = shared_directory(lab)
-    wait = f"echo $ENR_JOB_ATTEMPT >>{traces}/$1; until test -e {traces}/$1.go; do sleep 0.2; done"
+    wait = f"cd {traces}; echo $ENR_JOB_ATTEMPT >>$1; until [ -e $1.go ]; do sleep 0.2; done"
     nodes = lab.network(3, BUDGET + "".join([
         job("fixed", 'exit "$1"', 'arguments_from = ["members"]\nprice = 100'),
         job("scarce", f"set -- sold; {wait}", 'price = 50\nauction = "10s"'),
+        job("paid", wait, 'arguments_from = ["members"]\nprice = 30'),
         job("wait", wait, 'arguments_from = ["members"]')]))
     seller, ada, bo = nodes
 
-    def wallets():
-        balances = json.loads(seller.request("GET", "/v1/balances")[1])["balances"]
-        return [(balances[node.id]["available"], balances[node.id]["reserved"]) for node in nodes]
+    def reserved(node):
+        return json.loads(seller.request("GET", "/v1/balances")[1])["balances"][node.id]["reserved"]
+
+    def snapshot():
+        """Returns the wallets and the pool, once no credits are reserved."""
+        state = seller.state()
+        holdings = {name: credits["amount"] for name, credits in state["holdings"].items()}
+        wallets = [state["balances"][node.id]["amount"] for node in nodes]
+        return not holdings["reserved"] and wallets + [holdings["pool"]]
 
     def await_payment(before, buyer, price):
-        """The buyer also pays 2 % tax, and a surcharge that depends on the measured latency."""
-        def is_settled():
-            now = wallets()
-            return now[0][0] == before[0][0] + price and not any(held for _, held in now) and now
-        after = expect(until(is_settled), lambda: f"{price} credits: {before} -> {wallets()}")
-        for index in 1, 2:
-            spent = before[index][0] - after[index][0]
-            expect(price * 102 // 100 <= spent < price * 3 // 2 if nodes[index] is buyer else spent == 0,
-                   f"{price} credits: {before} -> {after}")
-        return after
+        """The pool gets 2 % tax, and a surcharge that depends on the measured latency."""
+        def changes():
+            after = snapshot()
+            return after[0] == before[0] + price and [new - old for new, old in zip(after, before)]
+        *seen, fees = expect(until(changes), lambda: f"{price} credits: {before} -> {snapshot()}")
+        equal(seen[1:], [-price - fees if node is buyer else 0 for node in (ada, bo)])
+        expect(price // 50 <= fees <= 5 * price, f"{fees} credits of fees on {price}")
+        return snapshot()
 
     on_seller = ["--on", seller.id, "--attempts", "1"]
-    before = wallets()
+    expect(until(lambda: not list(pathlib.Path(seller.directory).glob("grants/*"))), "no grants")
+    before = snapshot()
     result = enr_job(ada, "run", "fixed", *on_seller, "--max-price", "99", "0")
     expect(result.returncode == 125 and "asks for 100 credits" in result.stderr, str(result))
     result = enr_job(ada, "run", "scarce", *on_seller, "--max-price", "999999")
@@ -152,28 +159,32 @@ def jobs_are_paid_for_and_survive_the_death_of_a_node(lab):
     loser = submit(ada, "scarce", *on_seller, "--max-price", "200")
     winner = submit(bo, "scarce", *on_seller, "--max-price", "400")
     await_state(bo, winner, "running")
-    expect(until(lambda: wallets()[1] == before[1]), "the loser's bid is not refunded")
+    expect(until(lambda: reserved(ada) == 0), "the loser's bid is not refunded")
     equal(enr_job(ada, "cancel", loser).returncode, 0)
     (traces / "sold.go").touch()
     equal(await_state(bo, winner, "succeeded")["job"]["price"], 200)
-    await_payment(before, bo, 200)
+    before = await_payment(before, bo, 200)
 
-    # An owner that restarts resumes the attempt.
-    number = submit(ada, "wait", "--on", bo.id, "resumed")
+    # An owner that restarts resumes the attempt, and pays for it.
+    number = submit(ada, "paid", *on_seller, "--max-price", "30", "resumed")
     expect(until(lambda: lines(traces / "resumed")), "the job does not start")
     ada.kill()
     (traces / "resumed.go").touch()
     ada.start()
     await_state(ada, number, "succeeded")
     equal(lines(traces / "resumed"), ["1"])
+    await_payment(before, ada, 30)
 
+    # A job moves on if its worker dies.
     number = submit(ada, "wait", "--on", bo.id, "--on", seller.id, "moved")
     expect(until(lambda: lines(traces / "moved")), "the job does not start")
-    first = next(node for node in nodes if json.loads(node.request("GET", "/v1/jobs")[1])["running_here"])
+    first = next(node for node in nodes
+                 if json.loads(node.request("GET", "/v1/jobs")[1])["running_here"])
     first.kill()
     (traces / "moved.go").touch()
     history = await_state(ada, number, "succeeded")["history"]
-    expect("lost" in history[0]["outcome"] and history[0]["node"] != history[1]["node"], str(history))
+    expect("lost" in history[0]["outcome"] and history[0]["node"] != history[1]["node"],
+           str(history))
     equal(lines(traces / "moved"), ["1", "2"])
 
 

@@ -2,6 +2,7 @@
 # WAITS
 # LONG
 # NEEDS: python3
-# Jobs on real nodes. specs/jobs/protocol.dol has lost messages and hostile members.
+# Jobs on real nodes. tests/specs/jobs/protocol.dol has lost messages and hostile members.
 . runtime/enr/security/lab.inc
+[ "$(id -u)" = 0 ] || unshare -Um true 2>/dev/null || { echo "needs user namespaces"; exit 77; }
 PYTHONPATH=runtime/enr/security python3 -B runtime/enr/jobs/jobs.py
