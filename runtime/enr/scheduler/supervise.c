@@ -19,23 +19,6 @@ static char *string_copy(dol_String text)
     return text.len ? memcpy(copy, text.data, text.len) : copy;
 }
 
-static char **argv_new(dol_List_String command, dol_List_String arguments)
-{
-    char **argv = node_alloc(command.len + arguments.len + 1, sizeof *argv);
-    for (uint32_t i = 0; i < command.len; i++)
-        argv[i] = string_copy(command.data[i]);
-    for (uint32_t i = 0; i < arguments.len; i++)
-        argv[command.len + i] = string_copy(arguments.data[i]);
-    return argv;
-}
-
-static void argv_free(char **argv)
-{
-    for (char **at = argv; at && *at; at++)
-        free(*at);
-    free(argv);
-}
-
 static bool is_reserved(const char *variable)
 {
     static const char *const prefixes[] = {"ENR_ROLE=", "ENR_FENCING_TOKEN=", "ENR_PRIMARY="};
@@ -87,7 +70,7 @@ void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_
     assert(!service->pid);
     node_Node *node = service->scheduler->node;
     dol_String name = service->config->name;
-    char **argv = argv_new(service->config->command, (dol_List_String){0});
+    char **argv = scheduler_argv_new(service->config->command, (dol_List_String){0});
     char error[SCHEDULER_ERROR_BYTES], role[] = "ENR_ROLE=replica";
     service->cpu_ms = 0;
     service->pid = token ? spawn_primary(service, argv, token, kill_at, error)
@@ -103,7 +86,7 @@ void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_
     else
         node_log_event(node, LOG_LEVEL_INFO, "service.started", "Started service %.*s (pid %d).",
                        STRING(name), (int)service->pid);
-    argv_free(argv);
+    scheduler_argv_free(argv);
 }
 
 void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at)
@@ -183,7 +166,7 @@ static void measure(scheduler_Service *service)
 
 static void drop_next_hook(scheduler_Service *service)
 {
-    argv_free(service->next_hook);
+    scheduler_argv_free(service->next_hook);
     free(service->next_primary);
     service->next_hook = NULL;
     service->next_primary = NULL;
@@ -230,7 +213,7 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
 {
     char file[NODE_FILE], path[NODE_PATH];
     node_Node *node = service->scheduler->node;
-    char **argv = argv_new(service->config->on_change, addresses);
+    char **argv = scheduler_argv_new(service->config->on_change, addresses);
     node_Bytes lines = {0};
     for (char **address = argv + service->config->on_change.len; *address; address++) {
         char *original = *address;
@@ -246,7 +229,7 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
                        strerror(errno));
     node_bytes_free(&lines);
     if (!service->config->on_change.len) {
-        argv_free(argv);
+        scheduler_argv_free(argv);
         return;
     }
     drop_next_hook(service);
