@@ -253,7 +253,7 @@ fails(404, "unknown_file", "enr file list", "POST", "/v1/files/get?file=f")
 declaration = '{"manager": "test", "services": [{"name": "db", "replicas": 2}]}'
 changed = [post(f"/v1/fleet/{route}", declaration)["changed"] for route in ("plan", "apply", "apply")]
 check("declare a service", changed == [True, True, False], changed)
-expect("the fleet", call("GET", "/v1/fleet")[1]["services"][0], name="db", manager="test")
+expect("the fleet", call("GET", "/v1/fleet")[1]["services"][0], manager="test", ready=False)
 fails(400, "invalid_declaration", "belongs to", "POST", "/v1/fleet/plan", declaration.replace("test", "other"))
 invited = post("/v1/partners/share", '{"name": "lab", "caveats": ["models = m"]}')
 fails(403, "invitation_refused", "itself", "POST", "/v1/partners/federate", json.dumps({"invitation": invited["invitation"]}))
