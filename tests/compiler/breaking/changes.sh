@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: python3
 # Every kind of change between two versions must be reported exactly once, with those whom it
 # breaks, unless the author has announced it.

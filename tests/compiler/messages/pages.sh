@@ -1,4 +1,5 @@
 # RUN: sh %s
+# LONG
 # Prints the message of every failing example in docs/diagnostics/, as text.
 set -u
 . "$srcdir/tests/docs/pages.inc"

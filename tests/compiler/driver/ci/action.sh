@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: node npm bash
 # Runs the composite action step by step. Some inputs are ordinary, others are like those of
 # attackers: names with blanks, quotes, commands, or text that looks like an option.

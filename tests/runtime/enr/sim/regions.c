@@ -1,5 +1,6 @@
 /* Tests that regions split when they are too large and merge when they are too small. All checks
    use the simulator's ground truth about live nodes, purchases and the credit supply. */
+/* LONG */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
