@@ -64,7 +64,7 @@ static files_status_FileStatus status_of(dol_Context *ctx, const files_Files *fi
         .source = file->source,
         .copies = file->copies,
         .holders = names_of(ctx, files, files_view_holders(ctx, stores, content.key)),
-        .keepers = names_of(ctx, files, files_view_keepers(ctx, stores, &entry)),
+        .assignees = names_of(ctx, files, files_view_assignees(ctx, stores, &entry)),
         .path = dol_str(""),
         .transfer = files_transfer(ctx, files, content.key),
         .error = dol_str("")};

@@ -99,10 +99,10 @@ def a_lost_copy_is_replaced_and_a_removal_reaches_all_nodes(lab):
     for name in (f"f{i}" for i in range(60)):
         path, digest = make_file(lab, name, 1000)
         run(first, "add", path, "--copies", "2")
-        keepers = listed(first, name)["keepers"]
-        if first.status()["name"] in keepers:
+        assignees = listed(first, name)["assignees"]
+        if first.status()["name"] in assignees:
             break
-    victim, spare = sorted(nodes[1:], key=lambda node: node.status()["name"] not in keepers)
+    victim, spare = sorted(nodes[1:], key=lambda node: node.status()["name"] not in assignees)
     await_holders(spare, name, 2)
     expect(not listed(spare, name)["path"], "a node has a copy that it should not keep")
     victim.kill()

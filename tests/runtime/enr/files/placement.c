@@ -188,7 +188,7 @@ static uint32_t any_running(Network *network)
     }
 }
 
-/* The reader does not keep its copy, so that reads cannot stand in for repairs. */
+/* The reader does not keep its copy, so that reads cannot replace repairs. */
 static void assert_readable(Network *network, int file)
 {
     uint32_t node = any_running(network);
@@ -243,7 +243,7 @@ static void test_nothing_moves_for_a_node_that_returns_within_the_grace_period(v
     sim_free(network.world);
 }
 
-/* With lost messages and changing budgets, the nodes disagree about the keepers all the time.
+/* With lost messages and changing budgets, the nodes disagree about the assignees all the time.
    follow_plan checks each deletion. */
 static void test_deletions_leave_enough_copies(void **state)
 {
