@@ -94,7 +94,7 @@ void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at)
     node_Node *node = service->scheduler->node;
     if (!service->pid || scheduler_watchdog_extend(&service->watchdog, uptime_at(node, kill_at)))
         return;
-    node_log_event(node, LOG_LEVEL_ERROR, "service.killed",
+    node_log_event(node, LOG_LEVEL_WARN, "service.killed",
                    "Sent SIGKILL to service %.*s, because its watchdog is gone.",
                    STRING(service->config->name));
     kill(-service->pid, SIGKILL);

@@ -277,16 +277,16 @@ static void unpack_inventory(dol_Context *ctx, void *data)
                       &inventory);
 }
 
-/* An instance with an empty name takes 3 bytes in a message, and 24 in memory. */
+/* An instance with an empty name takes 5 bytes in a message, and 40 in memory. */
 static void test_memory_budget(void **state)
 {
     enum { INSTANCES = 100 };
     Receiver *r = *state;
-    scheduler_subsystem_Instance instances[INSTANCES] = {0};
+    scheduler_subsystem_Instance instances[INSTANCES] = {{.token = 1}}; /* the newest format */
     const scheduler_subsystem_Inventory inventory = {.instances = {instances, INSTANCES, 0}};
     dol_String bytes = core_pack(r->core, &scheduler_subsystem_Inventory_type, &inventory);
     dol_Context *ctx = dol_context_new(NULL);
-    Unpacking unpacking = {bytes, sizeof instances};
+    Unpacking unpacking = {core_packed_of(bytes).bytes, sizeof instances};
     assert_true(dol_call(ctx, NULL, unpack_inventory, &unpacking));
     unpacking.budget--;
     assert_false(dol_call(ctx, NULL, unpack_inventory, &unpacking));
