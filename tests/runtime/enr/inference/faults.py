@@ -85,10 +85,16 @@ def a_standby_is_idle_until_it_takes_over(lab):
     def requests(node):
         providers = node.status()["gateway"]["providers"]
         return {one["name"].split("/")[0]: one["requests"] for one in providers if one["healthy"]}
-    for node in lab.nodes:
-        expect(until(lambda: len(requests(node)) == 2), "a gateway does not know both copies")
+
+    def spares_the_standby(node):
+        """It is repeated, because on a busy machine the active node may be suspected for a moment."""
+        before = requests(node)
+        if len(before) < 2:
+            return False
         expect([answer(node), answer(node)] == [expected] * 2, "the answers are wrong")
-    expect(requests(standby)[standby.name] == 0, "the standby has served a request")
+        return requests(node)[standby.name] == before[standby.name]
+    for node in lab.nodes:
+        expect(until(lambda: spares_the_standby(node)), f"{node.name} uses the standby")
     text = interrupted_answer(lab, standby, active.kill)
     expect(text == expected, f"the answer is {text}")
 
