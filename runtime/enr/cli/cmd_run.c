@@ -13,12 +13,12 @@ static const char usage[] =
     "usage: enr run MODEL [PROMPT]... [OPTION]...\n"
     "       enr run --stop NAME\n"
     "\n"
-    "Fetches a model, has the fleet place and start it, and chats with it. MODEL is a GGUF file: a\n"
-    "path, a URL, hf:OWNER/REPO/FILE, ollama:NAME or a name from 'enr file list'. It can also be a\n"
-    "model that the network already has. The model keeps running until 'enr run --stop'.\n"
+    "Fetches a model, has the fleet place and start it, and chats with it. MODEL is a GGUF file:\n"
+    "a path, a URL, hf:OWNER/REPO/FILE, ollama:NAME or a name from 'enr file list'. It can also\n"
+    "be a model that the network already has. The model keeps running until 'enr run --stop'.\n"
     "\n"
-    "Without a PROMPT, a terminal gets a conversation, and other input is read as one prompt. If the\n"
-    "gateway needs an API key, set ENR_API_KEY.\n"
+    "Without a PROMPT, a terminal gets a conversation, and other input is read as one prompt. If\n"
+    "the gateway needs an API key, set ENR_API_KEY.\n"
     "\n"
     "options:\n"
     "  -n, --name NAME     the model's name for clients (default: the file's, without .gguf)\n"
@@ -35,7 +35,7 @@ static const char usage[] =
 enum {
     POLL_INTERVAL_MS = 300,
     /* An obstacle may pass, as when a node has only just started. */
-    PATIENCE_MS = 15000,
+    OBSTACLE_TIMEOUT_MS = 15000,
     MANAGER_NAME_CHARS = 20
 };
 
@@ -136,7 +136,8 @@ static void print_placement(const Run *run, const JsonValue *model)
 static int await_model(Run *run)
 {
     const char *shown = "";
-    for (int64_t deadline_ms = client_now_ms() + PATIENCE_MS;; usleep(POLL_INTERVAL_MS * 1000)) {
+    for (int64_t deadline_ms = client_now_ms() + OBSTACLE_TIMEOUT_MS;;
+         usleep(POLL_INTERVAL_MS * 1000)) {
         const JsonValue *model;
         int code = look_up(run, run->name, &model);
         if (code)
@@ -149,7 +150,7 @@ static int await_model(Run *run)
         const char *reason = client_string(model, "reason");
         const char *message = model ? client_string(model, "message") : "it is not declared";
         if (!strcmp(reason, "Starting") || !strcmp(reason, "Pending"))
-            deadline_ms = client_now_ms() + PATIENCE_MS;
+            deadline_ms = client_now_ms() + OBSTACLE_TIMEOUT_MS;
         if (client_now_ms() > deadline_ms) {
             enr_error("%s does not start: %s. The fleet keeps trying until 'enr run --stop %s'.",
                       run->name, message, run->name);

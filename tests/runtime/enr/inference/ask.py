@@ -3,7 +3,7 @@ import http.client
 import json
 import sys
 
-PROMPT = "Tell a long story about a lighthouse keeper."
+PROMPT = "Tell a long story about a lighthouse."
 
 
 def tokens(port, model, timeout_s=300):

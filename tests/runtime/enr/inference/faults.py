@@ -1,4 +1,4 @@
-"""Faults of the processes that run a model. stub.py stands in for llama.cpp."""
+"""Faults of the processes that run a model. stub.py replaces llama.cpp."""
 import hashlib
 import itertools
 import json

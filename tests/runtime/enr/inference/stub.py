@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Stands in for llama-server or rpc-server, depending on the name under which it is run.
+"""Acts as llama-server or rpc-server, depending on the name under which it is run.
 
 Each token passes through all layers, and each layer hashes it with that layer's weights. The head
 sends a worker its weights, and keeps no copy. So the text is the same for every correct split, and
