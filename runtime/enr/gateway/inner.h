@@ -431,6 +431,7 @@ struct Request {
     bool is_filtered[2];          /* for all providers, and for the cloud */
     void *filter;                 /* the running job of gateway_Filters, or NULL */
     bool awaits_rule;
+    bool was_placed; /* see managed_is_expected */
     bool is_cacheable, cached;
     bool is_refused_by_partner; /* `head` is the response of a partner */
     bool is_cancelled;          /* the client has disconnected */

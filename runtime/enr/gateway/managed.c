@@ -105,9 +105,10 @@ bool managed_hold(Request *request)
 {
     const Gateway *gateway = request->gateway;
     uint64_t now = gateway_now(gateway);
-    if (gateway->shutdown_ms || request->error_status || !managed_is_expected(request))
+    if (gateway->shutdown_ms || request->error_status || !request->was_placed)
         return false;
     gateway_health_Outage outage = {.waited_ms = now - request->dispatched_at,
+                                    .is_placed = managed_is_expected(request),
                                     .is_request_blamed = !request->trials.len ||
                                                          request->head.status == 400 ||
                                                          request->head.status == 500};

@@ -213,6 +213,7 @@ void request_begin(Request *request)
         return;
     }
     model_public_name(request->gateway, request->body.model, request->model);
+    request->was_placed = managed_is_expected(request);
     if (!client_check_request(request))
         return;
     if (filter_is_due(request, false)) {

@@ -51,7 +51,7 @@ static void ask_membership(dol_Context *ctx, void *data)
                                                    node_is_connected(query->peer));
 }
 
-/* A suspicion is not enough, because a false one would cost a transfer of all weights. */
+/* What to do about a mere suspicion is up to the fleet's controller. */
 bool peer_is_lost(inference_Inference *inference, const node_Peer *peer)
 {
     Liveness query = {inference->node, peer, gateway_health_Condition_Healthy};
