@@ -260,10 +260,14 @@ static void test_ledger_time_does_not_jump_past_a_lease(void **state)
         sim_Node *third = sim_node(f.world, (nexus->index + 1) % 3);
         sim_kill(f.world, nexus);
         sim_kill(f.world, third);
-        run_ms(&f, 20000);
+        uint32_t survivor = (nexus->index + 2) % 3;
+        uint32_t id =
+            sim_inject_fault(f.world, KIND(PartitionNetwork), &survivor, 1, 0, 0, SIM_NEVER);
+        run_ms(&f, 8000);
         sim_start(f.world, nexus);
         sim_start(f.world, third);
         await_primary(&f, f.latest_token, 6 * FAILOVER_MS);
+        sim_heal(f.world, id);
         run_ms(&f, 10000);
         survive(&f, &faults[1], true);
         finish(&f);
