@@ -1,5 +1,6 @@
 # RUN
 # WAITS
+# LONG
 # NEEDS: python3
 # 'enr file' on one node, with each kind of source.
 . runtime/enr/files/files.inc
