@@ -55,12 +55,22 @@ static void print_json(const enr_File *file)
     jw_end_object(&writer);
 }
 
+static int add_source(Command *command, enr_File *file)
+{
+    return enr_add_file(&command->request, command->argument, command->name, command->copies, file);
+}
+
+/* Adding a file again is how a user repairs it, so an existing copy is verified. */
 static int add(Command *command)
 {
     enr_File file;
     char size[ENR_SIZE_BYTES];
-    int code =
-        enr_add_file(&command->request, command->argument, command->name, command->copies, &file);
+    bool is_intact = true;
+    int code = add_source(command, &file);
+    if (!code && !file.is_new_copy)
+        code = enr_verify_file(&command->request, &file, &is_intact);
+    if (!code && !is_intact)
+        code = add_source(command, &file);
     if (!code && command->request.json)
         print_json(&file);
     else if (!code)
@@ -92,7 +102,12 @@ static int copy_out(const Command *command, const enr_File *file)
 static int get(Command *command)
 {
     enr_File file;
+    bool is_intact = true;
     int code = enr_get_file(&command->request, command->argument, &file);
+    if (!code && command->output)
+        code = enr_verify_file(&command->request, &file, &is_intact);
+    if (!code && !is_intact)
+        code = enr_get_file(&command->request, command->argument, &file);
     if (code || (command->output && (code = copy_out(command, &file))))
         return code;
     if (command->output)

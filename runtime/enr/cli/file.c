@@ -41,6 +41,7 @@ static void read_status(const JsonValue *status, enr_File *file)
     const char *hash = client_string(status, "sha256");
     blobs_parse_name(hash, strlen(hash), &file->hash);
     file->size = client_u64(status, "size");
+    file->is_new_copy = false;
     snprintf(file->name, sizeof file->name, "%s", client_string(status, "name"));
     snprintf(file->path, sizeof file->path, "%s", client_string(status, "path"));
 }
@@ -86,6 +87,43 @@ int enr_get_file(enr_Request *request, const char *reference, enr_File *file)
         read_status(request->response.json, file);
     client_response_free(&request->response);
     arena_free(arena);
+    return code;
+}
+
+/* ---- verifying ---- */
+
+static bool has_hash(int copy, const enr_File *file, bool is_quiet)
+{
+    enr_Progress progress = {.verb = "Verifying", .is_quiet = is_quiet};
+    files_Hasher *hasher = files_hasher_new();
+    char *buffer = node_alloc(COPY_STEP_BYTES, 1);
+    uint64_t done = 0;
+    for (ssize_t n; (n = TEMP_FAILURE_RETRY(read(copy, buffer, COPY_STEP_BYTES))) > 0;) {
+        files_hasher_add(hasher, buffer, (size_t)n);
+        enr_show_progress(&progress, done += (uint64_t)n, file->size);
+    }
+    enr_end_progress(&progress);
+    free(buffer);
+    const blobs_Name found = files_hasher_finish(hasher);
+    return !strcmp(found.hex, file->hash.hex);
+}
+
+int enr_verify_file(enr_Request *request, const enr_File *file, bool *is_intact)
+{
+    char path[NODE_PATH];
+    int copy = open(file->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    *is_intact = copy >= 0 && has_hash(copy, file, request->json);
+    if (copy >= 0)
+        close(copy);
+    else if (errno != ENOENT)
+        return enr_error("cannot open %s: %s", file->path, strerror(errno));
+    if (*is_intact)
+        return ENR_EXIT_OK;
+    if (!request->json)
+        fprintf(stderr, "This node's copy of %s is damaged or missing.\n", file->name);
+    snprintf(path, sizeof path, "/v1/files/get?file=sha256:%s&damaged=true", file->hash.hex);
+    int code = enr_request(request, "POST", path);
+    client_response_free(&request->response);
     return code;
 }
 
@@ -223,9 +261,11 @@ static int commit(Addition *addition, enr_File *file)
         addition->content.size, addition->copies, import->id.hex);
     int code = enr_request_with_body(import->request, "POST", path, addition->manifest.data,
                                      is_new ? addition->manifest.len : 0);
-    if (!code)
-        read_status(import->request->response.json, file);
-    return code;
+    if (code)
+        return code;
+    read_status(import->request->response.json, file);
+    file->is_new_copy = is_new;
+    return ENR_EXIT_OK;
 }
 
 /* Finds a file of the network that has this value in the member `key` and a non-empty member

@@ -16,6 +16,7 @@ typedef struct enr_File {
     blobs_Name hash;
     uint64_t size;        /* in bytes */
     char path[NODE_PATH]; /* the node's own read-only copy */
+    bool is_new_copy;     /* enr_add_file has just written and hashed it */
 } enr_File;
 
 /* Whether `text` is a source rather than a name or a hash: an http or https URL,
@@ -30,5 +31,9 @@ int enr_add_file(enr_Request *request, const char *source, const char *name, uin
 
 /* Waits until the local node has the file with this name or "sha256:HEX". */
 int enr_get_file(enr_Request *request, const char *reference, enr_File *file);
+
+/* Hashes the node's copy of a file. If it is damaged or missing, makes the node discard it, so that
+   enr_get_file or enr_add_file replaces it. */
+int enr_verify_file(enr_Request *request, const enr_File *file, bool *is_intact);
 
 #endif

@@ -25,6 +25,7 @@ typedef struct Transfer {
     CURL *easy;
     const char *url, *token;
     char validator_path[NODE_PATH], error[CURL_ERROR_SIZE];
+    node_Bytes validator; /* that the current request has sent, or empty */
     enr_Progress progress;
     uint64_t size, total; /* of the incoming file, and of the source or 0 */
     uint64_t room_until;  /* the size up to which the node has room */
@@ -76,30 +77,48 @@ static int restart(Transfer *transfer)
     return ftruncate(transfer->import->incoming, 0) ? enr_fail_write(transfer->import, errno) : 0;
 }
 
+/* Returns the response's validator, or "". A weak tag cannot be used with If-Range. */
+static const char *validator_of(const Transfer *transfer)
+{
+    const char *tag = header(transfer, "ETag", -1);
+    return *tag == '"' ? tag : header(transfer, "Last-Modified", -1);
+}
+
+static int begin_whole_file(Transfer *transfer)
+{
+    curl_off_t length = -1;
+    const char *tag = validator_of(transfer);
+    curl_easy_getinfo(transfer->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+    transfer->total = length > 0 ? (uint64_t)length : 0;
+    if (restart(transfer))
+        return ENR_EXIT_ERROR;
+    if (*tag && !node_write_file(transfer->validator_path, tag, strlen(tag), 0644))
+        return enr_fail_write(transfer->import, errno);
+    transfer->has_body = true;
+    return ENR_EXIT_OK;
+}
+
+/* Sets `has_body` unless the response is to be dropped. Some servers send a range with the status
+   200, and some ignore If-Range, so neither the status nor the condition is relied on. */
 static int begin_body(Transfer *transfer)
 {
     long status = 0;
-    curl_off_t length = -1;
-    uint64_t first = 0;
+    uint64_t first = 0, total = 0;
+    const char *tag = validator_of(transfer);
     curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    curl_easy_getinfo(transfer->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
     note_promised_hash(transfer);
-    if (status == 206) {
-        if (sscanf(header(transfer, "Content-Range", -1), "bytes %" SCNu64 "-%*[0-9]/%" SCNu64,
-                   &first, &transfer->total) != 2 ||
-            first != transfer->size || first > transfer->total)
-            return enr_error("the server has sent another range than was requested; try again");
-    } else if (status != 200) {
+    if (status != 200 && status != 206)
         return enr_error("the server has responded with HTTP status %ld, not with a file", status);
-    } else {
-        const char *tag = header(transfer, "ETag", -1);
-        tag = *tag == '"' ? tag : header(transfer, "Last-Modified", -1); /* a weak tag is no use */
-        transfer->total = length > 0 ? (uint64_t)length : 0;
-        if (restart(transfer))
-            return ENR_EXIT_ERROR;
-        if (*tag && !node_write_file(transfer->validator_path, tag, strlen(tag), 0644))
-            return enr_fail_write(transfer->import, errno);
-    }
+    bool is_range = sscanf(header(transfer, "Content-Range", -1),
+                           "bytes %" SCNu64 "-%*[0-9]/%" SCNu64, &first, &total) == 2;
+    if (status == 200 && !first)
+        return begin_whole_file(transfer);
+    if (!is_range || first != transfer->size || first > total)
+        return enr_error("the server has sent another range than was requested; try again");
+    if (first && *tag && transfer->validator.len && strcmp(tag, (char *)transfer->validator.data))
+        return restart(transfer);
+    transfer->total = total;
+    transfer->has_body = true;
     return ENR_EXIT_OK;
 }
 
@@ -107,9 +126,10 @@ static size_t take_body(char *data, size_t size, size_t count, void *user)
 {
     Transfer *transfer = user;
     size_t len = size * count;
-    if (!transfer->has_body && (transfer->code = begin_body(transfer)))
+    if (!transfer->has_body)
+        transfer->code = begin_body(transfer);
+    if (!transfer->has_body)
         return 0;
-    transfer->has_body = true;
     if (transfer->size + len > transfer->room_until) {
         uint64_t needed = transfer->total ? transfer->total : transfer->size + len;
         transfer->room_until = transfer->total ? UINT64_MAX : needed + ROOM_STEP_BYTES;
@@ -159,10 +179,10 @@ static CURLcode attempt(Transfer *transfer)
 {
     Arena *arena = transfer->import->arena;
     struct curl_slist *headers = NULL;
-    node_Bytes validator = {0};
-    if (transfer->size && node_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, &validator))
+    node_Bytes *validator = &transfer->validator;
+    if (transfer->size && node_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, validator))
         headers =
-            curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator.data));
+            curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator->data));
     curl_easy_setopt(transfer->easy, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(transfer->easy, CURLOPT_RANGE,
                      headers ? arena_printf(arena, "%" PRIu64 "-", transfer->size) : NULL);
@@ -170,7 +190,7 @@ static CURLcode attempt(Transfer *transfer)
     CURLcode result = curl_easy_perform(transfer->easy);
     enr_end_progress(&transfer->progress);
     curl_slist_free_all(headers);
-    node_bytes_free(&validator);
+    node_bytes_free(validator);
     return result;
 }
 

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 /* A client that waits repeats its request more often than this. */
 enum { REQUEST_LIFETIME_MS = 5000 };
@@ -175,7 +176,13 @@ static void get(dol_Context *ctx, void *data)
     dol_List_files_registry_File found = find_files(ctx, exchange);
     if (!found.len)
         return;
-    uint64_t key = files_registry_file_key(ctx, found.data->sha256), now = node_now(files->node);
+    const files_Content content = files_content_of(found.data);
+    uint64_t key = content.key, now = node_now(files->node);
+    char path[NODE_PATH];
+    /* The listing is some seconds old, and the client is about to use the path. */
+    if (http_query(exchange->http, "damaged") ||
+        access(files_path(files->directory, &content.hash, FILES_COMPLETE, path), F_OK) != 0)
+        files_note_damage(files, &content);
     /* The user may have removed the cause of an earlier failure. */
     if (http_query(exchange->http, "retry"))
         files_set_note(&files->failures, key, 0, "");

@@ -86,6 +86,9 @@ def a_download_resumes_and_a_failed_write_leaves_nothing(lab):
     expect(hash_of(run(second, "get", "a")) == digest, "wrong copy")
     expect(0 < received(second) <= 3 * MB, f"{received(second)} bytes were fetched after the restart")
 
+    corrupt(listed(second, "a")["path"], [0])
+    expect(hash_of(run(second, "get", "a", "-o", path + ".copy")) == digest, "a damaged copy was written out")
+
 
 @check
 def a_lost_copy_is_replaced_and_a_removal_reaches_all_nodes(lab):

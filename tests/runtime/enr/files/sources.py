@@ -6,7 +6,7 @@ import resource
 import shutil
 
 from lab import check, expect, main, until
-from stores import MB, Origin, hash_of, listed, make_file, refused, run, settings, store_of
+from stores import MB, Origin, corrupt, hash_of, listed, make_file, refused, run, settings, store_of
 
 
 def is_empty(node):
@@ -25,6 +25,11 @@ def files_come_from_disk_and_from_ollama(lab):
     expect(node.log().count("file.added") == 1, "adding the same file again has changed something")
     row = run(node, "list").splitlines()[1].split()
     expect(row[:6] == ["a.gguf", digest[:12], "1.0", "MiB", "1/3", "yes"], row)
+
+    for damage in (lambda copy: corrupt(copy, [MB])), os.unlink:
+        damage(added["path"])
+        run(node, "add", path)
+        expect(hash_of(added["path"]) == digest, "adding the file again has not repaired the copy")
 
     other, other_digest = make_file(lab, "b", 1000)
     store = pathlib.Path(lab.directory, "ollama")
@@ -91,6 +96,14 @@ def downloads_follow_redirects_and_resume(lab):
     file = listed(node, "new")
     expect(file["sha256"] == digest and "secret" not in file["source"], file)
     expect(len(store_of(node)) == 4 and os.stat(file["path"]).st_mode & 0o777 == 0o444, store_of(node))
+
+    # The server ignores If-Range. Then it also sends ranges with the status 200, as ModelScope does.
+    url, mirror.cuts, mirror.ignores_if_range = mirror.url + "/newer", [1000, -404], True
+    refused(node, "HTTP status 404", "add", url)
+    (mirror.path, digest), mirror.tag = make_file(lab, "newer", MB), '"3"'
+    expect(digest in run(node, "add", url), "two versions were joined")
+    mirror.cuts, mirror.range_status = [1000], 200
+    expect(digest in run(node, "add", mirror.url + "/range"), "a range was taken for the whole file")
 
 
 main()

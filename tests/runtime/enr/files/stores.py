@@ -97,6 +97,7 @@ class Origin(http.server.ThreadingHTTPServer):
         self.url, self.path = f"http://127.0.0.1:{self.server_port}", path
         self.sent, self.requests, self.cuts, self.tag = 0, [], [], '"1"'
         self.mirror = self.promised = None
+        self.range_status, self.ignores_if_range = 206, False
         threading.Thread(target=self.serve_forever, daemon=True).start()
         lab.cleanups += [self.server_close, self.shutdown]
 
@@ -124,9 +125,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if cut < 0:
             return self.begin(-cut, {})
         asked = re.fullmatch(r"bytes=(\d+)-", self.headers["Range"] or "")
-        first = int(asked[1]) if asked and self.headers["If-Range"] == origin.tag else 0
-        self.begin(206 if first else 200, {"ETag": origin.tag, "Content-Length": size - first,
-                                           **({"Content-Range": f"bytes {first}-{size - 1}/{size}"} if first else {})})
+        first = int(asked[1]) if asked and (origin.ignores_if_range or self.headers["If-Range"] == origin.tag) else 0
+        self.begin(origin.range_status if first else 200,
+                   {"ETag": origin.tag, "Content-Length": size - first,
+                    **({"Content-Range": f"bytes {first}-{size - 1}/{size}"} if first else {})})
         with open(origin.path, "rb") as file:
             count = min(cut, size - first)
             origin.sent += count
