@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -101,6 +102,22 @@ static void describe(Failure failure, const char *program, char *error)
                  strerror(failure.error));
 }
 
+static bool is_stopped(pid_t pid)
+{
+    siginfo_t info = {0};
+    return !waitid(P_PID, (id_t)pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid;
+}
+
+/* Waits for the child's exec, which closes `fd` without writing to it. Any process of the child's
+   user can stop the child before that. It then counts as started, so that the node goes on. */
+static bool read_failure(pid_t pid, int fd, Failure *failure)
+{
+    while (poll(&(struct pollfd){fd, POLLIN, 0}, 1, POLL_INTERVAL_MS) <= 0)
+        if (is_stopped(pid))
+            return false;
+    return TEMP_FAILURE_RETRY(read(fd, failure, sizeof *failure)) > 0;
+}
+
 pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
                       char error[SCHEDULER_ERROR_BYTES])
 {
@@ -128,13 +145,14 @@ pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbo
     }
     failure = (Failure){NULL, errno};
     close(ends[1]);
-    /* A successful exec closes the pipe without writing to it. */
-    bool failed = pid < 0 || TEMP_FAILURE_RETRY(read(ends[0], &failure, sizeof failure)) > 0;
+    bool failed = pid < 0 || read_failure(pid, ends[0], &failure);
     close(ends[0]);
     if (!failed)
         return pid;
-    if (pid > 0)
+    if (pid > 0) {
+        kill(pid, SIGKILL); /* it may have been stopped since */
         waitpid(pid, NULL, 0);
+    }
     describe(failure, command[0], error);
     return 0;
 }
