@@ -53,21 +53,37 @@ static bool evaluate(core_Holds *holds, void (*body)(dol_Context *, void *), voi
     return dol_call(holds->memory, NULL, body, data);
 }
 
-core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
-                          core_HoldHandler *handler, void *owner)
+static core_Hold *add_hold(core_Holds *holds, dol_String payee, uint64_t credits)
 {
-    assert(credits && owner);
     core_Hold *hold = node_alloc(1, sizeof *hold + payee.len);
     *hold = (core_Hold){.next = holds->first,
                         .holds = holds,
-                        .handler = handler,
-                        .owner = owner,
                         .payee = {{memcpy(hold + 1, payee.data, payee.len), payee.len}},
                         .amount = credits,
                         .opened_ms = now_of(holds)};
     holds->first = hold;
     holds->driver->wake(holds->user);
     return hold;
+}
+
+core_Hold *core_hold_open(core_Holds *holds, dol_String payee, uint64_t credits,
+                          core_HoldHandler *handler, void *owner)
+{
+    assert(credits && owner);
+    core_Hold *hold = add_hold(holds, payee, credits);
+    hold->handler = handler;
+    hold->owner = owner;
+    return hold;
+}
+
+void core_holds_settle_orphan(core_Holds *holds, dol_String payee,
+                              enr_types_ReservationId reservation, uint64_t credits)
+{
+    if (credits)
+        add_hold(holds, payee, credits)->used = credits;
+    core_Hold *orphan = add_hold(holds, payee, 0);
+    orphan->state = HELD;
+    orphan->reservation = reservation;
 }
 
 enr_types_ReservationId core_hold_reservation(const core_Hold *hold)

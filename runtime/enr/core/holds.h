@@ -48,6 +48,10 @@ enr_types_ReservationId core_hold_reservation(const core_Hold *hold);
 void core_hold_set_price(core_Hold *hold, const char *model, uint64_t price_per_1k_tokens);
 /* Pays `credits`, releases the rest, and ends the owner's use of the hold. */
 void core_hold_close(core_Hold *hold, uint64_t credits);
+/* Releases a reservation from before a restart. It may have expired, so `credits`, which may be 0,
+   are paid from a new one. */
+void core_holds_settle_orphan(core_Holds *holds, dol_String payee,
+                              enr_types_ReservationId reservation, uint64_t credits);
 /* Takes the result of a call to the economy. Returns false if no hold has made that call. */
 bool core_holds_on_result(core_Holds *holds, uint64_t request,
                           const economy_calls_PaymentResult *result);

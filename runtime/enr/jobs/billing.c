@@ -70,10 +70,8 @@ void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
         at = &(*at)->next;
     if (*at)
         close_payment(at, credits);
-    else if (cover.some) /* the reservation is from before a restart */
-        jobs_defer(jobs, CORE_CHANNEL_economy,
-                   &(economy_calls_EconomyCall){.tag = economy_calls_EconomyCall_Release,
-                                                .as.Release = {cover.value, payee, {credits}}});
+    else if (cover.some)
+        core_holds_settle_orphan(&jobs->node->holds, payee.value, cover.value, credits);
 }
 
 /* ---- the worker ---- */

@@ -37,7 +37,6 @@ static void on_timer(uv_timer_t *timer)
     union {
         jobs_subsystem_Call jobs;
         ledger_queries_LedgerCall ledger;
-        economy_calls_EconomyCall economy;
     } call;
     jobs_update_members(jobs);
     jobs_supervise(jobs);
