@@ -31,6 +31,7 @@ typedef struct jobs_Run {
     uint64_t ticket;
     pid_t pid;
     uint64_t kill_at; /* 0 unless the process has been told to stop */
+    scheduler_Watchdog watchdog;
     Capture *out, *err;
 } Run;
 
@@ -105,6 +106,7 @@ static void on_capture_closed(uv_handle_t *poll)
 
 static void free_run(Run *run)
 {
+    scheduler_watchdog_stop(&run->watchdog);
     if (run->out)
         uv_close((uv_handle_t *)&run->out->poll, on_capture_closed);
     if (run->err)
@@ -126,8 +128,18 @@ static int open_input(dol_String text)
     return fd;
 }
 
+/* The node's environment may hold secrets, and a job's output goes to other members. */
+static bool is_inherited(const char *variable, bool is_isolated)
+{
+    static const char *const prefixes[] = {"PATH=", "HOME=", "TMPDIR=", "TZ=", "LANG=", "LC_"};
+    for (size_t i = 0; i < DOL_COUNT(prefixes); i++)
+        if (!strncmp(variable, prefixes[i], strlen(prefixes[i])))
+            return true;
+    return !is_isolated && strncmp(variable, "ENR_JOB_", strlen("ENR_JOB_")) != 0;
+}
+
 /* The caller frees the array, but not its strings. */
-static char **new_environment(char *id, char *attempt)
+static char **new_environment(char *id, char *attempt, bool is_isolated)
 {
     size_t count = 0;
     while (environ[count])
@@ -136,7 +148,7 @@ static char **new_environment(char *id, char *attempt)
     *end++ = id;
     *end++ = attempt;
     for (size_t i = 0; i < count; i++)
-        if (strncmp(environ[i], "ENR_JOB_", strlen("ENR_JOB_")) != 0)
+        if (is_inherited(environ[i], is_isolated))
             *end++ = environ[i];
     return variables;
 }
@@ -144,13 +156,20 @@ static char **new_environment(char *id, char *attempt)
 static void spawn(jobs_Jobs *jobs, Run *run, uint32_t index, dol_String owner,
                   const jobs_protocol_Order *order, char error[SCHEDULER_ERROR_BYTES])
 {
+    const jobs_config_JobConfig *config = &jobs->configs.data[index];
+    uint64_t deadline_ms = node_uptime_ms() + config->timeout.ms + STOP_GRACE_MS;
+    if (!scheduler_watchdog_start(&run->watchdog, deadline_ms)) {
+        snprintf(error, SCHEDULER_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
+        return;
+    }
     char id[100], attempt[40];
     snprintf(id, sizeof id, "ENR_JOB_ID=%.*s-%" PRIu64, STRING(owner), order->job);
     snprintf(attempt, sizeof attempt, "ENR_JOB_ATTEMPT=%" PRIu32, order->attempt);
-    char **argv = scheduler_argv_new(jobs->configs.data[index].command, order->arguments);
-    char **environment = new_environment(id, attempt);
+    char **argv = scheduler_argv_new(config->command, order->arguments);
+    char **environment = new_environment(id, attempt, config->isolate);
     scheduler_Inheritance child = {.streams = {open_input(order->input), -1, -1},
-                                   .environment = environment};
+                                   .environment = environment,
+                                   .watchdog = &run->watchdog};
     if (child.streams[STDIN_FILENO] >= 0 &&
         (run->out = open_capture(&jobs->node->loop, &child.streams[STDOUT_FILENO])) &&
         (run->err = open_capture(&jobs->node->loop, &child.streams[STDERR_FILENO])))

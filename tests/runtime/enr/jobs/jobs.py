@@ -63,20 +63,25 @@ def is_running(pid):
 def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
     traces = shared_directory(lab)
     owner = lab.found()
-    worker = lab.member(owner, BUDGET + "".join([
+    worker = lab.join(owner, BUDGET + "".join([
         job("echo", f'echo $ENR_JOB_ID >>{traces}/echo; echo "$@"; cat >&2',
             'arguments_from = ["admins"]\nstdin_from = ["members"]'),
         job("long", "seq 20000"),
         job("key", f"cat {lab.directory}/n2/node.key"),
         job("flaky", f"cd {traces}; echo $ENR_JOB_ATTEMPT >>flaky; echo no; [ -e fixed ] || exit 7"),
+        job("env", "echo ${SECRET-none} ${TZ-none}"),
+        job("trusted", "echo ${SECRET-none}", "isolate = false"),
         job("slow", "sleep 600", 'timeout = "200ms"'),
         job("hang", f"sleep 600 & echo $! >{traces}/hang; wait"),
-        '\n[[jobs]]\nname = "missing"\ncommand = ["/no/such/program"]\n']))
+        '\n[[jobs]]\nname = "missing"\ncommand = ["/no/such/program"]\n']), start=False)
+    worker.start(environment={"SECRET": "s3cret", "TZ": "UTC"})
     expect(until(lambda: owner.accepts(worker) and worker.accepts(owner)), "no connection")
 
     result = enr_job(owner, "run", "echo", "--stdin", "--", "-x", "$(id)", text="é\n")
     equal((result.returncode, result.stdout, result.stderr[-2:]), (0, "-x $(id)\n", "é\n"))
     equal(lines(traces / "echo"), [f"{owner.id}-1"])
+    equal(enr_job(owner, "run", "env").stdout, "none UTC\n")
+    equal(enr_job(owner, "run", "trusted").stdout, "s3cret\n")
     whole = "".join(f"{number}\n" for number in range(1, 20001))
     equal(await_state(owner, submit(owner, "long"), "succeeded")["output"],
           {"out": whole[-32768:], "err": "", "omitted_bytes": len(whole) - 32768})
@@ -111,6 +116,12 @@ def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
     (traces / "fixed").touch()
     equal(enr_job(owner, "retry", number).returncode, 0)
     equal(lines(traces / "flaky"), ["1", "2", "1"])
+
+    (traces / "hang").unlink()
+    submit(owner, "hang")
+    pid = expect(until(lambda: lines(traces / "hang")), "the job does not start")[0]
+    worker.kill()
+    expect(until(lambda: not is_running(pid)), "a job's child has outlived its node")
 
 
 @check
