@@ -24,10 +24,11 @@
     - name: Check enr apply
       ansible.builtin.import_tasks: check.yml
 
+    # The names come from the host, which must not choose a path on the control node.
     - name: Save the new API keys
       ansible.builtin.copy:
         content: "{{ item.value }}"
-        dest: "{{ enr_keys_dir }}/{{ item.key }}"
+        dest: "{{ enr_keys_dir }}/{{ item.key | basename }}"
         mode: "0600"
       loop: "{{ (enr_result.stdout | default('{}') | from_json).get('secrets', {}) | dict2items }}"
       delegate_to: localhost
