@@ -42,7 +42,7 @@ static int use_local_file(Apply *apply, const char *path, enr_File *file, fleet_
     if (code)
         return code;
     return apply->options->is_plan ? hash_file(path, &file->hash)
-                                   : enr_add_file(apply->request, path, NULL, 0, file);
+                                   : enr_add_unnamed_file(apply->request, path, file);
 }
 
 static int use_other_file(Apply *apply, const char *text, bool is_remote, enr_File *file,
@@ -50,9 +50,11 @@ static int use_other_file(Apply *apply, const char *text, bool is_remote, enr_Fi
 {
     if (is_remote && apply->options->is_plan)
         return ENR_EXIT_OK;
-    int code = is_remote ? enr_add_file(apply->request, text, NULL, 0, file)
+    int code = is_remote ? enr_add_unnamed_file(apply->request, text, file)
                          : enr_get_file(apply->request, text, file);
-    return code ? code : read_shape(file->path, text, shape);
+    if (!code && (code = read_shape(file->path, text, shape)) && is_remote)
+        enr_error("the network keeps that file until 'enr file remove %s'", file->name);
+    return code;
 }
 
 int apply_declare_model(Apply *apply, const fleet_manifest_ModelEntry *entry,
@@ -62,14 +64,19 @@ int apply_declare_model(Apply *apply, const fleet_manifest_ModelEntry *entry,
     bool is_local = fs_exists(path);
     bool is_remote = !is_local && !fs_exists(text) && enr_is_file_source(text);
     enr_File file = {0};
-    *model = (fleet_model_DeclaredModel){.name = entry->name,
-                                         .source = dol_str(is_remote ? text : ""),
-                                         .shape.layers = 1,
-                                         .replicas = entry->replicas,
-                                         .standby = entry->standby,
-                                         .context = entry->context,
-                                         .embeddings = entry->embeddings,
-                                         .max_latency_ms = entry->max_latency_ms};
+    if (!is_local && !is_remote && strchr(text, '/')) /* which no name of a file has */
+        return enr_error("cannot find %s; give the path of a GGUF file, a URL, "
+                         "hf:OWNER/REPO/FILE or ollama:NAME",
+                         path);
+    *model = (fleet_model_DeclaredModel){
+        .name = entry->name,
+        .source = dol_str(is_remote ? enr_public_source(apply->arena, text) : ""),
+        .shape.layers = 1,
+        .replicas = entry->replicas,
+        .standby = entry->standby,
+        .context = entry->context,
+        .embeddings = entry->embeddings,
+        .max_latency_ms = entry->max_latency_ms};
     int code = is_local ? use_local_file(apply, path, &file, &model->shape)
                         : use_other_file(apply, text, is_remote, &file, &model->shape);
     model->file = dol_str(arena_printf(apply->arena, "%s", file.hash.hex));

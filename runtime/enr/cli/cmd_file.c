@@ -163,11 +163,44 @@ static int list(Command *command)
     return ENR_EXIT_OK;
 }
 
+/* Sets *content to the "sha256:HEX" that the removal would delete, or to NULL if it keeps a name.
+ */
+static int find_deleted_content(Command *command, const char **content)
+{
+    int code = enr_request(&command->request, "GET", "/v1/files");
+    const JsonValue *files = client_array(command->request.response.json, "files");
+    const JsonValue *named = client_find(files, "name", command->argument);
+    const char *hash = client_string(named, "sha256");
+    *content = named ? arena_printf(command->arena, "sha256:%s", hash) : command->argument;
+    for (uint32_t i = 0; named && i < files->len; i++)
+        if (&files->items[i] != named && !strcmp(client_string(&files->items[i], "sha256"), hash))
+            *content = NULL;
+    return code;
+}
+
+/* A model would keep running without its file, and fail only at its next start. */
+static int check_unused(Command *command)
+{
+    const char *content;
+    int code = find_deleted_content(command, &content);
+    if (code || !content || (code = enr_request(&command->request, "GET", "/v1/fleet")))
+        return code;
+    const JsonValue *model =
+        client_find(client_array(command->request.response.json, "models"), "file", content);
+    return model ? enr_error("the model %s needs %s; remove the model first, "
+                             "with 'enr apply' or 'enr run --stop'",
+                             client_string(model, "name"), command->argument)
+                 : ENR_EXIT_OK;
+}
+
 static int remove_file(Command *command)
 {
-    int code = enr_request(&command->request, "POST",
-                           arena_printf(command->arena, "/v1/files/remove?%s",
-                                        enr_parameter(command->arena, "file", command->argument)));
+    int code = check_unused(command);
+    if (code)
+        return code;
+    code = enr_request(&command->request, "POST",
+                       arena_printf(command->arena, "/v1/files/remove?%s",
+                                    enr_parameter(command->arena, "file", command->argument)));
     if (!code && command->request.json)
         fputs(command->request.response.body, stdout);
     else if (!code)

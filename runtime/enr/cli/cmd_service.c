@@ -134,6 +134,14 @@ static int approve(AccessCommand *command)
 {
     const scheduler_approvals_Approval approval = {dol_str(command->args[0]),
                                                    dol_str(command->args[1])};
+    int code = access_ask(command, "GET", "/v1/services", NULL);
+    if (code)
+        return code;
+    /* The name may be mistyped, but an admin need not have the services that it approves. */
+    if (!client_find(client_array(command->request.response.json, "services"), "name",
+                     command->args[0]))
+        fprintf(stderr, "enr: warning: this node's enr.toml has no service %s; check the name\n",
+                command->args[0]);
     return access_post(command, "/v1/services/approve", &scheduler_approvals_Approval_type,
                        &approval, print_decision);
 }

@@ -2,6 +2,7 @@
 
 #include "util/fs.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -17,7 +18,9 @@ enum {
     HOLDER_TIMEOUT_MS = 20000,
     DISK_ERROR_TIMEOUT_MS = 1000,
     ROOM_TIMEOUT_MS = 60000,
-    COPY_STEP_BYTES = 4 << 20
+    COPY_STEP_BYTES = 4 << 20,
+    /* Leaves room for the prefix and the suffix of a name that the command chooses. */
+    NAME_STEM_BYTES = 180
 };
 
 static bool starts_with(const char *text, const char *prefix)
@@ -210,7 +213,7 @@ typedef struct Addition {
     const char *recorded; /* the source as the network sees it, or NULL */
     files_Content content;
     node_Bytes manifest;
-    bool can_resume;
+    bool can_resume, chooses_name;
 } Addition;
 
 /* Computes the content's hash and manifest. */
@@ -246,12 +249,28 @@ static int hash_file(Addition *addition, int file)
     return ENR_EXIT_OK;
 }
 
+/* Appends a part of the content's hash to the name if another content has that name. */
+static int avoid_taken_name(Addition *addition)
+{
+    enr_Import *import = &addition->import;
+    const char *hash = addition->content.hash.hex;
+    int code = enr_request(import->request, "GET", "/v1/files");
+    const JsonValue *other =
+        client_find(client_array(import->request->response.json, "files"), "name", import->name);
+    if (other && strcmp(client_string(other, "sha256"), hash) != 0)
+        import->name = arena_printf(import->arena, "%s-%.12s", import->name, hash);
+    return code;
+}
+
 /* Signs the entry. Without an incoming file, the network must have the content already. */
 static int commit(Addition *addition, enr_File *file)
 {
     enr_Import *import = &addition->import;
     Arena *arena = import->arena;
     bool is_new = import->incoming >= 0;
+    int code = addition->chooses_name ? avoid_taken_name(addition) : ENR_EXIT_OK;
+    if (code)
+        return code;
     if (is_new && (fchmod(import->incoming, 0444) != 0 || fsync(import->incoming) != 0))
         return enr_fail_write(import, errno);
     const char *path = arena_printf(
@@ -259,8 +278,8 @@ static int commit(Addition *addition, enr_File *file)
         enr_parameter(arena, "name", import->name),
         enr_parameter(arena, "source", addition->recorded), addition->content.hash.hex,
         addition->content.size, addition->copies, import->id.hex);
-    int code = enr_request_with_body(import->request, "POST", path, addition->manifest.data,
-                                     is_new ? addition->manifest.len : 0);
+    code = enr_request_with_body(import->request, "POST", path, addition->manifest.data,
+                                 is_new ? addition->manifest.len : 0);
     if (code)
         return code;
     read_status(import->request->response.json, file);
@@ -326,26 +345,34 @@ static int add_local(Addition *addition, enr_File *file)
     return code;
 }
 
-/* A password or a query may be secret, so the logs get only a part of the hash of such a URL. */
-static const char *recorded_source(const enr_Import *import)
+static blobs_Name id_of(const char *source)
 {
-    const char *source = import->source, *host = strstr(source, "://");
+    return blobs_name_of(&(node_Bytes){(uint8_t *)source, strlen(source), 0});
+}
+
+const char *enr_public_source(Arena *arena, const char *source)
+{
+    const char *host = strstr(source, "://");
     if (!host)
         return source;
     host += strlen("://");
     const char *at = memrchr(host, '@', strcspn(host, "/?#")), *start = at ? at + 1 : host;
     size_t len = strcspn(start, "?#");
+    const blobs_Name id = id_of(source);
     return !at && !start[len] ? source
-                              : arena_printf(import->arena, "%.*s%.*s#%.8s", (int)(host - source),
-                                             source, (int)len, start, import->id.hex);
+                              : arena_printf(arena, "%.*s%.*s#%.8s", (int)(host - source), source,
+                                             (int)len, start, id.hex);
 }
 
 static int add_remote(Addition *addition, enr_File *file)
 {
     enr_Import *import = &addition->import;
     const JsonValue *known;
-    addition->recorded = recorded_source(import);
+    addition->recorded = enr_public_source(import->arena, import->source);
     int code = find_known(import, "source", addition->recorded, "holders", &known);
+    /* A node lists itself as a holder only a moment after it has stored the file. */
+    if (!code && !known)
+        code = find_known(import, "source", addition->recorded, "path", &known);
     if (known) {
         read_status(known, file);
         addition->content.hash = file->hash;
@@ -368,33 +395,55 @@ static const char *default_name(Arena *arena, const char *source)
                        : source);
 }
 
+static const char *valid_name(Arena *arena, const char *text)
+{
+    bool starts_well = isalnum((unsigned char)*text) && !starts_with(text, "sha256:");
+    char *name = arena_printf(arena, "%s%.*s", starts_well ? "" : "file", NAME_STEM_BYTES, text);
+    for (char *c = name; *c; c++)
+        if (!isalnum((unsigned char)*c) && !strchr("._+:", *c))
+            *c = '-';
+    return name;
+}
+
+/* The caller has set the request, the source and the options. */
+static int add(Addition *addition, enr_File *file)
+{
+    enr_Import *import = &addition->import;
+    char path[NODE_PATH];
+    if (!(import->arena = arena_new(0, NULL, NULL)))
+        return enr_error("out of memory");
+    if (!import->name)
+        import->name = default_name(import->arena, import->source);
+    if (addition->chooses_name)
+        import->name = valid_name(import->arena, import->name);
+    import->id = id_of(import->source);
+    import->incoming = -1;
+    /* A limit on the file size then fails the write, as a full disk does. */
+    signal(SIGXFSZ, SIG_IGN);
+    int code = enr_make_room(import, 0);
+    if (!code)
+        code = is_remote(import->source) ? add_remote(addition, file) : add_local(addition, file);
+    if (import->incoming >= 0) {
+        if (code && !addition->can_resume)
+            unlink(incoming_path(import, path));
+        close(import->incoming);
+    }
+    node_bytes_free(&addition->manifest);
+    client_response_free(&import->request->response);
+    arena_free(import->arena);
+    return code;
+}
+
 int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
                  enr_File *file)
 {
-    char path[NODE_PATH];
-    Arena *arena = arena_new(0, NULL, NULL);
-    if (!arena)
-        return enr_error("out of memory");
-    Addition addition = {
-        .import = {.request = request,
-                   .arena = arena,
-                   .source = source,
-                   .name = name ? name : default_name(arena, source),
-                   .id = blobs_name_of(&(node_Bytes){(uint8_t *)source, strlen(source), 0}),
-                   .incoming = -1},
-        .copies = copies};
-    signal(SIGXFSZ,
-           SIG_IGN); /* so that a limit on the file size fails the write, as a full disk does */
-    int code = enr_make_room(&addition.import, 0);
-    if (!code)
-        code = is_remote(source) ? add_remote(&addition, file) : add_local(&addition, file);
-    if (addition.import.incoming >= 0) {
-        if (code && !addition.can_resume)
-            unlink(incoming_path(&addition.import, path));
-        close(addition.import.incoming);
-    }
-    node_bytes_free(&addition.manifest);
-    client_response_free(&request->response);
-    arena_free(arena);
-    return code;
+    return add(&(Addition){.import = {.request = request, .source = source, .name = name},
+                           .copies = copies},
+               file);
+}
+
+int enr_add_unnamed_file(enr_Request *request, const char *source, enr_File *file)
+{
+    return add(&(Addition){.import = {.request = request, .source = source}, .chooses_name = true},
+               file);
 }

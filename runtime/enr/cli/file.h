@@ -29,6 +29,14 @@ bool enr_is_file_source(const char *text);
 int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
                  enr_File *file);
 
+/* Like enr_add_file, for a caller that refers to the file by its hash and offers no --name. If the
+   last part of the source is invalid as a name, or names another content, it is altered. */
+int enr_add_unnamed_file(enr_Request *request, const char *source, enr_File *file);
+
+/* Returns a remote source as the signed logs may have it, which every member can read. A password
+   or a query may be secret, so a part of the URL's hash replaces them. */
+const char *enr_public_source(Arena *arena, const char *source);
+
 /* Waits until the local node has the file with this name or "sha256:HEX". */
 int enr_get_file(enr_Request *request, const char *reference, enr_File *file);
 

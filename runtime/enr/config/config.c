@@ -187,6 +187,44 @@ static bool find_key(const JsonValue *v, uint32_t offset, char *key, size_t len,
     return v->offset == offset;
 }
 
+/* Returns the type at a key such as "services[1].port". If the last name in it is no field, returns
+   the type of the table that has it. */
+static const dol_Type *type_at(const dol_Type *type, const char *key)
+{
+    while (*key) {
+        bool is_index = *key == '[';
+        key += is_index || *key == '.';
+        const JsonValue name = {.text = key, .len = (uint32_t)strcspn(key, ".[")};
+        const dol_Type *inner = is_index ? type->elem : type_of_member(type, &name);
+        if (!inner)
+            break;
+        type = inner->kind == DOL_KIND_OPTION ? inner->elem : inner;
+        key += name.len;
+    }
+    return type;
+}
+
+/* Adds the remedy to the decoder's message for two common mistakes. `why` has `size` bytes. */
+static void add_remedy(const Reader *r, const char *key, char *why, size_t size)
+{
+    const dol_Type *type = type_at(r->type, key);
+    size_t len = strlen(why);
+    bool is_unknown = !strcmp(why, "unknown field") && type->kind == DOL_KIND_RECORD;
+    if (is_unknown && r->value == &r->config) {
+        /* The type of enr.toml also has fields that the file may not set. */
+        snprintf(why + len, size - len, "; see docs/enr/reference/settings.md");
+    } else if (is_unknown) {
+        for (uint32_t i = 0; i < type->count; i++, len = strlen(why))
+            snprintf(why + len, size - len, "%s %.*s", i ? "," : "; expected one of",
+                     (int)type->fields[i].name_len, type->fields[i].name);
+    } else if (!strcmp(why, "expected '['") && type->kind == DOL_KIND_LIST && !r->is_json) {
+        if (type->elem->kind == DOL_KIND_RECORD)
+            snprintf(why, size, "expected a list of tables; start each with [[%s]]", key);
+        else
+            snprintf(why, size, "expected a list in brackets, such as [\"a\", \"b\"]");
+    }
+}
+
 /* Reports a JSON decoding error at the corresponding line of enr.toml. */
 static void report_dol_error(const Reader *r, const dol_Error *error)
 {
@@ -199,6 +237,7 @@ static void report_dol_error(const Reader *r, const dol_Error *error)
         (line - 1) * sizeof offset <= r->offsets.len)
         memcpy(&offset, r->offsets.data + (line - 2) * sizeof offset, sizeof offset);
     find_key(r->tree, offset, key, 0, sizeof key);
+    add_remedy(r, key, why + rest, sizeof why - (size_t)rest);
     report_error(r, offset, line == 2 ? "" : key,
                  why + rest); /* line 2 has the whole file's table */
 }

@@ -141,7 +141,8 @@ static dol_List_files_registry_File find_files(dol_Context *ctx, const Exchange 
         files_registry_Registry_matching(ctx, files_registry(exchange->files), reference);
     if (!found.len)
         http_fail(exchange->http, 404, "unknown_file",
-                  "the network has no file \"%s\"; give a name from 'enr file list', or sha256:HEX",
+                  "the network has no file \"%s\"; give a name from 'enr file list', "
+                  "or sha256: and all 64 digits of the hash",
                   reference.data);
     return found;
 }

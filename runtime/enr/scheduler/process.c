@@ -96,6 +96,12 @@ static void describe(Failure failure, const char *program, char *error)
                  "cannot %s (%s); see \"Service isolation\" in the operations guide, or set "
                  "`isolate = false` to trust the service with the node's key",
                  failure.sandbox_step, strerror(failure.error));
+    else if (failure.error == EACCES && !strchr(program, '/'))
+        /* A search also ends so if the program is missing and a directory is not accessible. */
+        snprintf(
+            error, SCHEDULER_ERROR_BYTES,
+            "cannot run %.200s (not in PATH, or permission denied); check the command in enr.toml",
+            program);
     else
         snprintf(error, SCHEDULER_ERROR_BYTES,
                  "cannot run %.200s (%s); check the command in enr.toml", program,

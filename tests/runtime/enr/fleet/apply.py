@@ -3,12 +3,16 @@
 The stub's model has six layers with 16 MB of cache each, and almost no weights. So a head needs
 34 MB, a worker 33 MB, and each 16 MB more for each layer.
 """
+import functools
+import hashlib
+import http.server
 import json
 import os
 import pathlib
 import shutil
 import subprocess
 import sys
+import threading
 
 from clients import add_key, bearer, fails, succeeds
 from lab import check, enr, expect, main, request, until
@@ -104,6 +108,45 @@ def a_model_is_explained_split_kept_and_removed(lab):
 
 
 @check
+def the_files_of_models_get_free_names_and_stay(lab):
+    node = machine(lab)
+    def new_model(name):
+        path = pathlib.Path(lab.directory, name)
+        subprocess.run([sys.executable, STUB, path], check=True)
+        return hashlib.sha256(path.read_bytes()).hexdigest()
+    def apply(source, digest):
+        text = MODEL.replace("m.gguf", source)
+        expect(run(lab, "apply", text)["changed"], f"{source} changes nothing")
+        expect(fleet(node)["models"][0]["file"] == "sha256:" + digest, source)
+        expect(not run(lab, "apply", text)["changed"] and not run(lab, "plan", text)["changed"],
+               "it changes again")
+    apply("my model.gguf", new_model("my model.gguf"))
+    apply("my model.gguf", second := new_model("my model.gguf"))
+    for reference in (f"my-model.gguf-{second[:12]}", "sha256:" + second):
+        fails(node.enr("file", "remove", reference), "the model m needs")
+    succeeds(node.enr("file", "remove", "my-model.gguf"))
+
+    downloads = []
+    class Origin(http.server.SimpleHTTPRequestHandler):
+        def log_request(self, *_):
+            downloads.append(self.path)
+    handler = functools.partial(Origin, directory=lab.directory)
+    with http.server.HTTPServer(("127.0.0.1", lab.port()), handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        url = f"http://127.0.0.1:{server.server_port}/m.gguf?token=hunter2"
+        apply(url, new_model("m.gguf"))
+        server.shutdown()
+    expect(len(downloads) == 1, str(downloads))
+    changes = str(run(lab, "plan", MODEL)["changes"])
+    expect("/m.gguf#" in changes and "hunter2" not in changes,
+           f"the logs have the URL's query: {changes}")
+
+    path = write(lab, MODEL.replace('"m"', '"r"'))
+    succeeds(node.enr("apply", path, "--manager", "run-r-454349"))
+    fails(node.enr("apply", path), "enr run --stop r")
+
+
+@check
 def keys_are_created_repaired_replaced_and_removed(lab):
     node = machine(lab)
     def works(token):
@@ -155,7 +198,15 @@ def a_bad_file_is_refused_with_its_place(lab):
                         ('[[keys]]\nname = "a"\nuntil = "30d"\n', "until_is_a_date_or_a_time"),
                         ('[[keys]]\nname = "a"\nonly = ["x"]\n', "the key a: "),
                         ('[[keys]]\nname = "a"\n[[keys]]\nname = "a"\n', "declared twice"),
-                        ('[[model]]\nname = "m"\n', "fleet.toml:1: model"),
+                        ('[[model]]\nname = "m"\n',
+                         "fleet.toml:1: model: unknown field; expected one of models, "),
+                        (MODEL + "replica = 2\n",
+                         "models[0].replica: unknown field; expected one of name, file, "),
+                        ('[models]\nname = "m"\n', "start each with [[models]]"),
+                        ('[[keys]]\nname = "a"\nmodels = "m"\n',
+                         "keys[0].models: expected a list in brackets"),
+                        (MODEL.replace("m.gguf", "./x.gguf"),
+                         f"cannot find {lab.directory}/./x.gguf"),
                         (MODEL, "m.gguf: ")]:
         fails(node.enr("apply", write(lab, text)), words)
     fails(node.enr("apply", write(lab, '{"keys": [\n{"name": 1}]}', "fleet.json")), "fleet.json:2: keys[0].name")

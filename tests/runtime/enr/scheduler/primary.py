@@ -140,6 +140,8 @@ def writes_and_gpu_singletons_wait_for_an_admin(lab):
     expect("enr service approve train CRQ-8" in member.enr("service", "list").output, "no remedy")
     expect(member.enr("service", "address", "db").returncode == 1, "db has a primary")
 
+    expect("has no service bd" in admin.enr("service", "approve", "bd", "CRQ-7").output,
+           "no warning")
     for name in ("db", "train"):
         expect(admin.enr("service", "approve", name, "CRQ-7").returncode == 0, "cannot approve")
 
