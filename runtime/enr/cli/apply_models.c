@@ -42,7 +42,14 @@ static int use_local_file(Apply *apply, const char *path, enr_File *file, fleet_
     if (code)
         return code;
     return apply->options->is_plan ? hash_file(path, &file->hash)
-                                   : enr_add_unnamed_file(apply->request, path, file);
+                                   : enr_add_unnamed_file(apply->request, path, NULL, file);
+}
+
+/* A URL may lead to an error page, or to something that not every member should read. */
+static int check_model(const char *path, const char *source)
+{
+    fleet_model_Shape shape;
+    return read_shape(path, source, &shape);
 }
 
 static int use_other_file(Apply *apply, const char *text, bool is_remote, enr_File *file,
@@ -50,11 +57,9 @@ static int use_other_file(Apply *apply, const char *text, bool is_remote, enr_Fi
 {
     if (is_remote && apply->options->is_plan)
         return ENR_EXIT_OK;
-    int code = is_remote ? enr_add_unnamed_file(apply->request, text, file)
+    int code = is_remote ? enr_add_unnamed_file(apply->request, text, check_model, file)
                          : enr_get_file(apply->request, text, file);
-    if (!code && (code = read_shape(file->path, text, shape)) && is_remote)
-        enr_error("the network keeps that file until 'enr file remove %s'", file->name);
-    return code;
+    return code ? code : read_shape(file->path, enr_public_source(apply->arena, text), shape);
 }
 
 int apply_declare_model(Apply *apply, const fleet_manifest_ModelEntry *entry,

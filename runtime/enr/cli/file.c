@@ -148,7 +148,7 @@ int enr_make_room(enr_Import *import, uint64_t size)
 
 int enr_fail_write(const enr_Import *import, int error)
 {
-    return enr_error("cannot copy %s to %s/files: %s%s", import->source,
+    return enr_error("cannot copy %s to %s/files: %s%s", import->public_source,
                      import->request->config.directory, strerror(error),
                      error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file"
                                                         : "");
@@ -169,7 +169,8 @@ static int open_incoming(enr_Import *import)
         return enr_fail_write(import, errno);
     if (flock(file, LOCK_EX | LOCK_NB) != 0 || fstat(file, &info) != 0 || info.st_nlink != 1) {
         close(file);
-        return enr_error("another command is adding %s; wait until it has ended", import->source);
+        return enr_error("another command is adding %s; wait until it has ended",
+                         import->public_source);
     }
     import->incoming = file;
     return ENR_EXIT_OK;
@@ -210,6 +211,7 @@ int enr_copy_file(int from, int to, uint64_t size, bool is_quiet)
 typedef struct Addition {
     enr_Import import;
     uint64_t copies;
+    enr_FileCheck *check;
     const char *recorded; /* the source as the network sees it, or NULL */
     files_Content content;
     node_Bytes manifest;
@@ -226,7 +228,7 @@ static int hash_file(Addition *addition, int file)
     uint8_t hash[FILES_HASH_BYTES];
     off_t size = lseek(file, 0, SEEK_END);
     if (size <= 0 || (uint64_t)size > files_registry_MAX_FILE_BYTES)
-        return enr_error("%s: a file must have between 1 byte and 512 GiB", import->source);
+        return enr_error("%s: a file must have between 1 byte and 512 GiB", import->public_source);
     content->size = (uint64_t)size;
     files_derive(content);
     files_Hasher *hasher = files_hasher_new();
@@ -242,10 +244,10 @@ static int hash_file(Addition *addition, int file)
     content->hash = files_hasher_finish(hasher);
     node_bytes_free(&chunk);
     if (error)
-        return enr_error("cannot read %s: %s", import->source, strerror(error));
+        return enr_error("cannot read %s: %s", import->public_source, strerror(error));
     if (*import->expected.hex && strcmp(import->expected.hex, content->hash.hex) != 0)
         return enr_error("%s is damaged: its SHA-256 hash is %s, not %s; download it again",
-                         import->source, content->hash.hex, import->expected.hex);
+                         import->public_source, content->hash.hex, import->expected.hex);
     return ENR_EXIT_OK;
 }
 
@@ -322,7 +324,7 @@ static int add_from_disk(Addition *addition, int from, const struct stat *before
         return enr_fail_write(import, error);
     if (fstat(from, &after) != 0 || after.st_size != before->st_size ||
         memcmp(&after.st_mtim, &before->st_mtim, sizeof after.st_mtim) != 0)
-        return enr_error("%s has changed while it was read; try again", import->source);
+        return enr_error("%s has changed while it was read; try again", import->public_source);
     return commit(addition, file);
 }
 
@@ -364,11 +366,19 @@ const char *enr_public_source(Arena *arena, const char *source)
                                              (int)len, start, id.hex);
 }
 
+static int check_download(const Addition *addition)
+{
+    char path[NODE_PATH];
+    const enr_Import *import = &addition->import;
+    return addition->check ? addition->check(incoming_path(import, path), import->public_source)
+                           : ENR_EXIT_OK;
+}
+
 static int add_remote(Addition *addition, enr_File *file)
 {
     enr_Import *import = &addition->import;
     const JsonValue *known;
-    addition->recorded = enr_public_source(import->arena, import->source);
+    addition->recorded = import->public_source;
     int code = find_known(import, "source", addition->recorded, "holders", &known);
     /* A node lists itself as a holder only a moment after it has stored the file. */
     if (!code && !known)
@@ -381,7 +391,7 @@ static int add_remote(Addition *addition, enr_File *file)
     }
     if (code || (code = open_incoming(import)) ||
         (code = enr_download(import, &addition->can_resume)) ||
-        (code = hash_file(addition, import->incoming)))
+        (code = hash_file(addition, import->incoming)) || (code = check_download(addition)))
         return code;
     return commit(addition, file);
 }
@@ -416,6 +426,7 @@ static int add(Addition *addition, enr_File *file)
         import->name = default_name(import->arena, import->source);
     if (addition->chooses_name)
         import->name = valid_name(import->arena, import->name);
+    import->public_source = enr_public_source(import->arena, import->source);
     import->id = id_of(import->source);
     import->incoming = -1;
     /* A limit on the file size then fails the write, as a full disk does. */
@@ -442,8 +453,11 @@ int enr_add_file(enr_Request *request, const char *source, const char *name, uin
                file);
 }
 
-int enr_add_unnamed_file(enr_Request *request, const char *source, enr_File *file)
+int enr_add_unnamed_file(enr_Request *request, const char *source, enr_FileCheck *check,
+                         enr_File *file)
 {
-    return add(&(Addition){.import = {.request = request, .source = source}, .chooses_name = true},
+    return add(&(Addition){.import = {.request = request, .source = source},
+                           .check = check,
+                           .chooses_name = true},
                file);
 }

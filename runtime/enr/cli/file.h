@@ -29,9 +29,14 @@ bool enr_is_file_source(const char *text);
 int enr_add_file(enr_Request *request, const char *source, const char *name, uint64_t copies,
                  enr_File *file);
 
+/* Decides whether the download at `path` may be added. `source` is for its error message. */
+typedef int enr_FileCheck(const char *path, const char *source);
+
 /* Like enr_add_file, for a caller that refers to the file by its hash and offers no --name. If the
-   last part of the source is invalid as a name, or names another content, it is altered. */
-int enr_add_unnamed_file(enr_Request *request, const char *source, enr_File *file);
+   last part of the source is invalid as a name, or names another content, it is altered. `check`
+   may be NULL. */
+int enr_add_unnamed_file(enr_Request *request, const char *source, enr_FileCheck *check,
+                         enr_File *file);
 
 /* Returns a remote source as the signed logs may have it, which every member can read. A password
    or a query may be secret, so a part of the URL's hash replaces them. */

@@ -14,9 +14,10 @@ typedef struct enr_Import {
     enr_Request *request;
     Arena *arena;
     const char *source, *name;
-    blobs_Name expected; /* the hash that the source promises, or "" */
-    blobs_Name id;       /* names the incoming file */
-    int incoming;        /* its locked descriptor, or -1 */
+    const char *public_source; /* for messages and the logs; see enr_public_source */
+    blobs_Name expected;       /* the hash that the source promises, or "" */
+    blobs_Name id;             /* names the incoming file */
+    int incoming;              /* its locked descriptor, or -1 */
 } enr_Import;
 
 /* The functions report their errors, and return the exit status. */

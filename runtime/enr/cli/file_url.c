@@ -28,7 +28,7 @@ typedef struct Transfer {
     node_Bytes validator; /* that the current request has sent, or empty */
     enr_Progress progress;
     uint64_t size, total; /* of the incoming file, and of the source or 0 */
-    uint64_t room_until;  /* the size up to which the node has room */
+    uint64_t room_until;  /* the size beyond which the node is asked for room again */
     bool has_body;
     int code; /* of an error that a callback has reported */
 } Transfer;
@@ -58,15 +58,18 @@ static const char *header(const Transfer *transfer, const char *name, int respon
                                                                                      : found->value;
 }
 
-/* Hugging Face's redirect gives the SHA-256 hash of a large file. */
+/* Hugging Face's redirect gives the SHA-256 hash of a large file. The server that it redirects to
+   is the one to be checked, so only the first promise counts. */
 static void note_promised_hash(Transfer *transfer)
 {
     blobs_Name hash;
     for (int i = 0; i <= MAX_REDIRECTS; i++) {
         const char *tag = header(transfer, "X-Linked-ETag", i);
         tag += *tag == '"';
-        if (blobs_parse_name(tag, strcspn(tag, "\""), &hash))
+        if (blobs_parse_name(tag, strcspn(tag, "\""), &hash)) {
             transfer->import->expected = hash;
+            return;
+        }
     }
 }
 
@@ -90,6 +93,7 @@ static int begin_whole_file(Transfer *transfer)
     const char *tag = validator_of(transfer);
     curl_easy_getinfo(transfer->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
     transfer->total = length > 0 ? (uint64_t)length : 0;
+    transfer->room_until = 0;
     if (restart(transfer))
         return ENR_EXIT_ERROR;
     if (*tag && !node_write_file(transfer->validator_path, tag, strlen(tag), 0644))
@@ -130,9 +134,13 @@ static size_t take_body(char *data, size_t size, size_t count, void *user)
         transfer->code = begin_body(transfer);
     if (!transfer->has_body)
         return 0;
-    if (transfer->size + len > transfer->room_until) {
-        uint64_t needed = transfer->total ? transfer->total : transfer->size + len;
-        transfer->room_until = transfer->total ? UINT64_MAX : needed + ROOM_STEP_BYTES;
+    if (transfer->total && transfer->size + len > transfer->total) {
+        transfer->code = enr_error("the server has sent more bytes than it has announced");
+        return 0;
+    }
+    uint64_t needed = transfer->total ? transfer->total : transfer->size + len;
+    if (needed > transfer->room_until) {
+        transfer->room_until = transfer->total ? needed : needed + ROOM_STEP_BYTES;
         if ((transfer->code = enr_make_room(transfer->import, needed)))
             return 0;
     }
@@ -196,7 +204,7 @@ static CURLcode attempt(Transfer *transfer)
 
 static int report_failure(const Transfer *transfer, CURLcode result, long status)
 {
-    const char *source = transfer->import->source;
+    const char *source = transfer->import->public_source;
     bool needs_token = (status == 401 || status == 403) && !strncmp(source, "hf:", 3);
     if (result == CURLE_HTTP_RETURNED_ERROR)
         return enr_error("cannot download %s: HTTP status %ld; check the name%s", source, status,
@@ -243,6 +251,8 @@ int enr_download(enr_Import *import, bool *can_resume)
         return enr_error("cannot initialize libcurl");
     configure(&transfer);
     int code = download(&transfer, can_resume);
+    if (!code && !transfer.total)
+        code = enr_make_room(import, transfer.size);
     if (!*can_resume)
         unlink(transfer.validator_path);
     curl_easy_cleanup(transfer.easy);
@@ -256,7 +266,7 @@ int enr_download(enr_Import *import, bool *can_resume)
 {
     *can_resume = false;
     return enr_error("this enr was built without libcurl; download %s yourself, and add that file",
-                     import->source);
+                     import->public_source);
 }
 
 #endif

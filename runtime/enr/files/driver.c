@@ -58,7 +58,7 @@ static void report_catalog(dol_Context *ctx, void *data)
     const node_Peers *peers = &files->node->peers;
     dol_List_enr_types_NodeId guests = {dol_alloc(ctx, peers->count * sizeof *guests.data), 0, 0};
     for (size_t i = 0; i < peers->count; i++)
-        if (!peers->list[i]->revoked && !peers->list[i]->rights)
+        if (!peers->list[i]->revoked && !(peers->list[i]->rights & NODE_RIGHT_VOTE))
             guests.data[guests.len++] = (enr_types_NodeId){dol_str(peers->list[i]->id)};
     submit(files, &(files_subsystem_Call){
                       .tag = files_subsystem_Call_Catalog,

@@ -192,6 +192,23 @@ static void get(dol_Context *ctx, void *data)
     respond_with_status(ctx, exchange, found.data);
 }
 
+/* Appends an entry. Returns false after responding with an error. */
+static bool append(dol_Context *ctx, const Exchange *exchange,
+                   const files_registry_Statement *statement)
+{
+    keys_Entries *entries = &exchange->files->entries;
+    files_registry_Registry after;
+    if (!keys_entries_append(entries, statement, exchange->http))
+        return false;
+    dol_Context *memory = core_new_memory();
+    keys_entries_evaluate(entries, memory, &after);
+    bool has_effect = files_registry_Registry_reflects(ctx, &after, statement);
+    dol_context_free(memory);
+    if (!has_effect)
+        keys_entries_fail_overridden(exchange->http);
+    return has_effect;
+}
+
 static void remove_file(dol_Context *ctx, void *data)
 {
     const Exchange *exchange = data;
@@ -201,7 +218,7 @@ static void remove_file(dol_Context *ctx, void *data)
         dol_String name = found.data[i].name;
         const files_registry_Statement statement = {.tag = files_registry_Statement_Remove,
                                                     .as.Remove = name};
-        if (!keys_entries_append(&files->entries, &statement, exchange->http))
+        if (!append(ctx, exchange, &statement))
             return;
         node_log_event(files->node, LOG_LEVEL_INFO, "file.removed", "Removed the file %.*s.",
                        (int)name.len, name.data);
@@ -274,9 +291,9 @@ static bool record(dol_Context *ctx, const Exchange *exchange, const files_regis
     files_Files *files = exchange->files;
     const files_registry_Statement statement = {.tag = files_registry_Statement_Add,
                                                 .as.Add = *file};
-    if (files_registry_Registry_lists(ctx, &files->registry, file))
+    if (files_registry_Registry_reflects(ctx, &files->registry, &statement))
         return true;
-    if (!keys_entries_append(&files->entries, &statement, exchange->http))
+    if (!append(ctx, exchange, &statement))
         return false;
     node_log_event(files->node, LOG_LEVEL_INFO, "file.added", "Added the file %.*s (%.12s).",
                    (int)file->name.len, file->name.data, file->sha256.data);

@@ -4,8 +4,14 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-/* Each upload buffers one chunk. A downloader that is refused tries again. */
-enum { MAX_UPLOADS = 24, MAX_UPLOADS_PER_PEER = 6, IDLE_TIMEOUT_MS = 120000 };
+/* Each upload buffers one chunk. A downloader that is refused tries again. The members without
+   `vote` share a limit, because one member can admit enough of them to take all uploads. */
+enum {
+    MAX_UPLOADS = 24,
+    MAX_UPLOADS_WITHOUT_VOTE = 12,
+    MAX_UPLOADS_PER_PEER = 6,
+    IDLE_TIMEOUT_MS = 120000
+};
 
 typedef struct files_Upload {
     struct files_Upload *next;
@@ -183,10 +189,13 @@ static void on_stream(void *upload, node_ByteStream *stream)
 static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     files_Files *files = user;
-    unsigned all = 0, same = 0;
-    for (const Upload *other = files->uploads; other; other = other->next, all++)
+    unsigned all = 0, same = 0, without_vote = 0;
+    for (const Upload *other = files->uploads; other; other = other->next, all++) {
         same += other->peer == peer;
-    if (files->is_stopping || all >= MAX_UPLOADS || same >= MAX_UPLOADS_PER_PEER)
+        without_vote += !(other->peer->rights & NODE_RIGHT_VOTE);
+    }
+    if (files->is_stopping || all >= MAX_UPLOADS || same >= MAX_UPLOADS_PER_PEER ||
+        (!(peer->rights & NODE_RIGHT_VOTE) && without_vote >= MAX_UPLOADS_WITHOUT_VOTE))
         return false;
     Upload *upload = node_alloc(1, sizeof *upload);
     *upload = (Upload){.next = files->uploads,

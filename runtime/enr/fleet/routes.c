@@ -79,6 +79,19 @@ static bool check_size(dol_Context *ctx, const fleet_desired_Declaration *wanted
     return len <= MAX_DECLARATION_BYTES;
 }
 
+static bool check_effect(dol_Context *ctx, const Fleet *fleet,
+                         const fleet_desired_Declaration *wanted, http_Request *http)
+{
+    dol_Context *memory = core_new_memory();
+    fleet_desired_Desired after;
+    keys_entries_evaluate(&fleet->entries, memory, &after);
+    bool has_effect = fleet_desired_Desired_contains(ctx, &after, wanted);
+    dol_context_free(memory);
+    if (!has_effect)
+        keys_entries_fail_overridden(http);
+    return has_effect;
+}
+
 static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declaration *wanted,
                    http_Request *http)
 {
@@ -94,7 +107,8 @@ static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declarati
     }
     if (fleet_desired_Desired_contains(ctx, &fleet->desired, wanted))
         return true;
-    if (!keys_entries_append(&fleet->entries, wanted, http))
+    if (!keys_entries_append(&fleet->entries, wanted, http) ||
+        !check_effect(ctx, fleet, wanted, http))
         return false;
     node_log_event(fleet->node, LOG_LEVEL_INFO, "fleet.applied",
                    "The manager %.*s has changed the desired state.",

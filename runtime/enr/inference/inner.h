@@ -131,7 +131,8 @@ struct inference_Inference {
     Head *heads;
     Worker *workers;
     Caller *callers;
-    node_Bytes killed; /* the pid_t of each process that has yet to be reaped */
+    size_t recent_leases; /* granted in the current second */
+    node_Bytes killed;    /* the pid_t of each process that has yet to be reaped */
 };
 
 const inference_Chain *chain_find(const inference_Inference *inference, uint64_t id); /* or NULL */

@@ -44,8 +44,22 @@ static void read_output(void *user)
 typedef struct Arguments {
     ProgramCommand *command;
     const void *user;
-    char **argv; /* in the memory of the context */
+    char **argv, **environment; /* in the memory of the context */
 } Arguments;
+
+static char **inherited_variables(dol_Context *ctx)
+{
+    size_t count = 0;
+    while (environ[count])
+        count++;
+    char **variables = dol_alloc(ctx, (count + 1) * sizeof *variables), **end = variables;
+    for (size_t i = 0; i < count; i++)
+        if (inference_commands_is_inherited(ctx,
+                                            (dol_String){environ[i], strcspn(environ[i], "=")}))
+            *end++ = environ[i];
+    *end = NULL;
+    return variables;
+}
 
 static void build_arguments(dol_Context *ctx, void *data)
 {
@@ -53,6 +67,7 @@ static void build_arguments(dol_Context *ctx, void *data)
     dol_List_String words = arguments->command(ctx, arguments->user);
     arguments->argv = dol_alloc(ctx, (words.len + 1) * sizeof *arguments->argv);
     arguments->argv[words.len] = NULL;
+    arguments->environment = inherited_variables(ctx);
     for (uint32_t i = 0; i < words.len; i++) {
         const dol_String *word = NODE_ITEM(words, i);
         char *copy = arguments->argv[i] = dol_alloc(ctx, word->len + 1);
@@ -66,7 +81,7 @@ static void build_arguments(dol_Context *ctx, void *data)
 bool program_start(Program *program, inference_Inference *inference, ProgramCommand *command,
                    const void *user, int input_fd, char error[SCHEDULER_ERROR_BYTES])
 {
-    Arguments arguments = {command, user, NULL};
+    Arguments arguments = {.command = command, .user = user};
     int ends[2];
     assert(!program->pid);
     *program = (Program){.inference = inference};
@@ -77,7 +92,8 @@ bool program_start(Program *program, inference_Inference *inference, ProgramComm
                        has_arguments ? strerror(errno) : "its arguments are invalid");
         return false;
     }
-    const scheduler_Inheritance inheritance = {.streams = {input_fd, ends[1], ends[1]},
+    const scheduler_Inheritance inheritance = {.environment = arguments.environment,
+                                               .streams = {input_fd, ends[1], ends[1]},
                                                .ignores_sigpipe = true};
     program->pid = scheduler_spawn_with(arguments.argv, &inference->sandbox, &inheritance, error);
     close(ends[1]);

@@ -140,6 +140,7 @@ static void supervise(Worker *worker)
 
 void workers_every_second(inference_Inference *inference)
 {
+    inference->recent_leases = 0;
     for (Worker *worker = inference->workers, *next; worker; worker = next) {
         next = worker->next;
         supervise(worker);
@@ -166,6 +167,10 @@ static bool admit(const Caller *caller)
     if (!shard)
         return false;
     if (caller->wants_lease) {
+        /* Each lease costs a fork. A head that is refused asks again after a second. */
+        if (inference->recent_leases >= inference->chain_count)
+            return false;
+        inference->recent_leases++;
         start(caller, chain, shard);
         return true;
     }

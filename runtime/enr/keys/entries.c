@@ -43,7 +43,8 @@ static void on_entry(void *user, const tlog_Entry *from)
 }
 
 typedef struct Evaluation {
-    keys_Entries *entries;
+    const keys_Entries *entries;
+    void *registry;
     node_Bytes origins, statements;
 } Evaluation;
 
@@ -77,24 +78,29 @@ static void evaluate(dol_Context *ctx, void *data)
     uint32_t count = (uint32_t)(evaluation->statements.len / entries->type->size);
     entries->evaluate(ctx,
                       (dol_List_keys_authority_Origin){(void *)evaluation->origins.data, count, 0},
-                      (dol_List){evaluation->statements.data, count, 0}, entries->registry);
+                      (dol_List){evaluation->statements.data, count, 0}, evaluation->registry);
+}
+
+void keys_entries_evaluate(const keys_Entries *entries, dol_Context *memory, void *registry)
+{
+    const Entry *list = (const Entry *)entries->list.data;
+    Evaluation evaluation = {.entries = entries, .registry = registry};
+    for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
+        add_entry(&evaluation, memory, &list[i]);
+    if (!dol_call(memory, NULL, evaluate, &evaluation))
+        abort(); /* out of memory is fatal, as in node_alloc */
+    node_bytes_free(&evaluation.origins);
+    node_bytes_free(&evaluation.statements);
 }
 
 bool keys_entries_refresh(keys_Entries *entries)
 {
-    const Entry *list = (const Entry *)entries->list.data;
-    Evaluation evaluation = {.entries = entries};
     if (!entries->is_stale && entries->roster_version == entries->node->roster.version)
         return false;
     entries->is_stale = false;
     entries->roster_version = entries->node->roster.version;
     dol_context_reset(entries->memory);
-    for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
-        add_entry(&evaluation, entries->memory, &list[i]);
-    if (!dol_call(entries->memory, NULL, evaluate, &evaluation))
-        abort(); /* out of memory is fatal, as in node_alloc */
-    node_bytes_free(&evaluation.origins);
-    node_bytes_free(&evaluation.statements);
+    keys_entries_evaluate(entries, entries->memory, entries->registry);
     return true;
 }
 
@@ -141,4 +147,11 @@ bool keys_entries_append(keys_Entries *entries, const void *statement, http_Requ
     node_bytes_free(&json);
     dol_context_free(memory);
     return ok;
+}
+
+void keys_entries_fail_overridden(http_Request *http)
+{
+    http_fail(http, 409, "overridden",
+              "the change has no effect, because an admin has dated an entry for this name in the "
+              "future; check the admins' clocks, and wait until then or use another name");
 }

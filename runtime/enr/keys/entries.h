@@ -34,4 +34,10 @@ bool keys_entries_check_admin(const keys_Entries *entries, http_Request *http);
    unless `http` is NULL. The registry stays valid until it is refreshed. */
 bool keys_entries_append(keys_Entries *entries, const void *statement, http_Request *http);
 
+/* Computes the current registry in `memory`, and leaves entries->registry valid. The latest entry
+   wins, so this is how a route finds out whether the entry that it has appended has an effect. */
+void keys_entries_evaluate(const keys_Entries *entries, dol_Context *memory, void *registry);
+/* Responds that it has none. */
+void keys_entries_fail_overridden(http_Request *http);
+
 #endif

@@ -1,12 +1,17 @@
 """See sources.sh."""
+import hashlib
 import json
 import os
 import pathlib
 import resource
 import shutil
+import subprocess
+import sys
 
 from lab import check, expect, main, until
 from stores import MB, Origin, corrupt, hash_of, listed, make_file, refused, run, settings, store_of
+
+os.environ["no_proxy"] = "*"
 
 
 def is_empty(node):
@@ -63,6 +68,11 @@ def a_full_disk_leaves_no_partial_file(lab):
     limit = {"preexec_fn": lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (MB, MB))}
     for source in large, Origin(lab, large).url + "/large":
         refused(node, "needs 4 MiB, and this node's disk budget has 3 MiB left", "add", source)
+    liar, body = Origin(lab, large), b"\r\n" + bytes(4 * MB)
+    for message, liar.raw in (("more bytes", [b"HTTP/1.0 206 \r\nContent-Range: bytes 0-0/1\r\n" + body]),
+                              ("needs 4 MiB", [b"HTTP/1.0 200 \r\nContent-Length: 2\r\n\r\na"]),
+                              ("needs 4 MiB", [b"HTTP/1.0 200 \r\n" + body])):
+        refused(node, message, "add", liar.url + "/large")
     for source in small, Origin(lab, small).url + "/small":
         refused(node, "File too large", "add", source, **limit)
     expect(not store_of(node) and not listed(node, "small"), store_of(node))
@@ -78,6 +88,8 @@ def downloads_follow_redirects_and_resume(lab):
     known = {"environment": {"HF_ENDPOINT": hub.url + "/", "HF_TOKEN": "secret"}}
     refused(node, "set HF_TOKEN", "add", "hf:o/r/m.gguf", **anonymous)
     refused(node, "is damaged", "add", "hf:o/r/m.gguf", **known)
+    mirror.raw = [f'HTTP/1.0 200 \r\nX-Linked-ETag: "{hashlib.sha256(b"a").hexdigest()}"\r\n\r\na'.encode()]
+    refused(node, "is damaged", "add", "hf:o/r/m.gguf", **known)
     is_empty(node)
 
     hub.promised, mirror.sent, mirror.cuts = digest, 0, [1000, 300_000, -404]
@@ -90,7 +102,7 @@ def downloads_follow_redirects_and_resume(lab):
 
     # The file changes between two attempts.
     url, mirror.cuts = mirror.url + "/new?key=secret", [1000, -404]
-    refused(node, "HTTP status 404", "add", url)
+    refused(node, "/new#", "add", url)
     (mirror.path, digest), mirror.tag = make_file(lab, "new", MB), '"2"'
     run(node, "add", url)
     file = listed(node, "new")
@@ -104,6 +116,22 @@ def downloads_follow_redirects_and_resume(lab):
     expect(digest in run(node, "add", url), "two versions were joined")
     mirror.cuts, mirror.range_status = [1000], 200
     expect(digest in run(node, "add", mirror.url + "/range"), "a range was taken for the whole file")
+
+
+@check
+def an_apply_publishes_neither_a_secret_nor_a_file_that_is_no_model(lab):
+    node, desired = lab.found(), pathlib.Path(lab.directory, "fleet.json")
+    origin = Origin(lab, make_file(lab, "m.gguf", 1000)[0])
+    url = origin.url.replace("//", "//user:hunter2@") + "/m.gguf?key=hunter2"
+    desired.write_text(json.dumps({"models": [{"name": "m", "file": url}]}))
+    output = node.enr("apply", desired).output
+    expect("not a usable GGUF" in output and "hunter2" not in output and not listed(node, "m.gguf"), output)
+
+    subprocess.run([sys.executable, pathlib.Path(__file__).parent / "../inference/stub.py", origin.path], check=True)
+    expect(node.enr("apply", desired).returncode == 0, "the model is refused")
+    expect(not json.loads(node.enr("plan", desired, "--json").stdout)["changed"], "the source is not recognized")
+    for path in pathlib.Path(node.directory).rglob("*"):
+        expect(not path.is_file() or b"hunter2" not in path.read_bytes(), f"{path} has the secret")
 
 
 main()

@@ -98,6 +98,7 @@ class Origin(http.server.ThreadingHTTPServer):
         self.sent, self.requests, self.cuts, self.tag = 0, [], [], '"1"'
         self.mirror = self.promised = None
         self.range_status, self.ignores_if_range = 206, False
+        self.raw = []  # whole responses, which are sent first
         threading.Thread(target=self.serve_forever, daemon=True).start()
         lab.cleanups += [self.server_close, self.shutdown]
 
@@ -121,6 +122,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if "/resolve/" in self.path:
             return self.begin(302 if self.headers["Authorization"] else 401,
                               {"Location": origin.mirror.url + "/blob", "X-Linked-ETag": f'"{origin.promised}"'})
+        if origin.raw:
+            return self.wfile.write(origin.raw.pop(0))
         cut = origin.cuts.pop(0) if origin.cuts else size
         if cut < 0:
             return self.begin(-cut, {})
