@@ -69,9 +69,10 @@ def a_full_disk_leaves_no_partial_file(lab):
     for source in large, Origin(lab, large).url + "/large":
         refused(node, "needs 4 MiB, and this node's disk budget has 3 MiB left", "add", source)
     liar, body = Origin(lab, large), b"\r\n" + bytes(4 * MB)
-    for message, liar.raw in (("more bytes", [b"HTTP/1.0 206 \r\nContent-Range: bytes 0-0/1\r\n" + body]),
-                              ("needs 4 MiB", [b"HTTP/1.0 200 \r\nContent-Length: 2\r\n\r\na"]),
-                              ("needs 4 MiB", [b"HTTP/1.0 200 \r\n" + body])):
+    for message, liar.raw in (
+            ("more bytes", [b"HTTP/1.0 206 \r\nContent-Range: bytes 0-0/1\r\n" + body]),
+            ("needs 4 MiB", [b"HTTP/1.0 200 \r\nContent-Length: 2\r\n\r\na"]),
+            ("needs 4 MiB", [b"HTTP/1.0 200 \r\n" + body])):
         refused(node, message, "add", liar.url + "/large")
     for source in small, Origin(lab, small).url + "/small":
         refused(node, "File too large", "add", source, **limit)
@@ -88,7 +89,8 @@ def downloads_follow_redirects_and_resume(lab):
     known = {"environment": {"HF_ENDPOINT": hub.url + "/", "HF_TOKEN": "secret"}}
     refused(node, "set HF_TOKEN", "add", "hf:o/r/m.gguf", **anonymous)
     refused(node, "is damaged", "add", "hf:o/r/m.gguf", **known)
-    mirror.raw = [f'HTTP/1.0 200 \r\nX-Linked-ETag: "{hashlib.sha256(b"a").hexdigest()}"\r\n\r\na'.encode()]
+    forged = hashlib.sha256(b"a").hexdigest()
+    mirror.raw = [f'HTTP/1.0 200 \r\nX-Linked-ETag: "{forged}"\r\n\r\na'.encode()]
     refused(node, "is damaged", "add", "hf:o/r/m.gguf", **known)
     is_empty(node)
 
@@ -125,11 +127,14 @@ def an_apply_publishes_neither_a_secret_nor_a_file_that_is_no_model(lab):
     url = origin.url.replace("//", "//user:hunter2@") + "/m.gguf?key=hunter2"
     desired.write_text(json.dumps({"models": [{"name": "m", "file": url}]}))
     output = node.enr("apply", desired).output
-    expect("not a usable GGUF" in output and "hunter2" not in output and not listed(node, "m.gguf"), output)
+    expect("not a usable GGUF" in output and "hunter2" not in output, output)
+    expect(not listed(node, "m.gguf"), "the download has been added")
 
-    subprocess.run([sys.executable, pathlib.Path(__file__).parent / "../inference/stub.py", origin.path], check=True)
+    stub = pathlib.Path(__file__).parent / "../inference/stub.py"
+    subprocess.run([sys.executable, stub, origin.path], check=True)
     expect(node.enr("apply", desired).returncode == 0, "the model is refused")
-    expect(not json.loads(node.enr("plan", desired, "--json").stdout)["changed"], "the source is not recognized")
+    expect(not json.loads(node.enr("plan", desired, "--json").stdout)["changed"],
+           "the source is not recognized")
     for path in pathlib.Path(node.directory).rglob("*"):
         expect(not path.is_file() or b"hunter2" not in path.read_bytes(), f"{path} has the secret")
 

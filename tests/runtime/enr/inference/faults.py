@@ -71,7 +71,8 @@ def a_split_model_survives_its_worker_and_refuses_other_members(lab):
     pids = [pid, pid_of(head, "head")]
     for one in pids:
         variables = b"\0" + pathlib.Path(f"/proc/{one}/environ").read_bytes()
-        expect(b"\0PATH=" in variables and b"\0ENR=" not in variables, "a program has the node's environment")
+        expect(b"\0PATH=" in variables and b"\0ENR=" not in variables,
+               "a program has the node's environment")
     head.stop()
     expect(until(lambda: not any(os.path.exists(f"/proc/{one}") for one in pids)),
            "a process outlives its head's node")
