@@ -59,6 +59,8 @@ def a_split_model_survives_its_worker_and_refuses_other_members(lab):
         expect(text == expected, f"after {number.name}, the answer is {text}")
         expect(re.search(f"inference.failed: .*{complaint}", head.log()[seen:]), "the cause is not logged")
         expect(until(lambda: not os.path.exists(f"/proc/{pid}")), "the old worker is still there")
+        # The gateway uses a head up to a second before its node has seen it become ready.
+        expect(until(lambda: "inference.ready" in head.log()[seen:]), "the chain does not restart")
 
     intruder = Member.join(lab, [head, worker])
     pid = pid_of(worker, "worker")
