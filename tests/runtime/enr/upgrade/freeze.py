@@ -19,6 +19,15 @@ sys.dont_write_bytecode = True
 from common import FORMATS, RULES, list_types
 from lab import Lab, expect, until
 
+PRIMARY = """
+[[services]]
+name = "oracle"
+command = ["sleep", "600"]
+port = 1
+primary = true
+isolate = false
+"""
+
 
 def succeeds(node, *arguments):
     result = node.enr(*arguments)
@@ -59,13 +68,17 @@ def record(lab, target):
     trade(founder, guest)
     founder.stop()
     recording = os.path.join(lab.directory, "recording")
+    settings = founder.read("enr.toml").decode()
+    founder.write("enr.toml", PRIMARY, "a")
     founder.start(environment={"ENR_RECORD": recording})
     trade(founder, guest)
     use_a_lease(lab, founder)
+    expect(until(lambda: founder.enr("service", "address", "oracle").returncode == 0), "there is no primary")
     expect(until(lambda: founder.read("snapshots"), 300), "no snapshot is signed")
     expected = {"id": founder.id, "guest": guest.id, "balances": founder.balances(),
                 "ports": [founder.port, founder.http]}
     founder.stop()
+    founder.write("enr.toml", settings)
     (target / "expected.json").write_text(json.dumps(expected, indent=2) + "\n")
     with tarfile.open(target / "node.tar.gz", "w:gz") as archive:
         archive.add(founder.directory, "node", filter=without_owner)
