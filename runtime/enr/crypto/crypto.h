@@ -20,6 +20,14 @@ enum {
     CRYPTO_SLHDSA_SIGNATURE = 7856
 };
 
+/* ---- SHA-256 (FIPS 180-4), for large inputs: libsodium's uses no special instructions ---- */
+
+typedef struct CryptoSha256 CryptoSha256;
+
+CryptoSha256 *crypto_sha256_new(void);
+void crypto_sha256_add(CryptoSha256 *hasher, const void *data, size_t size);
+void crypto_sha256_finish(CryptoSha256 *hasher, uint8_t hash[32]); /* also frees the hasher */
+
 /* ---- ML-DSA-44 (FIPS 204), with an empty context string ---- */
 
 typedef struct CryptoKey CryptoKey; /* a private key */

@@ -1,2 +1,3 @@
 crypto_sources = runtime/enr/crypto/Cargo.toml runtime/enr/crypto/src/lib.rs \
-    runtime/enr/crypto/src/signatures.rs runtime/enr/crypto/src/tls.rs
+    runtime/enr/crypto/src/digest.rs runtime/enr/crypto/src/signatures.rs \
+    runtime/enr/crypto/src/tls.rs

@@ -6,7 +6,7 @@
 
 enum { FILES_HASH_BYTES = 32 };
 
-typedef struct files_Hasher files_Hasher;
+typedef struct CryptoSha256 files_Hasher;
 
 void files_hash(const void *data, size_t len, uint8_t hash[FILES_HASH_BYTES]);
 

@@ -1,6 +1,7 @@
 //! The C interface of crypto.h.
 //!
 //! Safety: callers must follow the rules of crypto.h. Pointers must be valid for the given sizes.
+mod digest;
 mod signatures;
 mod tls;
 
