@@ -20,7 +20,7 @@ sed -i -e "/^use scheduler/i $(line 'use greeter.subsystem')" -e "\$i $(line 'ha
 line 'SUBSYSTEM(greeter' >>enr/core/subsystems.def
 newest=$(($("$builddir/tests/runtime/enr/upgrade/list_types" newest) + 1))
 sed -i "/^const NEWEST_FORMAT/s/[0-9]*\$/$newest/" specs/mesh/formats.dol
-line '   NEW_TYPE(10, greeter' | sed "s/10/$newest/" >>enr/core/history.def
+line '   NEW_TYPE(11, greeter' | sed "s/11/$newest/" >>enr/core/history.def
 
 modules=$(printf 'print:\n\t@echo $(enr_modules)\n' | make -s -C "$builddir" -f Makefile -f - \
     --no-print-directory print | tail -n 1)
