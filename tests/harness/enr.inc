@@ -7,7 +7,7 @@ enr_files="enr demo.dol
     ledger/batches.dol ledger/lease_table.dol mesh/formats.dol mesh/layout.dol
     chaos/scenarios.dol chaos/observation.dol chaos/checker.dol
     node/config.dol node/budget.dol gateway/config.dol memory/config.dol scheduler/config.dol
-    files/config.dol jobs/config.dol
+    scheduler/replication.dol files/config.dol jobs/config.dol
     inference/config.dol spirits/config.dol spirits/patterns.dol"
 enr_corpus="-I $srcdir/specs"
 for enr_file in $enr_files; do

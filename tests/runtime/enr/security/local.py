@@ -85,7 +85,8 @@ def rekey_replaces_the_token(lab):
 def tcp_serves_only_the_page_and_monitoring(lab):
     node = lab.found()
     expect(until(lambda: b"1000000" in node.request("GET", "/v1/status")[1]), "no balance is shown")
-    public = {"/", "/metrics", "/v1/openapi.json", "/v1/health"}
+    public = {"/", "/metrics", "/v1/openapi.json", "/v1/health", "/v1/services/check"}
+    of_the_page = {("GET", path) for path in ("/v1/status", "/v1/fleet", "/v1/files", "/v1/jobs")}
     for path, methods in json.loads(node.request("GET", "/v1/openapi.json")[1])["paths"].items():
         for method in map(str.upper, methods):
             code, body, _ = request(node.http, method, path)
@@ -95,7 +96,7 @@ def tcp_serves_only_the_page_and_monitoring(lab):
             if path in public:
                 expect(code not in (401, 404), f"{path}: {code}")
             else:
-                expected = (401, 200) if path == "/v1/status" else (404, 404)
+                expected = (401, 200) if (method, path) in of_the_page else (404, 404)
                 expect(codes == expected, f"{method} {path} without and with the token: {codes}")
     link = f"http://127.0.0.1:{node.http}/#token={token_of(node)}"
     expect(link in node.enr("status").stdout, "enr status does not print the link")
