@@ -42,7 +42,7 @@ awk '/^module / { module = $2 } /^gene / { gene = $2 }
     /^    has .* where / { sub(":", "", $2); print $2 " of " module "." gene }' \
     "$scratch"/specs/*.dol "$scratch"/specs/*/*.dol | sort >"$scratch/written"
 dolc dump --stage hir "$scratch/specs" |
-    sed -nE 's/^constraint ([^ ]+ of (enr|ledger|chaos|node|gateway|memory|scheduler|spirits|demo)\.[^ ]+) \[.*holds @.*/\1/p' | sort >"$scratch/checks"
+    sed -nE 's/^constraint ([^ ]+ of (enr|ledger|chaos|node|gateway|memory|scheduler|spirits|files|jobs|inference|demo)\.[^ ]+) \[.*holds @.*/\1/p' | sort >"$scratch/checks"
 if [ -s "$scratch/written" ] && diff "$scratch/written" "$scratch/checks"; then
     echo "ok no constraint is lost"
 else
