@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: nvim
 # Tests headless Neovim with the configuration that is part of the project: highlighting,
 # indentation, and the language server on the ENR specifications. nvim.lua contains the assertions.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# LONG
 # NEEDS: python3
 # Random updates, delivered in random order with losses and duplicates, agree with an independent
 # model after every step, and end in equal states. run/calls.sh runs them on every target.

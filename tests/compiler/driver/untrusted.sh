@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # An untrusted project must not make any command read or write a file outside of it.
 set -u
 cd "$scratch" || exit 2

@@ -1,5 +1,6 @@
 /* Formatting must not change the tree of any .dol file of the project, nor that of randomly edited
    copies, and formatting again must change nothing. fuzz_fmt.c checks this property. */
+/* LONG */
 #include "../../fuzz/fuzz.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: python3
 # Tests the protocol: start and end, hostile clients, cancellation, encodings, folders, files and
 # settings.

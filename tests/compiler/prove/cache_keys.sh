@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # A cached verdict is not reused after anything that it depends on has changed.
 cd "$scratch" || exit 2
 XDG_CACHE_HOME="$PWD/cache"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# LONG
 # Tests the ENR specifications with the fixtures of cases.dol. The expected results are calculated
 # by hand.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # NEEDS: python3 gcc
 # Checks that native code follows the C calling convention. Of two modules with random signatures,
 # one is compiled natively and the other through C, then vice versa; results must match the

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: python3
 # Situations that operators of other gateways have reported.

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: chromium python3
 # Uses the gateway's part of the status page in a browser. If $SCREENSHOTS names a directory, it

@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: nats-server python3
 # Three nodes run the same payments twice: over direct connections, and over a NATS server that is

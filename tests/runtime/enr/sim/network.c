@@ -1,4 +1,5 @@
 /* Tests of the simulated network, with several seeds. */
+/* LONG */
 #include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,7 @@
 /* Tests payments during network partitions and while voters lose their logs. The simulator records
    every purchase and audits the ledgers against that record. SEEDS=1000 runs more seeds, FIRST=1001
    sets the first seed, and an argument selects tests: SEEDS=10000 partition test_halves. */
+/* LONG */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

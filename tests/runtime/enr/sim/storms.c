@@ -1,6 +1,7 @@
 /* Tests random networks under heavy load and overlapping random faults. No credit may ever be
    created or lost, and every region must recover after the faults end. SEEDS=1000 runs more seeds,
    and FIRST=1001 sets the first seed. */
+/* LONG */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

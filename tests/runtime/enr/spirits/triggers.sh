@@ -1,4 +1,5 @@
 # RUN
+# LONG
 # WAITS
 # NEEDS: python3 wat2wasm
 # Spirits in the gateway: routes, filters, routing rules and requests to hosts.
