@@ -11,7 +11,13 @@ trap 'rm -rf "$work"' EXIT
 root=$work/root
 umask 022
 
-install -D -s -m 755 "$build/enr" "$root/usr/bin/enr"
+# In a build with shared libraries, enr is libtool's wrapper script, and the program needs libdol.
+if [ -f "$build/.libs/enr" ]; then
+    install -D -s -m 755 "$build/.libs/enr" "$root/usr/bin/enr"
+    install -D -s -m 644 "$build/.libs/libdol.so.0" "$root/usr/lib/libdol.so.0"
+else
+    install -D -s -m 755 "$build/enr" "$root/usr/bin/enr"
+fi
 [ ! -f "$build/enr-worker" ] || install -s -m 755 "$build/enr-worker" "$root/usr/bin"
 install -D -m 644 "$src/docs/operations/enr.service" "$root/lib/systemd/system/enr.service"
 install -D -m 644 "$src/docs/man/enr.1" "$root/usr/share/man/man1/enr.1"
@@ -24,7 +30,7 @@ install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/how-to/operations.md" \
 # dpkg-shlibdeps derives the dependencies from the linked libraries. It requires a debian/control file.
 mkdir "$work/debian" "$root/DEBIAN"
 printf 'Source: enr\n\nPackage: enr\nArchitecture: any\n' >"$work/debian/control"
-depends=$(cd "$work" && dpkg-shlibdeps -O root/usr/bin/enr 2>/dev/null |
+depends=$(cd "$work" && dpkg-shlibdeps -O -lroot/usr/lib root/usr/bin/enr 2>/dev/null |
     sed -n 's/^shlibs:Depends=//p')
 cat >"$root/DEBIAN/control" <<END
 Package: enr

@@ -50,7 +50,7 @@ ask() { # N KEY_NAME MODEL: prints the answer to a chat request
 # ---- hosts ----
 
 mkdir "$scratch/build"
-ln -s "$builddir/enr" "$scratch/build"
+ln -s "$builddir/enr" "$builddir/.libs" "$scratch/build"
 package=$(DPKG_DEB_COMPRESSOR_TYPE=none sh "$packaging/deb.sh" "$scratch/build" "$srcdir" 0.1.0) ||
     setup_failed "the package builds"
 ssh-keygen -qt ed25519 -N '' -f "$scratch/host"
