@@ -45,6 +45,7 @@ static const char *const signatures[HP_COUNT] = {
     [HP_STR_FIND] = "ss>l",
     [HP_STR_STARTS] = "ss>b",
     [HP_STR_ENDS] = "ss>b",
+    [HP_MATCHES] = "ss>b",
     [HP_STR_SLICE] = "suu>s",
     [HP_STR_SPLIT] = "ss>[s",
     [HP_STR_TRIM] = "s>s",
