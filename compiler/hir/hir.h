@@ -48,6 +48,10 @@ typedef struct HField {
     const char *doc; /* documentation, or NULL */
     bool personal;   /* @personal */
     HConst *absent;  /* default used when the input data omits the field, or NULL */
+    /* the field's key in JSON, or NULL if that is `name`; use json_field_name */
+    const char *json_name;
+    /* @json(rest): a map with text keys, whose entries are the undeclared keys of the object */
+    bool json_rest;
 } HField;
 
 typedef struct HCase {
@@ -58,7 +62,20 @@ typedef struct HCase {
     SLICE(HField) fields;
     bool is_tuple;
     const char *doc;
+    /* the case's name in JSON, or NULL if that is `name`; use json_case_name */
+    const char *json_name;
 } HCase;
+
+/* The options of `@json` on a type. They affect only reading and writing; see hir/json_type.h. On a
+   VARIANT, `open` and `omit_none` apply to the named fields of its payloads. */
+typedef struct HJsonForm {
+    bool open;      /* undeclared keys are skipped instead of rejected */
+    bool omit_none; /* a field that is None is not written, unless it has a default */
+    bool untagged;  /* VARIANT: only the payload is written */
+    bool raw;       /* the prelude's `Json`: a named type over a string that holds JSON text */
+    const char
+        *tag; /* VARIANT: the key, inside the payload's object, of the case's name; or NULL */
+} HJsonForm;
 
 /* One conjunct of a constraint, as written in the source. Violation reports name the conjunct that
    failed. */
@@ -114,6 +131,7 @@ struct HType {
     bool has_float;
     bool has_fun; /* contains a FUN at any depth, so it cannot be deserialized */
     bool is_pub;
+    HJsonForm json;
 };
 
 typedef enum HLocalKind {

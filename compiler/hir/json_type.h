@@ -7,23 +7,33 @@
 typedef enum JsonKeyKind { JSON_KEY_NONE, JSON_KEY_TEXT, JSON_KEY_INTEGER } JsonKeyKind;
 
 /* Strips named-type wrappers from `t` and returns the underlying type. In JSON, a named type is
-   encoded exactly like its underlying type. */
+   encoded exactly like its underlying type. The exception is `Json` (HJsonForm.raw), which is not
+   stripped. */
 static inline const HType *json_named(const HType *t)
 {
-    while (t->kind == HT_RECORD && t->origin == HR_NAMED && t->fields.len == 1)
+    while (t->kind == HT_RECORD && t->origin == HR_NAMED && t->fields.len == 1 && !t->json.raw)
         t = t->fields.data[0].type;
     return t;
 }
 
+static inline bool json_is_option(const HType *t)
+{
+    return t->kind == HT_VARIANT && t->variant_origin == HV_OPTION;
+}
+
+/* Whether an Option of `t` wraps its value in {"Some": …}, to tell it from None. `Json` and
+   untagged enumerations can be null too, but are not wrapped, because foreign JSON has no such
+   wrapper: an Option of them reads null as None. */
 static inline bool json_may_be_null(const HType *t)
 {
     t = json_named(t);
-    return t->kind == HT_UNIT || (t->kind == HT_VARIANT && t->variant_origin == HV_OPTION);
+    return t->kind == HT_UNIT || json_is_option(t);
 }
 
+/* Whether every value of `t` is written as the name of its case. */
 static inline bool json_is_plain_enum(const HType *t)
 {
-    if (t->kind != HT_VARIANT || t->variant_origin != HV_ENUM)
+    if (t->kind != HT_VARIANT || t->variant_origin != HV_ENUM || t->json.tag)
         return false;
     for (uint32_t i = 0; i < t->cases.len; i++)
         if (t->cases.data[i].fields.len)
@@ -38,5 +48,54 @@ static inline JsonKeyKind json_key_kind(const HType *t)
         return JSON_KEY_INTEGER;
     return t->kind == HT_STRING || json_is_plain_enum(t) ? JSON_KEY_TEXT : JSON_KEY_NONE;
 }
+
+/* Returns the key of a named field, which does not apply to a field with `json_rest`. */
+static inline const char *json_field_name(const HField *f)
+{
+    return f->json_name ? f->json_name : f->name;
+}
+
+static inline const char *json_case_name(const HCase *c)
+{
+    return c->json_name ? c->json_name : c->name;
+}
+
+/* Whether the writers leave out the field `f` of `owner` when it is None. A field with a default is
+   always written, because a reader would replace the missing key by that default. */
+static inline bool json_omits_none(const HType *owner, const HField *f)
+{
+    return owner->json.omit_none && json_is_option(f->type) && !f->absent;
+}
+
+/* For a case of an enumeration with a `tag`: returns the gene whose fields are written next to the
+   tag, or NULL if the case has named fields or no payload. The object is open if the enumeration or
+   that gene is; the gene's own `omit_none` applies to its fields. */
+static inline const HType *json_inlined_record(const HCase *c)
+{
+    return c->is_tuple && c->fields.len == 1 ? c->fields.data[0].type : NULL;
+}
+
+/* Whether `t` is the prelude's Timestamp or Duration, which are also read from strings. */
+bool json_is_time(const HType *t);
+
+/* The types of JSON (RFC 8259, section 3), as the bits of a set. */
+typedef enum JsonKindSet {
+    JSON_KINDS_NULL = 1,
+    JSON_KINDS_BOOLEAN = 2,
+    JSON_KINDS_NUMBER = 4,
+    JSON_KINDS_STRING = 8,
+    JSON_KINDS_ARRAY = 16,
+    JSON_KINDS_OBJECT = 32,
+    JSON_KINDS_ANY = 63
+} JsonKindSet;
+
+/* Returns the JSON types that a value of `t` can have, as JsonKindSet bits. They select the
+   candidates among the cases of an untagged enumeration. The strings that readers accept in place
+   of a number ("7" for a 64-bit integer, "NaN") do not count, so that a string selects
+   `Text(String)` rather than `Count(UInt64)`. An exception is made for a Timestamp or a Duration.
+ */
+unsigned json_first_kinds(const HType *t);
+/* Like json_first_kinds, for one case of an untagged enumeration. */
+unsigned json_case_kinds(const HCase *c);
 
 #endif

@@ -4,7 +4,7 @@ libdolc_sources += \
     compiler/hir/dump.c compiler/hir/dump.h compiler/hir/dump_code.c \
     compiler/hir/fuse.h compiler/hir/fuse_access.c \
     compiler/hir/guard.h compiler/hir/guard_arith.c compiler/hir/pass_guard.c \
-    compiler/hir/hir.def compiler/hir/hir.h compiler/hir/json_type.h \
+    compiler/hir/hir.def compiler/hir/hir.h compiler/hir/json_type.c compiler/hir/json_type.h \
     compiler/hir/prim.def compiler/hir/trap.def \
     compiler/hir/law_cost.c compiler/hir/law_reads.c compiler/hir/laws.c compiler/hir/layout.c \
     compiler/hir/lower.c compiler/hir/lower.h compiler/hir/lower_impl.h \

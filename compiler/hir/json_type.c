@@ -1,0 +1,76 @@
+/* The JSON types that the values of a type can have. */
+#include "hir/json_type.h"
+
+#include <string.h>
+
+bool json_is_time(const HType *t)
+{
+    return t->kind == HT_RECORD &&
+           (strcmp(t->name, "prelude.Timestamp") == 0 || strcmp(t->name, "prelude.Duration") == 0);
+}
+
+/* The recursion ends because a type can contain itself only through a list, map or set. */
+unsigned json_case_kinds(const HCase *c)
+{
+    if (c->fields.len == 0)
+        return JSON_KINDS_STRING;
+    if (!c->is_tuple)
+        return JSON_KINDS_OBJECT;
+    return c->fields.len == 1 ? json_first_kinds(c->fields.data[0].type) : JSON_KINDS_ARRAY;
+}
+
+static unsigned variant_kinds(const HType *t)
+{
+    if (json_is_option(t)) {
+        const HType *some = t->cases.data[1].fields.data[0].type;
+        return JSON_KINDS_NULL |
+               (json_may_be_null(some) ? (unsigned)JSON_KINDS_OBJECT : json_first_kinds(some));
+    }
+    if (t->json.tag)
+        return JSON_KINDS_OBJECT;
+    unsigned kinds = 0;
+    for (uint32_t i = 0; i < t->cases.len; i++) {
+        const HCase *c = &t->cases.data[i];
+        kinds |= t->json.untagged || !c->fields.len ? json_case_kinds(c) : JSON_KINDS_OBJECT;
+    }
+    return kinds;
+}
+
+static unsigned record_kinds(const HType *t)
+{
+    if (t->json.raw)
+        return JSON_KINDS_ANY;
+    if (t->origin == HR_TUPLE)
+        return JSON_KINDS_ARRAY;
+    return json_is_time(t) ? JSON_KINDS_OBJECT | JSON_KINDS_STRING : JSON_KINDS_OBJECT;
+}
+
+unsigned json_first_kinds(const HType *t)
+{
+    t = json_named(t);
+    switch (t->kind) {
+    case HT_UNIT: return JSON_KINDS_NULL;
+    case HT_BOOL: return JSON_KINDS_BOOLEAN;
+    case HT_I8:
+    case HT_I16:
+    case HT_I32:
+    case HT_I64:
+    case HT_U8:
+    case HT_U16:
+    case HT_U32:
+    case HT_U64:
+    case HT_F32:
+    case HT_F64: return JSON_KINDS_NUMBER;
+    case HT_CHAR:
+    case HT_STRING: return JSON_KINDS_STRING;
+    case HT_LIST:
+    case HT_SET: return JSON_KINDS_ARRAY;
+    case HT_MAP:
+        return json_key_kind(t->key) == JSON_KEY_NONE ? JSON_KINDS_ARRAY : JSON_KINDS_OBJECT;
+    case HT_RECORD: return record_kinds(t);
+    case HT_VARIANT: return variant_kinds(t);
+    case HT_FUN:
+    case HT_COUNT: break;
+    }
+    return 0;
+}
