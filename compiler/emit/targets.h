@@ -105,5 +105,9 @@ bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits NAME.schema.json, which describes the public types of the requested modules. */
 bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files);
+/* Returns the self-contained JSON Schema (2020-12) of `t` as one line of JSON, in the program's
+   arena. For a declared type it is {"$ref": "#/$defs/NAME", "$defs": {…}}. Every reference has that
+   form, and there is no "$schema", so that the result can be embedded. Reports nothing. */
+const char *emit_type_schema(HProgram *p, const HType *t);
 
 #endif

@@ -93,6 +93,27 @@ static void write_entry(Schema *s, const HType *t)
     out_char(&s->json, '}');
 }
 
+/* Writes $defs and closes the document. */
+static void write_definitions(Schema *s)
+{
+    out_str(&s->json, ",\"$defs\":{");
+    /* Writing an entry may append further types to s->defined, so the list grows in the loop. */
+    for (uint32_t i = 0; i < s->defined.len; i++) {
+        out_str(&s->json, i ? "," : "");
+        write_entry(s, s->defined.data[i]);
+    }
+    out_str(&s->json, "}}");
+}
+
+const char *emit_type_schema(HProgram *p, const HType *t)
+{
+    Schema s = {.arena = p->arena, .json = {.arena = p->arena}};
+    out_char(&s.json, '{');
+    schema_use(&s, t);
+    write_definitions(&s);
+    return s.json.data;
+}
+
 bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files)
 {
     Schema s = {.arena = p->arena};
@@ -103,13 +124,7 @@ bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files)
     }
     out_str(&s.json, "{\"$schema\":\"https://json-schema.org/draft/2020-12/schema\"");
     schema_annotate(&s, "$comment", unchecked_rules);
-    out_str(&s.json, ",\"$defs\":{");
-    /* Writing an entry may append further types to s.defined, so the list grows during the loop. */
-    for (uint32_t i = 0; i < s.defined.len; i++) {
-        out_str(&s.json, i ? "," : "");
-        write_entry(&s, s.defined.data[i]);
-    }
-    out_str(&s.json, "}}");
+    write_definitions(&s);
     Out text = schema_print(p->arena, &s.json);
     out_free(&s.json);
     const char *path = arena_printf(p->arena, "%s.schema.json", emit_name(options, "program"));
