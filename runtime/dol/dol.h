@@ -47,12 +47,17 @@ extern "C" {
    allocates only when it traps. */
 #define DOL_NO_ALLOC
 
-#if defined __GNUC__
+/* A shared library that contains its own copy of libdol can define DOL_API as empty to hide it. */
+#if !defined DOL_API && defined __GNUC__
 #define DOL_API __attribute__((visibility("default")))
+#elif !defined DOL_API
+#define DOL_API
+#endif
+
+#if defined __GNUC__
 #define DOL_COLD __attribute__((cold))
 #define DOL_LIKELY(e) __builtin_expect(!!(e), 1)
 #else
-#define DOL_API
 #define DOL_COLD
 #define DOL_LIKELY(e) (e)
 #endif

@@ -9,7 +9,7 @@ base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax sema"
 hir="$sema hir"; emit="$hir emit"
 all="$emit eval jit data solver breaking explore prove testing fmt doc lsp driver"
 for folder in solver source syntax sema hir fmt doc eval breaking explore prove testing emit/c \
-    emit/wasm emit/llvm emit/schema jit data driver lsp; do
+    emit/wasm emit/llvm emit/schema emit/package emit/python emit/rust jit data driver lsp; do
     [ -d "$folder" ] || continue
     case $folder in
     source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;
@@ -19,6 +19,8 @@ for folder in solver source syntax sema hir fmt doc eval breaking explore prove 
     fmt) may="$syntax fmt" ;; jit) may="$hir eval emit jit dol" ;; data) may="$hir eval jit data" ;;
     breaking) may="$hir eval solver prove breaking" ;;
     doc) may="$sema fmt doc" ;; emit/llvm) may="$hir emit/c emit/llvm" ;;
+    emit/package) may="$hir emit/c $folder" ;;
+    emit/python | emit/rust) may="$hir emit/c emit/schema emit/package $folder" ;;
     emit/*) may="$hir $folder" ;; *) may=$all ;;
     esac
     pattern=$(printf '%s' "$may" | tr ' ' '|')
