@@ -4,6 +4,7 @@ static const RuntimeCall calls[HP_COUNT] = {
     [HP_MUL_DIV_CEIL] = {CALL_VALUES, "dol_mul_div_ceil", CALL_CONTEXT | CALL_PLACE},
     [HP_MUL_DIV_ROUND] = {CALL_VALUES, "dol_mul_div_round", CALL_CONTEXT | CALL_PLACE},
     [HP_CHAR_CLASS] = {CALL_VALUES, "dol_char_class", 0},
+    [HP_STR_CHAR_COUNT] = {CALL_VALUES, "dol_string_char_count", 0},
     [HP_STR_CONCAT] = {CALL_VALUES, "dol_string_concat", CALL_CONTEXT},
     [HP_STR_FIND] = {CALL_VALUES, "dol_string_find", 0},
     [HP_STR_STARTS] = {CALL_VALUES, "dol_string_starts", 0},

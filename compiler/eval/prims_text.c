@@ -325,6 +325,10 @@ static void measure(PrimCall *c)
     const Str *a = text(c, 0), *b = c->e->prim.args.len > 1 ? text(c, 1) : NULL;
     switch (c->e->prim.op) {
     case HP_STR_LEN: *c->dst = a->len; return;
+    case HP_STR_CHAR_COUNT:
+        work(c, a->len);
+        *c->dst = utf8_count(a->text, a->len);
+        return;
     case HP_STR_FIND:
         work(c, a->len);
         *c->dst = (Word)find_from(a, 0, b);

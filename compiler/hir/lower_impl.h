@@ -320,6 +320,9 @@ void bind_value(Fn *fn, Def *d, Value *v, Span at);
 /* ---- lower_op.c ------------------------------------------------------------------------------ */
 HExpr *lw_binary(Fn *fn, Expr *e);
 HExpr *lw_unary(Fn *fn, Expr *e);
+/* Builds `left and right` or `left or right`. The right operand is evaluated only if needed. If it
+   has statements, the result is stored in a variable. */
+HExpr *lw_logic(Fn *fn, HExprKind kind, HExpr *left, Side *right, Span at);
 /* Applies an arithmetic or comparison operator to two lowered operands. The operands may also be
    genes that wrap a number. */
 HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at);

@@ -98,26 +98,28 @@ HExpr *lw_arith(Fn *fn, BinaryOp op, HExpr *l, HExpr *r, Span at)
 
 /* ---- logic ----------------------------------------------------------------------------------- */
 
-/* Lowers `and` and `or`. The right operand is evaluated only if needed. If it needs statements, the
-   result is stored in a variable. */
-static HExpr *short_circuit(Fn *fn, HExprKind kind, HExpr *left, Expr *right, Span at)
+HExpr *lw_logic(Fn *fn, HExprKind kind, HExpr *left, Side *right, Span at)
 {
-    HBlock side = {0};
-    Scope outer = fn_enter(fn, &side);
-    HExpr *r = lw_value(fn, right);
-    bool dead = fn_leave(fn, outer);
-    if (!side.stmts.len)
-        return hx_logic(fn, kind, left, r, at);
+    if (!right->block.stmts.len)
+        return hx_logic(fn, kind, left, right->value, at);
     HLocal *l = fn_let(fn, NULL, left->type, left, at);
     HExpr *test = hx_local(fn, l, at);
     HStmt *s = fn_if(fn, kind == HX_AND ? test : hx_not(fn, test, at), at);
-    outer = fn_enter(fn, &s->if_.then);
-    fn_splice(fn, &side);
-    if (!dead)
-        fn_set_local(fn, l, r, at);
+    Scope outer = fn_enter(fn, &s->if_.then);
+    fn_splice(fn, &right->block);
+    if (!right->dead)
+        fn_set_local(fn, l, right->value, at);
     fn_leave(fn, outer);
     l->mutable_ = false;
     return hx_local(fn, l, at);
+}
+
+static HExpr *short_circuit(Fn *fn, HExprKind kind, HExpr *left, Expr *right, Span at)
+{
+    Side side;
+    side_open(fn, &side);
+    side_close(fn, &side, lw_value(fn, right));
+    return lw_logic(fn, kind, left, &side, at);
 }
 
 /* Lowers `a ?? b`. */

@@ -552,6 +552,28 @@ static HExpr *over_type(Fn *fn, Expr *e, uint32_t i)
     return all;
 }
 
+/* Lowers `forall x in option: c` to `option is None or c`, and `exists` to `option is Some and c`.
+   Where possible, `x` stands for the payload itself. The condition then remains one expression,
+   which the value generator and the JSON Schema target can analyse. */
+static HExpr *over_option(Fn *fn, Expr *e, uint32_t i)
+{
+    const Binder *b = &e->quant.binders.data[i];
+    Value *option = value_as_option(fn, lw_virtual(fn, b->seq), b->seq->span);
+    Value *payload = &option->parts[0];
+    HExpr *is_some = hx_clone(fn, option->e);
+    Side body;
+    side_open(fn, &body);
+    if (b->pat)
+        pat_bind(fn, b->pat, payload);
+    else if (payload->kind == V_EXPR && hir_is_place(payload->e) && !flow_changes(e))
+        bind(fn, b->def, payload);
+    else
+        bind_value(fn, b->def, payload, e->span);
+    side_close(fn, &body, quant_binder(fn, e, i + 1));
+    return e->quant.exists ? lw_logic(fn, HX_AND, is_some, &body, e->span)
+                           : lw_logic(fn, HX_OR, hx_not(fn, is_some, e->span), &body, e->span);
+}
+
 static HExpr *quant_binder(Fn *fn, Expr *e, uint32_t i)
 {
     if (i == e->quant.binders.len)
@@ -561,6 +583,8 @@ static HExpr *quant_binder(Fn *fn, Expr *e, uint32_t i)
         return over_type(fn, e, i);
     if (b->seq->kind == EX_LIST && b->seq->list.items.len <= 32)
         return unrolled(fn, e, i, b->seq);
+    if (fn_type(fn, b->seq->type)->kind == HT_VARIANT)
+        return over_option(fn, e, i);
     Quant q = {e, i, {.at = e->span, .exists = e->quant.exists}};
     q.sink.seq = seq_of(fn, b->seq);
     if (!q.sink.seq) {

@@ -41,6 +41,7 @@ static const char *const signatures[HP_COUNT] = {
     [HP_CHAR_CLASS] = "cw>b",
     [HP_CHAR_CODE] = "c>w",
     [HP_STR_LEN] = "s>u",
+    [HP_STR_CHAR_COUNT] = "s>u",
     [HP_STR_CONCAT] = "ss>s",
     [HP_STR_FIND] = "ss>l",
     [HP_STR_STARTS] = "ss>b",

@@ -349,8 +349,8 @@ static const Def *bare_owner(const Completion *k)
         Node n = k->path.data[i];
         if (n.kind == NODE_FUN)
             return NULL;
-        if (n.kind == NODE_MEMBER &&
-            (n.member->kind == MEM_CONSTRAINT || n.member->kind == MEM_FIELD))
+        if (n.kind == NODE_MEMBER && (n.member->kind == MEM_CONSTRAINT ||
+                                      n.member->kind == MEM_FIELD || n.member->kind == MEM_ALIAS))
             return owner_at(&k->path);
     }
     return NULL;

@@ -1,6 +1,8 @@
 /* Converts a solver's model into concrete values for the evaluator. */
 #include "prove/inner.h"
 
+#include "util/utf8.h"
+
 #include <string.h>
 
 typedef struct Input {
@@ -31,6 +33,23 @@ static void set_string(Sample *s, const char *text, size_t len)
     s->len = (uint32_t)len;
 }
 
+/* Writes `id` in base LETTERS as a string of `bytes` bytes and, if possible, `characters`
+   characters. */
+static const char *spell(Arena *a, Wide id, Wide bytes, Wide characters)
+{
+    static const uint32_t first_of_width[] = {0, 'a', 0x430, 0x3041, 0x1F600};
+    char *text = arena_alloc(a, (size_t)bytes + 1);
+    for (; bytes > 0; id /= LETTERS, characters--) {
+        Wide spare = characters > 0 && bytes > characters ? bytes - characters : 0;
+        int width = spare < 3 ? (int)spare + 1 : 4;
+        char letter[4];
+        utf8_encode(first_of_width[width] + (uint32_t)(id % LETTERS), letter);
+        bytes -= width;
+        memcpy(text + (size_t)bytes, letter, (size_t)width);
+    }
+    return text;
+}
+
 /* Builds a concrete string for `v`. The solver's model gives only an integer identity and a length.
    Different identities yield different strings, provided that there are enough strings of that
    length. */
@@ -50,10 +69,9 @@ static Sample *concretize_string(Input *m, const SVal *v)
         m->failed = true;
         length = 0;
     }
-    char *text = arena_alloc(s->arena, (size_t)length + 1);
-    for (Wide i = length; i-- > 0; id /= LETTERS)
-        text[i] = (char)('a' + (int)((id < 0 ? -id : id) % LETTERS));
-    set_string(to, text, (size_t)length);
+    const Formula *count = sym_char_count(s, v);
+    Wide characters = model_get(m->model, count) ? number(m, count) : length;
+    set_string(to, spell(s->arena, id < 0 ? -id : id, length, characters), (size_t)length);
     return to;
 }
 

@@ -1,5 +1,7 @@
 #include "prove/sym.h"
 
+#include "util/utf8.h"
+
 #include "hir/order.h"
 
 #include <assert.h>
@@ -349,6 +351,20 @@ const Formula *sym_length(SVals *s, const SVal *of)
         f_add_lemma(s->f, n,
                     few ? f_le(s->f, n, f_number(s->f, high - low + 1)) : f_bool(s->f, true));
     }
+    return n;
+}
+
+const Formula *sym_char_count(SVals *s, const SVal *of)
+{
+    assert(of->type->kind == HT_STRING);
+    for (uint32_t i = 0; i < s->strings.len; i++)
+        if (of->value == f_number(s->f, i + 1) && of->length == f_number(s->f, s->lengths.data[i]))
+            return f_number(s->f, (Wide)utf8_count(s->strings.data[i], s->lengths.data[i]));
+    const Formula *bytes = sym_length(s, of);
+    const Formula *n =
+        f_symbol(s->f, SYM_CHAR_COUNT, (const Formula *[]){of->value, bytes}, 2, 0, MAX_LENGTH);
+    /* A character has one to four bytes in UTF-8. */
+    f_add_lemma(s->f, n, f_and(s->f, f_le(s->f, n, bytes), f_le(s->f, bytes, f_scale(s->f, n, 4))));
     return n;
 }
 

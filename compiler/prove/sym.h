@@ -118,6 +118,10 @@ const SVal *sym_element(SVals *s, const SVal *list, const Formula *index);
 const SVal *sym_with_element(SVals *s, const SVal *list, const Formula *index, const SVal *element);
 const SVal *sym_pushed(SVals *s, const SVal *list, const SVal *element);
 const Formula *sym_length(SVals *s, const SVal *of);
+/* Returns the number of characters of a string. It is exact for a literal. For any other string, it
+   is an application of the uninterpreted function SYM_CHAR_COUNT, bounded by the length. */
+const Formula *sym_char_count(SVals *s, const SVal *of);
+#define SYM_CHAR_COUNT "char_count()"
 const SVal *sym_with_part(SVals *s, const SVal *of, uint32_t index, const SVal *part);
 /* Returns the value with the validity flags `known` added. Unlike symex_learn, this does not add
    the implied facts to the path condition. */

@@ -352,6 +352,13 @@ static const SVal *joined(const Prim *p)
     return v;
 }
 
+static const SVal *char_count(const Prim *p)
+{
+    symex_approximate(p->symex,
+                      (Approximation){SYM_CHAR_COUNT, APPROX_OPERATION, p->e->span, "char_count"});
+    return scalar(p, sym_char_count(&p->symex->syms, p->args[0]));
+}
+
 static const SVal *of_others(const Prim *p)
 {
     const Formula *nan = number(p, sym_float(UINT64_MAX));
@@ -363,6 +370,7 @@ static const SVal *of_others(const Prim *p)
     case HP_LIST_LEN:
     case HP_MAP_LEN:
     case HP_SET_LEN: return scalar(p, length(p));
+    case HP_STR_CHAR_COUNT: return char_count(p);
     case HP_LIST_INDEX_OF: return position(p);
     case HP_MAP_FIND:
     case HP_SET_FIND: return found(p);

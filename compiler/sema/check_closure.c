@@ -133,7 +133,7 @@ Type *check_quant(Sema *sm, Expr *e)
         Type *t = b->type ? resolve_type(sm, b->type) : sm->type_error;
         if (b->seq) {
             Type *seq = type_resolve(check_any(sm, b->seq, NULL));
-            Type *elem = sequence_elem(sm, seq);
+            Type *elem = seq->kind == TY_OPTION ? seq->args.data[0] : sequence_elem(sm, seq);
             if (!elem)
                 report_sequence(sm, b->seq);
             t = elem ? elem : sm->type_error;

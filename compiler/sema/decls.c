@@ -294,15 +294,17 @@ static void add_constraint(Sema *sm, Def *owner, ConstraintDecl *cd)
     vec_push(sm->a, &owner->info->constraints, c);
 }
 
-static void add_where(Sema *sm, Def *owner, FieldInfo *f)
+/* Adds the `where` clause of the field `f`. The constraint takes its name and its documentation
+   from `subject`, which is the field, or the named type that wraps the field. */
+static void add_where(Sema *sm, Def *owner, FieldInfo *f, Expr *where, const Def *subject)
 {
     ConstraintInfo *c = ARENA_NEW(sm->a, ConstraintInfo);
-    c->name = f->name;
+    c->name = subject->name;
     c->owner = owner;
-    c->body = f->decl->where;
+    c->body = where;
     c->field = f;
-    c->doc = f->decl->doc;
-    c->span = f->decl->where->span;
+    c->doc = *subject->doc;
+    c->span = where->span;
     vec_push(sm->a, &owner->info->constraints, c);
 }
 
@@ -369,9 +371,10 @@ static void collect_fields(Sema *sm, Def *d, TypeDecl *td)
         if (m->kind != MEM_FIELD || !m->field->name.sym)
             continue;
         uint32_t at = info->fields.len++;
-        add_field(sm, d, &info->fields.data[at], m->field, at);
+        FieldInfo *f = &info->fields.data[at];
+        add_field(sm, d, f, m->field, at);
         if (m->field->where)
-            add_where(sm, d, &info->fields.data[at]);
+            add_where(sm, d, f, m->field->where, f->def);
     }
 }
 
@@ -379,7 +382,7 @@ static void collect_named(Sema *sm, Def *d, Member *m)
 {
     TypeInfo *info = d->info;
     FieldInfo *f = ARENA_NEW(sm->a, FieldInfo);
-    Name name = {sm->sym_value, m->span};
+    Name name = {sm->sym_value, m->where ? m->alias->span : m->span};
     f->name = sm->sym_value;
     f->def = def_new(sm, DEF_FIELD, name);
     f->def->parent = d;
@@ -389,6 +392,8 @@ static void collect_named(Sema *sm, Def *d, Member *m)
     info->fields.data = f;
     info->fields.len = 1;
     add_member(sm, &info->members, f->def);
+    if (m->where)
+        add_where(sm, d, f, m->where, d);
 }
 
 static void collect_type(Sema *sm, Decl *decl, DefKind kind)

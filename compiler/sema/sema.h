@@ -75,7 +75,7 @@ typedef struct ConstraintInfo {
     Sym name;
     Def *owner; /* gene, or NULL */
     Expr *body;
-    ConstraintDecl *decl; /* NULL if it is the `where` clause of a field */
+    ConstraintDecl *decl; /* NULL if it is the `where` clause of a field or named type */
     /* For a `where` clause, the field that it is attached to. The clause may refer to that field
        without `this.`. */
     FieldInfo *field;

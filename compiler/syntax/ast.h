@@ -584,7 +584,7 @@ typedef enum MemberKind {
     MEM_ERROR,
     MEM_FIELD, /* has, state, x: T */
     MEM_ENUM,  /* a member `type: enum { … }`, or the variant list of `enum X { … }` */
-    MEM_ALIAS, /* type: UInt64 */
+    MEM_ALIAS, /* type: UInt64, or type: UInt64 where value > 0 */
     MEM_CONSTRAINT,
     MEM_LAW,
     MEM_FUN, /* fun, provides, is */
@@ -599,7 +599,10 @@ typedef struct Member {
     union {
         FieldDecl *field;
         EnumBody *enumeration;
-        TypeExpr *alias;
+        struct { /* MEM_ALIAS */
+            TypeExpr *alias;
+            Expr *where; /* the condition on `value`, or NULL */
+        };
         ConstraintDecl *constraint;
         Law *law;
         FunDecl *fun;

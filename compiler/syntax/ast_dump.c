@@ -708,6 +708,7 @@ static void dump_member(Dump *d, const Member *m)
     case MEM_ALIAS:
         line(d, "alias");
         child_type(d, "", m->alias);
+        child(d, "where", m->where);
         break;
     case MEM_CONSTRAINT: dump_constraint(d, m->constraint); break;
     case MEM_LAW: dump_law(d, m->law); break;

@@ -297,10 +297,12 @@ Decl *type_members(Parser *p, Decl *d, uint32_t members, Span at)
     return d;
 }
 
-Decl *mk_alias_decl(Parser *p, Sym name, Span name_at, TypeParams *tparams, TypeExpr *type, Span at)
+Decl *mk_alias_decl(Parser *p, Sym name, Span name_at, TypeParams *tparams, TypeExpr *type,
+                    Expr *where, Span at)
 {
     Decl *d = mk_type_decl(p, DECL_GENE, name, name_at, tparams, NULL, NULL);
-    Member *m = mk_type_member(p, type, type->span);
+    Member *m =
+        mk_type_member(p, type, where, where ? span_join(type->span, where->span) : type->span);
     d->type->members.data = ARENA_NEW(p->arena, Member *);
     d->type->members.data[0] = m;
     d->type->members.len = 1;

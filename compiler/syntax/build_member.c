@@ -200,13 +200,21 @@ Member *mk_fun_member(Parser *p, FunDecl *f, Span at)
     return m;
 }
 
-Member *mk_type_member(Parser *p, TypeExpr *type, Span at)
+Member *mk_type_member(Parser *p, TypeExpr *type, Expr *where, Span at)
 {
     Member *m = mk_member(p, type->kind == TE_ENUM ? MEM_ENUM : MEM_ALIAS, at);
-    if (type->kind == TE_ENUM)
-        m->enumeration = type->enumeration;
-    else
+    if (type->kind != TE_ENUM) {
         m->alias = type;
+        m->where = where;
+        return m;
+    }
+    m->enumeration = type->enumeration;
+    if (where) {
+        p->errors++;
+        Diag *d = diag_add(p->s->diags, DIAG_WHERE_ON_ENUM, where->span);
+        diag_note(p->s->diags, d,
+                  "declare the enumeration first, and then `type Name = Enumeration where …`");
+    }
     return m;
 }
 

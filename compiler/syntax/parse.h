@@ -206,7 +206,7 @@ Decl *mk_type_decl(Parser *p, DeclKind k, Sym name, Span name_at, TypeParams *tp
                    const Token *version, TypeExpr *extends);
 Decl *type_members(Parser *p, Decl *d, uint32_t members, Span at);
 Decl *mk_alias_decl(Parser *p, Sym name, Span name_at, TypeParams *tparams, TypeExpr *type,
-                    Span at);
+                    Expr *where, Span at);
 Decl *mk_evolves(Parser *p, uint32_t path, Span path_at, const Token *to, const Token *from,
                  uint32_t items, Span at);
 Decl *mk_evolves_into(Parser *p, uint32_t from, Span from_at, uint32_t to, Span to_at,
@@ -252,7 +252,7 @@ void lost_colon(Parser *p, Sym name, Span name_at); /* reports the missing ':' i
 Member *mk_const_member(Parser *p, const Token *name, TypeExpr *type, Expr *value, bool is_var,
                         Span at);
 Member *mk_fun_member(Parser *p, FunDecl *f, Span at);
-Member *mk_type_member(Parser *p, TypeExpr *type, Span at);
+Member *mk_type_member(Parser *p, TypeExpr *type, Expr *where, Span at);
 Member *mk_constraint(Parser *p, Sym name, Span name_at, TypeParams *tparams, uint32_t items,
                       Span at);
 Member *mk_each(Parser *p, Sym gene, Span gene_at, uint32_t items, Span at);

@@ -207,13 +207,13 @@ decl:
         { $$ = decl_with(p, type_members(p, $3, MARK, @$), $attrs, $mods, @$); }
   | attrs mods broken_type_head LB_BODY members RBRACE
         { $$ = decl_with(p, type_members(p, $3, $members, @$), $attrs, $mods, @$); }
-  | attrs mods K_TYPE dname tparams ASSIGN type
-        { $$ = decl_with(p, mk_alias_decl(p, $dname, @dname, $tparams, $type, @$), $attrs, $mods,
-                         @$); }
+  | attrs mods K_TYPE dname tparams ASSIGN type opt_where
+        { $$ = decl_with(p, mk_alias_decl(p, $dname, @dname, $tparams, $type, $opt_where, @$),
+                         $attrs, $mods, @$); }
   | attrs mods K_ENUM dname tparams LB_ENUM variants RBRACE
         { TypeExpr *body = mk_enum_type(p, $variants, (Span){@LB_ENUM.lo, @RBRACE.hi});
-          $$ = decl_with(p, mk_alias_decl(p, $dname, @dname, $tparams, body, @$), $attrs, $mods,
-                         @$); }
+          $$ = decl_with(p, mk_alias_decl(p, $dname, @dname, $tparams, body, NULL, @$), $attrs,
+                         $mods, @$); }
   | attrs mods K_EVOLVES mpath VERSION_AT VERSION[to] GT VERSION[from] LB_BODY eitems RBRACE
         { $$ = decl_with(p, mk_evolves(p, $mpath, @mpath, $to, $from, $eitems, @$), $attrs, $mods,
                          @$); }
@@ -434,8 +434,8 @@ member_body:
         { $$ = mk_field_member(p, $name, @name, $type, $opt_init, $opt_where, @$);
           $$->field->subject = (Name){$subject, @subject}; }
   | K_TYPE type
-        { lost_colon(p, $1->sym, @1); $$ = mk_type_member(p, $type, @$); }
-  | K_TYPE COLON type                   { $$ = mk_type_member(p, $type, @$); }
+        { lost_colon(p, $1->sym, @1); $$ = mk_type_member(p, $type, NULL, @$); }
+  | K_TYPE COLON type opt_where         { $$ = mk_type_member(p, $type, $opt_where, @$); }
   | constraint
   | law
   | impl

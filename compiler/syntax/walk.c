@@ -146,7 +146,10 @@ static void member(const Visit *v, Member *m)
     switch (m->kind) {
     case MEM_FIELD: field(v, m->field); break;
     case MEM_ENUM: EACH(m->enumeration->variants, variant); break;
-    case MEM_ALIAS: type(v, m->alias); break;
+    case MEM_ALIAS:
+        type(v, m->alias);
+        expr(v, m->where);
+        break;
     case MEM_CONSTRAINT: constraint(v, m->constraint); break;
     case MEM_LAW:
         PARAMS(m->law->params);

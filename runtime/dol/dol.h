@@ -846,6 +846,7 @@ static inline bool dol_string_equal(dol_String a, dol_String b)
     return a.len == b.len && (a.len == 0 || memcmp(a.data, b.data, a.len) == 0);
 }
 DOL_API int dol_string_compare(dol_String a, dol_String b); /* bytewise */
+DOL_API uint64_t dol_string_char_count(dol_String s);       /* code points */
 DOL_API dol_String dol_string_concat(dol_Context *ctx, dol_String a, dol_String b);
 DOL_API int64_t dol_string_find(dol_String s, dol_String part);
 DOL_API bool dol_string_starts(dol_String s, dol_String part);

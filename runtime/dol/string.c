@@ -101,6 +101,14 @@ dol_List_String dol_string_split(dol_Context *ctx, dol_String s, dol_String sepa
     return parts;
 }
 
+uint64_t dol_string_char_count(dol_String s)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < s.len; i++)
+        count += ((unsigned char)s.data[i] & 0xC0) != 0x80;
+    return count;
+}
+
 static bool is_space(char c)
 {
     return c == ' ' || (c >= '\t' && c <= '\r');

@@ -18,6 +18,8 @@ bool utf8_is_control(uint32_t cp);
    and emoji, else 1. */
 unsigned utf8_width(uint32_t cp);
 bool utf8_is_valid(const char *s, size_t n);
+/* Returns the number of characters in s[0, n), which must be valid UTF-8. */
+size_t utf8_count(const char *s, size_t n);
 /* Replaces each malformed byte of s[0, n) by '?'. */
 void utf8_replace_invalid(char *s, size_t n);
 
