@@ -16,7 +16,7 @@ bool eval_constants(Program *p)
     Lower *later;
     HProgram *hp = lower_constants(p, &later);
     if (!hp)
-        return true;
+        return !diags_errors(diags);
     EvalOptions options = {.body = body, .body_user = later};
     if (diags_errors(diags) || eval_const_check(hp, &options, true) || diags_errors(diags))
         return !diags_errors(diags);

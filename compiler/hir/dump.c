@@ -126,6 +126,9 @@ static void field(Out *o, const HField *f)
     Attrs a = {o, false};
     if (f->personal)
         attr(&a, "personal");
+    if (f->json_rest)
+        attr(&a, "rest");
+    attr_text(&a, "json", f->json_name);
     attr_text(&a, "doc", f->doc);
     attrs_end(&a);
 }
@@ -143,6 +146,7 @@ static void case_line(Out *o, const HCase *c)
         out_char(o, c->is_tuple ? ')' : '}');
     }
     Attrs a = {o, false};
+    attr_text(&a, "json", c->json_name);
     attr_text(&a, "doc", c->doc);
     attrs_end(&a);
 }
@@ -183,6 +187,19 @@ static void constraint(Out *o, const HType *t, const HConstraint *c)
     out_str(o, "}\n");
 }
 
+static void json_form(Attrs *a, const HJsonForm *form)
+{
+    if (form->open)
+        attr(a, "open");
+    if (form->omit_none)
+        attr(a, "omit_none");
+    if (form->untagged)
+        attr(a, "untagged");
+    if (form->raw)
+        attr(a, "raw");
+    attr_text(a, "tag", form->tag);
+}
+
 static void type_item(Dump *d, const HType *t)
 {
     Out *o = d->out;
@@ -191,6 +208,7 @@ static void type_item(Dump *d, const HType *t)
     Attrs a = {o, false};
     if (t->kind == HT_RECORD)
         attr(&a, hir_record_origin_text[t->origin]);
+    json_form(&a, &t->json);
     common(&a, t->is_pub, t->module, t->doc);
     attrs_end(&a);
     out_str(o, " {");

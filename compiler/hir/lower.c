@@ -313,6 +313,7 @@ static void close_run(Lower *lw)
         lower_law_checks(lw, lw->hp->funcs.data[i]);
     }
     hir_finish_types(lw->hp);
+    lower_check_untagged(lw);
     lower_reentry(lw);
     drop_defaults(lw->hp);
     hir_order_consts(lw->hp);
@@ -356,7 +357,8 @@ static void compute_members(Lower *lw, const TypeInfo *info)
         const FieldDecl *decl = info->fields.data[i].decl;
         defaults = defaults || (decl && decl->fun && !is_safe(decl->fun->body));
     }
-    if (defaults)
+    /* any type may contain an instance of an untagged enumeration, which has to be checked */
+    if (defaults || lw->p->has_untagged)
         lower_type(lw, info->type);
     for (uint32_t i = 0; i < info->consts.len; i++)
         compute_const(lw, info->consts.data[i]);
@@ -385,6 +387,7 @@ HProgram *lower_constants(Program *p, Lower **later)
     for (uint32_t i = 0; i < p->modules.len; i++)
         for (uint32_t j = 0; p->modules.data[i]->requested && j < p->modules.data[i]->defs.len; j++)
             compute_def(lw, p->modules.data[i]->defs.data[j]);
+    lower_check_untagged(lw);
     if (!hp->consts.len && !hp->laws.len)
         return NULL;
     if (later) {

@@ -346,8 +346,6 @@ static void lower_constraint(Lower *lw, HConstraint *out, HType *t, HType *base,
                        parts.len == 1 ? out->holds : NULL);
 }
 
-typedef VEC(HConstraint) Constraints;
-
 /* Adds a constraint for each law of the gene type `closed`, except for temporal laws and laws that
    use `old`. */
 static void add_laws(Lower *lw, Constraints *all, HType *t, Type *closed)
@@ -393,7 +391,9 @@ static void add_constraints(Lower *lw, Constraints *all, HType *t, Type *closed)
 void lower_constraints(Lower *lw, HType *t, Type *closed)
 {
     Constraints all = {0};
-    add_constraints(lw, &all, t, closed);
+    if (closed->def->kind != DEF_ENUM)
+        add_constraints(lw, &all, t, closed);
+    lower_rest_constraints(lw, &all, t, closed);
     t->constraints.data = all.data;
     t->constraints.len = all.len;
 }

@@ -435,6 +435,14 @@ void pat_bind(Fn *fn, Pat *p, Value *v);
 /* Lowers the constraints of the source type `closed`, whose HIR type is `t`. */
 void lower_constraints(Lower *lw, HType *t, Type *closed);
 
+/* ---- lower_json.c ---------------------------------------------------------------------------- */
+typedef VEC(HConstraint) Constraints;
+/* Adds the constraints that keep the declared keys and the tag out of the `@json(rest)` maps of
+   `t`, so that no writer emits a key twice. */
+void lower_rest_constraints(Lower *lw, Constraints *all, HType *t, Type *closed);
+/* Reports the untagged enumerations whose reading could take exponential time. */
+void lower_check_untagged(Lower *lw);
+
 /* ---- lower_law.c ----------------------------------------------------------------------------- */
 /* A law, with the type arguments under which it applies to one gene or system. */
 typedef struct AppliedLaw {

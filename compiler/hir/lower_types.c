@@ -163,6 +163,8 @@ static void fill_field(Lower *lw, HField *out, const FieldInfo *f, const Subst *
     out->type = lower_type(lw, t);
     out->doc = f->def ? doc_text(lw, f->def->doc) : NULL;
     out->personal = f->decl && lower_has_attribute(&f->decl->attrs, "personal");
+    out->json_name = f->json_name;
+    out->json_rest = f->json_rest;
 }
 
 /* Returns the type arguments of the type that declares the field `f`. That type is either `closed`
@@ -195,6 +197,14 @@ static void describe(Lower *lw, HType *t, const Def *d)
     t->doc = doc_text(lw, d->doc);
     t->span = d->span;
     t->is_pub = d->is_pub;
+    if (d->kind == DEF_ENUM)
+        return;
+    const JsonForm *form = &d->info->json;
+    t->json = (HJsonForm){.open = form->open,
+                          .omit_none = form->omit_none,
+                          .untagged = form->untagged,
+                          .raw = sema_is_json(d),
+                          .tag = form->tag};
 }
 
 static HType *lower_gene(Lower *lw, Type *closed)
@@ -223,6 +233,7 @@ static void fill_cases(Lower *lw, HType *t, const EnumInfo *e, const Subst *s)
         const VariantInfo *v = &e->variants.data[i];
         HCase *c = &cases[i];
         c->name = v->name->text;
+        c->json_name = v->json_name;
         c->number = v->number;
         c->is_tuple = v->is_tuple;
         c->doc = v->def ? doc_text(lw, v->def->doc) : NULL;
@@ -249,8 +260,7 @@ static HType *lower_enum(Lower *lw, Type *closed)
     TypeInfo *info = d->kind == DEF_GENE ? d->info : d->parent ? d->parent->info : NULL;
     Subst s = subst_of(lw, info, closed);
     fill_cases(lw, t, sema_enum(lw->p, closed), &s);
-    if (d->kind == DEF_GENE)
-        lower_constraints(lw, t, closed);
+    lower_constraints(lw, t, closed);
     return t;
 }
 

@@ -99,6 +99,8 @@ static HField field(Reader *r)
     f.type = read_type(r);
     ReadAttrs a = read_attrs(r);
     f.personal = a.personal;
+    f.json_name = a.json_name;
+    f.json_rest = a.rest;
     f.doc = a.doc;
     return f;
 }
@@ -114,6 +116,7 @@ static void record(Reader *r, HType *t)
     int origin = a.origin ? read_word_index(a.origin, hir_record_origin_text) : HR_GENE;
     t->origin = (HRecordOrigin)origin;
     t->is_pub = a.is_pub;
+    t->json = a.json;
     t->module = a.module;
     t->doc = a.doc;
     FieldVec fields = {0};
@@ -143,7 +146,9 @@ static HCase variant_case(Reader *r)
         read_expect(r, c.is_tuple ? ")" : "}");
     }
     SLICE_OF(&c.fields, fields);
-    c.doc = read_attrs(r).doc;
+    ReadAttrs a = read_attrs(r);
+    c.json_name = a.json_name;
+    c.doc = a.doc;
     return c;
 }
 
@@ -152,6 +157,7 @@ static void variant(Reader *r, HType *t)
     read_name(r);
     ReadAttrs a = read_attrs(r);
     t->is_pub = a.is_pub;
+    t->json = a.json;
     t->module = a.module;
     t->doc = a.doc;
     VEC(HCase) cases = {0};

@@ -54,7 +54,9 @@ HType *read_type(Reader *r);
 int read_word_index(const char *word, const char *const *table);
 
 typedef struct ReadAttrs {
-    bool is_pub, personal, atomic, effect, requested, two_state, temporal;
+    bool is_pub, personal, atomic, effect, requested, two_state, temporal, rest;
+    const char *json_name;
+    HJsonForm json;
     const char *module, *doc, *version, *text, *from, *to, *field;
     const char *origin;
     uint32_t effects;

@@ -270,10 +270,12 @@ static HSystem *system_ref(Reader *r)
 
 static bool flag_attr(ReadAttrs *a, const char *w)
 {
-    static const char *const words[] = {"pub",       "personal",  "atomic",   "effect",
-                                        "requested", "two_state", "temporal", NULL};
-    bool *const flags[] = {&a->is_pub,    &a->personal,  &a->atomic,  &a->effect,
-                           &a->requested, &a->two_state, &a->temporal};
+    static const char *const words[] = {"pub",       "personal", "atomic", "effect", "requested",
+                                        "two_state", "temporal", "rest",   "open",   "omit_none",
+                                        "untagged",  "raw",      NULL};
+    bool *const flags[] = {&a->is_pub,    &a->personal,       &a->atomic,        &a->effect,
+                           &a->requested, &a->two_state,      &a->temporal,      &a->rest,
+                           &a->json.open, &a->json.omit_none, &a->json.untagged, &a->json.raw};
     int i = read_word_index(w, words);
     if (i >= 0)
         *flags[i] = true;
@@ -282,10 +284,10 @@ static bool flag_attr(ReadAttrs *a, const char *w)
 
 static bool text_attr(Reader *r, ReadAttrs *a, const char *w)
 {
-    static const char *const words[] = {"module", "doc", "version", "text",
-                                        "from",   "to",  "field",   NULL};
-    const char **const texts[] = {&a->module, &a->doc, &a->version, &a->text,
-                                  &a->from,   &a->to,  &a->field};
+    static const char *const words[] = {"module", "doc",   "version", "text", "from",
+                                        "to",     "field", "json",    "tag",  NULL};
+    const char **const texts[] = {&a->module, &a->doc,   &a->version,   &a->text,    &a->from,
+                                  &a->to,     &a->field, &a->json_name, &a->json.tag};
     int i = read_word_index(w, words);
     if (i >= 0)
         *texts[i] = read_string(r, NULL);

@@ -1,5 +1,7 @@
 /* Verifies the HIR invariants before and after each pass. A violation is an internal error. */
 #include "hir/verify.h"
+
+#include "hir/json_type.h"
 #include "hir/walk.h"
 
 enum { MAX_ERRORS = 5 };
@@ -311,6 +313,41 @@ static void constraint(Verify *v, const HType *t, const HConstraint *c)
     }
 }
 
+static bool has_valid_rest(const HField *fields, uint32_t n)
+{
+    uint32_t count = 0;
+    for (const HField *f = fields; f < fields + n; f++)
+        if (f->json_rest &&
+            (++count > 1 || f->type->kind != HT_MAP || json_named(f->type->key)->kind != HT_STRING))
+            return false;
+    return true;
+}
+
+static bool can_hold_tag(const HCase *c)
+{
+    const HType *gene = json_inlined_record(c);
+    return gene ? gene->kind == HT_RECORD && gene->origin == HR_GENE
+                : !c->is_tuple || !c->fields.len;
+}
+
+/* Checks what the readers and writers of JSON rely on. */
+static void json_form(Verify *v, const HType *t)
+{
+    bool good = has_valid_rest(t->fields.data, t->fields.len);
+    if (t->json.raw)
+        good = good && t->origin == HR_NAMED && t->fields.len == 1 &&
+               t->fields.data[0].type->kind == HT_STRING;
+    if (t->json.tag || t->json.untagged)
+        good = good && t->kind == HT_VARIANT && !(t->json.tag && t->json.untagged);
+    for (uint32_t i = 0; i < t->cases.len; i++) {
+        const HCase *c = &t->cases.data[i];
+        good = good && has_valid_rest(c->fields.data, c->fields.len) &&
+               (!t->json.tag || can_hold_tag(c));
+    }
+    if (!good)
+        verify_fail(v, t->span, NULL, NULL, "%s has an impossible JSON form", t->name);
+}
+
 static void type(Verify *v, const HType *t, uint32_t id)
 {
     if (t->id != id)
@@ -324,6 +361,7 @@ static void type(Verify *v, const HType *t, uint32_t id)
             defined_before(v, t, &t->cases.data[c].fields.data[i]);
     for (uint32_t i = 0; i < t->constraints.len; i++)
         constraint(v, t, &t->constraints.data[i]);
+    json_form(v, t);
 }
 
 static void violation(Verify *v)

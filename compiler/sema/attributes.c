@@ -1,6 +1,7 @@
 /* Checks attributes and marks deprecated declarations. Attributes that the compiler does not
    interpret are kept for tools. */
 #include "sema/crdt.h"
+#include "sema/json_attribute.h"
 #include "sema/tools.h"
 
 #include <string.h>
@@ -8,7 +9,7 @@
 /* Attributes that the compiler or its tools interpret. Any other name is probably misspelt. */
 static const char *const known[] = {
     "allow",    "crdt",        "personal", "deprecated", "derive", "doc",      "test", "inline",
-    "must_use", "wasm_export", "export",   "cfg",        "fails",  "internal", "host",
+    "must_use", "wasm_export", "export",   "cfg",        "fails",  "internal", "host", "json",
 };
 /* In the order of CrdtStrategy. */
 static const char *const strategies[] = {
@@ -97,15 +98,35 @@ static bool has_attr(const Attrs *attrs, const char *name)
 static void look_at(Sema *sm, Def *d)
 {
     check_attrs(sm, d->attrs);
+    if (d->kind != DEF_GENE && d->kind != DEF_FIELD && d->kind != DEF_VARIANT)
+        json_attribute_reject(sm, d->attrs);
     d->deprecated |= has_attr(d->attrs, "deprecated");
+}
+
+static void check_enum(Sema *sm, const EnumInfo *e)
+{
+    for (uint32_t i = 0; e && i < e->variants.len; i++) {
+        const VariantInfo *v = &e->variants.data[i];
+        look_at(sm, v->def);
+        for (uint32_t k = 0; k < v->fields.len && !v->is_tuple; k++)
+            look_at(sm, v->fields.data[k].def);
+    }
 }
 
 static void check_type(Sema *sm, Def *d)
 {
     const TypeInfo *info = d->info;
     for (uint32_t i = 0; i < info->fields.len; i++)
-        if (info->fields.data[i].def->parent == d)
+        if (info->fields.data[i].def->parent == d) {
             look_at(sm, info->fields.data[i].def);
+            check_enum(sm, info->fields.data[i].inline_enum);
+        }
+    check_enum(sm, info->enumeration);
+    for (uint32_t i = 0; i < info->consts.len; i++)
+        json_attribute_reject(sm, &info->consts.data[i]->constant->decl->attrs);
+    for (uint32_t i = 0; i < info->constraints.len; i++)
+        if (info->constraints.data[i]->decl)
+            json_attribute_reject(sm, &info->constraints.data[i]->decl->attrs);
     for (uint32_t i = 0; i < info->methods.len; i++)
         look_at(sm, info->methods.data[i]);
 }
@@ -147,12 +168,15 @@ void check_attributes(Sema *sm, Module *m)
 {
     enter_module(sm, m);
     check_attrs(sm, (const Attrs *)&m->unit->attrs);
+    json_attribute_reject(sm, &m->unit->attrs);
     for (uint32_t i = 0; i < m->defs.len; i++) {
         Def *d = m->defs.data[i];
         look_at(sm, d);
         if (d->kind == DEF_GENE || d->kind == DEF_SYSTEM)
             check_type(sm, d);
         else if (d->kind == DEF_EVOLVES) {
+            if (!d->evolves->decl->source.segs.len)
+                json_attribute_reject(sm, &d->decl->attrs);
             check_evolved(sm, d->evolves->decl);
             mark_evolved(sm, d->evolves->decl);
         }

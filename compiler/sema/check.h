@@ -433,6 +433,14 @@ void complain(Sema *sm, Diag *d, const Expr *a, const Expr *b, Span because);
 void settle_complaints(Sema *sm);
 
 void check_attributes(Sema *sm, Module *m); /* attributes.c */
+/* json_form.c: interprets and checks the `@json` attributes of all modules. The types of fields
+   must be resolved. */
+void check_json_forms(Sema *sm);
+/* json_form.c: gives the fields of `d`, an undeclared version of the gene `declared`, their keys.
+ */
+void copy_json_form(Sema *sm, Def *d, const Def *declared);
+/* json_form.c: reports the use at `at` of the text inside `d`, if `d` is `Json`. */
+void guard_json_text(Sema *sm, const Def *d, Span at);
 void report_deprecated(Sema *sm, const Def *d, Span at);
 
 /* ---- sentences.c, evolves.c ---------------------------------------------------------------- */

@@ -225,7 +225,7 @@ static Type *call_newtype(Sema *sm, Expr *e, Def *d, const PathSeg *seg)
         check_loose(sm, e);
         return d->type->args.len ? sm->type_error : d->type;
     }
-    (void)seg;
+    guard_json_text(sm, d, seg->name.span);
     Type *t = instantiate(sm, d, e->span);
     Type *inner = sema_member_type(sm->tt, t, info->fields.data[0].type);
     record(sm, e, new_target(sm, CALL_NEWTYPE, d, BI_NONE));

@@ -476,6 +476,7 @@ static Type *check_tuple_index(Sema *sm, Expr *e)
         return fail(sm, e);
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
     if (info && info->kind == GENE_NAMED && e->tuple_index.index == 0) {
+        guard_json_text(sm, t->def, e->tuple_index.at);
         set_type(sm, e, sema_member_type(sm->tt, t, info->fields.data[0].type));
         return e->type;
     }

@@ -309,6 +309,7 @@ static void newtype_args(Sema *sm, Pat *p, Def *gene, Type *own, Type *t)
         fail_parts(sm, p);
         return;
     }
+    guard_json_text(sm, gene, p->span);
     if (!own || own->def != gene)
         own = instantiate(sm, gene, p->span);
     if (!unify(sm, t, own))

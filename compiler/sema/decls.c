@@ -90,6 +90,7 @@ static void payload(Sema *sm, VariantInfo *v, VariantDecl *vd)
         f->def->parent = v->def;
         f->def->field = f;
         f->def->doc = &fd->doc;
+        f->def->attrs = &fd->attrs;
         add_ref(sm, fd->name.span, f->def);
     }
 }
@@ -132,6 +133,7 @@ static EnumInfo *make_enum(Sema *sm, Def *d, EnumBody *body)
         v->def->parent = d;
         v->def->variant = v;
         v->def->doc = &vd->doc;
+        v->def->attrs = &vd->attrs;
         v->number = variant_number(sm, vd, i ? v[-1].number : -1);
         add_ref(sm, vd->name.span, v->def);
         payload(sm, v, vd);
@@ -532,6 +534,7 @@ static Decl *evolved_gene(Sema *sm, Decl *decl)
     d->kind = DECL_GENE;
     d->span = decl->span;
     d->doc = decl->doc;
+    d->attrs = decl->attrs;
     d->is_pub = decl->is_pub;
     d->name = (Name){intern_path(sm, &ev->target, ev->target.segs.len), ev->target.span};
     TypeDecl *t = d->type = ARENA_NEW(sm->a, TypeDecl);

@@ -205,6 +205,7 @@ static Def *other_version(Sema *sm, const Evolution *ev)
             it->member->kind == MEM_FIELD)
             copy_field(sm, d, NULL, it->member->field);
     }
+    copy_json_form(sm, d, ev->target);
     return d;
 }
 

@@ -115,7 +115,8 @@ static bool has_constraints(const Expr *value)
     const Type *t = value->type ? type_resolve(value->type) : NULL;
     for (; t && t->def && (t->def->kind == DEF_GENE || t->def->kind == DEF_SYSTEM);
          t = t->def->info->extends) {
-        if (t->def->info->constraints.len || flow_has_laws(t->def->info)) {
+        if (t->def->info->constraints.len || t->def->info->json.has_rest ||
+            flow_has_laws(t->def->info)) {
             return true;
         }
     }

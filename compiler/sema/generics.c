@@ -15,6 +15,8 @@ static bool record_derives(Sema *sm, const Type *t, uint32_t need)
     const TypeInfo *info = t->def->info;
     if (declares_static(info, need == NEED_ZERO ? sm->sym_zero : sm->sym_default))
         return true;
+    if (sema_is_json(t->def)) /* the empty text is not JSON */
+        return false;
     for (uint32_t i = 0; i < info->fields.len; i++) {
         const FieldInfo *f = &info->fields.data[i];
         if (need == NEED_DEFAULT && f->decl && f->decl->value)
@@ -74,8 +76,9 @@ static bool parses(Sema *sm, Type *t)
     if (type_is_numeric(t) || t->kind == TY_BOOL || t->kind == TY_STRING || t->kind == TY_CHAR)
         return true;
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
-    return info && info->fields.len == 1 && info->fields.data[0].type &&
-           type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
+    if (!info || info->fields.len != 1 || !info->fields.data[0].type || sema_is_json(t->def))
+        return false;
+    return type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
 }
 
 /* Whether `<` is defined for `t`. It is defined for numbers, characters, strings, tuples of

@@ -150,6 +150,8 @@ void add_ref(Sema *sm, Span at, Def *d)
 {
     if (d && d->is_private && d->parent && at.lo && d->module != sm->scope.module)
         report_private(sm, d, at);
+    if (d && d->kind == DEF_FIELD && at.lo)
+        guard_json_text(sm, d->parent, at);
     if (d && d->deprecated && at.lo != d->span.lo)
         report_deprecated(sm, d, at);
     if (!sm->p->want_refs || !d || !at.lo)

@@ -129,6 +129,7 @@ static void check_program(Sema *sm)
     each_module(sm, resolve_signatures);
     resolve_impl_signatures(sm);
     check_cycles(sm);
+    check_json_forms(sm);
     check_conformance(sm);
     check_keys(sm);
     FlowPass *flow = flow_begin(sm->p);

@@ -45,6 +45,27 @@ typedef enum Effect {
     EFF_IMPURE = EFF_READS | EFF_WRITES | EFF_HOST | EFF_EMITS
 } Effect;
 
+/* The styles of `@json(case = "…")`. */
+typedef enum NameStyle {
+    STYLE_UNCHANGED,
+    STYLE_CAMEL,
+    STYLE_PASCAL,
+    STYLE_KEBAB,
+    STYLE_SNAKE,
+    STYLE_SCREAMING_SNAKE,
+    STYLE_LOWER,
+    STYLE_UPPER
+} NameStyle;
+
+/* The options of `@json` on a gene or enumeration, including inherited ones. See HJsonForm. */
+typedef struct JsonForm {
+    bool open, omit_none, untagged;
+    const char *tag;       /* or NULL */
+    NameStyle style;       /* of the fields of a gene, or of the variants of an enumeration */
+    NameStyle field_style; /* of the named fields of an enumeration's payloads */
+    bool has_rest;         /* the type has a rest map, whose keys are constrained */
+} JsonForm;
+
 typedef struct FieldInfo {
     Sym name;
     Type *type;
@@ -53,6 +74,8 @@ typedef struct FieldInfo {
     Def *def; /* DEF_FIELD */
     /* the enumeration declared inline, as in `has state is enum { … }`, or NULL */
     EnumInfo *inline_enum;
+    const char *json_name; /* the field's key in JSON, or NULL if that is `name` */
+    bool json_rest;        /* @json(rest) */
 } FieldInfo;
 
 typedef struct VariantInfo {
@@ -64,6 +87,7 @@ typedef struct VariantInfo {
     VariantDecl *decl; /* NULL for Some, None, Ok, Err */
     EnumInfo *owner;
     Def *def;
+    const char *json_name; /* the variant's name in JSON, or NULL if that is `name` */
 } VariantInfo;
 
 struct EnumInfo {
@@ -125,6 +149,7 @@ typedef struct TypeInfo {
     bool has_arith;  /* the gene declares its own arithmetic operator, so `lifts` does not apply */
     bool inherited;  /* true once processing of the `extends` clause has started */
     TypeExpr *alias; /* GENE_NAMED: the type as written */
+    JsonForm json;
 } TypeInfo;
 
 /* A function. Constraints, laws, constants and field defaults also have a FunInfo, whose decl is
@@ -304,6 +329,7 @@ struct Program {
     VEC(FunInfo *) bodies;
     VEC(Ref) refs; /* all name references; recorded only if `want_refs` is set */
     bool want_refs;
+    bool has_untagged;         /* some enumeration has @json(untagged) */
     const char *const *search; /* -I directories, then the standard library; NULL-terminated */
     void *checker;             /* private to sema/, for sema_check_expr */
     /* the DEF_VARIANTs of the built-in Option and Result types */
@@ -336,6 +362,12 @@ TypeInfo *sema_info(const Type *t);
 Def *sema_method(const Type *t, Sym name);
 /* Whether `t` implements the trait. */
 bool sema_implements(const Type *t, const Def *trait);
+
+/* Whether `d` is the prelude's type `Json`. */
+bool sema_is_json(const Def *d);
+/* Return the name that a field or a variant has in JSON. */
+const char *sema_json_key(const FieldInfo *f);
+const char *sema_json_variant(const VariantInfo *v);
 
 /* Returns the field called `name`, or NULL if there is none or it has no type. */
 const FieldInfo *find_field_info(const TypeInfo *t, Sym name);

@@ -38,6 +38,24 @@ Type *sema_type_named(Program *p, const char *name, uint32_t len);
    @crdt accepts. Both return NULL past the last one. */
 const char *sema_attribute(uint32_t i);
 const char *sema_crdt_strategy(uint32_t i);
+
+/* The declarations that `@json` applies to, as the bits of a set. */
+typedef enum JsonTarget {
+    JSON_ON_GENE = 1,
+    JSON_ON_ENUM = 2,
+    JSON_ON_FIELD = 4,
+    JSON_ON_VARIANT = 8
+} JsonTarget;
+typedef struct JsonOption {
+    const char *name;
+    const char *example; /* a sample value, or NULL if the option takes no value */
+    unsigned targets;    /* JsonTarget bits */
+    const char *doc;
+} JsonOption;
+/* Return the i-th option of `@json`, or the i-th value of its option `case`; NULL after the last.
+ */
+const JsonOption *sema_json_option(uint32_t i);
+const char *sema_json_style(uint32_t i);
 /* Returns a phrase for messages that says what `need` requires of values, for example "are
    numbers". */
 const char *sema_need_text(uint32_t need);

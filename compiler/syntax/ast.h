@@ -83,6 +83,7 @@ typedef struct VariantDecl {
     SLICE(FieldDecl *) fields; /* C { x: T } */
     Expr *number;              /* A = 3; or NULL */
     Doc doc;                   /* from `///` comments; `//` comments are not documentation */
+    Attrs attrs;
     Span span;
 } VariantDecl;
 typedef struct EnumBody {

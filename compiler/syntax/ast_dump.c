@@ -112,6 +112,8 @@ static void path(Dump *d, const Path *p)
 
 static void dump_field(Dump *d, const char *head, const FieldDecl *f);
 
+static void attrs(Dump *d, const Attrs *list);
+
 static void dump_enum(Dump *d, const EnumBody *b)
 {
     line(d, "enum");
@@ -120,6 +122,7 @@ static void dump_enum(Dump *d, const EnumBody *b)
         d->depth++;
         line(d, "variant");
         name(d, v->name);
+        attrs(d, &v->attrs);
         for (uint32_t j = 0; j < v->tuple.len; j++)
             child_type(d, "", v->tuple.data[j]);
         d->depth++;

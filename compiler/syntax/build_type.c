@@ -187,6 +187,36 @@ void push_variant_field(Parser *p, const Token *name, TypeExpr *type, Span at)
     SCRATCH_PUSH(p, f);
 }
 
+/* Extends the declaration at `span` to the left, over its attributes. */
+static void cover_attrs(Parser *p, Span at, Span *span, Doc *doc)
+{
+    if (at.lo == at.hi)
+        return;
+    span->lo = at.lo;
+    if (!doc->text)
+        *doc = doc_before(p, at.lo);
+}
+
+void attach_variant_attrs(Parser *p, uint32_t attrs, uint32_t item, Span at)
+{
+    VariantDecl *v;
+    memcpy(&v, p->scratch.data + item, sizeof v);
+    p->scratch.len = item;
+    TAKE(p, attrs, v->attrs);
+    cover_attrs(p, at, &v->span, &v->doc);
+    SCRATCH_PUSH(p, v);
+}
+
+void attach_payload_attrs(Parser *p, uint32_t attrs, uint32_t item, Span at)
+{
+    FieldDecl *f;
+    memcpy(&f, p->scratch.data + item, sizeof f);
+    p->scratch.len = item;
+    TAKE(p, attrs, f->attrs);
+    cover_attrs(p, at, &f->span, &f->doc);
+    SCRATCH_PUSH(p, f);
+}
+
 /* ---- patterns --------------------------------------------------------------------------- */
 
 Pat *mk_pat(Parser *p, PatKind k, Span at)

@@ -727,7 +727,8 @@ type_args: /* has no error rule, because error recovery cannot skip to the `>` *
 
 variants:
     %empty                              { $$ = MARK; }
-  | variants variant msep                { $$ = $1; (void)$2; }
+  | variants attrs variant msep
+        { $$ = $1; attach_variant_attrs(p, $attrs, $variant, @attrs); }
   | variants DOC msep                    { $$ = $1; }
   | variants DOC_FIRST msep              { $$ = $1; }
   | variants sep                         { $$ = $1; }
@@ -753,7 +754,8 @@ opt_number:
 
 variant_fields:
     %empty                              { $$ = MARK; }
-  | variant_fields variant_field msep    { $$ = $1; (void)$2; }
+  | variant_fields attrs variant_field msep
+        { $$ = $1; attach_payload_attrs(p, $attrs, $variant_field, @attrs); }
   | variant_fields sep                   { $$ = $1; }
   | variant_fields error msep            { $$ = $1; }
   ;

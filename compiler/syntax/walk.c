@@ -429,6 +429,7 @@ void node_children(Node n, NodeFn *f, void *user)
         expr(v, n.param->value);
         break;
     case NODE_VARIANT:
+        attrs(v, &n.variant->attrs);
         EACH(n.variant->tuple, type);
         for (uint32_t i = 0; i < n.variant->fields.len; i++)
             field(v, n.variant->fields.data[i]);

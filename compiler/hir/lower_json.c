@@ -1,0 +1,190 @@
+/* The parts of `@json` that need instantiated types: the constraints of rest maps, and the check of
+   recursive untagged enumerations. */
+#include "hir/json_type.h"
+#include "hir/lower_impl.h"
+
+#include <string.h>
+
+/* ---- rest maps ------------------------------------------------------------------------------- */
+
+/* A rest map within a value, and keys that it must not have. */
+typedef struct RestMap {
+    HType *owner;
+    uint32_t case_; /* if the owner is a variant */
+    bool inlined;   /* the map is a field of the case's only payload, not of the case itself */
+    uint32_t field;
+    const char **keys;
+    uint32_t nkeys;
+} RestMap;
+
+static HExpr *rest_map(Fn *fn, const RestMap *m, Span at)
+{
+    HExpr *self = hx_local(fn, fn->f->locals.data[0], at);
+    if (m->owner->kind == HT_RECORD)
+        return hx_field(fn, self, m->field, at);
+    HExpr *payload = hx_payload(fn, self, m->case_, m->inlined ? 0 : m->field, at);
+    return m->inlined ? hx_field(fn, payload, m->field, at) : payload;
+}
+
+/* Builds a key of the type `t`, which is String or a named type over it. The key is only compared,
+   so it need not satisfy the constraints of `t`. */
+static HExpr *key_of(Fn *fn, HType *t, const char *text, Span at)
+{
+    if (t->kind == HT_STRING)
+        return hx_str(fn, text, (uint32_t)strlen(text), at);
+    HExpr *inner = key_of(fn, t->fields.data[0].type, text, at);
+    return hx_make(fn, t, &inner, 1, at);
+}
+
+static void return_if(Fn *fn, HExpr *cond, bool result, Span at)
+{
+    Scope outer = fn_enter(fn, &fn_if(fn, cond, at)->if_.then);
+    fn_return(fn, hx_bool(fn, result, at), at);
+    fn_leave(fn, outer);
+}
+
+static void run_rest(Lower *lw, Job *job)
+{
+    const RestMap *m = job->data;
+    Span at = job->fn->span;
+    Fn fn;
+    fn_open(&fn, lw, job->fn, NULL, job->subst);
+    if (m->owner->kind == HT_VARIANT) {
+        HExpr *self = hx_local(&fn, job->fn->locals.data[0], at);
+        return_if(&fn, hx_not(&fn, hx_is(&fn, self, m->case_, at), at), true, at);
+    }
+    for (uint32_t i = 0; i < m->nkeys; i++) {
+        HExpr *map = rest_map(&fn, m, at);
+        HExpr *index = hx_prim2(&fn, HP_MAP_FIND, hir_type(lw->hp, HT_I64), map,
+                                key_of(&fn, map->type->key, m->keys[i], at), at);
+        return_if(&fn, hx_binary(&fn, HB_GE, index, hx_i64(&fn, 0, at), at), false, at);
+    }
+    fn_return(&fn, hx_bool(&fn, true, at), at);
+    fn_close(&fn);
+}
+
+static HFunc *rest_fun(Lower *lw, const char *name, RestMap m, Span at)
+{
+    HFunc *f = hir_func(lw->hp, HF_CONSTRAINT, name, m.owner->module);
+    f->owner = m.owner;
+    f->result = hir_type(lw->hp, HT_BOOL);
+    f->span = at;
+    hir_local(lw->hp, f, HL_PARAM, "this", m.owner, at);
+    f->nparams = 1;
+    RestMap *kept = ARENA_NEW(lw->a, RestMap);
+    *kept = m;
+    lower_job(lw, f, NULL, (Subst){0}, run_rest, kept);
+    return f;
+}
+
+static const char *lacks_key_text(Lower *lw, const FieldInfo *f, const char *key)
+{
+    Out o = {0};
+    out_printf(&o, "not %s.contains_key(", f->name->text);
+    out_json_string(&o, key, strlen(key));
+    out_char(&o, ')');
+    const char *text = arena_strndup(lw->a, o.data, o.len);
+    out_free(&o);
+    return text;
+}
+
+static HConstraint rest_constraint(Lower *lw, RestMap m, const FieldInfo *f)
+{
+    Span at = f->def->span;
+    const char *name = arena_printf(lw->a, "%s.json_rest%u", m.owner->name, m.case_);
+    HConstraint c = {.name = f->name->text,
+                     .doc = "An undeclared key must differ from the declared keys.",
+                     .holds = rest_fun(lw, name, m, at),
+                     .span = at};
+    c.conjuncts.data = ARENA_ARRAY(lw->a, HConjunct, m.nkeys);
+    c.conjuncts.len = m.nkeys;
+    for (uint32_t i = 0; i < m.nkeys; i++) {
+        RestMap one = m;
+        one.keys += i;
+        one.nkeys = 1;
+        c.conjuncts.data[i] =
+            (HConjunct){.text = lacks_key_text(lw, f, m.keys[i]),
+                        .path = m.inlined ? arena_printf(lw->a, "0.%s", c.name) : c.name,
+                        .holds = rest_fun(lw, arena_printf(lw->a, "%s.%u", name, i + 1), one, at),
+                        .span = at};
+    }
+    return c;
+}
+
+/* Adds the constraint of the rest map among `fields`, if there is one. An inlined gene already
+   keeps its own keys out of the map. */
+static void add_rest(Lower *lw, Constraints *all, RestMap m, const FieldInfo *fields, uint32_t n)
+{
+    while (m.field < n && !fields[m.field].json_rest)
+        m.field++;
+    if (m.field == n)
+        return;
+    m.keys = ARENA_ARRAY(lw->a, const char *, n);
+    if (m.owner->json.tag)
+        m.keys[m.nkeys++] = m.owner->json.tag;
+    for (uint32_t i = 0; i < n && !m.inlined; i++)
+        if (i != m.field)
+            m.keys[m.nkeys++] = sema_json_key(&fields[i]);
+    if (m.nkeys)
+        vec_push(lw->a, all, rest_constraint(lw, m, &fields[m.field]));
+}
+
+void lower_rest_constraints(Lower *lw, Constraints *all, HType *t, Type *closed)
+{
+    const EnumInfo *e = sema_enum(lw->p, closed);
+    const TypeInfo *info = sema_info(closed);
+    if (!e)
+        add_rest(lw, all, (RestMap){.owner = t}, info->fields.data, info->fields.len);
+    for (uint32_t i = 0; e && i < e->variants.len; i++) {
+        const VariantInfo *v = &e->variants.data[i];
+        RestMap m = {
+            .owner = t, .case_ = i, .inlined = t->json.tag && v->is_tuple && v->fields.len};
+        const TypeInfo *gene = m.inlined ? sema_info(v->fields.data[0].type) : NULL;
+        if (gene)
+            add_rest(lw, all, m, gene->fields.data, gene->fields.len);
+        else
+            add_rest(lw, all, m, v->fields.data, v->fields.len);
+    }
+}
+
+/* ---- untagged enumerations ------------------------------------------------------------------- */
+
+static bool case_contains(Lower *lw, const HCase *c, const HType *t)
+{
+    for (uint32_t i = 0; i < c->fields.len; i++)
+        if (has_part(lw, c->fields.data[i].type, t))
+            return true;
+    return false;
+}
+
+/* Returns another case of `t` that can have the same JSON type as `c`, or NULL. */
+static const HCase *rival(const HType *t, const HCase *c)
+{
+    for (const HCase *other = t->cases.data; other < t->cases.data + t->cases.len; other++)
+        if (other != c && (json_case_kinds(other) & json_case_kinds(c)))
+            return other;
+    return NULL;
+}
+
+static void check_untagged(Lower *lw, const HType *t)
+{
+    DiagBag *b = lw->s->diags;
+    for (const HCase *c = t->cases.data; c < t->cases.data + t->cases.len; c++) {
+        const HCase *other = rival(t, c);
+        if (!other || !case_contains(lw, c, t))
+            continue;
+        Diag *d = diag_add(b, DIAG_JSON_RECURSIVE, t->span, hir_type_spelled(lw->a, t), c->name,
+                           other->name);
+        diag_note(b, d, "trying both at every level of nesting could take exponential time");
+        diag_note(b, d,
+                  "tell them apart with `@json(tag = \"…\")`, or merge them into one variant");
+        return;
+    }
+}
+
+void lower_check_untagged(Lower *lw)
+{
+    for (uint32_t i = 0; i < lw->hp->types.len; i++)
+        if (lw->hp->types.data[i]->json.untagged)
+            check_untagged(lw, lw->hp->types.data[i]);
+}
