@@ -103,7 +103,7 @@ compiler/syntax/parser.h: compiler/syntax/parser.c
 # --- data: the library and the specifications are installed and shipped as they are
 EXTRA_DIST += compiler/driver/libdolc.map compiler/driver/link_library.sh LICENSE LICENSE-MIT LICENSE-APACHE \
     README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md .clang-format \
-    .pre-commit-hooks.yaml .github/actions
+    .pre-commit-hooks.yaml .github
 
 install-data-local:
 	cd $(srcdir) && find stdlib specs -name '*.dol' -o -name '*.h' -o -name dol.toml | \

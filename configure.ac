@@ -92,6 +92,7 @@ AS_IF([test "$have_binaryen" = yes],
 AM_CONDITIONAL([BINARYEN], [test "$have_binaryen" = yes])
 
 DOLC_CHECK_LLVM
+DOLC_CHECK_PLAYGROUND
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
 DOLC_CHECK_CONSENSUS([1.85])
@@ -120,6 +121,7 @@ AC_MSG_NOTICE([
     checked build       $enable_debug
     WASM target         $have_binaryen$why_no_wasm
     native target       $have_llvm$why_no_llvm
+    make playground     $have_playground$why_no_playground
     consensus engine    $have_consensus$why_no_consensus
     enr node            $have_node$why_no_node
     NATS as a bus       $have_nats$why_no_nats

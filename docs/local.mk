@@ -31,5 +31,5 @@ enr-demo.gen/generated.a: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*.dol $(t
 	    $(CC) $(AM_CFLAGS) $(CFLAGS) -Ienr-demo.gen -I$(top_srcdir)/runtime \
 	    -c $$file -o $${file%.c}.o || exit 1; done
 	$(AM_V_AR)$(AR) cr $@ `find enr-demo.gen -name '*.o'`
-clean-local:
+clean-local: clean-playground
 	rm -rf enr-demo.gen enr.gen

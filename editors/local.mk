@@ -1,1 +1,2 @@
 EXTRA_DIST += editors/nvim editors/tree-sitter-dol editors/vscode
+include editors/playground/local.mk

@@ -244,3 +244,17 @@ AS_IF([test "$with_spirits$have_spirits" = yesno],
       [AC_MSG_ERROR(['enr spirit' can't be built$why_no_spirits])])
 AM_CONDITIONAL([SPIRITS], [test "$have_spirits" = yes])
 ])
+
+# DOLC_CHECK_PLAYGROUND: sets have_playground and why_no_playground. The playground needs a clang
+# that can link programs for wasm32-wasi, including the 128-bit arithmetic of compiler-rt.
+AC_DEFUN([DOLC_CHECK_PLAYGROUND], [
+AC_MSG_CHECKING([whether $CLANG can link for wasm32-wasi])
+echo 'int main(void) { return 0; }' >conftest.c
+AS_IF([$CLANG --target=wasm32-wasi conftest.c -o conftest.wasm >&AS_MESSAGE_LOG_FD 2>&1],
+      [have_playground=yes why_no_playground=],
+      [have_playground=no
+       why_no_playground=" (install clang, lld, wasi-libc and libclang-rt-14-dev-wasm32)"])
+rm -f conftest.c conftest.wasm
+AC_MSG_RESULT([$have_playground])
+AC_SUBST([why_no_playground])
+])

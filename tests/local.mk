@@ -22,12 +22,15 @@ EXTRA_PROGRAMS += $(test_helpers)
 
 test-programs: $(test_programs)
 
-check-local: $(test_programs)
+# Compiling the playground takes a minute, so only LONG and SLOW runs test it.
+tested_playground = $(if $(why_no_playground),,playground/index.html)
+
+check-local: $(test_programs) $(if $(LONG),$(tested_playground))
 	@$(run_tests) $(if $(TESTS),$(TESTS),. $(check_PROGRAMS))
 
 # This takes between some minutes and an hour. It runs all tests, then valgrind, then the steps of
 # .ci/run and of a release.
-check-all: $(test_programs)
+check-all: $(test_programs) $(tested_playground)
 	@$(SHELL) $(top_srcdir)/tests/harness/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory

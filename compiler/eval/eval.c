@@ -9,7 +9,12 @@
 
 /* Limits on the evaluator's recursion depth. One level uses about 200 bytes of C stack, or ten
    times that with sanitizers. NESTING_LIMIT applies on the large stack of util/stack.h. */
-enum { NESTING_LIMIT = 60000, NESTING_ON_SMALL_STACK = 2000 };
+enum { NESTING_LIMIT = 60000 };
+#ifdef __wasi__ /* a browser's worker has a small stack, and a phone has little memory */
+enum { NESTING_ON_SMALL_STACK = 1000, DEFAULT_MEMORY = 128 << 20 };
+#else
+enum { NESTING_ON_SMALL_STACK = 2000, DEFAULT_MEMORY = 1 << 30 };
+#endif
 
 /* ---- catching traps ---- */
 
@@ -23,15 +28,9 @@ typedef struct Protected {
 static void protected_body(void *data)
 {
     Protected *p = data;
-    jmp_buf escape;
-    p->ev->escape = &escape;
     p->ev->nesting_limit = stack_is_large() ? NESTING_LIMIT : NESTING_ON_SMALL_STACK;
     p->ev->walker.limit = p->ev->nesting_limit;
-    if (setjmp(escape) == 0) {
-        p->fn(p->ev, p->arg);
-        p->good = true;
-    }
-    p->ev->escape = NULL;
+    p->good = ev_try(p->ev, p->fn, p->arg);
 }
 
 static void forget_call(Eval *ev)
@@ -74,23 +73,16 @@ bool ev_protect(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
 bool ev_attempt(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg)
 {
     const struct {
-        jmp_buf *escape;
         uint32_t nesting, calls, depth, texts_open;
         const Frame *frame;
         const LawFrame *law_frames;
         Span span;
-    } before = {ev->escape,     ev->nesting, ev->calls,      ev->walker.depth,
-                ev->texts_open, ev->frame,   ev->law_frames, ev->span};
+    } before = {ev->nesting, ev->calls,      ev->walker.depth, ev->texts_open,
+                ev->frame,   ev->law_frames, ev->span};
     uint8_t flags[HFLAG_COUNT];
     memcpy(flags, ev->flags, sizeof flags);
     StackMark mark = ev_mark(ev);
-    jmp_buf escape;
-    ev->escape = &escape;
-    bool trapped = setjmp(escape) != 0;
-    if (!trapped)
-        fn(ev, arg);
-    ev->escape = before.escape;
-    if (!trapped)
+    if (ev_try(ev, fn, arg))
         return true;
     if (ev->trap.kind == HTRAP_STEPS || ev->trap.kind == HTRAP_MEMORY)
         ev_trap_throw(ev); /* rethrow: once steps or memory are exhausted, nothing else can run */
@@ -150,7 +142,7 @@ Eval *eval_new(HProgram *p, const EvalOptions *o)
     if (!ev->options.depth)
         ev->options.depth = limits->eval_depth;
     if (!ev->options.memory)
-        ev->options.memory = (size_t)1 << 30;
+        ev->options.memory = DEFAULT_MEMORY;
     if (!ev->options.steps)
         ev->options.steps = limits->eval_steps;
     ev->step_limit = ev->options.steps;

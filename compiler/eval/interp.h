@@ -128,6 +128,9 @@ void ev_trap_begin(Eval *ev, HTrap kind, Span at);
  * `text` must stay valid for as long as the trap is used. */
 void ev_trap_text(Eval *ev, const char *text);
 void ev_trap_value(Eval *ev, const HType *t, const Word *v);
+/* Calls fn(ev, arg). Returns false if ev_trap_throw ended the call. */
+bool ev_try(Eval *ev, void (*fn)(Eval *ev, void *arg), void *arg);
+/* Ends the innermost ev_try. */
 _Noreturn void ev_trap_throw(Eval *ev);
 
 /* Returns a new arena for use as a heap. Its size is limited to EvalOptions.memory minus `taken`,

@@ -5,7 +5,7 @@ libdolc_sources += \
     compiler/eval/check.c \
     compiler/eval/const_pass.c \
     compiler/eval/constants.c compiler/eval/constants.h \
-    compiler/eval/domain.c compiler/eval/eval.c compiler/eval/eval.h \
+    compiler/eval/domain.c compiler/eval/escape.c compiler/eval/eval.c compiler/eval/eval.h \
     compiler/eval/fast.c compiler/eval/fast.h \
     compiler/eval/interp.c compiler/eval/interp.h compiler/eval/reuse.c \
     compiler/eval/json.h compiler/eval/json_place.c compiler/eval/json_read.c \

@@ -70,11 +70,6 @@ void ev_trap_value(Eval *ev, const HType *t, const Word *v)
     vec_push(ev->tables, &ev->trap.values, value_text(ev, t, v));
 }
 
-_Noreturn void ev_trap_throw(Eval *ev)
-{
-    longjmp(*ev->escape, 1);
-}
-
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at)
 {
     ev_trap_begin(ev, kind, at);

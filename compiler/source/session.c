@@ -5,10 +5,16 @@
 #include <errno.h>
 #include <string.h>
 
+#ifdef __wasi__ /* a browser's worker has a small stack */
+enum { DEFAULT_NESTING = 400 };
+#else
+enum { DEFAULT_NESTING = 5000 };
+#endif
+
 static Limits limits_default(void)
 {
     Limits l = {
-        .nesting = 5000,
+        .nesting = DEFAULT_NESTING,
         .errors = 10000,
         .eval_steps = 100000000,
         .eval_depth = 1000,

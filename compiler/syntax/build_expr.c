@@ -15,9 +15,12 @@ Name mk_name(const Token *t)
    kind in place, the node gets enough room for that kind too. */
 static size_t expr_size(ExprKind k)
 {
-    enum { OTHER = offsetof(Expr, call) + sizeof(((Expr *)NULL)->call) };
-    _Static_assert(OTHER >= offsetof(Expr, name) + sizeof(((Expr *)NULL)->name), "a name fits");
-    _Static_assert(OTHER >= offsetof(Expr, binary) + sizeof(((Expr *)NULL)->binary), "so it does");
+    union Converted {
+        char call[sizeof(((Expr *)NULL)->call)];
+        char name[sizeof(((Expr *)NULL)->name)];
+        char binary[sizeof(((Expr *)NULL)->binary)];
+    };
+    enum { OTHER = offsetof(Expr, call) + sizeof(union Converted) };
     static const uint8_t sizes[EX_COUNT] = {
 #define EXPR(kind, member) offsetof(Expr, member) + sizeof(((Expr *)NULL)->member),
 #include "syntax/ast.def"

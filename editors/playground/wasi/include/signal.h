@@ -1,0 +1,2 @@
+/* WASI has no signals. */
+#define signal(number, handler) ((void)0)

@@ -1,0 +1,50 @@
+/* Replaces the parts of dolc that need threads, processes or mmap. */
+#include "driver/linker.h"
+#include "driver/mutate_tests.h"
+#include "util/pages.h"
+#include "util/process.h"
+#include "util/stack.h"
+
+#include <stdlib.h>
+
+bool stack_is_large(void)
+{
+    return false;
+}
+
+void on_large_stack(void (*run)(void *user), void *user)
+{
+    run(user);
+}
+
+void *pages_map(size_t *size)
+{
+    return calloc(1, *size);
+}
+
+void pages_unmap(void *p, size_t size)
+{
+    free(p);
+}
+
+ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idle_timeout_ms)
+{
+    return PROCESS_MISSING;
+}
+
+bool link_shared(const char *object, const char *library, bool *missing)
+{
+    *missing = true;
+    return false;
+}
+
+bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options)
+{
+    driver_error(d, "--mutate is not available in the playground");
+    return false;
+}
+
+int cmd_LSP(Driver *d)
+{
+    return driver_error(d, "the language server is not available in the playground");
+}
