@@ -27,6 +27,7 @@ test_helpers =
 include runtime/util/local.mk
 include compiler/source/local.mk
 include compiler/syntax/local.mk
+include compiler/regex/local.mk
 include compiler/sema/local.mk
 include compiler/hir/local.mk
 include compiler/fmt/local.mk

@@ -4,6 +4,7 @@
 #include "eval/interp.h"
 #include "eval/json.h"
 #include "hir/json_type.h"
+#include "regex/regex.h"
 
 #include <math.h>
 
@@ -320,6 +321,13 @@ static void to_string(PrimCall *c)
     ev_text_end(c->ev);
 }
 
+static void matches(PrimCall *c)
+{
+    const Str *s = text(c, 0);
+    work(c, s->len);
+    *c->dst = regex_matches(c->e->prim.args.data[1]->str.regex, s->text, (size_t)s->len);
+}
+
 static void measure(PrimCall *c)
 {
     const Str *a = text(c, 0), *b = c->e->prim.args.len > 1 ? text(c, 1) : NULL;
@@ -346,6 +354,7 @@ void ev_prim_text(PrimCall *c)
     case HP_CHAR_CLASS: *c->dst = in_class((uint32_t)*c->args[0], *c->args[1]); return;
     case HP_CHAR_CODE: *c->dst = *c->args[0]; return;
     case HP_STR_CONCAT: concat(c); return;
+    case HP_MATCHES: matches(c); return;
     case HP_STR_SLICE: slice(c); return;
     case HP_STR_SPLIT: split(c); return;
     case HP_STR_TRIM: trim(c); return;

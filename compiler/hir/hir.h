@@ -219,6 +219,7 @@ struct HExpr {
         struct {
             const char *text;
             uint32_t len;
+            const struct Regex *regex; /* set if, and only if, this is the pattern of MATCHES */
         } str;
         HLocal *local;
         HConst *global;

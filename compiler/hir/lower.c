@@ -36,6 +36,11 @@ static uint32_t skip_comment(const char *s, uint32_t i, uint32_t n)
     return i;
 }
 
+static bool is_name_byte(char c)
+{
+    return c == '_' || (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
+}
+
 /* Returns the index after the string or character literal at s[i], or i if there is none. */
 static uint32_t skip_literal(const char *s, uint32_t i, uint32_t n)
 {
@@ -43,12 +48,13 @@ static uint32_t skip_literal(const char *s, uint32_t i, uint32_t n)
     uint32_t quotes = 1;
     if (quote != '"' && quote != '\'')
         return i;
-    if (i + 2 < n && quote == '"' && s[i + 1] == '"' && s[i + 2] == '"')
+    bool raw = quote == '"' && i > 0 && s[i - 1] == 'r' && (i == 1 || !is_name_byte(s[i - 2]));
+    if (!raw && i + 2 < n && quote == '"' && s[i + 1] == '"' && s[i + 2] == '"')
         quotes = 3;
     uint32_t end = i + quotes, closed = 0;
     while (end < n && closed < quotes) {
         closed = s[end] == quote ? closed + 1 : 0;
-        end += s[end] == '\\' ? 2 : 1;
+        end += s[end] == '\\' && !raw ? 2 : 1;
     }
     return end < n ? end : n;
 }

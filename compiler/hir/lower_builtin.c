@@ -326,10 +326,20 @@ static HExpr *parse(Fn *fn, Expr *e)
     return hx_select(fn, good, read, hx_none(fn, option, e->span), e->span);
 }
 
+static HExpr *matches(Fn *fn, Expr *e)
+{
+    const CallTarget *t = e->call.target;
+    HExpr *pattern = hx_str(fn, t->pattern->text, t->pattern->len, e->call.args.data[0]->span);
+    pattern->str.regex = t->regex;
+    return hx_prim2(fn, HP_MATCHES, hir_type(fn->hp, HT_BOOL), lw_value(fn, e->call.receiver),
+                    pattern, e->span);
+}
+
 static HExpr *special(Fn *fn, Expr *e, Builtin b)
 {
     switch ((int)b) {
     case BI_STR_PARSE: return parse(fn, e);
+    case BI_STR_MATCHES: return matches(fn, e);
     case BI_TO_STRING: return lw_text(fn, lw_value(fn, e->call.receiver), e->span);
     case BI_TRAP: return lw_trap(fn, e);
     case BI_ASSERT: return lw_assert(fn, e);

@@ -4,6 +4,7 @@
    pass also removes constraint checks that cannot fail. */
 #include "hir/passes.h"
 #include "hir/walk.h"
+#include "regex/regex.h"
 
 #include <string.h>
 
@@ -262,6 +263,14 @@ static HExpr *fold_is_case(HProgram *p, HExpr *e)
     return known ? truth(p, v->make.case_ == e->is.case_, e->span) : e;
 }
 
+static HExpr *fold_matches(HProgram *p, HExpr *e)
+{
+    const HExpr *text = e->prim.args.data[0], *pattern = e->prim.args.data[1];
+    if (text->kind != HX_STRING)
+        return e;
+    return truth(p, regex_matches(pattern->str.regex, text->str.text, text->str.len), e->span);
+}
+
 static void fold_expr(void *user, HExpr **slot)
 {
     HProgram *p = user;
@@ -274,6 +283,7 @@ static void fold_expr(void *user, HExpr **slot)
     case HX_UNARY: *slot = fold_unary(p, e); break;
     case HX_CONVERT: *slot = fold_convert(p, e); break;
     case HX_IS_CASE: *slot = fold_is_case(p, e); break;
+    case HX_PRIM: *slot = e->prim.op == HP_MATCHES ? fold_matches(p, e) : e; break;
     case HX_SELECT:
         if (is_const(e->select.cond))
             *slot = e->select.cond->bits ? e->select.then : e->select.else_;

@@ -2,6 +2,8 @@
    type errors that the syntax permits. */
 #include "hir/read.h"
 
+#include "regex/regex.h"
+
 #include "util/num.h"
 #include "util/utf8.h"
 
@@ -187,6 +189,15 @@ static HExpr *host(Reader *r, Span at)
     return e;
 }
 
+static void compile_pattern(Reader *r, HExpr *pattern)
+{
+    RegexError error = {.cause = "it must be a string literal"};
+    if (pattern->kind == HX_STRING)
+        pattern->str.regex = regex_compile(r->arena, pattern->str.text, pattern->str.len, &error);
+    if (pattern->kind != HX_STRING || !pattern->str.regex)
+        read_fail(r, pattern->span, "matches: cannot compile the pattern: %s", error.cause);
+}
+
 static HExpr *prim(Reader *r, HPrim op, Span at)
 {
     HType *given = NULL;
@@ -206,6 +217,8 @@ static HExpr *prim(Reader *r, HPrim op, Span at)
         read_fail(r, at, "%s: %s", hir_prim(op)->name, why ? why : "wrong operands");
         return nothing(r);
     }
+    if (op == HP_MATCHES)
+        compile_pattern(r, args.data[1]);
     HExpr *e = node(r, HX_PRIM, t, read_since(r, at));
     e->prim.op = op;
     SLICE_OF(&e->prim.args, args);

@@ -272,6 +272,9 @@ static void prim(Verify *v, const HExpr *e)
         gives(v, e, t);
     if (t && hir_prim(e->prim.op)->mutates)
         verify_writable(v, e->prim.args.data[0], e);
+    const HExpr *pattern = t && e->prim.op == HP_MATCHES ? e->prim.args.data[1] : NULL;
+    if (pattern && (pattern->kind != HX_STRING || !pattern->str.regex))
+        FAIL(v, e, "its pattern is not a compiled string literal");
 }
 
 static void closure(Verify *v, const HExpr *e)

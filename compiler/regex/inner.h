@@ -24,7 +24,7 @@ struct RxNode {
     RxKind kind;
     VEC(RxNode *) parts;
     uint32_t min, max;
-    CharSet chars;                           /* normalized */
+    CharSet chars;                          /* normalized */
     uint8_t classes[REGEX_MAX_CLASSES / 8]; /* `chars` as a bit set; filled by rx_alphabet */
 };
 

@@ -183,6 +183,8 @@ typedef struct Sema {
     Module *prelude;
     VEC(Need) key_checks; /* Map and Set types whose key types still have to be validated */
     VEC(GenericUse) uses;
+    VEC(const Expr *) regex_calls; /* calls of `matches` whose patterns are still to be compiled */
+    Map regexes;                   /* private to regexes.c */
     VEC(Complaint) complaints;
     VEC(struct Impl *) impls;
     Map undeclared_by_name; /* maps file and name to an Undeclared */
@@ -315,6 +317,7 @@ void check_conformance(Sema *sm);
 void check_cycles(Sema *sm);
 void check_growth(Sema *sm); /* called after all bodies are checked */
 void check_const_cycles(Sema *sm);
+void check_regexes(Sema *sm); /* called after check_const_cycles */
 void verify_generics(Sema *sm);
 /* Reports an error at `at` unless `t` satisfies `need`. If `t` is a type parameter, records the
    requirement on it instead. An unresolved type variable is not checked. */

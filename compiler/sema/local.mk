@@ -9,7 +9,7 @@ libdolc_sources += \
     compiler/sema/check_record.c compiler/sema/crdt.c compiler/sema/crdt.h compiler/sema/crdt_text.c \
     compiler/sema/check_stmt.c compiler/sema/cycles.c compiler/sema/decls.c compiler/sema/describe.c compiler/sema/describe.h \
     compiler/sema/evolves.c compiler/sema/generics.c compiler/sema/growth.c compiler/sema/infer.c \
-    compiler/sema/modules.c compiler/sema/operators.c compiler/sema/resolve.c \
+    compiler/sema/modules.c compiler/sema/operators.c compiler/sema/regexes.c compiler/sema/resolve.c \
     compiler/sema/scope.c compiler/sema/sema.c compiler/sema/sema.h \
     compiler/sema/sentences.c compiler/sema/signatures.c compiler/sema/traits.c \
     compiler/sema/tools.c compiler/sema/tools.h \

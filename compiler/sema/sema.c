@@ -142,6 +142,7 @@ static void check_program(Sema *sm)
     }
     check_keys(sm);
     check_const_cycles(sm);
+    check_regexes(sm);
     verify_generics(sm);
     check_growth(sm);
     settle_complaints(sm);
@@ -201,6 +202,7 @@ FunInfo *sema_check_expr(Program *p, Expr *e)
     pend(sm, &f->result);
     body_end(sm, &b);
     f->type = type_fun(sm->tt, NULL, 0, f->result, 0);
+    check_regexes(sm);
     verify_generics(sm);
     flow_check_expr(p, f);
     return diags_errors(sm->d) == errors ? f : NULL;

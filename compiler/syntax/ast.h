@@ -250,6 +250,9 @@ typedef struct CallTarget { /* sema: the callee of a call or an overloaded opera
     /* The type arguments of `def`, starting with those of its owning type. In generic code they may
        contain TY_PARAM. */
     SLICE(Type *) targs;
+    /* For `matches`: the text of the pattern, and its automaton (NULL after an error). */
+    Sym pattern;
+    const struct Regex *regex;
 } CallTarget;
 
 /* The value of a numeric literal as both a double and a float. Each is rounded directly from the
@@ -724,6 +727,9 @@ struct SourceUnit { /* the syntax tree of one source file */
 SourceUnit *parse_file(Session *s, SourceFile *f);
 /* Parses the text of `f` as a single expression (dolc eval -e). Returns NULL after an error. */
 Expr *parse_expression(Session *s, SourceFile *f);
+/* Returns the location of the source text that yields the bytes [lo, hi) of the value of the string
+   literal `e`. For a literal in triple quotes, returns the whole literal. */
+Span string_literal_part(const Session *s, const Expr *e, uint32_t lo, uint32_t hi);
 /* Prints the tree as indented text, for tests and `dolc dump --stage ast`. */
 void ast_dump(Out *o, const SourceUnit *u);
 const char *expr_kind_name(ExprKind k);

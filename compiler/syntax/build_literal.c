@@ -214,9 +214,10 @@ static uint32_t unindent(Parser *p, const Token *t, const char *s, const char *e
 static void string(Parser *p, Expr *e, const Token *t)
 {
     uint32_t quotes = t->flags & TF_TRIPLE ? 3 : 1;
-    const char *s = token_at(&p->tokens, t) + quotes;
+    uint32_t prefix = *token_at(&p->tokens, t) == 'r'; /* a raw string */
+    const char *s = token_at(&p->tokens, t) + prefix + quotes;
     e->string.text = s;
-    e->string.len = t->hi - t->lo - 2 * quotes;
+    e->string.len = t->hi - t->lo - prefix - 2 * quotes;
     if (!(t->flags & (TF_TRIPLE | TF_ESCAPES)))
         return;
     char *out = arena_alloc(p->arena, e->string.len + 1);
@@ -224,6 +225,30 @@ static void string(Parser *p, Expr *e, const Token *t)
     e->string.text = out;
     e->string.len =
         t->flags & TF_TRIPLE ? unindent(p, t, s, end, out) : unescape(p, t, s, end, out);
+}
+
+/* Returns the position in the string contents [s, end) that yields byte `offset` of the value. */
+static const char *source_of_byte(const char *s, const char *end, uint32_t offset)
+{
+    for (size_t done = 0, n; done < offset && s < end; done += n) {
+        char character[4];
+        const char *next = *s == '\\' && s + 1 < end ? escape(s + 1, end, character, &n) : NULL;
+        n = next ? n : 1;
+        s = next ? next : s + 1;
+    }
+    return s;
+}
+
+Span string_literal_part(const Session *session, const Expr *e, uint32_t lo, uint32_t hi)
+{
+    const SourceFile *f = sources_find(&session->sources, e->span.lo);
+    const char *s = f->text + (e->span.lo - f->base), *end = f->text + (e->span.hi - f->base);
+    if (*s == 'r')
+        return (Span){e->span.lo + 2 + lo, e->span.lo + 2 + hi};
+    if (*s != '"' || s[1] == '"')
+        return e->span;
+    return (Span){e->span.lo + (uint32_t)(source_of_byte(s + 1, end, lo) - s),
+                  e->span.lo + (uint32_t)(source_of_byte(s + 1, end, hi) - s)};
 }
 
 static void character(Parser *p, Expr *e, const Token *t)

@@ -382,6 +382,19 @@ static void string(Lexer *lx, const char *start)
         t->flags |= TF_ESCAPES;
 }
 
+/* Lexes r"…", in which a backslash is an ordinary character. */
+static void raw_string(Lexer *lx, const char *start)
+{
+    const char *end = end_of_line(lx, lx->cursor);
+    const char *quote = memchr(lx->cursor, '"', (size_t)(end - lx->cursor));
+    lx->cursor = quote ? quote + 1 : end;
+    if (!quote) {
+        Diag *d = diag_add(lx->s->diags, DIAG_OPEN_STRING, span_of(lx, start, start + 2), "\"");
+        diag_note(lx->s->diags, d, "a raw string has one line, and cannot contain a quote");
+    }
+    emit(lx, quote ? T_STRING : T_BAD, start);
+}
+
 const char *double_quoted(Arena *a, const char *contents, size_t len)
 {
     char *text = arena_alloc(a, 2 * len + 3), *to = text;
@@ -608,6 +621,7 @@ next:
 
     "\"\"\""        { CALL(triple_string); }
     "\""            { CALL(string); }
+    "r\""           { CALL(raw_string); }
     "'" scalar "'"  { TOK(T_CHAR); }
     "'" escape "'"  {
         lx->cursor = (const char *)p;

@@ -851,6 +851,8 @@ DOL_API dol_String dol_string_concat(dol_Context *ctx, dol_String a, dol_String 
 DOL_API int64_t dol_string_find(dol_String s, dol_String part);
 DOL_API bool dol_string_starts(dol_String s, dol_String part);
 DOL_API bool dol_string_ends(dol_String s, dol_String part);
+/* `automaton` is the table that dolc has generated for a regular expression. */
+DOL_API bool dol_string_matches(dol_String s, const uint8_t *automaton);
 DOL_API dol_String dol_string_slice(dol_Context *ctx, dol_String s, uint64_t from, uint64_t to,
                                     const char *at);
 DOL_API dol_List_String dol_string_split(dol_Context *ctx, dol_String s, dol_String separator);

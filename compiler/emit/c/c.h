@@ -147,8 +147,9 @@ typedef struct CUnit {
     bool *private_;
     VEC(HFunc *) todo; /* functions to be written; writing one may add more */
     VEC(COp) ops;
-    VEC(HFunc *) closures; /* closures for which the unit must define a dol_Code */
-    CText literals;        /* static arrays of constants */
+    VEC(HFunc *) closures;       /* closures for which the unit must define a dol_Code */
+    CText literals;              /* static arrays of constants */
+    VEC(const HExpr *) patterns; /* the regular expressions whose tables the unit must define */
     uint32_t next_literal;
 } CUnit;
 
@@ -393,6 +394,12 @@ uint32_t c_valid_fields(Cg *g, CUnit *u, CText *o, const HType *t);
 void c_declare_const(Cg *g, CUnit *u, CText *o, HConst *c);
 void c_define_const(Cg *g, CUnit *u, CText *o, HConst *c);
 bool c_const_in_header(const HConst *c);
+
+/* ---- automata.c ---- */
+/* Returns the name of the table for the pattern of a MATCHES, which c_emit_automata then defines.
+ */
+const char *c_automaton(Cg *g, CUnit *u, const HExpr *pattern);
+void c_emit_automata(Cg *g, CUnit *u, CText *o);
 
 /* ---- closures.c ---- */
 void c_emit_env(Cg *g, CUnit *u, CText *o, HFunc *f);

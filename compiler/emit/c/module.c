@@ -22,6 +22,7 @@ typedef enum Section {
     S_DECLARED,
     S_CODES,
     S_CONSTANTS,
+    S_AUTOMATA,
     S_OPS,
     S_BODIES,
     S_CONDITIONS,
@@ -41,6 +42,7 @@ static const char *const titles[S_COUNT] = {
     [S_DECLARED] = "Descriptors that are defined below",
     [S_CODES] = "Function values",
     [S_CONSTANTS] = "Constants",
+    [S_AUTOMATA] = "Regular expressions",
     [S_OPS] = "Operations on instances",
     [S_BODIES] = "Functions",
     [S_CONDITIONS] = "Conditions",
@@ -270,6 +272,7 @@ static void gather(Cg *g, CUnit *u, Parts *p)
     write_part(g, u, p, S_TABLES, c_emit_function_table);
     write_needed(g, u, p);
     write_part(g, u, p, S_HEAD, write_head);
+    write_part(g, u, p, S_AUTOMATA, c_emit_automata);
     write_part(g, u, p, S_PROTOTYPES, write_prototypes);
 }
 

@@ -221,6 +221,13 @@ static void parse(Fn *fn, const HExpr *e)
     c_code(fn->o, ")");
 }
 
+static void matches(Fn *fn, const HExpr *e)
+{
+    c_code(fn->o, "dol_string_matches(");
+    c_expr(fn, arg(e, 0), P_SELECT);
+    c_printf(fn->o, ", %s)", c_automaton(fn->g, fn->u, arg(e, 1)));
+}
+
 void c_prim(Fn *fn, const HExpr *e, int level)
 {
     HType *t = e->prim.args.len ? arg(e, 0)->type : NULL;
@@ -258,6 +265,7 @@ void c_prim(Fn *fn, const HExpr *e, int level)
     case HP_BIT_XOR: bits(fn, e, "^"); return;
     case HP_CHAR_CODE: c_expr(fn, arg(e, 0), P_POST); return;
     case HP_STR_LEN: length(fn, e); return;
+    case HP_MATCHES: matches(fn, e); return;
     case HP_STR_CHARS: chars(fn, e, COP_STR_CHARS); return;
     case HP_STR_BYTES: chars(fn, e, COP_STR_BYTES); return;
     case HP_STR_PARSE: parse(fn, e); return;

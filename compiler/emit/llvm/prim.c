@@ -2,6 +2,7 @@
 #include "emit/llvm/llvm.h"
 
 #include "emit/calls.h"
+#include "regex/regex.h"
 #include "hir/walk.h"
 
 static HExpr *arg(const HExpr *e, uint32_t i)
@@ -246,11 +247,22 @@ static LVal map_change(LFunc *f, HExpr *e, const char *name, LVal to)
 
 /* ---- dispatch ---- */
 
+static LVal matches(LFunc *f, HExpr *e)
+{
+    const Regex *r = arg(e, 1)->str.regex;
+    LVal text = ll_address(f, arg(e, 0), false);
+    LCall c = ll_call_plain(f, e->type, NULL);
+    ll_arg_value(&c, arg(e, 0)->type, text);
+    ll_arg(&c, "ptr", ll_string(f->g, (const char *)r->table, r->table_size));
+    return ll_call_runtime(&c, "dol_string_matches");
+}
+
 static LVal prim_scalar(LFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
     switch ((int)e->prim.op) { /* the cast silences -Wswitch; see also prim_memory */
     case HP_MUL_DIV: return plain_call(f, e, "dol_mul_div", CALL_CONTEXT | CALL_PLACE, NULL);
+    case HP_MATCHES: return matches(f, e);
     case HP_STR_LEN:
     case HP_LIST_LEN:
     case HP_MAP_LEN:

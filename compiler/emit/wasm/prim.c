@@ -2,6 +2,7 @@
 #include "emit/wasm/wasm.h"
 
 #include "emit/calls.h"
+#include "regex/regex.h"
 #include "hir/walk.h"
 
 #include <string.h>
@@ -349,6 +350,16 @@ static WExpr chars(WFunc *f, HExpr *e, const char *name, WDest to)
 
 /* ---- dispatch: results that are numbers or unit, then results in memory ---- */
 
+static WExpr matches(WFunc *f, HExpr *e)
+{
+    WGen *g = f->g;
+    const Regex *r = arg(e, 1)->str.regex;
+    WExpr args[2];
+    args[0] = plain(f, arg(e, 0));
+    args[1] = wasm_i32(g, wasm_text(g, (const char *)r->table, r->table_size));
+    return g->b->Call(g->module, "dol_string_matches", args, 2, wasm_type(g, e->type));
+}
+
 static WExpr prim_number(WFunc *f, HExpr *e)
 {
     HType *t = arg(e, 0)->type;
@@ -371,6 +382,7 @@ static WExpr prim_number(WFunc *f, HExpr *e)
     case HP_SAT_SUB: return number_call(f, e, "sat_sub", 0);
     case HP_SAT_MUL: return number_call(f, e, "sat_mul", 0);
     case HP_MUL_DIV: return wasm_mul_div(f, e);
+    case HP_MATCHES: return matches(f, e);
     case HP_SHL: return number_call(f, e, "shl", CALL_CONTEXT | CALL_PLACE);
     case HP_SHR: return number_call(f, e, "shr", CALL_CONTEXT | CALL_PLACE);
     case HP_BIT_AND:
