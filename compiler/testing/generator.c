@@ -185,13 +185,32 @@ static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
     return s;
 }
 
+/* Returns a string of `count` characters in `bytes` bytes, where count <= bytes <= 4 * count. */
+static Sample *generate_characters(ValueGenerator *m, HType *t, uint32_t count, uint32_t bytes)
+{
+    static const char *const of_width[][2] = {{"a", "b"}, {"é", "ß"}, {"€", "語"}, {"😀", "𝔸"}};
+    Sample *s = sample_new(m->arena, t, 0);
+    Out o = {.arena = m->arena};
+    assert(count <= bytes && bytes <= 4 * count);
+    for (; count; count--) {
+        uint32_t left = bytes - (uint32_t)o.len, others = count - 1;
+        uint32_t least = left > 4 * others ? left - 4 * others : 1;
+        uint32_t most = left - others < 4 ? left - others : 4;
+        uint32_t width = least + random_below(&m->random, most - least + 1);
+        out_str(&o, of_width[width - 1][random_below(&m->random, 2)]);
+    }
+    s->text = o.len ? o.data : "";
+    s->len = bytes;
+    return s;
+}
+
 /* ---- solving the linear constraints ---- */
 
 typedef struct Solver {
     ValueGenerator *m;
     const Constraints *constraints;
     uint32_t n;      /* number of leaves */
-    Range *ranges;   /* n ranges for the leaves' values, then n for their lengths */
+    Range *ranges;   /* a range for each of the 3n variables (see LinearTerm) */
     uint64_t *cases; /* per leaf, a bit set of allowed cases; only the first 64 cases are used */
     const Constraint **strings;
     VEC(const Constraint *) inequalities;
@@ -319,12 +338,33 @@ static bool fix_number(Solver *s, uint32_t i)
     return narrow_around(s, i);
 }
 
+/* Fixes the number of characters of a string, and then its length. To expose code that confuses the
+   two, the string often has the most characters allowed, and characters of several bytes. */
+static bool fix_characters(Solver *s, uint32_t leaf)
+{
+    uint64_t *random = &s->m->random;
+    Range *bytes = &s->ranges[s->n + leaf], *count = &s->ranges[2 * s->n + leaf];
+    if (count->lo == 0 && random_below(random, 2)) { /* leave room for previously seen strings */
+        bytes->hi = fmin(bytes->hi, count->hi);
+        return narrow_around(s, s->n + leaf);
+    }
+    if (count->hi > MAX_ITEMS || random_below(random, 4))
+        count->hi = pick_length(s->m, s->constraints->leaves.data[leaf], *count, s->m->size);
+    count->lo = count->hi;
+    if (!narrow_around(s, 2 * s->n + leaf))
+        return false;
+    if (random_below(random, 2))
+        bytes->lo += random_below(random, (uint32_t)(bytes->hi - bytes->lo) + 1);
+    bytes->hi = bytes->lo;
+    return narrow_around(s, s->n + leaf);
+}
+
 /* Initialises the ranges and propagates the constraints. Returns false on a conflict. */
 static bool begin(Solver *s)
 {
     Arena *a = s->m->arena;
     s->n = s->constraints->leaves.len;
-    s->ranges = ARENA_ARRAY(a, Range, 2 * s->n);
+    s->ranges = ARENA_ARRAY(a, Range, 3 * s->n);
     s->cases = ARENA_ARRAY(a, uint64_t, s->n);
     s->strings = ARENA_ARRAY(a, const Constraint *, s->n);
     for (uint32_t i = 0; i < s->n; i++) {
@@ -332,6 +372,7 @@ static bool begin(Solver *s)
         uint32_t cases = t->kind == HT_BOOL ? 2 : t->kind == HT_VARIANT ? t->cases.len : 64;
         s->ranges[i] = range_of(t);
         s->ranges[s->n + i] = (Range){0, t->kind == HT_STRING ? MAX_STRING_BYTES : MAX_ITEMS};
+        s->ranges[2 * s->n + i] = s->ranges[s->n + i];
         s->cases[i] = cases >= 64 ? UINT64_MAX : (UINT64_C(1) << cases) - 1;
     }
     return apply(s, s->constraints->all) && narrow_all(s);
@@ -360,11 +401,14 @@ static bool solve(Solver *s)
     Arena *a = s->m->arena;
     if (!begin(s))
         return false;
-    s->inequalities_of = arena_alloc(a, 2 * s->n * sizeof *s->inequalities_of);
+    s->inequalities_of = arena_alloc(a, 3 * s->n * sizeof *s->inequalities_of);
     for (uint32_t i = 0; i < s->inequalities.len; i++)
         for (uint32_t k = 0; k < s->inequalities.data[i]->terms.len; k++)
             vec_push(a, &s->inequalities_of[s->inequalities.data[i]->terms.data[k].of], i);
     uint32_t first = s->n ? random_below(&s->m->random, s->n) : 0;
+    for (uint32_t i = 0; i < s->n; i++)
+        if (s->constraints->uses.data[i].counts_characters && !fix_characters(s, i))
+            return false;
     for (uint32_t i = 0; i < s->n; i++)
         if (!fix_number(s, s->n + (first + i) % s->n))
             return false;
@@ -377,6 +421,7 @@ static bool solve(Solver *s)
 /* ---- building values ---- */
 
 static Sample *attempt(ValueGenerator *m, HType *t, uint32_t depth);
+static Sample *build(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf);
 
 static Sample *generate_items(ValueGenerator *m, HType *t, Range length, uint32_t depth)
 {
@@ -420,15 +465,33 @@ static Sample *generate_variant(ValueGenerator *m, HType *t, uint64_t allowed, u
     return s;
 }
 
+/* Returns an Option whose payload consists of leaves that the solver has fixed. */
+static Sample *generate_option(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf)
+{
+    uint32_t c = choose_case(m, t, s->cases[leaf], s->depth);
+    Sample *v = sample_new(m->arena, t, c);
+    v->bits = c;
+    if (c)
+        v->parts[0] = build(m, t->cases.data[c].fields.data[0].type, s,
+                            s->constraints->uses.data[leaf].payload);
+    return !c || v->parts[0] ? v : NULL;
+}
+
 static Sample *generate_leaf(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf,
                              uint32_t depth)
 {
     Range length = s ? s->ranges[s->n + leaf] : (Range){0, UINT32_MAX};
     uint64_t allowed = s ? s->cases[leaf] : UINT64_MAX;
+    LeafUse use = s ? s->constraints->uses.data[leaf] : (LeafUse){0};
+    if (use.payload)
+        return generate_option(m, t, s, leaf);
     if (t->kind == HT_VARIANT)
         return generate_variant(m, t, allowed, depth);
     if (t->kind == HT_LIST || t->kind == HT_SET || t->kind == HT_MAP)
         return generate_items(m, t, length, depth);
+    const Range *count = use.counts_characters ? &s->ranges[2 * s->n + leaf] : NULL;
+    if (count && count->lo == count->hi && !s->strings[leaf])
+        return generate_characters(m, t, (uint32_t)count->lo, (uint32_t)length.lo);
     if (t->kind == HT_STRING && !(s && s->strings[leaf]))
         return generate_string(m, t, length);
     Sample *v = sample_new(m->arena, t, 0);

@@ -21,6 +21,7 @@ typedef struct Reader {
     Arena *arena;
     Eval *ev;
     Constraints *constraints;
+    bool leaves_are_final; /* no more leaves may be added for payloads */
 } Reader;
 
 #define NO_LEAF UINT32_MAX
@@ -44,20 +45,46 @@ static const Binding *find(const Scope *s, const HLocal *l)
     return NULL;
 }
 
+static void add_leaves(Reader *r, HType *t)
+{
+    if (t->kind != HT_RECORD) {
+        vec_push(r->arena, &r->constraints->leaves, t);
+        vec_push(r->arena, &r->constraints->uses, (LeafUse){0});
+    }
+    for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++)
+        add_leaves(r, t->fields.data[i].type);
+}
+
+/* Returns the first leaf of the payload of `leaf`, or NO_LEAF unless that leaf is an Option. */
+static uint32_t payload_of(Reader *r, uint32_t leaf)
+{
+    Constraints *c = r->constraints;
+    const HType *t = leaf == NO_LEAF ? NULL : c->leaves.data[leaf];
+    if (!t || t->variant_origin != HV_OPTION)
+        return NO_LEAF;
+    if (!c->uses.data[leaf].payload && !r->leaves_are_final) {
+        c->uses.data[leaf].payload = c->leaves.len;
+        add_leaves(r, t->cases.data[1].fields.data[0].type);
+    }
+    return c->uses.data[leaf].payload ? c->uses.data[leaf].payload : NO_LEAF;
+}
+
 /* Returns the first leaf of the field that `e` refers to, or NO_LEAF. */
-static uint32_t leaf_of(const Scope *s, const HExpr *e)
+static uint32_t leaf_of(Reader *r, const Scope *s, const HExpr *e)
 {
     if (e->kind == HX_COPY)
-        return leaf_of(s, e->copy.operand);
+        return leaf_of(r, s, e->copy.operand);
     if (e->kind == HX_LOCAL) {
         const Binding *b = find(s, e->local);
         if (!b)
             return NO_LEAF;
-        return b->value ? leaf_of(b->outer, b->value) : b->leaf;
+        return b->value ? leaf_of(r, b->outer, b->value) : b->leaf;
     }
+    if (e->kind == HX_PAYLOAD)
+        return payload_of(r, leaf_of(r, s, e->payload.base));
     if (e->kind != HX_FIELD)
         return NO_LEAF;
-    uint32_t leaf = leaf_of(s, e->field.base);
+    uint32_t leaf = leaf_of(r, s, e->field.base);
     for (uint32_t i = 0; leaf != NO_LEAF && i < e->field.index; i++)
         leaf += count_leaves(e->field.base->type->fields.data[i].type);
     return leaf;
@@ -142,13 +169,15 @@ static bool arithmetic(Reader *r, const Scope *s, const HExpr *e, double coeff, 
 
 static bool length(Reader *r, const Scope *s, const HExpr *e, double coeff, Constraint *sum)
 {
-    if (e->prim.op != HP_STR_LEN && e->prim.op != HP_LIST_LEN && e->prim.op != HP_MAP_LEN &&
-        e->prim.op != HP_SET_LEN)
+    bool characters = e->prim.op == HP_STR_CHAR_COUNT;
+    if (!characters && e->prim.op != HP_STR_LEN && e->prim.op != HP_LIST_LEN &&
+        e->prim.op != HP_MAP_LEN && e->prim.op != HP_SET_LEN)
         return false;
-    uint32_t leaf = leaf_of(s, e->prim.args.data[0]);
+    uint32_t leaf = leaf_of(r, s, e->prim.args.data[0]);
     if (leaf == NO_LEAF)
         return false;
-    LinearTerm t = {leaf + r->constraints->leaves.len, coeff};
+    r->constraints->uses.data[leaf].counts_characters |= characters;
+    LinearTerm t = {leaf + (characters ? 2 : 1) * r->constraints->leaves.len, coeff};
     vec_push(r->arena, &sum->terms, t);
     return true;
 }
@@ -167,7 +196,7 @@ static bool constant(Reader *r, const HExpr *e, double coeff, Constraint *sum)
 static bool linear(Reader *r, const Scope *s, const HExpr *e, double coeff, Constraint *sum)
 {
     Scope inner;
-    uint32_t leaf = is_number(e->type) ? leaf_of(s, e) : NO_LEAF;
+    uint32_t leaf = is_number(e->type) ? leaf_of(r, s, e) : NO_LEAF;
     if (leaf != NO_LEAF) {
         LinearTerm t = {leaf, coeff};
         vec_push(r->arena, &sum->terms, t);
@@ -242,7 +271,7 @@ static Constraint *at_most(Reader *r, const Scope *s, const HExpr *a, const HExp
 static const Constraint *string_equals(Reader *r, const Scope *s, const HExpr *of,
                                        const HExpr *text, bool negated)
 {
-    uint32_t leaf = leaf_of(s, of);
+    uint32_t leaf = leaf_of(r, s, of);
     if (leaf == NO_LEAF || text->kind != HX_STRING || (negated && text->str.len))
         return new_constraint(r, CONSTRAINT_OPAQUE);
     Constraint *constraint = new_constraint(r, negated ? CONSTRAINT_LE_ZERO : CONSTRAINT_STRING);
@@ -279,9 +308,9 @@ static const Constraint *equal(Reader *r, const Scope *s, const HExpr *e, bool n
         return string_equals(r, s, b->kind == HX_STRING ? a : b, b->kind == HX_STRING ? b : a,
                              negated);
     if (a->type->kind == HT_BOOL && b->kind == HX_CONST)
-        return case_is(r, leaf_of(s, a), b->bits, negated);
+        return case_is(r, leaf_of(r, s, a), b->bits, negated);
     if (b->kind == HX_VARIANT && !b->make.args.len)
-        return case_is(r, leaf_of(s, a), b->make.case_, negated);
+        return case_is(r, leaf_of(r, s, a), b->make.case_, negated);
     return new_constraint(r, CONSTRAINT_OPAQUE);
 }
 
@@ -314,7 +343,7 @@ static const Constraint *read_block(Reader *r, const Scope *s, const HBlock *b, 
 static const Constraint *read_switch(Reader *r, const Scope *s, const HStmt *st, bool negated)
 {
     Constraint *any = new_constraint(r, CONSTRAINT_ANY);
-    uint32_t leaf = leaf_of(s, st->switch_.subject);
+    uint32_t leaf = leaf_of(r, s, st->switch_.subject);
     for (uint32_t i = 0; i < st->switch_.cases.len; i++) {
         const HSwitchCase *c = &st->switch_.cases.data[i];
         const Constraint *then = read_block(r, s, &c->body, negated);
@@ -365,7 +394,7 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
         return read(r, b->outer, b->value, negated);
     switch ((int)e->kind) {
     case HX_LOCAL:
-    case HX_FIELD: return case_is(r, leaf_of(s, e), 1, negated);
+    case HX_FIELD: return case_is(r, leaf_of(r, s, e), 1, negated);
     case HX_CONST:
         return new_constraint(r, (e->bits != 0) != negated ? CONSTRAINT_ALL : CONSTRAINT_OPAQUE);
     case HX_AND:
@@ -374,7 +403,7 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
                     read(r, s, e->logic.left, negated), read(r, s, e->logic.right, negated));
     case HX_UNARY: return read(r, s, e->unary.operand, !negated);
     case HX_BINARY: return comparison(r, s, e, negated);
-    case HX_IS_CASE: return case_is(r, leaf_of(s, e->is.operand), e->is.case_, negated);
+    case HX_IS_CASE: return case_is(r, leaf_of(r, s, e->is.operand), e->is.case_, negated);
     case HX_CALL:
         return enter(r, s, e, inner) ? read_block(r, inner, &e->call.fn->body, negated)
                                      : new_constraint(r, CONSTRAINT_OPAQUE);
@@ -383,14 +412,6 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
 }
 
 /* ---- records and calls ---- */
-
-static void add_leaves(Reader *r, HType *t)
-{
-    if (t->kind != HT_RECORD)
-        vec_push(r->arena, &r->constraints->leaves, t);
-    for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++)
-        add_leaves(r, t->fields.data[i].type);
-}
 
 static void add_constraints(Reader *r, const HType *t, uint32_t leaf, Constraint *all)
 {
@@ -408,14 +429,55 @@ static void add_constraints(Reader *r, const HType *t, uint32_t leaf, Constraint
     }
 }
 
+/* Adds the inequality a <= factor * b between the variables a and b. */
+static void add_ratio(Reader *r, uint32_t a, double factor, uint32_t b, Constraint *all)
+{
+    Constraint *constraint = new_constraint(r, CONSTRAINT_LE_ZERO);
+    vec_push(r->arena, &constraint->terms, ((LinearTerm){a, 1}));
+    vec_push(r->arena, &constraint->terms, ((LinearTerm){b, -factor}));
+    vec_push(r->arena, &all->parts, constraint);
+}
+
+/* Adds the conditions on `subject`, a type or a call, to the conjunction `all`. */
+typedef void ReadFn(Reader *r, const void *subject, Constraint *all);
+
+/* Reads the conditions, and adds the constraints that their payloads and character counts imply. */
+static Constraints *read_all(Reader *r, ReadFn *read_subject, const void *subject)
+{
+    Constraints *c = r->constraints;
+    const uint32_t own = c->leaves.len;
+    Constraint *all = new_constraint(r, CONSTRAINT_ALL);
+    read_subject(r, subject, all);
+    r->leaves_are_final = true;
+    const uint32_t n = c->leaves.len;
+    if (n != own) { /* the numbers of the variables depend on the number of leaves */
+        all = new_constraint(r, CONSTRAINT_ALL);
+        read_subject(r, subject, all);
+    }
+    for (uint32_t i = 0; i < n; i++)
+        if (c->uses.data[i].payload)
+            add_constraints(r, c->leaves.data[i]->cases.data[1].fields.data[0].type,
+                            c->uses.data[i].payload, all);
+    for (uint32_t i = 0; i < n; i++) {
+        if (!c->uses.data[i].counts_characters)
+            continue;
+        add_ratio(r, 2 * n + i, 1, n + i, all); /* a character has one to four bytes */
+        add_ratio(r, n + i, 4, 2 * n + i, all);
+    }
+    c->all = all;
+    return c;
+}
+
+static void read_type(Reader *r, const void *type, Constraint *all)
+{
+    add_constraints(r, type, 0, all);
+}
+
 Constraints *constraints_of(Arena *a, Eval *ev, HType *t)
 {
-    Reader r = {a, ev, ARENA_NEW(a, Constraints)};
-    Constraint *all = new_constraint(&r, CONSTRAINT_ALL);
+    Reader r = {.arena = a, .ev = ev, .constraints = ARENA_NEW(a, Constraints)};
     add_leaves(&r, t);
-    add_constraints(&r, t, 0, all);
-    r.constraints->all = all;
-    return r.constraints;
+    return read_all(&r, read_type, t);
 }
 
 /* Adds the laws of the system `s` to the conjunction `all`. Laws that use `old` are skipped. The
@@ -441,22 +503,33 @@ static bool is_precondition(const HStmt *s)
            s->if_.then.stmts.data[0]->trap.kind == HTRAP_REQUIRES;
 }
 
+typedef struct Call {
+    const HFunc *fn;
+    Scope parameters;
+    bool has_state; /* the first parameter is the state of a system */
+} Call;
+
+static void read_call(Reader *r, const void *subject, Constraint *all)
+{
+    const Call *call = subject;
+    const Scope *s = &call->parameters;
+    const HBlock *body = &call->fn->body;
+    for (uint32_t i = 0; i < s->bindings.len; i++)
+        add_constraints(r, s->bindings.data[i].local->type, s->bindings.data[i].leaf, all);
+    if (call->has_state)
+        add_laws(r, call->fn->system, all);
+    for (uint32_t i = 0; i < body->stmts.len && is_precondition(body->stmts.data[i]); i++)
+        vec_push(r->arena, &all->parts, read(r, s, body->stmts.data[i]->if_.cond, true));
+}
+
 Constraints *constraints_of_call(Arena *a, Eval *ev, const HFunc *f, uint32_t first)
 {
-    Reader r = {a, ev, ARENA_NEW(a, Constraints)};
-    Constraint *all = new_constraint(&r, CONSTRAINT_ALL);
-    Scope *s = ARENA_NEW(a, Scope);
+    Reader r = {.arena = a, .ev = ev, .constraints = ARENA_NEW(a, Constraints)};
+    Call call = {.fn = f, .has_state = f->kind == HF_SYSTEM && first == 0};
     for (uint32_t i = first; i < f->nparams; i++) {
         Binding b = {.local = f->locals.data[i], .leaf = r.constraints->leaves.len};
-        vec_push(a, &s->bindings, b);
+        vec_push(a, &call.parameters.bindings, b);
         add_leaves(&r, b.local->type);
     }
-    for (uint32_t i = 0; i < s->bindings.len; i++)
-        add_constraints(&r, s->bindings.data[i].local->type, s->bindings.data[i].leaf, all);
-    if (f->kind == HF_SYSTEM && first == 0)
-        add_laws(&r, f->system, all);
-    for (uint32_t i = 0; i < f->body.stmts.len && is_precondition(f->body.stmts.data[i]); i++)
-        vec_push(a, &all->parts, read(&r, s, f->body.stmts.data[i]->if_.cond, true));
-    r.constraints->all = all;
-    return r.constraints;
+    return read_all(&r, read_call, &call);
 }

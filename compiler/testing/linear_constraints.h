@@ -7,7 +7,7 @@
 
 /* The term coeff * variable. Nested records are flattened into their non-record fields, called
    leaves. With n leaves, variable i is the value of leaf i, and variable n + i is its length, if
-   the leaf is a string or collection. */
+   the leaf is a string or collection. Variable 2n + i is the number of characters of a string. */
 typedef struct LinearTerm {
     uint32_t of;
     double coeff;
@@ -35,8 +35,17 @@ struct Constraint {
     uint32_t len;
 };
 
+/* What the constraints say about a leaf, besides its value and its length. */
+typedef struct LeafUse {
+    /* If the leaf is an Option whose payload is constrained, the first leaf of the payload;
+       otherwise 0. The leaves of payloads come after all others. */
+    uint32_t payload;
+    bool counts_characters;
+} LeafUse;
+
 typedef struct Constraints {
     VEC(HType *) leaves;
+    VEC(LeafUse) uses; /* one for each leaf */
     const Constraint *all;
 } Constraints;
 

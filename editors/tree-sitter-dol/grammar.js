@@ -236,6 +236,7 @@ module.exports = grammar({
         optional($.type_parameters),
         '=',
         field('type', $._type),
+        optional($.where_clause),
       ),
 
     enum_declaration: ($) =>
@@ -387,7 +388,8 @@ module.exports = grammar({
       ),
     where_clause: ($) => seq('where', $._expression),
 
-    type_member: ($) => seq(optional($._prefix), 'type', ':', field('type', $._type)),
+    type_member: ($) =>
+      seq(optional($._prefix), 'type', ':', field('type', $._type), optional($.where_clause)),
 
     const_declaration: ($) =>
       seq(

@@ -181,7 +181,21 @@ class Declarations(Maker):
         t = Gene(self.name("G"), "named")
         object.__setattr__(t, "inner", self.pick(kinds.SCALARS))
         self.genes.append(t)
-        self.declare(Stmt(f"gene {t} ", Block([Stmt(f"type: {t.inner}")])))
+        wrapped = f"{t.inner}{self.where_clause(t.inner)}"
+        if self.chance(0.5):
+            self.declare(Stmt(f"type {t} = {wrapped}"))
+        else:
+            self.declare(Stmt(f"gene {t} ", Block([Stmt(f"type: {wrapped}")])))
+
+    def where_clause(self, inner):
+        """The `where` clause of a named type over `inner`, or an empty string."""
+        if not self.chance(self.CONSTRAINED):
+            return ""
+        if isinstance(inner, Int):
+            return f" where value <= {self.limit(inner.usual[1], 12)}"
+        if inner is STRING:
+            return f" where value.char_count() <= {self.limit(self.SHORT, 2)}"
+        return ""
 
     # ---- constants, functions ----
 

@@ -398,7 +398,7 @@ def extreme(g, t, known):
 @makes(exactly(U64), 5)
 def length(g, t, known):
     if g.chance(0.2):
-        return Expr(t, g.receiver(STRING), ".len()", range=(0, 30))
+        return Expr(t, g.receiver(STRING), g.pick((".len()", ".char_count()")), range=(0, 30))
     return Expr(t, g.sequence(), g.pick((".len()", ".count()", ".iter().count()")), range=(0, 30))
 
 
@@ -529,6 +529,14 @@ def about_list(g, t, known):
     if pick < 0.6:
         return Expr(t, f"({g.pick(('forall', 'exists'))} {x.name} in ", xs, ": ", body, ")")
     return Expr(t, xs, f".{g.pick(('any', 'all'))}(|{x.name}| ", body, ")")
+
+
+@makes(exactly(BOOL), 2)
+def about_payload(g, t, known):
+    x = Variable(g.name("v"), g.type(1, kinds.has_json))
+    option = g.receiver(kinds.option_of(x.type))
+    word = g.pick(("forall", "exists"))
+    return Expr(t, f"({word} {x.name} in ", option, ": ", g.quiet(BOOL, x), ")")
 
 
 @makes(exactly(BOOL), 2)
