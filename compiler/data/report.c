@@ -18,8 +18,10 @@ static const DiagCode codes[] = {
 static uint32_t base_of(const DataCheck *c, DataText *t)
 {
     Session *s = c->session;
-    if (t->source)
+    if (t->source) {
+        t->source->is_personal |= c->type->has_personal;
         return t->source->base;
+    }
     if (diags_full(s->diags))
         return 0;
     if (*t->kept + t->len > MAX_KEPT) {
@@ -32,6 +34,7 @@ static uint32_t base_of(const DataCheck *c, DataText *t)
         diags_close(s->diags);
         return 0;
     }
+    t->source->is_personal = c->type->has_personal;
     t->source->lines_before = t->lines_before;
     t->source->bytes_before = t->bytes_before;
     return t->source->base;
@@ -69,23 +72,41 @@ void data_report_syntax(const DataCheck *c, DataText *t, const char *language, c
              e->message);
 }
 
-/* ---- deserialization errors ---- */
-
-static void report_error(const DataCheck *c, DataText *t, const EvalJsonError *e)
+/* Adds the note that says where in the value the error is, and the same for programs. `facts` holds
+   a JSON object without its closing brace, and is freed. */
+static void note_place(const DataCheck *c, Diag *d, const EvalJsonError *e, Out *facts)
 {
     DiagBag *b = c->session->diags;
-    Span at = extent(c, t, e->offset);
-    Diag *d = diag_add_any(b, codes[e->kind], at, e->message);
+    const char *type = hir_type_spelled(c->session->arena, c->type);
+    const char *at = e->pointer_len ? ", at " : "";
     if (*e->path)
-        diag_note(b, d, "in `%s` of %s", e->path, hir_type_spelled(c->session->arena, c->type));
-    else
-        diag_note(b, d, "in %s", hir_type_spelled(c->session->arena, c->type));
+        diag_note(b, d, "in `%s` of %s%s%s", e->path, type, at, e->pointer);
+    else if (e->kind < EVAL_JSON_VIOLATION)
+        diag_note(b, d, "in %s%s%s", type, at, e->pointer);
+    out_str(facts, ",\"pointer\":");
+    out_json_string(facts, e->pointer, e->pointer_len);
+    out_char(facts, '}');
+    diag_facts(b, d, facts->data);
+    out_free(facts);
+}
+
+static void note_path(const DataCheck *c, Diag *d, const EvalJsonError *e)
+{
     Out facts = {0};
     out_str(&facts, "{\"path\":");
     out_json_string(&facts, e->path, strlen(e->path));
-    out_char(&facts, '}');
-    diag_facts(b, d, facts.data);
-    out_free(&facts);
+    note_place(c, d, e, &facts);
+}
+
+/* ---- deserialization errors ---- */
+
+static void report_error(const DataCheck *c, Span at, const EvalJsonError *e)
+{
+    DiagBag *b = c->session->diags;
+    Diag *d = diag_add_any(b, codes[e->kind], at, e->message);
+    note_path(c, d, e);
+    for (uint32_t i = 0; i < e->notes.len; i++)
+        diag_note(b, d, "%s", e->notes.data[i]);
 }
 
 /* ---- constraints that do not hold ---- */
@@ -102,36 +123,32 @@ static void note_values(DiagBag *b, Diag *d, const EvalViolation *v)
     out_free(&all);
 }
 
-static void report_trap(const DataCheck *c, Span at, const char *gene, const char *path,
+static void report_trap(const DataCheck *c, Span at, const EvalJsonError *e, const char *gene,
                         const char *why, Span trap)
 {
     DiagBag *b = c->session->diags;
     Diag *d = diag_add(b, DIAG_DATA_TRAP, at, gene, why);
-    if (*path)
-        diag_note(b, d, "in `%s` of %s", path, hir_type_spelled(c->session->arena, c->type));
+    note_path(c, d, e);
     diag_peer(b, d, trap, "here");
 }
 
-static void report_violation(const DataCheck *c, DataText *t, const JsonValue *json,
-                             const EvalViolation *v)
+static void report_violation(const DataCheck *c, Span at, const EvalJsonError *e)
 {
     DiagBag *b = c->session->diags;
-    Span at = extent(c, t, eval_json_place(json, v->place)->offset);
+    const EvalViolation *v = e->violation;
     if (v->trap) {
-        report_trap(c, at, v->gene, v->path, v->trap, v->span);
+        report_trap(c, at, e, v->gene, v->trap, v->span);
         return;
     }
     Diag *d = diag_add(b, DIAG_DATA_VIOLATION, at, v->conjunct, v->constraint, v->gene);
+    Out facts = {0};
+    eval_violation_json(&facts, v);
+    facts.len--; /* the closing brace */
     note_values(b, d, v);
-    if (*v->path)
-        diag_note(b, d, "in `%s` of %s", v->path, hir_type_spelled(c->session->arena, c->type));
+    note_place(c, d, e, &facts);
     if (v->of->doc)
         diag_note(b, d, "%s", v->of->doc);
     diag_peer(b, d, v->span, "required here");
-    Out facts = {0};
-    eval_violation_json(&facts, v);
-    diag_facts(b, d, facts.data);
-    out_free(&facts);
 }
 
 static void check_laws(DataBatch *b, DataText *t, const JsonValue *json, EvalValue value)
@@ -145,37 +162,22 @@ static void check_laws(DataBatch *b, DataText *t, const JsonValue *json, EvalVal
     diag_peer(c->session->diags, d, trap->span, "required here");
 }
 
-static void check_constraints(DataBatch *b, DataText *t, const JsonValue *json, EvalValue value,
-                              const EvalLost *lost)
-{
-    const DataCheck *c = b->check;
-    EvalViolations broken = {.each = true};
-    if (!eval_validate(b->eval, value, lost->places.len ? lost : NULL, &broken)) {
-        const EvalTrap *trap = eval_trap(b->eval);
-        report_trap(c, extent(c, t, json->offset), hir_type_spelled(c->session->arena, c->type), "",
-                    trap->message ? trap->message : hir_trap(trap->kind)->text, trap->span);
-        return;
-    }
-    for (uint32_t i = 0; i < broken.items.len; i++)
-        report_violation(c, t, json, &broken.items.data[i]);
-    if (!broken.items.len && !lost->places.len)
-        check_laws(b, t, json, value);
-}
-
 void data_check_value(DataBatch *b, DataText *t, const JsonValue *json)
 {
     const DataCheck *c = b->check;
     EvalValue value = {c->type, NULL};
     EvalJsonErrors errors = {0};
-    EvalLost lost = {0};
-    eval_json_convert(b->eval, c->type, json, t->text, &value, &errors);
+    if (eval_json_check(b->eval, c->type, json, &value, &errors))
+        check_laws(b, t, json, value);
     for (uint32_t i = 0; i < errors.len; i++) {
-        report_error(c, t, &errors.data[i]);
-        if (errors.data[i].lost)
-            vec_push(b->arena, &lost.places, errors.data[i].lost);
+        const EvalJsonError *e = &errors.data[i];
+        Span at = extent(c, t, e->offset);
+        if (e->kind == EVAL_JSON_VIOLATION)
+            report_violation(c, at, e);
+        else if (e->kind == EVAL_JSON_TRAP)
+            report_trap(c, at, e, hir_type_spelled(c->session->arena, c->type), e->message,
+                        eval_trap(b->eval)->span);
+        else
+            report_error(c, at, e);
     }
-    /* Skip the constraints if reading stopped at the error limit. In that case `lost` may not list
-       every unreadable part of the value, so a constraint could access a part that is missing. */
-    if (value.words && errors.len < EVAL_JSON_MAX_ERRORS)
-        check_constraints(b, t, json, value, &lost);
 }

@@ -57,7 +57,7 @@ static bool check_argument(Evaluation *e, EvalValue v)
 {
     EvalViolations violations = {0};
     Out *out = &e->driver->out;
-    bool good = !v.type->validated || eval_validate(e->eval, v, NULL, &violations);
+    bool good = !v.type->validated || eval_validate(e->eval, v, &violations);
     if (!good || (!violations.items.len && !eval_lawful(e->eval, v)))
         eval_trap_json(out, eval_trap(e->eval));
     else if (violations.items.len)

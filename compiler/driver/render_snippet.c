@@ -129,6 +129,8 @@ static uint32_t first_ink(SourceFile *f, uint32_t line)
 void render_snippet(Out *out, const Place *p, char mark, unsigned gutter, const char *color,
                     const char *label)
 {
+    if (p->file->is_personal)
+        return;
     uint32_t last = p->to.line;
     uint32_t last_byte = p->to.byte;
     /* the span ends with a newline: omit the next line */

@@ -2,6 +2,7 @@
    violations. */
 #include "eval/interp.h"
 #include "eval/json.h"
+#include "hir/fields_read.h"
 
 #include <assert.h>
 
@@ -9,8 +10,8 @@ typedef struct Check {
     Eval *ev;
     Span at;
     EvalViolations *found; /* NULL: stop at the first violation */
-    Out *path, *place;
-    const EvalLost *lost; /* or NULL */
+    Out *path;
+    bool personal; /* the current value is inside a `@personal` field */
 } Check;
 
 static bool holds(Check *c, HFunc *f, const Word *v)
@@ -55,21 +56,22 @@ static const char *kept(Check *c, const char *s, size_t n)
     return copy;
 }
 
-/* ---- the current path and place ---- */
+/* ---- the current path ---- */
 
 typedef struct Depth {
-    size_t path, place;
+    size_t path;
+    bool personal;
 } Depth;
 
 static Depth here(const Check *c)
 {
-    return (Depth){c->path->len, c->place->len};
+    return (Depth){c->path->len, c->personal};
 }
 
 static void back(Check *c, Depth d)
 {
     c->path->len = d.path;
-    c->place->len = d.place;
+    c->personal = d.personal;
 }
 
 static void name_onto(Out *o, const char *name)
@@ -79,14 +81,14 @@ static void name_onto(Out *o, const char *name)
     out_str(o, name);
 }
 
-static void index_onto(Out *o, uint64_t index)
-{
-    out_char(o, '[');
-    out_u64(o, index);
-    out_char(o, ']');
-}
-
 /* ---- violations ---- */
+
+/* Whether the operand that `f` computes is personal data, or contains some. */
+static bool is_hidden(const Check *c, HFunc *f)
+{
+    ev_func(c->ev, f); /* lowers the body, if that is done on demand */
+    return c->personal || f->result->has_personal || hir_reads_personal(f);
+}
 
 static const char *shown(Check *c, const char *label, HFunc *f, const Word *v)
 {
@@ -114,7 +116,6 @@ static void add_trap(Check *c, const HType *t, const HConstraint *k)
                          .span = trap->span,
                          .trap = kept(c, why, strlen(why))};
     out.path = kept(c, c->path->data, c->path->len);
-    out.place = kept(c, c->place->data, c->place->len);
     vec_push(c->ev->heap, &c->found->items, out);
 }
 
@@ -126,14 +127,12 @@ static void add(Check *c, const HType *t, const HConstraint *k, const HConjunct 
                          .conjunct = j ? j->text : k->name,
                          .span = j ? j->span : k->span};
     Depth d = here(c);
-    if (j && *j->path) {
+    if (j && *j->path)
         name_onto(c->path, j->path);
-        name_onto(c->place, j->path);
-    }
     out.path = kept(c, c->path->data, c->path->len);
-    out.place = kept(c, c->place->data, c->place->len);
     back(c, d);
     for (uint32_t i = 0; j && i < j->values.len; i++)
+        if (!is_hidden(c, j->values.data[i]))
         vec_push(c->ev->heap, &out.values, shown(c, j->labels.data[i], j->values.data[i], v));
     vec_push(c->ev->heap, &c->found->items, out);
 }
@@ -158,8 +157,7 @@ static void blame(Check *c, const HType *t, const HConstraint *k, const Word *v)
 static bool own_constraint(Check *c, const HType *t, const HConstraint *k, const Word *v,
                            bool good_parts)
 {
-    if (c->lost && ev_reads_lost(c->lost, c->place, t, k->holds))
-        return true;
+    c->ev->saw_personal |= c->personal;
     Answer a = answer(c, k->holds, v);
     if (a == KEPT || (a == TRAPPED && !good_parts))
         return true;
@@ -182,59 +180,37 @@ static bool own_constraints(Check *c, const HType *t, const Word *v, bool good_p
 
 static bool check(Check *c, const HType *t, const Word *v);
 
-/* Appends field `i` to both locations: c->path in DOL notation, and c->place as a JSON path. */
 static void enter_field(Check *c, const HType *t, const Parts *p, uint32_t i)
 {
-    bool is_tuple = t->kind == HT_RECORD && t->origin == HR_TUPLE;
-    bool is_payload = t->kind == HT_VARIANT && p->count && p->fields[0].name[0] == '0';
-    if (t->kind == HT_RECORD || t->variant_origin == HV_ENUM)
+    c->personal |= p->fields[i].personal;
+    if (c->found && (t->kind == HT_RECORD || t->variant_origin == HV_ENUM))
         name_onto(c->path, p->fields[i].name);
-    if (t->kind == HT_RECORD && t->origin == HR_NAMED)
-        return;
-    if (is_tuple || (is_payload && p->count > 1))
-        index_onto(c->place, i);
-    else if (!is_payload)
-        name_onto(c->place, p->fields[i].name);
-}
-
-static void enter_case(Check *c, const HType *t, const Word *v)
-{
-    if (c->found && t->kind == HT_VARIANT && t->variant_origin != HV_OPTION)
-        name_onto(c->place, t->cases.data[v[0]].name);
 }
 
 static bool fields(Check *c, const HType *t, const Word *v)
 {
     bool good = true;
     Parts p = value_parts(&c->ev->layouts, t, v);
-    if (p.count)
-        enter_case(c, t, v);
     for (uint32_t i = 0; i < p.count && (good || c->found); i++) {
         Depth d = here(c);
-        if (c->found)
-            enter_field(c, t, &p, i);
+        enter_field(c, t, &p, i);
         good &= check(c, p.fields[i].type, v + p.offsets[i]);
         back(c, d);
     }
     return good;
 }
 
-/* Appends an index or map key to c->path and c->place. For a set, c->place gets "[]" without an
-   index, because the elements have been sorted and no longer match their JSON positions. */
+/* Appends an index or map key to c->path. */
 static void enter_element(Check *c, const HType *t, const Word *x, uint64_t index)
 {
-    size_t from = c->path->len;
-    if (t->key) {
-        out_char(c->path, '[');
-        eval_json_write(c->path, &c->ev->layouts, t->key, x);
-        out_char(c->path, ']');
-    } else {
-        index_onto(c->path, index);
-    }
-    if (t->kind == HT_SET)
-        out_str(c->place, "[]");
+    out_char(c->path, '[');
+    if (!t->key)
+        out_u64(c->path, index);
+    else if (c->personal || t->key->has_personal)
+        out_str(c->path, EVAL_HIDDEN);
     else
-        out_bytes(c->place, c->path->data + from, c->path->len - from);
+        eval_json_write(c->path, &c->ev->layouts, t->key, x);
+    out_char(c->path, ']');
 }
 
 static bool element(Check *c, const HType *t, const Word *x, uint64_t index)
@@ -266,7 +242,7 @@ static bool elements(Check *c, const HType *t, const Seq *s)
 
 static bool check(Check *c, const HType *t, const Word *v)
 {
-    if (!t->validated || (c->lost && ev_is_lost(c->lost, c->place)))
+    if (!t->validated)
         return true;
     ev_enter(c->ev, c->at);
     bool good = is_seq(t) ? elements(c, t, seq_of(*v)) : fields(c, t, v);
@@ -316,9 +292,7 @@ static const Word *enter_part(Check *c, const HType *t, const Word *v, Word numb
     uint32_t i = (uint32_t)number;
     if (t->kind == HT_VARIANT && number >> 32 != v[0])
         return NULL;
-    enter_case(c, t, v);
-    if (c->found)
-        enter_field(c, t, &p, i);
+    enter_field(c, t, &p, i);
     *type = p.fields[i].type;
     return v + p.offsets[i];
 }
@@ -360,13 +334,18 @@ static bool check_some(Check *c, const HType *t, const Word *v, const Seq *parts
 
 /* ---- functions for other files ---- */
 
-void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
-                   EvalViolations *out)
+void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, EvalViolations *out)
 {
-    Check c = {
-        .ev = ev, .at = at, .found = out, .path = ev_text(ev), .place = ev_text(ev), .lost = lost};
+    Check c = {.ev = ev, .at = at, .found = out, .path = ev_text(ev)};
     check(&c, t, v);
     ev_text_end(ev);
+}
+
+void ev_constraint(Eval *ev, const HType *t, const HConstraint *k, const Word *v, bool good_parts,
+                   bool personal, EvalViolations *out)
+{
+    Check c = {.ev = ev, .found = out, .path = ev_text(ev), .personal = personal};
+    own_constraint(&c, t, k, v, good_parts);
     ev_text_end(ev);
 }
 
@@ -382,15 +361,15 @@ static const char *as_json(Eval *ev, const EvalViolation *v)
 void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at)
 {
     Out unused = {0};
-    Check c = {.ev = ev, .at = at, .path = &unused, .place = &unused};
+    Check c = {.ev = ev, .at = at, .path = &unused};
     if (check_some(&c, t, v, parts))
         return;
     EvalViolations all = {0};
     c.found = &all;
     c.path = ev_text(ev);
-    c.place = ev_text(ev);
+    /* The value may have been built from personal data. */
+    c.personal = ev->saw_personal;
     check_some(&c, t, v, parts);
-    ev_text_end(ev);
     ev_text_end(ev);
     ev_trap_begin(ev, HTRAP_VIOLATION, at);
     for (uint32_t i = 0; i < all.items.len; i++)

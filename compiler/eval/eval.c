@@ -48,6 +48,7 @@ static void forget_call(Eval *ev)
     ev->texts_open = 0;
     ev->in_laws = false;
     ev->asked_host = false;
+    ev->saw_personal = false;
     ev_release(ev, (StackMark){NULL, NULL});
 }
 
@@ -319,19 +320,18 @@ bool eval_call(Eval *ev, HFunc *f, const EvalValue *args, uint32_t nargs, EvalVa
 
 typedef struct Validation {
     EvalValue value;
-    const EvalLost *lost;
     EvalViolations *out;
 } Validation;
 
 static void run_validation(Eval *ev, void *arg)
 {
     Validation *v = arg;
-    ev_violations(ev, v->value.type, v->value.words, (Span){0, 0}, v->lost, v->out);
+    ev_violations(ev, v->value.type, v->value.words, (Span){0, 0}, v->out);
 }
 
-bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *out)
+bool eval_validate(Eval *ev, EvalValue v, EvalViolations *out)
 {
-    Validation job = {v, lost, out};
+    Validation job = {v, out};
     *out = (EvalViolations){.each = out->each};
     return ev_leaf(ev, run_validation, &job);
 }

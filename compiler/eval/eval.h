@@ -15,8 +15,8 @@
    then the value itself. Each conjunct that does not hold is one violation. The path of a violation
    has the form "pool.recycled_credits.amount" or "items[3].x". Map keys in a path are written as
    JSON, as in "gates[\"n1\"].threshold"; Option and Result add no path component. The values in a
-   violation have the form "label = JSON". If deserialization failed for some parts of a value,
-   those parts are listed in `lost`, and constraints that read them are skipped.
+   violation have the form "label = JSON". A violation shows no value that is, contains or is inside
+   a `@personal` field. Once a call has handled such a field, its trap shows no values at all.
 
    Calls run on a large stack (util/stack.h). A host that makes very many calls should itself run on
    such a stack. */
@@ -139,9 +139,11 @@ const EvalTrap *eval_trap(const Eval *ev);
 /* Returns the number of steps that the latest outermost call took. */
 uint64_t eval_steps(const Eval *ev);
 
+/* Replaces personal data in paths and messages. */
+#define EVAL_HIDDEN "…"
+
 typedef struct EvalViolation {
     const char *gene, *constraint, *path, *conjunct;
-    const char *place; /* path in the source JSON: see eval_json_place */
     const HConstraint *of;
     Span span; /* the conjunct in the source */
     VEC(const char *) values;
@@ -153,15 +155,9 @@ typedef struct EvalViolations {
     bool each;
     VEC(EvalViolation) items;
 } EvalViolations;
-/* The JSON paths ("items[3].x") of the parts of a value that are missing because they could not be
-   deserialized. */
-typedef struct EvalLost {
-    VEC(const char *) places;
-} EvalLost;
 /* Checks the constraints of `v` and stores the violations in *out, allocated in the evaluator's
-   memory. Returns false if a constraint trapped. Constraints that read a part listed in `lost` (may
-   be NULL) are skipped. */
-bool eval_validate(Eval *ev, EvalValue v, const EvalLost *lost, EvalViolations *out);
+   memory. Returns false if a constraint trapped. */
+bool eval_validate(Eval *ev, EvalValue v, EvalViolations *out);
 /* Checks the single-state laws of every system in `v`, at any depth. Returns false if a law does
    not hold (see eval_trap). `v` must satisfy its constraints. */
 bool eval_lawful(Eval *ev, EvalValue v);

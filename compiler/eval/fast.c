@@ -2,6 +2,15 @@
 #include "eval/fast.h"
 
 #include "eval/json.h"
+#include "hir/json_type.h"
+
+static bool can_exchange(Eval *ev, const HFunc *f)
+{
+    bool lossless = json_is_lossless(ev->tables, f->result);
+    for (uint32_t i = 0; i < f->nparams; i++)
+        lossless = lossless && json_is_lossless(ev->tables, f->locals.data[i]->type);
+    return lossless;
+}
 
 /* Writes the arguments as a JSON array. */
 static bool write_args(Eval *ev, const EvalValue *args, uint32_t n, Out *text)
@@ -56,7 +65,7 @@ EvalOutcome ev_call_fast(Eval *ev, HFunc *f, const EvalValue *args, EvalValue *r
     const EvalFast *fast = &ev->fast;
     Out given = {0}, results = {0};
     EvalOutcome outcome = EVAL_CANNOT;
-    if (write_args(ev, args, f->nparams, &given))
+    if (can_exchange(ev, f) && write_args(ev, args, f->nparams, &given))
         outcome = fast->call(fast->user, f, &given, &results);
     if (outcome == EVAL_RETURNED && !take_results(ev, f, args, &results, result))
         outcome = EVAL_CANNOT;

@@ -1,6 +1,8 @@
 /* Runs statements and expressions, with one exhaustive switch for each. */
 #include "eval/interp.h"
 
+#include "hir/walk.h"
+
 #include "hir/order.h"
 
 typedef enum Flow { FLOW_NEXT, FLOW_BREAK, FLOW_CONTINUE, FLOW_RETURN } Flow;
@@ -99,6 +101,11 @@ const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e)
 
 /* ---- calls ---- */
 
+static void find_personal(void *found, HExpr **e)
+{
+    *(bool *)found |= (*e)->type->has_personal;
+}
+
 const FuncInfo *ev_func(Eval *ev, HFunc *f)
 {
     FuncInfo *info = map_get(&ev->funcs, map_key(f));
@@ -115,6 +122,7 @@ const FuncInfo *ev_func(Eval *ev, HFunc *f)
         info->words += pointer ? 1 : ev_words(ev, l->type);
         info->has_ref |= i < f->nparams && l->kind == HL_REF;
     }
+    hir_block_exprs(&f->body, find_personal, &info->personal);
     if (!ev->recursive && !ev->options.body)
         ev->recursive = hir_recursive(ev->program, ev->tables);
     info->counted = !ev->recursive || ev->recursive[f->id];
@@ -511,7 +519,7 @@ static Flow labelled_block(Eval *ev, Frame *fr, const HStmt *s)
 
 static void trap(Eval *ev, Frame *fr, const HStmt *s)
 {
-    if (!s->trap.message)
+    if (!s->trap.message || (ev->saw_personal && s->trap.message->kind != HX_STRING))
         ev_trap(ev, s->trap.kind, s->span);
     Str *text = str_of(ev_word(ev, fr, s->trap.message));
     ev_trap_message(ev, s->trap.kind, s->span, text->text, text->len);
@@ -740,6 +748,7 @@ void ev_invoke(Eval *ev, HFunc *f, Word *words, Word *result, Span at)
     const FuncInfo *info = ev_func(ev, f);
     StackMark m = ev_mark(ev);
     bool may_trap = !f->is_leaf || f->effects & HEFF_TRAPS;
+    ev->saw_personal |= info->personal;
     if (info->lawful)
         invoke_lawful(ev, f, info, words, result, at);
     else if (f->kind == HF_CONSTRAINT && f->result->kind == HT_BOOL && may_trap)

@@ -12,6 +12,7 @@ typedef struct FuncInfo {
     uint32_t words;
     bool has_ref;    /* takes a REF parameter */
     bool counted;    /* calls count towards the depth limit (the function may be recursive) */
+    bool personal;   /* handles a value that contains a `@personal` field */
     HSystem *lawful; /* the system whose laws are checked when the function returns, or NULL */
 } FuncInfo;
 
@@ -105,6 +106,9 @@ struct Eval {
     bool in_constraint; /* an overflow makes the running constraint false (see HF_CONSTRAINT) */
     bool in_laws;       /* laws are being checked */
     bool asked_host;    /* the outermost call has called a host function */
+    /* The outermost call has handled personal data. Any value may be derived from it, so a trap
+       shows none. */
+    bool saw_personal;
     Map law_reads;      /* HLaw → HLawReads, computed on first use */
     /* Caches states that are known to satisfy their laws. Maps a hash of the addresses of a state's
        lists to a Lawful. Allocated in the evaluator's heaps. */
@@ -289,15 +293,13 @@ bool ev_find_key(Eval *ev, const HType *t, const Seq *s, const Word *key, uint64
 /* Checks the constraints of `v` and traps on a violation. If `parts` is not NULL, only the parts of
    `v` that it selects are checked. */
 void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at);
-void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, const EvalLost *lost,
-                   EvalViolations *out);
+void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, EvalViolations *out);
+/* Checks the one constraint `k` of `v`; the paths of the violations start at `v`. If `good_parts` is
+   false, a part of `v` is invalid, so a trap in `k` is not reported. If `personal` is set, `v` is
+   inside a `@personal` field. */
+void ev_constraint(Eval *ev, const HType *t, const HConstraint *k, const Word *v, bool good_parts,
+                   bool personal, EvalViolations *out);
 Word ev_violation_list(Eval *ev, const EvalViolations *all);
-/* These two functions are in lost.c. A part of a value is "lost" if it failed to deserialize.
-   ev_is_lost returns whether the part at the JSON path `place` is lost. ev_reads_lost returns
-   whether the constraint function `holds` would read a lost part of the value at `place`, whose
-   type is `t`. */
-bool ev_is_lost(const EvalLost *lost, const Out *place);
-bool ev_reads_lost(const EvalLost *lost, const Out *place, const HType *t, HFunc *holds);
 /* The set of values for which a law's parameter is checked (domain.c). */
 typedef struct Domain {
     Word **values; /* sorted, without duplicates */

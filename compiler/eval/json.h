@@ -11,7 +11,10 @@
      floats            the shortest text that reads back, "NaN", "Infinity", "-Infinity"
      Char              a string of one character; unit: null; functions: "their name" (written only)
 
-   Readers also take 64-bit integers as decimal strings, null or a missing field for an Option that
+   The attribute `@json` changes the mapping of records and enumerations: see hir/json_type.h and
+   section 15 of the language reference.
+
+   Readers also take any number whose value is an integer (7.0, 1e2) as an integer, 64-bit integers as decimal strings, null or a missing field for an Option that
    is None, and "1h30m", "250ms", "30s" for a stdlib Duration. The JSON has no white space. */
 #ifndef DOLC_EVAL_JSON_H
 #define DOLC_EVAL_JSON_H
@@ -35,29 +38,38 @@ typedef enum EvalJsonKind {
     EVAL_JSON_RANGE,
     EVAL_JSON_UNKNOWN,
     EVAL_JSON_MISSING,
-    EVAL_JSON_TWICE
+    EVAL_JSON_TWICE,
+    EVAL_JSON_VIOLATION, /* only from eval_json_check */
+    EVAL_JSON_TRAP       /* a constraint exhausted the steps or the memory: see eval_trap */
 } EvalJsonKind;
 
+/* No text in an error shows the value of a `@personal` field, or a key inside one. */
 typedef struct EvalJsonError {
     EvalJsonKind kind;
-    const char *path; /* where the error is, such as "items[3].x"; "" for the root */
-    /* path of the part of the value that could not be read because of this error, or NULL */
-    const char *lost;
+    const char *path; /* where the error is, in DOL's names: "items[3].x"; "" for the root */
+    /* the same place in the document, as a JSON Pointer (RFC 6901); a key may contain NUL bytes */
+    const char *pointer;
+    uint32_t pointer_len;
     const char *message;
-    uint32_t offset; /* in bytes from the start of the text */
-    uint32_t line, column;
+    VEC(const char *) notes;        /* why the cases of an untagged enumeration do not fit */
+    const EvalViolation *violation; /* EVAL_JSON_VIOLATION */
+    uint32_t offset;                /* in bytes from the start of the text */
+    uint32_t line, column;          /* not set by eval_json_check */
 } EvalJsonError;
 typedef VEC(EvalJsonError) EvalJsonErrors;
 enum { EVAL_JSON_MAX_ERRORS = 100 };
 
 /* Reads a value of type t from JSON. If there are errors, returns false and stores all of them (at
-   most 100). Constraints are not checked: see eval_validate. */
+   most 100). Constraints are not checked, except to choose a case of an untagged enumeration: see
+   eval_validate. */
 bool eval_json_read(Eval *ev, HType *t, const char *text, size_t len, EvalValue *out,
                     EvalJsonErrors *errors);
-/* Returns the JSON node for the path `place` ("items[3].x"), or the innermost enclosing node if the
-   path does not exist. */
-const JsonValue *eval_json_place(const JsonValue *json, const char *place);
+/* Like eval_json_read, for the tree `json` that was parsed from `text`. */
 bool eval_json_convert(Eval *ev, HType *t, const JsonValue *json, const char *text, EvalValue *out,
                        EvalJsonErrors *errors);
+/* Like eval_json_convert, but also checks the constraints and stores all violations. A constraint is
+   skipped if it would use a part of the value that could not be read. Laws are not checked. */
+bool eval_json_check(Eval *ev, HType *t, const JsonValue *json, EvalValue *out,
+                     EvalJsonErrors *errors);
 
 #endif

@@ -1,390 +1,86 @@
-/* Deserializes JSON to values, reporting every error with its location. */
-#include "eval/interp.h"
-#include "eval/json.h"
+/* Converts a JSON tree to a value, reporting every error with its location. A value's constraints
+   are checked as soon as it has been read, because untagged enumerations depend on them, and because
+   its place in the document is known then. */
+#include "eval/json_reader.h"
+#include "hir/fields_read.h"
 #include "hir/json_type.h"
 
-#include "util/num.h"
-#include "util/utf8.h"
+/* The fields of a record that could not be read, as in hir_field_bit. LOST_ALL is used for the other
+   kinds of value, and for a record that was not an object. */
+typedef uint64_t Lost;
+#define LOST_ALL UINT64_MAX
 
-#include "dol/read_time.h"
-
-typedef struct JsonReader {
-    Eval *ev;
-    const char *text;
-    EvalJsonErrors *errors;
-    Out path;
-    bool good;
-} JsonReader;
-
-static void locate(const char *text, EvalJsonError *e)
-{
-    e->line = 1;
-    e->column = 1;
-    for (uint32_t i = 0; i < e->offset; i++) {
-        if (text[i] == '\n') {
-            e->line++;
-            e->column = 1;
-        } else {
-            e->column += ((unsigned char)text[i] & 0xC0) != 0x80;
-        }
-    }
-}
-
-static EvalJsonError *add_error(JsonReader *r, EvalJsonKind kind, uint32_t offset,
-                                const char *message)
-{
-    Arena *a = r->ev->tables;
-    r->good = false;
-    if (r->errors->len >= EVAL_JSON_MAX_ERRORS)
-        return NULL;
-    EvalJsonError e = {.kind = kind, .message = message, .offset = offset};
-    e.path = arena_strndup(a, r->path.data ? r->path.data : "", r->path.len);
-    e.lost = e.path;
-    locate(r->text, &e);
-    vec_push(a, r->errors, e);
-    return &r->errors->data[r->errors->len - 1];
-}
-
-static EvalJsonError *error(JsonReader *r, EvalJsonKind kind, const JsonValue *j, const char *fmt,
-                            ...) __attribute__((format(printf, 4, 5)));
-static EvalJsonError *error(JsonReader *r, EvalJsonKind kind, const JsonValue *j, const char *fmt,
-                            ...)
-{
-    va_list ap;
-    va_start(ap, fmt);
-    EvalJsonError *e = add_error(r, kind, j->offset, arena_vprintf(r->ev->tables, fmt, ap));
-    va_end(ap);
-    return e;
-}
-
-/* Marks the error `e` as one that leaves the value complete, such as an unknown field in the input.
-   `e` may be NULL. */
-static void loses_nothing(EvalJsonError *e)
-{
-    if (e)
-        e->lost = NULL;
-}
-
-static void loses_field(JsonReader *r, EvalJsonError *e, const char *name)
-{
-    if (e)
-        e->lost = *e->path ? arena_printf(r->ev->tables, "%s.%s", e->path, name) : name;
-}
-
-static const char *kind_name(const JsonValue *j)
-{
-    static const char *const names[] = {
-        [JSON_NULL] = "null",        [JSON_FALSE] = "false",     [JSON_TRUE] = "true",
-        [JSON_NUMBER] = "a number",  [JSON_STRING] = "a string", [JSON_ARRAY] = "an array",
-        [JSON_OBJECT] = "an object",
-    };
-    return names[j->kind];
-}
+static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v);
 
 static const char *type_name(const JsonReader *r, const HType *t)
 {
     return hir_type_spelled(r->ev->tables, t);
 }
 
-static void expected(JsonReader *r, const JsonValue *j, const char *what)
+static bool is_text(const JsonValue *j, const char *text)
 {
-    error(r, EVAL_JSON_TYPE, j, "expected %s, found %s", what, kind_name(j));
+    return strlen(text) == j->len && memcmp(text, j->text, j->len) == 0;
 }
 
-static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v);
-
-/* Like convert, but errors are reported with ".name" appended to the current path. */
-static void part(JsonReader *r, const char *name, const HType *t, const JsonValue *j, Word *v)
+static JsonValue key_named(const char *name)
 {
-    size_t length = r->path.len;
-    if (length)
-        out_char(&r->path, '.');
-    out_str(&r->path, name);
+    return (JsonValue){.kind = JSON_STRING, .text = name, .len = (uint32_t)strlen(name)};
+}
+
+static void enter(JsonReader *r, JsonStep *s)
+{
+    s->up = r->at;
+    s->personal = ev_json_is_personal(r) || (s->field && s->field->personal);
+    r->at = s;
+}
+
+static void leave(JsonReader *r)
+{
+    r->at = r->at->up;
+}
+
+/* Reads a part of the current value. Returns whether that part is complete. */
+static bool part(JsonReader *r, JsonStep s, const HType *t, const JsonValue *j, Word *v)
+{
+    uint64_t losses = r->losses;
+    enter(r, &s);
     convert(r, t, j, v);
-    r->path.len = length;
+    leave(r);
+    return r->losses == losses;
 }
 
-static size_t enter_index(JsonReader *r, uint64_t index)
+/* ---- constraints ---- */
+
+/* Checks the constraints of `t` itself, except those that would read a lost field. `failures` is the
+   reader's count from before the value was read. */
+static void check_own(JsonReader *r, const HType *t, const JsonValue *j, const Word *v, Lost lost,
+                      uint64_t failures)
 {
-    size_t length = r->path.len;
-    out_char(&r->path, '[');
-    out_u64(&r->path, index);
-    out_char(&r->path, ']');
-    return length;
-}
-
-static void element(JsonReader *r, uint64_t index, const HType *t, const JsonValue *j, Word *v)
-{
-    size_t length = enter_index(r, index);
-    convert(r, t, j, v);
-    r->path.len = length;
-}
-
-/* ---- scalars ---- */
-
-static bool looks_like_int(const char *s, size_t n)
-{
-    size_t i = n && s[0] == '-';
-    if (i == n)
-        return false;
-    while (i < n && s[i] >= '0' && s[i] <= '9')
-        i++;
-    return i == n;
-}
-
-static void integer_text(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    if (!looks_like_int(j->text, j->len))
-        error(r, EVAL_JSON_TYPE, j, "expected an integer, found '%s'", j->text);
-    else if (!ev_parse_int(j->text, j->len, t->kind, v))
-        error(r, EVAL_JSON_RANGE, j, "%s does not fit %s", j->text, type_name(r, t));
-}
-
-/* Reads an integer. "-0" is accepted as 0, even for unsigned types. */
-static void integer(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    bool text = j->kind == JSON_STRING && ev_bits(t->kind) == 64;
-    if (j->kind != JSON_NUMBER && !text)
-        expected(r, j, "an integer");
-    else if (text || strcmp(j->text, "-0") != 0)
-        integer_text(r, t, j, v);
-}
-
-static bool special_float(const JsonValue *j, Word *v)
-{
-    if (strlen(j->text) != j->len)
-        return false;
-    if (strcmp(j->text, "NaN") == 0)
-        *v = UINT64_C(0x7FF8000000000000);
-    else if (strcmp(j->text, "Infinity") == 0)
-        *v = UINT64_C(0x7FF0000000000000);
-    else if (strcmp(j->text, "-Infinity") == 0)
-        *v = UINT64_C(0xFFF0000000000000);
-    else
-        return false;
-    return true;
-}
-
-static void float_(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    double d = 0;
-    float f = 0;
-    if (j->kind == JSON_STRING && special_float(j, v))
-        return;
-    if (j->kind != JSON_NUMBER) {
-        expected(r, j, "a number, \"NaN\", \"Infinity\" or \"-Infinity\"");
-        return;
-    }
-    bool single = t->kind == HT_F32;
-    if (single)
-        num_f32(j->text, j->len, &f);
-    else
-        num_f64(j->text, j->len, &d);
-    *v = word_of_double(single ? (double)f : d);
-    if ((*v << 1 >> 53) == 0x7FF)
-        error(r, EVAL_JSON_RANGE, j, "%s does not fit %s", j->text, type_name(r, t));
-}
-
-static void character(JsonReader *r, const JsonValue *j, Word *v)
-{
-    uint32_t cp = 0;
-    if (j->kind != JSON_STRING)
-        expected(r, j, "a string of one character");
-    else if (j->len == 0 || utf8_decode(j->text, j->len, &cp) != j->len)
-        error(r, EVAL_JSON_TYPE, j, "expected one character, found \"%s\"", j->text);
-    *v = cp;
-}
-
-/* ---- records ---- */
-
-static uint32_t field_index(const HField *fields, uint32_t n, const JsonValue *key)
-{
-    for (uint32_t i = 0; i < n; i++)
-        if (strlen(fields[i].name) == key->len && memcmp(fields[i].name, key->text, key->len) == 0)
-            return i;
-    return n;
-}
-
-static void unknown_field(JsonReader *r, const Parts *p, const JsonValue *key)
-{
-    const char **names = ARENA_ARRAY(r->ev->tables, const char *, p->count);
-    for (uint32_t i = 0; i < p->count; i++)
-        names[i] = p->fields[i].name;
-    const char *near = did_you_mean(key->text, names, p->count);
-    if (near)
-        loses_nothing(error(r, EVAL_JSON_UNKNOWN, key, "there is no field '%s'; did you mean '%s'?",
-                            key->text, near));
-    else
-        loses_nothing(error(r, EVAL_JSON_UNKNOWN, key, "there is no field '%s'", key->text));
-}
-
-static bool is_option(const HType *t)
-{
-    return t->kind == HT_VARIANT && t->variant_origin == HV_OPTION;
-}
-
-/* Gives the omitted fields their defaults. An omitted Option without a default becomes None; any
-   other omitted field without a default is an error. */
-static void missing_fields(JsonReader *r, const Parts *p, const bool *seen, const JsonValue *j,
-                           Word *v)
-{
-    for (uint32_t i = 0; i < p->count; i++) {
-        const HField *f = &p->fields[i];
-        if (seen[i])
+    bool good_parts = r->failures == failures;
+    for (uint32_t i = 0; r->checks && lost != LOST_ALL && i < t->constraints.len; i++) {
+        const HConstraint *k = &t->constraints.data[i];
+        EvalViolations found = {.each = true};
+        if (lost && (hir_fields_read(k->holds) & lost))
             continue;
-        if (f->absent)
-            ev_copy_words(v + p->offsets[i], ev_global(r->ev, f->absent, f->absent->span),
-                          layout_of(&r->ev->layouts, f->type)->words);
-        else if (!is_option(f->type))
-            loses_field(r, error(r, EVAL_JSON_MISSING, j, "field '%s' is missing", f->name),
-                        f->name);
+        r->in_check = true;
+        ev_constraint(r->ev, t, k, v, good_parts, ev_json_is_personal(r), &found);
+        r->in_check = false;
+        for (uint32_t n = 0; n < found.items.len; n++)
+            ev_json_violation(r, t, j, found.items.data[n]);
     }
-}
-
-static void object(JsonReader *r, const Parts *p, const JsonValue *j, Word *v)
-{
-    if (j->kind != JSON_OBJECT) {
-        expected(r, j, "an object");
-        return;
-    }
-    bool *seen = ARENA_ARRAY(r->ev->tables, bool, p->count);
-    for (uint32_t i = 0; i < j->len; i++) {
-        const JsonValue *key = &j->items[2 * (size_t)i];
-        uint32_t f = field_index(p->fields, p->count, key);
-        if (f == p->count) {
-            unknown_field(r, p, key);
-        } else if (seen[f]) {
-            loses_nothing(error(r, EVAL_JSON_TWICE, key, "field '%s' is given twice", key->text));
-        } else {
-            seen[f] = true;
-            part(r, p->fields[f].name, p->fields[f].type, key + 1, v + p->offsets[f]);
-        }
-    }
-    missing_fields(r, p, seen, j, v);
-}
-
-static void array(JsonReader *r, const Parts *p, const JsonValue *j, Word *v)
-{
-    if (j->kind != JSON_ARRAY || j->len != p->count) {
-        error(r, EVAL_JSON_TYPE, j, "expected an array of %u values, found %s", p->count,
-              kind_name(j));
-        return;
-    }
-    for (uint32_t i = 0; i < p->count; i++)
-        element(r, i, p->fields[i].type, &j->items[i], v + p->offsets[i]);
-}
-
-/* ---- Timestamp and Duration, which may also be written as strings ---- */
-
-static bool is_point(const HType *t)
-{
-    return strcmp(t->name, "prelude.Timestamp") == 0;
-}
-
-static bool is_time(const HType *t)
-{
-    return is_point(t) || strcmp(t->name, "prelude.Duration") == 0;
-}
-
-static void time_text(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    if (is_point(t) && !dol_read_point(j->text, j->len, v))
-        error(r, EVAL_JSON_TYPE, j, "'%s' is no time from 1970 on like \"2026-01-31T12:00:00Z\"",
-              j->text);
-    else if (!is_point(t) && !dol_read_span(j->text, j->len, v))
-        error(r, EVAL_JSON_TYPE, j, "'%s' is no duration like \"30s\", \"250ms\", \"1h30m\"",
-              j->text);
-}
-
-static void record(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    Parts p = value_parts(&r->ev->layouts, t, v);
-    if (t->origin == HR_NAMED && p.count == 1)
-        convert(r, p.fields[0].type, j, v + p.offsets[0]);
-    else if (t->origin == HR_TUPLE)
-        array(r, &p, j, v);
-    else if (j->kind == JSON_STRING && is_time(t))
-        time_text(r, t, j, v + p.offsets[0]);
-    else
-        object(r, &p, j, v);
-}
-
-/* ---- variants ---- */
-
-static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name)
-{
-    const char **names = ARENA_ARRAY(r->ev->tables, const char *, t->cases.len);
-    for (uint32_t i = 0; i < t->cases.len; i++) {
-        names[i] = t->cases.data[i].name;
-        if (strlen(names[i]) == name->len && memcmp(names[i], name->text, name->len) == 0)
-            return i;
-    }
-    const char *near = did_you_mean(name->text, names, t->cases.len);
-    if (near)
-        error(r, EVAL_JSON_TYPE, name, "%s has no case '%s'; did you mean '%s'?", type_name(r, t),
-              name->text, near);
-    else
-        error(r, EVAL_JSON_TYPE, name, "%s has no case '%s'", type_name(r, t), name->text);
-    return UINT32_MAX;
-}
-
-static void payload(JsonReader *r, const HType *t, uint32_t c, const JsonValue *j, Word *v)
-{
-    const HCase *hc = &t->cases.data[c];
-    v[0] = c;
-    Parts p = value_parts(&r->ev->layouts, t, v);
-    size_t length = r->path.len;
-    if (length)
-        out_char(&r->path, '.');
-    out_str(&r->path, hc->name);
-    if (!hc->is_tuple)
-        object(r, &p, j, v);
-    else if (p.count == 1)
-        convert(r, p.fields[0].type, j, v + p.offsets[0]);
-    else
-        array(r, &p, j, v);
-    r->path.len = length;
-}
-
-static void enumeration(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    if (j->kind != JSON_STRING && (j->kind != JSON_OBJECT || j->len != 1)) {
-        error(r, EVAL_JSON_TYPE, j, "expected a case of %s: \"A\" or {\"B\": ...}",
-              type_name(r, t));
-        return;
-    }
-    const JsonValue *name = j->kind == JSON_STRING ? j : &j->items[0];
-    uint32_t c = case_index(r, t, name);
-    if (c == UINT32_MAX)
-        return;
-    v[0] = c;
-    if (j->kind == JSON_STRING && t->cases.data[c].fields.len)
-        error(r, EVAL_JSON_TYPE, j, "case '%s' has a payload: {\"%s\": ...}", name->text,
-              name->text);
-    else if (j->kind == JSON_OBJECT && !t->cases.data[c].fields.len)
-        error(r, EVAL_JSON_TYPE, j, "case '%s' has no payload: \"%s\"", name->text, name->text);
-    else if (j->kind == JSON_OBJECT)
-        payload(r, t, c, &j->items[1], v);
-}
-
-static void option(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
-{
-    const HType *some = t->cases.data[1].fields.data[0].type;
-    if (j->kind == JSON_NULL)
-        return;
-    if (json_may_be_null(some)) {
-        const JsonValue *held = j->len == 1 ? json_get(j, "Some") : NULL;
-        if (!held) {
-            expected(r, j, "null or {\"Some\": ...}");
-            return;
-        }
-        j = held;
-    }
-    v[0] = 1;
-    convert(r, some, j, payload_at(&r->ev->layouts, t, v, 1, 0));
 }
 
 /* ---- lists, sets, maps ---- */
+
+static void start_sequence(JsonReader *r, const HType *t, Word *v)
+{
+    *v = word_of(ev_seq(r->ev, 0, layout_of(&r->ev->layouts, t)->stride));
+}
+
+static JsonStep element_step(uint32_t index)
+{
+    return (JsonStep){.kind = STEP_ELEMENT, .indexed = true, .index = index};
+}
 
 static void list(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
@@ -393,23 +89,8 @@ static void list(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
     for (uint32_t i = 0; i < j->len; i++) {
         Word *slot = ev_seq_insert(r->ev, t, s, s->len);
         memset(slot, 0, stride * sizeof *slot);
-        element(r, i, t->elem, &j->items[i], slot);
+        part(r, element_step(i), t->elem, &j->items[i], slot);
     }
-}
-
-/* Like convert, but returns whether this value was read without errors. If `is_key` is set, `j` is
-   an object key, so an integer of any width is given as a string. */
-static bool converts(JsonReader *r, const HType *t, const JsonValue *j, Word *v, bool is_key)
-{
-    bool before = r->good;
-    r->good = true;
-    if (is_key && json_key_kind(t) == JSON_KEY_INTEGER && looks_like_int(j->text, j->len))
-        integer_text(r, json_named(t), j, v);
-    else
-        convert(r, t, j, v);
-    bool good = r->good;
-    r->good = before && good;
-    return good;
 }
 
 /* Inserts an entry into a set or map. A duplicate is an error. */
@@ -418,12 +99,11 @@ static void keep_entry(JsonReader *r, const HType *t, Seq *s, const Word *entry,
 {
     uint32_t stride = layout_of(&r->ev->layouts, t)->stride;
     uint64_t at;
-    if (ev_find_key(r->ev, t, s, entry, &at)) {
-        loses_nothing(error(r, EVAL_JSON_TWICE, key,
-                            t->key ? "this key is given twice" : "this element is given twice"));
-        return;
-    }
-    ev_copy_words(ev_seq_insert(r->ev, t, s, at), entry, stride);
+    if (ev_find_key(r->ev, t, s, entry, &at))
+        ev_json_error(r, EVAL_JSON_TWICE, key, "this %s is given twice",
+                      t->key ? "key" : "element");
+    else
+        ev_copy_words(ev_seq_insert(r->ev, t, s, at), entry, stride);
 }
 
 static void set(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
@@ -431,103 +111,453 @@ static void set(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
     uint32_t stride = layout_of(&r->ev->layouts, t)->stride;
     for (uint32_t i = 0; i < j->len; i++) {
         Word *entry = ev_alloc(r->ev, stride * sizeof *entry);
-        size_t length = enter_index(r, i);
-        if (converts(r, t->elem, &j->items[i], entry, false))
-            keep_entry(r, t, seq_of(*v), entry, &j->items[i]);
-        r->path.len = length;
+        JsonStep s = element_step(i);
+        if (!part(r, s, t->elem, &j->items[i], entry))
+            continue;
+        enter(r, &s);
+        keep_entry(r, t, seq_of(*v), entry, &j->items[i]);
+        leave(r);
     }
 }
 
-static void map_entry(JsonReader *r, const HType *t, const JsonValue *k, const JsonValue *value,
-                      Word *v, bool object)
+/* Reads the key pair[0] and the value pair[1] into the map `v`. `s` is the step to the entry in the
+   document. */
+static void map_entry(JsonReader *r, const HType *t, const JsonValue *pair, JsonStep s, Word *v)
 {
     const Layout *y = layout_of(&r->ev->layouts, t);
     Word *entry = ev_alloc(r->ev, y->stride * sizeof *entry);
-    size_t length = r->path.len;
-    out_char(&r->path, '[');
-    if (k->kind == JSON_STRING)
-        out_json_string(&r->path, k->text, k->len);
-    else
-        out_str(&r->path, "…");
-    out_char(&r->path, ']');
-    bool known = converts(r, t->key, k, entry, object);
-    convert(r, t->elem, value, entry + y->key);
+    JsonStep key = {.kind = STEP_INNER, .indexed = s.indexed}, value = key;
+    value.index = 1;
+    s.kind = STEP_ENTRY;
+    s.key_type = t->key;
+    s.map_key = pair;
+    enter(r, &s);
+    r->key = s.key;
+    bool known = part(r, key, t->key, pair, entry);
+    part(r, value, t->elem, pair + 1, entry + y->key);
     if (known)
-        keep_entry(r, t, seq_of(*v), entry, k);
-    r->path.len = length;
+        keep_entry(r, t, seq_of(*v), entry, pair);
+    leave(r);
 }
 
 static void map(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
     bool object = json_key_kind(t->key) != JSON_KEY_NONE;
     if (j->kind != (object ? JSON_OBJECT : JSON_ARRAY)) {
-        expected(r, j, object ? "an object" : "an array of pairs");
+        ev_json_expected(r, j, object ? "an object" : "an array of pairs");
         return;
     }
     for (uint32_t i = 0; i < j->len; i++) {
-        const JsonValue *pair = object ? &j->items[2 * (size_t)i] : j->items[i].items;
-        if (!object && (j->items[i].kind != JSON_ARRAY || j->items[i].len != 2))
-            error(r, EVAL_JSON_TYPE, &j->items[i], "expected a pair [key, value]");
-        else
-            map_entry(r, t, pair, pair + 1, v, object);
+        const JsonValue *item = &j->items[object ? 2 * (size_t)i : i];
+        JsonStep s = element_step(i);
+        if (object) {
+            map_entry(r, t, item, (JsonStep){.key = item}, v);
+        } else if (item->kind == JSON_ARRAY && item->len == 2) {
+            map_entry(r, t, item->items, s, v);
+        } else {
+            enter(r, &s);
+            ev_json_error(r, EVAL_JSON_TYPE, item, "expected a pair [key, value]");
+            leave(r);
+        }
     }
 }
 
 static void sequence(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
-    *v = word_of(ev_seq(r->ev, 0, layout_of(&r->ev->layouts, t)->stride));
+    start_sequence(r, t, v);
     if (t->kind == HT_MAP)
         map(r, t, j, v);
     else if (j->kind != JSON_ARRAY)
-        expected(r, j, "an array");
+        ev_json_expected(r, j, "an array");
     else if (t->kind == HT_LIST)
         list(r, t, j, v);
     else
         set(r, t, j, v);
 }
 
+/* ---- records ---- */
+
+/* The fields of a gene or a payload, which are being read from an object. */
+typedef struct Object {
+    Parts parts;
+    Word *words;
+    bool open;
+    const char *tag; /* a key that the caller has read, or NULL */
+    bool *seen;
+    uint32_t rest; /* the index of the rest map, or parts.count */
+    Lost lost;
+} Object;
+
+static uint32_t field_index(const Parts *p, const JsonValue *key)
+{
+    uint32_t i = 0;
+    while (i < p->count && (p->fields[i].json_rest || !is_text(key, json_field_name(&p->fields[i]))))
+        i++;
+    return i;
+}
+
+/* Returns the end of a message that suggests one of `names` for `j`, or "". */
+static const char *suggestion(JsonReader *r, const JsonValue *j, const char **names, uint32_t n)
+{
+    const char *near = ev_json_is_personal(r) ? NULL : did_you_mean(j->text, names, n);
+    return near ? arena_printf(r->ev->tables, "; did you mean '%s'?", near) : "";
+}
+
+static void unknown_field(JsonReader *r, const Parts *p, const JsonValue *key)
+{
+    const char **names = ev_alloc(r->ev, p->count * sizeof *names);
+    for (uint32_t i = 0; i < p->count; i++)
+        names[i] = json_field_name(&p->fields[i]);
+    ev_json_key_error(r, EVAL_JSON_UNKNOWN, key, key, "there is no field '%s'%s",
+                      ev_json_shown(r, key), r->errors ? suggestion(r, key, names, p->count) : "");
+}
+
+static void rest_entry(JsonReader *r, Object *o, const JsonValue *key)
+{
+    const HField *f = &o->parts.fields[o->rest];
+    JsonStep s = {.kind = STEP_FIELD, .field = f};
+    uint64_t losses = r->losses;
+    enter(r, &s);
+    map_entry(r, f->type, key, (JsonStep){.key = key}, o->words + o->parts.offsets[o->rest]);
+    leave(r);
+    o->lost |= r->losses == losses ? 0 : hir_field_bit(o->rest);
+}
+
+/* Reads the member of the object `j` whose key is `key`. */
+static void member(JsonReader *r, Object *o, const JsonValue *j, const JsonValue *key)
+{
+    const Parts *p = &o->parts;
+    uint32_t i = field_index(p, key);
+    bool is_tag = o->tag && is_text(key, o->tag);
+    if (is_tag ? json_get(j, o->tag) != key + 1 : i < p->count && o->seen[i]) {
+        ev_json_key_error(r, EVAL_JSON_TWICE, key, key, "field '%s' is given twice", key->text);
+    } else if (i < p->count) {
+        JsonStep s = {.kind = STEP_FIELD, .field = &p->fields[i], .key = key};
+        o->seen[i] = true;
+        if (!part(r, s, s.field->type, key + 1, o->words + p->offsets[i]))
+            o->lost |= hir_field_bit(i);
+    } else if (!is_tag && o->rest < p->count) {
+        rest_entry(r, o, key);
+    } else if (!is_tag && !o->open) {
+        unknown_field(r, p, key);
+    }
+}
+
+/* Gives the omitted fields their defaults. An omitted Option without a default becomes None; any
+   other omitted field without a default is an error. */
+static void missing_fields(JsonReader *r, Object *o, const JsonValue *j)
+{
+    for (uint32_t i = 0; i < o->parts.count; i++) {
+        const HField *f = &o->parts.fields[i];
+        if (o->seen[i] || f->json_rest)
+            continue;
+        if (f->absent) {
+            ev_copy_words(o->words + o->parts.offsets[i],
+                          ev_global(r->ev, f->absent, f->absent->span), ev_words(r->ev, f->type));
+        } else if (!json_is_option(f->type)) {
+            JsonValue key = key_named(json_field_name(f));
+            ev_json_key_error(r, EVAL_JSON_MISSING, j, &key, "field '%s' is missing", key.text);
+            o->lost |= hir_field_bit(i);
+        }
+    }
+}
+
+/* Reads the fields of `v`, which is a record or has its case already. `tagged` is the enumeration
+   whose tag the object holds, or NULL. */
+static Lost object(JsonReader *r, const HType *t, const HType *tagged, const JsonValue *j, Word *v)
+{
+    Object o = {.parts = value_parts(&r->ev->layouts, t, v),
+                .words = v,
+                .open = t->json.open || (tagged && tagged->json.open),
+                .tag = tagged ? tagged->json.tag : NULL};
+    if (j->kind != JSON_OBJECT) {
+        ev_json_expected(r, j, "an object");
+        return LOST_ALL;
+    }
+    o.seen = ARENA_ARRAY(r->ev->tables, bool, o.parts.count);
+    while (o.rest < o.parts.count && !o.parts.fields[o.rest].json_rest)
+        o.rest++;
+    if (o.rest < o.parts.count)
+        start_sequence(r, o.parts.fields[o.rest].type, v + o.parts.offsets[o.rest]);
+    for (uint32_t i = 0; i < j->len; i++)
+        member(r, &o, j, &j->items[2 * (size_t)i]);
+    missing_fields(r, &o, j);
+    return o.lost;
+}
+
+static void array(JsonReader *r, const Parts *p, const JsonValue *j, Word *v)
+{
+    if (j->kind != JSON_ARRAY || j->len != p->count) {
+        ev_json_expected(r, j, arena_printf(r->ev->tables, "an array of %u values", p->count));
+        return;
+    }
+    for (uint32_t i = 0; i < p->count; i++) {
+        JsonStep s = {.kind = STEP_ITEM, .field = &p->fields[i], .indexed = true, .index = i};
+        part(r, s, s.field->type, &j->items[i], v + p->offsets[i]);
+    }
+}
+
+static void raw(JsonReader *r, const JsonValue *j, Word *v)
+{
+    Out *o = ev_text(r->ev);
+    json_write(o, j);
+    *v = eval_string(r->ev, o->data, o->len);
+    ev_text_end(r->ev);
+}
+
+/* Returns the lost fields if `t` is read field by field, and otherwise LOST_ALL. */
+static Lost record(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    Parts p = value_parts(&r->ev->layouts, t, v);
+    if (t->json.raw)
+        raw(r, j, v + p.offsets[0]);
+    else if (t->origin == HR_NAMED && p.count == 1)
+        part(r, (JsonStep){.kind = STEP_INNER, .field = p.fields}, p.fields[0].type, j,
+             v + p.offsets[0]);
+    else if (t->origin == HR_TUPLE)
+        array(r, &p, j, v);
+    else if (j->kind == JSON_STRING && json_is_time(t))
+        ev_json_time(r, t, j, v + p.offsets[0]);
+    else
+        return object(r, t, NULL, j, v);
+    return LOST_ALL;
+}
+
+/* ---- variants ---- */
+
+/* Returns the case called `name`, or reports an error and returns UINT32_MAX. `key` is the key whose
+   value is `name`, if the enumeration has a tag. */
+static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name,
+                           const JsonValue *key)
+{
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        if (is_text(name, json_case_name(&t->cases.data[i])))
+            return i;
+    const char **names = ev_alloc(r->ev, t->cases.len * sizeof *names);
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        names[i] = json_case_name(&t->cases.data[i]);
+    ev_json_key_error(r, EVAL_JSON_TYPE, name, key, "%s has no case '%s'%s", type_name(r, t),
+                      ev_json_shown(r, name), suggestion(r, name, names, t->cases.len));
+    return UINT32_MAX;
+}
+
+/* Reads the payload of the case v[0] from `j`, which is the value of `key` unless that is NULL. */
+static void payload(JsonReader *r, const HType *t, const JsonValue *key, const JsonValue *j,
+                    Word *v)
+{
+    const HCase *c = &t->cases.data[v[0]];
+    Parts p = value_parts(&r->ev->layouts, t, v);
+    JsonStep s = {.kind = STEP_CASE, .name = c->name, .key = key};
+    JsonStep inner = {.kind = STEP_INNER, .field = t->variant_origin == HV_ENUM ? p.fields : NULL};
+    enter(r, &s);
+    if (!c->is_tuple)
+        object(r, t, NULL, j, v);
+    else if (p.count == 1)
+        part(r, inner, p.fields[0].type, j, v + p.offsets[0]);
+    else
+        array(r, &p, j, v);
+    leave(r);
+}
+
+static void externally_tagged(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    if (j->kind != JSON_STRING && (j->kind != JSON_OBJECT || j->len != 1)) {
+        ev_json_error(r, EVAL_JSON_TYPE, j, "expected a case of %s: \"A\" or {\"B\": ...}",
+                      type_name(r, t));
+        return;
+    }
+    const JsonValue *name = j->kind == JSON_STRING ? j : &j->items[0];
+    uint32_t c = case_index(r, t, name, NULL);
+    if (c == UINT32_MAX)
+        return;
+    const char *shown = ev_json_shown(r, name);
+    v[0] = c;
+    if (j->kind == JSON_STRING && t->cases.data[c].fields.len)
+        ev_json_error(r, EVAL_JSON_TYPE, j, "case '%s' has a payload: {\"%s\": ...}", shown, shown);
+    else if (j->kind == JSON_OBJECT && !t->cases.data[c].fields.len)
+        ev_json_error(r, EVAL_JSON_TYPE, j, "case '%s' has no payload: \"%s\"", shown, shown);
+    else if (j->kind == JSON_OBJECT)
+        payload(r, t, name, name + 1, v);
+}
+
+/* Reads the gene whose fields are next to the tag of `t`. */
+static void inlined(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    Parts p = value_parts(&r->ev->layouts, t, v);
+    JsonStep s = {.kind = STEP_INNER, .field = p.fields};
+    uint64_t failures = r->failures;
+    enter(r, &s);
+    Lost lost = object(r, s.field->type, t, j, v + p.offsets[0]);
+    check_own(r, s.field->type, j, v + p.offsets[0], lost, failures);
+    leave(r);
+}
+
+static void internally_tagged(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    JsonValue key = key_named(t->json.tag);
+    const JsonValue *name = json_get(j, key.text);
+    uint32_t c = UINT32_MAX;
+    if (j->kind != JSON_OBJECT)
+        ev_json_expected(r, j, arena_printf(r->ev->tables, "an object with '%s'", key.text));
+    else if (!name)
+        ev_json_key_error(r, EVAL_JSON_MISSING, j, &key, "field '%s' is missing", key.text);
+    else if (name->kind != JSON_STRING)
+        ev_json_key_error(r, EVAL_JSON_TYPE, name, &key, "expected a string with a case of %s",
+                          type_name(r, t));
+    else
+        c = case_index(r, t, name, &key);
+    if (c == UINT32_MAX)
+        return;
+    JsonStep s = {.kind = STEP_CASE, .name = t->cases.data[c].name};
+    v[0] = c;
+    enter(r, &s);
+    if (json_inlined_record(&t->cases.data[c]))
+        inlined(r, t, j, v);
+    else
+        object(r, t, t, j, v);
+    leave(r);
+}
+
+static bool is_candidate(const HCase *c, const JsonValue *j)
+{
+    static const unsigned kinds[] = {
+        [JSON_NULL] = JSON_KINDS_NULL,     [JSON_FALSE] = JSON_KINDS_BOOLEAN,
+        [JSON_TRUE] = JSON_KINDS_BOOLEAN,  [JSON_NUMBER] = JSON_KINDS_NUMBER,
+        [JSON_STRING] = JSON_KINDS_STRING, [JSON_ARRAY] = JSON_KINDS_ARRAY,
+        [JSON_OBJECT] = JSON_KINDS_OBJECT,
+    };
+    return (json_case_kinds(c) & kinds[j->kind]) != 0;
+}
+
+static void untagged_case(JsonReader *r, const HType *t, uint32_t c, const JsonValue *j, Word *v)
+{
+    const char *name = json_case_name(&t->cases.data[c]);
+    memset(v, 0, ev_words(r->ev, t) * sizeof *v);
+    v[0] = c;
+    if (t->cases.data[c].fields.len)
+        payload(r, t, NULL, j, v);
+    else if (!is_text(j, name))
+        ev_json_error(r, EVAL_JSON_TYPE, j, "expected \"%s\"", name);
+}
+
+/* Returns whether `j` reads as the case `c` and satisfies all constraints. The reasons why it does
+   not are stored in *why, which may be NULL. */
+static bool fits(JsonReader *r, const HType *t, uint32_t c, const JsonValue *j, Word *v,
+                 EvalJsonErrors *why)
+{
+    JsonReader outer = *r;
+    r->errors = why;
+    r->recorded = 0;
+    r->checks = r->explaining = true;
+    untagged_case(r, t, c, j, v);
+    if (r->failures == outer.failures)
+        check_own(r, t, j, v, 0, outer.failures);
+    bool good = r->failures == outer.failures;
+    *r = outer;
+    return good;
+}
+
+/* Reports that none of several candidates fits, with the first error of each. They are read again to
+   get those errors, so that valid data does not pay for messages. */
+static void no_case_fits(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    /* What one case would quote may be personal in another. */
+    bool explains = r->errors && !r->explaining && r->recorded < EVAL_JSON_MAX_ERRORS &&
+                    !t->has_personal && !ev_json_is_personal(r);
+    ev_json_error(r, EVAL_JSON_TYPE, j, "this fits no case of %s", type_name(r, t));
+    for (uint32_t c = 0; explains && c < t->cases.len; c++) {
+        EvalJsonErrors why = {0};
+        EvalJsonError *e = &r->errors->data[r->errors->len - 1];
+        if (!is_candidate(&t->cases.data[c], j) || fits(r, t, c, j, v, &why))
+            continue;
+        bool deeper = why.data[0].pointer_len > e->pointer_len;
+        vec_push(r->ev->tables, &e->notes,
+                 arena_printf(r->ev->tables, "as `%s`: %s%s%s", t->cases.data[c].name,
+                              why.data[0].message, deeper ? ", at " : "",
+                              deeper ? why.data[0].pointer : ""));
+    }
+}
+
+/* Describes the JSON types of an enumeration: "a string or an array". */
+static const char *kinds_text(JsonReader *r, const HType *t)
+{
+    static const char *const names[] = {"null",     "a boolean", "a number",
+                                        "a string", "an array",  "an object"};
+    const char *text = "";
+    unsigned kinds = json_first_kinds(t);
+    for (unsigned i = 0; kinds >> i; i++)
+        if (kinds >> i & 1)
+            text = arena_printf(r->ev->tables, "%s%s%s", text,
+                                !*text ? "" : kinds >> i == 1 ? " or " : ", ", names[i]);
+    return *text ? text : "nothing";
+}
+
+static void untagged(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    uint32_t candidates = 0, last = 0;
+    for (uint32_t c = 0; c < t->cases.len; c++)
+        if (is_candidate(&t->cases.data[c], j)) {
+            candidates++;
+            last = c;
+        }
+    if (candidates == 0) {
+        ev_json_expected(r, j, kinds_text(r, t));
+    } else if (candidates == 1) {
+        untagged_case(r, t, last, j, v);
+    } else {
+        for (uint32_t c = 0; c <= last; c++)
+            if (is_candidate(&t->cases.data[c], j) && fits(r, t, c, j, v, NULL))
+                return;
+        no_case_fits(r, t, j, v);
+    }
+}
+
+static void option(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    const HType *some = t->cases.data[1].fields.data[0].type;
+    JsonStep s = {.kind = STEP_INNER};
+    if (j->kind == JSON_NULL)
+        return;
+    if (json_may_be_null(some)) {
+        if (j->len != 1 || !json_get(j, "Some")) {
+            ev_json_expected(r, j, "null or {\"Some\": ...}");
+            return;
+        }
+        s.key = j->items;
+        j = s.key + 1;
+    }
+    v[0] = 1;
+    part(r, s, some, j, payload_at(&r->ev->layouts, t, v, 1, 0));
+}
+
+static void variant(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
+{
+    if (json_is_option(t))
+        option(r, t, j, v);
+    else if (t->json.untagged)
+        untagged(r, t, j, v);
+    else if (t->json.tag)
+        internally_tagged(r, t, j, v);
+    else
+        externally_tagged(r, t, j, v);
+}
+
+/* ---- any value ---- */
+
 static void convert(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
-    switch (t->kind) {
-    case HT_UNIT:
-        if (j->kind != JSON_NULL)
-            expected(r, j, "null");
-        return;
-    case HT_BOOL:
-        *v = j->kind == JSON_TRUE;
-        if (j->kind != JSON_TRUE && j->kind != JSON_FALSE)
-            expected(r, j, "true or false");
-        return;
-    case HT_CHAR: character(r, j, v); return;
-    case HT_I8:
-    case HT_I16:
-    case HT_I32:
-    case HT_I64:
-    case HT_U8:
-    case HT_U16:
-    case HT_U32:
-    case HT_U64: integer(r, t, j, v); return;
-    case HT_F32:
-    case HT_F64: float_(r, t, j, v); return;
-    case HT_STRING:
-        if (j->kind != JSON_STRING)
-            expected(r, j, "a string");
-        else
-            *v = eval_string(r->ev, j->text, j->len);
-        return;
+    uint64_t failures = r->failures, losses = r->losses;
+    Lost lost = LOST_ALL;
+    switch ((int)t->kind) {
     case HT_LIST:
     case HT_SET:
-    case HT_MAP: sequence(r, t, j, v); return;
-    case HT_RECORD: record(r, t, j, v); return;
-    case HT_VARIANT:
-        if (is_option(t))
-            option(r, t, j, v);
-        else
-            enumeration(r, t, j, v);
-        return;
-    case HT_FUN: error(r, EVAL_JSON_TYPE, j, "a function cannot be given as data"); return;
-    case HT_COUNT: return;
+    case HT_MAP: sequence(r, t, j, v); break;
+    case HT_RECORD: lost = record(r, t, j, v); break;
+    case HT_VARIANT: variant(r, t, j, v); break;
+    case HT_FUN: ev_json_error(r, EVAL_JSON_TYPE, j, "a function cannot be given as data"); break;
+    default: ev_json_scalar(r, t, j, j == r->key, v); break;
     }
+    check_own(r, t, j, v, r->losses == losses ? 0 : lost, failures);
 }
 
 typedef struct Conversion {
@@ -544,30 +574,63 @@ static void run_conversion(Eval *ev, void *arg)
     convert(&c->reader, c->type, c->json, c->out->words);
 }
 
+static void add_root_error(Eval *ev, EvalJsonErrors *errors, EvalJsonKind kind, uint32_t offset,
+                           const char *message)
+{
+    EvalJsonError e = {
+        .kind = kind, .path = "", .pointer = "", .message = message, .offset = offset};
+    vec_push(ev->tables, errors, e);
+}
+
+static bool run(Eval *ev, Conversion c, EvalJsonErrors *errors)
+{
+    c.reader.ev = ev;
+    c.reader.errors = errors;
+    if (ev_leaf(ev, run_conversion, &c))
+        return c.reader.failures == 0;
+    add_root_error(ev, errors, c.reader.in_check ? EVAL_JSON_TRAP : EVAL_JSON_RANGE, c.json->offset,
+                   hir_trap(eval_trap(ev)->kind)->text);
+    return false;
+}
+
+static void locate(const char *text, EvalJsonError *e)
+{
+    e->line = 1;
+    e->column = 1;
+    for (uint32_t i = 0; i < e->offset; i++) {
+        if (text[i] == '\n') {
+            e->line++;
+            e->column = 1;
+        } else {
+            e->column += ((unsigned char)text[i] & 0xC0) != 0x80;
+        }
+    }
+}
+
+bool eval_json_check(Eval *ev, HType *t, const JsonValue *json, EvalValue *out,
+                     EvalJsonErrors *errors)
+{
+    return run(ev, (Conversion){{.checks = true}, t, json, out}, errors);
+}
+
 bool eval_json_convert(Eval *ev, HType *t, const JsonValue *json, const char *text, EvalValue *out,
                        EvalJsonErrors *errors)
 {
-    Conversion c = {
-        .reader = {.ev = ev, .text = text, .errors = errors, .good = true},
-        .type = t,
-        .json = json,
-        .out = out,
-    };
-    if (!ev_leaf(ev, run_conversion, &c))
-        error(&c.reader, EVAL_JSON_RANGE, json, "%s", hir_trap(eval_trap(ev)->kind)->text);
-    out_free(&c.reader.path);
-    return c.reader.good;
+    uint32_t first = errors->len;
+    bool good = run(ev, (Conversion){{.checks = false}, t, json, out}, errors);
+    for (uint32_t i = first; i < errors->len; i++)
+        locate(text, &errors->data[i]);
+    return good;
 }
 
 bool eval_json_read(Eval *ev, HType *t, const char *text, size_t len, EvalValue *out,
                     EvalJsonErrors *errors)
 {
-    JsonReader r = {.ev = ev, .text = text, .errors = errors};
     JsonError e;
     JsonValue *json = json_parse(ev->tables, text, len, EVAL_JSON_NESTING, &e);
-    if (!json) {
-        add_error(&r, EVAL_JSON_SYNTAX, e.offset, e.message);
-        return false;
-    }
-    return eval_json_convert(ev, t, json, text, out, errors);
+    if (json)
+        return eval_json_convert(ev, t, json, text, out, errors);
+    add_root_error(ev, errors, EVAL_JSON_SYNTAX, e.offset, e.message);
+    locate(text, &errors->data[errors->len - 1]);
+    return false;
 }

@@ -45,65 +45,123 @@ static void float_(Writer *w, HTypeKind k, double d)
         out_char(w->out, '"');
 }
 
-static void fields(Writer *w, const Parts *p, const Word *v, bool named)
+static void entries(Writer *w, const HType *t, const Seq *s, bool *first);
+
+static void separate(Writer *w, bool *first)
 {
-    open(w, named ? '{' : '[');
-    for (uint32_t i = 0; i < p->count; i++) {
-        if (i)
-            out_char(w->out, ',');
-        if (named) {
-            text(w, p->fields[i].name);
+    if (!*first)
+        out_char(w->out, ',');
+    *first = false;
+}
+
+/* Writes the named fields of `v` without the braces. *first is true while the object is empty. */
+static void members(Writer *w, const HType *t, const Word *v, bool *first)
+{
+    Parts p = value_parts(w->layouts, t, v);
+    for (uint32_t i = 0; i < p.count; i++) {
+        const HField *f = &p.fields[i];
+        const Word *value = v + p.offsets[i];
+        if (f->json_rest) {
+            entries(w, f->type, seq_of(*value), first);
+        } else if (!json_omits_none(t, f) || *value != 0) {
+            separate(w, first);
+            text(w, json_field_name(f));
             out_char(w->out, ':');
+            write(w, f->type, value);
         }
+    }
+}
+
+static void object(Writer *w, const HType *t, const Word *v)
+{
+    bool first = true;
+    open(w, '{');
+    members(w, t, v, &first);
+    close(w, '}');
+}
+
+static void array(Writer *w, const Parts *p, const Word *v)
+{
+    bool first = true;
+    open(w, '[');
+    for (uint32_t i = 0; i < p->count; i++) {
+        separate(w, &first);
         write(w, p->fields[i].type, v + p->offsets[i]);
     }
-    close(w, named ? '}' : ']');
+    close(w, ']');
 }
 
 static void record(Writer *w, const HType *t, const Word *v)
 {
     Parts p = value_parts(w->layouts, t, v);
-    if (t->origin == HR_NAMED && p.count == 1)
+    if (t->json.raw)
+        out_bytes(w->out, str_of(v[p.offsets[0]])->text, str_of(v[p.offsets[0]])->len);
+    else if (t->origin == HR_NAMED && p.count == 1)
         write(w, p.fields[0].type, v + p.offsets[0]);
+    else if (t->origin == HR_TUPLE)
+        array(w, &p, v);
     else
-        fields(w, &p, v, t->origin != HR_TUPLE);
-}
-
-static void tagged(Writer *w, const char *name, const HType *t, const Word *v)
-{
-    open(w, '{');
-    text(w, name);
-    out_char(w->out, ':');
-    write(w, t, v);
-    close(w, '}');
+        object(w, t, v);
 }
 
 static void option(Writer *w, const HType *t, const Word *v)
 {
     Parts p = value_parts(w->layouts, t, v);
-    if (p.count == 0)
+    if (p.count == 0) {
         out_str(w->out, "null");
-    else if (json_may_be_null(p.fields[0].type))
-        tagged(w, "Some", p.fields[0].type, v + p.offsets[0]);
-    else
+    } else if (json_may_be_null(p.fields[0].type)) {
+        open(w, '{');
+        out_str(w->out, "\"Some\":");
         write(w, p.fields[0].type, v + p.offsets[0]);
+        close(w, '}');
+    } else {
+        write(w, p.fields[0].type, v + p.offsets[0]);
+    }
+}
+
+static void payload(Writer *w, const HType *t, const Word *v)
+{
+    Parts p = value_parts(w->layouts, t, v);
+    if (!t->cases.data[v[0]].is_tuple)
+        object(w, t, v);
+    else if (p.count == 1)
+        write(w, p.fields[0].type, v + p.offsets[0]);
+    else
+        array(w, &p, v);
+}
+
+static void internally_tagged(Writer *w, const HType *t, const Word *v)
+{
+    const HCase *c = &t->cases.data[v[0]];
+    const HType *gene = json_inlined_record(c);
+    bool first = false;
+    open(w, '{');
+    text(w, t->json.tag);
+    out_char(w->out, ':');
+    text(w, json_case_name(c));
+    if (gene)
+        members(w, gene, v + value_parts(w->layouts, t, v).offsets[0], &first);
+    else
+        members(w, t, v, &first);
+    close(w, '}');
 }
 
 static void variant(Writer *w, const HType *t, const Word *v)
 {
     const HCase *c = &t->cases.data[v[0]];
-    Parts p = value_parts(w->layouts, t, v);
-    if (t->variant_origin == HV_OPTION) {
+    if (json_is_option(t)) {
         option(w, t, v);
-    } else if (p.count == 0) {
-        text(w, c->name);
-    } else if (p.count == 1 && c->is_tuple) {
-        tagged(w, c->name, p.fields[0].type, v + p.offsets[0]);
+    } else if (t->json.tag) {
+        internally_tagged(w, t, v);
+    } else if (c->fields.len == 0) {
+        text(w, json_case_name(c));
+    } else if (t->json.untagged) {
+        payload(w, t, v);
     } else {
         open(w, '{');
-        text(w, c->name);
+        text(w, json_case_name(c));
         out_char(w->out, ':');
-        fields(w, &p, v, !c->is_tuple);
+        payload(w, t, v);
         close(w, '}');
     }
 }
@@ -121,17 +179,15 @@ static void sequence(Writer *w, const HType *t, const Seq *s)
     close(w, ']');
 }
 
-static void map(Writer *w, const HType *t, const Seq *s)
+static void entries(Writer *w, const HType *t, const Seq *s, bool *first)
 {
     const Layout *y = layout_of(w->layouts, t);
     JsonKeyKind keys = json_key_kind(t->key);
     bool object = keys != JSON_KEY_NONE;
     SeqRun run = {0};
-    open(w, object ? '{' : '[');
     for (uint64_t i = 0; i < s->len && !w->too_deep; i++) {
         const Word *entry = seq_walk(&run, s, i, y->stride);
-        if (i)
-            out_char(w->out, ',');
+        separate(w, first);
         if (!object)
             open(w, '[');
         if (keys == JSON_KEY_INTEGER)
@@ -144,6 +200,13 @@ static void map(Writer *w, const HType *t, const Seq *s)
         if (!object)
             close(w, ']');
     }
+}
+
+static void map(Writer *w, const HType *t, const Seq *s)
+{
+    bool object = json_key_kind(t->key) != JSON_KEY_NONE, first = true;
+    open(w, object ? '{' : '[');
+    entries(w, t, s, &first);
     close(w, object ? '}' : ']');
 }
 

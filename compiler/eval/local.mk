@@ -8,10 +8,10 @@ libdolc_sources += \
     compiler/eval/domain.c compiler/eval/escape.c compiler/eval/eval.c compiler/eval/eval.h \
     compiler/eval/fast.c compiler/eval/fast.h \
     compiler/eval/interp.c compiler/eval/interp.h compiler/eval/reuse.c \
-    compiler/eval/json.h compiler/eval/json_place.c compiler/eval/json_read.c \
+    compiler/eval/json.h compiler/eval/json_error.c compiler/eval/json_read.c \
+    compiler/eval/json_reader.h compiler/eval/json_scalar.c \
     compiler/eval/json_write.c \
     compiler/eval/laws.c \
-    compiler/eval/lost.c \
     compiler/eval/memory.c compiler/eval/parts.c \
     compiler/eval/prims.c compiler/eval/prims_keyed.c compiler/eval/prims_list.c \
     compiler/eval/prims_number.c compiler/eval/prims_text.c \

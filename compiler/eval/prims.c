@@ -40,7 +40,7 @@ static void validate(PrimCall *c)
     Eval *ev = c->ev;
     const HType *t = c->e->prim.args.data[0]->type;
     EvalViolations all = {0};
-    ev_violations(ev, t, c->args[0], c->e->span, NULL, &all);
+    ev_violations(ev, t, c->args[0], c->e->span, &all);
     *c->dst = ev_violation_list(ev, &all);
 }
 

@@ -62,12 +62,14 @@ void ev_trap_begin(Eval *ev, HTrap kind, Span at)
     ev->trap.span = at;
     ev->trap.at = place_text(ev, at);
     keep_trace(ev);
-    keep_compared(ev);
+    if (!ev->saw_personal)
+        keep_compared(ev);
 }
 
 void ev_trap_value(Eval *ev, const HType *t, const Word *v)
 {
-    vec_push(ev->tables, &ev->trap.values, value_text(ev, t, v));
+    if (!ev->saw_personal)
+        vec_push(ev->tables, &ev->trap.values, value_text(ev, t, v));
 }
 
 _Noreturn void ev_trap(Eval *ev, HTrap kind, Span at)

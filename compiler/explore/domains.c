@@ -341,7 +341,7 @@ static void remove_invalid(const Builder *b, HType *t, Values *v)
     for (uint32_t i = 0; i < v->all.len; i++) {
         EvalViolations found = {0};
         EvalValue value = sample_value(b->ev, decode_value(b->arena, t, v->all.data[i]));
-        if (!eval_validate(b->ev, value, NULL, &found))
+        if (!eval_validate(b->ev, value, &found))
             /* The constraint trapped, perhaps only on the step limit, so the dropped value may be
                valid. */
             v->is_complete = false;

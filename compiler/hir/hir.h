@@ -130,6 +130,7 @@ struct HType {
     bool has_heap;  /* contains a LIST, MAP, SET or FUN at any depth */
     bool has_float;
     bool has_fun; /* contains a FUN at any depth, so it cannot be deserialized */
+    bool has_personal; /* contains a `@personal` field at any depth */
     bool is_pub;
     HJsonForm json;
 };

@@ -1,4 +1,3 @@
-/* The JSON types that the values of a type can have. */
 #include "hir/json_type.h"
 
 #include <string.h>
@@ -7,6 +6,26 @@ bool json_is_time(const HType *t)
 {
     return t->kind == HT_RECORD &&
            (strcmp(t->name, "prelude.Timestamp") == 0 || strcmp(t->name, "prelude.Duration") == 0);
+}
+
+static bool is_lossless(Arena *a, Map *seen, const HType *t)
+{
+    if (!t || map_put(a, seen, map_key(t), seen))
+        return true;
+    bool lossless = !t->json.untagged && is_lossless(a, seen, t->elem) && is_lossless(a, seen, t->key);
+    if (json_is_option(t) && json_named(t->cases.data[1].fields.data[0].type)->json.raw)
+        return false;
+    for (uint32_t i = 0; i < t->fields.len; i++)
+        lossless = lossless && is_lossless(a, seen, t->fields.data[i].type);
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        for (uint32_t k = 0; k < t->cases.data[i].fields.len; k++)
+            lossless = lossless && is_lossless(a, seen, t->cases.data[i].fields.data[k].type);
+    return lossless;
+}
+
+bool json_is_lossless(Arena *a, const HType *t)
+{
+    return is_lossless(a, &(Map){0}, t);
 }
 
 /* The recursion ends because a type can contain itself only through a list, map or set. */

@@ -78,6 +78,10 @@ static inline const HType *json_inlined_record(const HCase *c)
 /* Whether `t` is the prelude's Timestamp or Duration, which are also read from strings. */
 bool json_is_time(const HType *t);
 
+/* Whether every value of `t` is certain to be read back as it was written. That is not so for an
+   untagged enumeration, or for an Option<Json> that holds null. Allocates in `a`. */
+bool json_is_lossless(Arena *a, const HType *t);
+
 /* The types of JSON (RFC 8259, section 3), as the bits of a set. */
 typedef enum JsonKindSet {
     JSON_KINDS_NULL = 1,

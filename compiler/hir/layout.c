@@ -65,11 +65,24 @@ static bool take(bool *flag, bool value)
     return changed;
 }
 
+static bool declares_personal(const HType *t)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < t->fields.len; i++)
+        found |= t->fields.data[i].personal;
+    for (uint32_t i = 0; i < t->cases.len; i++)
+        for (uint32_t k = 0; k < t->cases.data[i].fields.len; k++)
+            found |= t->cases.data[i].fields.data[k].personal;
+    return found;
+}
+
 static bool gather(HType *t)
 {
     bool changed = take(&t->validated, t->constraints.len > 0);
+    changed |= take(&t->has_personal, declares_personal(t));
     Parts it = {t, 0, 0};
     for (const HType *part; (part = next_part(&it));) {
+        changed |= take(&t->has_personal, part->has_personal);
         changed |= take(&t->has_heap, part->has_heap);
         changed |= take(&t->has_float, part->has_float);
         changed |= take(&t->has_fun, part->has_fun);
@@ -80,6 +93,7 @@ static bool gather(HType *t)
     for (int i = 0; i < 2; i++) {
         if (!held[i])
             continue;
+        changed |= take(&t->has_personal, held[i]->has_personal);
         changed |= take(&t->has_float, held[i]->has_float);
         changed |= take(&t->has_fun, held[i]->has_fun);
         changed |= take(&t->validated, held[i]->validated);

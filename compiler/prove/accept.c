@@ -29,7 +29,7 @@ static bool is_lost(void *user, const Sample *old)
     eval_settle(v->later, NULL, 0);
     bool lost = eval_json(&json, v->earlier, sample_value(v->earlier, old)) &&
                 eval_json_read(v->later, v->new, json.data, json.len, &new, &errors) &&
-                (!eval_validate(v->later, new, NULL, &after) || after.items.len);
+                (!eval_validate(v->later, new, &after) || after.items.len);
     if (lost) {
         text_value(&text, old);
         v->found.lost = arena_strndup(v->after->session->arena, text.data, text.len);

@@ -19,7 +19,7 @@
 static bool is_valid(const Subject *s, EvalValue v)
 {
     EvalViolations found = {.each = true};
-    if (!eval_validate(s->prover->eval, v, NULL, &found))
+    if (!eval_validate(s->prover->eval, v, &found))
         return false;
     for (uint32_t i = 0; i < found.items.len; i++) {
         bool later = false;

@@ -24,6 +24,9 @@ typedef struct SourceFile {
     uint32_t base; /* session-wide offset of text[0]; at least 1 */
     uint32_t id;
     bool is_std; /* in the standard library: lints do not apply */
+    /* Data that may hold `@personal` values. Diagnostics quote none of its lines, because a syntax
+       error or a misspelt key leaves no way to tell which values those are. */
+    bool is_personal;
     /* Empty unless the compiler has written this file. Sorted by offset; the first is at 0. */
     SourceOrigins origins;
     uint32_t *lines; /* offset of each line, computed on demand */

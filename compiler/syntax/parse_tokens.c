@@ -313,7 +313,8 @@ static const char *list_expected(Parser *p, Expected e)
     const char *thing = expected_thing(p, e);
     if (thing)
         return thing;
-    bool seen[T_COUNT] = {[T_NL] = at_start_of_item(p)};
+    /* Attributes are always optional, so they are never what is missing. */
+    bool seen[T_COUNT] = {[T_NL] = at_start_of_item(p), [T_ATTR] = true, [T_HASH] = true};
     TokenKind list[5];
     int len = 0;
     for (int i = 0; i < e.count && len < 5; i++) {

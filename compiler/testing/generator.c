@@ -574,7 +574,7 @@ bool sample_is_valid(Eval *ev, const Sample *s)
 {
     EvalViolations violations = {0};
     return !s->type->validated ||
-           (eval_validate(ev, sample_value(ev, s), NULL, &violations) && !violations.items.len);
+           (eval_validate(ev, sample_value(ev, s), &violations) && !violations.items.len);
 }
 
 Sample *generate_value(ValueGenerator *m, HType *t)

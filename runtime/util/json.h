@@ -5,6 +5,7 @@
 #define UTIL_JSON_H
 
 #include "util/arena.h"
+#include "util/out.h"
 
 typedef enum JsonKind {
     JSON_NULL,
@@ -38,5 +39,7 @@ JsonValue *json_parse(Arena *a, const char *text, size_t len, uint32_t nesting, 
 /* Returns the first member named `key`, or NULL if there is none or `v` is not an object. */
 const JsonValue *json_get(const JsonValue *v, const char *key);
 const JsonValue *json_member(const JsonValue *v, const char *key, size_t len);
+/* Writes `v` without white space. Numbers keep their text, and strings get the fewest escapes. */
+void json_write(Out *o, const JsonValue *v);
 
 #endif

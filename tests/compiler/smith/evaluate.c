@@ -192,7 +192,7 @@ static bool check_args(Run *r, const HFunc *f, const EvalValue *args, Out *o)
         EvalViolations violations = {0};
         if (!f->locals.data[i]->type->validated)
             continue;
-        if (!eval_validate(r->eval, args[i], NULL, &violations)) {
+        if (!eval_validate(r->eval, args[i], &violations)) {
             eval_trap_json(o, eval_trap(r->eval));
             return false;
         }
@@ -248,7 +248,7 @@ static bool is_valid_state(Run *r)
     EvalViolations violations = {0};
     if (!r->system.type || !r->system.type->validated)
         return true;
-    if (!eval_validate(r->eval, r->system, NULL, &violations))
+    if (!eval_validate(r->eval, r->system, &violations))
         return is_limit(eval_trap(r->eval)->kind);
     return violations.items.len == 0;
 }
