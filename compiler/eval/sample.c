@@ -1,6 +1,7 @@
 #include "eval/sample.h"
 
 #include "eval/interp.h"
+#include "eval/json.h"
 
 #include <assert.h>
 
@@ -10,6 +11,23 @@ Sample *sample_new(Arena *a, HType *t, uint32_t parts)
     s->type = t;
     s->n = parts;
     s->parts = ARENA_ARRAY(a, Sample *, parts);
+    return s;
+}
+
+Sample *sample_json(Arena *a, HType *t, const char *text, size_t len)
+{
+    JsonError error;
+    const JsonValue *json = json_parse(a, len ? text : "", len, EVAL_JSON_NESTING, &error);
+    Sample *s = sample_new(a, t, 1), *inner = sample_new(a, t->fields.data[0].type, 0);
+    Out o = {0};
+    if (json)
+        json_write(&o, json);
+    else
+        out_json_string(&o, text, len);
+    inner->text = arena_strndup(a, o.data, o.len);
+    inner->len = (uint32_t)o.len;
+    s->parts[0] = inner;
+    out_free(&o);
     return s;
 }
 

@@ -17,6 +17,9 @@ struct Sample {
 };
 
 Sample *sample_new(Arena *a, HType *t, uint32_t parts);
+/* Returns a sample of the type `Json`, which is `t`. It holds the JSON in text[0, len), or that
+   text as a string if it is not JSON. Code that edits samples must not change the string inside. */
+Sample *sample_json(Arena *a, HType *t, const char *text, size_t len);
 /* Converts the sample to an evaluator value, allocated in `ev`. Duplicate MAP keys and SET elements
    are dropped; the first occurrence wins. */
 EvalValue sample_value(Eval *ev, const Sample *s);

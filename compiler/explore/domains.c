@@ -187,11 +187,14 @@ static Values integers(const Builder *b, const HType *t, const Position *at)
     return v;
 }
 
+/* `t` is String or Json, which have the same encoding. */
 static Values strings(const Builder *b, const HType *t)
 {
-    static const char *const samples[] = {"a", "b", ""};
+    enum { SAMPLES = 3 };
+    static const char *const plain[SAMPLES] = {"a", "b", ""}, *const json[] = {"null", "1", "{}"};
+    const char *const *samples = t->json.raw ? json : plain;
     Values v = {0};
-    for (size_t i = 0; i < sizeof samples / sizeof *samples; i++) {
+    for (size_t i = 0; i < SAMPLES; i++) {
         Out o = buffer(b);
         encode_count(&o, strlen(samples[i]));
         out_str(&o, samples[i]);
@@ -326,7 +329,7 @@ static Values candidates(Builder *b, HType *t, const Position *at)
         return v;
     switch ((int)t->kind) {
     case HT_STRING: return strings(b, t);
-    case HT_RECORD: return records(b, t, at);
+    case HT_RECORD: return t->json.raw ? strings(b, t) : records(b, t, at);
     case HT_VARIANT: return variants(b, t, &inside);
     case HT_LIST:
     case HT_SET: return sequences(b, t, &inside);

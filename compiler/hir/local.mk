@@ -2,7 +2,8 @@
 libdolc_sources += \
     compiler/hir/build.c \
     compiler/hir/dump.c compiler/hir/dump.h compiler/hir/dump_code.c \
-    compiler/hir/fuse.h compiler/hir/fuse_access.c \
+    compiler/hir/fuse.h compiler/hir/fields_read.c compiler/hir/fields_read.h \
+    compiler/hir/fuse_access.c \
     compiler/hir/guard.h compiler/hir/guard_arith.c compiler/hir/pass_guard.c \
     compiler/hir/hir.def compiler/hir/hir.h compiler/hir/json_type.c compiler/hir/json_type.h \
     compiler/hir/prim.def compiler/hir/trap.def \

@@ -75,6 +75,14 @@ static Sample *concretize_string(Input *m, const SVal *v)
     return to;
 }
 
+/* The solver takes the text of a `Json` for any string, so it may have to be made valid. */
+static Sample *as_valid(Input *m, Sample *s)
+{
+    if (!s->type->json.raw)
+        return s;
+    return sample_json(m->symex->syms.arena, s->type, s->parts[0]->text, s->parts[0]->len);
+}
+
 /* Returns the i-th dummy key, used to pad a map or set to the required size. Depending on `t`, the
    key is an integer, a letter, an enumeration case without payload, or a record whose first field
    is a dummy key. */
@@ -91,7 +99,7 @@ static Sample *filler_key(Input *m, HType *t, uint32_t i)
         m->failed = true;
     for (uint32_t k = 0; k < s->n; k++)
         s->parts[k] = filler_key(m, t->fields.data[k].type, k ? 0 : i);
-    return s;
+    return as_valid(m, s);
 }
 
 static uint32_t length(Input *m, const SVal *v, uint32_t max)
@@ -146,7 +154,7 @@ static Sample *concretize_fields(Input *m, const SVal *v)
     s->bits = case_;
     for (uint32_t i = 0; i < s->n; i++)
         s->parts[i] = concretize(m, sym_part(&m->symex->syms, v, first + i));
-    return s;
+    return as_valid(m, s);
 }
 
 static Sample *concretize(Input *m, const SVal *v)

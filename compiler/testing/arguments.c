@@ -149,7 +149,7 @@ static Sample *vary(KnownValues *k, Sample *s)
     /* A compound value is replaced less often, because its parts can be replaced too. */
     bool is_compound = s->n > 1 || is_seq(s->type) || s->type->kind == HT_VARIANT;
     Sample *known = chance(k, k->reuse_percent / (is_compound ? 2 : 1)) ? known_value(k, s) : NULL;
-    if (known || !s->n)
+    if (known || !s->n || s->type->json.raw)
         return known ? known : s;
     Sample *copy = sample_copy(k->generator->arena, s);
     for (uint32_t i = 0; i < s->n && i < MAX_VARIED_PARTS; i++)

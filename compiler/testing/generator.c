@@ -509,8 +509,40 @@ static Sample *generate_leaf(ValueGenerator *m, HType *t, const Solver *s, uint3
     return v;
 }
 
+static void write_json(ValueGenerator *m, Out *o, uint32_t depth)
+{
+    static const char *const scalars[] = {"null", "true",  "false", "0",     "-1",
+                                          "2.50", "1e400", "\"\"",  "\"a\"", "\"\\\"é\\n\""};
+    enum { SCALARS = sizeof scalars / sizeof *scalars };
+    uint32_t choice = random_below(&m->random, depth < MAX_DEPTH ? SCALARS + 6 : SCALARS);
+    if (choice < SCALARS) {
+        out_str(o, scalars[choice]);
+        return;
+    }
+    bool is_object = choice % 2;
+    out_char(o, is_object ? '{' : '[');
+    for (uint32_t i = 0, n = random_below(&m->random, 3); i < n; i++) {
+        out_str(o, i ? "," : "");
+        if (is_object)
+            out_printf(o, "\"%c\":", (char)('a' + i));
+        write_json(m, o, depth + 1);
+    }
+    out_char(o, is_object ? '}' : ']');
+}
+
+static Sample *generate_json(ValueGenerator *m, HType *t, uint32_t depth)
+{
+    Out o = {0};
+    write_json(m, &o, depth);
+    Sample *s = sample_json(m->arena, t, o.data, o.len);
+    out_free(&o);
+    return s;
+}
+
 static Sample *build(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf)
 {
+    if (t->json.raw)
+        return generate_json(m, t, s->depth);
     if (t->kind != HT_RECORD)
         return generate_leaf(m, t, s, leaf, s->depth);
     Sample *v = sample_new(m->arena, t, t->fields.len);

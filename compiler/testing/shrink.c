@@ -122,8 +122,25 @@ static void variant(Shrinking *s, Sample **place)
     }
 }
 
+/* Tries the simplest value of each JSON type, because a part of the text would not be JSON. */
+static void json(Shrinking *s, Sample **place)
+{
+    static const char *const simpler[] = {"null", "false", "true", "0", "\"\"", "[]", "{}"};
+    const Sample *now = (*place)->parts[0];
+    for (size_t i = 0; i < sizeof simpler / sizeof *simpler; i++) {
+        size_t len = strlen(simpler[i]);
+        if ((now->len == len && memcmp(now->text, simpler[i], len) == 0) ||
+            replace(s, place, sample_json(s->arena, (*place)->type, simpler[i], len)))
+            return;
+    }
+}
+
 static void value(Shrinking *s, Sample **place)
 {
+    if ((*place)->type->json.raw) {
+        json(s, place);
+        return;
+    }
     switch ((int)(*place)->type->kind) {
     case HT_BOOL: with_bits(s, place, 0); break;
     case HT_I8:

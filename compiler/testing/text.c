@@ -103,6 +103,13 @@ static void text(Out *o, const Sample *s)
     out_char(o, '"');
 }
 
+static void json(Out *o, const Sample *s)
+{
+    out_str(o, "Json::parse(");
+    text(o, s->parts[0]);
+    out_str(o, ").unwrap()");
+}
+
 /* DOL has no literals for NaN and infinity, so they are printed as divisions. */
 static void number(Out *o, HTypeKind kind, double real)
 {
@@ -142,7 +149,7 @@ void text_value(Out *o, const Sample *s)
         out_str(o, s->type->kind == HT_SET ? "].to_set()" : "]");
         break;
     case HT_MAP: map(o, s); break;
-    case HT_RECORD: record(o, s); break;
+    case HT_RECORD: (s->type->json.raw ? json : record)(o, s); break;
     case HT_VARIANT: variant(o, s); break;
     case HT_FUN:
     case HT_COUNT: break;

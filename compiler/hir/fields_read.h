@@ -1,0 +1,19 @@
+/* Determines which fields the functions of a constraint read. */
+#ifndef DOLC_HIR_FIELDS_READ_H
+#define DOLC_HIR_FIELDS_READ_H
+
+#include "hir/hir.h"
+
+/* The bit of a field in the result of hir_fields_read. The fields from 63 on share one. */
+static inline uint64_t hir_field_bit(uint32_t field)
+{
+    return UINT64_C(1) << (field < 63 ? field : 63);
+}
+
+/* Returns the fields of its first parameter that `f` may read. A use of the whole parameter sets
+   every bit. */
+uint64_t hir_fields_read(HFunc *f);
+/* Whether the body of `f` accesses a field that is `@personal`. */
+bool hir_reads_personal(HFunc *f);
+
+#endif
