@@ -2,6 +2,10 @@
    C target generates, so that all back ends can share libdol. */
 #include "emit/layout.h"
 
+#include "hir/json_type.h"
+
+#include <string.h>
+
 static uint32_t round_up(uint32_t n, uint32_t align)
 {
     return (n + align - 1) & ~(align - 1);
@@ -196,8 +200,36 @@ uint32_t layout_desc_kind(const Layouts *all, const HType *t)
 
 uint32_t layout_desc_flags(const Layouts *all, const HType *t)
 {
-    return (layout_of(all, t)->points ? DESC_POINTS : 0) | (t->has_fun ? DESC_ALIEN : 0) |
-           (t->validated ? DESC_VALIDATED : 0) | (t->has_laws ? DESC_HAS_LAWS : 0);
+    return layout_type_flags(t, layout_of(all, t)->points);
+}
+
+uint32_t layout_type_flags(const HType *t, bool points)
+{
+    return (points ? DESC_POINTS : 0) | (t->has_fun ? DESC_ALIEN : 0) |
+           (t->validated ? DESC_VALIDATED : 0) | (t->has_laws ? DESC_HAS_LAWS : 0) |
+           (t->json.open ? DESC_OPEN : 0) | (t->json.omit_none ? DESC_OMIT_NONE : 0) |
+           (t->json.untagged ? DESC_UNTAGGED : 0) | (t->json.raw ? DESC_RAW : 0) |
+           (t->has_raw ? DESC_HAS_RAW : 0) | (t->has_personal ? DESC_HAS_PERSONAL : 0);
+}
+
+uint32_t layout_field_flags(const HField *f)
+{
+    uint32_t flags = (f->personal ? DESC_PERSONAL : 0) | (f->json_rest ? DESC_REST : 0);
+    for (const char *p = f->json_name; p && *p; p++)
+        if ((unsigned char)*p < 0x20 || *p == '"' || *p == '\\')
+            flags |= DESC_ESCAPED;
+    return flags;
+}
+
+uint32_t layout_case_json_types(const HType *t, const HCase *c)
+{
+    return t->json.untagged ? json_case_kinds(c) : 0;
+}
+
+bool layout_is_public(const HType *t)
+{
+    return (t->kind == HT_RECORD || t->kind == HT_VARIANT) && t->is_pub && t->module[0] &&
+           !strchr(t->name, '<');
 }
 
 const char *layout_own_desc(const HProgram *p, const HType *t)

@@ -53,6 +53,9 @@ uint32_t layout_tag_value(const HType *t, uint32_t case_);
 /* Mirrors the flags and kinds of dol_Type (runtime/dol/dol.h). Kinds with values less than
    DESC_STRING are not listed, because they have the same values as in HTypeKind. */
 enum { DESC_POINTS = 1, DESC_VALIDATED = 2, DESC_ALIEN = 4, DESC_HAS_LAWS = 8 };
+enum { DESC_OPEN = 16, DESC_OMIT_NONE = 32, DESC_UNTAGGED = 64, DESC_RAW = 128 };
+enum { DESC_HAS_RAW = 256, DESC_HAS_PERSONAL = 512 };
+enum { DESC_PERSONAL = 1, DESC_REST = 2, DESC_ESCAPED = 4 }; /* the flags of dol_Field */
 enum {
     DESC_STRING = 13,
     DESC_LIST,
@@ -69,6 +72,13 @@ enum {
 };
 uint32_t layout_desc_kind(const Layouts *all, const HType *t);
 uint32_t layout_desc_flags(const Layouts *all, const HType *t);
+/* Like layout_desc_flags, for a caller that knows Layout.points. */
+uint32_t layout_type_flags(const HType *t, bool points);
+uint32_t layout_field_flags(const HField *f);
+/* Returns dol_Case.json_types for the case `c` of `t`. */
+uint32_t layout_case_json_types(const HType *t, const HCase *c);
+/* Whether `t` belongs in dol_Module.types. */
+bool layout_is_public(const HType *t);
 /* Returns the symbol of the type's descriptor if libdol predefines one, or NULL. */
 const char *layout_own_desc(const HProgram *p, const HType *t);
 

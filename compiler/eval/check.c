@@ -87,7 +87,7 @@ static void name_onto(Out *o, const char *name)
 static bool is_hidden(const Check *c, HFunc *f)
 {
     ev_func(c->ev, f); /* lowers the body, if that is done on demand */
-    return c->personal || f->result->has_personal || hir_reads_personal(f);
+    return c->personal || hir_reads_personal(f);
 }
 
 static const char *shown(Check *c, const char *label, HFunc *f, const Word *v)
@@ -133,7 +133,7 @@ static void add(Check *c, const HType *t, const HConstraint *k, const HConjunct 
     back(c, d);
     for (uint32_t i = 0; j && i < j->values.len; i++)
         if (!is_hidden(c, j->values.data[i]))
-        vec_push(c->ev->heap, &out.values, shown(c, j->labels.data[i], j->values.data[i], v));
+            vec_push(c->ev->heap, &out.values, shown(c, j->labels.data[i], j->values.data[i], v));
     vec_push(c->ev->heap, &c->found->items, out);
 }
 

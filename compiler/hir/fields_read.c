@@ -43,7 +43,7 @@ static void find_personal(void *user, HExpr **e)
 
 bool hir_reads_personal(HFunc *f)
 {
-    bool found = false;
+    bool found = f->result->has_personal;
     hir_block_exprs(&f->body, find_personal, &found);
     return found;
 }

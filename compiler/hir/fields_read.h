@@ -13,7 +13,7 @@ static inline uint64_t hir_field_bit(uint32_t field)
 /* Returns the fields of its first parameter that `f` may read. A use of the whole parameter sets
    every bit. */
 uint64_t hir_fields_read(HFunc *f);
-/* Whether the body of `f` accesses a field that is `@personal`. */
+/* Whether the operand that `f` computes comes from a `@personal` field, or contains one. */
 bool hir_reads_personal(HFunc *f);
 
 #endif

@@ -129,7 +129,8 @@ struct HType {
     bool has_laws;  /* the type or a nested type (except inside FUN) is a system with laws */
     bool has_heap;  /* contains a LIST, MAP, SET or FUN at any depth */
     bool has_float;
-    bool has_fun; /* contains a FUN at any depth, so it cannot be deserialized */
+    bool has_fun;      /* contains a FUN at any depth, so it cannot be deserialized */
+    bool has_raw;      /* contains a `Json` at any depth */
     bool has_personal; /* contains a `@personal` field at any depth */
     bool is_pub;
     HJsonForm json;

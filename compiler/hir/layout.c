@@ -79,6 +79,7 @@ static bool declares_personal(const HType *t)
 static bool gather(HType *t)
 {
     bool changed = take(&t->validated, t->constraints.len > 0);
+    changed |= take(&t->has_raw, t->json.raw);
     changed |= take(&t->has_personal, declares_personal(t));
     Parts it = {t, 0, 0};
     for (const HType *part; (part = next_part(&it));) {
@@ -88,6 +89,7 @@ static bool gather(HType *t)
         changed |= take(&t->has_fun, part->has_fun);
         changed |= take(&t->validated, part->validated);
         changed |= take(&t->has_laws, part->has_laws);
+        changed |= take(&t->has_raw, part->has_raw);
     }
     const HType *held[2] = {t->elem, t->key};
     for (int i = 0; i < 2; i++) {
@@ -98,6 +100,7 @@ static bool gather(HType *t)
         changed |= take(&t->has_fun, held[i]->has_fun);
         changed |= take(&t->validated, held[i]->validated);
         changed |= take(&t->has_laws, held[i]->has_laws);
+        changed |= take(&t->has_raw, held[i]->has_raw);
     }
     return changed;
 }

@@ -1,6 +1,6 @@
 /* Checks the constraints of a value of any type. The fast check returns only whether all
    constraints hold; the full check lists every violation. */
-#include "dol_inner.h"
+#include "json.h"
 
 #include <assert.h>
 
@@ -66,6 +66,7 @@ typedef struct Walk {
     dol_Context *ctx;
     dol_List_Violation *found; /* NULL to stop at the first violation */
     Text path;
+    bool personal; /* the path leads into a `@personal` field */
 } Walk;
 
 static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_Conjunct *j,
@@ -101,21 +102,6 @@ static dol_String kept(dol_Context *ctx, const char *text)
     return copy;
 }
 
-static dol_String shown(dol_Context *ctx, const dol_Shown *s, const void *value)
-{
-    const void *operand = (const char *)value + s->offset;
-    if (s->get) {
-        void *made = dol_alloc(ctx, s->type->size);
-        s->get(ctx, value, made);
-        operand = made;
-    }
-    Text t = {ctx, NULL, 0, 0};
-    dol_text_str(&t, s->label);
-    dol_text_str(&t, " = ");
-    dol_text_json(&t, s->type, operand);
-    return dol_text_end(&t);
-}
-
 static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_Conjunct *j,
                 const void *value)
 {
@@ -133,8 +119,11 @@ static void add(Walk *w, const dol_Type *t, const dol_Constraint *c, const dol_C
                        kept(ctx, j ? j->text : c->name),
                        {NULL, 0, 0}};
     for (uint32_t i = 0; j && i < j->count; i++) {
-        dol_String text = shown(ctx, &j->values[i], value);
-        *(dol_String *)dol_list_add(ctx, &v.values, sizeof text) = text;
+        if (w->personal || !j->values[i].type)
+            continue;
+        Text text = {ctx, NULL, 0, 0};
+        dol_text_operand(&text, &j->values[i], value, SIZE_MAX);
+        *(dol_String *)dol_list_add(ctx, &v.values, sizeof(dol_String)) = dol_text_end(&text);
     }
     *(dol_Violation *)dol_list_add(ctx, w->found, sizeof v) = v;
 }
@@ -146,15 +135,18 @@ static void enter_field(Walk *w, const dol_Field *f)
     if (w->path.len)
         dol_text_str(&w->path, ".");
     dol_text_str(&w->path, f->name);
+    w->personal |= f->flags & DOL_PERSONAL;
 }
 
 static void find_in_fields(Walk *w, const dol_Field *f, uint32_t count, const char *value)
 {
+    bool personal = w->personal;
     for (size_t length = w->path.len; count; count--, f++, w->path.len = length) {
         if (!(f->type->flags & DOL_VALIDATED))
             continue;
         enter_field(w, f);
         find_all(w, f->type, value + f->offset);
+        w->personal = personal;
     }
 }
 
@@ -163,7 +155,9 @@ static void find_in_fields(Walk *w, const dol_Field *f, uint32_t count, const ch
 static void enter_item(Walk *w, const dol_Type *t, const char *item, uint64_t index)
 {
     dol_text_str(&w->path, "[");
-    if (t->kind == DOL_KIND_MAP)
+    if (t->kind == DOL_KIND_MAP && (w->personal || t->key->flags & DOL_HAS_PERSONAL))
+        dol_text_str(&w->path, "\xE2\x80\xA6");
+    else if (t->kind == DOL_KIND_MAP)
         dol_text_json(&w->path, t->key, item);
     else
         dol_text_u64(&w->path, index);
@@ -204,7 +198,7 @@ static void find_all(Walk *w, const dol_Type *t, const void *value)
 dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     dol_List_Violation found = {NULL, 0, 0};
-    Walk w = {ctx, &found, {ctx, NULL, 0, 0}};
+    Walk w = {ctx, &found, {ctx, NULL, 0, 0}, false};
     find_all(&w, type, value);
     return found;
 }
@@ -287,9 +281,11 @@ static bool check_rows(Walk *w, const dol_Type *t, const void *value, Rows r)
         while (end < r.n && step(&r, end) == step(&r, i))
             end++;
         size_t length = w->path.len;
+        bool personal = w->personal;
         Rows inner = {r.row + i, end - i, r.depth + 1};
         good &= check_part_rows(w, t, value, inner, step(&r, i));
         w->path.len = length;
+        w->personal = personal;
     }
     for (uint32_t i = 0; i < r.n && (good || w->found); i++)
         if (is_last(&r, i))
@@ -302,7 +298,7 @@ void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void *value, 
 {
     dol_List rows = dol_list_load(parts);
     Rows all = {rows.data, rows.len, 0};
-    Walk w = {ctx, NULL, {ctx, NULL, 0, 0}};
+    Walk w = {ctx, NULL, {ctx, NULL, 0, 0}, false};
     if (check_rows(&w, type, value, all))
         return;
     dol_List_Violation found = {NULL, 0, 0};

@@ -270,6 +270,7 @@ static void open_call(dol_Context *ctx, Call *call, dol_System *system)
     /* set the fields one by one; a memset of the struct takes longer than a short DOL call */
     call->state = NULL;
     call->made = NULL;
+    call->catcher = NULL;
     call->stored = call->unchecked = call->again = false;
     call->sent = 0;
     call->system = inner->system = system;
@@ -443,6 +444,10 @@ void dol_unwind(dol_Context *ctx)
         abort();
     }
     inner->failing = false;
+#ifndef __wasm__
+    if (call->catcher)
+        longjmp(*call->catcher, 1);
+#endif
     if (call->made) {
         dol_forget(ctx, call->made);
         dol_system_free(call->made);

@@ -16,8 +16,8 @@
 
 /* Generated files record the interface version that they were generated for; see
    docs/dol/reference/c.md, "Versions". */
-#define DOL_INTERFACE 1        /* the interface of this header */
-#define DOL_INTERFACE_OLDEST 1 /* the oldest interface version that it supports */
+#define DOL_INTERFACE 2        /* the interface of this header */
+#define DOL_INTERFACE_OLDEST 2 /* the oldest interface version that it supports */
 
 #if defined __FAST_MATH__
 #error "DOL needs IEEE arithmetic: compile without -ffast-math"
@@ -172,181 +172,7 @@ static inline dol_String dol_str(const char *text)
     return s;
 }
 
-/* ---- type descriptors ---------------------------------------------------------------------- */
-
-typedef enum dol_Kind {
-    DOL_KIND_UNIT,
-    DOL_KIND_BOOL,
-    DOL_KIND_CHAR,
-    DOL_KIND_I8,
-    DOL_KIND_I16,
-    DOL_KIND_I32,
-    DOL_KIND_I64,
-    DOL_KIND_U8,
-    DOL_KIND_U16,
-    DOL_KIND_U32,
-    DOL_KIND_U64,
-    DOL_KIND_F32,
-    DOL_KIND_F64,
-    DOL_KIND_STRING,
-    DOL_KIND_LIST,
-    DOL_KIND_SET,
-    DOL_KIND_MAP,
-    DOL_KIND_RECORD,  /* struct of fields */
-    DOL_KIND_TUPLE,   /* struct of fields; an array in JSON */
-    DOL_KIND_NAMED,   /* struct of one field; represented in JSON by that field alone */
-    DOL_KIND_ENUM,    /* C enum; no case has a payload */
-    DOL_KIND_VARIANT, /* C enum `tag`, then the payload of that case */
-    DOL_KIND_OPTION,  /* bool `some`, then `value` */
-    DOL_KIND_RESULT,  /* bool `ok`, then `value` or `error` */
-    DOL_KIND_FUN
-} dol_Kind;
-
-enum {
-    DOL_POINTS = 1,    /* contains a string, list, map, set or function */
-    DOL_VALIDATED = 2, /* the type or one of its members has constraints */
-    DOL_ALIEN = 4,     /* contains a function, so it has no JSON form and no order */
-    DOL_HAS_LAWS = 8   /* the type or one of its members is a system with laws */
-};
-
-typedef struct dol_Field {
-    const char *name; /* the field's name in DOL; "0", "1", … in tuples and positional payloads */
-    const dol_Type *type;
-    uint32_t offset;
-    uint32_t name_len; /* bytes */
-    /* The field's default value, used when JSON omits the field. If `absent` is NULL, an omitted
-       Option is None and any other omitted field is an error. */
-    const void *absent;
-} dol_Field;
-/* Field table entries. The AS variants are for members whose C name differs from their DOL name,
-   and the OR variants are for fields with a default value. */
-#define DOL_FIELD(T, member, type)                                           \
-    {                                                                        \
-#member, &type##_type, offsetof(T, member), sizeof #member - 1, NULL \
-    }
-#define DOL_FIELD_AS(T, member, name, type)                            \
-    {                                                                  \
-        name, &type##_type, offsetof(T, member), sizeof name - 1, NULL \
-    }
-#define DOL_FIELD_OR(T, member, type, value)                                   \
-    {                                                                          \
-#member, &type##_type, offsetof(T, member), sizeof #member - 1, &value \
-    }
-#define DOL_FIELD_AS_OR(T, member, name, type, value)                    \
-    {                                                                    \
-        name, &type##_type, offsetof(T, member), sizeof name - 1, &value \
-    }
-
-typedef struct dol_Case {
-    const char *name;
-    int64_t number; /* the explicit value, or the position of the case */
-    /* the payload fields; their offsets are relative to the start of the whole variant value */
-    const dol_Field *fields;
-    uint32_t count;
-    bool named; /* the payload fields have names, so JSON represents the payload as an object */
-} dol_Case;
-
-typedef struct dol_Shown {
-    const char *label; /* source text of the operand */
-    const dol_Type *type;
-    void (*get)(dol_Context *ctx, const void *value, void *out); /* computes the operand, or NULL */
-    uint32_t offset; /* if `get` is NULL, the operand is the member at this offset */
-} dol_Shown;
-/* Operand table entries for violation messages. DOL_SHOWN labels a member with its own name, and
-   DOL_SHOWN_AS takes an explicit label. */
-#define DOL_SHOWN(T, member, type)                       \
-    {                                                    \
-#member, &type##_type, NULL, offsetof(T, member) \
-    }
-#define DOL_SHOWN_AS(T, member, label, type)           \
-    {                                                  \
-        label, &type##_type, NULL, offsetof(T, member) \
-    }
-
-typedef struct dol_Conjunct {
-    const char *text; /* the condition as written */
-    const char *path; /* the field that it checks, or "" for the whole value */
-    bool (*holds)(dol_Context *ctx, const void *value);
-    const dol_Shown *values;
-    uint32_t count;
-} dol_Conjunct;
-
-/* A constraint holds if all its conjuncts hold. If it has no conjuncts, `holds` decides. */
-typedef struct dol_Constraint {
-    const char *name;
-    const dol_Conjunct *conjuncts;
-    uint32_t count;
-    bool (*holds)(dol_Context *ctx, const void *value);
-} dol_Constraint;
-
-struct dol_Type {
-    const char *name; /* "enr.core.Credits", "List<u64>" */
-    dol_Kind kind;
-    uint32_t size;  /* bytes in C */
-    uint32_t flags; /* any of DOL_POINTS, DOL_VALIDATED, DOL_ALIEN and DOL_HAS_LAWS */
-    uint32_t entry; /* MAP: size of an entry in bytes */
-    /* offset of the value within a MAP entry, or of the payload within an OPTION or RESULT */
-    uint32_t offset;
-    uint32_t count; /* number of fields or cases */
-    /* the element type of a LIST, SET or OPTION; the value type of a MAP or RESULT */
-    const dol_Type *elem;
-    const dol_Type *key; /* MAP: key; RESULT: error */
-    const dol_Field *fields;
-    const dol_Case *cases;
-    const dol_Constraint *constraints;
-    uint32_t constraint_count;
-    const struct dol_Laws *laws; /* the laws of the system whose state this is, or NULL */
-};
-
-/* DOL_RECORD and DOL_CHECKED_RECORD initialise the descriptor of a struct T from the table
-   T_fields. DOL_CHECKED_RECORD also uses the table T_constraints. */
-#define DOL_COUNT(table) ((uint32_t)(sizeof(table) / sizeof *(table)))
-#define DOL_RECORD(T, name, flags)                                                        \
-    {                                                                                     \
-        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
-            T##_fields, NULL, NULL, 0, NULL                                               \
-    }
-#define DOL_CHECKED_RECORD(T, name, flags)                                                \
-    {                                                                                     \
-        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
-            T##_fields, NULL, T##_constraints, DOL_COUNT(T##_constraints), NULL           \
-    }
-/* The descriptor of the state of a system with laws. */
-#define DOL_STATE(T, name, flags, laws)                                                   \
-    {                                                                                     \
-        name, DOL_KIND_RECORD, sizeof(T), flags, 0, 0, DOL_COUNT(T##_fields), NULL, NULL, \
-            T##_fields, NULL, NULL, 0, laws                                               \
-    }
-
-DOL_API extern const dol_Type dol_Unit_type, dol_Bool_type, dol_Char_type, dol_Int8_type,
-    dol_Int16_type, dol_Int32_type, dol_Int64_type, dol_UInt8_type, dol_UInt16_type,
-    dol_UInt32_type, dol_UInt64_type, dol_Float32_type, dol_Float64_type, dol_String_type,
-    dol_List_String_type, dol_Violation_type, dol_List_Violation_type;
-
-typedef struct dol_Param {
-    const char *name;
-    const dol_Type *type;
-    bool is_mut; /* the argument is changed in place */
-} dol_Param;
-
-/* A function that can be called by name. `invoke` receives an array with a pointer to each
-   argument. */
-struct dol_Function {
-    const char *name; /* "enr.market.Ledger.transfer" */
-    /* for a method, the type of the system's state, which is passed as argument 0; otherwise
-       NULL */
-    const dol_Type *system;
-    const dol_Type *result;
-    const dol_Param *params;
-    uint32_t count;
-    void (*invoke)(dol_Context *ctx, void *const *args, void *result);
-};
-
-typedef struct dol_Module {
-    const char *name, *version;
-    const dol_Function *functions;
-    uint32_t count;
-} dol_Module;
+#include "dol_types.h"
 
 /* ---- contexts ------------------------------------------------------------------------------ */
 
@@ -428,6 +254,9 @@ DOL_API bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Fun
                              dol_String args, dol_String *result);
 DOL_API const dol_Function *dol_find(const dol_Module *const *modules, uint32_t count,
                                      const char *name);
+/* Returns the public type with a qualified name such as "shop.Order", or NULL. */
+DOL_API const dol_Type *dol_find_type(const dol_Module *const *modules, uint32_t count,
+                                      const char *name);
 
 /* Implements a command-line program: `PROGRAM (FUNCTION JSON-ARGUMENTS)…` calls the functions in
    the given order and prints one line with the result or error of each. A function that returns the
@@ -437,6 +266,75 @@ DOL_API const dol_Function *dol_find(const dol_Module *const *modules, uint32_t 
 DOL_API int dol_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count);
 DOL_API int dol_main_with(dol_Context *ctx, int argc, char **argv, const dol_Module *const *modules,
                           uint32_t count);
+
+/* ---- decoding, validating and encoding ----------------------------------------------------- */
+
+typedef enum dol_IssueCode {
+    DOL_ISSUE_SYNTAX,        /* the text is not JSON, or is nested too deeply; the only issue */
+    DOL_ISSUE_TYPE,          /* the value has the wrong JSON type or form */
+    DOL_ISSUE_RANGE,         /* the number does not fit its type */
+    DOL_ISSUE_UNKNOWN_KEY,   /* a closed gene does not declare the key */
+    DOL_ISSUE_MISSING_KEY,   /* a required key is absent; the path ends with that key */
+    DOL_ISSUE_DUPLICATE_KEY, /* a key, or an element of a set, occurs twice */
+    DOL_ISSUE_NO_VARIANT,    /* no case of the enumeration matches */
+    DOL_ISSUE_CONSTRAINT,    /* a constraint does not hold */
+    DOL_ISSUE_LAW,           /* a law of a system does not hold */
+    DOL_ISSUE_TRAP,          /* evaluating a rule, or writing the value, trapped */
+    DOL_ISSUE_OUT_OF_MEMORY  /* says nothing about the value; the only issue */
+} dol_IssueCode;
+/* Returns the name of a code, as in dol_issues_json: "syntax", "unknown_key" and so on. */
+DOL_API const char *dol_issue_code_name(dol_IssueCode code);
+
+/* One step of a path in a JSON document: an array index or an object key. */
+typedef struct dol_Segment {
+    bool is_index;
+    uint32_t index;
+    dol_String key; /* without escapes */
+} dol_Segment;
+
+/* One reason why a value is invalid. Strings that do not apply are empty. An issue never contains
+   the value of a `@personal` field, or a map key inside one: its path ends before such a key. */
+typedef struct dol_Issue {
+    dol_IssueCode code;
+    dol_String pointer;      /* the place as a JSON Pointer (RFC 6901); empty for the root */
+    const dol_Segment *path; /* the same place, from the root down */
+    uint32_t path_len;
+    dol_String message;     /* the rule's documentation, or else a generated text */
+    dol_String gene;        /* the type that has the rule: "shop.Order" */
+    dol_String rule;        /* the name of the constraint or law */
+    dol_String condition;   /* the part of the constraint that failed, as written */
+    dol_List_String values; /* its operands, such as "amount = 7"; long ones end with "…" */
+    /* The position in the text, counted from 1, with columns in characters. 0 without a text. */
+    uint32_t line, column;
+} dol_Issue;
+
+enum { DOL_MAX_ISSUES = 100 };
+typedef struct dol_Issues {
+    const dol_Issue *items;
+    uint32_t count; /* at most DOL_MAX_ISSUES */
+    bool truncated; /* checking stopped early, so the value has more issues than these */
+} dol_Issues;
+
+/* Each of the next three functions is an outermost call, so it must not be called inside dol_call,
+   and no trap leaves it. It returns true and sets *issues to an empty list, or returns false and
+   lists at least one issue. Results and issues are valid until dol_context_reset. */
+
+/* Parses JSON (RFC 8259) and checks all constraints and laws. `out` receives type->size bytes,
+   which do not point into `text`. They are unspecified if the function returns false. */
+DOL_API bool dol_decode(dol_Context *ctx, const dol_Type *type, dol_String text, void *out,
+                        dol_Issues *issues);
+/* Checks all constraints and laws of a value that the host has built. Paths are those that the
+   value has as JSON. Strings must be UTF-8, and maps and sets sorted, as for every other call. */
+DOL_API bool dol_validate(dol_Context *ctx, const dol_Type *type, const void *value,
+                          dol_Issues *issues);
+/* Like dol_validate, and then stores the value's JSON in *text. */
+DOL_API bool dol_encode(dol_Context *ctx, const dol_Type *type, const void *value, dol_String *text,
+                        dol_Issues *issues);
+/* Returns {"issues": [{"code", "pointer", "path", "message", "gene"?, "rule"?, "condition"?,
+   "values"?, "line"?, "column"?}, …], "truncated": false}, where "path" is an array of keys and
+   indexes. This is an outermost call too. The string is valid until dol_context_reset, and empty if
+   allocation fails. */
+DOL_API dol_String dol_issues_json(dol_Context *ctx, const dol_Issues *issues);
 
 /* ---- systems ------------------------------------------------------------------------------- */
 

@@ -236,6 +236,7 @@ typedef struct Call {
     char *next, *end;
     uint64_t hash, left; /* for tests: hashes of the state before and after the body */
     jmp_buf jump;
+    jmp_buf *catcher; /* where a trap goes instead, while dol_attempt runs; otherwise NULL */
 } Call;
 
 /* A search key, preprocessed for fast comparison with many other keys. Most keys start with a
@@ -544,6 +545,7 @@ bool dol_protect(dol_Context *ctx, dol_System *system, void (*body)(dol_Context 
                  void *data);
 /* On WebAssembly, delivers the remaining effects after one has failed. */
 void dol_send_rest(dol_Context *ctx);
+const char *dol_trap_description(dol_TrapKind kind); /* "division by zero" */
 /* Ends the call after a trap. ctx->inner->error must be set. */
 DOL_NORETURN void dol_unwind(dol_Context *ctx);
 DOL_NORETURN void dol_trap_uint3(dol_Context *ctx, dol_TrapKind kind, const char *at, uint64_t a,
@@ -739,17 +741,6 @@ size_t dol_utf8_encode(dol_Char c, char out[4]);
 bool dol_read_int(const dol_Type *type, const char *s, size_t n, void *out);
 /* Reads decimal digits. Returns false if there is anything else, or if the number does not fit. */
 bool dol_read_digits(const char *s, size_t n, uint64_t *out);
-/* Whether s[0, n) matches [-] digits [. digits] [(e|E) [+|-] digits]. JSON also forbids leading
-   zeros, which dol_has_extra_zero detects. */
-bool dol_is_number(const char *s, size_t n);
-bool dol_has_extra_zero(const char *s, size_t n);
-/* Reads a number. Returns false if the text is not a number or the type cannot represent it. */
-bool dol_read_scalar(const dol_Type *type, dol_String text, void *out);
-/* The fast path for parsing the number that begins at `s`. Returns a pointer past the number.
-   Returns NULL if the number is not in a common form; the caller must then use dol_read_scalar. */
-const char *dol_read_quick(const dol_Type *type, const char *s, const char *end, void *out);
-/* The maximum nesting depth of JSON values, for both reading and writing. */
-enum { DOL_JSON_NESTING = 2000 };
 /* Reads arguments from a JSON array with one value for each parameter, or from an object with the
    names of the parameters. Stores the addresses of the values in `args`. */
 void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t count, dol_String text,
@@ -758,30 +749,6 @@ void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t coun
 static inline bool dol_is_record(const dol_Type *t)
 {
     return t->kind == DOL_KIND_RECORD || t->kind == DOL_KIND_TUPLE || t->kind == DOL_KIND_NAMED;
-}
-/* Resolves a named type to its underlying type. Returns any other type unchanged. */
-static inline const dol_Type *dol_named(const dol_Type *t)
-{
-    while (t->kind == DOL_KIND_NAMED)
-        t = t->fields->type;
-    return t;
-}
-static inline bool dol_may_be_null(const dol_Type *t)
-{
-    t = dol_named(t);
-    return t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_UNIT;
-}
-/* A map is written as a JSON object if its key type satisfies dol_key_is_text or
-   dol_key_is_integer. Integer keys are written in quotes. */
-static inline bool dol_key_is_text(const dol_Type *t)
-{
-    t = dol_named(t);
-    return t->kind == DOL_KIND_STRING || t->kind == DOL_KIND_ENUM;
-}
-static inline bool dol_key_is_integer(const dol_Type *t)
-{
-    t = dol_named(t);
-    return t->kind >= DOL_KIND_I8 && t->kind <= DOL_KIND_U64;
 }
 
 /* Whether the type is a record with a single field, such as a name or an amount. That field is at

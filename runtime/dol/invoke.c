@@ -10,6 +10,15 @@ const dol_Function *dol_find(const dol_Module *const *modules, uint32_t count, c
     return NULL;
 }
 
+const dol_Type *dol_find_type(const dol_Module *const *modules, uint32_t count, const char *name)
+{
+    for (uint32_t m = 0; m < count; m++)
+        for (uint32_t i = 0; i < modules[m]->type_count; i++)
+            if (strcmp(modules[m]->types[i]->name, name) == 0)
+                return modules[m]->types[i];
+    return NULL;
+}
+
 typedef struct Invocation {
     dol_System *system;
     const dol_Function *function;

@@ -11,6 +11,10 @@ if VERSION_SCRIPT
 libdol_la_LDFLAGS += -Wl,--version-script=$(top_srcdir)/runtime/dol/libdol.map
 endif
 libdol_core_la_SOURCES = \
+    runtime/dol/attempt.c runtime/dol/decode.c runtime/dol/issues.c runtime/dol/issues.h \
+    runtime/dol/json.h runtime/dol/read_call.c runtime/dol/read_error.c runtime/dol/read_map.c \
+    runtime/dol/read_variant.c runtime/dol/reader.h runtime/dol/rules.c runtime/dol/scan.c \
+    runtime/dol/write.c \
     runtime/dol/check.c runtime/dol/context.c runtime/dol/decimal.c runtime/dol/decimal.h \
     runtime/dol/decimal_quick.c runtime/dol/dol_inner.h runtime/dol/dol_law.h \
     runtime/dol/dol_tree.h runtime/dol/dol_verify.h \
@@ -23,7 +27,8 @@ libdol_core_la_SOURCES = \
     runtime/dol/text.c runtime/dol/to_trees.c runtime/dol/trap.c runtime/dol/tree.c \
     runtime/dol/types.c runtime/dol/value.c runtime/dol/verify.c
 doldir = $(includedir)/dol
-dol_HEADERS = runtime/dol/dol.h runtime/dol/dol_num.h runtime/dol/dol_traps.h
+dol_HEADERS = runtime/dol/dol.h runtime/dol/dol_num.h runtime/dol/dol_traps.h \
+    runtime/dol/dol_types.h
 EXTRA_DIST += runtime/dol/libdol.map
 unit_programs += tests/runtime/dol/test_decimal
 tests_runtime_dol_test_decimal_SOURCES = tests/runtime/dol/test_decimal.c

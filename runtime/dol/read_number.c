@@ -1,6 +1,6 @@
 /* Reads numbers and other plain values from text. */
 #include "decimal.h"
-#include "dol_inner.h"
+#include "json.h"
 
 /* ---- numbers ---- */
 
@@ -195,6 +195,45 @@ const char *dol_read_quick(const dol_Type *type, const char *s, const char *end,
 {
     return type->kind <= DOL_KIND_U64 ? quick_int(type, s, end, out)
                                       : quick_float(type, s, end, out);
+}
+
+/* ---- integers in any notation ---- */
+
+/* Returns the exponent whose sign or first digit is at `p`. It is clamped to a magnitude that no
+   number of digits can make up for. */
+static int64_t clamped_exponent(const char *p, const char *end)
+{
+    bool minus = *p == '-';
+    int64_t e = 0;
+    for (p += minus || *p == '+'; p < end && e < INT64_MAX / 100; p++)
+        e = e * 10 + (*p - '0');
+    return minus ? -e : e;
+}
+
+Whole dol_read_whole(const dol_Type *type, dol_String text, void *out)
+{
+    bool negative = *text.data == '-';
+    const char *digits = text.data + negative, *end = text.data + text.len, *last = digits;
+    while (last < end && is_digit(*last))
+        last++;
+    int64_t whole = last - digits; /* how many digits are before the decimal point */
+    while (last < end && *last != 'e' && *last != 'E')
+        last++;
+    whole += last < end ? clamped_exponent(last + 1, end) : 0;
+    uint64_t v = 0;
+    bool fits = true;
+    for (const char *p = digits; p < last || (whole > 0 && v && fits); p += p < last) {
+        if (p < last && *p == '.')
+            continue;
+        uint64_t digit = p < last ? (uint64_t)(*p - '0') : 0;
+        if (whole-- > 0) {
+            fits = fits && v <= (UINT64_MAX - digit) / 10;
+            v = v * 10 + digit;
+        } else if (digit) {
+            return WHOLE_FRACTION;
+        }
+    }
+    return fits && store_int(type, negative, v, out) ? WHOLE_FITS : WHOLE_TOO_LARGE;
 }
 
 /* ---- by type ---- */

@@ -10,6 +10,11 @@ static const struct {
 #undef DOL_TRAP_KIND
 };
 
+const char *dol_trap_description(dol_TrapKind kind)
+{
+    return kinds[kind].text;
+}
+
 const dol_Error *dol_error(const dol_Context *ctx)
 {
     return &ctx->inner->error;
@@ -36,6 +41,8 @@ static void begin(dol_Context *ctx, dol_TrapKind kind, const char *at)
 static DOL_OPTIONAL void record_operand(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     dol_List_String *values = &ctx->inner->error.values;
+    if (type->flags & DOL_HAS_PERSONAL)
+        return;
     dol_String text = dol_json_write(ctx, type, value);
     *(dol_String *)dol_list_add(ctx, values, sizeof text) = text;
 }

@@ -1,5 +1,6 @@
 /* Comparison, copying and hashing of values of any type, driven by the type descriptors. */
 #include "dol_tree.h"
+#include "json.h"
 
 #define READ(T, p) (*(const T *)(p))
 

@@ -21,31 +21,38 @@ AT(dol_Type, cases, 40);
 AT(dol_Type, constraints, 44);
 AT(dol_Type, constraint_count, 48);
 AT(dol_Type, laws, 52);
-SIZE(dol_Field, 20);
+SIZE(dol_Field, 28);
 AT(dol_Field, offset, 8);
-AT(dol_Field, name_len, 12);
+AT(dol_Field, key_len, 12);
 AT(dol_Field, absent, 16);
+AT(dol_Field, key, 20);
+AT(dol_Field, flags, 24);
 SIZE(dol_Case, 32);
+AT(dol_Case, key, 4);
 AT(dol_Case, number, 8);
 AT(dol_Case, fields, 16);
 AT(dol_Case, named, 24);
+AT(dol_Case, json_types, 25);
+AT(dol_Case, tag, 28);
 SIZE(dol_Shown, 16);
 AT(dol_Shown, get, 8);
 AT(dol_Shown, offset, 12);
 SIZE(dol_Conjunct, 20);
 AT(dol_Conjunct, holds, 8);
 AT(dol_Conjunct, values, 12);
-SIZE(dol_Constraint, 16);
+SIZE(dol_Constraint, 32);
 AT(dol_Constraint, conjuncts, 4);
 AT(dol_Constraint, count, 8);
 AT(dol_Constraint, holds, 12);
+AT(dol_Constraint, doc, 16);
+AT(dol_Constraint, reads, 24);
 SIZE(dol_Param, 12);
 AT(dol_Param, is_mut, 8);
 SIZE(dol_Function, 24);
 AT(dol_Function, system, 4);
 AT(dol_Function, params, 12);
 AT(dol_Function, invoke, 20);
-SIZE(dol_Module, 16);
+SIZE(dol_Module, 24);
 AT(dol_Module, functions, 8);
 AT(dol_Inner, hosts, 12);
 AT(Buffer, len, 4);
@@ -70,6 +77,7 @@ _Static_assert(DOL_KIND_STRING == 13 && DOL_KIND_FUN == 24 && DOL_POINTS == 1 &&
 
 extern dol_Context dol_wasm_context; /* the only context */
 #define CTX (&dol_wasm_context)
+void *dol_wasm_alloc(size_t size);
 
 static inline void *dol_wasm_stack_pointer(void)
 {

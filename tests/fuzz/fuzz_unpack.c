@@ -43,12 +43,12 @@ typedef struct Row {
     }
 
 extern const dol_Type row_type;
-static const dol_Field text_fields[] = {{"0", &dol_String_type, offsetof(Cell, as.text), 1, NULL}};
-static const dol_Field pair_fields[] = {{"0", &dol_Int8_type, offsetof(Cell, as.pair.a), 1, NULL},
-                                        {"1", &dol_Char_type, offsetof(Cell, as.pair.b), 1, NULL}};
-static const dol_Case cell_cases[] = {{"Empty", 0, NULL, 0, false},
-                                      {"Text", 1, text_fields, 1, false},
-                                      {"Pair", 2, pair_fields, 2, false}};
+static const dol_Field text_fields[] = {DOL_FIELD_AS(Cell, as.text, "0", dol_String)};
+static const dol_Field pair_fields[] = {DOL_FIELD_AS(Cell, as.pair.a, "0", dol_Int8),
+                                        DOL_FIELD_AS(Cell, as.pair.b, "1", dol_Char)};
+static const dol_Case cell_cases[] = {{"Empty", "Empty", 0, NULL, 0, false, 0, NULL},
+                                      {"Text", "Text", 1, text_fields, 1, false, 0, NULL},
+                                      {"Pair", "Pair", 2, pair_fields, 2, false, 0, NULL}};
 static const dol_Type cell_type = {
     "Cell", DOL_KIND_VARIANT, sizeof(Cell), DOL_POINTS, 0, 0, 3, NULL, NULL,
     NULL,   cell_cases,       NULL,         0};

@@ -453,6 +453,9 @@ void c_emit_function_table(Cg *g, CUnit *u, CText *o);
 /* ---- header.c, module.c ---- */
 /* Whether the function with id `func` is a public function of the unit, declared in its header. */
 bool c_is_shown(const Cg *g, const CUnit *u, uint32_t func);
+/* Whether the dol_Module of `u` lists the type. */
+bool c_lists_type(const Cg *g, const CUnit *u, const HType *t);
+void c_string_or_null(CText *o, const char *text); /* writes a string literal, or NULL */
 /* Writes the definitions of the types for which `wanted`, indexed by type id, is true. */
 void c_emit_types(Cg *g, CText *o, const bool *wanted);
 void c_header(Cg *g, CUnit *u, EmitFiles *files);

@@ -2,6 +2,8 @@
    and tables from which libdol builds the full list of violations. */
 #include "emit/c/c.h"
 
+#include "hir/fields_read.h"
+
 #include <string.h>
 
 static bool c_checked_here(const Cg *g, const CUnit *u, const HType *t)
@@ -172,6 +174,12 @@ static const char *shown_member(Cg *g, const HExpr *path)
 
 static void shown_row(Cg *g, CUnit *u, CText *o, const HType *t, HFunc *f, const char *label)
 {
+    if (hir_reads_personal(f)) {
+        c_code(o, "    {");
+        c_string(o, label, strlen(label));
+        c_code(o, ", NULL, NULL, 0},\n");
+        return;
+    }
     const HExpr *path = shown_path(f);
     const char *desc = c_desc(g, u, f->result);
     if (!path) {
@@ -207,7 +215,7 @@ static void shown_rows(Cg *g, CUnit *u, CText *o, const HType *t)
             const HConjunct *c = &t->constraints.data[i].conjuncts.data[j];
             for (uint32_t k = 0; k < c->values.len; k++) {
                 HFunc *f = c->values.data[k];
-                if (f->result->kind == HT_BOOL && !shown_path(f))
+                if (f->result->kind == HT_BOOL && !shown_path(f) && !hir_reads_personal(f))
                     bool_getter(g, u, o, f);
                 shown_row(g, u, &rows, t, f, c->labels.data[k]);
             }
@@ -262,7 +270,11 @@ void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t)
         part_of_table(o, conjuncts, first, c->conjuncts.len);
         c_code(o, ", ");
         c_code(o, c->conjuncts.len ? "NULL" : c_func(g, u, c->holds));
-        c_code(o, "},\n");
+        c_code(o, ", ");
+        c_string_or_null(o, c->doc);
+        c_code(o, ", ");
+        c_code(o, arena_printf(g->arena, "0x%llXu},\n",
+                               (unsigned long long)hir_fields_read(c->holds)));
         first += c->conjuncts.len;
     }
     c_code(o, "};\n");

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { INTERFACE = 1 }; /* version of the runtime's interface: DOL_INTERFACE in dol.h */
+enum { INTERFACE = 2 }; /* version of the runtime's interface: DOL_INTERFACE in dol.h */
 
 static void section(CText *o, const char *title)
 {

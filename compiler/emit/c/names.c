@@ -207,7 +207,7 @@ static const char *const derived[] = {
     "args",   "body",   "cases",  "code",      "conjuncts",  "constraints", "data",
     "env",    "fields", "call",   "functions", "holds",      "host",        "host_key",
     "invoke", "laws",   "module", "params",    "reads",      "rows",        "send",
-    "shown",  "tag",    "type",   "valid",     "violations", "case_count",
+    "shown",  "tag",    "type",   "valid",     "violations", "case_count",  "public_types",
 #define OP(kind, verb) verb,
 #include "emit/c/ops.def"
 #undef OP

@@ -2,6 +2,8 @@
    dol_Function entry and an adapter that unpacks an array of argument pointers. */
 #include "emit/c/c.h"
 
+#include "emit/layout.h"
+
 #include <string.h>
 
 static void emit_params(Cg *g, CUnit *u, CText *o, const HFunc *f, const char *name)
@@ -106,6 +108,27 @@ static void emit_system_calls(Cg *g, CUnit *u, CText *o)
     }
 }
 
+bool c_lists_type(const Cg *g, const CUnit *u, const HType *t)
+{
+    return c_info(g, t)->unit == u->id && layout_is_public(t);
+}
+
+/* Writes the table for dol_Module.types, unless it is empty. Returns its length. */
+static uint32_t emit_type_table(Cg *g, CUnit *u, CText *o, const char *name)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < g->hp->types.len; i++) {
+        HType *t = g->hp->types.data[i];
+        if (!c_lists_type(g, u, t))
+            continue;
+        if (n++ == 0)
+            c_printf(o, "static const dol_Type *const %s[] = {\n", name);
+        c_printf(o, "    &%s,\n", c_desc(g, u, t));
+    }
+    c_code(o, n ? "};\n" : "");
+    return n;
+}
+
 void c_emit_function_table(Cg *g, CUnit *u, CText *o)
 {
     uint32_t n = 0;
@@ -131,6 +154,9 @@ void c_emit_function_table(Cg *g, CUnit *u, CText *o)
     emit_system_calls(g, u, o);
     const char *module = u->module ? u->module->name : u->cname;
     const char *version = u->module && u->module->version ? u->module->version : "";
-    c_printf(o, "const dol_Module %s = {\"%s\", \"%s\", %s, %u};\n",
-             c_derived(g, u->cname, "module"), module, version, n ? functions : "NULL", n);
+    const char *types = c_derived(g, u->cname, "public_types");
+    uint32_t type_count = emit_type_table(g, u, o, types);
+    c_printf(o, "const dol_Module %s = {\"%s\", \"%s\", %s, %u, %s, %u};\n",
+             c_derived(g, u->cname, "module"), module, version, n ? functions : "NULL", n,
+             type_count ? types : "NULL", type_count);
 }

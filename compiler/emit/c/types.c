@@ -1,6 +1,8 @@
 /* Definitions of types and their descriptors. */
 #include "emit/c/c.h"
 
+#include "emit/layout.h"
+#include "hir/json_type.h"
 #include "hir/order.h"
 
 #include <string.h>
@@ -194,26 +196,22 @@ static const char *kind_name(const Cg *g, const HType *t)
     return t->variant_origin == HV_OPTION ? "OPTION" : "RESULT";
 }
 
+/* Writes the set `bits` as an expression. names[i] is the name of bit i. */
+static void bit_names(CText *o, uint32_t bits, const char *const *names)
+{
+    if (!bits)
+        c_code(o, "0");
+    for (; bits; bits >>= 1, names++)
+        if (bits & 1)
+            c_printf(o, "%s%s", *names, bits > 1 ? " | " : "");
+}
+
 static void flags(const Cg *g, CText *o, const HType *t)
 {
-    const CType *c = c_info(g, t);
-    const char *sep = "";
-    if (c->points) {
-        c_code(o, "DOL_POINTS");
-        sep = " | ";
-    }
-    if (t->validated) {
-        c_printf(o, "%sDOL_VALIDATED", sep);
-        sep = " | ";
-    }
-    if (t->has_laws) {
-        c_printf(o, "%sDOL_HAS_LAWS", sep);
-        sep = " | ";
-    }
-    if (t->has_fun)
-        c_printf(o, "%sDOL_ALIEN", sep);
-    else if (!*sep)
-        c_code(o, "0");
+    static const char *const names[] = {
+        "DOL_POINTS",    "DOL_VALIDATED", "DOL_ALIEN", "DOL_HAS_LAWS", "DOL_OPEN",
+        "DOL_OMIT_NONE", "DOL_UNTAGGED",  "DOL_RAW",   "DOL_HAS_RAW",  "DOL_HAS_PERSONAL"};
+    bit_names(o, layout_type_flags(t, c_info(g, t)->points), names);
 }
 
 void c_stem(CText *o, const char *desc)
@@ -221,8 +219,34 @@ void c_stem(CText *o, const char *desc)
     out_bytes(&o->out, desc, strlen(desc) - strlen("_type"));
 }
 
+void c_string_or_null(CText *o, const char *text)
+{
+    if (text)
+        c_string(o, text, strlen(text));
+    else
+        c_code(o, "NULL");
+}
+
+static void full_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f,
+                           const char *member)
+{
+    static const char *const names[] = {"DOL_PERSONAL", "DOL_REST", "DOL_ESCAPED"};
+    c_printf(o, "    DOL_FIELD_WITH(%s, %s, ", owner, member);
+    c_string(o, f->name, strlen(f->name));
+    c_printf(o, ", &%s, %s%s, ", c_desc(g, u, f->type), f->absent ? "&" : "",
+             f->absent ? g->consts[f->absent->id] : "NULL");
+    c_string(o, json_field_name(f), strlen(json_field_name(f)));
+    c_code(o, ", ");
+    bit_names(o, layout_field_flags(f), names);
+    c_code(o, "),\n");
+}
+
 void c_field_row(Cg *g, CUnit *u, CText *o, const char *owner, const HField *f, const char *member)
 {
+    if (f->json_name || layout_field_flags(f)) {
+        full_field_row(g, u, o, owner, f, member);
+        return;
+    }
     const char *desc = c_desc(g, u, f->type), *name = f->name;
     bool same = member == name || strcmp(member, name) == 0;
     c_code(o, same ? "    DOL_FIELD" : "    DOL_FIELD_AS");
@@ -272,6 +296,9 @@ static void payload_rows(Cg *g, CUnit *u, CText *o, const HType *t, uint32_t ind
 
 static void case_rows(Cg *g, CUnit *u, CText *o, const HType *t)
 {
+    static const char *const json_types[] = {"DOL_JSON_NULL",   "DOL_JSON_BOOLEAN",
+                                             "DOL_JSON_NUMBER", "DOL_JSON_STRING",
+                                             "DOL_JSON_ARRAY",  "DOL_JSON_OBJECT"};
     for (uint32_t i = 0; i < t->cases.len; i++)
         if (t->cases.data[i].fields.len)
             payload_rows(g, u, o, t, i);
@@ -281,13 +308,19 @@ static void case_rows(Cg *g, CUnit *u, CText *o, const HType *t)
         c_code(o, "    {");
         c_string(o, c->name, strlen(c->name));
         c_code(o, ", ");
+        c_string(o, json_case_name(c), strlen(json_case_name(c)));
+        c_code(o, ", ");
         c_const_value(g, o, hir_type(g->hp, HT_I64), (uint64_t)c->number, P_SELECT);
         c_code(o, ", ");
         if (c->fields.len)
-            c_printf(o, "%s, %u, %s},\n", c_derived(g, c_case(g, t, i), "fields"), c->fields.len,
+            c_printf(o, "%s, %u, %s, ", c_derived(g, c_case(g, t, i), "fields"), c->fields.len,
                      c->is_tuple ? "false" : "true");
         else
-            c_code(o, "NULL, 0, false},\n");
+            c_code(o, "NULL, 0, false, ");
+        bit_names(o, layout_case_json_types(t, c), json_types);
+        c_code(o, ", ");
+        c_string_or_null(o, t->json.tag);
+        c_code(o, "},\n");
     }
     c_code(o, "};\n");
 }

@@ -121,6 +121,24 @@ LVal ll_functions(LGen *g, LVal name, const EmitFuncs *functions)
     return name;
 }
 
+/* Defines the table for dol_Module.types and stores its length in *count. */
+static LVal public_types(LGen *g, const CUnit *u, uint32_t *count)
+{
+    Out rows = {0};
+    *count = 0;
+    for (uint32_t i = 0; i < g->hp->types.len; i++) {
+        HType *t = g->hp->types.data[i];
+        if (c_lists_type(&g->c, u, t))
+            out_printf(&rows, "%sptr %s", (*count)++ ? ", " : "", ll_desc(g, t));
+    }
+    if (!*count)
+        return "null";
+    const char *table = ll_private(g, "types");
+    out_printf(&g->globals, "%s = private constant [%u x ptr] [%s]\n", table, *count, rows.data);
+    out_free(&rows);
+    return table;
+}
+
 static void define_module(LGen *g, const CUnit *u)
 {
     EmitFuncs shown = {0};
@@ -141,9 +159,13 @@ static void define_module(LGen *g, const CUnit *u)
     const char *name = u->module ? u->module->name : u->cname;
     const char *version = u->module && u->module->version ? u->module->version : "";
     LVal strings[] = {ll_string(g, name, strlen(name)), ll_string(g, version, strlen(version))};
+    uint32_t type_count;
+    LVal types = public_types(g, u, &type_count);
     out_printf(&g->globals,
-               "%s = constant { ptr, ptr, ptr, i32 } { ptr %s, ptr %s, ptr %s, i32 %u }\n",
-               derived(g, u->cname, "module"), strings[0], strings[1], table, shown.len);
+               "%s = constant { ptr, ptr, ptr, i32, ptr, i32 } "
+               "{ ptr %s, ptr %s, ptr %s, i32 %u, ptr %s, i32 %u }\n",
+               derived(g, u->cname, "module"), strings[0], strings[1], table, shown.len, types,
+               type_count);
 }
 
 /* Defines the vtable with which system `s` implements trait `t`. Methods already take their

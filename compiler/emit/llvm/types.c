@@ -1,13 +1,15 @@
 /* Type descriptors: dol_Type, and the tables of fields, cases and constraints that it points to. */
 #include "emit/llvm/llvm.h"
 
+#include "hir/fields_read.h"
+#include "hir/json_type.h"
 #include "hir/order.h"
 
 #include <string.h>
 
 static LVal text(LGen *g, const char *s)
 {
-    return ll_string(g, s, strlen(s));
+    return s ? ll_string(g, s, strlen(s)) : "null";
 }
 
 /* Emits an array constant of `n` rows and frees `rows`. Returns its name, or "null" if n is 0. */
@@ -26,9 +28,10 @@ LVal ll_fields(LGen *g, const HField *fields, const uint32_t *offsets, uint32_t 
     for (uint32_t i = 0; i < n; i++) {
         const HField *f = &fields[i];
         LVal name = text(g, f->name), type = ll_desc(g, f->type);
-        out_printf(&rows, "%s%%Field { ptr %s, ptr %s, i32 %u, i32 %zu, ptr %s }", i ? ", " : "",
-                   name, type, offsets[i], strlen(f->name),
-                   f->absent ? ll_global(g, f->absent) : "null");
+        LVal key = f->json_name ? text(g, f->json_name) : name;
+        out_printf(&rows, "%s%%Field { ptr %s, ptr %s, i32 %u, i32 %zu, ptr %s, ptr %s, i32 %u }",
+                   i ? ", " : "", name, type, offsets[i], strlen(json_field_name(f)),
+                   f->absent ? ll_global(g, f->absent) : "null", key, layout_field_flags(f));
     }
     return table(g, "%Field", n, &rows);
 }
@@ -40,9 +43,11 @@ static LVal case_rows(LGen *g, const HType *t)
         const HCase *c = &t->cases.data[i];
         LVal name = text(g, c->name);
         LVal fields = ll_fields(g, c->fields.data, ll_layout(g, t)->payloads[i], c->fields.len);
-        out_printf(&rows, "%s%%Case { ptr %s, i64 %lld, ptr %s, i32 %u, i8 %d }", i ? ", " : "",
-                   name, (long long)c->number, fields, c->fields.len,
-                   c->fields.len && !c->is_tuple);
+        LVal key = c->json_name ? text(g, c->json_name) : name, tag = text(g, t->json.tag);
+        out_printf(&rows,
+                   "%s%%Case { ptr %s, ptr %s, i64 %lld, ptr %s, i32 %u, i8 %d, i8 %u, ptr %s }",
+                   i ? ", " : "", name, key, (long long)c->number, fields, c->fields.len,
+                   c->fields.len && !c->is_tuple, layout_case_json_types(t, c), tag);
     }
     return table(g, "%Case", t->cases.len, &rows);
 }
@@ -72,8 +77,9 @@ static LVal shown_rows(LGen *g, const HConjunct *c)
     Out rows = {0};
     for (uint32_t i = 0; i < c->values.len; i++) {
         HFunc *fn = c->values.data[i];
-        LVal label = text(g, c->labels.data[i]), type = ll_desc(g, fn->result);
-        LVal get = fn->is_getter                 ? "null"
+        bool hidden = hir_reads_personal(fn);
+        LVal label = text(g, c->labels.data[i]), type = hidden ? "null" : ll_desc(g, fn->result);
+        LVal get = fn->is_getter || hidden       ? "null"
                    : fn->result->kind == HT_BOOL ? shown_bool(g, fn)
                                                  : ll_func(g, fn);
         out_printf(&rows, "%s%%Shown { ptr %s, ptr %s, ptr %s, i32 %u }", i ? ", " : "", label,
@@ -101,8 +107,10 @@ LVal ll_constraints(LGen *g, HType *t)
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         LVal name = text(g, c->name), conjuncts = conjunct_rows(g, c);
-        out_printf(&rows, "%s%%Constraint { ptr %s, ptr %s, i32 %u, ptr %s }", i ? ", " : "", name,
-                   conjuncts, c->conjuncts.len, c->conjuncts.len ? "null" : ll_func(g, c->holds));
+        LVal doc = text(g, c->doc), holds = c->conjuncts.len ? "null" : ll_func(g, c->holds);
+        out_printf(&rows, "%s%%Constraint { ptr %s, ptr %s, i32 %u, ptr %s, ptr %s, i64 %lld }",
+                   i ? ", " : "", name, conjuncts, c->conjuncts.len, holds, doc,
+                   (long long)hir_fields_read(c->holds));
     }
     return table(g, "%Constraint", t->constraints.len, &rows);
 }

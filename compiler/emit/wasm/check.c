@@ -2,6 +2,8 @@
    full list of violations. */
 #include "emit/wasm/wasm.h"
 
+#include "hir/fields_read.h"
+
 #include <string.h>
 
 #define B(f) ((f)->g->b)
@@ -91,7 +93,7 @@ WExpr wasm_valid(WFunc *f, HExpr *e)
 
 /* ---- tables: dol_Constraint, dol_Conjunct, dol_Shown ---- */
 
-enum { CONSTRAINT_SIZE = 16, CONJUNCT_SIZE = 20, SHOWN_SIZE = 16 };
+enum { CONSTRAINT_SIZE = 32, CONJUNCT_SIZE = 20, SHOWN_SIZE = 16 };
 
 uint32_t wasm_untyped_slot(WGen *g, const HFunc *fn, bool to_memory)
 {
@@ -133,6 +135,10 @@ static uint32_t shown_rows(WGen *g, const HConjunct *c)
     for (uint32_t i = 0; i < c->values.len; i++) {
         HFunc *fn = c->values.data[i];
         uint32_t label = wasm_text(g, c->labels.data[i], strlen(c->labels.data[i]));
+        if (hir_reads_personal(fn)) {
+            wasm_put32(g, rows + i * SHOWN_SIZE, label);
+            continue;
+        }
         uint32_t type = wasm_descriptor(g, fn->result);
         /* a plain field getter is not emitted, because libdol can read the field by its offset */
         bool member = fn->is_getter;
@@ -166,7 +172,7 @@ static uint32_t conjunct_rows(WGen *g, const HConstraint *c)
 
 uint32_t wasm_constraints(WGen *g, HType *t)
 {
-    uint32_t rows = wasm_data_space(g, (size_t)t->constraints.len * CONSTRAINT_SIZE, 4);
+    uint32_t rows = wasm_data_space(g, (size_t)t->constraints.len * CONSTRAINT_SIZE, 8);
     for (uint32_t i = 0; i < t->constraints.len; i++) {
         const HConstraint *c = &t->constraints.data[i];
         uint32_t at = rows + i * CONSTRAINT_SIZE;
@@ -177,6 +183,10 @@ uint32_t wasm_constraints(WGen *g, HType *t)
         wasm_put32(g, at + 4, conjuncts);
         wasm_put32(g, at + 8, c->conjuncts.len);
         wasm_put32(g, at + 12, holds);
+        if (!wasm_has_reflection(g)) /* only issues need the rest */
+            continue;
+        wasm_put32(g, at + 16, c->doc ? wasm_text(g, c->doc, strlen(c->doc)) : 0);
+        wasm_put64(g, at + 24, hir_fields_read(c->holds));
     }
     return rows;
 }

@@ -6,7 +6,7 @@
 
 #define M(f) ((f)->g->module)
 
-enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 16 };
+enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 24 };
 
 bool wasm_is_shown(const WGen *g, const HFunc *f)
 {
@@ -173,8 +173,7 @@ static void export_checkers(WGen *g)
 {
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
         HType *t = g->hp->types.data[i];
-        bool gene = t->kind == HT_RECORD || t->kind == HT_VARIANT;
-        if (gene && t->is_pub && t->validated && !strchr(t->name, '<'))
+        if (layout_is_public(t) && t->validated)
             export_checker(g, t);
     }
 }
@@ -257,11 +256,31 @@ static void export_runtime(WGen *g, const char *name)
                             arena_printf(g->arena, "dol_%s", name));
 }
 
+/* Exports dol_types, a table with the address of each public type's descriptor, and the functions
+   that take such an address. */
+static void export_types(WGen *g)
+{
+    static const char *const names[] = {"decode", "validate", "encode", "resume"};
+    VEC(uint32_t) types = {0};
+    for (uint32_t i = 0; i < g->hp->types.len && !g->options->export_count; i++) {
+        HType *t = g->hp->types.data[i];
+        if (layout_is_public(t) && hir_is_requested(g->hp, t->module))
+            vec_push(g->arena, &types, wasm_descriptor(g, t));
+    }
+    uint32_t rows = wasm_data_space(g, (size_t)types.len * 4, 4);
+    for (uint32_t i = 0; i < types.len; i++)
+        wasm_put32(g, rows + 4 * i, types.data[i]);
+    export_rows(g, "dol_types", rows, types.len);
+    for (size_t i = 0; types.len && i < sizeof names / sizeof *names; i++)
+        export_runtime(g, names[i]);
+}
+
 static void export_reflection(WGen *g, uint32_t rows, uint32_t n)
 {
     static const char *const names[] = {"error", "host_missing", "invoke",
                                         "new",   "collect",      "flat"};
     export_rows(g, "dol_functions", rows, n);
+    export_types(g);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         export_runtime(g, names[i]);
     g->b->AddFunctionExport(g->module, "dol_system_free", "dol_free");

@@ -137,9 +137,9 @@ class Program {
   }
 
   #fields(at, count) {
-    return Array.from({ length: count }, (_, i) => ({ name: this.#name(this.#u32(at + 20 * i)),
-      type: this.#type(this.#u32(at + 20 * i + 4)), offset: this.#u32(at + 20 * i + 8),
-      absent: this.#u32(at + 20 * i + 16) }))
+    return Array.from({ length: count }, (_, i) => ({ name: this.#name(this.#u32(at + 28 * i)),
+      type: this.#type(this.#u32(at + 28 * i + 4)), offset: this.#u32(at + 28 * i + 8),
+      absent: this.#u32(at + 28 * i + 16) }))
   }
 
   // Reads a row of dol_Function.

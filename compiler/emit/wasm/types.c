@@ -3,11 +3,12 @@
  * verifies them at compile time. */
 #include "emit/wasm/wasm.h"
 
+#include "hir/json_type.h"
 #include "hir/order.h"
 
 #include <string.h>
 
-enum { TYPE_SIZE = 56, FIELD_SIZE = 20, CASE_SIZE = 32 };
+enum { TYPE_SIZE = 56, FIELD_SIZE = 28, CASE_SIZE = 32 };
 enum { /* offsets in dol_Type */
        T_NAME = 0,
        T_KIND = 4,
@@ -38,8 +39,11 @@ uint32_t wasm_fields(WGen *g, const HField *fields, const uint32_t *offsets, uin
         wasm_put32(g, at + 4, type);
         wasm_put32(g, at + 8, offsets[i]);
         uint32_t absent = fields[i].absent ? wasm_global(g, fields[i].absent) : 0;
-        wasm_put32(g, at + 12, (uint32_t)strlen(fields[i].name));
+        const char *key = json_field_name(&fields[i]);
+        wasm_put32(g, at + 12, (uint32_t)strlen(key));
         wasm_put32(g, at + 16, absent);
+        wasm_put32(g, at + 20, wasm_text(g, key, strlen(key)));
+        wasm_put32(g, at + 24, layout_field_flags(&fields[i]));
     }
     return rows;
 }
@@ -67,10 +71,13 @@ static uint32_t case_rows(WGen *g, const HType *t)
         uint32_t at = rows + i * CASE_SIZE, name = wasm_text(g, c->name, strlen(c->name));
         uint32_t fields = wasm_fields(g, c->fields.data, l->payloads[i], c->fields.len);
         wasm_put32(g, at, name);
+        wasm_put32(g, at + 4, wasm_text(g, json_case_name(c), strlen(json_case_name(c))));
         wasm_put64(g, at + 8, (uint64_t)c->number);
         wasm_put32(g, at + 16, fields);
         wasm_put32(g, at + 20, c->fields.len);
-        wasm_put32(g, at + 24, c->fields.len && !c->is_tuple);
+        uint32_t named = c->fields.len && !c->is_tuple;
+        wasm_put32(g, at + 24, named | layout_case_json_types(t, c) << 8);
+        wasm_put32(g, at + 28, t->json.tag ? wasm_text(g, t->json.tag, strlen(t->json.tag)) : 0);
     }
     return rows;
 }

@@ -64,8 +64,8 @@ static void put_string(Reader *r, const JsonValue *v)
 static const dol_Type *type_of_member(const dol_Type *type, const JsonValue *key)
 {
     for (uint32_t i = 0; type && type->kind == DOL_KIND_RECORD && i < type->count; i++)
-        if (type->fields[i].name_len == key->len &&
-            !memcmp(type->fields[i].name, key->text, key->len))
+        if (type->fields[i].key_len == key->len &&
+            !memcmp(type->fields[i].key, key->text, key->len))
             return type->fields[i].type;
     return NULL;
 }
@@ -96,7 +96,7 @@ static void put_value(Reader *r, const JsonValue *v, const dol_Type *type)
     bool bare = v->kind == JSON_NUMBER && type && type->kind == DOL_KIND_RECORD && type->count == 1;
     if (bare) {
         put(r, "{\"", 2);
-        put(r, type->fields->name, type->fields->name_len);
+        put(r, type->fields->key, type->fields->key_len);
         put(r, "\":", 2);
     }
     put(r, "\n", 1);
@@ -216,7 +216,7 @@ static void add_remedy(const Reader *r, const char *key, char *why, size_t size)
     } else if (is_unknown) {
         for (uint32_t i = 0; i < type->count; i++, len = strlen(why))
             snprintf(why + len, size - len, "%s %.*s", i ? "," : "; expected one of",
-                     (int)type->fields[i].name_len, type->fields[i].name);
+                     (int)type->fields[i].key_len, type->fields[i].key);
     } else if (!strcmp(why, "expected '['") && type->kind == DOL_KIND_LIST && !r->is_json) {
         if (type->elem->kind == DOL_KIND_RECORD)
             snprintf(why, size, "expected a list of tables; start each with [[%s]]", key);

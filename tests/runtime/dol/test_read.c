@@ -134,8 +134,13 @@ static void many_fields_read(void **state)
         n += (size_t)snprintf(text + n, sizeof text - n, "\"f%d\":true%s", i, i ? "," : "}");
     for (int i = 0; i < MANY; i++) {
         snprintf(many_names[i], sizeof many_names[i], "f%d", i);
-        many_fields[i] = (dol_Field){many_names[i], &dol_Bool_type, (uint32_t)i,
-                                     (uint32_t)strlen(many_names[i]), NULL};
+        many_fields[i] = (dol_Field){many_names[i],
+                                     &dol_Bool_type,
+                                     (uint32_t)i,
+                                     (uint32_t)strlen(many_names[i]),
+                                     NULL,
+                                     many_names[i],
+                                     0};
     }
     char sorted[4096] = "{";
     for (size_t i = 0, at = 1; i < MANY; i++)
@@ -156,7 +161,8 @@ static void numbers(void **state)
     const char *outside = "line 1, column 1: not in the range of UInt64";
     expect(&dol_UInt64_type, "18446744073709551616", outside);
     expect(&dol_UInt64_type, "-1", outside);
-    expect(&dol_UInt64_type, "1.0", outside);
+    expect(&dol_UInt64_type, "1.0", "1");
+    expect(&dol_UInt64_type, "1.5", "line 1, column 1: expected an integer, found a fraction");
     expect(&dol_Int64_type, "-9223372036854775808", "-9223372036854775808");
     expect(&dol_Int8_type, "-128", "-128");
     expect(&dol_Int8_type, "128", "line 1, column 1: not in the range of Int8");

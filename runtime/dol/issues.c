@@ -1,0 +1,183 @@
+/* Builds the list of issues, and writes it as JSON. */
+#include "issues.h"
+
+/* The list is also full when its pointers have this many bytes. Every issue repeats the keys above
+   it, so a long key would otherwise be copied a hundred times. */
+enum { MAX_POINTER_BYTES = 1 << 20 };
+
+const char *dol_issue_code_name(dol_IssueCode code)
+{
+    static const char *const names[] = {[DOL_ISSUE_SYNTAX] = "syntax",
+                                        [DOL_ISSUE_TYPE] = "type",
+                                        [DOL_ISSUE_RANGE] = "range",
+                                        [DOL_ISSUE_UNKNOWN_KEY] = "unknown_key",
+                                        [DOL_ISSUE_MISSING_KEY] = "missing_key",
+                                        [DOL_ISSUE_DUPLICATE_KEY] = "duplicate_key",
+                                        [DOL_ISSUE_NO_VARIANT] = "no_variant",
+                                        [DOL_ISSUE_CONSTRAINT] = "constraint",
+                                        [DOL_ISSUE_LAW] = "law",
+                                        [DOL_ISSUE_TRAP] = "trap",
+                                        [DOL_ISSUE_OUT_OF_MEMORY] = "out_of_memory"};
+    return names[code];
+}
+
+static bool enters_personal(const Step *step)
+{
+    return step->field && step->field->flags & DOL_PERSONAL;
+}
+
+bool dol_is_personal(const Step *path)
+{
+    while (path && !enters_personal(path))
+        path = path->up;
+    return path != NULL;
+}
+
+static dol_Segment segment_of(dol_Context *ctx, const Step *step)
+{
+    dol_Segment s = {step->kind == STEP_INDEX, 0, {"", 0}};
+    if (s.is_index)
+        s.index = step->index;
+    else if (step->kind == STEP_FIELD)
+        s.key = dol_field_key(step->field);
+    else if (step->key.len) /* it may point into the text */
+        s.key = (dol_String){dol_capture(ctx, step->key.data, step->key.len), step->key.len};
+    return s;
+}
+
+/* Cuts a path off before its first key that is personal data. */
+static const Step *without_personal_keys(const Step *path)
+{
+    const Step *key = NULL; /* the outermost one so far */
+    for (const Step *s = path; s; s = s->up) {
+        key = s->kind == STEP_KEY ? s : key;
+        if (key && enters_personal(s))
+            path = key->up;
+    }
+    return path;
+}
+
+static void set_path(dol_Context *ctx, dol_Issue *issue, const Step *path)
+{
+    path = without_personal_keys(path);
+    for (const Step *s = path; s; s = s->up)
+        issue->path_len++;
+    if (!path)
+        return;
+    dol_Segment *segments = dol_alloc(ctx, issue->path_len * sizeof *segments);
+    for (uint32_t i = issue->path_len; i-- > 0; path = path->up)
+        segments[i] = segment_of(ctx, path);
+    issue->path = segments;
+}
+
+/* Appends a reference token (RFC 6901, section 3). */
+static void add_token(Text *t, const dol_Segment *s)
+{
+    dol_text_str(t, "/");
+    if (s->is_index)
+        dol_text_u64(t, s->index);
+    for (size_t i = 0; i < s->key.len; i++) {
+        const char *c = s->key.data + i;
+        if (*c == '~' || *c == '/')
+            dol_text_str(t, *c == '~' ? "~0" : "~1");
+        else
+            dol_text_add(t, c, 1);
+    }
+}
+
+static dol_Issue blank_issue(dol_IssueCode code, dol_String message)
+{
+    const dol_String none = {"", 0};
+    return (dol_Issue){code, none, NULL, 0, message, none, none, none, {NULL, 0, 0}, 0, 0};
+}
+
+dol_Issue *dol_add_issue(Report *report, dol_IssueCode code, const Step *path, dol_String message)
+{
+    report->full |= report->count == DOL_MAX_ISSUES || report->bytes > MAX_POINTER_BYTES ||
+                    report->replay->given_up;
+    if (report->full)
+        return NULL;
+    if ((report->count & (report->count - 1)) == 0) { /* the capacity is a power of two */
+        dol_Issue *more = dol_alloc(report->ctx, (report->count * 2 + 1) * sizeof *more);
+        if (report->count)
+            memcpy(more, report->items, report->count * sizeof *more);
+        report->items = more;
+    }
+    dol_Issue *issue = &report->items[report->count++];
+    *issue = blank_issue(code, message);
+    set_path(report->ctx, issue, path);
+    Text pointer = {report->ctx, NULL, 0, 0};
+    for (uint32_t i = 0; i < issue->path_len; i++)
+        add_token(&pointer, &issue->path[i]);
+    if (pointer.len)
+        issue->pointer = dol_text_end(&pointer);
+    report->bytes += pointer.len;
+    return issue;
+}
+
+/* ---- JSON ---- */
+
+static void write_optional(Text *t, const char *key, dol_String value)
+{
+    if (!value.len)
+        return;
+    dol_text_str(t, key);
+    dol_text_json_string(t, value);
+}
+
+static void write_issue(Text *t, const dol_Issue *issue)
+{
+    dol_text_str(t, "{\"code\":\"");
+    dol_text_str(t, dol_issue_code_name(issue->code));
+    dol_text_str(t, "\",\"pointer\":");
+    dol_text_json_string(t, issue->pointer);
+    dol_text_str(t, ",\"path\":[");
+    for (uint32_t i = 0; i < issue->path_len; i++) {
+        dol_text_str(t, i ? "," : "");
+        if (issue->path[i].is_index)
+            dol_text_u64(t, issue->path[i].index);
+        else
+            dol_text_json_string(t, issue->path[i].key);
+    }
+    dol_text_str(t, "],\"message\":");
+    dol_text_json_string(t, issue->message);
+    write_optional(t, ",\"gene\":", issue->gene);
+    write_optional(t, ",\"rule\":", issue->rule);
+    write_optional(t, ",\"condition\":", issue->condition);
+    if (issue->values.len) {
+        dol_text_str(t, ",\"values\":");
+        dol_text_json(t, &dol_List_String_type, &issue->values);
+    }
+    if (issue->line) {
+        dol_text_str(t, ",\"line\":");
+        dol_text_u64(t, issue->line);
+        dol_text_str(t, ",\"column\":");
+        dol_text_u64(t, issue->column);
+    }
+    dol_text_str(t, "}");
+}
+
+typedef struct Listing {
+    const dol_Issues *issues;
+    dol_String text;
+} Listing;
+
+static void write_issues(dol_Context *ctx, void *data)
+{
+    Listing *l = data;
+    Text t = {ctx, NULL, 0, 0};
+    dol_text_str(&t, "{\"issues\":[");
+    for (uint32_t i = 0; i < l->issues->count; i++) {
+        dol_text_str(&t, i ? "," : "");
+        write_issue(&t, &l->issues->items[i]);
+    }
+    dol_text_str(&t, l->issues->truncated ? "],\"truncated\":true}" : "],\"truncated\":false}");
+    l->text = dol_text_end(&t);
+}
+
+dol_String dol_issues_json(dol_Context *ctx, const dol_Issues *issues)
+{
+    Listing l = {issues, {"", 0}};
+    dol_call(ctx, NULL, write_issues, &l);
+    return l.text;
+}

@@ -1,0 +1,67 @@
+/* Internal declarations for reading and writing JSON. */
+#ifndef DOL_JSON_H
+#define DOL_JSON_H
+
+#include "dol_inner.h"
+
+/* The maximum nesting depth of JSON values, for both reading and writing. */
+enum { DOL_JSON_NESTING = 2000 };
+
+/* Resolves a named type to its underlying type. Returns `Json` and any other type unchanged. */
+static inline const dol_Type *dol_named(const dol_Type *t)
+{
+    while (t->kind == DOL_KIND_NAMED && !(t->flags & DOL_RAW))
+        t = t->fields->type;
+    return t;
+}
+/* Whether an Option of `t` wraps its value in {"Some": …}. */
+static inline bool dol_may_be_null(const dol_Type *t)
+{
+    t = dol_named(t);
+    return t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_UNIT;
+}
+/* Returns the tag key of an enumeration, or NULL. */
+static inline const char *dol_tag_key(const dol_Type *t)
+{
+    return t->count ? t->cases->tag : NULL;
+}
+/* A map is written as a JSON object if its key type satisfies dol_key_is_text or
+   dol_key_is_integer. Integer keys are written in quotes. */
+static inline bool dol_key_is_text(const dol_Type *t)
+{
+    t = dol_named(t);
+    return t->kind == DOL_KIND_STRING || (t->kind == DOL_KIND_ENUM && !dol_tag_key(t));
+}
+static inline bool dol_key_is_integer(const dol_Type *t)
+{
+    t = dol_named(t);
+    return t->kind >= DOL_KIND_I8 && t->kind <= DOL_KIND_U64;
+}
+static inline dol_String dol_field_key(const dol_Field *f)
+{
+    return (dol_String){f->key, f->key_len};
+}
+
+/* ---- numbers (read_number.c) ---- */
+
+/* Whether s[0, n) matches [-] digits [. digits] [(e|E) [+|-] digits]. JSON also forbids leading
+   zeros, which dol_has_extra_zero detects. */
+bool dol_is_number(const char *s, size_t n);
+bool dol_has_extra_zero(const char *s, size_t n);
+/* Reads a number. Returns false if the text is not a number or the type cannot represent it. An
+   integer must consist of digits and an optional minus sign. */
+bool dol_read_scalar(const dol_Type *type, dol_String text, void *out);
+typedef enum Whole { WHOLE_FITS, WHOLE_TOO_LARGE, WHOLE_FRACTION } Whole;
+/* Reads an integer from any text that satisfies dol_is_number, such as 7.0 or 1e2. */
+Whole dol_read_whole(const dol_Type *type, dol_String text, void *out);
+/* The fast path for parsing the number that begins at `s`. Returns a pointer past the number.
+   Returns NULL if the number is not in a common form. */
+const char *dol_read_quick(const dol_Type *type, const char *s, const char *end, void *out);
+
+/* ---- writing (write.c) ---- */
+
+/* Appends "label = value" for an operand of a condition on `value`. The operand must have a type.
+   May stop early once `t` has more than `limit` bytes. */
+void dol_text_operand(Text *t, const dol_Shown *s, const void *value, size_t limit);
+
+#endif
