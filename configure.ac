@@ -92,6 +92,15 @@ AS_IF([test "$have_binaryen" = yes],
 AM_CONDITIONAL([BINARYEN], [test "$have_binaryen" = yes])
 
 DOLC_CHECK_LLVM
+
+AC_ARG_WITH([libyaml], [AS_HELP_STRING([--without-libyaml], [leave out the reading of YAML data])],
+            [], [with_libyaml=check])
+have_libyaml=no
+why_no_libyaml=
+AS_IF([test "$with_libyaml" != no],
+      [AC_CHECK_HEADER([yaml.h], [have_libyaml=yes], [why_no_libyaml=" (install libyaml-dev)"])])
+AS_IF([test "$with_libyaml$have_libyaml" = yesno], [AC_MSG_ERROR([yaml.h not found])])
+AS_IF([test "$have_libyaml" = yes], [AC_DEFINE([HAVE_LIBYAML], [1], [yaml.h is there])])
 DOLC_CHECK_PLAYGROUND
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
@@ -121,6 +130,7 @@ AC_MSG_NOTICE([
     checked build       $enable_debug
     WASM target         $have_binaryen$why_no_wasm
     native target       $have_llvm$why_no_llvm
+    YAML data           $have_libyaml$why_no_libyaml
     make playground     $have_playground$why_no_playground
     consensus engine    $have_consensus$why_no_consensus
     enr node            $have_node$why_no_node

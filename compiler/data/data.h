@@ -65,6 +65,9 @@ typedef struct DataText {
     /* Points to a running total of the bytes copied from this file into the source map, which is
        used to enforce a memory limit. NULL if the caller has already set `source`. */
     size_t *kept;
+    /* For a format whose scalars have no delimiters: maps the offset of each scalar to the offset
+       of its end. Otherwise NULL. */
+    const Map *ends;
 } DataText;
 
 void data_report_syntax(const DataCheck *c, DataText *t, const char *language, const JsonError *e);
@@ -74,5 +77,6 @@ void data_check_value(DataBatch *b, DataText *t, const JsonValue *json);
 void data_check_json(const DataCheck *c, const char *path);
 void data_check_lines(const DataCheck *c, const char *path);
 void data_check_toml(const DataCheck *c, const char *path);
+void data_check_yaml(const DataCheck *c, const char *path);
 
 #endif

@@ -4,4 +4,6 @@ libdolc_sources += \
     compiler/data/format.def \
     compiler/data/lines.c \
     compiler/data/report.c \
-    compiler/data/type_name.c
+    compiler/data/type_name.c \
+    compiler/data/yaml.c \
+    compiler/data/yaml_scalar.c compiler/data/yaml_scalar.h

@@ -55,7 +55,9 @@ static Span extent(const DataCheck *c, DataText *t, uint32_t offset)
     uint32_t base = base_of(c, t), at = offset;
     if (!base)
         return (Span){0, 0};
-    if (at < t->len && (t->text[at] == '"' || t->text[at] == '\''))
+    if (t->ends && map_get(t->ends, offset))
+        at = (uint32_t)(uintptr_t)map_get(t->ends, offset);
+    else if (at < t->len && (t->text[at] == '"' || t->text[at] == '\''))
         at = quoted_end(t, at);
     else if (at < t->len && strchr("{[", t->text[at]))
         at++;

@@ -1,6 +1,7 @@
-/* Checks data against a gene. The first byte selects the syntax: 'l' for JSON Lines and 't' for
-   TOML. Any other byte is the beginning of a JSON document. All diagnostics must have a place in
-   the data, and the result for JSON Lines must not depend on the pieces in which they are read. */
+/* Checks data against a gene. The first byte selects the syntax: 'l' for JSON Lines, 't' for
+   TOML and 'y' for YAML. Any other byte is the beginning of a JSON document. All diagnostics must
+   have a place in the data, and the result for JSON Lines must not depend on the pieces in which
+   they are read. */
 #include "fuzz.h"
 
 #include "data/data.h"
@@ -132,6 +133,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         run_lines(&sp, data + 1, size - 1);
     else if (size && *data == 't')
         run_document(&sp, data + 1, size - 1, DATA_TOML, uses);
+    else if (size && *data == 'y')
+        run_document(&sp, data + 1, size - 1, DATA_YAML, uses);
     else
         run_document(&sp, data, size, DATA_JSON, uses);
     if (++uses == MOST_USES) {

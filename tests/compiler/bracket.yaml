@@ -1,0 +1,3 @@
+name: a
+args: [a, b
+on: c

@@ -1,0 +1,3 @@
+﻿name: é
+x: "a b"
+replicas: many things

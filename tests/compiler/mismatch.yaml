@@ -1,0 +1,1 @@
+replicas: !!int 1.5

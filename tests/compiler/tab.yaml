@@ -1,0 +1,3 @@
+name: a
+limits:
+	cpu: 1
