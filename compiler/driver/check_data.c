@@ -85,16 +85,16 @@ bool check_data_asked(Driver *d)
     return !d->misused;
 }
 
-static HType *type_named(Driver *d, HProgram *hir, const char *name)
+HType *option_type(Driver *d, HProgram *hir, const char *option, const char *name)
 {
     const char *near = NULL;
     HType *t = data_type_named(hir, name, &near);
     if (t)
         return t;
     if (near)
-        driver_error(d, "--as: there is no one gene '%s'; did you mean '%s'?", name, near);
+        driver_error(d, "%s: there is no one gene '%s'; did you mean '%s'?", option, name, near);
     else
-        driver_error(d, "--as: there is no type '%s'; genes are written module.Gene", name);
+        driver_error(d, "%s: there is no type '%s'; genes are written module.Gene", option, name);
     return NULL;
 }
 
@@ -106,7 +106,7 @@ void check_data(Driver *d, HProgram *hir)
     for (uint32_t i = 0; i < o->given[OPT_DATA].values.len; i++) {
         const char *path = o->given[OPT_DATA].values.data[i];
         uint32_t types = o->given[OPT_AS].values.len;
-        c.type = type_named(d, hir, o->given[OPT_AS].values.data[types > 1 ? i : 0]);
+        c.type = option_type(d, hir, "--as", o->given[OPT_AS].values.data[types > 1 ? i : 0]);
         if (!c.type)
             return;
         data_check_file(&c, path, format_of(d, path));

@@ -1,3 +1,4 @@
+#include "driver/check_data.h"
 #include "driver/linker.h"
 #include "driver/output.h"
 
@@ -208,6 +209,27 @@ static bool check_exports(Driver *d, const HProgram *p, const EmitOptions *o)
     return true;
 }
 
+/* Checks the use of --root and --strict. Returns false after an error. */
+static bool check_schema_options(Driver *d, const EmitTarget *target)
+{
+    bool root = opt_given(&d->options, OPT_ROOT), strict = opt_given(&d->options, OPT_STRICT);
+    if ((root || strict) && strcmp(target->name, "json-schema") != 0)
+        driver_error(d, "%s is for --target json-schema", root ? "--root" : "--strict");
+    else if (strict && !root)
+        driver_error(d, "--strict needs --root TYPE, the gene that the model is to produce");
+    else
+        return true;
+    return false;
+}
+
+/* Looks up the type of --root, if it is given. Returns false after an error. */
+static bool find_root(Driver *d, HProgram *p, EmitOptions *o)
+{
+    const char *name = opt_value(&d->options, OPT_ROOT, NULL);
+    o->root = name ? option_type(d, p, "--root", name) : NULL;
+    return !name || o->root;
+}
+
 int cmd_COMPILE(Driver *d)
 {
     const char *name = opt_value(&d->options, OPT_TARGET, NULL);
@@ -218,6 +240,7 @@ int cmd_COMPILE(Driver *d)
         .single_file = opt_given(&d->options, OPT_SINGLE_FILE),
         .debug = opt_given(&d->options, OPT_DEBUG),
         .acsl = opt_given(&d->options, OPT_ACSL),
+        .strict = opt_given(&d->options, OPT_STRICT),
         .with_main = opt_given(&d->options, OPT_MAIN),
         .triple = opt_value(&d->options, OPT_TRIPLE, NULL),
         .exports = d->options.given[OPT_EXPORT].values.data,
@@ -229,6 +252,8 @@ int cmd_COMPILE(Driver *d)
                                 ? emit_missing(name)
                                 : "compile needs --target c, wasm, native or json-schema");
     if (!optimize_level(d, &options.optimize) || !beside(d, target, &options.beside))
+        return EXIT_USAGE;
+    if (!check_schema_options(d, target))
         return EXIT_USAGE;
     bool native = strcmp(target->name, "native") == 0;
     if (options.triple && !native)
@@ -246,7 +271,7 @@ int cmd_COMPILE(Driver *d)
     bool good = driver_prepare(d) && build_hir(&b, NULL);
     if (good)
         output_name(&b, "expressions", "e");
-    if (good && !check_exports(d, b.hir, &options))
+    if (good && !(check_exports(d, b.hir, &options) && find_root(d, b.hir, &options)))
         return EXIT_USAGE;
     if (good && !options.name)
         options.name = first_module(b.program, b.hir);

@@ -54,6 +54,8 @@ typedef struct EmitOptions {
     /* wasm: the qualified names of the functions to export; if there are none, all are exported */
     const char *const *exports;
     uint32_t export_count;
+    const HType *root; /* json-schema: the type of a document, or NULL for all public types */
+    bool strict;       /* json-schema: the variant for language models; needs `root` */
 } EmitOptions;
 
 enum {
@@ -103,7 +105,8 @@ bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits the file options->file, and C headers if options->beside has BESIDE_HEADER. Defined only if
    configure found LLVM's headers. */
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
-/* Emits NAME.schema.json, which describes the public types of the requested modules. */
+/* Emits NAME.schema.json, which describes options->root, or else the public types of the requested
+   modules. Warns about each rule that the schema does not check. */
 bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Returns the self-contained JSON Schema (2020-12) of `t` as one line of JSON, in the program's
    arena. For a declared type it is {"$ref": "#/$defs/NAME", "$defs": {…}}. Every reference has that

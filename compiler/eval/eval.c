@@ -347,6 +347,25 @@ bool eval_lawful(Eval *ev, EvalValue v)
     return !v.type->has_laws || ev_leaf(ev, run_laws, &v);
 }
 
+typedef struct Constant {
+    HConst *constant;
+    const Word *words;
+} Constant;
+
+static void run_constant(Eval *ev, void *arg)
+{
+    Constant *c = arg;
+    c->words = ev_global(ev, c->constant, c->constant->span);
+}
+
+bool eval_constant(Eval *ev, HConst *constant, EvalValue *out)
+{
+    Constant c = {constant, NULL};
+    bool good = ev_leaf(ev, run_constant, &c);
+    *out = (EvalValue){constant->type, (Word *)c.words};
+    return good;
+}
+
 typedef struct Hashing {
     EvalValue value;
     uint64_t hash;

@@ -129,6 +129,8 @@ void eval_watch(Eval *ev, void (*ran)(void *user, const HFunc *f, Span at), void
    it is owned by the evaluator and is valid until eval_free or eval_settle is called. */
 EvalValue eval_alloc(Eval *ev, HType *t);
 Word eval_string(Eval *ev, const char *s, size_t n);
+/* Stores the value of a constant in *out; it must not be modified. Returns false after a trap. */
+bool eval_constant(Eval *ev, HConst *constant, EvalValue *out);
 HFunc *eval_find(const HProgram *p, const char *name); /* NULL when unknown */
 
 /* Makes an outermost call of `f`. `args` must match the parameters in number and type; `mut`

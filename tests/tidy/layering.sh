@@ -20,6 +20,7 @@ for folder in solver regex source syntax sema hir fmt doc eval breaking explore 
     fmt) may="$syntax fmt" ;; jit) may="$hir eval emit jit dol" ;; data) may="$hir eval jit data" ;;
     breaking) may="$hir eval solver prove breaking" ;;
     doc) may="$sema fmt doc" ;; emit/llvm) may="$hir emit/c emit/llvm" ;;
+    emit/schema) may="$hir eval $folder" ;;
     emit/package) may="$hir emit/c $folder" ;;
     emit/python | emit/rust) may="$hir emit/c emit/schema emit/package $folder" ;;
     emit/*) may="$hir $folder" ;; *) may=$all ;;

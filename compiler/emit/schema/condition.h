@@ -2,7 +2,8 @@
    in negation normal form, whose atoms test one part of a value against constants. Whatever else a
    constraint does becomes COND_UNKNOWN, which may be true or false.
 
-   Parts and conditions are immutable, and live in the arena that is passed to their constructors. */
+   Parts and conditions are immutable, and live in the arena that is passed to their constructors.
+ */
 #ifndef DOLC_EMIT_SCHEMA_CONDITION_H
 #define DOLC_EMIT_SCHEMA_CONDITION_H
 
@@ -12,7 +13,8 @@
 typedef struct Part Part;
 struct Part {
     Part *parent; /* NULL for the whole value */
-    /* in a record, the index of a field; in a variant, HIR_PAYLOAD; otherwise PART_ITEM or PART_KEY */
+    /* in a record, the index of a field; in a variant, HIR_PAYLOAD; otherwise PART_ITEM or PART_KEY
+     */
     uint64_t step;
     const HType *type;
     VEC(Part *) children;
@@ -89,7 +91,7 @@ void cond_drop(const Cond *c);
 /* ---- verdict.c ---- */
 typedef enum Verdict { VERDICT_NO, VERDICT_UNKNOWN, VERDICT_YES } Verdict;
 /* Evaluates `c`, given that `part` is `value`, which consists of literals and constructors. */
-Verdict cond_verdict(Arena *a, const Cond *c, const Part *part, const HExpr *value);
+Verdict cond_verdict(const Cond *c, const Part *part, const HExpr *value);
 
 /* ---- execute.c ---- */
 /* Returns a condition that is true for the values of `subject` that satisfy the rule. */

@@ -13,7 +13,8 @@ static const char unchecked_rules[] =
 static void finish(Schema *s, Node *document)
 {
     Node *entries = node_object(s->arena);
-    /* Writing an entry may append further types to s->defined, so the list grows during the loop. */
+    /* Writing an entry may append further types to s->defined, so the list grows during the loop.
+     */
     for (uint32_t i = 0; i < s->defined.len; i++) {
         const HType *t = s->defined.data[i];
         Member entry = {schema_define(s, t), schema_entry(s, t)};

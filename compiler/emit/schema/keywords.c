@@ -127,7 +127,8 @@ static Node *disjunction(Schema *s, Subject v, const Cond *cond)
     Conds operands = cond_operands(s->arena, cond, COND_OR);
     Node *alternatives = node_array(s->arena);
     for (uint32_t i = 0; i < operands.len; i++)
-        node_append(s->arena, alternatives, schema_of(s, (Subject){v.part, operands.data[i], false}));
+        node_append(s->arena, alternatives,
+                    schema_of(s, (Subject){v.part, operands.data[i], false}));
     return schema_any_of(s, alternatives);
 }
 

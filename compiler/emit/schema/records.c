@@ -66,13 +66,13 @@ static void add_cross_field(Schema *s, Node *n, Subject v, Fields fields, Conds 
 }
 
 /* Whether an object without the key of the field `f`, the subject `v`, must be rejected. */
-static bool is_required(Schema *s, const HField *f, Subject v)
+static bool is_required(const Schema *s, const HField *f, Subject v)
 {
     if (s->strict || (!f->absent && !json_is_option(f->type)))
         return v.typed;
     HExpr none = {.kind = HX_VARIANT, .type = f->type};
     const HExpr *value = f->absent ? f->absent->value : &none;
-    Verdict verdict = value ? cond_verdict(s->arena, v.cond, v.part, value) : VERDICT_UNKNOWN;
+    Verdict verdict = value ? cond_verdict(v.cond, v.part, value) : VERDICT_UNKNOWN;
     if (verdict == VERDICT_UNKNOWN)
         cond_drop(v.cond);
     return verdict == VERDICT_NO;

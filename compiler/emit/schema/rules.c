@@ -77,8 +77,9 @@ void schema_report_rules(Schema *s)
             continue;
         Diag *d = diag_add(diags, DIAG_SCHEMA_RULE, rule->conjunct->span, "condition");
         if (rule->counts_bytes)
-            diag_note(diags, d, "`len()` counts bytes, but JSON Schema counts characters, as "
-                                "`char_count()` does; the schema has a wider limit");
+            diag_note(diags, d,
+                      "`len()` counts bytes, but JSON Schema counts characters, as "
+                      "`char_count()` does; the schema has a wider limit");
     }
     for (uint32_t i = 0; i < s->laws.len; i++)
         diag_add(diags, DIAG_SCHEMA_RULE, s->laws.data[i]->span, "law");

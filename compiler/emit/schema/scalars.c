@@ -132,21 +132,24 @@ static Verdict verdict_for(Schema *s, const Cond *cond, const Part *part, double
 {
     HExpr constant = {.kind = HX_CONST, .type = hir_type(s->program, part->type->kind)};
     memcpy(&constant.bits, &value, sizeof value);
-    return cond_verdict(s->arena, cond, part, &constant);
+    return cond_verdict(cond, part, &constant);
 }
 
 /* Returns the keywords for the finite numbers. */
 static Node *float_atom(Schema *s, const Cond *atom)
 {
-    static const char *const bounds[] = {[HB_LT] = "exclusiveMaximum", [HB_LE] = "maximum",
-                                         [HB_GT] = "exclusiveMinimum", [HB_GE] = "minimum"};
+    static const char *const bounds[] = {[HB_LT] = "exclusiveMaximum",
+                                         [HB_LE] = "maximum",
+                                         [HB_GT] = "exclusiveMinimum",
+                                         [HB_GE] = "minimum"};
     /* These atoms have the same result for all finite numbers. */
     if (atom->kind != COND_COMPARE || !isfinite(float_of_constant(atom->constant))) {
         Node *any = node_object(s->arena);
         return verdict_for(s, atom, atom->part, 0) == VERDICT_YES ? any : negation(s, any);
     }
     HBinary op = cond_operator(atom);
-    Node *limit = float_node(s, float_of_constant(atom->constant), atom->part->type->kind == HT_F32);
+    Node *limit =
+        float_node(s, float_of_constant(atom->constant), atom->part->type->kind == HT_F32);
     return bounds[op] ? node_with(s->arena, bounds[op], limit) : equality(s, op, limit);
 }
 
@@ -159,9 +162,11 @@ static void add_float_range(Schema *s, Node *n, Subject v)
     if (!is_single && (s->strict || v.cond->kind != COND_TRUE))
         return;
     if (!node_get(n, "minimum") && !node_get(n, "exclusiveMinimum"))
-        node_set(s->arena, n, is_single ? "exclusiveMinimum" : "minimum", float_node(s, -limit, false));
+        node_set(s->arena, n, is_single ? "exclusiveMinimum" : "minimum",
+                 float_node(s, -limit, false));
     if (!node_get(n, "maximum") && !node_get(n, "exclusiveMaximum"))
-        node_set(s->arena, n, is_single ? "exclusiveMaximum" : "maximum", float_node(s, limit, false));
+        node_set(s->arena, n, is_single ? "exclusiveMaximum" : "maximum",
+                 float_node(s, limit, false));
 }
 
 /* Adds to `finite` the floats that are written as strings, if they can satisfy the condition. */
@@ -255,9 +260,10 @@ static Node *scalar_type(Schema *s, const HType *t)
 {
     if (is_integer_type(t))
         return integer_type(s, t);
-    Node *n = schema_type(s, true, t->kind == HT_UNIT   ? "null"
-                                   : t->kind == HT_BOOL ? "boolean"
-                                                        : "string");
+    Node *n = schema_type(s, true,
+                          t->kind == HT_UNIT   ? "null"
+                          : t->kind == HT_BOOL ? "boolean"
+                                               : "string");
     if (t->kind == HT_CHAR) {
         node_set(s->arena, n, "minLength", node_integer(s->arena, 1, false));
         node_set(s->arena, n, "maxLength", node_integer(s->arena, 1, false));

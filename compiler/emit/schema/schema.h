@@ -45,14 +45,15 @@ Node *schema_of(Schema *s, Subject v);
 Node *schema_of_part(Schema *s, Subject v, uint64_t step, const Cond *cond);
 /* Returns the title, the description and the full schema of a type, with its constraints. */
 Node *schema_entry(Schema *s, const HType *t);
-/* Puts `doc`, which may be NULL, before the description of `n`. Returns the schema to use for `n`. */
+/* Puts `doc`, which may be NULL, before the description of `n`. Returns the schema to use for `n`.
+ */
 Node *schema_document(Schema *s, Node *n, const char *doc);
 
 /* ---- rules.c ---- */
 /* Returns the condition that the constraints of the part's type put on it. */
 const Cond *schema_constraints(Schema *s, Part *part);
-/* Returns the type's documentation, and a Markdown list of its rules that the schema does not check;
-   or NULL if it has neither. Call it after the type has been described. */
+/* Returns the type's documentation, and a Markdown list of its rules that the schema does not
+   check; or NULL if it has neither. Call it after the type has been described. */
 const char *schema_description(Schema *s, const HType *t);
 /* Warns about each rule that the finished schema does not check. */
 void schema_report_rules(Schema *s);
@@ -90,7 +91,8 @@ void schema_refine(Schema *s, Node *n, Subject v, const Cond *cond);
 void schema_merge(Schema *s, Node *n, const Node *extra, const Cond *cond);
 /* Returns the keywords for an atom on a scalar, or NULL if there are none. */
 Node *schema_scalar_atom(Schema *s, const Cond *atom);
-/* Returns the keywords `minimum` and `maximum`, or `not` with both, for a comparison of a length. */
+/* Returns the keywords `minimum` and `maximum`, or `not` with both, for a comparison of a length.
+ */
 Node *schema_length(Schema *s, const Cond *atom, const char *minimum, const char *maximum);
 
 /* ---- strict.c ---- */

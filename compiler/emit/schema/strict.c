@@ -24,8 +24,8 @@ static bool rewrite_escape(Out *o, char c, bool in_class)
 }
 
 /* Returns an equivalent of the valid pattern `p` in the syntax that llama.cpp reads, or NULL. That
-   has anchors at both ends and nowhere else, and no lazy quantifiers, named groups, or escapes other
-   than of punctuation. */
+   has anchors at both ends and nowhere else, and no lazy quantifiers, named groups, or escapes
+   other than of punctuation. */
 static Node *portable_pattern(Schema *s, const char *p, size_t len)
 {
     if (len < 2 || p[0] != '^' || p[len - 1] != '$')

@@ -1,5 +1,5 @@
-/* The schemas of enumerations, Options and Results. Each case is described under the assumption that
-   the value has that case, and is left out if the condition then is false. */
+/* The schemas of enumerations, Options and Results. Each case is described under the assumption
+   that the value has that case, and is left out if the condition then is false. */
 #include "emit/schema/schema.h"
 
 #include "hir/json_type.h"
@@ -41,7 +41,8 @@ static Node *internally_tagged(Schema *s, Subject v, uint32_t index)
     Fields fields = fields_of(t, index);
     if (gene) {
         v.part = part_child(s->arena, v.part, fields.first_step);
-        fields = (Fields){gene->fields.data, gene->fields.len, .open = t->json.open || gene->json.open};
+        fields =
+            (Fields){gene->fields.data, gene->fields.len, .open = t->json.open || gene->json.open};
     }
     /* The gene's entry in $defs would reject the tag, so the gene is written out. */
     if (gene && v.typed)
@@ -62,7 +63,8 @@ static Node *of_kinds(Schema *s, unsigned kinds)
     for (unsigned i = 0; i < sizeof names / sizeof *names; i++)
         if (kinds >> i & 1)
             node_append(s->arena, types, node_string(s->arena, names[i]));
-    return node_with(s->arena, "type", types->members.len == 1 ? types->members.data[0].value : types);
+    return node_with(s->arena, "type",
+                     types->members.len == 1 ? types->members.data[0].value : types);
 }
 
 /* Whether the schema of `t` accepts strings that do not select it as the payload of an untagged
@@ -137,9 +139,9 @@ static Node *cases(Schema *s, Subject v)
     for (uint32_t i = 0; i < t->cases.len; i++) {
         Subject assumed = assuming(s, v, i);
         if (assumed.cond->kind != COND_FALSE)
-            node_append(a, alternatives,
-                        schema_document(s, one_case(s, assumed, i),
-                                        v.typed ? t->cases.data[i].doc : NULL));
+            node_append(
+                a, alternatives,
+                schema_document(s, one_case(s, assumed, i), v.typed ? t->cases.data[i].doc : NULL));
     }
     if (!alternatives->members.len)
         return schema_never(s, v);

@@ -2,6 +2,8 @@
    sees as such: the default of a missing key, and the floats that are written as strings. */
 #include "emit/schema/condition.h"
 
+#include "regex/regex.h"
+
 #include <assert.h>
 #include <math.h>
 #include <string.h>
@@ -102,7 +104,6 @@ static Verdict is_unique(const HExpr *list)
 
 /* The constant that the atoms are evaluated on. */
 typedef struct Given {
-    Arena *arena;
     const Part *part;
     const HExpr *value;
     /* If not NULL, `value` is a collection, and the atoms are about this element or entry of it. */
@@ -126,18 +127,18 @@ static const HExpr *value_at(const Given *g, const Part *part)
 
 static Verdict evaluate(const Given *g, const Cond *c);
 
-static Verdict holds_for_all(Arena *a, const Cond *c, const HExpr *collection)
+static Verdict holds_for_all(const Cond *c, const HExpr *collection)
 {
     Verdict all = VERDICT_YES;
     for (uint32_t i = 0; i < collection->make.args.len; i += collection->kind == HX_MAP ? 2 : 1) {
-        Given g = {a, c->part, collection, &collection->make.args.data[i]};
+        Given g = {c->part, collection, &collection->make.args.data[i]};
         Verdict one = evaluate(&g, c->left);
         all = one < all ? one : all;
     }
     return all;
 }
 
-static Verdict test(Arena *a, const Cond *c, const HExpr *v)
+static Verdict test(const Cond *c, const HExpr *v)
 {
     switch (c->kind) {
     case COND_CASE: return verdict_of(v->make.case_ == c->number);
@@ -152,10 +153,11 @@ static Verdict test(Arena *a, const Cond *c, const HExpr *v)
     case COND_SUFFIX:
         return verdict_of(occurs_at(v, c->constant, (uint64_t)v->str.len - c->constant->str.len));
     case COND_SUBSTRING: return verdict_of(occurs(v, c->constant));
-    case COND_MATCHES: return VERDICT_UNKNOWN;
+    case COND_MATCHES:
+        return verdict_of(regex_matches(c->constant->str.regex, v->str.text, v->str.len));
     case COND_HAS_KEY: return verdict_of(has_key(v, c->constant));
     case COND_UNIQUE: return is_unique(v);
-    default: assert(c->kind == COND_ALL); return holds_for_all(a, c, v);
+    default: assert(c->kind == COND_ALL); return holds_for_all(c, v);
     }
 }
 
@@ -168,11 +170,11 @@ static Verdict evaluate(const Given *g, const Cond *c)
         return (left < right) == (c->kind == COND_AND) ? left : right;
     }
     const HExpr *value = value_at(g, c->part);
-    Verdict verdict = value ? test(g->arena, c, value) : VERDICT_UNKNOWN;
+    Verdict verdict = value ? test(c, value) : VERDICT_UNKNOWN;
     return c->negated ? (Verdict)(VERDICT_YES - verdict) : verdict;
 }
 
-Verdict cond_verdict(Arena *a, const Cond *c, const Part *part, const HExpr *value)
+Verdict cond_verdict(const Cond *c, const Part *part, const HExpr *value)
 {
-    return evaluate(&(Given){a, part, value, NULL}, c);
+    return evaluate(&(Given){part, value, NULL}, c);
 }

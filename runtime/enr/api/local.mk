@@ -29,7 +29,7 @@ enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
 	    $(srcdir)/specs/federation/registry.dol $(srcdir)/specs/files/status.dol \
 	    $(srcdir)/specs/fleet/changes.dol $(srcdir)/specs/fleet/desired.dol \
 	    $(srcdir)/specs/fleet/status.dol \
-	    -I $(srcdir)/specs --target json-schema -o - >$@.schema && \
+	    -I $(srcdir)/specs --target json-schema -Wno-schema-rule -o - >$@.schema && \
 	sed -e '1,/^  "\$$defs": {$$/d' -e '$$d' -e 's|#/\$$defs/|#/components/schemas/|g' \
 	    $@.schema >$@.defs && \
 	sed -e '/^    "schemas": {}$$/{' -e 's/}$$//' -e 'r $@.defs' -e '}' \
