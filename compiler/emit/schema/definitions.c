@@ -81,7 +81,7 @@ static Node *shape(Schema *s, Subject v)
 {
     HTypeKind kind = v.part->type->kind;
     if (v.cond->kind == COND_FALSE)
-        return schema_never(s, v);
+        return schema_never(s);
     if (kind <= HT_STRING)
         return schema_scalar(s, v);
     if (kind == HT_RECORD)

@@ -173,6 +173,8 @@ static const Symbolic *quantify(Execution *x, Frame body, const Symbolic *collec
     }
     body.is_quantifier = true;
     Cond all = {.kind = COND_ALL, .left = continues(x, run(x, body, inside), &on_exit)};
+    if (all.left->kind == COND_FALSE)
+        all = (Cond){.kind = COND_LENGTH, .op = HB_EQ, .number = 0};
     const Symbolic *on_end = run(x, *body.outer, body.entry);
     return on_exit ? symbolic_choice(x, symbolic_satisfies(x, collection, all), on_end, on_exit)
                    : on_end;

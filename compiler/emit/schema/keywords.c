@@ -14,9 +14,8 @@ Node *schema_name(Schema *s, const char *text)
     return node_set_string(s->arena, schema_type(s, s->strict, "string"), "const", text);
 }
 
-Node *schema_never(Schema *s, Subject v)
+Node *schema_never(Schema *s)
 {
-    strict_refuse(s, v, "a type without a valid value", "correct its constraints");
     return node_with(s->arena, "not", node_object(s->arena));
 }
 
@@ -84,7 +83,7 @@ Node *schema_length(Schema *s, const Cond *atom, const char *minimum, const char
     if (op == HB_NE && length == 0)
         op = HB_GT;
     if ((op == HB_LT && length == 0) || (op == HB_GT && length == UINT64_MAX))
-        return node_with(a, "not", node_object(a));
+        return schema_never(s);
     Node *n = node_object(a);
     if (op != HB_LT && op != HB_LE && (length || op == HB_GT))
         node_set(a, n, minimum, node_integer(a, length + (op == HB_GT), false));

@@ -19,7 +19,12 @@ const Cond *schema_constraints(Schema *s, Part *part)
         const HConstraint *c = &part->type->constraints.data[i];
         for (uint32_t j = 0; j < c->conjuncts.len; j++) {
             Rule *rule = rule_of(s, &c->conjuncts.data[j]);
-            all = cond_and(s->arena, all, cond_of_rule(s->program, rule, part));
+            const Cond *cond = cond_of_rule(s->program, rule, part);
+            /* A strict schema has no way to reject every value. */
+            if (s->strict && cond->kind == COND_FALSE)
+                rule->unchecked = true;
+            else
+                all = cond_and(s->arena, all, cond);
         }
     }
     return all;

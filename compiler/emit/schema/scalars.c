@@ -94,7 +94,7 @@ static Node *compare_integer(Schema *s, const HType *t, HBinary op, uint64_t bit
 {
     Arena *a = s->arena;
     if ((op == HB_LT && bits == integer_minimum(t)) || (op == HB_GT && bits == integer_maximum(t)))
-        return negation(s, node_object(a));
+        return schema_never(s);
     Node *limit = node_integer(a, bits + (op == HB_GT) - (op == HB_LT), is_signed_type(t));
     if (op != HB_EQ && op != HB_NE)
         return node_with(a, op == HB_LT || op == HB_LE ? "maximum" : "minimum", limit);

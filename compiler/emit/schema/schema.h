@@ -82,7 +82,7 @@ Node *schema_decimal_pattern(Schema *s, const HType *t);
 /* ---- keywords.c ---- */
 /* Returns {"type": name} if `typed` is set, otherwise {}. */
 Node *schema_type(Schema *s, bool typed, const char *name);
-Node *schema_never(Schema *s, Subject v); /* accepts nothing */
+Node *schema_never(Schema *s); /* accepts nothing */
 /* Returns a schema that accepts what one of `alternatives`, an array of at least one, accepts. */
 Node *schema_any_of(Schema *s, Node *alternatives);
 /* Makes `n`, the schema of `v`, check `cond` too: an atom on that part, or a disjunction. */

@@ -48,7 +48,7 @@ static Node *internally_tagged(Schema *s, Subject v, uint32_t index)
     if (gene && v.typed)
         v.cond = cond_and(s->arena, schema_constraints(s, v.part), v.cond);
     if (v.cond->kind == COND_FALSE)
-        return schema_never(s, v);
+        return schema_never(s);
     fields.tag = t->json.tag;
     fields.case_name = json_case_name(&t->cases.data[index]);
     Node *n = schema_object(s, v, fields);
@@ -129,6 +129,16 @@ static Node *names_of(Schema *s, const Node *alternatives)
     return names;
 }
 
+/* The condition rules out every case. A strict schema has no way to say so. */
+static Node *no_case(Schema *s, Subject v)
+{
+    if (!s->strict || !v.typed || v.cond->kind == COND_TRUE)
+        return schema_never(s);
+    cond_drop(v.cond);
+    v.cond = cond_bool(true);
+    return schema_variant(s, v);
+}
+
 static Node *cases(Schema *s, Subject v)
 {
     Arena *a = s->arena;
@@ -144,7 +154,7 @@ static Node *cases(Schema *s, Subject v)
                 schema_document(s, one_case(s, assumed, i), v.typed ? t->cases.data[i].doc : NULL));
     }
     if (!alternatives->members.len)
-        return schema_never(s, v);
+        return no_case(s, v);
     if (!v.typed)
         return schema_any_of(s, alternatives);
     Node *names = json_is_plain_enum(t) ? names_of(s, alternatives) : NULL;
@@ -163,7 +173,7 @@ static Node *option(Schema *s, Subject v)
     Node *alternatives = node_array(a), *null = schema_type(s, true, "null");
     cond_drop(none.cond);
     if (some.cond->kind == COND_FALSE)
-        return none.cond->kind == COND_FALSE ? schema_never(s, v) : null;
+        return none.cond->kind == COND_FALSE ? no_case(s, v) : null;
     Node *n = json_may_be_null(inner) ? externally_tagged(s, some, 1) : payload(s, some, 1);
     node_append(a, alternatives, n);
     if (none.cond->kind != COND_FALSE)
