@@ -60,7 +60,7 @@ static void check_own(JsonReader *r, const HType *t, const JsonValue *j, const W
     for (uint32_t i = 0; r->checks && lost != LOST_ALL && i < t->constraints.len; i++) {
         const HConstraint *k = &t->constraints.data[i];
         EvalViolations found = {.each = true};
-        if (lost && (hir_fields_read(k->holds) & lost))
+        if (lost && (hir_fields_read(k) & lost))
             continue;
         r->in_check = true;
         ev_constraint(r->ev, t, k, v, good_parts, ev_json_is_personal(r), &found);

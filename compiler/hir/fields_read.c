@@ -27,11 +27,23 @@ static void look_in_block(void *user, HBlock *b)
     }
 }
 
-uint64_t hir_fields_read(HFunc *f)
+static uint64_t fields_of(HFunc *f)
 {
     Reads r = {.value = f->locals.data[0]};
     look_in_block(&r, &f->body);
     return r.fields;
+}
+
+uint64_t hir_fields_read(const HConstraint *k)
+{
+    uint64_t fields = fields_of(k->holds);
+    for (uint32_t i = 0; i < k->conjuncts.len; i++) {
+        const HConjunct *j = &k->conjuncts.data[i];
+        fields |= fields_of(j->holds);
+        for (uint32_t n = 0; n < j->values.len; n++)
+            fields |= fields_of(j->values.data[n]);
+    }
+    return fields;
 }
 
 static void find_personal(void *user, HExpr **e)

@@ -10,9 +10,10 @@ static inline uint64_t hir_field_bit(uint32_t field)
     return UINT64_C(1) << (field < 63 ? field : 63);
 }
 
-/* Returns the fields of its first parameter that `f` may read. A use of the whole parameter sets
-   every bit. */
-uint64_t hir_fields_read(HFunc *f);
+/* Returns the fields that checking `k` and reporting a violation may read. A report also shows the
+   operands that the optimiser has removed from the condition. A use of the whole value sets every
+   bit. */
+uint64_t hir_fields_read(const HConstraint *k);
 /* Whether the operand that `f` computes comes from a `@personal` field, or contains one. */
 bool hir_reads_personal(HFunc *f);
 

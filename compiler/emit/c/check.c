@@ -274,7 +274,7 @@ void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t)
         c_string_or_null(o, c->doc);
         c_code(o, ", ");
         c_code(o, arena_printf(g->arena, "0x%llXu},\n",
-                               (unsigned long long)hir_fields_read(c->holds)));
+                               (unsigned long long)hir_fields_read(c)));
         first += c->conjuncts.len;
     }
     c_code(o, "};\n");

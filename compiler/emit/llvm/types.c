@@ -110,7 +110,7 @@ LVal ll_constraints(LGen *g, HType *t)
         LVal doc = text(g, c->doc), holds = c->conjuncts.len ? "null" : ll_func(g, c->holds);
         out_printf(&rows, "%s%%Constraint { ptr %s, ptr %s, i32 %u, ptr %s, ptr %s, i64 %lld }",
                    i ? ", " : "", name, conjuncts, c->conjuncts.len, holds, doc,
-                   (long long)hir_fields_read(c->holds));
+                   (long long)hir_fields_read(c));
     }
     return table(g, "%Constraint", t->constraints.len, &rows);
 }

@@ -165,7 +165,10 @@ Node *schema_object(Schema *s, Subject v, Fields fields)
 Node *schema_tuple(Schema *s, Subject v, Fields fields)
 {
     Arena *a = s->arena;
-    strict_refuse(s, v, "a tuple", "give the values names, as the fields of a gene or a variant");
+    strict_refuse(s, v,
+                  v.part->type->kind == HT_VARIANT ? "a variant with several unnamed values"
+                                                   : "a tuple",
+                  "give the values names, as the fields of a gene or a variant");
     Split split = split_by_field(s, v, fields);
     Node *n = schema_type(s, v.typed, "array"), *items = node_array(a);
     bool checks = v.typed;

@@ -186,7 +186,7 @@ uint32_t wasm_constraints(WGen *g, HType *t)
         if (!wasm_has_reflection(g)) /* only issues need the rest */
             continue;
         wasm_put32(g, at + 16, c->doc ? wasm_text(g, c->doc, strlen(c->doc)) : 0);
-        wasm_put64(g, at + 24, hir_fields_read(c->holds));
+        wasm_put64(g, at + 24, hir_fields_read(c));
     }
     return rows;
 }

@@ -30,7 +30,7 @@ def dolc(*args):
 
 
 def schema_of(*paths):
-    return dolc(*paths, "--target", "json-schema", "-o", "-")
+    return dolc(*paths, "--target", "json-schema", "-Wno-schema-rule", "-o", "-")
 
 
 def accepts(schema, name, value):
