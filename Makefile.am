@@ -49,6 +49,7 @@ include compiler/lsp/local.mk
 include runtime/dol/local.mk
 include runtime/wasm/local.mk
 include compiler/emit/package/local.mk
+include compiler/emit/python/local.mk
 include runtime/enr/local.mk
 include docs/local.mk
 include editors/local.mk

@@ -243,6 +243,7 @@ int cmd_COMPILE(Driver *d)
         .strict = opt_given(&d->options, OPT_STRICT),
         .with_main = opt_given(&d->options, OPT_MAIN),
         .triple = opt_value(&d->options, OPT_TRIPLE, NULL),
+        .package = opt_value(&d->options, OPT_PACKAGE, NULL),
         .exports = d->options.given[OPT_EXPORT].values.data,
         .export_count = d->options.given[OPT_EXPORT].values.len,
     };
@@ -250,7 +251,7 @@ int cmd_COMPILE(Driver *d)
         return driver_error(d, "%s",
                             name && emit_missing(name)
                                 ? emit_missing(name)
-                                : "compile needs --target c, wasm, native or json-schema");
+                                : "compile needs --target c, wasm, native, json-schema or python");
     if (!optimize_level(d, &options.optimize) || !beside(d, target, &options.beside))
         return EXIT_USAGE;
     if (!check_schema_options(d, target))
@@ -258,6 +259,8 @@ int cmd_COMPILE(Driver *d)
     bool native = strcmp(target->name, "native") == 0;
     if (options.triple && !native)
         return driver_error(d, "--triple is for --target native");
+    if (options.package && strcmp(target->name, "python") != 0)
+        return driver_error(d, "--package is for --target python");
     if (options.export_count && strcmp(target->name, "wasm") != 0)
         return driver_error(d, "--export is for --target wasm");
     const char *output = native                           ? split_native(d, &options)

@@ -15,6 +15,7 @@ const EmitTarget emit_targets[] = {
     {"native", emit_native},
 #endif
     {"json-schema", emit_json_schema},
+    {"python", emit_python},
     {NULL, NULL},
 };
 

@@ -13,7 +13,7 @@ done
 
 options='--dry-run --Werror'
 [ "${1:-}" != --write ] || options=-i
-generated='syntax/(lexer\.c|parser\.[ch])|wasm/(runtime_bytes|loader_text)\.h|doc/assets\.h'
+generated='syntax/(lexer\.c|parser\.[ch])|wasm/(runtime_bytes|loader_text)\.h|doc/assets\.h|_files\.h'
 # shellcheck disable=SC2086
 find compiler docs editors include runtime tests -name '*.[ch]' |
     grep -vE "tree-sitter|node_modules|^compiler/.*($generated)\$" | xargs "$tool" $options

@@ -13,6 +13,7 @@ C_LAYERS = {
     "util": "",
     "dol": "",
     "wasm": "dol",
+    "python": "dol",
     "common": "util dol",
     "consensus": "",
     "crypto": "",

@@ -1,0 +1,81 @@
+"""Lets pydantic 2, and thus FastAPI, use the generated classes.
+
+Only pydantic's hooks import this module, so the package does not depend on pydantic.
+"""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from ._errors import Issue, ValidationError
+
+if TYPE_CHECKING:
+    from ._runtime import Value
+
+# Imported by name, so that type checkers do not need pydantic either.
+_core: Any = importlib.import_module("pydantic_core")
+_DEFS = "#/$defs/"
+
+
+def _line_error(issue: Issue) -> dict[str, Any]:
+    context = {"rule": issue.rule, "values": list(issue.values)} if issue.rule else None
+    # FastAPI copies `input` into its response, so it must not be the value, which may be personal.
+    return {
+        "type": _core.PydanticCustomError(issue.code, issue.message, context),
+        "loc": issue.path,
+        "input": None,
+    }
+
+
+def _validate(cls: type[Value], data: object) -> Value:
+    if isinstance(data, cls):
+        return data
+    try:
+        return cls.from_dict(data)
+    except ValidationError as error:
+        lines = [_line_error(issue) for issue in error.issues]
+    raise _core.ValidationError.from_exception_data(cls.__name__, lines)
+
+
+def core_schema(cls: type[Value]) -> Any:
+    serializer = _core.core_schema.plain_serializer_function_ser_schema(lambda v: v.to_dict())
+    return _core.core_schema.no_info_plain_validator_function(
+        partial(_validate, cls), serialization=serializer
+    )
+
+
+def _reference(name: str) -> str:
+    """Returns pydantic's key for a definition. It shows the last component unless that clashes."""
+    return f"{__package__}.{name}"
+
+
+def _linked(node: Any, handler: Callable[[Any], Any]) -> Any:
+    """Copies a JSON Schema, with each reference replaced by the one that pydantic assigns."""
+    if isinstance(node, list):
+        return [_linked(item, handler) for item in node]
+    if not isinstance(node, dict):
+        return node
+    copy = {key: _linked(value, handler) for key, value in node.items()}
+    target = node.get("$ref")
+    if isinstance(target, str) and target.startswith(_DEFS):
+        reference = _reference(target.removeprefix(_DEFS))
+        copy.update(handler(_core.core_schema.definition_reference_schema(reference)))
+    return copy
+
+
+def _definition(name: str, body: Any) -> Any:
+    functions = [lambda _schema, handler: _linked(body, handler)]
+    return _core.core_schema.any_schema(
+        ref=_reference(name), metadata={"pydantic_js_functions": functions}
+    )
+
+
+def json_schema(cls: type[Value], handler: Callable[[Any], Any]) -> Any:
+    """Hands each entry of `$defs` to pydantic, which then shares it among all of its users."""
+    document = cls.json_schema()
+    definitions = [_definition(name, body) for name, body in document.pop("$defs", {}).items()]
+    handler(_core.core_schema.definitions_schema(_core.core_schema.any_schema(), definitions))
+    return _linked(document, handler)

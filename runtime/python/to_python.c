@@ -1,0 +1,187 @@
+/* Converts DOL values to Python objects.
+
+   The instances and tuples are immutable and cannot be part of a cycle, so they are removed from
+   the garbage collector. Otherwise decoding a large document would make it scan them repeatedly. */
+#include "binding.h"
+
+#define READ(T, p) (*(const T *)(const void *)(p))
+
+static PyObject *convert(Binding *b, const Plan *p, const char *value, uint32_t depth);
+
+static PyObject *string(dol_String s)
+{
+    unsigned char bits = 0;
+    for (size_t i = 0; i < s.len; i++)
+        bits |= (unsigned char)s.data[i];
+    if (bits >= 0x80)
+        return PyUnicode_DecodeUTF8(s.data, (Py_ssize_t)s.len, NULL);
+    PyObject *out = PyUnicode_New((Py_ssize_t)s.len, 0x7F);
+    if (out && s.len)
+        memcpy(PyUnicode_1BYTE_DATA(out), s.data, s.len);
+    return out;
+}
+
+/* Like convert. The most frequent kinds need no further call. */
+static inline PyObject *member(Binding *b, const Member *m, const char *value, uint32_t depth)
+{
+    value += m->field->offset;
+    dol_Kind kind = m->field->type->kind;
+    if (kind == DOL_KIND_STRING)
+        return string(READ(dol_String, value));
+    return convert(b, m->plan, value, depth);
+}
+
+/* Returns a tuple that the garbage collector does not know, so that no Python code can find it
+   while some of its items are still NULL. */
+static PyObject *new_tuple(uint32_t count)
+{
+    PyObject *out = PyTuple_New((Py_ssize_t)count);
+    if (out && count)
+        PyObject_GC_UnTrack(out);
+    return out;
+}
+
+static PyObject *tuple(Binding *b, const Shape *s, const char *value, uint32_t depth)
+{
+    PyObject *out = new_tuple(s->count);
+    for (uint32_t i = 0; out && i < s->count; i++) {
+        PyObject *item = member(b, &s->members[i], value, depth);
+        if (item)
+            PyTuple_SET_ITEM(out, i, item);
+        else
+            Py_CLEAR(out);
+    }
+    return out;
+}
+
+static PyObject *instance(Binding *b, const Shape *s, const char *value, uint32_t depth)
+{
+    PyTypeObject *cls = (PyTypeObject *)s->object;
+    PyObject *out = cls->tp_alloc(cls, 0);
+    if (out && PyType_IS_GC(cls))
+        PyObject_GC_UnTrack(out);
+    for (uint32_t i = 0; out && i < s->count; i++)
+        if (!(*dol_py_slot(out, &s->members[i]) = member(b, &s->members[i], value, depth)))
+            Py_CLEAR(out);
+    return out;
+}
+
+/* Calls the `__new__` of str, int or float, because that of the class would check the value again.
+ */
+static PyObject *scalar_instance(Binding *b, const Plan *p, const char *value, uint32_t depth)
+{
+    PyObject *args = tuple(b, p->shapes, value, depth);
+    if (!args)
+        return NULL;
+    PyObject *out = p->cls->tp_base->tp_new(p->cls, args, NULL);
+    Py_DECREF(args);
+    return out;
+}
+
+static PyObject *list(Binding *b, const Plan *p, dol_List l, uint32_t depth)
+{
+    size_t size = p->type->elem->size;
+    PyObject *out = new_tuple(l.len);
+    for (uint32_t i = 0; out && i < l.len; i++) {
+        PyObject *item = convert(b, p->elem, dol_get(l, i, size), depth);
+        if (item)
+            PyTuple_SET_ITEM(out, i, item);
+        else
+            Py_CLEAR(out);
+    }
+    return out;
+}
+
+static PyObject *map(Binding *b, const Plan *p, dol_List l, uint32_t depth)
+{
+    PyTypeObject *cls = (PyTypeObject *)dol_py_helper(b, HELPER_FROZEN_DICT);
+    PyObject *no_args = PyTuple_New(0);
+    PyObject *out = no_args ? PyDict_Type.tp_new(cls, no_args, NULL) : NULL;
+    Py_XDECREF(no_args);
+    for (uint32_t i = 0; out && i < l.len; i++) {
+        const char *entry = dol_get(l, i, p->type->entry);
+        PyObject *key = convert(b, p->key, entry, depth);
+        PyObject *item = key ? convert(b, p->elem, entry + p->type->offset, depth) : NULL;
+        if (!item || PyDict_SetItem(out, key, item) != 0)
+            Py_CLEAR(out);
+        Py_XDECREF(key);
+        Py_XDECREF(item);
+    }
+    return out;
+}
+
+static PyObject *collection(Binding *b, const Plan *p, const char *value, uint32_t depth)
+{
+    if (++depth > DOL_PY_NESTING)
+        return PyErr_Format(PyExc_RecursionError, "the value is nested more than %d levels deep",
+                            DOL_PY_NESTING);
+    if (p->type->kind == DOL_KIND_MAP)
+        return map(b, p, dol_list_load(value), depth);
+    PyObject *items = list(b, p, dol_list_load(value), depth);
+    if (!items || p->type->kind == DOL_KIND_LIST)
+        return items;
+    PyObject *set = PyFrozenSet_New(items);
+    Py_DECREF(items);
+    return set;
+}
+
+static PyObject *wrapped(Binding *b, Helper cls, const Plan *p, const char *value, uint32_t depth)
+{
+    PyObject *inner = convert(b, p, value, depth);
+    PyObject *out = inner ? PyObject_CallOneArg(dol_py_helper(b, cls), inner) : NULL;
+    Py_XDECREF(inner);
+    return out;
+}
+
+static PyObject *convert(Binding *b, const Plan *p, const char *value, uint32_t depth)
+{
+    const dol_Type *t = p->type;
+    switch (t->kind) {
+    case DOL_KIND_UNIT: Py_RETURN_NONE;
+    case DOL_KIND_BOOL: return Py_NewRef(READ(bool, value) ? Py_True : Py_False);
+    case DOL_KIND_CHAR: return PyUnicode_FromOrdinal((int)READ(dol_Char, value));
+    case DOL_KIND_I8: return PyLong_FromLong(READ(int8_t, value));
+    case DOL_KIND_I16: return PyLong_FromLong(READ(int16_t, value));
+    case DOL_KIND_I32: return PyLong_FromLong(READ(int32_t, value));
+    case DOL_KIND_I64: return PyLong_FromLongLong(READ(int64_t, value));
+    case DOL_KIND_U8: return PyLong_FromLong(READ(uint8_t, value));
+    case DOL_KIND_U16: return PyLong_FromLong(READ(uint16_t, value));
+    case DOL_KIND_U32: return PyLong_FromLongLong(READ(uint32_t, value));
+    case DOL_KIND_U64: return PyLong_FromUnsignedLongLong(READ(uint64_t, value));
+    case DOL_KIND_F32: return PyFloat_FromDouble((double)READ(float, value));
+    case DOL_KIND_F64: return PyFloat_FromDouble(READ(double, value));
+    case DOL_KIND_STRING: return string(READ(dol_String, value));
+    case DOL_KIND_LIST:
+    case DOL_KIND_SET:
+    case DOL_KIND_MAP: return collection(b, p, value, depth);
+    case DOL_KIND_TUPLE: return tuple(b, p->shapes, value, depth);
+    case DOL_KIND_RECORD:
+    case DOL_KIND_NAMED:
+        if (p->form == FORM_PLAIN)
+            return instance(b, p->shapes, value, depth);
+        return p->form == FORM_SCALAR ? scalar_instance(b, p, value, depth)
+                                      : dol_py_system_from_state(b, p, value);
+    case DOL_KIND_ENUM: return Py_NewRef(p->shapes[READ(uint32_t, value)].object);
+    case DOL_KIND_VARIANT: return instance(b, &p->shapes[READ(uint32_t, value)], value, depth);
+    case DOL_KIND_OPTION:
+        if (!READ(bool, value))
+            Py_RETURN_NONE;
+        return dol_py_needs_some(t) ? wrapped(b, HELPER_SOME, p->elem, value + t->offset, depth)
+                                    : convert(b, p->elem, value + t->offset, depth);
+    case DOL_KIND_RESULT:
+        return READ(bool, value) ? wrapped(b, HELPER_OK, p->elem, value + t->offset, depth)
+                                 : wrapped(b, HELPER_ERR, p->key, value + t->offset, depth);
+    case DOL_KIND_FUN: break;
+    }
+    return PyErr_Format(PyExc_TypeError, "a function value has no Python form");
+}
+
+PyObject *dol_py_to_python(Binding *b, const Plan *plan, const void *value)
+{
+    return convert(b, plan, value, 0);
+}
+
+PyObject *dol_py_fields_to_python(Binding *b, const Shape *shape, const void *value)
+{
+    return tuple(b, shape, value, 0);
+}
