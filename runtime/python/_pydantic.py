@@ -42,8 +42,11 @@ def _validate(cls: type[Value], data: object) -> Value:
 
 def core_schema(cls: type[Value]) -> Any:
     serializer = _core.core_schema.plain_serializer_function_ser_schema(lambda v: v.to_dict())
+    # With a reference, pydantic does not repeat the JSON Schema at each use. The class of a case
+    # gets none: it shares the schema of its enumeration, but must not share the validator.
+    name = cls.json_schema()["$ref"].removeprefix(_DEFS) if "_dol_index" in vars(cls) else None
     return _core.core_schema.no_info_plain_validator_function(
-        partial(_validate, cls), serialization=serializer
+        partial(_validate, cls), ref=name and _reference(name), serialization=serializer
     )
 
 

@@ -319,8 +319,9 @@ def bind(
     # In the order of `Helper` in binding.h.
     classes = (Some, Ok, Err, FrozenDict, System, Sequence, Set, Mapping)
     functions = (_errors.invalid, _errors.mismatch, _errors.trap, _call_host)
+    attributes = ("_dol_handle", "value", "error")
     declared = tuple(_classes[index] for index in sorted(_classes))
-    binding = _native.Binding(declared, (DEFAULT, *classes, *functions))
+    binding = _native.Binding(declared, (DEFAULT, *classes, *functions, *attributes))
     for module in modules:
         names = vars(sys.modules[module])
         for name, value in list(names.items()):

@@ -72,6 +72,9 @@ typedef enum Helper {
     HELPER_MISMATCH,    /* (subject, path, code, message) -> ValidationError */
     HELPER_TRAP,        /* (JSON of dol_Error) -> exception */
     HELPER_CALL_HOST,   /* (index, arguments) -> result */
+    HELPER_HANDLE_NAME, /* interned names of attributes */
+    HELPER_VALUE_NAME,
+    HELPER_ERROR_NAME,
     HELPER_COUNT
 } Helper;
 
@@ -150,7 +153,7 @@ PyObject *dol_py_system_from_state(Binding *b, const Plan *plan, const void *sta
 PyObject *dol_py_system_from_snapshot(Binding *b, const Plan *plan, dol_String snapshot);
 /* Waits until no other thread uses the system `object`, and returns its handle. `*capsule` keeps
    the handle alive until dol_py_system_leave, which also resets the session. */
-Handle *dol_py_system_enter(const Plan *plan, PyObject *object, PyObject **capsule);
+Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object, PyObject **capsule);
 void dol_py_system_leave(Handle *h, PyObject *capsule);
 PyObject *dol_py_system_fields(Binding *b, const Plan *plan, PyObject *object); /* a tuple */
 

@@ -222,7 +222,8 @@ static bool is_a(const Conversion *c, PyObject *o, Helper cls)
 /* Converts the payload of a Some, Ok or Err. */
 static bool unwrap(Conversion *c, const Plan *payload, PyObject *o, char *out)
 {
-    PyObject *inner = PyObject_GetAttrString(o, is_a(c, o, HELPER_ERR) ? "error" : "value");
+    Helper name = is_a(c, o, HELPER_ERR) ? HELPER_ERROR_NAME : HELPER_VALUE_NAME;
+    PyObject *inner = PyObject_GetAttr(o, dol_py_helper(c->session->binding, name));
     bool good = inner && convert(c, payload, inner, out);
     Py_XDECREF(inner);
     return good || inside(c, Py_TYPE(o)->tp_name, 0);

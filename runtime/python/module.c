@@ -207,7 +207,7 @@ static PyObject *call(Binding *b, Args args, Py_ssize_t count)
         return wrong_call();
     PyObject *out = NULL, *capsule;
     if (f->system) {
-        Handle *h = dol_py_system_enter(c.plans[1], args[1], &capsule);
+        Handle *h = dol_py_system_enter(b, c.plans[1], args[1], &capsule);
         if (!h)
             return NULL;
         c.session = h->session;
@@ -236,7 +236,7 @@ static PyObject *state(Binding *b, Args args, Py_ssize_t count)
     const Plan *plan = system_argument(b, args, count, 3);
     Py_ssize_t i = plan ? index_argument(args, count, 3, 2, plan->shapes->count) : -1;
     PyObject *capsule;
-    Handle *h = i >= 0 ? dol_py_system_enter(plan, args[1], &capsule) : NULL;
+    Handle *h = i >= 0 ? dol_py_system_enter(b, plan, args[1], &capsule) : NULL;
     if (!h)
         return NULL;
     const Member *m = &plan->shapes->members[i];
@@ -250,7 +250,7 @@ static PyObject *snapshot(Binding *b, Args args, Py_ssize_t count)
 {
     const Plan *plan = system_argument(b, args, count, 2);
     PyObject *capsule, *out = NULL;
-    Handle *h = plan ? dol_py_system_enter(plan, args[1], &capsule) : NULL;
+    Handle *h = plan ? dol_py_system_enter(b, plan, args[1], &capsule) : NULL;
     if (!h)
         return NULL;
     dol_String bytes = dol_system_snapshot(h->session->ctx, h->system);

@@ -45,7 +45,8 @@ static PyObject *start(Handle *h, const Plan *plan, dol_String snapshot)
         return NULL;
     }
     PyObject *object = plan->cls->tp_alloc(plan->cls, 0);
-    if (object && PyObject_SetAttrString(object, "_dol_handle", capsule) != 0)
+    PyObject *name = dol_py_helper(h->session->binding, HELPER_HANDLE_NAME);
+    if (object && PyObject_SetAttr(object, name, capsule) != 0)
         Py_CLEAR(object);
     Py_DECREF(capsule);
     return object;
@@ -101,9 +102,10 @@ static bool acquire(Handle *h)
     return true;
 }
 
-Handle *dol_py_system_enter(const Plan *plan, PyObject *object, PyObject **capsule)
+Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object, PyObject **capsule)
 {
-    *capsule = Py_IS_TYPE(object, plan->cls) ? PyObject_GetAttrString(object, "_dol_handle") : NULL;
+    PyObject *name = dol_py_helper(b, HELPER_HANDLE_NAME);
+    *capsule = Py_IS_TYPE(object, plan->cls) ? PyObject_GetAttr(object, name) : NULL;
     Handle *h = *capsule ? PyCapsule_GetPointer(*capsule, CAPSULE) : NULL;
     if (h && h->type == plan->type) {
         if (acquire(h))
@@ -127,7 +129,7 @@ void dol_py_system_leave(Handle *h, PyObject *capsule)
 PyObject *dol_py_system_fields(Binding *b, const Plan *plan, PyObject *object)
 {
     PyObject *capsule;
-    Handle *h = dol_py_system_enter(plan, object, &capsule);
+    Handle *h = dol_py_system_enter(b, plan, object, &capsule);
     if (!h)
         return NULL;
     PyObject *fields = dol_py_fields_to_python(b, plan->shapes, dol_system_state(h->system));

@@ -62,7 +62,7 @@ class Web(unittest.TestCase):
 
     def test_errors_have_their_place(self):
         line = {"sku": "A", "quantity": 0, "cents": 300}
-        self.assertEqual(self.errors("/orders", json=ORDER | {"status": "lost", "lines": [line]}),
+        self.assertEqual(self.errors("/orders", json=ORDER | {"status": "lost", "lines": [line], "total": 0}),
                          [("no_variant", "body", "status"),
                           ("constraint", "body", "lines", 0, "quantity")])
         detail = self.client.post("/orders", json=ORDER | {"total": 1}).json()["detail"]
@@ -99,7 +99,15 @@ class Web(unittest.TestCase):
         self.assertEqual(schemas["Order"]["properties"]["lines"]["items"], {"$ref": prefix + "Line"})
         self.assertEqual(schemas["Line"]["properties"]["quantity"]["maximum"], 1000)
         self.assertEqual(list(references(schemas["Tree"])), [prefix + "Tree"])
+        for schema in schemas.values():
+            self.assertNotIn("$defs", schema)
         self.assertIn("runs-on", schemas["Job"]["properties"])
+
+    def test_a_case_is_a_type_of_its_own(self):
+        both = pydantic.TypeAdapter(tuple[f.Shape.Circle, f.Shape])
+        circle = {"Circle": {"radius": 3}}
+        self.assertEqual(both.validate_python([circle, "Empty"])[1], f.Shape.Empty())
+        self.assertRaises(pydantic.ValidationError, both.validate_python, ["Empty", circle])
 
     def test_packages_do_not_mix(self):
         self.assertIsNot(orders.ValidationError, f.ValidationError)
