@@ -43,8 +43,8 @@ typedef struct EmitOptions {
     const char *program;
     /* 0, 1 or 2; or 's' or 'z' to optimise for size. Targets without an optimiser ignore it. */
     int optimize;
-    unsigned beside;  /* BESIDE_* flags that select companion files to emit */
-    const char *name; /* the base name for single-file output, or NULL for the default */
+    unsigned beside;     /* BESIDE_* flags that select companion files to emit */
+    const char *name;    /* the base name for single-file output, or NULL for the default */
     const char *package; /* python: the name of the package, or NULL to derive it from `name` */
     /* Native target: the output file name, whose suffix (.o, .s, .bc or .ll) selects the format. C
        target: the base name of the single .c and .h file, or NULL. */

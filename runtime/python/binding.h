@@ -59,7 +59,7 @@ typedef const Plan **Signature;
 
 /* The objects of _runtime.py that the extension uses, in the order of `_bind` there. */
 typedef enum Helper {
-    HELPER_DEFAULT,     /* stands for the default value of a field */
+    HELPER_DEFAULT, /* stands for the default value of a field */
     HELPER_SOME,
     HELPER_OK,
     HELPER_ERR,
@@ -153,7 +153,8 @@ PyObject *dol_py_system_from_state(Binding *b, const Plan *plan, const void *sta
 PyObject *dol_py_system_from_snapshot(Binding *b, const Plan *plan, dol_String snapshot);
 /* Waits until no other thread uses the system `object`, and returns its handle. `*capsule` keeps
    the handle alive until dol_py_system_leave, which also resets the session. */
-Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object, PyObject **capsule);
+Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object,
+                            PyObject **capsule);
 void dol_py_system_leave(Handle *h, PyObject *capsule);
 PyObject *dol_py_system_fields(Binding *b, const Plan *plan, PyObject *object); /* a tuple */
 

@@ -89,8 +89,8 @@ static bool acquire(Handle *h)
 {
     unsigned long thread = PyThread_get_thread_ident();
     if (h->owner == thread) {
-        PyErr_Format(PyExc_RuntimeError, "this %s is in a call, and cannot be used until it returns",
-                     h->type->name);
+        PyErr_Format(PyExc_RuntimeError,
+                     "this %s is in a call, and cannot be used until it returns", h->type->name);
         return false;
     }
     if (!PyThread_acquire_lock(h->lock, NOWAIT_LOCK)) {
@@ -102,7 +102,8 @@ static bool acquire(Handle *h)
     return true;
 }
 
-Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object, PyObject **capsule)
+Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object,
+                            PyObject **capsule)
 {
     PyObject *name = dol_py_helper(b, HELPER_HANDLE_NAME);
     *capsule = Py_IS_TYPE(object, plan->cls) ? PyObject_GetAttr(object, name) : NULL;
