@@ -84,6 +84,7 @@ static bool write_module(WGen *g, EmitFiles *files)
     EmitFile f = {arena_printf(g->arena, "%s.wasm", base_name(g)),
                   arena_strndup(g->arena, r.binary, r.binaryBytes), r.binaryBytes};
     vec_push(g->arena, files, f);
+    g->binary = f;
     if (map && r.sourceMap) {
         EmitFile m = {map, arena_strndup(g->arena, r.sourceMap, strlen(r.sourceMap)),
                       strlen(r.sourceMap)};

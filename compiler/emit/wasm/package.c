@@ -1,8 +1,8 @@
-/* Writes the JavaScript loader and package.json. Also finds the types visible to the host, which
+/* Writes the JavaScript package, whose runtime is in js/. Also finds the types visible to the host, which
    the files generated alongside the module (such as the .d.ts and .wit files) describe. */
-#include "emit/wasm/wasm.h"
+#include "emit/wasm/js.h"
 
-#include "emit/wasm/loader_text.h"
+#include "emit/wasm/js_files.h"
 
 #include <string.h>
 
@@ -14,23 +14,59 @@ void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text)
     out_free(text);
 }
 
-/* Writes the JavaScript loader: the template loader.js, with @NAME@ replaced by the module's
-   name. */
-static void write_loader(WGen *g, const char *name, EmitFiles *files)
+/* Writes base64 without padding (RFC 4648, section 4). */
+static void write_base64(Out *o, const EmitFile *file)
 {
-    static const char mark[] = "@NAME@";
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    uint32_t bits = 0, count = 0;
+    for (size_t i = 0; i < file->len; i++) {
+        bits = bits << 8 | (unsigned char)file->bytes[i];
+        for (count += 8; count >= 6; count -= 6)
+            out_char(o, digits[bits >> (count - 6) & 63]);
+    }
+    if (count)
+        out_char(o, digits[bits << (6 - count) & 63]);
+}
+
+static const char common[] =
+    "export { free, restore, snapshot } from './dol/call.js'\n"
+    "export { DolError, DolTrap, ValidationError } from './dol/errors.js'\n\n";
+
+/* Writes NAME.js. It contains the module, because the named exports must exist without `await`,
+   which not every bundler supports at the top level, and without a file that a bundler must copy. */
+static void write_main(WGen *g, const char *name, EmitFiles *files)
+{
     Out o = {0};
-    const char *p = (const char *)wasm_loader_text, *end = p + sizeof wasm_loader_text;
-    while (p < end) {
-        size_t left = (size_t)(end - p), n = sizeof mark - 1;
-        if (left >= n && memcmp(p, mark, n) == 0) {
-            out_str(&o, name);
-            p += n;
-        } else {
-            out_char(&o, *p++);
-        }
+    out_printf(&o,
+               "// The types and functions of %s.wasm, which is embedded below. Made by dolc.\n"
+               "import { compile, compileEmbedded, instantiate } from './dol/load.js'\n%s",
+               name, common);
+    out_str(&o, "const embedded = compileEmbedded('");
+    write_base64(&o, &g->binary);
+    out_str(&o, "')\n\nexport const load = async (source = embedded, hosts) =>\n"
+                "  instantiate(await compile(source), hosts)\n\n"
+                "const tree = instantiate(embedded)\n");
+    JsEntries entries = js_entries(g);
+    JsExports exports = js_exports(g, &entries);
+    for (uint32_t i = 0; i < exports.len; i++) {
+        const JsExport *e = &exports.data[i];
+        out_printf(&o, "const %s$ = tree", e->name);
+        js_subscripts(&o, e->node);
+        out_printf(&o, "\nexport { %s$ as %s }\n", e->name, e->name);
     }
     wasm_add_file(g, files, arena_printf(g->arena, "%s.js", name), &o);
+}
+
+static void write_loader(WGen *g, const char *name, EmitFiles *files)
+{
+    Out o = {0};
+    out_printf(&o,
+               "// Loads %s.wasm asynchronously, from a separate file. Made by dolc.\n"
+               "import { compile, instantiate } from './dol/load.js'\n%s"
+               "export const load = async (source = new URL('./%s.wasm', import.meta.url), hosts) "
+               "=>\n  instantiate(await compile(source), hosts)\n",
+               name, common, name);
+    wasm_add_file(g, files, arena_printf(g->arena, "%s.loader.js", name), &o);
 }
 
 static const char *version(const WGen *g)
@@ -41,49 +77,64 @@ static const char *version(const WGen *g)
     return "0.0.0";
 }
 
-/* Writes package.json. npm requires names in lower case and without dots. */
+/* Writes the member of "exports" for the file NAME + SUFFIX + ".js". */
+static void write_entry_point(WGen *g, Out *o, const char *key, const char *name,
+                              const char *suffix)
+{
+    out_printf(o, "    \"%s\": {\n", key);
+    if (g->options->beside & BESIDE_DTS)
+        out_printf(o, "      \"types\": \"./%s%s.d.ts\",\n", name, suffix);
+    out_printf(o, "      \"default\": \"./%s%s.js\"\n    },\n", name, suffix);
+}
+
+/* Writes package.json. npm requires names in lower case and without dots. "main" is for tools that
+   do not read "exports". */
 static void write_package(WGen *g, const char *name, EmitFiles *files)
 {
     Out o = {0}, id = {0};
     for (const char *p = name; *p; p++)
         out_char(&id, *p == '.' || *p == '_' ? '-' : (char)(*p >= 'A' && *p <= 'Z' ? *p | 32 : *p));
-    bool types = g->options->beside & BESIDE_DTS;
     out_printf(&o,
                "{\n  \"name\": \"%s\",\n  \"version\": \"%s\",\n  \"type\": \"module\",\n"
-               "  \"exports\": {\n    \".\": {\n",
-               id.data ? id.data : "module", version(g));
-    if (types)
-        out_printf(&o, "      \"types\": \"./%s.d.ts\",\n", name);
-    out_printf(&o,
-               "      \"default\": \"./%s.js\"\n    },\n    \"./%s.wasm\": \"./%s.wasm\"\n  },\n"
-               "  \"files\": [\n    \"%s.js\",\n%s    \"%s.wasm\"\n  ],\n  \"engines\": {\n"
-               "    \"node\": \">=18\"\n  }\n}\n",
-               name, name, name, name,
-               types ? arena_printf(g->arena, "    \"%s.d.ts\",\n", name) : "", name);
+               "  \"sideEffects\": false,\n  \"main\": \"./%s.js\",\n  \"exports\": {\n",
+               id.data ? id.data : "module", version(g), name);
     out_free(&id);
+    write_entry_point(g, &o, ".", name, "");
+    write_entry_point(g, &o, "./loader", name, ".loader");
+    out_printf(&o, "    \"./%s.wasm\": \"./%s.wasm\"\n  },\n  \"files\": [\n    \"dol\",\n", name,
+               name);
+    out_printf(&o, "    \"%s.js\",\n    \"%s.loader.js\",\n", name, name);
+    if (g->options->beside & BESIDE_DTS)
+        out_printf(&o, "    \"%s.d.ts\",\n    \"%s.loader.d.ts\",\n", name, name);
+    out_printf(&o, "    \"%s.wasm\"\n  ],\n  \"engines\": {\n    \"node\": \">=18\"\n  }\n}\n",
+               name);
     wasm_add_file(g, files, "package.json", &o);
 }
 
 void wasm_package(WGen *g, const char *name, EmitFiles *files)
 {
+    write_main(g, name, files);
     write_loader(g, name, files);
+    for (const EmitFile *f = js_files; f->path; f++)
+        vec_push(g->arena, files,
+                 ((EmitFile){arena_printf(g->arena, "dol/%s", f->path), f->bytes, f->len}));
     write_package(g, name, files);
 }
 
-static void show(const WGen *g, bool *shown, HType *t)
+void wasm_show_type(const WGen *g, bool *shown, const HType *t)
 {
     if (shown[t->id] || wasm_is_state(g->hp, t)) /* the host sees a system only as a handle */
         return;
     shown[t->id] = true;
     if (t->elem)
-        show(g, shown, t->elem);
+        wasm_show_type(g, shown, t->elem);
     if (t->key)
-        show(g, shown, t->key);
+        wasm_show_type(g, shown, t->key);
     for (uint32_t i = 0; i < t->fields.len; i++)
-        show(g, shown, t->fields.data[i].type);
+        wasm_show_type(g, shown, t->fields.data[i].type);
     for (uint32_t i = 0; i < t->cases.len; i++)
         for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
-            show(g, shown, t->cases.data[i].fields.data[j].type);
+            wasm_show_type(g, shown, t->cases.data[i].fields.data[j].type);
 }
 
 bool wasm_has_name(const HType *t)
@@ -100,14 +151,14 @@ bool *wasm_shown_types(WGen *g)
         if (!wasm_is_shown(g, f))
             continue;
         for (uint32_t j = 0; j < f->nparams; j++)
-            show(g, shown, f->locals.data[j]->type);
-        show(g, shown, f->result);
+            wasm_show_type(g, shown, f->locals.data[j]->type);
+        wasm_show_type(g, shown, f->result);
     }
     for (uint32_t i = 0; i < g->imports.len; i++) {
         const HHost *h = (const HHost *)(uintptr_t)g->imports.entries[i].key;
         for (uint32_t j = 0; j < h->params.len; j++)
-            show(g, shown, h->params.data[j].type);
-        show(g, shown, h->result);
+            wasm_show_type(g, shown, h->params.data[j].type);
+        wasm_show_type(g, shown, h->result);
     }
     return shown;
 }

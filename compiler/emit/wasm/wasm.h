@@ -56,6 +56,7 @@ typedef struct WGen {
     uint64_t frame_bytes; /* the total size of the frames of all generated functions */
     uint32_t host_tables; /* the address of one HostTable for each entry of `imports` */
     WUses uses;
+    EmitFile binary; /* the finished module, for the companion files */
 } WGen;
 
 enum { WASM_PAGE = 65536 };
@@ -290,10 +291,11 @@ static inline bool wasm_has_reflection(const WGen *g)
     return g->options->beside || g->options->with_main;
 }
 bool wasm_is_shown(const WGen *g, const HFunc *f);     /* whether `f` is exported to the host */
+bool wasm_is_listed(const WGen *g, const HType *t);    /* whether `t` is in the table dol_types */
 bool wasm_is_state(const HProgram *p, const HType *t); /* whether `t` is the state of a system */
 
 /* ---- package.c, dts.c, wit.c, layout_json.c: companion files (EmitOptions.beside) ---- */
-/* Adds the JavaScript loader and package.json to `files`. */
+/* Adds the JavaScript package to `files`. */
 void wasm_package(WGen *g, const char *name, EmitFiles *files);
 void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text); /* frees `text` */
 void wasm_dts(WGen *g, const char *name, EmitFiles *files);
@@ -303,6 +305,7 @@ bool wasm_has_name(const HType *t); /* whether `t` is a declared record or enume
 /* Returns an array of flags, indexed by HType.id, that marks the types visible to the host: those
    in the signatures of exported and imported functions, and all types that they contain. */
 bool *wasm_shown_types(WGen *g);
+void wasm_show_type(const WGen *g, bool *shown, const HType *t); /* marks `t` and its parts too */
 
 /* ---- stack.c, trim.c, optimize.c: these need the complete module ---- */
 bool wasm_stack_suffices(WGen *g); /* whether no call can overflow the shadow stack */
