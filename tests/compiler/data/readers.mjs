@@ -1,36 +1,13 @@
-// node readers.mjs MODULE.js: reads [[function, JSON text], …]. For each, it converts the text with
-// JSON.parse, and passes the value to that function of the module `readers`. It prints a list of
-// the results as JSON texts, or "error".
-import { readFileSync, writeSync } from 'node:fs'
+// node readers.mjs MODULE.js: reads [[type, JSON text], …], in which each character of a text is a
+// byte. It parses each text as that type of the module `readers`, and prints a list of the results
+// as JSON texts, or "error".
+import { readFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 
-const { load } = await import(pathToFileURL(process.argv[2]))
-const { readers } = await load()
+const { readers } = await import(pathToFileURL(process.argv[2]))
 
-// Large integers become a BigInt where the type needs it, because JSON.parse would round them.
-const parse = (name, text) => {
-  const wide = ['u64', 'i64'].includes(name) && /^\s*-?\d{16,}\s*$/.test(text)
-  return wide ? BigInt(text) : JSON.parse(text)
+const answer = ([type, text]) => {
+  const { success, data } = readers[type].safeParse(Buffer.from(text, 'latin1'))
+  return success ? readers[type].stringify(data) : 'error'
 }
-
-// Values that JSON cannot represent are written as marked strings. This removes the marks.
-const plain = (_, v) => {
-  if (v === undefined) return null
-  if (typeof v === 'bigint') return `#${v}#`
-  if (typeof v === 'number') return Object.is(v, -0) ? '#-0.0#' : Number.isFinite(v) ? v : String(v)
-  if (v instanceof Set) return [...v]
-  if (!(v instanceof Map)) return v
-  return [...v.keys()].some(Array.isArray) ? [...v] : Object.fromEntries(v)
-}
-
-const answer = ([name, text]) => {
-  let value
-  try { value = parse(name, text) } catch { return 'error' }
-  try {
-    return JSON.stringify(readers[name](value), plain).replace(/"#([^"#]*)#"/g, '$1')
-  } catch (e) {
-    if (e instanceof TypeError || e instanceof RangeError) return 'error'
-    return String(e)
-  }
-}
-writeSync(1, JSON.stringify(JSON.parse(readFileSync(0, 'utf8')).map(answer)))
+process.stdout.write(JSON.stringify(JSON.parse(readFileSync(0, 'utf8')).map(answer)))

@@ -8,7 +8,8 @@ function report(what, n, call) {
   try {
     call()
   } catch (e) {
-    outcome = e.kind === 'law' ? 'law' : e.violations?.length ? 'constraint' : String(e)
+    outcome = e.issues?.[0].code ??
+      (e.kind === 'law' ? 'law' : e.violations?.length ? 'constraint' : String(e))
   }
   console.log(what, n, outcome)
 }

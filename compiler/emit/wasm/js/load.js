@@ -17,7 +17,8 @@ const insert = (nodes, name, value) => {
 export const instantiate = (module, hosts = {}) => {
   const instance = new Instance(module, hosts), { types, exports } = instance
   const functions = types.functions(exports.dol_functions.value)
-  const entries = types.table(exports.dol_types.value)
+  const states = new Set(functions.map(({ system }) => system))
+  const entries = types.table(exports.dol_types.value).filter(({ at }) => !states.has(at))
     .map((type) => [type.name, schemaOf(instance, type)])
   for (const fn of functions.filter(({ system }) => !system)) {
     const methods = functions.filter(({ system }) => system === fn.result.at)

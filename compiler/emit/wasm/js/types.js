@@ -77,7 +77,7 @@ export class Types {
   // All types have the same properties, which keeps the code that reads them monomorphic.
   #make(kind, parts) {
     return { id: this.#count++, kind, at: 0, name: '', size: 0, offset: 0, elem: null, entry: null,
-      fields: [], cases: [], tag: null, pairs: false, wrapped: false, ...parts }
+      fields: [], cases: [], tag: null, pairs: false, wrapped: false, hints: null, ...parts }
   }
 
   // Returns the address of the type that a named type wraps, or else `at`.

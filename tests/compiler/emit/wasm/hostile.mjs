@@ -6,7 +6,7 @@ import { inspect } from 'node:util'
 import { pathToFileURL } from 'node:url'
 
 const [file, count, seed] = process.argv.slice(2)
-const { load } = await import(pathToFileURL(file))
+const { load, ValidationError } = await import(pathToFileURL(file))
 const { readers } = await load()
 
 let state = BigInt(seed ?? 1)
@@ -25,19 +25,29 @@ class Refused extends Error {}
 const refuse = () => { throw new Refused() }
 const check = (good, value) => good ? value : refuse()
 const isPlain = (v) => typeof v === 'object' && v !== null && !Array.isArray(v) && !(v instanceof Map || v instanceof Set)
+const itemsOf = (v) => v instanceof Set || Array.isArray(v) ? Array.from(v) : refuse()
+const keyOf = (k) => check(['string', 'number', 'bigint'].includes(typeof k), String(k))
+const membersOf = (v) => (v instanceof Map ? Array.from(v, ([k, x]) => [keyOf(k), x])
+  : isPlain(v) ? Object.entries(v) : refuse()).filter(([, x]) => x !== undefined)
+const objectOf = (v) => Object.fromEntries(membersOf(v))
+const numberOf = (v) => typeof v === 'bigint' ? Number(v) : v
+const compare = (a, b) => Array.isArray(a) ? compare(a[0], b[0]) || compare(a[1], b[1])
+  : typeof a === 'string' ? Buffer.compare(Buffer.from(a), Buffer.from(b)) : a - b
 const EDGES = [0, 1, 127, 128, 255, 256, 32767, 32768, 65535, 65536, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32]
 
 const integer = (low, high) => ({
-  read: (v) => check(Number.isInteger(v) && v >= low && v <= high, v + 0),
+  read: (v) => check(Number.isInteger(numberOf(v)) && v >= low && v <= high, Number(v) + 0),
   make: () => pick([...EDGES, ...EDGES.map((n) => -n)].filter((n) => n >= low && n <= high)),
 })
 const wide = (low, high) => ({
-  read: (v) => check((typeof v === 'bigint' || Number.isSafeInteger(v)) && v >= low && v <= high, BigInt(v)),
+  read: (v) => check((typeof v === 'bigint' || Number.isSafeInteger(v) || typeof v === 'string' && /^\d+$/.test(v)) &&
+    v >= low && v <= high, BigInt(v)),
   make: () => pick([low, high, 0n, 5, high - 1n, 2n ** 53n + 1n]),
 })
 const float = (bits) => ({
-  read: (v) => check(typeof v === 'number' && (bits === 64 || !Number.isFinite(v) || Number.isFinite(Math.fround(v))),
-    bits === 64 ? v : Math.fround(v)),
+  read: (given, v = numberOf(given)) =>
+    check(typeof v === 'number' && (bits === 64 || !Number.isFinite(v) || Number.isFinite(Math.fround(v))),
+      bits === 64 ? v : Math.fround(v)),
   make: () => pick([0, -0, 0.1, -1.5, 3e38, 1e-45, NaN, Infinity, -Infinity, 2 ** 60]),
 })
 const bool = { read: (v) => check(typeof v === 'boolean', v), make: () => below(2) === 1 }
@@ -47,16 +57,16 @@ const option = (inner, nullable) => ({
   read: (v) => {
     if (v === null || v === undefined) return null
     if (!nullable) return inner.read(v)
-    return check(isPlain(v) && Object.keys(v).join() === 'Some', { Some: inner.read(v.Some) })
+    return check(Object.keys(objectOf(v)).join() === 'Some', { Some: inner.read(objectOf(v).Some) })
   },
   make: () => below(3) ? (nullable ? { Some: inner.make() } : inner.make()) : null,
 })
 const variants = (cases) => ({ // { Name: null, or the functions that read and make its payload }
   read: (v) => {
     if (typeof v === 'string') return check(Object.hasOwn(cases, v) && cases[v] === null, v)
-    const [name, ...more] = isPlain(v) ? Object.keys(v) : refuse()
+    const [name, ...more] = Object.keys(objectOf(v))
     if (more.length || !Object.hasOwn(cases, name) || cases[name] === null) refuse()
-    return { [name]: cases[name].read(v[name]) }
+    return { [name]: cases[name].read(objectOf(v)[name]) }
   },
   make: () => {
     const name = pick(Object.keys(cases))
@@ -64,33 +74,34 @@ const variants = (cases) => ({ // { Name: null, or the functions that read and m
   },
 })
 const list = (elem) => ({
-  read: (v) => Array.isArray(v) ? Array.from(v, (x) => elem.read(x)) : refuse(),
+  read: (v) => itemsOf(v).map((x) => elem.read(x)),
   make: () => times(below(4), elem.make),
 })
 const set = (elem) => ({
   read: (v) => {
-    const items = v instanceof Set || Array.isArray(v) ? Array.from(v, (x) => elem.read(x)) : refuse()
-    return check(new Set(items).size === items.length, new Set(items))
+    const items = itemsOf(v).map((x) => elem.read(x))
+    return check(new Set(items).size === items.length, items.sort(compare))
   },
   make: () => new Set(times(below(4), elem.make)),
 })
 const tuple = (...parts) => ({
-  read: (v) => check(Array.isArray(v) && v.length === parts.length, v) && parts.map((p, i) => p.read(v[i])),
+  read: (v) => check(itemsOf(v).length === parts.length, parts).map((p, i) => p.read(itemsOf(v)[i])),
   make: () => parts.map((p) => p.make()),
 })
-const map = (key, value, fromText = refuse) => ({
+const map = (key, value, fromText) => ({ // without `fromText`, the map is a list of pairs
   read: (v) => {
-    const pairs = v instanceof Map || Array.isArray(v) ? [...v]
-      : isPlain(v) ? Object.entries(v).map(([k, x]) => [fromText(k), x]) : refuse()
-    if (!pairs.every((p) => Array.isArray(p) && p.length === 2)) refuse()
-    const read = pairs.map(([k, x]) => [key.read(k), value.read(x)])
-    return check(new Set(read.map(([k]) => inspect(k))).size === read.length, new Map(read))
+    const pairs = fromText ? membersOf(v).map(([k, x]) => [fromText(k), x])
+      : v instanceof Map ? [...v] : itemsOf(v)
+    const read = pairs.map(tuple(key, value).read)
+    if (new Set(read.map(([k]) => inspect(k))).size !== read.length) refuse()
+    return fromText ? Object.fromEntries(read) : read.sort(compare)
   },
   make: () => new Map(times(below(4), () => [key.make(), value.make()])),
 })
 const record = (fields, defaults = {}) => ({
-  read: (v) => {
-    if (!isPlain(v) || Object.keys(v).some((name) => !Object.hasOwn(fields, name))) refuse()
+  read: (given) => {
+    const v = objectOf(given)
+    if (Object.keys(v).some((name) => !Object.hasOwn(fields, name))) refuse()
     return Object.fromEntries(Object.entries(fields).map(([name, type]) => [name,
       v[name] === undefined && Object.hasOwn(defaults, name) ? defaults[name] : type.read(v[name])]))
   },
@@ -153,7 +164,7 @@ for (let i = 0; i < Number(count); i++) {
   const got = attempt(() => readers[name](given))
   const wanted = strange ? null : attempt(() => types[name].read(given))
   const about = `${name}(${inspect(given, { depth: 5 })}) gave ${inspect(got.error ?? got.value)}`
-  if (got.error) assert(got.error instanceof TypeError || got.error instanceof RangeError, about)
+  if (got.error) assert(got.error instanceof ValidationError, about)
   else assert.deepEqual(readers[name](got.value), got.value, about)
   if (wanted) assert(Boolean(wanted.error) === Boolean(got.error), about)
   if (wanted && !wanted.error) assert.deepEqual(got.value, wanted.value, about)

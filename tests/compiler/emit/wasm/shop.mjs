@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { pathToFileURL } from 'node:url'
 
-const { load, DolTrap, DolViolation } = await import(pathToFileURL(process.argv[2]))
+const { load, DolTrap, ValidationError } = await import(pathToFileURL(process.argv[2]))
 const told = []
 const hosts = { shop: {
   told(text, order) { told.push([text, order.name]) },
@@ -13,8 +13,8 @@ const hosts = { shop: {
     return id === 1 ? { Ok: order } : { Err: `no ${id}` }
   },
 } }
-const order = { id: 1, name: 'Ada ✓', price: { amount: 10n }, note: null, tags: new Set(['a', 'b']),
-  counts: new Map([['x', -5n], ['y', 2n ** 62n]]), lines: [['€', 0.5], ['z', -0]] }
+const order = { id: 1, name: 'Ada ✓', price: { amount: 10n }, note: null, tags: ['a', 'b'],
+  counts: { x: -5n, y: 2n ** 62n }, lines: [['€', 0.5], ['z', -0]] }
 const { shop } = await load(undefined, hosts)
 
 const test = (name, run) => {
@@ -27,22 +27,27 @@ const trap = (kind, at, run) => assert.throws(run, (e) => {
   assert.equal(e.at, at)
   return true
 })
+const invalid = (code, pointer, run) => assert.throws(run, (e) => {
+  assert(e instanceof ValidationError, String(e))
+  assert.deepEqual(e.issues.map((issue) => [issue.code, issue.pointer]), [[code, pointer]])
+  return true
+})
 
 test('records, sets, maps, tuples', () => {
   assert.deepEqual(shop.echo(order), order)
-  assert.deepEqual(shop.echo({ ...order, note: 'n', tags: ['b', 'a'], counts: { y: 1, x: 2 } }),
-    { ...order, note: 'n', counts: new Map([['x', 2n], ['y', 1n]]) })
+  const given = { ...order, note: 'n', tags: new Set(['b', 'a']), counts: new Map([['y', 1], ['x', 2]]) }
+  assert.deepEqual(shop.echo(given), { ...order, note: 'n', counts: { x: 2n, y: 1n } })
 })
 test('what is left out has its default', () => {
   assert.deepEqual(shop.wish({ what: 'hat' }), { what: 'hat', count: 3, tags: ['new', 'blue'] })
   assert.deepEqual(shop.wish({ what: 'cap', count: 0, tags: [] }), { what: 'cap', count: 0, tags: [] })
-  assert.throws(() => shop.wish({ count: 1 }), /w.what of shop.Wish is missing/)
+  invalid('missing_key', '/w/what', () => shop.wish({ count: 1 }))
 })
 test('cases', () => {
   const list = ['Dot', { Circle: 1.5 }, { Pair: [-128, true] }, { Named: { name: 'n', size: 0.5 } }]
   assert.deepEqual(shop.shapes(list), list.toReversed?.() ?? [...list].reverse())
   assert.equal(shop.swap('Red'), 'Green')
-  assert.throws(() => shop.swap('Blue'), /a case of shop.Color \(Red, Green\), got "Blue"/)
+  invalid('no_variant', '/color', () => shop.swap('Blue'))
 })
 test('options in options', () => {
   for (const v of [null, { Some: null }, { Some: 3 }]) assert.deepEqual(shop.nested(v), v)
@@ -52,10 +57,10 @@ test('results', () => {
   assert.deepEqual(shop.half(7), { Err: 'odd' })
 })
 test('what does not fit its type is refused before the call', () => {
-  assert.throws(() => shop.small(256), /v: expected an integer from 0 to 255, got 256/)
-  assert.throws(() => shop.half(2n ** 63n), /BigInt of 64 bits/)
-  assert.throws(() => shop.echo({ ...order, price: {} }), /order.price.amount of shop.Price is missing/)
-  assert.throws(() => shop.echo({ ...order, x: 1 }), /shop.Order has no x/)
+  invalid('range', '/v', () => shop.small(256))
+  invalid('range', '/v', () => shop.half(2n ** 63n))
+  invalid('missing_key', '/order/price/amount', () => shop.echo({ ...order, price: {} }))
+  invalid('unknown_key', '/order/x', () => shop.echo({ ...order, x: 1 }))
   assert.throws(() => shop.small(), /takes 1 arguments, not 0/)
 })
 test('traps tell kind, place and values', () => {
@@ -65,9 +70,11 @@ test('traps tell kind, place and values', () => {
 test('violations of what comes in', () => {
   const dear = { ...order, price: { amount: 1_000_001n } }
   assert.throws(() => shop.echo(dear), (e) => {
-    assert(e instanceof DolViolation)
-    assert.deepEqual(e.violations[0], { gene: 'shop.Price', constraint: 'bounded', path: 'price.amount',
-      conjunct: 'this.amount <= 1_000_000', values: ['this.amount = 1000001'] })
+    assert(e instanceof ValidationError)
+    const { message, ...issue } = e.issues[0]
+    assert.deepEqual(issue, { code: 'constraint', gene: 'shop.Price', rule: 'bounded',
+      path: ['order', 'price', 'amount'], pointer: '/order/price/amount',
+      condition: 'this.amount <= 1_000_000', values: ['this.amount = 1000001'] })
     return true
   })
 })

@@ -1,13 +1,13 @@
 // Uses of shop.d.ts that must compile, and others that must not.
-import { load, DolError, DolTrap, DolViolation, type Hosts, type shop } from './shop.js'
+import { load, DolError, DolTrap, ValidationError, type Hosts, type shop } from './shop.js'
 
 const order: shop.Order = {
   id: 1,
   name: 'first',
   price: { amount: 30n },
   note: null,
-  tags: new Set(['a']),
-  counts: new Map([['x', 1n]]),
+  tags: ['a'],
+  counts: { x: 1n },
   lines: [['c', 1.5]],
 }
 
@@ -27,6 +27,7 @@ const half = api.half(3n)
 const text: string = 'Err' in half ? half.Err : half.Ok.toString()
 const till: shop.Till = api.Till.open(5n)
 till.pay(order)
+till.pay({ ...order, price: { amount: 1 }, tags: new Set(['a']), counts: new Map([['x', 1]]) })
 const total: bigint = till.paid()
 till.free()
 for (const shape of shapes)
@@ -38,12 +39,12 @@ try {
   api.small(255)
 } catch (e) {
   if (e instanceof DolTrap) console.log(e.kind, e.at, e.values.length)
-  if (e instanceof DolViolation) console.log(e.violations[0]!.constraint)
+  if (e instanceof ValidationError) console.log(e.issues[0]!.rule)
   if (e instanceof DolError) console.log(e.message)
 }
 
-// @ts-expect-error a 64-bit integer is a BigInt
-api.deep(1)
+// @ts-expect-error a 64-bit result is a BigInt
+api.deep(1) + 1
 // @ts-expect-error no such case
 api.swap('Blue')
 // @ts-expect-error a field is missing
