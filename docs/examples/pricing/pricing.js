@@ -1,9 +1,7 @@
-// Shows the price of a transaction according to specs/enr whenever a slider moves. enr.js and
-// enr.wasm are made by
+// Shows the price of a transaction according to specs/enr whenever a slider moves. enr.js is made by
 //   dolc compile specs/enr --target wasm --emit js,dts -o docs/examples/pricing/enr.wasm
-import { load } from './enr.js'
+import { enr } from './enr.js'
 
-const { enr } = await load()
 const form = document.getElementById('inputs')
 const factors = enr.entropy.EntropyFactors.default()
 
