@@ -151,33 +151,11 @@ const dol_List_Violation *dol_wasm_check(const dol_Type *type, const void *value
     return memcpy(dol_wasm_alloc(sizeof c.found), &c.found, sizeof c.found);
 }
 
-typedef struct Collection {
-    const dol_Type *type;
-    void *place;
-    const char *items;
-    uint32_t count, again;
-} Collection;
-
-static void collect(dol_Context *ctx, void *data)
+/* Reads JSON during a call, in which dol_wasm_decode is not available: a host function uses it to
+   build its result. Traps if the text is not of this type. The caller checks the constraints. */
+void dol_wasm_read(const dol_Type *type, const char *json, size_t len, void *out)
 {
-    Collection *c = data;
-    bool map = c->type->kind == DOL_KIND_MAP;
-    size_t step = map ? c->type->entry : c->type->elem->size;
-    dol_list_of(ctx, c->place, c->items, c->count, step);
-    c->again = dol_list_order(ctx, map ? c->type->key : c->type->elem, step, c->place);
-}
-
-/* Builds a map or set from entries that the host has written in any order. Returns the index of the
-   first entry with a duplicate key, or UINT32_MAX if all keys are distinct. */
-uint32_t dol_wasm_collect(const dol_Type *type, void *place, const void *items, uint32_t count)
-{
-    Collection c = {type, place, items, count, UINT32_MAX};
-    /* already inside a DOL call: the host is building a host function's result */
-    if (CTX->inner->call)
-        collect(CTX, &c);
-    else
-        dol_call(CTX, NULL, collect, &c);
-    return c.again;
+    dol_json_read(CTX, type, (dol_String){json, len}, out);
 }
 
 static dol_Program program = {CTX, NULL, 1, NULL};

@@ -72,6 +72,10 @@ AT(dol_Law, no_old_lists, 25);
 _Static_assert(DOL_KIND_STRING == 13 && DOL_KIND_FUN == 24 && DOL_POINTS == 1 &&
                    DOL_VALIDATED == 2 && DOL_ALIEN == 4 && DOL_HAS_LAWS == 8,
                "kinds and flags");
+_Static_assert(DOL_OMIT_NONE == 32 && DOL_UNTAGGED == 64 && DOL_RAW == 128 && DOL_PERSONAL == 1 &&
+                   DOL_REST == 2 && DOL_TRAP_DEPTH == 19 && DOL_TRAP_HOST == 21 &&
+                   DOL_MAX_ISSUES == 100 && DOL_JSON_NESTING == 2000,
+               "constants in compiler/emit/wasm/js");
 #undef AT
 #undef SIZE
 

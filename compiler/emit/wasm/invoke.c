@@ -256,29 +256,34 @@ static void export_runtime(WGen *g, const char *name)
                             arena_printf(g->arena, "dol_%s", name));
 }
 
+bool wasm_is_listed(const WGen *g, const HType *t)
+{
+    return !g->options->export_count && layout_is_public(t) && hir_is_requested(g->hp, t->module);
+}
+
 /* Exports dol_types, a table with the address of each public type's descriptor, and the functions
-   that take such an address. */
+   that take such an address. JavaScript also needs those for the arguments of functions. */
 static void export_types(WGen *g)
 {
     static const char *const names[] = {"decode", "validate", "encode", "resume"};
     VEC(uint32_t) types = {0};
-    for (uint32_t i = 0; i < g->hp->types.len && !g->options->export_count; i++) {
+    for (uint32_t i = 0; i < g->hp->types.len; i++) {
         HType *t = g->hp->types.data[i];
-        if (layout_is_public(t) && hir_is_requested(g->hp, t->module))
+        if (wasm_is_listed(g, t))
             vec_push(g->arena, &types, wasm_descriptor(g, t));
     }
     uint32_t rows = wasm_data_space(g, (size_t)types.len * 4, 4);
     for (uint32_t i = 0; i < types.len; i++)
         wasm_put32(g, rows + 4 * i, types.data[i]);
     export_rows(g, "dol_types", rows, types.len);
-    for (size_t i = 0; types.len && i < sizeof names / sizeof *names; i++)
+    bool needed = types.len || g->options->beside & BESIDE_JS;
+    for (size_t i = 0; needed && i < sizeof names / sizeof *names; i++)
         export_runtime(g, names[i]);
 }
 
 static void export_reflection(WGen *g, uint32_t rows, uint32_t n)
 {
-    static const char *const names[] = {"error", "host_missing", "invoke",
-                                        "new",   "collect",      "flat"};
+    static const char *const names[] = {"error", "host_missing", "invoke", "new", "flat"};
     export_rows(g, "dol_functions", rows, n);
     export_types(g);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
@@ -294,6 +299,8 @@ void wasm_host_exports(WGen *g)
 {
     if (wasm_has_reflection(g))
         export_hosts(g);
+    if (wasm_has_reflection(g) && g->imports.len)
+        export_runtime(g, "read");
     if (has_effects(g))
         export_runtime(g, "send_rest");
 }
