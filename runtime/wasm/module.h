@@ -3,6 +3,7 @@
 #define DOL_WASM_MODULE_H
 
 #include "../dol/dol_inner.h"
+#include "../dol/json.h"
 
 /* The back end (types.c, check.c, laws.c, call.c, host.c, invoke.c in compiler/emit/wasm) and the
    JavaScript loader hard-code the sizes and offsets of these structs. If an assertion here fails,

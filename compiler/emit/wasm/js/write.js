@@ -5,7 +5,7 @@ import { MAX_ISSUES, messageOf, pointerOf } from './errors.js'
 import { MAX_BYTES } from './memory.js'
 import { classOf } from './objects.js'
 
-const MAX_DEPTH = 2000 // DOL_JSON_NESTING in dol.h
+const MAX_DEPTH = 2000 // DOL_JSON_NESTING in libdol
 const BUFFER_SIZE = 1 << 16
 const [QUOTE, BACKSLASH, COMMA, COLON, ZERO, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] =
   new TextEncoder().encode('"\\,:0[]{}')
