@@ -126,9 +126,10 @@ def is_text(raw):
     return True
 
 
-def in_javascript():
-    texts = [[name, text.decode("utf-8", "surrogateescape")] for name, text, *_ in cases]
-    run = subprocess.run(["node", tests / "readers.mjs", work / "readers.js"], check=False,
+def in_javascript(*mode):
+    encoding = "latin-1" if mode else "utf-8"
+    texts = [[name, text.decode(encoding, "surrogateescape")] for name, text, *_ in cases]
+    run = subprocess.run(["node", tests / "readers.mjs", work / "readers.js", *mode], check=False,
                          input=json.dumps(texts), capture_output=True, text=True)
     sys.stdout.write(run.stderr)
     return [a.encode("utf-8", "surrogatepass") for a in json.loads(run.stdout)]
@@ -167,6 +168,7 @@ if with_wasm:
            wanted)
     answers = [c[3] if same(c, a) else a for c, a in zip(cases, in_javascript(), strict=True)]
     report("JavaScript", answers, [c[3] for c in cases])
+    report("JavaScript, parse", in_javascript("parse"), wanted)
 
 cases = list(numbers(2000))
 wanted = [value for _, _, value, _ in cases]
@@ -177,6 +179,7 @@ if with_wasm:
     answers = called(["node", host, work / "readers.wasm"])
     report("numbers, WebAssembly", list(agreed(answers, cases, wanted)), wanted)
     report("numbers, JavaScript", list(agreed(in_javascript(), cases, wanted, True)), wanted)
+    report("numbers, JavaScript, parse", list(agreed(in_javascript("parse"), cases, wanted)), wanted)
 cases = cases[:100]  # each of these needs its own process
 with ThreadPoolExecutor(2) as pool:
     report("numbers, dolc run", list(agreed(pool.map(evaluated, cases), cases, wanted[:100])), wanted[:100])
