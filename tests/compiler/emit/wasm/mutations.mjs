@@ -18,7 +18,7 @@ const jobs = readFileSync(table, 'utf8').trimEnd().split('\n').slice(1)
 const seeds = [
   ...jobs.map((row) => [wanted.Job, row.split('\t')[1]]),
   ...Array(Math.ceil(jobs.length / 4)).fill([
-    [forms.Area, '{"width":19,"height":15,"name":"é"}'],
+    [forms.Area, '{"width":10,"height":9,"name":"é"}'],
     [forms.Login, '{"password":"twelve bytes","answers":{"a":1,"b":2}}'],
     [forms.Event, '{"paidWith":{"kind":"by-invoice","to":"a@b"},"setting":{"low":1,"high":2},"n":3}'],
     [forms.Event, '{"paidWith":{"kind":"in-cash"},"setting":["a"],"payload":[{"a":1.5}]}'],

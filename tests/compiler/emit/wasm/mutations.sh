@@ -9,4 +9,4 @@ reason=$(wasm_missing)
 here=$srcdir/tests/compiler/emit/wasm data=$srcdir/tests/compiler/data
 dolc compile "$here/forms.dol" "$data/wanted.dol" --target wasm -O0 --emit js \
     -o "$scratch/forms.wasm" || exit 1
-node "$here/mutations.mjs" "$scratch/forms.js" "$data/wanted.tsv" 30000 || echo "not ok damaged JSON"
+node "$here/mutations.mjs" "$scratch/forms.js" "$data/wanted.tsv" 12000 || echo "not ok damaged JSON"

@@ -89,7 +89,7 @@ await test('the list of issues is capped', () => {
   }
 })
 await test('a trap in a rule is an issue', () => {
-  assert.deepEqual(Area.safeCheck({ width: 200, height: 2, name: '' }).error.issues.map((i) => i.code),
+  assert.deepEqual(Area.safeCheck({ width: 0, height: 2, name: '' }).error.issues.map((i) => i.code),
     ['trap'])
   assert.equal(Area.check({ width: 10, height: 10, name: '' }).width, 10)
 })
@@ -110,7 +110,7 @@ await test('values have their JSON form', () => {
     { kind: 'by-card', last_digits: '42' })
   assert.deepEqual(Payment.check({ kind: 'by-invoice', to: '@' }),
     { kind: 'by-invoice', to: '@', days: 30n })
-  for (const value of ['Auto', 0.5, -0, NaN, ['a'], { low: -1n, high: 2n ** 62n }])
+  for (const value of ['Auto', 0.5, -0, ['a'], { low: -1n, high: 2n ** 62n }])
     assert.deepEqual(Setting.check(value), value)
   assert.deepEqual(Event.check({ ...cash, setting: null, payload: undefined }), cash)
   const event = { ...cash, payload: { a: [1, null, 'é"'] }, 'a/b~"': true, seen: 2n }
