@@ -50,7 +50,8 @@ static void string_literal(Out *o, const char *s)
 
 static void property_name(Out *o, const char *key)
 {
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_$0123456789";
+    static const char letters[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_$0123456789";
     if (*key && !(*key >= '0' && *key <= '9') && !key[strspn(key, letters)])
         out_str(o, key);
     else
@@ -106,8 +107,8 @@ static void map(Out *o, const HType *t, DtsForm form)
 {
     const char *plain = form == DTS_INPUT ? "readonly (readonly [1, 2])[]" : "[1, 2][]";
     if (json_key_kind(t->key) != JSON_KEY_NONE)
-        plain = json_named(t->key)->kind == HT_VARIANT ? "{ [key in 1]?: 2 }"
-                                                       : "{ [key: string]: 2 }";
+        plain =
+            json_named(t->key)->kind == HT_VARIANT ? "{ [key in 1]?: 2 }" : "{ [key: string]: 2 }";
     out_str(o, form == DTS_INPUT ? "(" : "");
     fill(o, plain, t->key, t->elem, form);
     if (form == DTS_INPUT)

@@ -1,5 +1,5 @@
-/* Writes the JavaScript package, whose runtime is in js/. Also finds the types visible to the host, which
-   the files generated alongside the module (such as the .d.ts and .wit files) describe. */
+/* Writes the JavaScript package, whose runtime is in js/. Also finds the types visible to the host,
+   which the files generated alongside the module (such as the .d.ts and .wit files) describe. */
 #include "emit/wasm/js.h"
 
 #include "emit/wasm/js_files.h"
@@ -33,7 +33,8 @@ static const char common[] =
     "export { DolError, DolTrap, ValidationError } from './dol/errors.js'\n\n";
 
 /* Writes NAME.js. It contains the module, because the named exports must exist without `await`,
-   which not every bundler supports at the top level, and without a file that a bundler must copy. */
+   which not every bundler supports at the top level, and without a file that a bundler must copy.
+ */
 static void write_main(WGen *g, const char *name, EmitFiles *files)
 {
     Out o = {0};

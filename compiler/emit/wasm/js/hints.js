@@ -59,7 +59,8 @@ class Hints {
     const fields = of(RECORD).flatMap((record) => record.fields)
     const others = [...json, ...maps.map((map) => ({ type: map.elem })),
       ...fields.filter((f) => f.rest).map((f) => ({ type: f.type.elem, personal: f.personal }))]
-    const tags = of(RECORD).filter(({ tag }) => tag !== null).map(({ tag }) => ({ key: tag, type: TAG }))
+    const tags = of(RECORD).filter(({ tag }) => tag !== null)
+      .map(({ tag }) => ({ key: tag, type: TAG }))
     const declared = [...fields.filter((field) => !field.rest), ...tags]
     this.#other = member(others)
     this.members = new Map(declared.map(({ key }) =>

@@ -1,7 +1,9 @@
 // Connects the imports of a module to the functions that the host provides.
 import { DolError, DolTrap, ValidationError } from './errors.js'
 import { get } from './objects.js'
-import { BOOL, CHAR, ENUM, F32, F64, I64, NAMED, RECORD, STRING, TUPLE, U64, UNIT } from './types.js'
+import {
+  BOOL, CHAR, ENUM, F32, F64, I64, NAMED, RECORD, STRING, TUPLE, U64, UNIT,
+} from './types.js'
 
 // A struct with one member is passed like that member.
 const leaf = (type) => type.kind === NAMED ? leaf(type.elem)

@@ -34,7 +34,8 @@ export class Instance {
   // Runs one call at a time, so getters and host functions must not call the module. All memory
   // that `work` allocates is freed afterwards.
   run(name, work) {
-    if (this.#running) throw new DolError(`${name} cannot be called while ${this.#running} is running`)
+    if (this.#running)
+      throw new DolError(`${name} cannot be called while ${this.#running} is running`)
     this.#running = name
     try {
       return work()
@@ -145,7 +146,8 @@ export class Instance {
     const outcome = bytes ? this.decodeWritten(type, bytes) : {}
     if (!own.length) return outcome
     // The module's issues about the writer's placeholders would only repeat the writer's.
-    const isNew = ({ pointer }) => !own.some((issue) => `${pointer}/`.startsWith(`${issue.pointer}/`))
+    const isNew = ({ pointer }) =>
+      !own.some((issue) => `${pointer}/`.startsWith(`${issue.pointer}/`))
     const issues = [...own, ...(outcome.issues ?? []).filter(isNew)]
     const truncated = issues.length > MAX_ISSUES || Boolean(outcome.truncated)
     return { issues: issues.slice(0, MAX_ISSUES), truncated, cause }

@@ -41,7 +41,8 @@ const readFile = async (url) => {
 // `source` is a URL, a Response, bytes or a WebAssembly.Module.
 export const compile = async (source) => {
   if (source instanceof WebAssembly.Module) return source
-  if (ArrayBuffer.isView(source) || source instanceof ArrayBuffer) return WebAssembly.compile(source)
+  if (ArrayBuffer.isView(source) || source instanceof ArrayBuffer)
+    return WebAssembly.compile(source)
   if (source instanceof URL && source.protocol === 'file:')
     return WebAssembly.compile(await readFile(source))
   const response = await (source instanceof Response ? source : fetch(source))

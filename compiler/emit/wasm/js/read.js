@@ -2,8 +2,8 @@
 // the value's JSON, except that 64-bit integers are BigInts and that all floats are numbers.
 import { put } from './objects.js'
 import {
-  BOOL, CHAR, ENUM, F32, F64, I16, I32, I64, I8, JSON_TEXT, LIST, MAP, NAMED, OPTION, RECORD, RESULT,
-  SET, STRING, TUPLE, U16, U32, U64, U8, UNIT, VARIANT,
+  BOOL, CHAR, ENUM, F32, F64, I16, I32, I64, I8, JSON_TEXT, LIST, MAP, NAMED, OPTION, RECORD,
+  RESULT, SET, STRING, TUPLE, U16, U32, U64, U8, UNIT, VARIANT,
 } from './types.js'
 
 export const read = (memory, type, at) => {

@@ -65,8 +65,10 @@ export class Types {
     if (kind === RECORD || kind === TUPLE) type.fields = this.#fields(m.u32(at + 36), count, flags)
     if (kind === ENUM || kind === VARIANT) this.#enumeration(type, m.u32(at + 40), count, flags)
     if (kind === MAP) this.#map(type, part(32), m.u32(at + 16))
-    if (kind === RESULT)
-      type.cases = [this.#wrap('Ok', type.elem, type.offset), this.#wrap('Err', part(32), type.offset)]
+    if (kind === RESULT) {
+      type.cases = [this.#wrap('Ok', type.elem, type.offset),
+        this.#wrap('Err', part(32), type.offset)]
+    }
     if (kind === OPTION && [UNIT, OPTION].includes(this.#underlyingKind(m.u32(at + 28)))) {
       type.wrapped = true
       type.cases = [this.#wrap('Some', type.elem, type.offset)]
@@ -131,7 +133,9 @@ export class Types {
       return caseOf(name, { object: this.#make(RECORD, { fields, tag }) })
     }
     if (!fields.length) return caseOf(name)
-    const payload = single ? fields[0] : fieldOf(name, this.#make(named ? RECORD : TUPLE, { fields }), 0)
-    return flags & UNTAGGED ? caseOf(name, { payload }) : this.#wrap(name, payload.type, payload.offset)
+    const payload = single ? fields[0]
+      : fieldOf(name, this.#make(named ? RECORD : TUPLE, { fields }), 0)
+    if (flags & UNTAGGED) return caseOf(name, { payload })
+    return this.#wrap(name, payload.type, payload.offset)
   }
 }

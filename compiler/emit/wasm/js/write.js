@@ -144,7 +144,8 @@ export class Writer {
     if (name === 'Set' || name === 'Map' && hints.pairs) return this.#array(hints, [...value])
     if (name === 'Map') return this.#map(hints, value)
     if (ArrayBuffer.isView(value) && name !== 'DataView') return this.#array(hints, value)
-    if (name === 'Date' && Number.isNaN(value.getTime())) return this.#refuse('this Date is invalid')
+    if (name === 'Date' && Number.isNaN(value.getTime()))
+      return this.#refuse('this Date is invalid')
     const text = typeof value.toJSON === 'function' ? value.toJSON() : null // Date, URL
     if (typeof text === 'string') return this.#value(hints, text)
     if (name !== 'Object' && name !== 'Module') return this.#refuse(`a ${name} object is not data`)
