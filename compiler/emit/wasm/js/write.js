@@ -6,6 +6,7 @@ import { MAX_BYTES } from './memory.js'
 import { classOf } from './objects.js'
 
 const MAX_DEPTH = 2000 // DOL_JSON_NESTING in libdol
+const NOT_PERSONAL = MAX_DEPTH + 1
 const BUFFER_SIZE = 1 << 16
 const [QUOTE, BACKSLASH, COMMA, COLON, ZERO, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] =
   new TextEncoder().encode('"\\,:0[]{}')
@@ -16,12 +17,15 @@ const PLACEHOLDER = '1e999'
 
 const encoder = new TextEncoder()
 
+// Aborts writing. The message becomes an issue.
+class Abort extends Error {}
+
 export class Writer {
   #buffer = new Uint8Array(BUFFER_SIZE) // reused, unless a value needs more
   #bytes = this.#buffer
   #length = 0
   #path = []
-  #personal = Infinity // the length of #path at the outermost @personal field
+  #personal = NOT_PERSONAL // the length of #path at the outermost @personal field
   #issues = []
 
   // Returns { bytes, issues, cause }. `bytes` is valid until the next call, and null if writing was
@@ -34,7 +38,7 @@ export class Writer {
       return { bytes: this.#bytes.subarray(0, this.#length), issues: this.#issues }
     } catch (cause) {
       if (cause instanceof Abort) return this.#abort(cause.message)
-      if (this.#personal < Infinity) return this.#abort('reading this value failed')
+      if (this.#personal < NOT_PERSONAL) return this.#abort('reading this value failed')
       return this.#abort(`reading this value failed: ${messageOf(cause)}`, cause)
     } finally {
       this.#bytes = this.#buffer
@@ -44,7 +48,7 @@ export class Writer {
   #abort(message, cause) {
     this.#report(message)
     this.#path = []
-    this.#personal = Infinity
+    this.#personal = NOT_PERSONAL
     return { bytes: null, issues: this.#issues, cause }
   }
 
@@ -81,6 +85,16 @@ export class Writer {
     for (let i = 0; i < text.length; i++) this.#bytes[this.#length++] = text.charCodeAt(i)
   }
 
+  // Writes a positive 32-bit integer, without allocating a string.
+  #digits(value) {
+    let count = 1
+    for (let power = 10; power <= value; power *= 10) count++
+    this.#reserve(count)
+    const bytes = this.#bytes
+    for (let at = this.#length += count; value > 0; value = value / 10 | 0)
+      bytes[--at] = ZERO + value % 10
+  }
+
   // Writes a string with quotes. Returns false, and writes nothing, if it has a lone surrogate.
   #quoted(text) {
     this.#reserve(text.length + 2)
@@ -109,35 +123,37 @@ export class Writer {
   // ---- values ----
 
   // `hints` is null for a part that the type does not declare. The module either skips or refuses
-  // such a part, so its contents do not matter.
+  // such a part, so its contents do not matter. The functions that recurse are kept small, so that
+  // MAX_DEPTH levels fit on the engine's stack.
   #value(hints, value) {
-    if (hints === null) return this.#byte(ZERO)
+    if (hints === null) this.#byte(ZERO)
+    else if (typeof value !== 'object' || value === null) this.#primitive(hints, value)
+    else if (this.#path.length >= MAX_DEPTH)
+      throw new Abort('this value contains itself, or is nested too deeply')
+    else if (Array.isArray(value)) this.#array(hints, value)
+    else if (Object.getPrototypeOf(value) === Object.prototype)
+      this.#object(hints, Object.keys(value), value, false)
+    else this.#instance(hints, value, classOf(value))
+  }
+
+  #primitive(hints, value) {
     if (typeof value === 'string') {
       if (!this.#quoted(value)) this.#refuse('this string contains half of a surrogate pair')
     } else if (typeof value === 'number') this.#number(hints, value)
     else if (value === null || value === undefined) this.#ascii('null')
-    else if (typeof value === 'object') this.#composite(hints, value)
     else if (typeof value === 'boolean' || typeof value === 'bigint') this.#ascii(`${value}`)
     else this.#refuse(`a ${typeof value} is not data`)
   }
 
   #number(hints, value) {
-    if (Number.isSafeInteger(value)) this.#ascii(Object.is(value, -0) ? '-0' : `${value}`)
+    if (value > 0 && value === (value | 0)) this.#digits(value)
+    else if (Number.isSafeInteger(value)) this.#ascii(Object.is(value, -0) ? '-0' : `${value}`)
     else if (!Number.isFinite(value)) {
       if (hints.float) this.#ascii(`"${value}"`)
       else this.#refuse('NaN and infinite numbers are not allowed here')
     } else if (hints.wide && Number.isInteger(value))
       this.#refuse('a number beyond 2^53 may have been rounded; use a BigInt')
     else this.#ascii(`${value}`)
-  }
-
-  #composite(hints, value) {
-    if (this.#path.length >= MAX_DEPTH)
-      throw new Abort('this value contains itself, or is nested too deeply')
-    if (Array.isArray(value)) this.#array(hints, value)
-    else if (Object.getPrototypeOf(value) === Object.prototype)
-      this.#object(hints, value, Object.keys(value))
-    else this.#instance(hints, value, classOf(value))
   }
 
   #instance(hints, value, name) {
@@ -152,7 +168,7 @@ export class Writer {
     // The fields of a class instance may be getters of its prototype.
     const inherited = [...hints.members.keys()].filter((key) => key in value &&
       !(key in Object.prototype))
-    return this.#object(hints, value, [...new Set([...Object.keys(value), ...inherited])])
+    return this.#object(hints, [...new Set([...Object.keys(value), ...inherited])], value, false)
   }
 
   #array(hints, array) {
@@ -170,39 +186,34 @@ export class Writer {
     this.#byte(CLOSE_ARRAY)
   }
 
-  #object(hints, object, keys) {
-    this.#byte(OPEN_OBJECT)
-    const start = this.#length
-    for (const key of keys) this.#member(hints, start, key, object, null)
-    this.#byte(CLOSE_OBJECT)
-  }
-
   #map(hints, map) {
+    const entries = [...map].filter(([key]) => ['string', 'number', 'bigint'].includes(typeof key))
+    if (entries.length < map.size) this.#report('a key of this Map is not a string or an integer')
+    this.#object(hints, entries.map(([key]) => `${key}`), entries.map(([, value]) => value), true)
+  }
+
+  // The value of keys[i] is values[i] if `indexed`, and otherwise values[keys[i]].
+  #object(hints, keys, values, indexed) {
     this.#byte(OPEN_OBJECT)
-    const start = this.#length
-    for (const [key, value] of [...map]) {
-      if (['string', 'number', 'bigint'].includes(typeof key))
-        this.#member(hints, start, `${key}`, null, value)
-      else this.#report('a key of this Map is not a string or an integer')
+    const start = this.#length, depth = this.#path.push('')
+    for (let i = 0; i < keys.length; i++) {
+      const key = keys[i], member = hints.member(key)
+      this.#path[depth - 1] = key
+      if (member?.personal && depth < this.#personal) this.#personal = depth
+      const value = indexed ? values[i] : values[key], inner = member?.hints ?? null
+      if (value !== undefined || inner?.unit) {
+        this.#key(key, this.#length > start)
+        this.#value(inner, value)
+      }
+      if (this.#personal === depth) this.#personal = NOT_PERSONAL
     }
+    this.#path.pop()
     this.#byte(CLOSE_OBJECT)
   }
 
-  // Writes object[key], or `given` if `object` is null. `start` is the position after the brace.
-  #member(hints, start, key, object, given) {
-    const member = hints.member(key), depth = this.#path.push(key)
-    if (member?.personal && depth < this.#personal) this.#personal = depth
-    const value = object === null ? given : object[key], inner = member?.hints ?? null
-    if (value !== undefined || inner?.unit) {
-      if (this.#length > start) this.#byte(COMMA)
-      if (!this.#quoted(key)) throw new Abort('this key contains half of a surrogate pair')
-      this.#byte(COLON)
-      this.#value(inner, value)
-    }
-    if (this.#personal === depth) this.#personal = Infinity
-    this.#path.pop()
+  #key(key, needsComma) {
+    if (needsComma) this.#byte(COMMA)
+    if (!this.#quoted(key)) throw new Abort('this key contains half of a surrogate pair')
+    this.#byte(COLON)
   }
 }
-
-// Aborts writing. The message becomes an issue.
-class Abort extends Error {}
