@@ -1,6 +1,7 @@
 /* Runs statements and expressions, with one exhaustive switch for each. */
 #include "eval/interp.h"
 
+#include "hir/fields_read.h"
 #include "hir/walk.h"
 
 #include "hir/order.h"
@@ -101,11 +102,6 @@ const Word *ev_view(Eval *ev, Frame *fr, const HExpr *e)
 
 /* ---- calls ---- */
 
-static void find_personal(void *found, HExpr **e)
-{
-    *(bool *)found |= (*e)->type->has_personal;
-}
-
 const FuncInfo *ev_func(Eval *ev, HFunc *f)
 {
     FuncInfo *info = map_get(&ev->funcs, map_key(f));
@@ -122,7 +118,7 @@ const FuncInfo *ev_func(Eval *ev, HFunc *f)
         info->words += pointer ? 1 : ev_words(ev, l->type);
         info->has_ref |= i < f->nparams && l->kind == HL_REF;
     }
-    hir_block_exprs(&f->body, find_personal, &info->personal);
+    info->personal = hir_handles_personal(f);
     if (!ev->recursive && !ev->options.body)
         ev->recursive = hir_recursive(ev->program, ev->tables);
     info->counted = !ev->recursive || ev->recursive[f->id];

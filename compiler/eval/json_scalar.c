@@ -40,8 +40,8 @@ static int64_t exponent_of(const char *s)
     return negative ? -value : value;
 }
 
-/* Reads any number whose value is an integer, such as 7.0, 1e2 or -0. It works on the digits, because
-   a double would round 9007199254740993.0 and 1.0000000000000000001. */
+/* Reads any number whose value is an integer, such as 7.0, 1e2 or -0. It works on the digits,
+   because a double would round 9007199254740993.0 and 1.0000000000000000001. */
 static void integral_number(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
     enum { MAX_DIGITS = 20 };
@@ -128,7 +128,8 @@ static void character(JsonReader *r, const JsonValue *j, Word *v)
     if (j->kind != JSON_STRING)
         ev_json_expected(r, j, "a string of one character");
     else if (j->len == 0 || utf8_decode(j->text, j->len, &cp) != j->len)
-        ev_json_error(r, EVAL_JSON_TYPE, j, "expected one character, found \"%s\"", ev_json_shown(r, j));
+        ev_json_error(r, EVAL_JSON_TYPE, j, "expected one character, found \"%s\"",
+                      ev_json_shown(r, j));
     *v = cp;
 }
 
@@ -157,22 +158,6 @@ void ev_json_scalar(JsonReader *r, const HType *t, const JsonValue *j, bool is_k
     }
 }
 
-/* Whether `j` would be a valid time if its fraction ended after three digits. */
-static bool has_long_fraction(const JsonValue *j)
-{
-    enum { SECONDS = sizeof "2026-01-31T12:00:00" - 1, KEPT = SECONDS + 4, ZONE = 6 };
-    char text[KEPT + ZONE];
-    uint64_t ms;
-    if (j->len <= KEPT || j->text[SECONDS] != '.')
-        return false;
-    size_t end = SECONDS + 1 + strspn(j->text + SECONDS + 1, "0123456789");
-    if (end <= KEPT || j->len - end > ZONE)
-        return false;
-    memcpy(text, j->text, KEPT);
-    memcpy(text + KEPT, j->text + end, j->len - end);
-    return dol_read_point(text, KEPT + j->len - end, &ms);
-}
-
 void ev_json_time(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
     bool is_point = strcmp(t->name, "prelude.Timestamp") == 0;
@@ -180,7 +165,7 @@ void ev_json_time(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
         return;
     const char *problem =
         !is_point ? "is no duration like \"30s\", \"250ms\", \"1h30m\""
-        : has_long_fraction(j)
+        : dol_has_long_fraction(j->text, j->len)
             ? "has a fraction of a millisecond, which a Timestamp cannot hold; formats.DateTime can"
             : "is no time from 1970 on like \"2026-01-31T12:00:00Z\"";
     ev_json_error(r, EVAL_JSON_TYPE, j, "'%s' %s", ev_json_shown(r, j), problem);

@@ -59,3 +59,15 @@ bool hir_reads_personal(HFunc *f)
     hir_block_exprs(&f->body, find_personal, &found);
     return found;
 }
+
+static void find_personal_type(void *found, HExpr **e)
+{
+    *(bool *)found |= (*e)->type->has_personal;
+}
+
+bool hir_handles_personal(HFunc *f)
+{
+    bool found = false;
+    hir_block_exprs(&f->body, find_personal_type, &found);
+    return found;
+}

@@ -16,5 +16,7 @@ static inline uint64_t hir_field_bit(uint32_t field)
 uint64_t hir_fields_read(const HConstraint *k);
 /* Whether the operand that `f` computes comes from a `@personal` field, or contains one. */
 bool hir_reads_personal(HFunc *f);
+/* Whether the body of `f` handles a value that contains a `@personal` field. */
+bool hir_handles_personal(HFunc *f);
 
 #endif

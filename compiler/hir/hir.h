@@ -173,6 +173,7 @@ typedef enum HPrim {
 typedef enum HFlag {
     HFLAG_GUARD,      /* reports overflow across a call of a function value (see pass_guard.c) */
     HFLAG_CONSTRAINT, /* set while a non-reentrant constraint is running (see lower_reentry.c) */
+    HFLAG_PERSONAL,   /* set once the call has handled personal data (see emit/personal.h) */
     HFLAG_COUNT
 } HFlag;
 typedef struct HPrimInfo {
@@ -524,8 +525,9 @@ struct HProgram {
     HType *violation;
     /* whether the pass `sequence` has run; if so, hir_verify checks that pass's invariant too */
     bool sequenced;
-    Map type_index;   /* private to hir/types.c */
-    HFunc *func_room; /* private to hir/build.c: preallocated block for new functions */
+    bool has_personal; /* whether any type has a `@personal` field */
+    Map type_index;    /* private to hir/types.c */
+    HFunc *func_room;  /* private to hir/build.c: preallocated block for new functions */
     uint32_t func_left;
 };
 

@@ -115,6 +115,8 @@ void hir_finish_new_types(HProgram *p, uint32_t first)
         for (uint32_t i = first; i < p->types.len; i++)
             changed |= gather(p->types.data[i]);
     }
+    for (uint32_t i = first; i < p->types.len; i++)
+        p->has_personal |= p->types.data[i]->has_personal;
 }
 
 void hir_finish_types(HProgram *p)

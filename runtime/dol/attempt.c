@@ -38,7 +38,7 @@ typedef struct Saved {
     uint64_t floor, undo_floor;
     size_t log, last_change, last_edit, max_growth;
     uint32_t depth;
-    uint8_t flags[2];
+    uint8_t flags[3];
     bool logging, in_laws, no_caching;
 } Saved;
 
@@ -57,7 +57,7 @@ static Saved save(const dol_Context *ctx)
                    .last_edit = inner->last_edit,
                    .max_growth = ctx->max_growth,
                    .depth = ctx->depth,
-                   .flags = {inner->flags[0], inner->flags[1]},
+                   .flags = {inner->flags[0], inner->flags[1], inner->flags[2]},
                    .logging = ctx->logging,
                    .in_laws = inner->in_laws,
                    .no_caching = inner->no_caching};

@@ -42,6 +42,7 @@ static bool are_valid(dol_Context *ctx, const dol_Field *f, uint32_t count, cons
 
 bool dol_valid(dol_Context *ctx, const dol_Type *type, const void *value)
 {
+    dol_note_personal(ctx, type);
     return !(type->flags & DOL_VALIDATED) || is_valid(ctx, type, value);
 }
 
@@ -195,12 +196,19 @@ static void find_all(Walk *w, const dol_Type *t, const void *value)
         check_constraint(w, t, i, value);
 }
 
-dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const void *value)
+dol_List_Violation dol_find_violations(dol_Context *ctx, const dol_Type *type, const void *value,
+                                       bool personal)
 {
     dol_List_Violation found = {NULL, 0, 0};
-    Walk w = {ctx, &found, {ctx, NULL, 0, 0}, false};
+    Walk w = {ctx, &found, {ctx, NULL, 0, 0}, personal};
+    dol_note_personal(ctx, type);
     find_all(&w, type, value);
     return found;
+}
+
+dol_List_Violation dol_violations(dol_Context *ctx, const dol_Type *type, const void *value)
+{
+    return dol_find_violations(ctx, type, value, false);
 }
 
 /* ---- checking only some parts ---------------------------------------------------------------- */
@@ -303,6 +311,7 @@ void dol_check_parts(dol_Context *ctx, const dol_Type *type, const void *value, 
         return;
     dol_List_Violation found = {NULL, 0, 0};
     w.found = &found;
+    w.personal = ctx->inner->flags[DOL_FLAG_PERSONAL];
     check_rows(&w, type, value, all);
     dol_trap_violations(ctx, DOL_TRAP_VIOLATION, at, &found);
 }

@@ -221,10 +221,10 @@ typedef enum dol_TrapKind {
 
 typedef struct dol_Error {
     dol_TrapKind kind;
-    const char *name;              /* "overflow" */
-    const char *at;                /* "core.dol:12:5", or "" */
-    dol_String message;            /* the message supplied by the program, or empty */
-    dol_List_String values;        /* the operands as JSON */
+    const char *name;       /* "overflow" */
+    const char *at;         /* "core.dol:12:5", or "" */
+    dol_String message;     /* the message supplied by the program, or empty */
+    dol_List_String values; /* the operands as JSON; none if the call has handled personal data */
     dol_List_Violation violations; /* only for the kind DOL_TRAP_VIOLATION */
 } dol_Error;
 
@@ -427,6 +427,9 @@ struct dol_Context {
 DOL_NORETURN DOL_API DOL_COLD void dol_trap(dol_Context *ctx, dol_TrapKind kind, const char *at);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_text(dol_Context *ctx, dol_TrapKind kind,
                                                  const char *at, dol_String message);
+/* Like dol_trap_text, but leaves the message out if the call has handled personal data. */
+DOL_NORETURN DOL_API DOL_COLD void dol_trap_computed(dol_Context *ctx, dol_TrapKind kind,
+                                                     const char *at, dol_String message);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_int(dol_Context *ctx, dol_TrapKind kind, const char *at,
                                                 int64_t a, int64_t b);
 DOL_NORETURN DOL_API DOL_COLD void dol_trap_uint(dol_Context *ctx, dol_TrapKind kind,
@@ -522,9 +525,8 @@ DOL_API dol_Mark dol_mark(dol_Context *ctx);
 DOL_API void dol_keep(dol_Context *ctx, dol_Mark mark);     /* the function returned Ok */
 DOL_API void dol_rollback(dol_Context *ctx, dol_Mark mark); /* it returned Err */
 
-/* Sets a context flag to `value` and returns the flag's previous value. There are two flags,
-   numbered 0 and 1, which generated constraint functions use (see HFlag in compiler/hir/hir.h).
-   Both are cleared when a call begins. */
+/* Sets a context flag to `value` and returns the flag's previous value. The flags are numbered
+   from 0 to 2 (see HFlag in compiler/hir/hir.h), and cleared when a call begins. */
 DOL_API uint8_t dol_swap_flag(dol_Context *ctx, uint8_t flag, uint8_t value);
 
 /* A law of a system. `holds` evaluates the law. Its `args` array has pointers to, in this order:

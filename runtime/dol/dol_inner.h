@@ -314,7 +314,7 @@ typedef struct dol_Inner {
     dol_System *system;       /* the system being called or created, or NULL */
     dol_LawFrame *law_frames; /* systems whose methods are running, the latest first */
     dol_Region law_memory;    /* the current region while laws are checked */
-    uint8_t flags[2];         /* see dol_swap_flag */
+    uint8_t flags[3];         /* see dol_swap_flag */
     /* `no_laws` is set if law checks are disabled. `in_laws` is set while a law check runs. */
     bool no_laws, in_laws;
     /* Law results can be cached only in blocks whose serial is below this value (see
@@ -417,6 +417,15 @@ struct dol_System {
 static inline dol_System *dol_running(const dol_Context *ctx)
 {
     return ctx->inner->system;
+}
+
+/* The flag that is set once the call has handled a value with a `@personal` field. Any value may be
+   derived from that field, so a trap then shows none. */
+enum { DOL_FLAG_PERSONAL = 2 };
+static inline void dol_note_personal(const dol_Context *ctx, const dol_Type *type)
+{
+    if (type->flags & DOL_HAS_PERSONAL)
+        ctx->inner->flags[DOL_FLAG_PERSONAL] = 1;
 }
 
 /* ---- changes in place (edit.c); dol_tree.h has the rest ---- */
@@ -558,6 +567,9 @@ void dol_check_input(dol_Context *ctx, const dol_Type *type, const void *value);
 void dol_check_args(dol_Context *ctx, const dol_Function *f, void *const *args);
 DOL_NORETURN void dol_trap_violations(dol_Context *ctx, dol_TrapKind kind, const char *at,
                                       const dol_List_Violation *found);
+/* Like dol_violations, but lists no values or map keys if `personal` is set. */
+dol_List_Violation dol_find_violations(dol_Context *ctx, const dol_Type *type, const void *value,
+                                       bool personal);
 /* Traps because an argument from outside violates its constraints. */
 DOL_NORETURN void dol_trap_input(dol_Context *ctx, const dol_Type *type, const void *value);
 /* A program whose functions are called by name. A function that returns the state of a system

@@ -285,12 +285,13 @@ static DOL_APART bool read_time(Reader *r, const dol_Type *type, char *out)
     if (!dol_scan_string(r, &s))
         return false;
     uint64_t *ms = (uint64_t *)(void *)(out + type->fields->offset);
-    if (point)
-        return dol_read_point(s.data, s.len, ms) ||
-               dol_fail(r, DOL_ISSUE_TYPE, at, "no time from 1970 on like \"2026-01-31T12:00:00Z\"",
-                        "");
-    return dol_read_span(s.data, s.len, ms) ||
-           dol_fail(r, DOL_ISSUE_TYPE, at, "no duration like \"30s\", \"250ms\", \"1h30m\"", "");
+    if (point ? dol_read_point(s.data, s.len, ms) : dol_read_span(s.data, s.len, ms))
+        return true;
+    const char *problem = !point ? "no duration like \"30s\", \"250ms\", \"1h30m\""
+                          : dol_has_long_fraction(s.data, s.len)
+                              ? "a Timestamp cannot hold a fraction of a millisecond"
+                              : "no time from 1970 on like \"2026-01-31T12:00:00Z\"";
+    return dol_fail(r, DOL_ISSUE_TYPE, at, problem, "");
 }
 
 /* ---- arrays ---- */

@@ -48,17 +48,39 @@ bool dol_fail(Reader *r, dol_IssueCode code, const char *at, const char *text, c
     return add_reader_issue(r, code, at, &t);
 }
 
+static const char *const json_type_names[] = {"null",     "a boolean", "a number",
+                                              "a string", "an array",  "an object"};
+
+static bool add_mismatch(Reader *r, const char *at, Text *expected)
+{
+    dol_text_str(expected, ", found ");
+    dol_text_str(expected, json_type_names[dol_lowest_bit(dol_json_type_at(r, at))]);
+    return add_reader_issue(r, DOL_ISSUE_TYPE, at, expected);
+}
+
 bool dol_fail_type(Reader *r, const char *at, const char *text, const char *name,
                    const char *wanted)
 {
-    static const char *const types[] = {"null",     "a boolean", "a number",
-                                        "a string", "an array",  "an object"};
     if (!r->report)
         return dol_fail(r, DOL_ISSUE_TYPE, at, text, name);
     Text t = message_of(r, "expected ", wanted);
-    dol_text_str(&t, ", found ");
-    dol_text_str(&t, types[dol_lowest_bit(dol_json_type_at(r, at))]);
-    return add_reader_issue(r, DOL_ISSUE_TYPE, at, &t);
+    return add_mismatch(r, at, &t);
+}
+
+bool dol_fail_no_candidate(Reader *r, const dol_Type *type)
+{
+    unsigned types = 0;
+    for (uint32_t i = 0; i < type->count; i++)
+        types |= type->cases[i].json_types;
+    if (!r->report || !types)
+        return dol_fail_case(r, r->p, type);
+    Text t = message_of(r, "expected ", "");
+    while (types) {
+        dol_text_str(&t, json_type_names[dol_lowest_bit(types)]);
+        types &= types - 1;
+        dol_text_str(&t, !types ? "" : types & (types - 1) ? ", " : " or ");
+    }
+    return add_mismatch(r, r->p, &t);
 }
 
 bool dol_fail_range(Reader *r, const char *at, const dol_Type *type)

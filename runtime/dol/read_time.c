@@ -47,17 +47,16 @@ static bool take_clock(const char **s, const char *end, int64_t *minutes)
     return hour < 24 && minute < 60;
 }
 
-/* Reads the fractional digits of a second and converts them to milliseconds. Returns false if there
-   are no digits or if a digit after the third is not 0. */
-static bool take_fraction(const char **s, const char *end, int64_t *ms)
+/* Reads the fractional digits of a second and converts them to milliseconds. Clears *exact if a
+   digit after the third is not 0. Returns false if there are no digits. */
+static bool take_fraction(const char **s, const char *end, int64_t *ms, bool *exact)
 {
     int64_t unit = 100, digit;
     const char *from = *s;
     for (*ms = 0; *s < end && **s >= '0' && **s <= '9'; unit /= 10) {
         take_number(s, end, 1, &digit);
         *ms += digit * unit;
-        if (unit == 0 && digit != 0)
-            return false;
+        *exact &= unit != 0 || digit == 0;
     }
     return *s > from;
 }
@@ -74,18 +73,31 @@ static bool take_offset(const char **s, const char *end, int64_t *minutes)
     return true;
 }
 
-bool dol_read_point(const char *s, size_t n, uint64_t *ms)
+static bool take_point(const char *s, size_t n, uint64_t *ms, bool *exact)
 {
     const char *end = s + n;
     int64_t days, minutes, seconds, fraction = 0, offset;
     if (!take_date(&s, end, &days) || !is_next(&s, end, 'T') || !take_clock(&s, end, &minutes) ||
         !is_next(&s, end, ':') || !take_number(&s, end, 2, &seconds) || seconds > 59 ||
-        (is_next(&s, end, '.') && !take_fraction(&s, end, &fraction)) ||
+        (is_next(&s, end, '.') && !take_fraction(&s, end, &fraction, exact)) ||
         !take_offset(&s, end, &offset) || s != end)
         return false;
     int64_t since = ((days * 1440 + minutes - offset) * 60 + seconds) * 1000 + fraction;
     *ms = (uint64_t)since;
     return since >= 0;
+}
+
+bool dol_read_point(const char *s, size_t n, uint64_t *ms)
+{
+    bool exact = true;
+    return take_point(s, n, ms, &exact) && exact;
+}
+
+bool dol_has_long_fraction(const char *s, size_t n)
+{
+    uint64_t ms;
+    bool exact = true;
+    return take_point(s, n, &ms, &exact) && !exact;
 }
 
 static uint64_t take_unit(const char **s, const char *end)

@@ -11,6 +11,8 @@
    into milliseconds since 1970-01-01T00:00:00Z. Returns false for other formats, invalid dates,
    times before 1970, and fractions of a millisecond. */
 bool dol_read_point(const char *s, size_t n, uint64_t *ms);
+/* Whether dol_read_point refuses the text only because of a fraction of a millisecond. */
+bool dol_has_long_fraction(const char *s, size_t n);
 /* Reads a duration like "30s", "250ms" or "1h30m"; the units are ms, s, m, h, d. Returns false if
    the text has another form or the duration is too long. */
 bool dol_read_span(const char *s, size_t n, uint64_t *ms);

@@ -136,6 +136,8 @@ static bool read_untagged(Reader *r, const dol_Type *type, char *out)
             last = i;
         }
     }
+    if (candidates == 0)
+        return dol_fail_no_candidate(r, type);
     if (candidates == 1)
         return read_bare(r, type, last, out);
     for (uint32_t i = 0; i < type->count; i++)

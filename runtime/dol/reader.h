@@ -68,6 +68,8 @@ DOL_COLD bool dol_fail_type(Reader *r, const char *at, const char *text, const c
                             const char *wanted);
 DOL_COLD bool dol_fail_range(Reader *r, const char *at, const dol_Type *type);
 DOL_COLD bool dol_fail_case(Reader *r, const char *at, const dol_Type *type);
+/* For the current value, whose JSON type fits no case of the untagged enumeration `type`. */
+DOL_COLD bool dol_fail_no_candidate(Reader *r, const dol_Type *type);
 DOL_COLD bool dol_fail_expected(Reader *r, char c);
 /* Sets the positions of the issues from number `first` on. They concern the value at `at`, whose
    path is r->path, or parts of it. */

@@ -41,7 +41,7 @@ static void begin(dol_Context *ctx, dol_TrapKind kind, const char *at)
 static DOL_OPTIONAL void record_operand(dol_Context *ctx, const dol_Type *type, const void *value)
 {
     dol_List_String *values = &ctx->inner->error.values;
-    if (type->flags & DOL_HAS_PERSONAL)
+    if (type->flags & DOL_HAS_PERSONAL || ctx->inner->flags[DOL_FLAG_PERSONAL])
         return;
     dol_String text = dol_json_write(ctx, type, value);
     *(dol_String *)dol_list_add(ctx, values, sizeof text) = text;
@@ -61,6 +61,11 @@ void dol_trap_text(dol_Context *ctx, dol_TrapKind kind, const char *at, dol_Stri
         message.len ? memcpy(dol_alloc(ctx, message.len), message.data, message.len) : "";
     ctx->inner->error.message = (dol_String){copy, message.len};
     dol_unwind(ctx);
+}
+
+void dol_trap_computed(dol_Context *ctx, dol_TrapKind kind, const char *at, dol_String message)
+{
+    dol_trap_text(ctx, kind, at, ctx->inner->flags[DOL_FLAG_PERSONAL] ? dol_str("") : message);
 }
 
 void dol_trap_value(dol_Context *ctx, dol_TrapKind kind, const char *at, const dol_Type *type,
@@ -130,7 +135,8 @@ void dol_trap_violations(dol_Context *ctx, dol_TrapKind kind, const char *at,
 static DOL_NORETURN void fail_invalid(dol_Context *ctx, dol_TrapKind kind, const char *at,
                                       const dol_Type *type, const void *value)
 {
-    dol_List_Violation found = dol_violations(ctx, type, value);
+    bool personal = kind != DOL_TRAP_INPUT && ctx->inner->flags[DOL_FLAG_PERSONAL];
+    dol_List_Violation found = dol_find_violations(ctx, type, value, personal);
     dol_trap_violations(ctx, kind, at, &found);
 }
 

@@ -27,7 +27,7 @@ for folder in solver regex source syntax sema hir fmt doc eval breaking explore 
     esac
     pattern=$(printf '%s' "$may" | tr ' ' '|')
     if find "$folder" -name '*.[chy]' -o -name '*.re' -o -name '*.def' | xargs grep -nE '#include "[a-z_/]+/' |
-        grep -vE "#include \"(($pattern)/|(emit/(calls|layout|targets)|dol/match|dol/read_time)\.h)"; then
+        grep -vE "#include \"(($pattern)/|(emit/(calls|layout|personal|targets)|dol/match|dol/read_time)\.h)"; then
         echo "not ok layering of $folder (it may include: $may)"
     else
         echo "ok layering of $folder"

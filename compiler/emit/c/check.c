@@ -101,6 +101,8 @@ void c_emit_checkers(Cg *g, CUnit *u, CText *o)
         const char *name = c_info(g, t)->name;
         c_code(o, t->kind == HT_RECORD ? "\nDOL_INLINE bool " : "\nbool ");
         prototype(g, o, name, "valid", "\n{\n");
+        if (t->has_personal) /* the constraints of a personal field's type may trap */
+            c_printf(o, "    dol_swap_flag(ctx, %d, 1);\n", HFLAG_PERSONAL);
         if (t->kind == HT_RECORD)
             valid_record(g, u, o, t);
         else if (!t->constraints.len)
@@ -273,8 +275,7 @@ void c_emit_constraint_tables(Cg *g, CUnit *u, CText *o, HType *t)
         c_code(o, ", ");
         c_string_or_null(o, c->doc);
         c_code(o, ", ");
-        c_code(o, arena_printf(g->arena, "0x%llXu},\n",
-                               (unsigned long long)hir_fields_read(c)));
+        c_code(o, arena_printf(g->arena, "0x%llXu},\n", (unsigned long long)hir_fields_read(c)));
         first += c->conjuncts.len;
     }
     c_code(o, "};\n");

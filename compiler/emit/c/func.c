@@ -1,5 +1,6 @@
 /* Emits a function: its signature, parameters, prologue and epilogue. */
 #include "emit/c/c.h"
+#include "emit/personal.h"
 
 #include "hir/order.h"
 #include "hir/walk.h"
@@ -263,7 +264,9 @@ void c_emit_function(Cg *g, CUnit *u, CText *o, HFunc *f)
         open_closure(&fn);
     if (!c->untyped)
         note_unused(&fn);
-    c_block(&fn, &f->body);
+    /* A condition with a contract promises to change nothing. It cannot trap either. */
+    bool pure = g->options->acsl && f->kind == HF_CONSTRAINT && !(f->effects & HEFF_TRAPS);
+    c_block(&fn, pure ? &f->body : emit_body(g->hp, f));
     if (f->result->kind == HT_UNIT)
         drop_last_return(&body);
     else if (!c_leaves(&f->body))

@@ -10,4 +10,5 @@ libdolc_sources += \
     compiler/emit/c/text.c compiler/emit/c/traits.c compiler/emit/c/types.c \
     compiler/emit/c/walk.c \
     compiler/emit/calls.c compiler/emit/calls.h \
-    compiler/emit/layout.c compiler/emit/layout.h compiler/emit/targets.c compiler/emit/targets.h
+    compiler/emit/layout.c compiler/emit/layout.h \
+    compiler/emit/personal.c compiler/emit/personal.h compiler/emit/targets.c compiler/emit/targets.h

@@ -1,5 +1,6 @@
 /* Statements. */
 #include "emit/c/c.h"
+#include "emit/personal.h"
 
 #include <string.h>
 
@@ -591,7 +592,7 @@ static void trap(Fn *fn, const HStmt *s)
     line(fn);
     const char *kind = c_trap_name(s->trap.kind), *at = c_place(fn->g, s->span);
     if (s->trap.message) {
-        c_printf(fn->o, "dol_trap_text(ctx, DOL_TRAP_%s, %s, ", kind, at);
+        c_printf(fn->o, "%s(ctx, DOL_TRAP_%s, %s, ", emit_trap_function(s), kind, at);
         c_expr(fn, s->trap.message, P_SELECT);
         c_code(fn->o, ");\n");
     } else {

@@ -70,6 +70,12 @@ void ll_checker(LGen *g, HType *t)
         ll_close(&f);
         return;
     }
+    if (t->has_personal) { /* the constraints of a personal field's type may trap */
+        LCall c = ll_call(&f, hir_type(g->hp, HT_U8), NULL);
+        ll_arg_value(&c, hir_type(g->hp, HT_U8), arena_printf(g->arena, "%d", HFLAG_PERSONAL));
+        ll_arg_value(&c, hir_type(g->hp, HT_U8), "1");
+        ll_call_runtime(&c, "dol_swap_flag");
+    }
     for (uint32_t i = 0; i < t->fields.len; i++)
         if (t->fields.data[i].type->validated)
             require(&f, ll_valid(&f, t->fields.data[i].type,

@@ -1,5 +1,6 @@
 /* Functions: parameters, basic blocks, stack slots, prologue and epilogue. */
 #include "emit/llvm/llvm.h"
+#include "emit/personal.h"
 
 #include "hir/order.h"
 #include "hir/walk.h"
@@ -465,7 +466,7 @@ void ll_function(LGen *g, HFunc *fn)
         ll_variable(&f, fn->locals.data[i], i + 1);
     ll_count(&f, fn->span);
     emit_prologue(&f, &prologue);
-    ll_block(&f, &fn->body);
+    ll_block(&f, emit_body(g->hp, fn));
     if (!f.closed && fn->result->kind == HT_UNIT)
         f.end ? ll_jump(&f, f.end) : ll_return(&f, NULL);
     else if (!f.closed)

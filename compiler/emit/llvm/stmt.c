@@ -1,5 +1,6 @@
 /* Statements. The stack slots of a statement's temporaries are released when it ends. */
 #include "emit/llvm/llvm.h"
+#include "emit/personal.h"
 
 #include "hir/walk.h"
 
@@ -286,7 +287,7 @@ static void trap_stmt(LFunc *f, HStmt *s)
     ll_arg(&c, "i32", arena_printf(f->g->arena, "%d", (int)s->trap.kind));
     ll_arg(&c, "ptr", ll_location(f->g, s->span));
     ll_arg_value(&c, s->trap.message->type, text);
-    ll_call_trap(&c, "dol_trap_text");
+    ll_call_trap(&c, emit_trap_function(s));
 }
 
 static void check_stmt(LFunc *f, HStmt *s)

@@ -1,6 +1,7 @@
 /* Emits a function: its parameters, its frame on the shadow stack, its prologue and its
    epilogue. */
 #include "emit/wasm/wasm.h"
+#include "emit/personal.h"
 
 #include "hir/walk.h"
 
@@ -302,7 +303,7 @@ static void body(WFunc *f, WSeq *seq)
 {
     WGen *g = f->g;
     HFunc *fn = f->fn;
-    WExpr steps[2] = {wasm_block(f, NULL, &fn->body), NULL};
+    WExpr steps[2] = {wasm_block(f, NULL, emit_body(g->hp, fn)), NULL};
     bool ends = hir_block_ends(&fn->body) || fn->result->kind == HT_UNIT;
     WExpr end[] = {wasm_i32(g, HTRAP_UNREACHABLE), wasm_site(g, fn->span)};
     steps[1] = ends ? NULL : wasm_rt(g, "dol_trap", g->b->TypeNone(), end, 2);

@@ -1,6 +1,7 @@
 /* Statements. The frame space that a statement uses for temporaries is released at the end of the
    statement. */
 #include "emit/wasm/wasm.h"
+#include "emit/personal.h"
 
 #include "hir/walk.h"
 
@@ -417,7 +418,7 @@ static WExpr trap_stmt(WFunc *f, HStmt *s)
     WExpr steps[2] = {NULL, g->b->Unreachable(g->module)};
     if (s->trap.message) {
         WExpr text = wasm_address(f, s->trap.message, false);
-        steps[0] = RT(g, "dol_trap_text", g->b->TypeNone(), wasm_i32(g, s->trap.kind),
+        steps[0] = RT(g, emit_trap_function(s), g->b->TypeNone(), wasm_i32(g, s->trap.kind),
                       wasm_site(g, s->span), text);
     } else {
         steps[0] =
