@@ -1,7 +1,8 @@
 """readers.py FOLDER WORK [wasm]: tests that every reader of JSON gives the results in
 FOLDER/readers.tsv.
 
-The readers are `dolc run`, `dolc check --data` and the C program WORK/program. With `wasm`, also
+The readers are `dolc run`, `dolc check --data` and the C programs WORK/program and
+WORK/decoder (decode.c). With `wasm`, also
 the module WORK/readers.wasm (made with --with-main) and its loader in JavaScript.
 """
 import json
@@ -13,6 +14,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import decoders
 import spellings
 
 tests, work = (Path(p) for p in sys.argv[1:3])
@@ -74,6 +76,15 @@ def called(command):
     return [b"error" if refused(line) else line for line in out.split(b"\n")[:-1]]
 
 
+def type_of(name):
+    return "readers." + (name.title() if name in NOTHING else name.title().replace("_", "") + "Value")
+
+
+def decoded():
+    answers = decoders.decoded([work / "decoder"], [(type_of(name), text) for name, text, *_ in cases])
+    return [b"error" if decoders.issues_of(a) else a[len('{"value":'):-1] for a in answers]
+
+
 def checked(large=False):
     """Writes one file of JSON Lines for each type, and yields whether `dolc check` reports an error
     in each line. Large files begin with a megabyte of blanks: then `dolc check` makes machine code
@@ -83,9 +94,8 @@ def checked(large=False):
     for name, text, *_ in cases:
         lines.setdefault(name, []).append(text.replace(b"\n", b"\v"))
     for name, texts in lines.items():
-        kind = name.title() if name in NOTHING else name.title().replace("_", "") + "Value"
         (work / f"{name}.jsonl").write_bytes(b"\n".join(first + texts))
-        options += ["--data", f"{name}.jsonl", "--as", f"readers.{kind}"]
+        options += ["--data", f"{name}.jsonl", "--as", type_of(name)]
     run = subprocess.run(["dolc", "check", source, *options, "--max-errors", "10000"], cwd=work,
                          capture_output=True, check=False)
     told = set(re.findall(rb"^(\w+)\.jsonl:(\d+):\d+: error", run.stdout + run.stderr, re.MULTILINE))
@@ -160,6 +170,7 @@ with ThreadPoolExecutor(2) as pool:
     report("dolc run", list(pool.map(evaluated, cases)), wanted)
 report("dolc check --data", list(checked()), [w if w == b"error" else b"good" for w in wanted])
 report("large files", list(checked(True)), [w if w == b"error" else b"good" for w in wanted])
+report("dol_decode", decoded(), wanted)
 report("C", called([work / "program"]), wanted)
 if with_wasm:
     # Node accepts only arguments in UTF-8.

@@ -4,8 +4,8 @@
 # All readers of JSON must agree on the texts of readers.tsv: the evaluator, `dolc check --data`, C,
 # WebAssembly, and its loader in JavaScript.
 set -u
-. "$srcdir/tests/harness/wasm.sh"
-here=$srcdir/tests/compiler/data
+. "$srcdir/tests/compiler/data/decoders.inc"
+decoder=$(c_decoder readers) && mv "$decoder" "$scratch/decoder" || exit 1
 dolc compile "$here/readers.dol" --target c --with-main -o "$scratch/c" || exit 1
 # shellcheck disable=SC2046
 ${CC:-cc} -std=c11 -w -O0 -ffp-contract=off -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/program" \

@@ -1,5 +1,5 @@
 """Makes valid and invalid spellings of JSON numbers, and computes their value in each type. The
-rules are those of RFC 8259 and docs/dol/reference/language.md: an integer has no fraction or exponent, and a
+rules are those of RFC 8259 and docs/dol/reference/language.md: an integer must be exact, and a
 float is the nearest value of its type."""
 import random
 import re
@@ -63,5 +63,6 @@ def value(name, text):
         return None
     if name in INTEGERS:
         low, high = INTEGERS[name]
-        return int(text) if text.lstrip("-").isdigit() and low <= int(text) <= high else None
+        exact = Fraction(text)
+        return int(exact) if exact.denominator == 1 and low <= exact <= high else None
     return nearest(name, text)
