@@ -50,6 +50,7 @@ include runtime/dol/local.mk
 include runtime/wasm/local.mk
 include compiler/emit/package/local.mk
 include compiler/emit/python/local.mk
+include compiler/emit/rust/local.mk
 include runtime/enr/local.mk
 include docs/local.mk
 include editors/local.mk

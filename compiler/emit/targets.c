@@ -16,6 +16,7 @@ const EmitTarget emit_targets[] = {
 #endif
     {"json-schema", emit_json_schema},
     {"python", emit_python},
+    {"rust", emit_rust},
     {NULL, NULL},
 };
 

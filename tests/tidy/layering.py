@@ -14,6 +14,7 @@ C_LAYERS = {
     "dol": "",
     "wasm": "dol",
     "python": "dol",
+    "rust": "dol",
     "common": "util dol",
     "consensus": "",
     "crypto": "",
