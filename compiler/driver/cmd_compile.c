@@ -248,10 +248,11 @@ int cmd_COMPILE(Driver *d)
         .export_count = d->options.given[OPT_EXPORT].values.len,
     };
     if (!target)
-        return driver_error(d, "%s",
-                            name && emit_missing(name)
-                                ? emit_missing(name)
-                                : "compile needs --target c, wasm, native, json-schema or python");
+        return driver_error(
+            d, "%s",
+            name && emit_missing(name)
+                ? emit_missing(name)
+                : "compile needs --target c, wasm, native, json-schema, python or rust");
     if (!optimize_level(d, &options.optimize) || !beside(d, target, &options.beside))
         return EXIT_USAGE;
     if (!check_schema_options(d, target))
@@ -259,8 +260,8 @@ int cmd_COMPILE(Driver *d)
     bool native = strcmp(target->name, "native") == 0;
     if (options.triple && !native)
         return driver_error(d, "--triple is for --target native");
-    if (options.package && strcmp(target->name, "python") != 0)
-        return driver_error(d, "--package is for --target python");
+    if (options.package && strcmp(target->name, "python") != 0 && strcmp(target->name, "rust") != 0)
+        return driver_error(d, "--package is for --target python or rust");
     if (options.export_count && strcmp(target->name, "wasm") != 0)
         return driver_error(d, "--export is for --target wasm");
     const char *output = native                           ? split_native(d, &options)

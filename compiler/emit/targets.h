@@ -45,7 +45,7 @@ typedef struct EmitOptions {
     int optimize;
     unsigned beside;     /* BESIDE_* flags that select companion files to emit */
     const char *name;    /* the base name for single-file output, or NULL for the default */
-    const char *package; /* python: the name of the package, or NULL to derive it from `name` */
+    const char *package; /* python, rust: its name, or NULL to derive that from `name` */
     /* Native target: the output file name, whose suffix (.o, .s, .bc or .ll) selects the format. C
        target: the base name of the single .c and .h file, or NULL. */
     const char *file;
@@ -108,6 +108,8 @@ bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits the source tree of a Python package. options->name is the module that it is named after. */
 bool emit_python(HProgram *p, const EmitOptions *options, EmitFiles *files);
+/* Emits a Rust crate. options->name is the module that it is named after. */
+bool emit_rust(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits NAME.schema.json, which describes options->root, or else the public types of the requested
    modules. Warns about each rule that the schema does not check. */
 bool emit_json_schema(HProgram *p, const EmitOptions *options, EmitFiles *files);

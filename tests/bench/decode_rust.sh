@@ -4,6 +4,7 @@
 # usage: decode_rust.sh BUILDDIR SRCDIR
 set -eu
 build=$1 src=$2
+export DOLC_STDLIB=$src/stdlib
 if ! command -v cargo >/dev/null; then
     echo "decode_rust.sh: skipped, because cargo is missing"
     exit 0
@@ -13,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 
 cp -R "$src/tests/bench/decode_rust/." "$work"
 chmod -R u+w "$work"
-"$build/dolc" "$work/orders.dol" --target rust -o "$work/orders"
+"$build/dolc" "$src/docs/examples/orders/orders.dol" --target rust -o "$work/orders"
 cd "$work"
 export CARGO_RESOLVER_INCOMPATIBLE_RUST_VERSIONS=fallback
 if ! cargo fetch --quiet; then

@@ -5,7 +5,7 @@ import pathlib
 import re
 import sys
 
-ROWS = {"E": 48, "Q": 22, "X": 20, "A": 21, "R": 7}
+ROWS = {"E": 49, "Q": 22, "X": 20, "A": 21, "R": 7}
 ROW = re.compile(r"^\| ([A-Z]\d+) \|.*\|(.*)\|$", re.M)
 NAME = re.compile(r"`([^`]+)`")
 

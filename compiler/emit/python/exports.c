@@ -77,7 +77,7 @@ static void reach(Py *py, bool *seen, HType *t)
 
 static void omit(Py *py, const char *name, Span at)
 {
-    diag_add(py->hp->session->diags, DIAG_PYTHON_OMITTED, at, name);
+    diag_add(py->hp->session->diags, DIAG_PACKAGE_OMITS, at, "Python package", name);
 }
 
 static void select_types(Py *py, bool *seen)

@@ -74,12 +74,9 @@ static void use_parts(Rust *r, const HType *t)
             use_type(r, t->cases.data[i].fields.data[j].type);
 }
 
-static void leave_out(Rust *r, const char *name, Span at)
+static void omit(Rust *r, const char *name, Span at)
 {
-    DiagBag *b = r->hp->session->diags;
-    Diag *d = diag_add(b, DIAG_RUST_LEFT_OUT, at, name);
-    diag_note(b, d, "function values cannot pass between DOL and Rust; make this declaration "
-                    "private, or use an enumeration in place of the function");
+    diag_add(r->hp->session->diags, DIAG_PACKAGE_OMITS, at, "Rust crate", name);
 }
 
 static void select_types(Rust *r)
@@ -89,7 +86,7 @@ static void select_types(Rust *r)
         bool own = t->is_pub && t->module[0] && hir_is_requested(r->hp, t->module) &&
                    !strchr(t->name, '<');
         if (own && t->has_fun)
-            leave_out(r, t->name, t->span);
+            omit(r, t->name, t->span);
         else if (own || t->kind <= HT_STRING)
             use_type(r, t);
     }
@@ -106,7 +103,7 @@ static bool passes_functions(const HFunc *f)
 static void select_function(Rust *r, const HFunc *f, uint32_t row)
 {
     if (passes_functions(f)) {
-        leave_out(r, f->name, f->span);
+        omit(r, f->name, f->span);
         return;
     }
     vec_push(r->arena, &r->functions, ((RustFunction){.hir = f, .row = row}));
@@ -135,7 +132,7 @@ static void select_constants(Rust *r)
         if (!c->is_pub || c->owner || !c->value || !hir_is_requested(r->hp, c->module))
             continue;
         if (c->type->has_fun) {
-            leave_out(r, c->name, c->span);
+            omit(r, c->name, c->span);
             continue;
         }
         use_type(r, c->type);
@@ -156,7 +153,7 @@ static void select_hosts(Rust *r)
     for (uint32_t i = 0; i < r->hp->hosts.len; i++) {
         const HHost *h = r->hp->hosts.data[i];
         if (!rust_offers_host(h)) {
-            leave_out(r, h->name, h->span);
+            omit(r, h->name, h->span);
             continue;
         }
         use_type(r, h->result);
@@ -267,10 +264,10 @@ static void name_function(Rust *r, RustFunction *f)
     f->name = rust_claim(r, &f->module->items, within(f->hir->module, f->hir->name), RUST_SNAKE);
 }
 
-void rust_plan(Rust *r, const char *first_module)
+void rust_plan(Rust *r, const char *first_module, const char *package)
 {
     const char *root = arena_strndup(r->arena, first_module, strcspn(first_module, "."));
-    r->crate = rust_crate_name(r, root);
+    r->crate = package ? package : rust_crate_name(r, root);
     r->types = ARENA_ARRAY(r->arena, RustType, r->hp->types.len + 1);
     add_module(r, NULL, root, root);
     select_types(r);

@@ -123,9 +123,16 @@ bool emit_rust(HProgram *p, const EmitOptions *options, EmitFiles *files)
 {
     const char *first_module = emit_name(options, "program");
     Rust r = {.hp = p, .arena = p->arena, .out = {.arena = p->arena}};
+    if (options->package && !rust_is_crate_name(&r, options->package)) {
+        DiagBag *b = p->session->diags;
+        Diag *d = diag_add(b, DIAG_RUST_CRATE_NAME, ((Span){0, 0}), options->package);
+        diag_note(b, d,
+                  "use lower-case letters, digits, '_' and '-', and no name that Rust reserves");
+        return false;
+    }
     if (!package_open(&r.c, p, options))
         return false;
-    rust_plan(&r, first_module);
+    rust_plan(&r, first_module, options->package);
     manifest(&r, first_module, files);
     package_add_embedded(r.arena, rust_top_files, "", files);
     c_files(&r, files);

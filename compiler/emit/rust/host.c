@@ -69,7 +69,8 @@ void rust_host_file(Rust *r, EmitFiles *files)
     for (uint32_t i = 0; i < count; i++)
         if (names[i])
             arm(r, r->hp->hosts.data[i], names[i]);
-    rust_put(r, "        _ => return Err(\"a function value cannot pass to or from Rust\".into()),\n"
-                "    }\n    Ok(())\n}\n");
+    rust_put(r,
+             "        _ => return Err(\"a function value cannot pass to or from Rust\".into()),\n"
+             "    }\n    Ok(())\n}\n");
     rust_end_file(r, "src/dol/host.rs", files);
 }

@@ -1,6 +1,6 @@
 /* Writes src/dol/program.rs, which converts the values of each declared type to and from a mirror
-   of its C type. A `#[repr(C)]` enum with fields has the layout of a C struct with a tag and a union
-   (The Rust Reference, "Type layout"). */
+   of its C type. A `#[repr(C)]` enum with fields has the layout of a C struct with a tag and a
+   union (The Rust Reference, "Type layout"). */
 #include "emit/rust/rust.h"
 
 typedef struct Mirror {

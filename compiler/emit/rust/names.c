@@ -6,18 +6,19 @@
 
 /* The strict and reserved keywords of all editions up to 2024 (The Rust Reference, "Keywords"). */
 static const char *const keywords[] = {
-    "abstract", "as",      "async",  "await",  "become", "box",     "break", "const",   "continue",
-    "do",       "dyn",     "else",   "enum",   "extern", "false",   "final", "fn",      "for",
-    "gen",      "if",      "impl",   "in",     "let",    "loop",    "macro", "match",   "mod",
-    "move",     "mut",     "override", "priv", "pub",    "ref",     "return", "static", "struct",
-    "trait",    "true",    "try",    "type",   "typeof", "unsafe",  "unsized", "use",   "virtual",
-    "where",    "while",   "yield",  NULL};
+    "abstract", "as",    "async",    "await", "become", "box",    "break",   "const",  "continue",
+    "do",       "dyn",   "else",     "enum",  "extern", "false",  "final",   "fn",     "for",
+    "gen",      "if",    "impl",     "in",    "let",    "loop",   "macro",   "match",  "mod",
+    "move",     "mut",   "override", "priv",  "pub",    "ref",    "return",  "static", "struct",
+    "trait",    "true",  "try",      "type",  "typeof", "unsafe", "unsized", "use",    "virtual",
+    "where",    "while", "yield",    NULL};
 /* The keywords that cannot be raw identifiers. */
 static const char *const path_keywords[] = {"crate", "self", "Self", "super", NULL};
 /* Crates of the toolchain, the dependencies of a generated crate, and cargo's own directories. */
 static const char *const taken_crates[] = {
-    "alloc", "core",  "proc_macro", "std",  "test",     "cc",          "serde",
-    "shlex", "build", "deps",       "examples", "incremental", "serde_core", NULL};
+    "alloc", "core",  "proc_macro", "std",      "test",        "cc",         "serde",
+    "shlex", "build", "deps",       "examples", "incremental", "serde_core", "find_msvc_tools",
+    NULL};
 
 static bool is_among(const char *const *list, const char *name)
 {
@@ -110,12 +111,19 @@ const char *rust_bare(const char *identifier)
     return strncmp(identifier, "r#", 2) == 0 ? identifier + 2 : identifier;
 }
 
+bool rust_is_crate_name(Rust *r, const char *name)
+{
+    if (!is_lower(*name) || name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_-")])
+        return false;
+    const char *path = rust_words(r, name, RUST_SNAKE);
+    return !is_among(keywords, path) && !is_among(path_keywords, path) &&
+           !is_among(taken_crates, path);
+}
+
 const char *rust_crate_name(Rust *r, const char *module)
 {
     const char *name = rust_words(r, module, RUST_SNAKE);
-    bool taken =
-        is_among(keywords, name) || is_among(path_keywords, name) || is_among(taken_crates, name);
-    return taken ? arena_printf(r->arena, "%s_dol", name) : name;
+    return rust_is_crate_name(r, name) ? name : arena_printf(r->arena, "%s_dol", name);
 }
 
 static void name_fields(Rust *r, RustShape *s)

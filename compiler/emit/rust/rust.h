@@ -77,6 +77,7 @@ const char *rust_words(Rust *r, const char *name, RustCase style);
 const char *rust_claim(Rust *r, RustScope *scope, const char *name, RustCase style);
 void rust_reserve(Rust *r, RustScope *scope, const char *identifier);
 const char *rust_bare(const char *identifier); /* without "r#" */
+bool rust_is_crate_name(Rust *r, const char *name);
 const char *rust_crate_name(Rust *r, const char *module);
 
 /* The fields of a record, or of one case of an enumeration. */
@@ -93,8 +94,8 @@ RustShape *rust_shapes(Rust *r, const HType *t, uint32_t *count);
 
 /* ---- api.c ---- */
 /* Selects and names the modules, types, constants and functions of the crate. Warns about each
-   public declaration that it leaves out. */
-void rust_plan(Rust *r, const char *first_module);
+   public declaration that it omits. `package` is the crate's name, or NULL to derive it. */
+void rust_plan(Rust *r, const char *first_module, const char *package);
 bool rust_offers_host(const HHost *h); /* false if a function value is in its signature */
 
 /* ---- text.c ---- */
@@ -117,8 +118,8 @@ void rust_pattern(Rust *r, const char *owner, const RustShape *s, bool skip_pers
 void rust_declare_type(Rust *r, const HType *t);
 
 /* ---- functions.c ---- */
-void rust_declare_constants(Rust *r);              /* those of r->here */
-void rust_declare_functions(Rust *r);              /* the free functions of r->here */
+void rust_declare_constants(Rust *r); /* those of r->here */
+void rust_declare_functions(Rust *r); /* the free functions of r->here */
 void rust_declare_methods(Rust *r, const HType *t);
 
 /* ---- host.c, marshal.c, exports.c, symbols.c: each writes one file ---- */

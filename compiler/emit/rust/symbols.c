@@ -58,7 +58,7 @@ static const char *prefix_of(Rust *r, const EmitFiles *sources)
         sha256_add(&hash, r->runtime_prefix, strlen(r->runtime_prefix));
     Digest digest = sha256_finish(&hash);
     Out o = {.arena = r->arena};
-    out_printf(&o, "%s_", r->crate);
+    out_printf(&o, "%s_", rust_words(r, r->crate, RUST_SNAKE));
     for (int i = 0; i < HASH_BYTES; i++)
         out_printf(&o, "%02x", digest.bytes[i]);
     out_char(&o, '_');

@@ -28,7 +28,9 @@ struct Writer<'a> {
 impl Writer<'_> {
     fn nested<E: de::Error>(&mut self) -> Result<Writer<'_>, E> {
         if self.depth >= MAX_DEPTH {
-            return Err(E::custom(format_args!("data is nested more than {MAX_DEPTH} levels deep")));
+            return Err(E::custom(format_args!(
+                "data is nested more than {MAX_DEPTH} levels deep"
+            )));
         }
         Ok(Writer { json: self.json, depth: self.depth + 1 })
     }
@@ -51,7 +53,9 @@ impl Writer<'_> {
         let digits = self.json[start + 1..]
             .strip_prefix(NUMBER_KEY)
             .and_then(|rest| rest.strip_prefix(":\"")?.strip_suffix('"'))
-            .filter(|text| !text.is_empty() && text.bytes().all(|b| b"0123456789+-.eE".contains(&b)))
+            .filter(|text| {
+                !text.is_empty() && text.bytes().all(|b| b"0123456789+-.eE".contains(&b))
+            })
             .map(str::to_owned);
         digits.map(|digits| self.json.replace_range(start.., &digits)).is_some()
     }

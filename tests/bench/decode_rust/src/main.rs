@@ -58,7 +58,8 @@ const READERS: [fn(&[u8]) -> bool; 3] = [
 /// Returns an order whose total is too high by `error` cents.
 fn order(lines: u32, error: u32) -> String {
     let (quantity, cents) = (|n| n % 7 + 1, |n| n * 37 % 9000 + 100);
-    let line = |n| format!(r#"{{"sku":"SKU-{n:05}","quantity":{},"cents":{}}}"#, quantity(n), cents(n));
+    let line =
+        |n| format!(r#"{{"sku":"SKU-{n:05}","quantity":{},"cents":{}}}"#, quantity(n), cents(n));
     let total = (0..lines).map(|n| quantity(n) * cents(n)).sum::<u32>() + error;
     let lines = (0..lines).map(line).collect::<Vec<_>>().join(",");
     let head = r#""id":4711,"customer":"Ada Lovelace","status":"paid","express":true,"note":null"#;
@@ -74,8 +75,13 @@ fn microseconds() -> f64 {
 }
 
 fn main() {
-    println!("Rust, JSON bytes to a validated value: microseconds, and the ratio to the first column");
-    println!("{:>6} {:>26} {:>20} {:>24}", "lines", "serde_json, rules by hand", "DOL from_json", "DOL through serde_json");
+    println!(
+        "Rust, JSON bytes to a validated value: microseconds, and the ratio to the first column"
+    );
+    println!(
+        "{:>6} {:>26} {:>20} {:>24}",
+        "lines", "serde_json, rules by hand", "DOL from_json", "DOL through serde_json"
+    );
     for lines in [3, 200, 3000] {
         let (json, wrong, repeats) = (order(lines, 0), order(lines, 1), 60_000 / lines);
         assert!(READERS.iter().all(|read| read(json.as_bytes()) && !read(wrong.as_bytes())));
@@ -87,7 +93,8 @@ fn main() {
                 *best = best.min((microseconds() - start) / f64::from(repeats));
             }
         }
-        let [by_hand, direct, serde] = best.map(|time| format!("{time:.2} ({:.2})", time / best[0]));
+        let [by_hand, direct, serde] =
+            best.map(|time| format!("{time:.2} ({:.2})", time / best[0]));
         println!("{lines:>6} {by_hand:>26} {direct:>20} {serde:>24}");
     }
 }

@@ -141,7 +141,10 @@ fn traps() {
     assert_eq!(trap.kind(), "division_by_zero");
     assert!(trap.location().starts_with("sample.dol:"));
     let trap = percent(101).unwrap_err();
-    assert_eq!((trap.kind(), trap.violations()[0].condition.as_str()), ("constraint", "value <= 100"));
+    assert_eq!(
+        (trap.kind(), trap.violations()[0].condition.as_str()),
+        ("constraint", "value <= 100")
+    );
 }
 
 #[test]
@@ -219,7 +222,8 @@ fn large_states_and_threads() {
     let mut till = Till::new().unwrap();
     let items: Vec<String> = (0..3000).map(|n| n.to_string()).collect();
     std::thread::scope(|scope| {
-        scope.spawn(|| items.iter().for_each(|item| till.sell(&mut Shop::default(), item).unwrap()));
+        scope
+            .spawn(|| items.iter().for_each(|item| till.sell(&mut Shop::default(), item).unwrap()));
     });
     let state = till.state();
     assert!(state.sales.iter().copied().eq(items.iter().map(|item| item.len() as u64)));

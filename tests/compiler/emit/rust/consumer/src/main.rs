@@ -5,8 +5,20 @@ use std::fmt::Debug;
 use serde::{de::DeserializeOwned, Serialize};
 
 const PIECES: [&[u8]; 14] = [
-    b"\"", b"\\", b"{", b"}", b"[", b"]", b",", b"null", b"1e400", b"-0", b"\\ud800", b"\xff",
-    b"\xc3\xa9", b"4294967296",
+    b"\"",
+    b"\\",
+    b"{",
+    b"}",
+    b"[",
+    b"]",
+    b",",
+    b"null",
+    b"1e400",
+    b"-0",
+    b"\\ud800",
+    b"\xff",
+    b"\xc3\xa9",
+    b"4294967296",
 ];
 
 /// Marsaglia's xorshift64.
@@ -27,8 +39,12 @@ fn change(state: &mut u64, text: &mut Vec<u8>) {
     }
 }
 
-fn fuzz<T, E>(count: u32, seed: &str, read: fn(&[u8]) -> Result<T, E>, write: fn(&T) -> Result<String, E>)
-where
+fn fuzz<T, E>(
+    count: u32,
+    seed: &str,
+    read: fn(&[u8]) -> Result<T, E>,
+    write: fn(&T) -> Result<String, E>,
+) where
     T: PartialEq + Debug + Serialize + DeserializeOwned,
     E: Debug + ToString,
 {
@@ -67,5 +83,10 @@ fn main() {
         r#""long":[1,2,3,4,5,6,7,8,9,10,11,12,13],"logins":{"1":"anonymous","2":{"Token":[7,"€"]}},"#,
         r#""labels":["a","b"],"pair":{"first":1,"second":{"x":0.5,"y":-2.0}},"wait":"3s"}"#
     );
-    fuzz(count, everything, |text| sample::Everything::from_json(text), sample::Everything::to_json);
+    fuzz(
+        count,
+        everything,
+        |text| sample::Everything::from_json(text),
+        sample::Everything::to_json,
+    );
 }

@@ -44,7 +44,10 @@ fn values_have_the_shape_of_to_json() {
 fn messagepack() {
     let tree = Tree { value: -3, children: vec![Tree { value: 300, children: vec![] }] };
     let bytes = rmp_serde::to_vec(&tree).unwrap();
-    assert_eq!(bytes, b"\x82\xa5value\xfd\xa8children\x91\x82\xa5value\xcd\x01\x2c\xa8children\x90");
+    assert_eq!(
+        bytes,
+        b"\x82\xa5value\xfd\xa8children\x91\x82\xa5value\xcd\x01\x2c\xa8children\x90"
+    );
     assert_eq!(rmp_serde::from_slice::<Tree>(&bytes).unwrap(), tree);
     assert!(rmp_serde::from_slice::<Percent>(&[101]).is_err());
     // {"host": "h", 7: 8}
