@@ -80,7 +80,8 @@ fn main() {
     fuzz(count, job, |text| sample::wanted::Job::from_json(text), sample::wanted::Job::to_json);
     let everything = concat!(
         r#"{"small":[true,-2,3,-4,0.1],"nested":{"Some":7},"outcome":{"Err":"no"},"nothing":{},"#,
-        r#""long":[1,2,3,4,5,6,7,8,9,10,11,12,13],"logins":{"1":"anonymous","2":{"Token":[7,"€"]}},"#,
+        r#""long":[1,2,3,4,5,6,7,8,9,10,11,12,13],"#,
+        r#""logins":{"1":"anonymous","2":{"Token":[7,"€"]}},"#,
         r#""labels":["a","b"],"pair":{"first":1,"second":{"x":0.5,"y":-2.0}},"wait":"3s"}"#
     );
     fuzz(
