@@ -1,4 +1,4 @@
-#include "breaking/inner.h"
+#include "breaking/wire.h"
 
 #include "sema/tools.h"
 
@@ -25,6 +25,21 @@ const Def *counterpart(const Comparison *c, const Def *old)
     if (m && !l.found && old->is_pub)
         sema_exports(c->after, m, match_export, &l);
     return l.found;
+}
+
+Comparison reversed(const Comparison *c)
+{
+    return (Comparison){.session = c->session,
+                        .before = c->after,
+                        .after = c->before,
+                        .old_module = c->new_module,
+                        .new_module = c->old_module,
+                        .renames = c->renames,
+                        .terms = c->terms,
+                        .old_values = c->new_values,
+                        .new_values = c->old_values,
+                        .old_hir = c->new_hir,
+                        .new_hir = c->old_hir};
 }
 
 bool is_compared_separately(const Comparison *c, const Def *old)
@@ -103,6 +118,21 @@ static void compare_reexports(Comparison *c, Defs *roots)
 
 /* ---- modules ------------------------------------------------------------------------------- */
 
+/* Reports a declaration that no longer exists. A gene was only renamed if the module has gained a
+   public gene with the same JSON. */
+static void report_removed(Comparison *c, const Def *old)
+{
+    for (uint32_t i = 0; old->kind == DEF_GENE && i < c->new_module->defs.len; i++) {
+        const Def *d = c->new_module->defs.data[i];
+        if (d->kind == DEF_GENE && d->is_pub && !map_get(&c->old_module->names, map_key(d->name)) &&
+            d->info->fields.len == old->info->fields.len && !wire_genes(c, old, d)) {
+            change(c, CHANGE_RENAMED, d->name, old->span, d->span, old->name->text);
+            return;
+        }
+    }
+    change(c, CHANGE_REMOVED, old->name, old->span, nowhere, NULL);
+}
+
 static void compare_modules(Comparison *c)
 {
     const Module *old = c->old_module, *new = c->new_module;
@@ -122,7 +152,7 @@ static void compare_modules(Comparison *c)
         if (now)
             compare_defs(c, d, now);
         else
-            change(c, CHANGE_REMOVED, d->name, d->span, nowhere, NULL);
+            report_removed(c, d);
     }
     compare_reexports(c, &roots);
     compare_hosts(c);
@@ -153,23 +183,36 @@ static void check_order(const Comparison *c)
     diag_peer(c->session->diags, d, old.span, "before");
 }
 
-void breaking_compare(Session *s, Program *before, Program *after)
+/* Selects the module `old` and its new version, which may be NULL. */
+static void select_module(Comparison *c, Module *old)
+{
+    Module *only = only_module(c->before), *now = only_module(c->after);
+    c->old_module = old;
+    c->new_module = old == only && now ? now : map_get(&c->after->by_name, map_key(old->name));
+}
+
+void breaking_compare(Session *s, Program *before, Program *after, unsigned checked)
 {
     Terms *terms = terms_new(s->arena);
     Comparison c = {.session = s,
                     .before = before,
                     .after = after,
                     .counts = EVERYTHING,
+                    .checked = checked,
+                    .renames = ARENA_NEW(s->arena, Map),
                     .terms = terms,
                     .old_values = values_new(before, terms),
                     .new_values = values_new(after, terms)};
-    Module *only = only_module(before), *now = only_module(after);
+    for (uint32_t i = 0; i < before->modules.len; i++) {
+        select_module(&c, before->modules.data[i]);
+        if (c.new_module)
+            find_renames(&c);
+    }
     for (uint32_t i = 0; i < before->modules.len; i++) {
         Module *m = before->modules.data[i];
         if (!m->requested)
             continue;
-        c.old_module = m;
-        c.new_module = only && now ? now : map_get(&after->by_name, map_key(m->name));
+        select_module(&c, m);
         if (!c.new_module) {
             change(&c, CHANGE_MODULE_REMOVED, m->name, m->def->span, nowhere, NULL);
             continue;

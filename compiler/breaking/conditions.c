@@ -9,7 +9,7 @@
 static Reader reader_of(const Comparison *c, bool is_new, ReadMode mode)
 {
     return reader_new(is_new ? c->after : c->before, c->terms,
-                      is_new ? c->new_values : c->old_values, mode);
+                      is_new ? c->new_values : c->old_values, c->renames, mode);
 }
 
 static const Term *parameter(Reader *r, uint32_t i)
@@ -57,7 +57,8 @@ static void add_validity(Reader *r, const Type *t, const Term *value, uint32_t d
     }
     for (uint32_t i = 0; depth && i < info->fields.len; i++) {
         const FieldInfo *f = &info->fields.data[i];
-        const Term *part = term_with(r->terms, arena_printf(r->arena, ".%s", f->name->text), value);
+        const Term *part =
+            term_with(r->terms, arena_printf(r->arena, ".%s", mean_member_name(r, f->def)), value);
         add_validity(r, field_type(r->program, info, f), part, depth - 1, out);
     }
 }

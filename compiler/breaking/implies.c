@@ -3,13 +3,15 @@
 #include "breaking/term.h"
 
 #include "prove/sym.h"
+#include "regex/regex.h"
 #include "solver/solve.h"
 
 #include <string.h>
 
 typedef struct Reading {
     SVals syms;
-    TermVec quantified; /* the TERM_ALL and TERM_ANY terms found in premise and conclusion */
+    /* the quantifiers and the matches in premise and conclusion, which may imply one another */
+    TermVec related;
 } Reading;
 
 static const Formula *read(Reading *r, const Term *t);
@@ -112,7 +114,8 @@ static const Formula *read(Reading *r, const Term *t)
     case TERM_LE: return read_order(r, t);
     case TERM_IN: return read_in(r, t);
     case TERM_ALL:
-    case TERM_ANY: vec_push(r->syms.arena, &r->quantified, t); return fact(r, "quantified", t);
+    case TERM_ANY:
+    case TERM_MATCHES: vec_push(r->syms.arena, &r->related, t); break;
     case TERM_OTHER:
     case TERM_INT:
     case TERM_FLOAT:
@@ -124,13 +127,26 @@ static const Formula *read(Reading *r, const Term *t)
 
 static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth);
 
-/* Whether quantifier `p` implies quantifier `q`: both range over the same list, and the predicate
-   of `p` implies that of `q`. */
-static bool quantifier_implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
+static const Regex *automaton(Arena *a, const Term *pattern)
+{
+    RegexError error;
+    if (pattern->kind != TERM_STRING)
+        return NULL;
+    return regex_compile(a, pattern->text, (size_t)pattern->integer, &error);
+}
+
+/* Whether `p` implies `q`. Quantifiers must range over the same list, and the predicate of `p` must
+   imply that of `q`. Matches must test the same string, and the pattern of `q` must accept all that
+   the pattern of `p` accepts. */
+static bool related_implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
 {
     if (p == q || p->kind != q->kind || p->parts.data[0] != q->parts.data[0])
         return false;
     const Term *from = p->parts.data[1], *to = q->parts.data[1];
+    if (p->kind == TERM_MATCHES) {
+        const Regex *narrow = automaton(a, from), *wide = automaton(a, to);
+        return narrow && wide && regex_includes(a, wide, narrow);
+    }
     return from->parts.len == 1 && to->parts.len == 1 && strcmp(from->text, "fun") == 0 &&
            strcmp(to->text, "fun") == 0 &&
            implies(a, from->parts.data[0], to->parts.data[0], depth + 1);
@@ -144,13 +160,11 @@ static bool implies(Arena *a, const Term *p, const Term *q, uint32_t depth)
     Reading r = {.syms = {.f = formulas_new(a), .arena = a}};
     Formulas *f = r.syms.f;
     const Formula *both = f_and(f, read(&r, p), f_not(f, read(&r, q)));
-    for (uint32_t i = 0; i < r.quantified.len; i++)
-        for (uint32_t k = 0; k < r.quantified.len; k++) {
-            const Term *x = r.quantified.data[i], *y = r.quantified.data[k];
-            if (quantifier_implies(a, x, y, depth))
-                both =
-                    f_and(f, both,
-                          f_or(f, f_not(f, fact(&r, "quantified", x)), fact(&r, "quantified", y)));
+    for (uint32_t i = 0; i < r.related.len; i++)
+        for (uint32_t k = 0; k < r.related.len; k++) {
+            const Term *x = r.related.data[i], *y = r.related.data[k];
+            if (related_implies(a, x, y, depth))
+                both = f_and(f, both, f_or(f, f_not(f, fact(&r, "fact", x)), fact(&r, "fact", y)));
         }
     Model m = {.arena = a};
     return solve(f, both, STEPS, &m) == RESULT_UNSAT;

@@ -6,7 +6,15 @@
 #include "breaking/meaning.h"
 #include "prove/prove.h"
 
-enum { SOURCE = 1, WIRE = 2, ABI = 4, EVERYTHING = 7 };
+enum {
+    SOURCE = BREAKS_SOURCES,
+    OLD_WRITERS = BREAKS_OLD_WRITERS,
+    OLD_READERS = BREAKS_OLD_READERS,
+    WIRE = OLD_WRITERS | OLD_READERS,
+    ABI = BREAKS_BINARIES,
+    EVERYTHING = BREAKS_ANYTHING,
+    MISREAD = EVERYTHING + 1 /* see change.def */
+};
 
 typedef enum ChangeKind {
 #define CHANGE(id, breaks, text) CHANGE_##id,
@@ -30,6 +38,9 @@ typedef struct Comparison {
     /* Mask of the kinds of breakage (SOURCE, WIRE, ABI) to report. It is narrowed while private
        declarations are compared. */
     unsigned counts;
+    unsigned checked; /* the kinds of breakage that the user asked about */
+    /* maps each renamed field and variant of the new program to the Sym of its old name */
+    Map *renames;
     Terms *terms;
     Values *old_values, *new_values;
     HProgram *old_hir, *new_hir; /* lowered on demand for the prover */
@@ -41,6 +52,9 @@ typedef VEC(const Def *) Defs;
 /* breaking.c: finds the top-level declaration `old` in the new program, by module and name, also if
    the module now re-exports it. Returns NULL if it no longer exists. */
 const Def *counterpart(const Comparison *c, const Def *old);
+/* Returns the comparison in which the old and the new version have changed places. It serves to ask
+   about old readers, and must not be used to report changes. */
+Comparison reversed(const Comparison *c);
 /* Whether the top-level declaration `old` gets its own comparison. If so, its breaking changes are
    reported there and need not be reported again for each declaration that uses it. */
 bool is_compared_separately(const Comparison *c, const Def *old);
@@ -49,6 +63,9 @@ bool is_compared_separately(const Comparison *c, const Def *old);
    `evolves` announces it. `old` and `new` are its locations; either may be empty. `detail`, if not
    NULL, labels the old location, as in "was UInt64". */
 void change(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new, const char *detail);
+/* Like change, but of OLD_WRITERS and OLD_READERS it reports only those in `wire`. */
+void change_wire(const Comparison *c, ChangeKind kind, unsigned wire, Sym name, Span old, Span new,
+                 const char *detail);
 /* Like change, but adds notes from `cause` that explain which edit led to the change. */
 void change_through(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new,
                     const Cause *cause);
@@ -106,12 +123,33 @@ bool is_proved_postcondition(Comparison *c, const Def *new, const Said *clause);
 
 /* rules.c */
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new);
+/* Reports the constraints and laws of the old gene that values of the new gene may break. */
+void compare_relaxed(Comparison *c, const Def *old, const Def *new);
+/* Whether the constraints and laws of `new` are known to follow from those of `old`. If `old` is
+   NULL, whether `new` has none. */
+bool rules_are_implied(Comparison *c, const TypeInfo *old, const TypeInfo *new);
 void compare_laws(Comparison *c, LawInfo *const *old, uint32_t n, LawInfo *const *new, uint32_t m);
 /* Compares the laws of a gene or system, including those of the traits that it implements. */
 void compare_type_laws(Comparison *c, const TypeInfo *old, const TypeInfo *new);
 void compare_loose_laws(Comparison *c);
 void compare_clauses(Comparison *c, const Def *old, const Def *new);
-void compare_defaults(Comparison *c, const FieldInfo *old, const FieldInfo *new);
+bool same_default(const Comparison *c, const FieldInfo *old, const FieldInfo *new);
+/* `is_omitted` says that the new version may leave the field out when it writes JSON. */
+void compare_defaults(Comparison *c, const FieldInfo *old, const FieldInfo *new, bool is_omitted);
+
+/* renames.c: finds the member of `to` that corresponds to a member of `from`, where either may be
+   the old version. That is the member with the same name or else, if neither name occurs in both
+   versions, the one that has the same name in JSON. Returns NULL if there is none. */
+const FieldInfo *field_counterpart(const TypeInfo *from, const FieldInfo *f, const TypeInfo *to);
+const VariantInfo *variant_counterpart(const EnumInfo *from, const VariantInfo *v,
+                                       const EnumInfo *to);
+/* Adds the members of the module c->old_module that were renamed to c->renames. */
+void find_renames(Comparison *c);
+/* Returns the JSON form of an enumeration. */
+JsonForm enum_form(const EnumInfo *e);
+
+/* enums.c: compares two versions of an enumeration, which are given as types. */
+void compare_enums(Comparison *c, Type *old, Type *new);
 
 /* generics.c: compares the old and the new version of a type parameter. `owner` is the declaration
    in the new program that the parameter belongs to. */
@@ -131,6 +169,7 @@ void compare_hosts(Comparison *c);
 /* members.c: returns the type of the field `f` of `info`. For an inherited field, the type
    arguments of `extends` are substituted. */
 Type *field_type(const Program *p, const TypeInfo *info, const FieldInfo *f);
+bool has_default(const FieldInfo *f); /* whether readers accept data without the field */
 void compare_genes(Comparison *c, const Def *old, const Def *new);
 void compare_traits(Comparison *c, const Def *old, const Def *new);
 void compare_consts(Comparison *c, const Def *old, const Def *new);

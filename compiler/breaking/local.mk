@@ -4,6 +4,7 @@ libdolc_sources += \
     compiler/breaking/breaking.c compiler/breaking/breaking.h \
     compiler/breaking/change.def \
     compiler/breaking/conditions.c \
+    compiler/breaking/enums.c \
     compiler/breaking/exposed.c \
     compiler/breaking/generics.c \
     compiler/breaking/hosts.c \
@@ -13,8 +14,11 @@ libdolc_sources += \
     compiler/breaking/members.c \
     compiler/breaking/mean_call.c \
     compiler/breaking/mean_pattern.c \
+    compiler/breaking/renames.c \
     compiler/breaking/report.c \
     compiler/breaking/rules.c \
     compiler/breaking/same.c \
+    compiler/breaking/shape.c \
     compiler/breaking/term.c compiler/breaking/term.h \
-    compiler/breaking/values.c compiler/breaking/values.h
+    compiler/breaking/values.c compiler/breaking/values.h \
+    compiler/breaking/wire.c compiler/breaking/wire.h

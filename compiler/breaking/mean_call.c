@@ -19,6 +19,12 @@ static const char *own_name(Reader *r, const Def *d)
     return arena_printf(r->arena, "%s.%s", owner->name->text, d->name->text);
 }
 
+const char *mean_member_name(const Reader *r, const Def *d)
+{
+    Sym old = map_get(r->renames, map_key(d));
+    return (old ? old : d->name)->text;
+}
+
 static const Term *by_name(Reader *r, const Def *d, const Term *const *parts, uint32_t n)
 {
     return term_make(r->terms, TERM_OTHER, arena_printf(r->arena, "name %s", own_name(r, d)), parts,
@@ -111,6 +117,8 @@ static const Term *call_builtin(Reader *r, const Expr *e, Builtin b, const Term 
         return term_make(r->terms, b == BI_LIST_ALL ? TERM_ALL : TERM_ANY, "", all, n);
     if (b == BI_LIST_CONTAINS && n == 2)
         return term_make(r->terms, TERM_IN, "", (const Term *[]){all[1], all[0]}, 2);
+    if (b == BI_STR_MATCHES)
+        return term_make(r->terms, TERM_MATCHES, "", all, n);
     const char *name = sema_builtin_name(b);
     /* include the result type in the name, because parse() behaves differently for each type */
     if (b == BI_STR_PARSE)
@@ -137,7 +145,7 @@ const Term *mean_target(Reader *r, Expr *e, const CallTarget *t, Expr *receiver,
     case CALL_METHOD:
     case CALL_TRAIT:
         return call_target(r, t, receiver ? known_type(r, receiver->type) : NULL, all[0], own, n);
-    case CALL_VARIANT: return term_variant(r->terms, t->def->name->text, own, n);
+    case CALL_VARIANT: return term_variant(r->terms, mean_member_name(r, t->def), own, n);
     case CALL_NEWTYPE: return term_record(r->terms, own, n);
     case CALL_BUILTIN:
         return call_builtin(r, e, t->builtin, receiver ? all : own, receiver ? n + 1 : n);
@@ -189,7 +197,7 @@ const Term *mean_def(Reader *r, Def *d, Expr *e)
     switch ((int)d->kind) {
     case DEF_CONST: return mean_constant(r, d);
     case DEF_FUN: return mean_function(r, d, e);
-    case DEF_VARIANT: return term_variant(r->terms, d->name->text, NULL, 0);
+    case DEF_VARIANT: return term_variant(r->terms, mean_member_name(r, d), NULL, 0);
     default: return by_name(r, d, NULL, 0);
     }
 }

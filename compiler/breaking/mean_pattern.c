@@ -29,7 +29,8 @@ static const Term *is_variant(Reader *r, const Pat *p, const Term *subject)
 {
     if (!p->def || p->def->kind != DEF_VARIANT)
         return term_bool(r->terms, true);
-    return term_with(r->terms, arena_printf(r->arena, "is %s", p->def->name->text), subject);
+    return term_with(r->terms, arena_printf(r->arena, "is %s", mean_member_name(r, p->def)),
+                     subject);
 }
 
 /* Returns the condition under which `subject` matches a tuple, struct or variant pattern. */

@@ -9,11 +9,12 @@
 
 enum { MAX_NODES = 20000 }; /* node budget for one condition, including inlined calls */
 
-Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode)
+Reader reader_new(Program *p, Terms *terms, Values *values, const Map *renames, ReadMode mode)
 {
     return (Reader){.program = p,
                     .terms = terms,
                     .values = values,
+                    .renames = renames,
                     .arena = p->session->arena,
                     .mode = mode,
                     .path = term_bool(terms, true),
@@ -138,7 +139,7 @@ static const Term *mean_name(Reader *r, Expr *e)
         return known ? known : term_name(r->terms, d->name->text);
     }
     if (d->kind == DEF_FIELD)
-        return mean_part(r, mean_self(r), d->name->text, d->field->index);
+        return mean_part(r, mean_self(r), mean_member_name(r, d), d->field->index);
     return mean_def(r, d, e);
 }
 
@@ -146,7 +147,11 @@ static const Term *mean_field(Reader *r, Expr *e)
 {
     if (e->field.def && e->field.def->kind != DEF_FIELD)
         return mean_def(r, e->field.def, e);
-    return mean_part(r, mean_expr(r, e->field.base), e->field.name.sym->text, e->field.index);
+    const TypeInfo *info =
+        e->field.base->type ? sema_info(type_resolve(e->field.base->type)) : NULL;
+    const FieldInfo *f = info ? find_field_info(info, e->field.name.sym) : NULL;
+    return mean_part(r, mean_expr(r, e->field.base),
+                     f ? mean_member_name(r, f->def) : e->field.name.sym->text, e->field.index);
 }
 
 /* ---- operators ----------------------------------------------------------------------------- */
@@ -287,11 +292,11 @@ static const Term *mean_record(Reader *r, Expr *e)
     for (uint32_t i = 0; i < n; i++) {
         const FieldInfo *taken = find_field_info(from, fields[i].name);
         if (!parts[i])
-            parts[i] = taken ? mean_part(r, old, taken->name->text, taken->index)
+            parts[i] = taken ? mean_part(r, old, mean_member_name(r, taken->def), taken->index)
                              : mean_default(r, &fields[i]);
     }
-    const Term *made =
-        v ? term_variant(r->terms, v->name->text, parts, n) : term_record(r->terms, parts, n);
+    const Term *made = v ? term_variant(r->terms, mean_member_name(r, d), parts, n)
+                         : term_record(r->terms, parts, n);
     return e->record.checked ? term_with(r->terms, "try", made) : made;
 }
 

@@ -31,6 +31,7 @@ typedef struct Reader {
     Program *program;
     Terms *terms;
     Values *values;
+    const Map *renames; /* see Comparison */
     Arena *arena;
     ReadMode mode;
     Map locals;         /* maps the Def of a variable or parameter to its Term */
@@ -58,7 +59,11 @@ typedef struct Reader {
     uint32_t by;
 } Reader;
 
-Reader reader_new(Program *p, Terms *terms, Values *values, ReadMode mode);
+Reader reader_new(Program *p, Terms *terms, Values *values, const Map *renames, ReadMode mode);
+
+/* Returns the name that stands for a field or variant in terms. A renamed member keeps its old
+   name, so that the conditions that mention it keep their terms. */
+const char *mean_member_name(const Reader *r, const Def *d);
 
 const Term *mean_expr(Reader *r, Expr *e);
 /* Records in r->traps that `operation` may trap on the current path, and returns `operation`. */

@@ -1,55 +1,13 @@
 /* Compares the members of genes, systems and traits. */
-#include "breaking/inner.h"
+#include "breaking/wire.h"
 
 #include "hir/lower.h"
 
 static const Span nowhere = {0, 0};
 
-/* ---- enumerations ---- */
-
-static bool same_payload(const Comparison *c, const VariantInfo *v, const VariantInfo *w)
-{
-    if (v->fields.len != w->fields.len || v->is_tuple != w->is_tuple)
-        return false;
-    for (uint32_t i = 0; i < v->fields.len; i++)
-        if (v->fields.data[i].name != w->fields.data[i].name ||
-            !same_type(c, v->fields.data[i].type, w->fields.data[i].type))
-            return false;
-    return true;
-}
-
-static Span variant_span(const VariantInfo *v)
-{
-    return v->def ? v->def->span : nowhere;
-}
-
-static void compare_variant(const Comparison *c, const VariantInfo *v, const VariantInfo *w)
-{
-    if (!same_payload(c, v, w))
-        change(c, CHANGE_PAYLOAD, w->name, variant_span(v), variant_span(w), NULL);
-    if (v->index != w->index || v->number != w->number)
-        change(c, CHANGE_VARIANT_MOVED, w->name, variant_span(v), variant_span(w), NULL);
-}
-
-static void compare_enums(Comparison *c, const EnumInfo *old, const EnumInfo *new)
-{
-    for (uint32_t i = 0; i < old->variants.len; i++) {
-        const VariantInfo *v = &old->variants.data[i], *w = find_variant(new, v->name);
-        if (w)
-            compare_variant(c, v, w);
-        else
-            change(c, CHANGE_VARIANT_REMOVED, v->name, variant_span(v), nowhere, NULL);
-    }
-    for (uint32_t i = 0; i < new->variants.len; i++) {
-        const VariantInfo *w = &new->variants.data[i];
-        if (!find_variant(old, w->name))
-            change(c, CHANGE_VARIANT_ADDED, w->name, nowhere, variant_span(w), NULL);
-    }
-}
-
 /* ---- fields ---- */
 
-static bool has_default(const FieldInfo *f)
+bool has_default(const FieldInfo *f)
 {
     return (f->decl && f->decl->value) || (f->type && f->type->kind == TY_OPTION);
 }
@@ -64,19 +22,6 @@ Type *field_type(const Program *p, const TypeInfo *info, const FieldInfo *f)
     return f->type ? sema_member_type(p->types, info->type, f->type) : NULL;
 }
 
-/* Returns the element of info->fields with that name, or NULL. For an inherited field, Def.field
-   belongs to the parent, where the field may have another index. */
-static const FieldInfo *field_named(const TypeInfo *info, Sym name)
-{
-    const Def *d = map_get(&info->members, map_key(name));
-    if (!d || d->kind != DEF_FIELD)
-        return NULL;
-    for (uint32_t i = 0; info->extends && i < info->fields.len; i++)
-        if (info->fields.data[i].name == name)
-            return &info->fields.data[i];
-    return d->field;
-}
-
 /* Ranks the fields that `of` shares with `other`, in the order in which `of` declares them.
    order[i] receives the rank of field `i`, or UINT32_MAX if `other` lacks that field. Callers
    compare ranks instead of indexes, so that inserting a field is not reported as moving all later
@@ -85,7 +30,7 @@ static void common_order(const TypeInfo *of, const TypeInfo *other, uint32_t *or
 {
     uint32_t n = 0;
     for (uint32_t i = 0; i < of->fields.len; i++)
-        order[i] = field_named(other, of->fields.data[i].name) ? n++ : UINT32_MAX;
+        order[i] = field_counterpart(of, &of->fields.data[i], other) ? n++ : UINT32_MAX;
 }
 
 /* If the declaration was visible to other modules and is now private, reports that and returns
@@ -102,44 +47,56 @@ static bool became_private(Comparison *c, const Def *old, const Def *new)
 static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo *old,
                           const FieldInfo *new, bool moved)
 {
-    Type *was = field_type(c->before, owner, old);
+    Type *was = field_type(c->before, owner, old), *is = field_type(c->after, c->gene->info, new);
     const unsigned counts = c->counts;
     if ((old->def && old->def->is_private) || became_private(c, old->def, new->def))
         c->counts &= ~(unsigned)SOURCE;
-    if (!same_type(c, was, field_type(c->after, c->gene->info, new)))
-        change(c, CHANGE_FIELD_RETYPED, new->name, span_of(old), span_of(new),
-               type_written(c->before->types, was));
+    if (old->name != new->name)
+        change(c, CHANGE_RENAMED, new->name, span_of(old), span_of(new), old->name->text);
+    if (!same_key(old, new))
+        change(c, CHANGE_KEY_CHANGED, new->name, span_of(old), span_of(new),
+               old->json_rest ? "`rest`"
+                              : arena_printf(c->session->arena, "\"%s\"", sema_json_key(old)));
+    if (!same_type(c, was, is))
+        change_wire(c, CHANGE_FIELD_RETYPED, wire_types(c, was, is), new->name, span_of(old),
+                    span_of(new), type_written(c->before->types, was));
     else if (moved)
         change(c, CHANGE_FIELD_MOVED, new->name, span_of(old), span_of(new), NULL);
     if (has_default(old) && !has_default(new))
         change(c, CHANGE_DEFAULT_REMOVED, new->name, span_of(old), span_of(new), NULL);
     else if (has_default(old))
-        compare_defaults(c, old, new);
+        compare_defaults(c, old, new, is_omitted(c->gene->info->json.omit_none, new));
     if (old->inline_enum && new->inline_enum)
-        compare_enums(c, old->inline_enum, new->inline_enum);
+        compare_enums(c, was, is);
     c->counts = counts;
 }
 
-static void compare_fields(Comparison *c, const TypeInfo *old, const TypeInfo *new)
+static void compare_fields(Comparison *c, const Def *old_gene, const Def *new_gene)
 {
+    const TypeInfo *old = old_gene->info, *new = new_gene->info;
     Arena *a = c->session->arena;
     uint32_t *was = ARENA_ARRAY(a, uint32_t, old->fields.len + 1);
     uint32_t *is = ARENA_ARRAY(a, uint32_t, new->fields.len + 1);
     common_order(old, new, was);
     common_order(new, old, is);
     for (uint32_t i = 0; i < old->fields.len; i++) {
-        const FieldInfo *f = &old->fields.data[i], *g = field_named(new, f->name);
+        const FieldInfo *f = &old->fields.data[i], *g = field_counterpart(old, f, new);
         if (g)
             compare_field(c, old, f, g, was[i] != is[g->index]);
         else
-            change(c, CHANGE_FIELD_REMOVED, f->name, span_of(f), nowhere, NULL);
+            change_wire(c, CHANGE_FIELD_REMOVED, wire_field_removed(c, old_gene, new_gene, f),
+                        f->name, span_of(f), nowhere, NULL);
     }
     for (uint32_t i = 0; i < new->fields.len; i++) {
         const FieldInfo *g = &new->fields.data[i];
-        if (!field_named(old, g->name))
-            change(c, has_default(g) ? CHANGE_FIELD_ADDED : CHANGE_FIELD_NEEDED, g->name, nowhere,
-                   span_of(g), NULL);
+        if (!field_counterpart(new, g, old))
+            change_wire(c, has_default(g) ? CHANGE_FIELD_ADDED : CHANGE_FIELD_NEEDED,
+                        wire_field_added(c, old_gene, new_gene, g), g->name, nowhere, span_of(g),
+                        NULL);
     }
+    if (old->kind == GENE_RECORD)
+        change_wire(c, CHANGE_CLOSED, wire_undeclared_keys(c, old_gene, new_gene), new_gene->name,
+                    old_gene->span, new_gene->span, "open");
 }
 
 /* ---- methods ----------------- */
@@ -263,14 +220,16 @@ void compare_genes(Comparison *c, const Def *old, const Def *new)
     const TypeInfo *a = old->info, *b = new->info;
     c->gene = new;
     if (a->kind != b->kind || a->is_system != b->is_system) {
-        change(c, CHANGE_OTHER_KIND, new->name, old->span, new->span, NULL);
+        change_wire(c, CHANGE_OTHER_KIND, wire_genes(c, old, new), new->name, old->span, new->span,
+                    NULL);
     } else if (compare_type_params(c, old, new)) {
         compare_ancestors(c, old, new);
-        compare_fields(c, a, b);
+        compare_fields(c, old, new);
         if (a->enumeration && b->enumeration)
-            compare_enums(c, a->enumeration, b->enumeration);
+            compare_enums(c, old->type, new->type);
         compare_constraints(c, a, b);
         compare_type_laws(c, a, b);
+        compare_relaxed(c, old, new);
         compare_methods(c, a, b);
         if (a->lifts && !a->has_arith && b->has_arith)
             change(c, CHANGE_ARITHMETIC_REMOVED, new->name, old->span, new->span, NULL);

@@ -12,6 +12,23 @@ static const struct {
 #undef CHANGE
 };
 
+/* In the order of the bits of Breakage. */
+static const struct {
+    const char *name, *text;
+} parties[] = {{"sources", "sources"},
+               {"old-writers", "old writers"},
+               {"old-readers", "old readers"},
+               {"binaries", "binaries"}};
+enum { PARTIES = sizeof parties / sizeof *parties };
+
+Breakage breakage_named(const char *name)
+{
+    for (unsigned i = 0; i < PARTIES; i++)
+        if (strcmp(parties[i].name, name) == 0)
+            return (Breakage)(1u << i);
+    return 0;
+}
+
 bool announces_breaks(Version new, Version old)
 {
     if (!new.span.lo || !old.span.lo || !version_is_newer(new, old))
@@ -38,7 +55,7 @@ static const EvolvesInfo *evolution(const Comparison *c)
 /* Returns the kinds of breakage that the author did not announce. */
 static unsigned unannounced(const Comparison *c, ChangeKind kind, Sym name)
 {
-    unsigned breaks = changes[kind].breaks & c->counts;
+    unsigned breaks = changes[kind].breaks & c->counts & c->checked;
     if (kind != CHANGE_MODULE_REMOVED &&
         announces_breaks(c->new_module->version, c->old_module->version))
         return 0;
@@ -49,17 +66,16 @@ static unsigned unannounced(const Comparison *c, ChangeKind kind, Sym name)
         breaks &= ~(unsigned)WIRE;
     for (uint32_t i = 0; i < e->decl->items.len; i++)
         if (evolve_item_name(&e->decl->items.data[i]).sym == name)
-            return breaks & WIRE;
+            return breaks & OLD_WRITERS;
     return breaks;
 }
 
 static const char *broken(Arena *a, unsigned breaks)
 {
-    static const char *const names[] = {"sources", "data", "binaries"};
     const char *text = "";
-    for (unsigned i = 0; i < 3; i++)
+    for (unsigned i = 0; i < PARTIES; i++)
         if (breaks & 1u << i)
-            text = arena_printf(a, "%s%s%s", text, *text ? ", " : "", names[i]);
+            text = arena_printf(a, "%s%s%s", text, *text ? ", " : "", parties[i].text);
     return text;
 }
 
@@ -74,6 +90,21 @@ static Version announcing(Version old)
     else
         next.patch = old.patch + 1;
     return next;
+}
+
+static void note_consequences(const Comparison *c, Diag *d, ChangeKind kind, unsigned breaks)
+{
+    DiagBag *b = c->session->diags;
+    const char *verb = changes[kind].breaks & MISREAD ? "refuse or misread" : "refuse";
+    /* The other changes that break only old writers already say so. */
+    if (breaks & OLD_WRITERS && changes[kind].breaks & OLD_READERS)
+        diag_note(b, d, "new readers %s old data", verb);
+    if (breaks & OLD_READERS)
+        diag_note(b, d, "old readers %s new data", kind == CHANGE_RELAXED ? "may refuse" : verb);
+    if (breaks & OLD_READERS && kind == CHANGE_FIELD_ADDED && !c->gene->info->json.open)
+        diag_note(b, d, "with `@json(open)`, a gene skips the keys that later versions add");
+    if (breaks == ABI)
+        diag_note(b, d, "if all compiled code is rebuilt, pass `--ignore binaries`");
 }
 
 static void note_versions(const Comparison *c, Diag *d)
@@ -123,6 +154,10 @@ static void facts(const Comparison *c, Diag *d, ChangeKind kind, const char *wha
                breaks & WIRE ? "\"wire\"" : "");
     out_printf(&o, "%s%s]", breaks & WIRE && breaks & ABI ? "," : "",
                breaks & ABI ? "\"abi\"" : "");
+    if (breaks & WIRE)
+        out_printf(&o, ",\"wire\":[%s%s%s]", breaks & OLD_WRITERS ? "\"old-writers\"" : "",
+                   (breaks & WIRE) == WIRE ? "," : "",
+                   breaks & OLD_READERS ? "\"old-readers\"" : "");
     through(&o, cause);
     out_char(&o, '}');
     diag_facts(c->session->diags, d, o.data);
@@ -164,11 +199,14 @@ static void report(const Comparison *c, ChangeKind kind, Sym name, Span old, Spa
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
     const char *text = arena_printf(a, changes[kind].text, what);
 #pragma GCC diagnostic pop
-    Diag *d = diag_add(b, DIAG_BREAKING, new.lo ? new : old, text, broken(a, breaks));
+    const Span at = new.lo ? new : old;
+    Diag *d = kind == CHANGE_RELAXED ? diag_add(b, DIAG_RELAXED, at, text)
+                                     : diag_add(b, DIAG_BREAKING, at, text, broken(a, breaks));
     if (new.lo && old.lo)
         diag_peer(b, d, old, "%s%s", detail ? "was " : "before", detail ? detail : "");
     if (cause)
         explain(c, d, cause);
+    note_consequences(c, d, kind, breaks);
     if (c->new_module)
         note_versions(c, d);
     facts(c, d, kind, what, breaks, cause);
@@ -177,6 +215,14 @@ static void report(const Comparison *c, ChangeKind kind, Sym name, Span old, Spa
 void change(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new, const char *detail)
 {
     report(c, kind, name, old, new, detail, NULL);
+}
+
+void change_wire(const Comparison *c, ChangeKind kind, unsigned wire, Sym name, Span old, Span new,
+                 const char *detail)
+{
+    Comparison narrowed = *c;
+    narrowed.counts &= wire | ~(unsigned)WIRE;
+    report(&narrowed, kind, name, old, new, detail, NULL);
 }
 
 void change_through(const Comparison *c, ChangeKind kind, Sym name, Span old, Span new,

@@ -68,42 +68,57 @@ static bool same_text(const Session *s, Span a, Span b)
     return n == m && memcmp(x, y, n) == 0;
 }
 
-/* Compares each new constraint with the conjunction of all old constraints. A new constraint that
-   follows from the old ones is not a breaking change, even if its name is new. */
+static Said conjunction(Arena *a, const Constraints *all)
+{
+    Expr **bodies = ARENA_ARRAY(a, Expr *, all->len);
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < all->len; i++)
+        if (all->data[i]->body)
+            bodies[n++] = all->data[i]->body;
+    return said(bodies, n);
+}
+
+static bool implies(const Comparison *c, const Said *old, const Said *new)
+{
+    Difference d = compare_said(c, old, new);
+    return d == SAME || d == LOOSER;
+}
+
+/* Whether the constraint `k` of the new gene may reject a value that satisfies all of `olds`. If
+   so, sets *lost to such a value, or to NULL. A constraint that follows from the old ones rejects
+   nothing, even if its name is new. */
+static bool may_reject(Comparison *c, const Constraints *olds, ConstraintInfo *k, const char **lost)
+{
+    const ConstraintInfo *was = constraint_like(olds, k);
+    const Said all = conjunction(c->session->arena, olds), is = said(&k->body, 1);
+    bool looser = implies(c, &all, &is);
+    if (looser && was && same_text(c->session, was->body->span, k->body->span))
+        return false;
+    /* Also ask the prover: the comparison of terms above knows only some causes of traps. */
+    const Acceptance accepts = compare_acceptance(c, k);
+    *lost = accepts.lost;
+    return accepts.kind != ACCEPTS_ALL && !(looser && accepts.kind == ACCEPTANCE_UNKNOWN);
+}
+
 void compare_constraints(Comparison *c, const TypeInfo *old, const TypeInfo *new)
 {
     const Constraints olds = all_constraints(c->session->arena, old);
     const Constraints news = all_constraints(c->session->arena, new);
-    Expr **bodies = ARENA_ARRAY(c->session->arena, Expr *, olds.len);
-    uint32_t n = 0;
-    for (uint32_t i = 0; i < olds.len; i++)
-        if (olds.data[i]->body)
-            bodies[n++] = olds.data[i]->body;
-    const Said all = said(bodies, n);
     for (uint32_t i = 0; i < news.len; i++) {
         ConstraintInfo *k = news.data[i];
+        const char *lost;
+        if (!k->body || !k->name || !may_reject(c, &olds, k, &lost))
+            continue;
         const ConstraintInfo *was = constraint_like(&olds, k);
-        Sym name = k->field ? k->field->name : k->name;
-        if (!k->body || !name)
-            continue;
-        Said is = said(&k->body, 1);
-        Difference d = compare_said(c, &all, &is);
-        bool looser = d == SAME || d == LOOSER;
-        if (looser && was && same_text(c->session, was->body->span, k->body->span))
-            continue;
-        /* Also ask the prover: the comparison of terms above knows only some causes of traps. */
-        const Acceptance accepts = compare_acceptance(c, k);
-        if (accepts.kind == ACCEPTS_ALL || (looser && accepts.kind == ACCEPTANCE_UNKNOWN))
-            continue;
         if (!was) {
-            const Cause cause = {.note = no_longer(c, accepts.lost, "valid")};
-            change_through(c, CHANGE_CONSTRAINT_ADDED, name, nowhere, k->body->span, &cause);
+            const Cause cause = {.note = no_longer(c, lost, "valid")};
+            change_through(c, CHANGE_CONSTRAINT_ADDED, k->name, nowhere, k->body->span, &cause);
             continue;
         }
         Expr *body = was->body;
-        const Said before = said(&body, 1);
-        report_condition(c, CHANGE_CONSTRAINT_CHANGED, name, &before, body->span, &is,
-                         k->body->span, no_longer(c, accepts.lost, "valid"));
+        const Said before = said(&body, 1), is = said(&k->body, 1);
+        report_condition(c, CHANGE_CONSTRAINT_CHANGED, k->name, &before, body->span, &is,
+                         k->body->span, no_longer(c, lost, "valid"));
     }
 }
 
@@ -159,8 +174,7 @@ static bool is_implied(Comparison *c, const Laws *old, const AppliedLaw *l)
         if (!binds(old->data[i].law) || !same_params(c, old->data[i].law, l->law))
             continue;
         const Said was = said_by_law(&old->data[i]);
-        Difference d = compare_said(c, &was, &is);
-        if (d == SAME || d == LOOSER)
+        if (implies(c, &was, &is))
             return true;
     }
     return false;
@@ -272,6 +286,61 @@ void compare_loose_laws(Comparison *c)
     compare_laws(c, old.data, old.len, new.data, new.len);
 }
 
+/* ---- all rules of a type -------------------------------------------------------------------- */
+
+/* Whether the law `l` of the new version may reject a value that satisfies the laws `old`. */
+static bool law_may_reject(Comparison *c, const Laws *old, const AppliedLaw *l)
+{
+    return binds(l->law) && !l->law->two_state && !is_implied(c, old, l);
+}
+
+bool rules_are_implied(Comparison *c, const TypeInfo *old, const TypeInfo *new)
+{
+    Arena *a = c->session->arena;
+    const Constraints olds = all_constraints(a, old), news = all_constraints(a, new);
+    const Said all = conjunction(a, &olds);
+    for (uint32_t i = 0; i < news.len; i++) {
+        const Said is = said(&news.data[i]->body, 1);
+        if (news.data[i]->body && !implies(c, &all, &is))
+            return false;
+    }
+    const Laws was = old ? all_laws(a, old) : (Laws){0}, is = all_laws(a, new);
+    for (uint32_t i = 0; i < is.len; i++)
+        if (law_may_reject(c, &was, &is.data[i]))
+            return false;
+    return true;
+}
+
+void compare_relaxed(Comparison *c, const Def *old, const Def *new)
+{
+    if (!(c->checked & c->counts & OLD_READERS))
+        return;
+    Arena *a = c->session->arena;
+    Comparison back = reversed(c);
+    back.gene = old;
+    const Constraints olds = all_constraints(a, old->info), news = all_constraints(a, new->info);
+    for (uint32_t i = 0; i < olds.len; i++) {
+        ConstraintInfo *k = olds.data[i];
+        const char *gained;
+        if (!k->body || !k->name || !may_reject(&back, &news, k, &gained))
+            continue;
+        const ConstraintInfo *now = constraint_like(&news, k);
+        const Cause cause = {
+            .note =
+                gained ? arena_printf(a, "`%s` is valid now, and was not before", gained) : NULL};
+        change_through(c, CHANGE_RELAXED, k->name, k->body->span, now ? now->body->span : new->span,
+                       &cause);
+    }
+    const Laws was = all_laws(a, old->info), is = all_laws(a, new->info);
+    for (uint32_t i = 0; i < was.len; i++) {
+        const LawInfo *l = was.data[i].law;
+        if (law_may_reject(&back, &is, &was.data[i]))
+            change(c, CHANGE_RELAXED, l->name, l->body->span, new->span, NULL);
+    }
+    c->old_hir = back.new_hir;
+    c->new_hir = back.old_hir;
+}
+
 /* ---- functions ----------------------------------------------------------------------------- */
 
 static Said said_by_clauses(const Def *fun, Expr **clauses, uint32_t n)
@@ -280,12 +349,6 @@ static Said said_by_clauses(const Def *fun, Expr **clauses, uint32_t n)
     s.params.data = fun->fun->params.data;
     s.params.len = fun->fun->params.len;
     return s;
-}
-
-static bool implies(const Comparison *c, const Said *old, const Said *new)
-{
-    Difference d = compare_said(c, old, new);
-    return d == SAME || d == LOOSER;
 }
 
 static void compare_requires(Comparison *c, const Def *old, const Def *new)
@@ -368,11 +431,21 @@ void compare_clauses(Comparison *c, const Def *old, const Def *new)
 
 /* ---- defaults ------------------------------------------------------------------------------ */
 
-void compare_defaults(Comparison *c, const FieldInfo *old, const FieldInfo *new)
+bool same_default(const Comparison *c, const FieldInfo *old, const FieldInfo *new)
 {
     const Said was = {.def = old->def}, is = {.def = new->def};
-    if (!old->def || !new->def || compare_said(c, &was, &is) == SAME)
+    return !old->def || !new->def || compare_said(c, &was, &is) == SAME;
+}
+
+void compare_defaults(Comparison *c, const FieldInfo *old, const FieldInfo *new, bool is_omitted)
+{
+    if (same_default(c, old, new))
         return;
+    const Said was = {.def = old->def}, is = {.def = new->def};
     const Cause cause = find_cause(c, &was, &is);
+    const unsigned counts = c->counts;
+    if (!is_omitted)
+        c->counts &= ~(unsigned)OLD_READERS;
     change_through(c, CHANGE_DEFAULT_CHANGED, new->name, old->def->span, new->def->span, &cause);
+    c->counts = counts;
 }

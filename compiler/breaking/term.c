@@ -62,7 +62,7 @@ static const Term *unique(Terms *t, const Term *model, size_t text_len)
 
 const Term *term_string(Terms *t, const char *text, size_t len)
 {
-    Term model = {.kind = TERM_STRING, .text = text};
+    Term model = {.kind = TERM_STRING, .text = text, .integer = (int64_t)len};
     return unique(t, &model, len);
 }
 
@@ -256,6 +256,7 @@ const Term *term_not(Terms *t, const Term *of, bool total)
     case TERM_AND:
     case TERM_OR:
     case TERM_IN:
+    case TERM_MATCHES:
     case TERM_LIST:
     case TERM_ALL:
     case TERM_ANY: break;

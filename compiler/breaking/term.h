@@ -21,8 +21,9 @@ typedef enum TermKind {
     TERM_LT,
     TERM_LE,
     TERM_EQ,
-    TERM_NE, /* TERM_LT, TERM_LE, TERM_EQ and TERM_NE each have two operands */
-    TERM_IN, /* operands: a value and a collection */
+    TERM_NE,      /* TERM_LT, TERM_LE, TERM_EQ and TERM_NE each have two operands */
+    TERM_IN,      /* operands: a value and a collection */
+    TERM_MATCHES, /* operands: a string and a regular expression */
     TERM_LIST,
     TERM_ALL,
     TERM_ANY /* TERM_ALL and TERM_ANY have two operands: a list and a predicate */
@@ -37,7 +38,7 @@ struct Term {
     uint32_t id;      /* terms are numbered in the order of their creation */
     const char *text; /* for TERM_OTHER and TERM_STRING; else "" */
     union {
-        int64_t integer;
+        int64_t integer; /* for TERM_STRING, the length of `text` */
         double real;
     };
     TermSlice parts;

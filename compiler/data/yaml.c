@@ -427,6 +427,7 @@ static void check_stream(Composer *c, const DataCheck *check)
         return;
     }
     c->cursor.offset = c->start = f->len >= 3 && memcmp(f->text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+    c->file->is_personal |= check->type->has_personal;
     c->may_repeat = (uint64_t)MAX_REPEATED + f->len;
     c->lib.parser_set_input_string(&c->parser, (const unsigned char *)f->text + c->start,
                                    f->len - c->start);

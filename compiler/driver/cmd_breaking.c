@@ -17,6 +17,14 @@ static Program *side(Driver *d, const char *path)
     return good ? b.program : NULL;
 }
 
+static unsigned checked_parties(const Options *o)
+{
+    unsigned checked = BREAKS_ANYTHING;
+    for (uint32_t i = 0; i < o->given[OPT_IGNORE].values.len; i++)
+        checked &= ~(unsigned)breakage_named(o->given[OPT_IGNORE].values.data[i]);
+    return checked;
+}
+
 int cmd_BREAKING(Driver *d)
 {
     if (d->options.args.len != 2)
@@ -27,7 +35,7 @@ int cmd_BREAKING(Driver *d)
     Program *after = d->misused ? NULL : side(d, args[1]);
     session_stage(d->session, "compare");
     if (before && after)
-        breaking_compare(d->session, before, after);
+        breaking_compare(d->session, before, after, checked_parties(&d->options));
     timing_report(d);
     return driver_report(d);
 }

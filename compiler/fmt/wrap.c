@@ -122,6 +122,19 @@ static bool break_clauses(Line *l, int depth)
     return true;
 }
 
+/* Puts the `where` clause of a field or a named type on its own line. */
+static bool break_where(Line *l, int depth)
+{
+    FOR_DEPTH (l, i, depth) {
+        bool is_bound = i + 2 < l->to && l->data[i + 2].kind == T_COLON;
+        if (i > l->from && l->data[i].pkind == T_K_WHERE && !is_bound) {
+            l->p->nl[i] = 1;
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_method_call(const Line *l, uint32_t i)
 {
     return l->data[i].pkind == T_DOT && i + 2 < l->to && l->data[i + 2].pkind == T_LPAREN && i > 0;
@@ -235,7 +248,7 @@ bool fmt_wrap(Printer *p, uint32_t from, uint32_t to, uint32_t indent)
             highest = at;
     }
     for (int depth = lowest; depth <= highest; depth++)
-        if (expand_inline_body(&l, depth) || break_clauses(&l, depth) ||
+        if (expand_inline_body(&l, depth) || break_clauses(&l, depth) || break_where(&l, depth) ||
             break_operators(&l, depth) || break_chain(&l, depth) || break_group(&l, depth) ||
             break_assignment(&l, depth))
             return true;

@@ -4,7 +4,10 @@
 
 #include "util/stack.h"
 #include "eval/json.h"
+#include "hir/json_type.h"
 #include "testing/text.h"
+
+#include <string.h>
 
 typedef struct Versions {
     HProgram *before, *after;
@@ -55,6 +58,45 @@ static void find_counterexample(Versions *v, Prover *p, const Model *m)
     eval_free(v->later);
 }
 
+/* Returns the field of `t` that has the JSON key of `f`, or else the field that takes the
+   undeclared keys, or NULL. */
+static const HField *field_for_key(const HType *t, const HField *f)
+{
+    const HField *rest = NULL;
+    for (const HField *g = t->fields.data; g < t->fields.data + t->fields.len; g++) {
+        if (g->json_rest)
+            rest = g;
+        else if (strcmp(json_field_name(g), json_field_name(f)) == 0)
+            return g;
+    }
+    return rest;
+}
+
+/* Returns the value that the new version reads from the JSON of v->was. The versions share the
+   variables of fields with the same name, so only renamed and added fields need a value. */
+static const SVal *as_read(Versions *v)
+{
+    SymExec *ex = v->second;
+    SVals *s = &ex->syms;
+    const SVal *value = sym_new(s, v->new, "$value", NULL, 0, 0);
+    for (uint32_t i = 0; v->old->fields.len && i < v->new->fields.len; i++) {
+        const HField *f = &v->new->fields.data[i], *written = field_for_key(v->old, f);
+        const SVal *part = NULL;
+        if (f->json_rest || (written && written->json_rest))
+            continue;
+        if (written && strcmp(written->name, f->name) != 0)
+            part =
+                sym_new(s, f->type, arena_printf(v->arena, "$value.%s", written->name), NULL, 0, 0);
+        else if (!written && f->absent)
+            part = symex_call(ex, f->absent->init, NULL, f->absent->span);
+        else if (!written && json_is_option(f->type))
+            symex_fact(ex, sym_is_case(s, sym_part(s, value, i), 0));
+        if (part)
+            value = sym_with_part(s, value, i, part);
+    }
+    return value;
+}
+
 static void compare(void *user)
 {
     Versions *v = user;
@@ -71,7 +113,7 @@ static void compare(void *user)
     v->second->syms.outlines = later;
     v->second->syms.version = "new ";
     v->second->state.path_cond = v->first->state.path_cond;
-    v->is = sym_new(&v->second->syms, v->new, "$value", NULL, 0, 0);
+    v->is = as_read(v);
     const Formula *lost =
         f_not(v->second->syms.f, symex_holds(v->second, v->constraint->holds, &v->is));
     const Formula *query = symex_instantiate(

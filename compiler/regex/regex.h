@@ -59,5 +59,8 @@ typedef struct RegexError {
 const Regex *regex_compile(Arena *a, const char *source, size_t len, RegexError *error);
 /* Whether `r` accepts the UTF-8 text s[0, n). */
 bool regex_matches(const Regex *r, const char *s, size_t n);
+/* Whether `wide` accepts every string that `narrow` accepts. Also returns false if the automata are
+   too large to decide that quickly. Allocates in `a`. */
+bool regex_includes(Arena *a, const Regex *wide, const Regex *narrow);
 
 #endif

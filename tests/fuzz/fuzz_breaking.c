@@ -44,7 +44,7 @@ static bool same_as_itself(Text t)
     Program *before = side(s, "before.dol", t), *after = before ? side(s, "after.dol", t) : NULL;
     if (after) {
         s->diags = diags_new(s->arena);
-        breaking_compare(s, before, after);
+        breaking_compare(s, before, after, BREAKS_ANYTHING);
         check(!diags_errors(s->diags) && !diags_warnings(s->diags));
     }
     session_free(s);
@@ -58,14 +58,15 @@ static void compare(Text old, Text new)
     Program *after = before ? side(s, "after.dol", new) : NULL;
     if (after) {
         s->diags = diags_new(s->arena);
-        breaking_compare(s, before, after);
+        breaking_compare(s, before, after, BREAKS_ANYTHING);
         Diag **list;
         uint32_t n;
         diags_sorted(s->diags, &list, &n);
         for (uint32_t i = 0; i < n; i++) {
             const SourceFile *f = sources_find(&s->sources, list[i]->span.lo);
             check(f && strstr(f->path, ".dol") && list[i]->span.hi <= f->base + f->len);
-            check(list[i]->code == DIAG_BREAKING || list[i]->code == DIAG_OLDER_VERSION);
+            check(list[i]->code == DIAG_BREAKING || list[i]->code == DIAG_RELAXED ||
+                  list[i]->code == DIAG_OLDER_VERSION);
         }
     }
     session_free(s);

@@ -31,7 +31,9 @@ def write(folder, name, text):
 
 def told(dolc, folder, old, new):
     paths = [write(folder, "old", old), write(folder, "new", new)]
-    run = subprocess.run([dolc, "breaking", *paths, "--format", "json"], capture_output=True, text=True)
+    # wire.txt has the changes that break old readers.
+    run = subprocess.run([dolc, "breaking", *paths, "--ignore", "old-readers", "--format", "json"],
+                         capture_output=True, text=True)
     found = []
     for d in json.loads(run.stdout)["diagnostics"]:
         facts = d.get("facts")

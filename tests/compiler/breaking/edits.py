@@ -15,6 +15,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "prove"))
 from judge import RANGES, Drawer, Trap, compiled  # noqa: E402
 
+EXAMPLE = re.compile("was valid, and is not any more|is valid now, and was not before")
 GENE = re.compile(r"(?:// (fine|breaks)\n)?gene (\w+) \{\n((?:    has \w+: \w+\n)+)\n"
                   r"    constraint c \{\n        ((?:.|\n)*?)\n    \}\n\}\n")
 
@@ -97,7 +98,7 @@ def compare(new_path, answer_path):
         if "facts" in d:
             name = d["facts"]["name"].split(".")[0]
             told.add(name)
-            if any("was valid, and is not any more" in n for n in d.get("notes", [])):
+            if any(EXAMPLE.search(n) for n in d.get("notes", [])):
                 shown.add(name)
     wrong = count = 0
     for given, name, *_ in genes(new_path):

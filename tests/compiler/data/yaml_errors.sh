@@ -1,14 +1,16 @@
-# RUN: sh %s
-# Shows the messages for YAML with mistakes, with their places and underlines.
+# RUN
+# The messages for YAML with mistakes must have the places and underlines in yaml_errors.out.
 grep -q 'define HAVE_LIBYAML' "$builddir/config.h" || { echo "no libyaml-dev"; exit 77; }
 cd "$scratch" || exit 2
 cp "$srcdir/tests/compiler/data/yaml.dol" .
 
-show() { # NAME; the file is on standard input
+show() { # NAME [TYPE]; the file is on standard input
     cat >"$1.yaml"
-    echo "== $1"
-    dolc check yaml.dol --data "$1.yaml" --as Service 2>&1
-    echo "exit $?"
+    {
+        echo "== $1"
+        dolc check yaml.dol --data "$1.yaml" --as "${2:-Service}" 2>&1
+        echo "exit $?"
+    } >>shown
 }
 
 show valid <<'END'
@@ -73,3 +75,8 @@ awk 'BEGIN { for (k = 0; k < 2; k++) {
     print k ? " *a0" : " x"
     for (i = 0; i < 1500; i++) print " ]"
 } }' | show deep_alias
+printf 'password: hunter2\npassword: hunter3: x\n' | show personal Login
+
+golden=$srcdir/tests/compiler/data/yaml_errors.out
+[ "${DOLC_TEST_BLESS:-no}" = yes ] && cp shown "$golden"
+diff "$golden" shown
