@@ -144,7 +144,7 @@ def refused(version, documents):
     lines = "".join(json.dumps({key: some}) + "\n" for key, some in documents.items())
     found = dolc("check", f"{version}.dol", "--data", "-", "--data-format", "jsonl", "--as", "All",
                  "--max-errors", "100000", "--format", "json", given=lines)["diagnostics"]
-    return {d["line"] - 1 for d in found if d["code"].startswith("E09")}
+    return {d["start"]["line"] - 1 for d in found if d["code"].startswith("E09")}
 
 
 def main():
