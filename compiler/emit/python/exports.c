@@ -217,6 +217,18 @@ static void name_cases(Py *py, PyClass *c)
     }
 }
 
+/* Returns the name without the module, unless another host function has that name too. */
+static const char *host_name(const Py *py, const HHost *h)
+{
+    const char *name = within(h->module, h->name);
+    for (uint32_t i = 0; i < py->hosts.len; i++) {
+        const HHost *other = py->hosts.data[i].hir;
+        if (other != h && strcmp(within(other->module, other->name), name) == 0)
+            return h->name;
+    }
+    return name;
+}
+
 /* The order matters when names collide: the declarations of the program get theirs first. */
 static void name_all(Py *py)
 {
@@ -240,7 +252,7 @@ static void name_all(Py *py)
     py->host_scope.place = PY_LOCAL;
     for (uint32_t i = 0; i < py->hosts.len; i++) {
         PyHost *h = &py->hosts.data[i];
-        h->name = py_claim(py, &py->host_scope, py->c.hosts[h->hir->id].member);
+        h->name = py_claim(py, &py->host_scope, host_name(py, h->hir));
     }
 }
 

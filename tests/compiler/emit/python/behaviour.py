@@ -279,6 +279,10 @@ class Systems(Case):
         self.assertRaises(ZeroDivisionError, self.shop.sell, "nail")
         self.assertEqual(self.shop.takings, 4)
 
+    def test_host_functions_have_their_dol_names(self):
+        self.host.delete = lambda: (1, "é")
+        self.assertEqual(f.deleted(), "é")
+
     def test_the_clock(self):
         self.assertAlmostEqual(f.clock().ms / 1000, time.time(), delta=600)
         self.host.now = lambda: prelude.Timestamp(ms=5)

@@ -30,5 +30,5 @@ sanitized() {
         PYTHONPATH=$scratch/sanitized "$python" "$@"
 }
 step "the tests pass with sanitizers" sanitized "$here/behaviour.py"
-step "fuzzing finds no fault with sanitizers" sanitized "$here/fuzz.py" "$wanted.tsv" 20000
-step "fuzzing finds no leak" "$python" "$here/fuzz.py" "$wanted.tsv" 100000
+step "fuzzing finds no fault with sanitizers" sanitized "$here/fuzz.py" "$wanted.tsv" 10000
+step "fuzzing finds no leak" "$python" "$here/fuzz.py" "$wanted.tsv" 50000

@@ -33,6 +33,9 @@ class Host:
     def price(self, part: parts.Part) -> int:
         return 1
 
+    def delete(self) -> tuple[int, str]:
+        return 1, ""
+
     def sold(self, article: str, left: int) -> None:
         pass
 
