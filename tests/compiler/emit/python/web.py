@@ -98,7 +98,7 @@ class Web(unittest.TestCase):
         self.assertEqual(body["schema"]["$ref"], prefix + "Order")
         self.assertEqual(schemas["Order"]["properties"]["lines"]["items"], {"$ref": prefix + "Line"})
         self.assertEqual(schemas["Line"]["properties"]["quantity"]["maximum"], 1000)
-        self.assertEqual(list(references(schemas["Tree"])), [prefix + "Tree"])
+        self.assertEqual(list(references(schemas["Tree-Input"])), [prefix + "Tree-Input"])
         for schema in schemas.values():
             self.assertNotIn("$defs", schema)
         self.assertIn("runs-on", schemas["Job"]["properties"])
