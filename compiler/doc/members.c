@@ -108,6 +108,13 @@ static void field_type(Site *s, Page *p, const FieldInfo *f, Blocks *cell)
     }
 }
 
+static void json_fact(Site *s, Block **list, Blocks *cell, const char *what, const char *json_name)
+{
+    if (json_name)
+        inline_str(s->arena, &inline_new(s->arena, fact(s, list, cell, what), IN_CODE)->kids,
+                   json_name);
+}
+
 static void fields_table(Site *s, Page *p, const FieldInfo *fields, uint32_t n, Blocks *to)
 {
     Block *t = block_table(s->arena, to, "fields", "Name|Type|Default|Meaning");
@@ -124,6 +131,7 @@ static void fields_table(Site *s, Page *p, const FieldInfo *fields, uint32_t n, 
         if (f->def)
             doc_blocks(s, p, f->def, 6, cell);
         Block *facts = NULL;
+        json_fact(s, &facts, cell, "In JSON", f->json_name);
         for (uint32_t k = 0; f->decl && k < f->decl->attrs.len; k++)
             code_span(s, p, f->decl->attrs.data[k].span,
                       &inline_new(s->arena, fact(s, &facts, cell, "Attribute"), IN_CODE)->kids);
@@ -165,6 +173,13 @@ static void variants_table(Site *s, Page *p, const EnumInfo *e, Blocks *to)
         cell = row_cell(s->arena, row);
         if (v->def)
             doc_blocks(s, p, v->def, 6, cell);
+        Block *facts = NULL;
+        json_fact(s, &facts, cell, "In JSON", v->json_name);
+        for (uint32_t k = 0; k < v->fields.len; k++) {
+            const FieldInfo *f = &v->fields.data[k];
+            json_fact(s, &facts, cell, arena_printf(s->arena, "%s in JSON", sym_text(f->name)),
+                      f->json_rest ? "any other key" : f->json_name);
+        }
     }
     table_settle(t);
 }

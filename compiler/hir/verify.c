@@ -316,10 +316,12 @@ static void constraint(Verify *v, const HType *t, const HConstraint *c)
 static bool has_valid_rest(const HField *fields, uint32_t n)
 {
     uint32_t count = 0;
-    for (const HField *f = fields; f < fields + n; f++)
-        if (f->json_rest &&
-            (++count > 1 || f->type->kind != HT_MAP || json_named(f->type->key)->kind != HT_STRING))
+    for (uint32_t i = 0; i < n; i++) {
+        const HType *t = fields[i].type;
+        if (fields[i].json_rest &&
+            (++count > 1 || t->kind != HT_MAP || json_named(t->key)->kind != HT_STRING))
             return false;
+    }
     return true;
 }
 

@@ -506,18 +506,37 @@ static bool complete_use(Completion *k, const Token *bracket)
     return true;
 }
 
+/* Completes an option of `@json`, or the style after `case =`. */
+static void complete_json(Completion *k, const Token *before)
+{
+    const Tokens *t = &k->x->tokens;
+    uint32_t option = (uint32_t)(before - t->data) - 1;
+    bool style =
+        before->kind == T_ASSIGN && (spells(t, option, "case") || spells(t, option, "field_case"));
+    for (uint32_t i = 0; style && sema_json_style(i); i++)
+        offer_word(k, arena_printf(k->r->arena, "\"%s\"", sema_json_style(i)), "style of names", 0,
+                   RANK_GLOBAL);
+    for (uint32_t i = 0; before->kind != T_ASSIGN && sema_json_option(i); i++)
+        offer_word(k, sema_json_option(i)->name, sema_json_option(i)->doc, 0, RANK_GLOBAL);
+}
+
 static bool complete_attribute(Completion *k, const Token *before, const Token *bracket)
 {
+    const Tokens *t = &k->x->tokens;
     bool at = before && before->pkind == T_ATTR;
-    bool hash = bracket && bracket->kind == T_LBRACKET && bracket > k->x->tokens.data &&
+    bool hash = bracket && bracket->kind == T_LBRACKET && bracket > t->data &&
                 bracket[-1].pkind == T_HASH && before == bracket;
-    bool crdt = bracket && bracket->kind == T_LPAREN && before == bracket &&
-                bracket - k->x->tokens.data > 1 && bracket[-2].pkind == T_ATTR;
+    bool arguments = bracket && bracket->kind == T_LPAREN && bracket - t->data > 1 &&
+                     bracket[-2].pkind == T_ATTR;
+    bool json = arguments && spells(t, (uint32_t)(bracket - t->data) - 1, "json");
+    bool crdt = arguments && !json && before == bracket;
     for (uint32_t i = 0; (at || hash) && sema_attribute(i); i++)
         offer_word(k, sema_attribute(i), "attribute", 0, RANK_GLOBAL);
     for (uint32_t i = 0; crdt && sema_crdt_strategy(i); i++)
         offer_word(k, sema_crdt_strategy(i), "how replicas are merged", 0, RANK_GLOBAL);
-    return at || hash || crdt;
+    if (json)
+        complete_json(k, before);
+    return at || hash || crdt || json;
 }
 
 static bool wants_type(const Token *before, const Token *bracket)

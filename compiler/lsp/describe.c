@@ -125,6 +125,11 @@ const char *def_documentation(Arena *a, const Program *p, const Def *d, bool mar
     } else if (d->kind == DEF_LAW || (d->kind == DEF_CONSTRAINT && d->constraint)) {
         out_body(&o, p, d, markdown);
     }
+    const char *json_name = d->kind == DEF_FIELD     ? d->field->json_name
+                            : d->kind == DEF_VARIANT ? d->variant->json_name
+                                                     : NULL;
+    if (json_name)
+        out_printf(&o, markdown ? "\n\nIn JSON: `%s`" : "\n\nIn JSON: %s", json_name);
     if (d->deprecated)
         out_str(&o, markdown ? "\n\n*Deprecated.*" : "\n\nDeprecated.");
     const char *text = o.data ? o.data : "";

@@ -149,6 +149,64 @@ static bool hover_type(Request *r, Cursor *c, const NodePath *path)
     return false;
 }
 
+static const Attrs *attrs_of(Node n)
+{
+    switch ((int)n.kind) {
+    case NODE_DECL: return &n.decl->attrs;
+    case NODE_MEMBER: return n.member->kind == MEM_FIELD ? &n.member->field->attrs : NULL;
+    case NODE_VARIANT: return &n.variant->attrs;
+    default: return NULL;
+    }
+}
+
+static const char *option_text(Arena *a, const JsonOption *o)
+{
+    return o->example ? arena_printf(a, "%s = \"%s\"", o->name, o->example) : o->name;
+}
+
+/* Describes the option of `@json` at the cursor, or else the whole attribute. */
+static void hover_json(Request *r, Cursor *c, const Attr *attr)
+{
+    const char *all = "Sets the form in JSON. `@json(\"name\")` renames a field or a variant.\n";
+    for (uint32_t i = 0; sema_json_option(i); i++) {
+        const JsonOption *o = sema_json_option(i);
+        for (uint32_t k = 0; k < attr->args.len; k++) {
+            Name name = attr->args.data[k].name;
+            if (!name.sym || !covers(name.span, c->offset) || strcmp(name.sym->text, o->name) != 0)
+                continue;
+            const char *code = arena_printf(r->arena, "@json(%s)", option_text(r->arena, o));
+            put_card(r, c, &(Card){code, o->doc, name.span});
+            return;
+        }
+        all = arena_printf(r->arena, "%s\n- `%s`: %s", all, option_text(r->arena, o), o->doc);
+    }
+    put_card(r, c, &(Card){"@json(…)", all, attr->span});
+}
+
+static const Attr *json_attribute_at(const Attrs *attrs, uint32_t offset)
+{
+    for (uint32_t i = 0; attrs && i < attrs->len; i++) {
+        const Attr *a = &attrs->data[i];
+        if (covers(a->span, offset) && a->name.sym && strcmp(a->name.sym->text, "json") == 0)
+            return a;
+    }
+    return NULL;
+}
+
+static bool hover_attribute(Request *r, Cursor *c, const NodePath *path)
+{
+    const Attr *found = NULL;
+    for (uint32_t i = 0; !found && i < path->len; i++) {
+        Node n = path->data[i];
+        found = json_attribute_at(attrs_of(n), c->offset);
+        for (uint32_t k = 0; !found && n.kind == NODE_VARIANT && k < n.variant->fields.len; k++)
+            found = json_attribute_at(&n.variant->fields.data[k]->attrs, c->offset);
+    }
+    if (found)
+        hover_json(r, c, found);
+    return found != NULL;
+}
+
 void lsp_hover(Request *r)
 {
     Cursor c;
@@ -161,6 +219,6 @@ void lsp_hover(Request *r)
         return;
     }
     node_path(r->arena, c.unit, c.offset, &path);
-    if (!hover_type(r, &c, &path))
+    if (!hover_attribute(r, &c, &path) && !hover_type(r, &c, &path))
         json_null(r->out);
 }

@@ -108,7 +108,8 @@ static bool name_fields(Sema *sm, FieldInfo *fields, uint32_t n, NameStyle style
     const FieldInfo *rest = NULL;
     Map taken = {0};
     bool any_renamed = false;
-    for (FieldInfo *f = fields; f < fields + n; f++) {
+    for (uint32_t i = 0; i < n; i++) {
+        FieldInfo *f = &fields[i];
         if (!f->name || !f->decl)
             continue;
         JsonArguments args = json_attribute_read(sm, &f->decl->attrs, JSON_ON_FIELD);
@@ -228,7 +229,8 @@ static void form_type(Sema *sm, Def *d)
 static void check_tag_key(Sema *sm, const VariantInfo *v, const char *tag, const FieldInfo *fields,
                           uint32_t n)
 {
-    for (const FieldInfo *f = fields; f < fields + n; f++) {
+    for (uint32_t i = 0; i < n; i++) {
+        const FieldInfo *f = &fields[i];
         if (!f->name || f->json_rest || strcmp(sema_json_key(f), tag) != 0)
             continue;
         Diag *d =

@@ -580,7 +580,8 @@ module.exports = grammar({
         optional($.variant_field),
         '}',
       ),
-    variant_field: ($) => seq(field('name', $.identifier), ':', field('type', $._type)),
+    variant_field: ($) =>
+      seq(repeat($.attribute), field('name', $.identifier), ':', field('type', $._type)),
 
     // --- patterns
 

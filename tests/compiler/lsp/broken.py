@@ -165,4 +165,12 @@ case("textDocument/rename", REPLICATED.replace("votes", "vo‸tes"), head="", ne
 case("textDocument/rename", REPLICATED.replace("votes", "vo‸tes") + VOTE.replace("‸", ""), head="",
      newName="count")
 case("textDocument/documentSymbol", REPLICATED + VOTE, lambda r: [s["name"] for s in r], head="")
+
+# The attribute `@json`, and the names that it gives.
+FOREIGN = '@json(open, case = "kebab")\ngene Job {\n    has runs_on: String\n}\n'
+completion(FOREIGN.replace('case = "kebab"', "‸"), head="")
+completion(FOREIGN.replace('"kebab"', "‸"), head="")
+for word in ("json", "open", "runs_on"):
+    case("textDocument/hover", FOREIGN.replace(word, word[:2] + "‸" + word[2:]), head="")
+case("textDocument/hover", "enum E {\n    A { @json(re‸st) more: Map<String, Json> }\n}\n", head="")
 print("## exit\n%d" % client.stop())

@@ -99,7 +99,13 @@ class Declarations(Maker):
                 tail = [f" where {name} <= {p.usual[1]}"]
             elif self.chance(0.15):
                 tail = [" = ", self.literal(p, True) or self.source(p)]
-            rows.append(Stmt(f"has {name}: {p}", *tail))
+            rows.append(Stmt(f"{self.json_name(t, name)}has {name}: {p}", *tail))
+        options = [o for o in ("open", "omit_none") if self.chance(self.FOREIGN)]
+        if "open" not in options and self.chance(self.FOREIGN):
+            name, p = self.name("g"), kinds.map_of(STRING, self.type(0, kinds.has_json))
+            t.fields.append((name, p))
+            t.json["rest"] = name
+            rows.append(Stmt(f"@json(rest) has {name}: {p}"))
         with self.inner(*[Variable(f"this.{n}", p) for n, p in t.fields], pure=True):
             if self.chance(self.CONSTRAINED):
                 rows.append(Stmt(f"constraint {self.name('c')} ", Block([self.condition(t)])))
@@ -108,9 +114,30 @@ class Declarations(Maker):
             if self.chance(0.2):
                 rows.append(self.gene_operator(t))
         self.genes.append(t)
-        self.declare(Stmt(f"gene {t} ", Block(rows)))
+        attribute = f"@json({', '.join(options)}) " if options else ""
+        self.declare(Stmt(f"{attribute}gene {t} ", Block(rows)))
         if self.chance(0.2):
             self.extension(t)
+
+    FOREIGN = 0.2  # the probability of each use of `@json`
+
+    def json_name(self, t, name):
+        """An attribute that renames a member of `t`, or an empty string."""
+        if not self.chance(self.FOREIGN):
+            return ""
+        t.renamed[name] = self.pick(("$", "é-", "a/~")) + str(len(t.renamed))
+        return f'@json("{t.renamed[name]}") '
+
+    def json_tagging(self, t):
+        """An attribute that changes how the enumeration `t` is tagged, or an empty string."""
+        payloads = [(name, payload) for name, payload in t.cases if payload]
+        if self.chance(2 * self.FOREIGN) and all(p[0][0] for _, p in payloads):
+            t.json["tag"] = "kind"
+            return '@json(tag = "kind") '
+        if self.chance(2 * self.FOREIGN) and not any(name in t.renamed for name, _ in payloads):
+            t.json["untagged"] = True
+            return "@json(untagged) "
+        return ""
 
     def extension(self, base):
         """A gene with the fields and constraints of another, and one more field."""
@@ -118,6 +145,8 @@ class Declarations(Maker):
         name, p = self.name("g"), self.type(1, kinds.has_json)
         t.fields.extend([*base.fields, (name, p)])
         t.extras["extends"] = base
+        t.json.update(base.json)
+        t.renamed.update(base.renamed)
         self.genes.append(t)
         self.declare(Stmt(f"gene {t} extends {base} ", Block([Stmt(f"has {name}: {p}")])))
 
@@ -171,11 +200,14 @@ class Declarations(Maker):
                     part = kinds.list_of(self.type(0, kinds.has_json))
                     payload = [(payload[0][0], part), (payload[0][0] and self.name("g"), part)]
             t.cases.append((name, payload))
-            inner = ", ".join(f"{n}: {p}" if n else str(p) for n, p in payload)
+            inner = ", ".join(f"{self.json_name(t, n)}{n}: {p}" if n else str(p)
+                              for n, p in payload)
             braces = "{  }" if payload and payload[0][0] else "()"
-            rows.append(Stmt(name + (f"{braces[0]} {inner} {braces[-1]}" if payload else "")))
+            rows.append(Stmt(self.json_name(t, name) + name
+                             + (f"{braces[0]} {inner} {braces[-1]}" if payload else "")))
         self.genes.append(t)
-        self.declare(Stmt(f"gene {t} ", Block([Stmt("type: enum ", Block(rows, "arms"))])))
+        self.declare(Stmt(f"{self.json_tagging(t)}gene {t} ",
+                          Block([Stmt("type: enum ", Block(rows, "arms"))])))
 
     def named_gene(self):
         t = Gene(self.name("G"), "named")

@@ -95,6 +95,9 @@ class Gene(Type):
         object.__setattr__(self, "inner", None)
         object.__setattr__(self, "methods", [])  # Function
         object.__setattr__(self, "extras", {})   # "operator": the operator that the gene declares
+        # The options of `@json` ("tag", "untagged", "rest"), and the names that it gives to members.
+        object.__setattr__(self, "json", {})
+        object.__setattr__(self, "renamed", {})
         object.__setattr__(self, "extern", False)   # whether it is declared in another module
 
     @property
@@ -223,7 +226,8 @@ def is_text_key(t):
     """Whether maps with such keys are JSON objects. All other maps are arrays of pairs."""
     while isinstance(t, Gene) and t.form == "named":
         t = t.inner
-    return isinstance(t, Int) or t is STRING or isinstance(t, Gene) and t.bare
+    return isinstance(t, Int) or t is STRING or isinstance(t, Gene) and t.bare \
+        and "tag" not in t.json
 
 
 def value(rng, t, depth=3):
@@ -260,13 +264,23 @@ def gene_value(rng, t, inner):
     if t.form == "named":
         return inner(t.inner)
     if t.form == "record":
-        return {name: inner(p) for name, p in t.fields}
+        made = members(t, t.fields, inner)
+        return {**made.pop(t.json["rest"]), **made} if "rest" in t.json else made
     name, payload = rng.choice(t.cases)
+    name = t.renamed.get(name, name)
+    if "tag" in t.json:
+        return {**members(t, payload, inner), t.json["tag"]: name}
     if not payload:
         return name
     if payload[0][0] is not None:
-        return {name: {field: inner(p) for field, p in payload}}
-    return {name: inner(payload[0][1]) if len(payload) == 1 else [inner(p) for _, p in payload]}
+        made = members(t, payload, inner)
+    else:
+        made = inner(payload[0][1]) if len(payload) == 1 else [inner(p) for _, p in payload]
+    return made if "untagged" in t.json else {name: made}
+
+
+def members(t, fields, inner):
+    return {t.renamed.get(name, name): inner(p) for name, p in fields}
 
 
 def nullable(t):
