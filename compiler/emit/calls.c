@@ -17,6 +17,7 @@ static const RuntimeCall calls[HP_COUNT] = {
     [HP_STR_REPLACE] = {CALL_VALUES, "dol_string_replace", CALL_CONTEXT},
     [HP_STR_REPEAT] = {CALL_VALUES, "dol_string_repeat", CALL_CONTEXT},
     [HP_STR_JOIN] = {CALL_VALUES, "dol_string_join", CALL_CONTEXT},
+    [HP_JSON_COMPACT] = {CALL_VALUES, "dol_json_compact", CALL_CONTEXT},
     [HP_MAP_FIND] = {CALL_TYPED, "dol_map_find", CALL_CONTEXT},
     [HP_SET_FIND] = {CALL_TYPED, "dol_set_find", CALL_CONTEXT},
     [HP_SET_INSERT] = {CALL_TYPED, "dol_set_insert", CALL_CONTEXT},

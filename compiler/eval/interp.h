@@ -109,7 +109,7 @@ struct Eval {
     /* The outermost call has handled personal data. Any value may be derived from it, so a trap
        shows none. */
     bool saw_personal;
-    Map law_reads;      /* HLaw → HLawReads, computed on first use */
+    Map law_reads; /* HLaw → HLawReads, computed on first use */
     /* Caches states that are known to satisfy their laws. Maps a hash of the addresses of a state's
        lists to a Lawful. Allocated in the evaluator's heaps. */
     Map lawful;
@@ -294,9 +294,9 @@ bool ev_find_key(Eval *ev, const HType *t, const Seq *s, const Word *key, uint64
    `v` that it selects are checked. */
 void ev_check(Eval *ev, const HType *t, const Word *v, const Seq *parts, Span at);
 void ev_violations(Eval *ev, const HType *t, const Word *v, Span at, EvalViolations *out);
-/* Checks the one constraint `k` of `v`; the paths of the violations start at `v`. If `good_parts` is
-   false, a part of `v` is invalid, so a trap in `k` is not reported. If `personal` is set, `v` is
-   inside a `@personal` field. */
+/* Checks the one constraint `k` of `v`; the paths of the violations start at `v`. If `good_parts`
+   is false, a part of `v` is invalid, so a trap in `k` is not reported. If `personal` is set, `v`
+   is inside a `@personal` field. */
 void ev_constraint(Eval *ev, const HType *t, const HConstraint *k, const Word *v, bool good_parts,
                    bool personal, EvalViolations *out);
 Word ev_violation_list(Eval *ev, const EvalViolations *all);

@@ -14,8 +14,9 @@
    The attribute `@json` changes the mapping of records and enumerations: see hir/json_type.h and
    section 15 of the language reference.
 
-   Readers also take any number whose value is an integer (7.0, 1e2) as an integer, 64-bit integers as decimal strings, null or a missing field for an Option that
-   is None, and "1h30m", "250ms", "30s" for a stdlib Duration. The JSON has no white space. */
+   Readers also take any number whose value is an integer (7.0, 1e2) as an integer, 64-bit integers
+   as decimal strings, null or a missing field for an Option that is None, and "1h30m", "250ms",
+   "30s" for a stdlib Duration. The JSON has no white space. */
 #ifndef DOLC_EVAL_JSON_H
 #define DOLC_EVAL_JSON_H
 
@@ -67,8 +68,8 @@ bool eval_json_read(Eval *ev, HType *t, const char *text, size_t len, EvalValue 
 /* Like eval_json_read, for the tree `json` that was parsed from `text`. */
 bool eval_json_convert(Eval *ev, HType *t, const JsonValue *json, const char *text, EvalValue *out,
                        EvalJsonErrors *errors);
-/* Like eval_json_convert, but also checks the constraints and stores all violations. A constraint is
-   skipped if it would use a part of the value that could not be read. Laws are not checked. */
+/* Like eval_json_convert, but also checks the constraints and stores all violations. A constraint
+   is skipped if it would use a part of the value that could not be read. Laws are not checked. */
 bool eval_json_check(Eval *ev, HType *t, const JsonValue *json, EvalValue *out,
                      EvalJsonErrors *errors);
 

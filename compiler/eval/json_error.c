@@ -23,9 +23,9 @@ static void entry_onto(Out *o, const JsonStep *s)
     out_char(o, ']');
 }
 
-/* Writes the path in DOL's names. The path of a violation has the form that eval.h describes. That of
-   another error follows the text more closely: it has the cases, but not the only field of a named
-   type or a payload. */
+/* Writes the path in DOL's names. The path of a violation has the form that eval.h describes. That
+   of another error follows the text more closely: it has the cases, but not the only field of a
+   named type or a payload. */
 static void path_onto(Out *o, const JsonStep *s, bool of_violation)
 {
     if (!s)
@@ -156,8 +156,8 @@ static const HField *field_named(const HType *t, const char *name, size_t len)
     return NULL;
 }
 
-/* Follows the fields in `path` ("pool.amount") from the value `j` of type `t`, and appends their keys
-   to `pointer`. Returns the innermost value on the way that the document has. */
+/* Follows the fields in `path` ("pool.amount") from the value `j` of type `t`, and appends their
+   keys to `pointer`. Returns the innermost value on the way that the document has. */
 static const JsonValue *follow(const HType *t, const JsonValue *j, const char *path, Out *pointer)
 {
     const JsonValue *found = j;

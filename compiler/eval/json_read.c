@@ -1,12 +1,12 @@
 /* Converts a JSON tree to a value, reporting every error with its location. A value's constraints
-   are checked as soon as it has been read, because untagged enumerations depend on them, and because
-   its place in the document is known then. */
+   are checked as soon as it has been read, because untagged enumerations depend on them, and
+   because its place in the document is known then. */
 #include "eval/json_reader.h"
 #include "hir/fields_read.h"
 #include "hir/json_type.h"
 
-/* The fields of a record that could not be read, as in hir_field_bit. LOST_ALL is used for the other
-   kinds of value, and for a record that was not an object. */
+/* The fields of a record that could not be read, as in hir_field_bit. LOST_ALL is used for the
+   other kinds of value, and for a record that was not an object. */
 typedef uint64_t Lost;
 #define LOST_ALL UINT64_MAX
 
@@ -51,8 +51,8 @@ static bool part(JsonReader *r, JsonStep s, const HType *t, const JsonValue *j, 
 
 /* ---- constraints ---- */
 
-/* Checks the constraints of `t` itself, except those that would read a lost field. `failures` is the
-   reader's count from before the value was read. */
+/* Checks the constraints of `t` itself, except those that would read a lost field. `failures` is
+   the reader's count from before the value was read. */
 static void check_own(JsonReader *r, const HType *t, const JsonValue *j, const Word *v, Lost lost,
                       uint64_t failures)
 {
@@ -191,7 +191,8 @@ typedef struct Object {
 static uint32_t field_index(const Parts *p, const JsonValue *key)
 {
     uint32_t i = 0;
-    while (i < p->count && (p->fields[i].json_rest || !is_text(key, json_field_name(&p->fields[i]))))
+    while (i < p->count &&
+           (p->fields[i].json_rest || !is_text(key, json_field_name(&p->fields[i]))))
         i++;
     return i;
 }
@@ -325,8 +326,8 @@ static Lost record(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 
 /* ---- variants ---- */
 
-/* Returns the case called `name`, or reports an error and returns UINT32_MAX. `key` is the key whose
-   value is `name`, if the enumeration has a tag. */
+/* Returns the case called `name`, or reports an error and returns UINT32_MAX. `key` is the key
+   whose value is `name`, if the enumeration has a tag. */
 static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name,
                            const JsonValue *key)
 {
@@ -457,8 +458,8 @@ static bool fits(JsonReader *r, const HType *t, uint32_t c, const JsonValue *j, 
     return good;
 }
 
-/* Reports that none of several candidates fits, with the first error of each. They are read again to
-   get those errors, so that valid data does not pay for messages. */
+/* Reports that none of several candidates fits, with the first error of each. They are read again
+   to get those errors, so that valid data does not pay for messages. */
 static void no_case_fits(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 {
     /* What one case would quote may be personal in another. */
@@ -488,7 +489,10 @@ static const char *kinds_text(JsonReader *r, const HType *t)
     for (unsigned i = 0; kinds >> i; i++)
         if (kinds >> i & 1)
             text = arena_printf(r->ev->tables, "%s%s%s", text,
-                                !*text ? "" : kinds >> i == 1 ? " or " : ", ", names[i]);
+                                !*text            ? ""
+                                : kinds >> i == 1 ? " or "
+                                                  : ", ",
+                                names[i]);
     return *text ? text : "nothing";
 }
 

@@ -54,7 +54,8 @@ static inline bool ev_json_is_personal(const JsonReader *r)
    is incomplete afterwards. */
 void ev_json_error(JsonReader *r, EvalJsonKind kind, const JsonValue *j, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
-/* Like ev_json_error, but the pointer goes on to `key` of the current object, unless that is NULL. */
+/* Like ev_json_error, but the pointer goes on to `key` of the current object, unless that is NULL.
+ */
 void ev_json_key_error(JsonReader *r, EvalJsonKind kind, const JsonValue *j, const JsonValue *key,
                        const char *format, ...) __attribute__((format(printf, 5, 6)));
 void ev_json_expected(JsonReader *r, const JsonValue *j, const char *what);
@@ -65,8 +66,8 @@ const char *ev_json_shown(const JsonReader *r, const JsonValue *j);
 void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalViolation v);
 
 /* ---- json_scalar.c ---- */
-/* Reads a value of a type from HT_UNIT to HT_STRING. If `is_key` is set, `j` is the key of an object,
-   so an integer of any width is given as a string. */
+/* Reads a value of a type from HT_UNIT to HT_STRING. If `is_key` is set, `j` is the key of an
+   object, so an integer of any width is given as a string. */
 void ev_json_scalar(JsonReader *r, const HType *t, const JsonValue *j, bool is_key, Word *v);
 /* Reads a Timestamp or Duration from the string `j`, as milliseconds. */
 void ev_json_time(JsonReader *r, const HType *t, const JsonValue *j, Word *v);

@@ -293,6 +293,19 @@ static void str_parse(PrimCall *c)
         ev_none(c);
 }
 
+static void json_compact(PrimCall *c)
+{
+    const Str *s = text(c, 0);
+    JsonError error;
+    work(c, s->len);
+    const JsonValue *json = json_parse(c->ev->heap, s->text, s->len, EVAL_JSON_NESTING, &error);
+    Out *o = ev_text(c->ev);
+    if (json)
+        json_write(o, json);
+    give(c, json ? o->data : "", o->len);
+    ev_text_end(c->ev);
+}
+
 static void to_string(PrimCall *c)
 {
     const HType *t = c->e->prim.args.data[0]->type;
@@ -366,6 +379,7 @@ void ev_prim_text(PrimCall *c)
     case HP_STR_BYTES: bytes(c); return;
     case HP_STR_JOIN: join(c); return;
     case HP_STR_PARSE: str_parse(c); return;
+    case HP_JSON_COMPACT: json_compact(c); return;
     case HP_TO_STRING: to_string(c); return;
     default: measure(c); return;
     }

@@ -313,11 +313,25 @@ static HExpr *holds_all(Fn *fn, HExpr *value, Span at)
     return all;
 }
 
+/* Returns the Option that parse() yields before constraints are checked. */
+static HExpr *parsed(Fn *fn, HType *option, HExpr *text, Span at)
+{
+    const HType *t = option->cases.data[1].fields.data[0].type;
+    while (t->kind == HT_RECORD && !t->json.raw)
+        t = t->fields.data[0].type;
+    if (!t->json.raw)
+        return hx_prim1(fn, HP_STR_PARSE, option, text, at);
+    text = fn_temp(fn, hx_prim1(fn, HP_JSON_COMPACT, text->type, text, at));
+    HExpr *valid = hx_binary(fn, HB_NE, hx_clone(fn, text), hx_str(fn, "", 0, at), at);
+    return hx_select(fn, valid, hx_prim1(fn, HP_STR_PARSE, option, text, at),
+                     hx_none(fn, option, at), at);
+}
+
 /* Lowers parse(). The result is None if the value violates the type's constraints. */
 static HExpr *parse(Fn *fn, Expr *e)
 {
     HType *option = fn_type(fn, e->type);
-    HExpr *read = hx_prim1(fn, HP_STR_PARSE, option, lw_value(fn, e->call.receiver), e->span);
+    HExpr *read = parsed(fn, option, lw_value(fn, e->call.receiver), e->span);
     if (!has_checks(fn->lw, option))
         return read;
     read = fn_temp(fn, read);

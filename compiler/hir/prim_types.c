@@ -52,6 +52,7 @@ static const char *const signatures[HP_COUNT] = {
     [HP_STR_TRIM] = "s>s",
     [HP_STR_LOWER] = "s>s",
     [HP_STR_UPPER] = "s>s",
+    [HP_JSON_COMPACT] = "s>s",
     [HP_STR_REPLACE] = "sss>s",
     [HP_STR_REPEAT] = "su>s",
     [HP_STR_CHARS] = "s>[c",

@@ -76,9 +76,8 @@ static bool parses(Sema *sm, Type *t)
     if (type_is_numeric(t) || t->kind == TY_BOOL || t->kind == TY_STRING || t->kind == TY_CHAR)
         return true;
     const TypeInfo *info = t->kind == TY_GENE ? t->def->info : NULL;
-    if (!info || info->fields.len != 1 || !info->fields.data[0].type || sema_is_json(t->def))
-        return false;
-    return type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
+    return info && info->fields.len == 1 && info->fields.data[0].type &&
+           type_meets(sm, sema_member_type(sm->tt, t, info->fields.data[0].type), NEED_PARSE);
 }
 
 /* Whether `<` is defined for `t`. It is defined for numbers, characters, strings, tuples of

@@ -389,6 +389,9 @@ DOL_API dol_String dol_json_write(dol_Context *ctx, const dol_Type *type, const 
 /* Parses a value from JSON. If the text is not a value of this type, traps with DOL_TRAP_INPUT and
    a message that starts with the line and column. Does not check constraints. */
 DOL_API void dol_json_read(dol_Context *ctx, const dol_Type *type, dol_String text, void *out);
+/* Returns JSON text in the form that the type `Json` holds, or an empty string if it is not JSON.
+ */
+DOL_API dol_String dol_json_compact(dol_Context *ctx, dol_String text);
 /* Serialises a value to bytes that a host can store, send and sign. Equal values have equal
    bytes. */
 DOL_API dol_String dol_pack(dol_Context *ctx, const dol_Type *type, const void *value);

@@ -76,3 +76,10 @@ void dol_json_read_args(dol_Context *ctx, const dol_Param *params, uint32_t coun
 {
     read_or_trap(ctx, text, &(Wanted){.params = params, .count = count, .args = args});
 }
+
+dol_String dol_json_compact(dol_Context *ctx, dol_String text)
+{
+    Reader r = dol_reader(ctx, text, NULL);
+    dol_String compact;
+    return dol_scan_raw(&r, &compact) && dol_expect_end(&r) ? compact : dol_str("");
+}

@@ -625,6 +625,13 @@ def text_function(g, t, known):
     return Expr(t, s, f".{name}()")
 
 
+@makes(exactly(STRING), 0.5)
+def through_json(g, t, known):
+    before, after = g.pick((("", ""), ("[ 1.0, ", " ]"), ('{ \\"a\\": \\"', '\\" }')))
+    return Expr(t, f'Json::parse("{before}" + ', g.receiver(STRING),
+                f' + "{after}").unwrap_or(Json::default()).text()')
+
+
 @makes(exactly(STRING), 2)
 def slice_of_text(g, t, known):
     v = g.pick(g.variables(lambda v: v.type is STRING))
