@@ -18,7 +18,7 @@ static char *at(u32 address)
 static u32 put(const char *text)
 {
     u32 address = Z_moduleZ_dol_alloc(&instance, (u32)strlen(text) + 1);
-    strcpy(at(address), text);
+    memcpy(at(address), text, strlen(text) + 1);
     return address;
 }
 

@@ -34,7 +34,7 @@ xargs wc -l <"$scratch/c" | awk -v list="$tests/long-files.txt" '
     $2 != "total" && $1 > 900 && !($2 in may) { print $2 ": " $1 " lines" }' |
     verdict "files of at most 900 lines"
 
-xargs grep -nwE '(strcpy|strcat|sprintf|vsprintf|gets|strtok|asctime|ctime|localtime|gmtime|rand)\(' \
+xargs grep -nE '\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|asctime|ctime|localtime|gmtime|rand)\(' \
     <"$scratch/c" | sed 's/$/   <- banned: bounded or reentrant calls instead/' | tr -d '\r' |
     verdict "no banned calls"
 

@@ -37,7 +37,7 @@ bool api_parse_key(http_Request *request, const char *place, const char *text, a
         return false;
     }
     *key = (api_Key){0};
-    strcpy(key->text, text);
+    snprintf(key->text, sizeof key->text, "%s", text);
     crypto_generichash(hash, sizeof hash, (const uint8_t *)text, strlen(text), NULL, 0);
     key->value.id.high = node_load_le(hash, 8);
     key->value.id.low = node_load_le(hash + 8, 8);

@@ -186,7 +186,7 @@ static bool add_row(void *user, uint64_t index, const uint8_t *data, size_t len)
     tlog_Entry entry;
     if (!tlog_parse_entry(data, len, row.kind, &entry)) {
         entry = (tlog_Entry){.json = "null", .json_len = strlen("null")};
-        strcpy(row.kind, "malformed");
+        snprintf(row.kind, sizeof row.kind, "%s", "malformed");
     }
     if (!has_kind(row.kind, options->kind) || entry.time_ms < options->since_ms ||
         entry.time_ms >= options->until_ms)

@@ -88,14 +88,14 @@ static void print_row(const JsonValue *status, const char *from, const char **id
 {
     char line[(MAX_MATRIX_NODES + 2) * LABEL_BYTES], text[LABEL_BYTES];
     const JsonValue *row = from ? find(client_array(status, "reachability"), "from", from) : NULL;
-    int len = sprintf(line, "  %-*s", COLUMN_WIDTH,
-                      from ? label(status, from, COLUMN_WIDTH - 1, text) : "FROM \\ TO");
+    int len = snprintf(line, sizeof line, "  %-*s", COLUMN_WIDTH,
+                       from ? label(status, from, COLUMN_WIDTH - 1, text) : "FROM \\ TO");
     for (size_t i = 0; i < count; i++)
         len +=
-            sprintf(line + len, "%-*s", COLUMN_WIDTH,
-                    !from            ? label(status, ids[i], COLUMN_WIDTH - 1, text)
-                    : from == ids[i] ? "-"
-                                     : cell(find(client_array(row, "peers"), "to", ids[i]), text));
+            snprintf(line + len, sizeof line - (size_t)len, "%-*s", COLUMN_WIDTH,
+                     !from            ? label(status, ids[i], COLUMN_WIDTH - 1, text)
+                     : from == ids[i] ? "-"
+                                      : cell(find(client_array(row, "peers"), "to", ids[i]), text));
     if (row)
         log_print_line("%s%.0fs", line, atof(client_string(row, "age_ms")) / 1000);
     else
@@ -237,9 +237,9 @@ static int examine(enr_Request *request, const char *node)
     static const struct timespec wait = {PROBE_WAIT_MS / 1000, PROBE_WAIT_MS % 1000 * 1000000L};
     char path[300] = "/v1/doctor";
     if (node) {
-        size_t len = strlen(strcat(path, "?node="));
+        size_t len = (size_t)snprintf(path, sizeof path, "/v1/doctor?node=");
         for (; *node && len + 4 < sizeof path; node++)
-            len += (size_t)sprintf(path + len, "%%%02x", (unsigned char)*node);
+            len += (size_t)snprintf(path + len, sizeof path - len, "%%%02x", (unsigned char)*node);
     }
     int code = enr_request(request, "GET", path);
     if (!code)

@@ -117,7 +117,7 @@ int cmd_payment(int argc, char **argv)
         return enr_error("'enr payment' takes the key as its argument, not with --key");
     if (!client_is_key(argv[optind]))
         return enr_error("invalid key: %s", CLIENT_KEY_SYNTAX);
-    strcpy(request.payment.key, argv[optind]);
+    snprintf(request.payment.key, sizeof request.payment.key, "%s", argv[optind]);
     code = enr_send_payment(&request, NULL);
     if (!code && !request.json)
         print_outcome(request.response.json);

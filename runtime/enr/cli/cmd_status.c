@@ -169,7 +169,7 @@ static void print_member_table(const JsonValue *status, bool narrow)
                  client_string(peer, client_is_true(peer, "revoked") ? "membership" : "state"));
         if (!client_is_true(peer, "revoked") && !strcmp(id, client_string(status, "id")) &&
             enr_finding(status, "not_a_member"))
-            strcpy(state, "refused");
+            snprintf(state, sizeof state, "%s", "refused");
         state[0] = (char)toupper((unsigned char)state[0]);
         printf("%.*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8s%s\n", id_width, id, name_width,
                client_string(peer, "name"), state, role_of(peer), address,

@@ -63,7 +63,7 @@ bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, in
     request->payment = (client_Payment){.directory = request->config.directory,
                                         .timeout_s = (unsigned)timeout_s,
                                         .on_delay = report_delay};
-    strcpy(request->payment.key, key ? key : "");
+    snprintf(request->payment.key, sizeof request->payment.key, "%s", key ? key : "");
     return true;
 }
 

@@ -161,11 +161,11 @@ static enr_Result pay(enr_Client *client, const char *key, client_Payment paymen
         return fail_payment(client, CLIENT_KEY_SYNTAX);
     payment.directory = client->directory;
     payment.timeout_s = client->payment_timeout_s;
-    strcpy(payment.key, key ? key : "");
+    snprintf(payment.key, sizeof payment.key, "%s", key ? key : "");
     client_response_free(&client->response);
     client->error[0] = 0;
     client_Outcome outcome = client_pay(&payment, &client->response);
-    strcpy(client->key, payment.key);
+    snprintf(client->key, sizeof client->key, "%s", payment.key);
     const char *message = client_string(client->response.json, "message");
     if (outcome == CLIENT_REFUSED)
         return fail(client, ENR_REFUSED, message);

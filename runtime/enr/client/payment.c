@@ -43,7 +43,7 @@ static bool fetch_key(client_Payment *payment, client_Response *response)
     const char *key = client_string(response->json, "key");
     if (response->status != 200 || !client_is_key(key))
         return false;
-    strcpy(payment->key, key);
+    snprintf(payment->key, sizeof payment->key, "%s", key);
     return true;
 }
 

@@ -37,7 +37,8 @@ static void explain(dol_Context *ctx, const files_Files *files, const files_Cont
     char *text = dol_alloc(ctx, FILES_ERROR_BYTES);
     status->is_disk_error = true;
     if (failure) {
-        status->error = dol_str(strcpy(text, failure->text));
+        snprintf(text, FILES_ERROR_BYTES, "%s", failure->text);
+        status->error = dol_str(text);
     } else if (!files_stored(files, &content->hash) &&
                content->size > files_available_bytes(files) &&
                content->size > files_state(files)->plan.room &&

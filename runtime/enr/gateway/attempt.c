@@ -70,14 +70,15 @@ static void take_head(Attempt *attempt)
     attempt->reads_events =
         head->status == 200 && attempt->request->body.stream && gateway_is_stream(head->type);
     if (attempt->translator)
-        strcpy(head->type, attempt->reads_events ? OLLAMA_STREAM_TYPE : "application/json");
+        snprintf(head->type, sizeof head->type, "%s",
+                 attempt->reads_events ? OLLAMA_STREAM_TYPE : "application/json");
 }
 
 /* Moves the attempt's response status and headers to the request. */
 static void adopt_head(Attempt *attempt)
 {
     Request *request = attempt->request;
-    strcpy(request->provider, attempt->provider->name);
+    snprintf(request->provider, sizeof request->provider, "%s", attempt->provider->name);
     request->is_refused_by_partner = attempt->provider->origin == PARTNER;
     node_bytes_free(&request->head.fields);
     request->head = attempt->transfer.head;
@@ -118,7 +119,7 @@ static void start_streaming(Attempt *attempt)
     } else {
         gateway_format(request->reason, sizeof request->reason, "%s continued the response of %s.",
                        attempt->provider->name, request->provider);
-        strcpy(request->provider, attempt->provider->name);
+        snprintf(request->provider, sizeof request->provider, "%s", attempt->provider->name);
     }
     attempt->first_output_us = uv_hrtime() / 1000;
     request->from = attempt;
@@ -297,7 +298,7 @@ static void fail_by_verdict(Attempt *attempt, gateway_retry_Verdict verdict, con
         snprintf(why, sizeof why, "it returned status %u", status_code(attempt));
     if (verdict == gateway_retry_Verdict_Suspect) {
         request_trial(attempt->request, provider)->is_suspected = true;
-        strcpy(provider->request_error, why);
+        snprintf(provider->request_error, sizeof provider->request_error, "%s", why);
         provider->failures++;
     }
     fail(attempt,

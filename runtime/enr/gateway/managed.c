@@ -26,7 +26,7 @@ uint64_t gateway_add_server(Gateway *gateway, uint16_t port)
     provider->loopback_port = port;
     /* Loading is no failure, and must not delay the requests for other models. */
     provider->known = provider->has_list = true;
-    strcpy(provider->check_error, "it is loading its model");
+    snprintf(provider->check_error, sizeof provider->check_error, "%s", "it is loading its model");
     managed_configure(provider);
     provider_assess(provider);
     return provider->serial;

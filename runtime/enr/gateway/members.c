@@ -35,7 +35,8 @@ static Provider *provider_for(Gateway *gateway, node_Peer *peer, dol_String serv
     provider->peer = peer;
     provider->known = true;
     COPY_STRING(provider->server, server);
-    strcpy(provider->check_error, "its node reports that it is down");
+    snprintf(provider->check_error, sizeof provider->check_error, "%s",
+             "its node reports that it is down");
     return provider;
 }
 

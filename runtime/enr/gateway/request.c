@@ -194,7 +194,7 @@ static bool respond_from_cache(Request *request)
     node_bytes_append(&request->response, cached->response.data, cached->response.len);
     head_set(&request->head, 200, cached->type, 0);
     request->cached = true;
-    strcpy(request->reason, "The response was in the cache.");
+    snprintf(request->reason, sizeof request->reason, "%s", "The response was in the cache.");
     request_end(request);
     return true;
 }

@@ -304,7 +304,7 @@ static bool expects_provider(const Request *request)
 
 static void dispatch(RoutingCall *call)
 {
-    strcpy(call->request->reason, call->words);
+    snprintf(call->request->reason, sizeof call->request->reason, "%s", call->words);
     attempt_start(call->request, call->chosen);
 }
 

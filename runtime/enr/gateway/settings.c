@@ -10,7 +10,7 @@ void settings_path(const Settings *settings, dol_String name, char path[NODE_PAT
     char text[NODE_FILE]; /* the configuration limits names to this size */
     COPY_STRING(text, name);
     if (*text == '/')
-        strcpy(path, text);
+        snprintf(path, NODE_PATH, "%s", text);
     else
         node_data_path(&settings->node, text, path);
 }

@@ -25,17 +25,19 @@ void status_remember(const Request *request)
 {
     Gateway *gateway = request->gateway;
     Recent *recent = &gateway->recent[gateway->recent_count++ % RECENT_REQUESTS];
-    strcpy(recent->model, request->model);
-    strcpy(recent->provider, request->provider);
-    strcpy(recent->client, request->visitor  ? request->visitor->name
-                           : request->client ? request->client->name
-                                             : "");
-    strcpy(recent->identity,
-           request->visitor ? request->visitor->id : client_identity(request->client));
-    strcpy(recent->detail, request->is_cancelled         ? "The client disconnected."
-                           : request->head.status == 200 ? request->reason
-                           : *request->error             ? request->error
-                                                         : "The provider refused the request.");
+    snprintf(recent->model, sizeof recent->model, "%s", request->model);
+    snprintf(recent->provider, sizeof recent->provider, "%s", request->provider);
+    snprintf(recent->client, sizeof recent->client, "%s",
+             request->visitor  ? request->visitor->name
+             : request->client ? request->client->name
+                               : "");
+    snprintf(recent->identity, sizeof recent->identity, "%s",
+             request->visitor ? request->visitor->id : client_identity(request->client));
+    snprintf(recent->detail, sizeof recent->detail, "%s",
+             request->is_cancelled         ? "The client disconnected."
+             : request->head.status == 200 ? request->reason
+             : *request->error             ? request->error
+                                           : "The provider refused the request.");
     recent->entry = (gateway_status_RecentRequest){
         .at = node_system_time_ms(),
         .model = dol_str(recent->model),

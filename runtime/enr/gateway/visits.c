@@ -154,7 +154,7 @@ static void start_request(Visit *visit)
     visit->request =
         request_new(visit->gateway, &responder, visit, endpoint_find(path), &visit->input);
     visit->request->forwarded = true;
-    strcpy(visit->request->beta, beta);
+    snprintf(visit->request->beta, sizeof visit->request->beta, "%s", beta);
     if (visit->is_partner)
         begin_for_partner(visit, server);
     else

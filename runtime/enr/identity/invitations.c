@@ -25,7 +25,7 @@ static Moment current_moment(void)
     Moment now = {node_system_time_ms(), node_uptime_ms(), "-"};
     FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
     if (file && fscanf(file, "%36s", now.boot_id) != 1)
-        strcpy(now.boot_id, "-");
+        snprintf(now.boot_id, sizeof now.boot_id, "%s", "-");
     if (file)
         fclose(file);
     return now;

@@ -82,7 +82,7 @@ bool node_choose_name(const node_Setup *setup, char name[NODE_NAME_MAX + 1])
         return false;
     }
     if (!*name)
-        strcpy(name, "node");
+        memcpy(name, "node", sizeof "node");
     return true;
 }
 

@@ -50,7 +50,7 @@ static void start_batch(Memory *memory)
         node_bytes_append(&copies[count], text.data, text.len);
         texts[count] = string_of(&copies[count]);
     }
-    strcpy(work->model, memory->model);
+    snprintf(work->model, sizeof work->model, "%s", memory->model);
     if (count)
         embeddings_ask(memory, &work->subrequest, texts, count);
     while (count)

@@ -163,7 +163,7 @@ static void call_tool(const Listener *listener, http_Request *http, Span params)
         return;
     }
     if (span_is_empty(named))
-        strcpy(space, default_space);
+        snprintf(space, sizeof space, "%s", default_space);
     else if (!span_decode(named, space, sizeof space))
         *space = 0;
     copy_arguments(arguments, &json);

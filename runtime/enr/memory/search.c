@@ -65,7 +65,7 @@ void search_begin(memory_Call *call)
         continue_without_meaning(call, "no embedding model is available");
         return;
     }
-    strcpy(call->model, memory->model);
+    snprintf(call->model, sizeof call->model, "%s", memory->model);
     call->deadline = node_now(memory->node) + memory_search_QUERY_TIMEOUT_MS;
     consolidate_stop(memory);
     embeddings_ask(memory, &call->subrequest, &call->arguments.query, 1);

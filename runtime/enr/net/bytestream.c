@@ -217,7 +217,7 @@ node_ByteStream *node_bytestream_open(node_ByteStreams *streams, node_Peer *peer
 {
     assert(strlen(service) <= NODE_SERVICE_MAX_BYTES && !streams->is_closing);
     node_ByteStream *stream = stream_new(streams, peer, ++streams->opened << 1 | 1);
-    strcpy(stream->service, service);
+    snprintf(stream->service, sizeof stream->service, "%s", service);
     node_bytestream_set_handler(stream, handler, user);
     update_demand(streams, peer);
     start(stream);

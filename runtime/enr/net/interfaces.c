@@ -89,7 +89,7 @@ static void add_endpoint(node_Endpoints *endpoints, const char *endpoint)
         if (!strcmp(endpoints->list[i], endpoint))
             return;
     if (endpoints->count < NODE_MAX_ADDRESSES)
-        strcpy(endpoints->list[endpoints->count++], endpoint);
+        snprintf(endpoints->list[endpoints->count++], NODE_ENDPOINT_BYTES, "%s", endpoint);
 }
 
 static void add_loopback(node_Endpoints *endpoints, const node_Config *config)

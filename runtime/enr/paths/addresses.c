@@ -101,7 +101,7 @@ static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uin
             continue;
         Lookup *lookup = node_alloc(1, sizeof *lookup);
         *lookup = (Lookup){.request.data = lookup, .paths = paths, .names = names, .peer = peer};
-        strcpy(lookup->endpoint, names->list[i].endpoint);
+        snprintf(lookup->endpoint, sizeof lookup->endpoint, "%s", names->list[i].endpoint);
         node_split_endpoint(lookup->endpoint, host, &lookup->port);
         if (uv_getaddrinfo(&paths->node->loop, &lookup->request, on_resolved, host, NULL, &hints)) {
             free(lookup);
@@ -160,7 +160,8 @@ void node_announced_endpoints(const node_Peer *peer, node_Endpoints *endpoints)
     const paths_Peer *state = peer->paths;
     endpoints->count = state ? state->names.count : 0;
     for (size_t i = 0; i < endpoints->count; i++)
-        strcpy(endpoints->list[i], state->names.list[i].endpoint);
+        snprintf(endpoints->list[i], sizeof endpoints->list[i], "%s",
+                 state->names.list[i].endpoint);
 }
 
 /* Stores the addresses of this node's announcement, which a newer one is about to replace. */

@@ -56,7 +56,7 @@ bool scheduler_sandbox_init(scheduler_Sandbox *sandbox, const node_Config *node,
     if (service->user.len)
         snprintf(user, sizeof user, "%.*s", (int)service->user.len, service->user.data);
     else if (service->isolate && geteuid() == 0)
-        strcpy(user, "nobody");
+        snprintf(user, sizeof user, "%s", "nobody");
     if (*user && !find_user(sandbox, user, error))
         return false;
     if (!service->isolate)
@@ -67,7 +67,7 @@ bool scheduler_sandbox_init(scheduler_Sandbox *sandbox, const node_Config *node,
                  strerror(errno));
         return false;
     }
-    strcpy(sandbox->key_directory, sandbox->key_file);
+    snprintf(sandbox->key_directory, sizeof sandbox->key_directory, "%s", sandbox->key_file);
     strrchr(sandbox->key_directory, '/')[1] = 0;
     /* A service that has the node's user id could signal the node and then read its core dump. */
     if (!sandbox->changes_user) {

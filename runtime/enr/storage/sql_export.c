@@ -150,7 +150,7 @@ node_SqlExport *node_sql_export_open(uv_loop_t *loop, const char *path, uint64_t
         return NULL;
     node_SqlExport *sql = node_alloc(1, sizeof *sql);
     *sql = (node_SqlExport){.loop = loop,
-                            .path = strcpy(node_alloc(strlen(path) + 1, 1), path),
+                            .path = memcpy(node_alloc(strlen(path) + 1, 1), path, strlen(path)),
                             .max_pages = max_bytes / PAGE_BYTES,
                             .ctx = ctx,
                             .report = report,

@@ -156,8 +156,8 @@ static bool find_log(node_Disk *disk, node_LogReport *report, DurableIndex *mark
         !disk->stamp(disk, report->index_name, &stamp)) {
         bool marked = read_durable_index(disk, "ledger.durable", mark);
         if (!marked || mark->region == report->region) {
-            strcpy(report->name, "ledger.wal");
-            strcpy(report->index_name, "ledger.durable");
+            snprintf(report->name, sizeof report->name, "%s", "ledger.wal");
+            snprintf(report->index_name, sizeof report->index_name, "%s", "ledger.durable");
             return marked;
         }
     }

@@ -100,9 +100,9 @@ static void without_memory(void)
 {
     enum { ITEMS = 60 };
     char text[ITEMS * 16] = "";
-    for (int i = 0; i < ITEMS; i++)
-        strcat(strcat(text, i ? "," : "["), "\"a trap\"");
-    strcat(text, "]");
+    for (size_t i = 0, len = 0; i < ITEMS; i++)
+        len += (size_t)snprintf(text + len, sizeof text - len, "%s\"a trap\"%s", i ? "," : "[",
+                                i + 1 == ITEMS ? "]" : "");
     int failures = 0;
     bool good = true;
     for (bool done = false; !done && good; failures += !done) {

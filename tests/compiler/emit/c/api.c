@@ -31,7 +31,7 @@ static void host_notify(void *user, dol_Context *ctx, dol_String text,
     Told *told = (Told *)user;
     (void)ctx;
     strncat(told->text, text.data, text.len);
-    strcat(told->text, ";");
+    strncat(told->text, ";", sizeof told->text - strlen(told->text) - 1);
     told->sum += amount->amount;
 }
 

@@ -99,7 +99,7 @@ static void test_loopback_is_announced_only_on_purpose(void **state)
     config.address = parse("0.0.0.0:7946");
     node_own_endpoints(&config, &local, &endpoints);
     assert_int_equal(endpoints.count, 1);
-    strcpy(config.seeds[config.seed_count++], "localhost:8000");
+    memcpy(config.seeds[config.seed_count++], "localhost:8000", sizeof "localhost:8000");
     node_own_endpoints(&config, &local, &endpoints);
     assert_int_equal(endpoints.count, 2);
     assert_string_equal(endpoints.list[1], "127.0.0.1:7946");
