@@ -3,7 +3,7 @@
 #include "breaking/term.h"
 
 #include "prove/sym.h"
-#include "regex/regex.h"
+#include "regex/language.h"
 #include "solver/solve.h"
 
 #include <string.h>
@@ -145,7 +145,8 @@ static bool related_implies(Arena *a, const Term *p, const Term *q, uint32_t dep
     const Term *from = p->parts.data[1], *to = q->parts.data[1];
     if (p->kind == TERM_MATCHES) {
         const Regex *narrow = automaton(a, from), *wide = automaton(a, to);
-        return narrow && wide && regex_includes(a, wide, narrow);
+        return narrow && wide &&
+               regex_excludes((RegexTest){narrow, false}, (RegexTest){wide, true});
     }
     return from->parts.len == 1 && to->parts.len == 1 && strcmp(from->text, "fun") == 0 &&
            strcmp(to->text, "fun") == 0 &&

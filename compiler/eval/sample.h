@@ -10,6 +10,7 @@ struct Sample {
     Word bits;        /* a scalar's value, encoded as in value.h, or a VARIANT's case index */
     const char *text; /* STRING: `len` bytes of UTF-8 */
     uint32_t len;
+    bool has_pattern; /* STRING: it was generated to match a regular expression */
     /* The children: a record's fields, a variant's payload or a collection's elements. In a map,
        keys and values alternate. */
     Sample **parts;

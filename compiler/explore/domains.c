@@ -3,13 +3,14 @@
 #include "explore/model.h"
 
 #include "hir/walk.h"
-#include "testing/generator.h"
+#include "testing/patterns.h"
 
 enum {
     /* a composite type with more values than this is sampled, not enumerated */
     MAX_VALUES = 1 << 12,
     MAX_SAMPLES = 12,     /* maximum number of values for a sampled type */
     MAX_CONSTANTS = 4,    /* maximum number of program constants among the samples */
+    MATCHING_SAMPLES = 2, /* strings that are generated for a field with a pattern */
     MAX_CANDIDATES = 256, /* maximum number of sampled records to test against their constraints */
     /* a set is enumerated if its element type has at most this many values */
     MAX_SET_UNIVERSE = 10,
@@ -187,19 +188,62 @@ static Values integers(const Builder *b, const HType *t, const Position *at)
     return v;
 }
 
+static void add_string(const Builder *b, Values *v, const char *text, size_t len)
+{
+    Out o = buffer(b);
+    encode_count(&o, len);
+    out_bytes(&o, text, len);
+    add(b, v, &o);
+}
+
+/* If the string is a field of a record with patterns, adds that field of some valid records. */
+static void add_matching_fields(const Builder *b, Values *v, const Position *at)
+{
+    const FieldPath *path = &at->subject.path;
+    HType *t = path->len ? b->model->program->types.data[at->records[path->len - 1]->id] : NULL;
+    if (!t || !can_generate(t) || !constraints_of(b->arena, b->ev, t)->has_patterns)
+        return;
+    ValueGenerator m = {.arena = b->arena, .ev = b->ev, .reach = 100, .size = 1, .left = 100};
+    for (uint32_t i = 0; i < MATCHING_SAMPLES; i++) {
+        const Sample *record = generate_value(&m, t);
+        const Sample *field = record ? record->parts[path->fields[path->len - 1]] : NULL;
+        if (field && field->has_pattern)
+            add_string(b, v, field->text, field->len);
+    }
+}
+
+static void harvest_matching(void *user, HExpr **e)
+{
+    Harvest *h = user;
+    if ((*e)->kind != HX_STRING || !(*e)->str.regex || h->values->all.len >= h->max)
+        return;
+    ValueGenerator m = {.arena = h->builder->arena};
+    const Sample *s = generate_any_matching(&m, (*e)->type, (*e)->str.regex);
+    if (s)
+        add_string(h->builder, h->values, s->text, s->len);
+}
+
+/* Adds a matching string for each pattern in the system's methods. */
+static void add_matching_constants(const Builder *b, Values *v, const HType *t)
+{
+    const HSystem *s = b->model->system;
+    Harvest h = {b, t, v, v->all.len + MAX_CONSTANTS};
+    for (uint32_t i = 0; i < s->methods.len; i++)
+        hir_block_exprs(&s->methods.data[i]->body, harvest_matching, &h);
+}
+
 /* `t` is String or Json, which have the same encoding. */
-static Values strings(const Builder *b, const HType *t)
+static Values strings(const Builder *b, const HType *t, const Position *at)
 {
     enum { SAMPLES = 3 };
     static const char *const plain[SAMPLES] = {"a", "b", ""}, *const json[] = {"null", "1", "{}"};
     const char *const *samples = t->json.raw ? json : plain;
     Values v = {0};
-    for (size_t i = 0; i < SAMPLES; i++) {
-        Out o = buffer(b);
-        encode_count(&o, strlen(samples[i]));
-        out_str(&o, samples[i]);
-        add(b, &v, &o);
-    }
+    add_matching_fields(b, &v, at);
+    for (size_t i = 0; i < SAMPLES; i++)
+        add_string(b, &v, samples[i], strlen(samples[i]));
+    if (!t->json.raw)
+        add_matching_constants(b, &v, t);
     add_constants(b, &v, t);
     return v;
 }
@@ -328,8 +372,8 @@ static Values candidates(Builder *b, HType *t, const Position *at)
     if (literal && literal_members(b, literal, &v))
         return v;
     switch ((int)t->kind) {
-    case HT_STRING: return strings(b, t);
-    case HT_RECORD: return t->json.raw ? strings(b, t) : records(b, t, at);
+    case HT_STRING: return strings(b, t, at);
+    case HT_RECORD: return t->json.raw ? strings(b, t, at) : records(b, t, at);
     case HT_VARIANT: return variants(b, t, &inside);
     case HT_LIST:
     case HT_SET: return sequences(b, t, &inside);

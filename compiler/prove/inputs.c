@@ -65,10 +65,14 @@ static Sample *concretize_string(Input *m, const SVal *v)
     }
     if (any_length && id != 0)
         length = 1;
-    if (length > MAX_STRING_BYTES) {
+    if (length < 0 || length > MAX_STRING_BYTES) {
         m->failed = true;
         length = 0;
     }
+    to->text = symex_matching_string(m->symex, m->model, id, (uint32_t)length, &to->len);
+    to->has_pattern = to->text != NULL;
+    if (to->text)
+        return to;
     const Formula *count = sym_char_count(s, v);
     Wide characters = model_get(m->model, count) ? number(m, count) : length;
     set_string(to, spell(s->arena, id < 0 ? -id : id, length, characters), (size_t)length);

@@ -16,6 +16,7 @@ libdolc_sources += \
     compiler/prove/iteration.c \
     compiler/prove/laws.c \
     compiler/prove/loops.h \
+    compiler/prove/matches.c \
     compiler/prove/omissions.c \
     compiler/prove/outline.c compiler/prove/outline.h \
     compiler/prove/preserve.c \

@@ -183,6 +183,7 @@ const SVal *sym_string(SVals *s, const char *text, uint32_t len)
     if (i == s->strings.len) {
         vec_push(s->arena, &s->strings, arena_strndup(s->arena, text, len));
         vec_push(s->arena, &s->lengths, len);
+        sym_match_constant(s, i);
     }
     SVal *v = alloc_value(s, hir_type(s->program, HT_STRING));
     /* constants are numbered from 1; non-constant strings may use 0 */
@@ -363,8 +364,12 @@ const Formula *sym_char_count(SVals *s, const SVal *of)
     const Formula *bytes = sym_length(s, of);
     const Formula *n =
         f_symbol(s->f, SYM_CHAR_COUNT, (const Formula *[]){of->value, bytes}, 2, 0, MAX_LENGTH);
-    /* A character has one to four bytes in UTF-8. */
-    f_add_lemma(s->f, n, f_and(s->f, f_le(s->f, n, bytes), f_le(s->f, bytes, f_scale(s->f, n, 4))));
+    /* A character has one to four bytes in UTF-8. The lemma also applies on paths that are not
+       taken, where the length of a slice may be negative. */
+    const Formula *bounds = f_and(s->f, f_le(s->f, n, bytes), f_le(s->f, bytes, f_scale(s->f, n, 4)));
+    const Formula *is_length = f_and(s->f, f_le(s->f, f_number(s->f, 0), bytes),
+                                     f_le(s->f, bytes, f_number(s->f, MAX_LENGTH)));
+    f_add_lemma(s->f, n, f_or(s->f, f_not(s->f, is_length), bounds));
     return n;
 }
 

@@ -74,6 +74,13 @@ typedef struct SLookup {
     const SVal *map, *key;
 } SLookup;
 
+/* One test of a string against a regular expression. */
+typedef struct SMatch {
+    const SVal *text;
+    const HExpr *pattern;
+    const Formula *holds;
+} SMatch;
+
 typedef struct SVals {
     const char *version; /* prefix of function names, to tell two programs apart; usually "" */
     Formulas *f;
@@ -83,6 +90,7 @@ typedef struct SVals {
     VEC(const char *) strings; /* string constants; the identity of each is its index + 1 */
     VEC(uint32_t) lengths;
     VEC(SKeys *) maps;
+    VEC(SMatch) matches;
     Map lookups; /* maps the Formula.id of a sym_has test on an unmodified map to its SLookup */
     const SBinding *binding;
 } SVals;
@@ -103,6 +111,8 @@ const SVal *sym_fresh(SVals *s, HType *t, const char *name); /* unrelated to any
 const SVal *sym_scalar(SVals *s, HType *t, const Formula *value);
 const SVal *sym_bool(SVals *s, const Formula *formula);
 const SVal *sym_string(SVals *s, const char *text, uint32_t len);
+/* Tells the earlier tests against patterns about the new string constant `index` (matches.c). */
+void sym_match_constant(SVals *s, uint32_t index);
 /* Returns a constant of a numeric, Bool, Char or unit type. */
 const SVal *sym_constant(SVals *s, HType *t, uint64_t bits);
 /* Constructs a record, a list or a case of an enumeration from its `n` parts. */

@@ -300,6 +300,14 @@ const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, con
 const SVal *symex_expr(SymExec *ex, HExpr *e);
 const Formula *symex_bool(SymExec *ex, HExpr *e);
 const SVal *symex_prim(SymExec *ex, HExpr *e);
+
+/* ---- matches.c ---- */
+const SVal *symex_matches(SymExec *ex, HExpr *e);
+/* Returns a string that matches the same patterns as the string with the identity `id` does in the
+   model, and its size in *bytes. That is `wanted` if possible. Returns NULL if the model says
+   nothing about patterns for this string, or if there is no such string. */
+const char *symex_matching_string(SymExec *ex, const Model *model, Wide id, uint32_t wanted,
+                                  uint32_t *bytes);
 /* Returns the result of applying the uninterpreted function `name` to `args`. Functions with the
    same name but different types are unrelated. */
 const SVal *symex_uninterpreted(SymExec *ex, HType *t, const char *name, const SVal *const *args,

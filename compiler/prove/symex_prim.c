@@ -393,6 +393,8 @@ const SVal *symex_prim(SymExec *ex, HExpr *e)
 {
     Prim p = {.symex = ex, .f = ex->syms.f, .e = e};
     bool mutates = hir_prim(e->prim.op)->mutates;
+    if (e->prim.op == HP_MATCHES)
+        return symex_matches(ex, e);
     if (e->prim.op == HP_CHECK_LAWS) {
         symex_check_laws(ex, e);
         return sym_constant(&ex->syms, e->type, 0);

@@ -32,6 +32,12 @@ typedef struct RegexAlphabet {
     uint32_t nruns, classes;
 } RegexAlphabet;
 
+/* Returns the code point after the last one of a run. */
+static inline uint32_t regex_run_end(const RegexAlphabet *alphabet, uint32_t run)
+{
+    return run + 1 < alphabet->nruns ? alphabet->runs[run + 1].first : REGEX_END;
+}
+
 typedef struct Regex {
     RegexAlphabet alphabet;
     uint32_t states, start;
@@ -59,8 +65,5 @@ typedef struct RegexError {
 const Regex *regex_compile(Arena *a, const char *source, size_t len, RegexError *error);
 /* Whether `r` accepts the UTF-8 text s[0, n). */
 bool regex_matches(const Regex *r, const char *s, size_t n);
-/* Whether `wide` accepts every string that `narrow` accepts. Also returns false if the automata are
-   too large to decide that quickly. Allocates in `a`. */
-bool regex_includes(Arena *a, const Regex *wide, const Regex *narrow);
 
 #endif

@@ -20,7 +20,7 @@ static uint8_t *put16(uint8_t *at, uint32_t value)
 static uint32_t run_of(const RegexAlphabet *alphabet, uint32_t c)
 {
     uint32_t i = 0;
-    while (i + 1 < alphabet->nruns && alphabet->runs[i + 1].first <= c)
+    while (regex_run_end(alphabet, i) <= c)
         i++;
     return i;
 }

@@ -1,6 +1,8 @@
 #include "testing/generator.h"
 
 #include "hir/walk.h"
+#include "testing/patterns.h"
+#include "util/utf8.h"
 
 #include <assert.h>
 #include <float.h>
@@ -10,6 +12,7 @@
 enum { MAX_TRIES = 60, MAX_SWEEPS = 8, MAX_DEPTH = 4, NARROW = 1000, MAX_POOLED_FUNCTIONS = 16 };
 /* Upper bounds on the lengths that constraints can require. */
 enum { MAX_STRING_BYTES = 100000, MAX_ITEMS = 1000 };
+enum { MAX_STRING_TRIES = 10, POOLED_MATCHES = 3 };
 /* An item with more than MAX_SMALL_ITEM_LEAVES scalar parts is considered large. Large items are
    slow to generate, so a collection of them is limited to MAX_LARGE_ITEMS. */
 enum { MAX_SMALL_ITEM_LEAVES = 4, MAX_LARGE_ITEMS = 12 };
@@ -164,13 +167,17 @@ static uint32_t pick_length(ValueGenerator *m, const HType *t, Range r, uint32_t
 static Sample *generate_string(ValueGenerator *m, HType *t, Range length)
 {
     static const char *const letters[] = {"a", "b", "c", "1", " ", "é", "-", "Z"};
-    Sample *s = sample_new(m->arena, t, 0);
+    Sample *s = m->item_pattern ? generate_any_matching(m, t, m->item_pattern) : NULL;
+    if (s && s->len >= length.lo && s->len <= length.hi)
+        return s;
+    s = sample_new(m->arena, t, 0);
     uint32_t seen = m->seen.nstrings < POOL_SIZE ? m->seen.nstrings : POOL_SIZE;
     if (seen && random_below(&m->random, 2)) {
         const Sample *old = m->seen.strings[random_below(&m->random, seen)];
         if (old->len >= length.lo && old->len <= length.hi) {
             s->text = old->text;
             s->len = old->len;
+            s->has_pattern = old->has_pattern;
             return s;
         }
     }
@@ -213,6 +220,8 @@ typedef struct Solver {
     Range *ranges;   /* a range for each of the 3n variables (see LinearTerm) */
     uint64_t *cases; /* per leaf, a bit set of allowed cases; only the first 64 cases are used */
     const Constraint **strings;
+    VEC(RegexTest) *patterns; /* per leaf */
+    Sample **matching;        /* per leaf: the string that was generated for its patterns, or NULL */
     VEC(const Constraint *) inequalities;
     /* For each entry of `ranges`, the indexes of the inequalities that constrain it. */
     VEC(uint32_t) *inequalities_of;
@@ -256,6 +265,9 @@ static bool apply(Solver *s, const Constraint *r)
         return s->cases[r->of] != 0;
     }
     case CONSTRAINT_STRING: s->strings[r->of] = r; return true;
+    case CONSTRAINT_PATTERN:
+        vec_push(s->m->arena, &s->patterns[r->of], ((RegexTest){r->pattern, r->negated}));
+        return true;
     case CONSTRAINT_OPAQUE: return true;
     }
     return true;
@@ -359,6 +371,39 @@ static bool fix_characters(Solver *s, uint32_t leaf)
     return narrow_around(s, s->n + leaf);
 }
 
+/* Whether the string satisfies the constraints of the named type `t`, which may be NULL. */
+static bool is_valid_as(ValueGenerator *m, HType *t, Sample *text)
+{
+    Sample named = {.type = t, .parts = &text, .n = 1};
+    return !t || sample_is_valid(m->ev, &named);
+}
+
+/* Generates a string that has patterns, and fixes its lengths accordingly. A named type may have
+   further rules. They are checked here, because a value with many such strings would otherwise
+   almost always be rejected. */
+static bool fix_matching(Solver *s, uint32_t leaf)
+{
+    LeafUse use = s->constraints->uses.data[leaf];
+    Range *bytes = &s->ranges[s->n + leaf], *count = &s->ranges[2 * s->n + leaf];
+    const StringSpec spec = {s->patterns[leaf].data, s->patterns[leaf].len, *bytes, *count,
+                             use.counts_characters};
+    Sample *text = NULL;
+    for (int i = 0; i < MAX_STRING_TRIES && (!text || !is_valid_as(s->m, use.named, text)); i++)
+        if (!(text = generate_matching(s->m, s->constraints->leaves.data[leaf], &spec)))
+            return false;
+    s->matching[leaf] = text;
+    bytes->lo = bytes->hi = text->len;
+    count->lo = count->hi = (double)utf8_count(text->text, text->len);
+    return narrow_around(s, s->n + leaf) && narrow_around(s, 2 * s->n + leaf);
+}
+
+static bool fix_string(Solver *s, uint32_t leaf)
+{
+    if (s->patterns && s->patterns[leaf].len && !s->strings[leaf])
+        return fix_matching(s, leaf);
+    return !s->constraints->uses.data[leaf].counts_characters || fix_characters(s, leaf);
+}
+
 /* Initialises the ranges and propagates the constraints. Returns false on a conflict. */
 static bool begin(Solver *s)
 {
@@ -367,6 +412,10 @@ static bool begin(Solver *s)
     s->ranges = ARENA_ARRAY(a, Range, 3 * s->n);
     s->cases = ARENA_ARRAY(a, uint64_t, s->n);
     s->strings = ARENA_ARRAY(a, const Constraint *, s->n);
+    if (s->constraints->has_patterns) {
+        s->patterns = arena_alloc(a, s->n * sizeof *s->patterns);
+        s->matching = ARENA_ARRAY(a, Sample *, s->n);
+    }
     for (uint32_t i = 0; i < s->n; i++) {
         const HType *t = s->constraints->leaves.data[i];
         uint32_t cases = t->kind == HT_BOOL ? 2 : t->kind == HT_VARIANT ? t->cases.len : 64;
@@ -407,7 +456,7 @@ static bool solve(Solver *s)
             vec_push(a, &s->inequalities_of[s->inequalities.data[i]->terms.data[k].of], i);
     uint32_t first = s->n ? random_below(&s->m->random, s->n) : 0;
     for (uint32_t i = 0; i < s->n; i++)
-        if (s->constraints->uses.data[i].counts_characters && !fix_characters(s, i))
+        if (!fix_string(s, i))
             return false;
     for (uint32_t i = 0; i < s->n; i++)
         if (!fix_number(s, s->n + (first + i) % s->n))
@@ -539,12 +588,24 @@ static Sample *generate_json(ValueGenerator *m, HType *t, uint32_t depth)
     return s;
 }
 
+static Sample *build_leaf(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf)
+{
+    if (s->matching && s->matching[leaf])
+        return s->matching[leaf];
+    /* The pattern is only a guess, so it is sometimes ignored. */
+    const Regex *outer = m->item_pattern, *own = s->constraints->uses.data[leaf].item_pattern;
+    m->item_pattern = !own ? outer : random_below(&m->random, 8) ? own : NULL;
+    Sample *v = generate_leaf(m, t, s, leaf, s->depth);
+    m->item_pattern = outer;
+    return v;
+}
+
 static Sample *build(ValueGenerator *m, HType *t, const Solver *s, uint32_t leaf)
 {
     if (t->json.raw)
         return generate_json(m, t, s->depth);
     if (t->kind != HT_RECORD)
-        return generate_leaf(m, t, s, leaf, s->depth);
+        return build_leaf(m, t, s, leaf);
     Sample *v = sample_new(m->arena, t, t->fields.len);
     for (uint32_t i = 0; i < v->n; i++) {
         if (!(v->parts[i] = build(m, t->fields.data[i].type, s, leaf)))
@@ -686,12 +747,26 @@ void generator_add_sample(ValueGenerator *m, const Sample *s)
         generator_add_sample(m, s->parts[i]);
 }
 
+/* Adds strings that match, because random strings would hardly ever take that branch. */
+static void pool_matches(ValueGenerator *m, const HExpr *pattern)
+{
+    const uint32_t size = m->size;
+    for (m->size = 0; m->size < POOLED_MATCHES; m->size++) {
+        const Sample *s = generate_any_matching(m, pattern->type, pattern->str.regex);
+        if (s)
+            generator_add_sample(m, s);
+    }
+    m->size = size;
+}
+
 static void pool_constant(void *user, HExpr **e)
 {
     ValueGenerator *m = user;
     if ((*e)->kind == HX_CONST && is_number((*e)->type) && !is_float((*e)->type)) {
         pool_integer(m, (*e)->bits);
         pool_integer(m, (*e)->bits + 1);
+    } else if ((*e)->kind == HX_STRING && (*e)->str.regex) {
+        pool_matches(m, *e);
     } else if ((*e)->kind == HX_STRING) {
         Sample *s = sample_new(m->arena, (*e)->type, 0);
         s->text = (*e)->str.text;

@@ -1,6 +1,6 @@
 /* Generates random values that satisfy the constraints of their types. Linear constraints are
-   solved by bound propagation, and all others by rejection sampling. The output is determined by
-   the seed. */
+   solved by bound propagation, patterns with their automata, and all others by rejection sampling.
+   The output is determined by the seed. */
 #ifndef DOLC_TESTING_GENERATOR_H
 #define DOLC_TESTING_GENERATOR_H
 
@@ -31,6 +31,8 @@ typedef struct ValueGenerator {
     bool extremes;
     bool has_long;   /* private: this attempt already contains an extra-long string or collection */
     Map constraints; /* cache that maps an HType or HFunc to its Constraints */
+    Map languages; /* cache of patterns.c */
+    const Regex *item_pattern; /* private: the current LeafUse.item_pattern, or NULL */
     Pool seen;       /* constants from the program, and values seen earlier */
 } ValueGenerator;
 

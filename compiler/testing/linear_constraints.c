@@ -53,6 +53,8 @@ static void add_leaves(Reader *r, HType *t)
     }
     for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++)
         add_leaves(r, t->fields.data[i].type);
+    if (t->origin == HR_NAMED && t->constraints.len && t->fields.data[0].type->kind == HT_STRING)
+        r->constraints->uses.data[r->constraints->uses.len - 1].named = t;
 }
 
 /* Returns the first leaf of the payload of `leaf`, or NO_LEAF unless that leaf is an Option. */
@@ -286,6 +288,19 @@ static const Constraint *string_equals(Reader *r, const Scope *s, const HExpr *o
     return constraint;
 }
 
+static const Constraint *matches(Reader *r, const Scope *s, const HExpr *e, bool negated)
+{
+    uint32_t leaf = e->prim.op == HP_MATCHES ? leaf_of(r, s, e->prim.args.data[0]) : NO_LEAF;
+    if (leaf == NO_LEAF)
+        return new_constraint(r, CONSTRAINT_OPAQUE);
+    Constraint *constraint = new_constraint(r, CONSTRAINT_PATTERN);
+    constraint->of = leaf;
+    constraint->pattern = e->prim.args.data[1]->str.regex;
+    constraint->negated = negated;
+    r->constraints->has_patterns = true;
+    return constraint;
+}
+
 static const Constraint *case_is(Reader *r, uint32_t leaf, uint64_t case_, bool negated)
 {
     Constraint *constraint =
@@ -403,6 +418,7 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
                     read(r, s, e->logic.left, negated), read(r, s, e->logic.right, negated));
     case HX_UNARY: return read(r, s, e->unary.operand, !negated);
     case HX_BINARY: return comparison(r, s, e, negated);
+    case HX_PRIM: return matches(r, s, e, negated);
     case HX_IS_CASE: return case_is(r, leaf_of(r, s, e->is.operand), e->is.case_, negated);
     case HX_CALL:
         return enter(r, s, e, inner) ? read_block(r, inner, &e->call.fn->body, negated)
@@ -413,15 +429,50 @@ static const Constraint *read(Reader *r, const Scope *s, const HExpr *e, bool ne
 
 /* ---- records and calls ---- */
 
+/* A search of one constraint for a pattern, and then for the collections that it mentions. */
+typedef struct ItemPattern {
+    Reader *reader;
+    const Scope *scope;
+    const Regex *pattern;
+    uint32_t calls; /* that have been followed */
+} ItemPattern;
+
+static void find_item_pattern(void *user, HExpr **e)
+{
+    ItemPattern *p = user;
+    if ((*e)->kind == HX_PRIM && (*e)->prim.op == HP_MATCHES && !p->pattern)
+        p->pattern = (*e)->prim.args.data[1]->str.regex;
+    if ((*e)->kind == HX_CALL && p->calls++ < MAX_CALL_DEPTH)
+        hir_block_exprs(&(*e)->call.fn->body, find_item_pattern, p);
+}
+
+static void note_item_pattern(void *user, HExpr **e)
+{
+    ItemPattern *p = user;
+    bool has_items = (*e)->type->elem || (*e)->type->kind == HT_VARIANT;
+    uint32_t leaf = has_items && (*e)->kind == HX_FIELD ? leaf_of(p->reader, p->scope, *e) : NO_LEAF;
+    if (leaf != NO_LEAF)
+        p->reader->constraints->uses.data[leaf].item_pattern = p->pattern;
+}
+
+static void add_item_patterns(Reader *r, const Scope *s, HFunc *holds)
+{
+    ItemPattern p = {.reader = r, .scope = s};
+    hir_block_exprs(&holds->body, find_item_pattern, &p);
+    if (p.pattern)
+        hir_block_exprs(&holds->body, note_item_pattern, &p);
+}
+
 static void add_constraints(Reader *r, const HType *t, uint32_t leaf, Constraint *all)
 {
     for (uint32_t i = 0; i < t->constraints.len; i++) {
-        const HFunc *holds = t->constraints.data[i].holds;
+        HFunc *holds = t->constraints.data[i].holds;
         Scope *s = ARENA_NEW(r->arena, Scope);
         Binding b = {.local = holds->locals.data[0], .leaf = leaf};
         vec_push(r->arena, &s->bindings, b);
         const Constraint *constraint = read_block(r, s, &holds->body, false);
         vec_push(r->arena, &all->parts, constraint);
+        add_item_patterns(r, s, holds);
     }
     for (uint32_t i = 0; t->kind == HT_RECORD && i < t->fields.len; i++) {
         add_constraints(r, t->fields.data[i].type, leaf, all);

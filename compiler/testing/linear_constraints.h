@@ -1,9 +1,10 @@
 /* Extracts the parts of DOL constraints and preconditions that the value generator can solve
-   directly: linear inequalities, allowed enumeration cases and string equalities. */
+   directly: linear inequalities, allowed enumeration cases, string equalities and patterns. */
 #ifndef DOLC_TESTING_LINEAR_CONSTRAINTS_H
 #define DOLC_TESTING_LINEAR_CONSTRAINTS_H
 
 #include "eval/eval.h"
+#include "regex/regex.h"
 
 /* The term coeff * variable. Nested records are flattened into their non-record fields, called
    leaves. With n leaves, variable i is the value of leaf i, and variable n + i is its length, if
@@ -19,6 +20,7 @@ typedef enum ConstraintKind {
     CONSTRAINT_LE_ZERO, /* Σ terms + offset <= 0, or < 0 if `strict` */
     CONSTRAINT_CASE,    /* leaf `of` is the variant `case_` (if `negated`: is not) */
     CONSTRAINT_STRING,  /* leaf `of` equals the string `text` */
+    CONSTRAINT_PATTERN, /* leaf `of` matches `pattern` (if `negated`: does not) */
     CONSTRAINT_OPAQUE   /* anything else; left to rejection sampling */
 } ConstraintKind;
 
@@ -33,6 +35,7 @@ struct Constraint {
     uint64_t case_;
     const char *text;
     uint32_t len;
+    const Regex *pattern;
 };
 
 /* What the constraints say about a leaf, besides its value and its length. */
@@ -41,12 +44,17 @@ typedef struct LeafUse {
        otherwise 0. The leaves of payloads come after all others. */
     uint32_t payload;
     bool counts_characters;
+    HType *named; /* for a string: the named type that wraps it, if that has constraints */
+    /* For a collection or an enumeration: a pattern that the strings in it probably must match,
+       because one constraint mentions both. May be NULL. */
+    const Regex *item_pattern;
 } LeafUse;
 
 typedef struct Constraints {
     VEC(HType *) leaves;
     VEC(LeafUse) uses; /* one for each leaf */
     const Constraint *all;
+    bool has_patterns; /* some part of `all` is a CONSTRAINT_PATTERN */
 } Constraints;
 
 /* Returns the constraints of a record type, including those of nested records. `ev` is used to

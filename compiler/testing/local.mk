@@ -12,6 +12,7 @@ libdolc_sources += \
     compiler/testing/mock_host.c compiler/testing/mock_host.h \
     compiler/testing/mutate.c compiler/testing/mutate.h \
     compiler/testing/mutations.c compiler/testing/mutations.h \
+    compiler/testing/patterns.c compiler/testing/patterns.h \
     compiler/testing/random.c compiler/testing/random.h \
     compiler/testing/run.c \
     compiler/testing/shrink.c compiler/testing/shrink.h \

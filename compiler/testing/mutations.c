@@ -1,6 +1,7 @@
 #include "testing/mutations.h"
 
 #include "hir/walk.h"
+#include "regex/language.h"
 
 #include <string.h>
 
@@ -48,10 +49,32 @@ static bool is_written(const HExpr *e, const HExpr *left, const HExpr *right)
            right->span.hi <= e->span.hi;
 }
 
+/* Adds the mutation that removes one anchor of a pattern, unless it accepts the same strings. A
+   forgotten anchor is the most common mistake in a pattern. */
+static void remove_anchor(Finder *f, HExpr **pattern, MutationKind kind)
+{
+    const HExpr *old = *pattern;
+    bool start = kind == MUTATION_NO_START;
+    if (!old->str.len || old->str.text[start ? 0 : old->str.len - 1] != (start ? '^' : '$'))
+        return;
+    HExpr *by = ARENA_NEW(f->arena, HExpr);
+    RegexError error;
+    *by = *old;
+    by->str.text = arena_strndup(f->arena, old->str.text + start, --by->str.len);
+    by->str.regex = regex_compile(f->arena, by->str.text, by->str.len, &error);
+    if (by->str.regex &&
+        !regex_excludes((RegexTest){by->str.regex, false}, (RegexTest){old->str.regex, true}))
+        add(f, (Mutation){.kind = kind, .expr = pattern, .pattern = by, .span = old->span});
+}
+
 static void visit_expr(void *user, HExpr **e)
 {
     Finder *f = user;
     Mutation mutation = {.expr = e, .span = (*e)->span};
+    if ((*e)->kind == HX_PRIM && (*e)->prim.op == HP_MATCHES) {
+        remove_anchor(f, &(*e)->prim.args.data[1], MUTATION_NO_START);
+        remove_anchor(f, &(*e)->prim.args.data[1], MUTATION_NO_END);
+    }
     if ((*e)->kind == HX_BINARY ? !is_written(*e, (*e)->binary.left, (*e)->binary.right)
                                 : ((*e)->kind == HX_AND || (*e)->kind == HX_OR) &&
                                       !is_written(*e, (*e)->logic.left, (*e)->logic.right))
@@ -198,6 +221,8 @@ void mutation_apply(HProgram *p, const Mutation *s)
     case MUTATION_KEEP_RIGHT: *s->expr = e->logic.right; break;
     case MUTATION_BOUNDARY: e->binary.op = other_bound(e->binary.op); break;
     case MUTATION_FALSE: *s->expr = hir_expr(p, HX_CONST, e->type, e->span); break;
+    case MUTATION_NO_START:
+    case MUTATION_NO_END: *s->expr = s->pattern; break;
     case MUTATION_DELETE: s->block->stmts.data[s->at] = hir_stmt(p, HS_BLOCK, s->span); break;
     }
 }
@@ -219,6 +244,8 @@ const char *mutation_text(const Mutation *s)
     case MUTATION_KEEP_RIGHT: return "the left operand of this condition is removed";
     case MUTATION_BOUNDARY: return bound_text((*s->expr)->binary.op);
     case MUTATION_FALSE: return "this condition is replaced by `false`";
+    case MUTATION_NO_START: return "the `^` of this pattern is removed";
+    case MUTATION_NO_END: return "the `$` of this pattern is removed";
     case MUTATION_DELETE: break;
     }
     return "this statement is removed";

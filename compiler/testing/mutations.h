@@ -9,6 +9,8 @@ typedef enum MutationKind {
     MUTATION_KEEP_RIGHT, /* `a and b` or `a or b` becomes `b` */
     MUTATION_BOUNDARY,   /* `<` and `<=` are swapped, as are `>` and `>=` */
     MUTATION_FALSE,      /* the condition of an `if` becomes false */
+    MUTATION_NO_START,   /* the `^` at the start of a pattern is removed */
+    MUTATION_NO_END,     /* the `$` at the end of a pattern is removed */
     MUTATION_DELETE      /* a statement is deleted */
 } MutationKind;
 
@@ -16,9 +18,10 @@ typedef enum MutationKind {
 typedef struct Mutation {
     HFunc *fn;
     MutationKind kind;
-    HExpr **expr;  /* the mutated condition; NULL for MUTATION_DELETE */
+    HExpr **expr;  /* the mutated condition or pattern; NULL for MUTATION_DELETE */
     HBlock *block; /* MUTATION_DELETE: the statement to delete is block->stmts[at] */
     uint32_t at;
+    HExpr *pattern; /* MUTATION_NO_START, MUTATION_NO_END: the replacement for `expr` */
     Span span;
 } Mutation;
 typedef VEC(Mutation) Mutations;

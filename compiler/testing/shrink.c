@@ -1,5 +1,7 @@
 #include "testing/shrink.h"
 
+#include "util/utf8.h"
+
 #include <math.h>
 #include <string.h>
 
@@ -32,6 +34,7 @@ static Sample *copy(Shrinking *s, const Sample *from, uint32_t parts)
     to->bits = from->bits;
     to->text = from->text;
     to->len = from->len;
+    to->has_pattern = from->has_pattern;
     for (uint32_t i = 0; i < parts && i < from->n; i++)
         to->parts[i] = from->parts[i];
     return to;
@@ -86,13 +89,50 @@ static bool with_text(Shrinking *s, Sample **place, const char *text, uint32_t l
     return replace(s, place, to);
 }
 
+/* Tries replacing the bytes [from, to) of a string with `by`. */
+static bool splice(Shrinking *s, Sample **place, uint32_t from, uint32_t to, const char *by)
+{
+    const Sample *old = *place;
+    Out o = {.arena = s->arena};
+    if (!*s->tries)
+        return false;
+    out_bytes(&o, old->text, from);
+    out_str(&o, by);
+    out_bytes(&o, old->text + to, old->len - to);
+    return with_text(s, place, o.data, (uint32_t)o.len);
+}
+
+/* Returns the offset `count` characters after `at`, or the end of the string. */
+static uint32_t skip_characters(const Sample *text, uint32_t at, uint32_t count)
+{
+    for (uint32_t c; count && at < text->len; count--)
+        at += (uint32_t)utf8_decode(text->text + at, text->len - at, &c);
+    return at;
+}
+
+/* Shrinks in small steps, so that the string can go on matching its pattern. Removes chunks of
+   characters, and then replaces each character with the first plain one that works. */
+static void characters(Shrinking *s, Sample **place)
+{
+    static const char *const plain[] = {"a", "0", "1", "A"};
+    for (uint32_t part = (*place)->len / 2; part; part = part > 4 ? part / 2 : part - 1)
+        for (uint32_t at = 0; at < (*place)->len;)
+            if (!splice(s, place, at, skip_characters(*place, at, part), ""))
+                at = skip_characters(*place, at, part > 4 ? part : 1);
+    for (uint32_t at = 0; at < (*place)->len; at = skip_characters(*place, at, 1))
+        for (size_t i = 0; i < sizeof plain / sizeof *plain; i++)
+            if ((*place)->text[at] == *plain[i] ||
+                splice(s, place, at, skip_characters(*place, at, 1), plain[i]))
+                break;
+}
+
 static void text(Shrinking *s, Sample **place)
 {
     const Sample *old = *place;
     if (!old->len || with_text(s, place, "", 0))
         return;
-    if (old->len > 1 || *old->text != 'a')
-        with_text(s, place, "a", 1);
+    if ((old->len > 1 || *old->text != 'a') && !with_text(s, place, "a", 1) && old->has_pattern)
+        characters(s, place);
 }
 
 /* Removes chunks of elements, halving the chunk size in each pass. */
