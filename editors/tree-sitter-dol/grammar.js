@@ -655,6 +655,7 @@ module.exports = grammar({
           repeat(choice(alias($._triple_content, $.string_content), $.escape_sequence)),
           token.immediate('"""'),
         ),
+        /r"[^"\n]*"/,
       ),
     escape_sequence: ($) =>
       token.immediate(/\\(x[0-9A-Fa-f]{0,2}|u(\{[0-9A-Fa-f_]*\})?|[^xu])/),

@@ -80,6 +80,7 @@ syntax match dolFloat "\v<\d[0-9_]*[eE][-+]?\d[0-9_]*>"
 syntax match dolVersion "\v<\d+\.\d+\.\d+>"
 syntax match dolEscape contained "\v\\%(x\x{0,2}|u\{[0-9A-Fa-f_]*\}|.)"
 syntax region dolString start=+"+ skip=+\\.+ end=+"+ end=+$+ contains=dolEscape,@Spell
+syntax region dolString start=+\<r"+ end=+"+ end=+$+
 syntax region dolString start=+"""+ skip=+\\.+ end=+"""+ contains=dolEscape,@Spell
 syntax match dolCharacter "\v'%([^'\\]|\\%(x\x{0,2}|u\{[0-9A-Fa-f_]*\}|.))'" contains=dolEscape
 

@@ -161,6 +161,16 @@ static void pass_string(TSLexer *lx)
     }
 }
 
+/* Skips a raw string whose `r` has been consumed. */
+static void pass_raw_string(TSLexer *lx)
+{
+    do
+        next(lx);
+    while (!at_end(lx) && lx->lookahead != '"' && lx->lookahead != '\n');
+    if (lx->lookahead == '"')
+        next(lx);
+}
+
 /* Skips the rest of a character literal whose apostrophe has been consumed. If the apostrophe
    quotes an expression instead, one extra character is skipped, which is harmless. */
 static void pass_char(TSLexer *lx)
@@ -229,6 +239,10 @@ static Ahead read_ahead(TSLexer *lx)
         }
         if (starts_word(c)) {
             read_word(lx, &a);
+            if (is(&a, "r") && lx->lookahead == '"') {
+                pass_raw_string(lx);
+                a = (Ahead){.kind = A_STRING, .blank = a.blank, .newline = a.newline};
+            }
             return a;
         }
         if (is_digit(c)) {

@@ -1,10 +1,10 @@
 // compare.mjs DIR SEED COUNT: compares `matches` with Node's RegExp on COUNT random patterns, each
-// with several inputs. Both must refuse the same patterns, and give the same answers for the others.
+// with several inputs. Both must refuse the same patterns, and agree on the others.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 
 const [directory, seed, count] = process.argv.slice(2);
-const BATCH = 2000;
+const BATCH = 500;
 
 let state = Number(seed);
 function below(n) { // mulberry32
@@ -47,7 +47,8 @@ function classItem() {
   const ends = [character(), character()].sort((a, b) => a.codePointAt(0) - b.codePointAt(0));
   switch (below(10)) {
     case 0: case 1: return named();
-    case 2: case 3: case 4: return part(ends.map((c) => spell(c, true)).join('-'), () => pick(ends));
+    case 2: case 3: case 4:
+      return part(ends.map((c) => spell(c, true)).join('-'), () => pick(ends));
     case 5: return part(pick(['-', '\\ud800', '\\ud800-\\udfff', 'a-\\udc00', '\\udfff-\\uffff']));
     default: return literal(ends[0], true);
   }
@@ -118,7 +119,11 @@ function test(regex, input) {
   if (!match || !/^[\udc00-\udfff]/.test(input.slice(match.index))) return match !== null;
   const sticky = new RegExp(regex.source, 'uy');
   let at = 0;
-  return [...input, ''].some((c) => ((sticky.lastIndex = at), (at += c.length), sticky.test(input)));
+  return [...input, ''].some((c) => {
+    sticky.lastIndex = at;
+    at += c.length;
+    return sticky.test(input);
+  });
 }
 
 function nodeAnswer({ pattern, inputs }) {
@@ -131,15 +136,21 @@ function nodeAnswer({ pattern, inputs }) {
   return JSON.stringify(inputs.map((input) => test(regex, input)));
 }
 
-const quoted = (text) => `"${text.replace(/[^ !#-[\]-~]/gu, (c) => `\\u{${hex(c.codePointAt(0))}}`)}"`;
+const escaped = (c) => `\\u{${hex(c.codePointAt(0))}}`;
+const quoted = (text) => `"${text.replace(/[^ !#-[\]-~]/gu, escaped)}"`;
+
+function definition({ pattern, inputs }, i) {
+  const body = `[${inputs.map(quoted).join(', ')}].map(|s| s.matches(${quoted(pattern)}))`;
+  return `fun case${i}() -> List<Bool> { ${body} }`;
+}
 
 // Runs dolc on a file in which line i + 3 has case i.
 function dolc(command, cases, ...options) {
-  const line = ({ pattern, inputs }) =>
-    `    [${inputs.map(quoted).join(', ')}].map(|s| s.matches(${quoted(pattern)})),\n`;
   const file = `${directory}/cases.dol`;
-  writeFileSync(file, `module cases\npub fun answers() -> List<List<Bool>> { [\n${cases.map(line).join('')}] }\n`);
-  const run = spawnSync('dolc', [command, file, ...options], { encoding: 'utf8', maxBuffer: 1 << 28 });
+  const all = `pub fun answers() -> List<List<Bool>> { [${cases.map((_, i) => `case${i}()`)}] }`;
+  writeFileSync(file, ['module cases', all, ...cases.map(definition), ''].join('\n'));
+  const settings = { encoding: 'utf8', maxBuffer: 1 << 28 };
+  const run = spawnSync('dolc', [command, file, ...options], settings);
   if (run.status !== 0 && !(command === 'check' && run.status === 1))
     throw new Error(`dolc ${command} failed: ${run.error ?? run.stderr.slice(0, 2000)}`);
   return run;
@@ -147,7 +158,8 @@ function dolc(command, cases, ...options) {
 
 function addDolAnswers(cases) {
   const verdicts = { E0365: 'invalid', E0366: 'unsupported', E0367: 'too large' };
-  for (const [, line, code] of dolc('check', cases).stderr.matchAll(/^.*cases\.dol:(\d+):\d+: error\[(\w+)/gm))
+  const errors = dolc('check', cases).stderr.matchAll(/cases\.dol:(\d+):\d+: error\[(\w+)/g);
+  for (const [, line, code] of errors)
     cases[line - 3].answer = verdicts[code] ?? code;
   const valid = cases.filter((c) => !c.answer);
   const answers = JSON.parse(dolc('eval', valid, '-e', 'answers()').stdout);
@@ -156,7 +168,8 @@ function addDolAnswers(cases) {
 
 // Versions of Node differ on flags in groups, and on two groups with one name.
 function isLeftOut({ pattern, answer }) {
-  if (answer === 'unsupported') return /\(\?(<?[=!]|[ims-]|<[\w$]*[^ -[\]-~])|\\[1-9kpP]/.test(pattern);
+  if (answer === 'unsupported')
+    return /\(\?(<?[=!]|[ims-]|<[\w$]*[^ -[\]-~])|\\[1-9kpP]/.test(pattern);
   return answer === 'too large' || (answer === 'invalid' && /(\(\?<\w+>)[^]*\1/.test(pattern));
 }
 

@@ -545,6 +545,15 @@ def about_text(g, t, known):
     return Expr(t, g.receiver(STRING), f".{name}(", g.expr(STRING), ")")
 
 
+@makes(exactly(BOOL), 1)
+def matches(g, t, known):
+    parts = ("a", "b", ".", "[^a-m]", r"\d", r"\w", r"\s", "é", "(?:a|bc)", r"[\u0080-\u{10ffff}]")
+    body = "".join(g.pick(parts) + g.pick(("", "?", "*", "+", "{1,2}"))
+                   for _ in range(g.rng.randint(1, 3)))
+    pattern = g.pick(("", "^", r"\b")) + body + g.pick(("", "$", r"\B"))
+    return Expr(t, g.receiver(STRING), f'.matches(r"{pattern}")')
+
+
 @makes(exactly(BOOL), 2)
 def about_char(g, t, known):
     name = g.pick(("is_digit", "is_alphabetic", "is_whitespace"))
