@@ -356,7 +356,7 @@ static Type *finish_call(Env *env, Expr *e, const BuiltinSig *s, uint16_t b, Typ
     if (!target)
         target = e->call.target = new_target(sm, CALL_BUILTIN, NULL, (Builtin)b);
     if (b == BI_STR_MATCHES && e->call.args.len == 1)
-        vec_push(sm->a, &sm->regex_calls, e);
+        vec_push(sm->a, &sm->regex_calls, ((RegexCall){e->call.args.data[0], target}));
     /* record the inferred types of the signature's U and W, for use by lowering */
     if (env->u || env->w) {
         uint32_t n = env->w ? 2 : 1;

@@ -168,6 +168,11 @@ typedef struct BodyState {
 } BodyState;
 
 /* The checker: global state, plus the state for the current module and body. */
+typedef struct RegexCall {
+    const Expr *argument;
+    CallTarget *target;
+} RegexCall;
+
 typedef struct Sema {
     Session *s;
     Arena *a;
@@ -183,7 +188,7 @@ typedef struct Sema {
     Module *prelude;
     VEC(Need) key_checks; /* Map and Set types whose key types still have to be validated */
     VEC(GenericUse) uses;
-    VEC(const Expr *) regex_calls; /* calls of `matches` whose patterns are still to be compiled */
+    VEC(RegexCall) regex_calls; /* calls of `matches` whose patterns are still to be compiled */
     Map regexes;                   /* private to regexes.c */
     VEC(Complaint) complaints;
     VEC(struct Impl *) impls;

@@ -87,6 +87,11 @@ static void report(Sema *sm, const Expr *argument, const Source *s, const RegexE
         diag_note(sm->d, d, "%s", error->remedy);
 }
 
+static bool is_string(const Expr *e)
+{
+    return e->type && type_resolve(e->type)->kind == TY_STRING;
+}
+
 /* Reports why the text of the pattern is not known. A wrong name or type, or a constant that
    depends on itself, has been reported already. */
 static void report_unknown(Sema *sm, const Expr *argument, const Source *s)
@@ -96,8 +101,7 @@ static void report_unknown(Sema *sm, const Expr *argument, const Source *s)
             diag_add(sm->d, DIAG_REGEX_TOO_LARGE, argument->span,
                      s->len > REGEX_MAX_SOURCE ? "it has more than 65535 bytes"
                                                : "it is joined from too many parts");
-    } else if (s->variable->type && type_resolve(s->variable->type)->kind != TY_ERROR &&
-               argument->type && type_resolve(argument->type)->kind == TY_STRING) {
+    } else if (is_string(s->variable) || !diags_errors(sm->d)) {
         Diag *d = diag_add(sm->d, DIAG_REGEX_NOT_CONSTANT, s->variable->span);
         note_use(sm, d, argument);
         diag_note(sm->d, d,
@@ -106,9 +110,8 @@ static void report_unknown(Sema *sm, const Expr *argument, const Source *s)
     }
 }
 
-static void compile_pattern(Sema *sm, const Expr *call)
+static void compile_pattern(Sema *sm, const Expr *argument, CallTarget *target)
 {
-    const Expr *argument = call->call.args.data[0];
     Source source = {0};
     if (!collect(sm, &source, argument, 0)) {
         report_unknown(sm, argument, &source);
@@ -121,8 +124,8 @@ static void compile_pattern(Sema *sm, const Expr *call)
         c->regex = regex_compile(sm->a, text->text, text->len, &c->error);
         map_put(sm->a, &sm->regexes, map_key(text), c);
     }
-    call->call.target->pattern = text;
-    call->call.target->regex = c->regex;
+    target->pattern = text;
+    target->regex = c->regex;
     if (!c->regex)
         report(sm, argument, &source, &c->error);
 }
@@ -130,6 +133,6 @@ static void compile_pattern(Sema *sm, const Expr *call)
 void check_regexes(Sema *sm)
 {
     for (uint32_t i = 0; i < sm->regex_calls.len && !session_cancelled(sm->s); i++)
-        compile_pattern(sm, sm->regex_calls.data[i]);
+        compile_pattern(sm, sm->regex_calls.data[i].argument, sm->regex_calls.data[i].target);
     sm->regex_calls.len = 0;
 }
