@@ -366,7 +366,8 @@ const Formula *sym_char_count(SVals *s, const SVal *of)
         f_symbol(s->f, SYM_CHAR_COUNT, (const Formula *[]){of->value, bytes}, 2, 0, MAX_LENGTH);
     /* A character has one to four bytes in UTF-8. The lemma also applies on paths that are not
        taken, where the length of a slice may be negative. */
-    const Formula *bounds = f_and(s->f, f_le(s->f, n, bytes), f_le(s->f, bytes, f_scale(s->f, n, 4)));
+    const Formula *bounds =
+        f_and(s->f, f_le(s->f, n, bytes), f_le(s->f, bytes, f_scale(s->f, n, 4)));
     const Formula *is_length = f_and(s->f, f_le(s->f, f_number(s->f, 0), bytes),
                                      f_le(s->f, bytes, f_number(s->f, MAX_LENGTH)));
     f_add_lemma(s->f, n, f_or(s->f, f_not(s->f, is_length), bounds));

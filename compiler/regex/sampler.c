@@ -29,11 +29,10 @@ struct RegexSampler {
 static const struct {
     uint32_t first, last, bytes, weight;
 } zones[] = {
-    {'a', 'z', 1, 64},       {'0', '9', 1, 64},       {'A', 'Z', 1, 32},
-    {'!', '/', 1, 16},       {':', '@', 1, 16},       {'[', '`', 1, 16},
-    {'{', '~', 1, 16},       {' ', ' ', 1, 16},       {0xA1, 0x7FF, 2, 8},
-    {0x800, 0xD7FF, 3, 4},   {0x10000, 0x10FFFF, 4, 4}, {0, 0x1F, 1, 1},
-    {0x7F, 0x7F, 1, 1},      {0x80, 0xA0, 2, 1},      {0xE000, 0xFFFF, 3, 1},
+    {'a', 'z', 1, 64},   {'0', '9', 1, 64},     {'A', 'Z', 1, 32},         {'!', '/', 1, 16},
+    {':', '@', 1, 16},   {'[', '`', 1, 16},     {'{', '~', 1, 16},         {' ', ' ', 1, 16},
+    {0xA1, 0x7FF, 2, 8}, {0x800, 0xD7FF, 3, 4}, {0x10000, 0x10FFFF, 4, 4}, {0, 0x1F, 1, 1},
+    {0x7F, 0x7F, 1, 1},  {0x80, 0xA0, 2, 1},    {0xE000, 0xFFFF, 3, 1},
 };
 
 RegexSampler *regex_sampler_new(Arena *a, const Regex *r, RegexUnit unit)
@@ -103,7 +102,8 @@ uint32_t regex_find_length(RegexSampler *s, uint32_t from, uint32_t to)
     }
 }
 
-/* Chooses among the pieces with which the string can be finished, in proportion to their weights. */
+/* Chooses among the pieces with which the string can be finished, in proportion to their weights.
+ */
 static const Piece *choose_piece(const RegexSampler *s, uint32_t state, uint32_t length,
                                  RegexChoice *choose, void *user)
 {
@@ -120,8 +120,8 @@ static const Piece *choose_piece(const RegexSampler *s, uint32_t state, uint32_t
     }
 }
 
-const char *regex_sample(Arena *a, const RegexSampler *s, uint32_t length, RegexChoice *choose, void *user,
-                         uint32_t *bytes)
+const char *regex_sample(Arena *a, const RegexSampler *s, uint32_t length, RegexChoice *choose,
+                         void *user, uint32_t *bytes)
 {
     const Regex *r = s->regex;
     Out o = {.arena = a};

@@ -20,7 +20,7 @@ RegexSampler *regex_sampler_new(Arena *a, const Regex *r, RegexUnit unit);
 uint32_t regex_find_length(RegexSampler *s, uint32_t from, uint32_t to);
 /* Returns an accepted string in `a`, and its size in *bytes. `length` must be a
    result of regex_find_length. Printable ASCII is preferred. */
-const char *regex_sample(Arena *a, const RegexSampler *s, uint32_t length, RegexChoice *choose, void *user,
-                         uint32_t *bytes);
+const char *regex_sample(Arena *a, const RegexSampler *s, uint32_t length, RegexChoice *choose,
+                         void *user, uint32_t *bytes);
 
 #endif

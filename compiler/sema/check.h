@@ -189,7 +189,7 @@ typedef struct Sema {
     VEC(Need) key_checks; /* Map and Set types whose key types still have to be validated */
     VEC(GenericUse) uses;
     VEC(RegexCall) regex_calls; /* calls of `matches` whose patterns are still to be compiled */
-    Map regexes;                   /* private to regexes.c */
+    Map regexes;                /* private to regexes.c */
     VEC(Complaint) complaints;
     VEC(struct Impl *) impls;
     Map undeclared_by_name; /* maps file and name to an Undeclared */

@@ -221,7 +221,7 @@ typedef struct Solver {
     uint64_t *cases; /* per leaf, a bit set of allowed cases; only the first 64 cases are used */
     const Constraint **strings;
     VEC(RegexTest) *patterns; /* per leaf */
-    Sample **matching;        /* per leaf: the string that was generated for its patterns, or NULL */
+    Sample **matching; /* per leaf: the string that was generated for its patterns, or NULL */
     VEC(const Constraint *) inequalities;
     /* For each entry of `ranges`, the indexes of the inequalities that constrain it. */
     VEC(uint32_t) *inequalities_of;

@@ -31,9 +31,9 @@ typedef struct ValueGenerator {
     bool extremes;
     bool has_long;   /* private: this attempt already contains an extra-long string or collection */
     Map constraints; /* cache that maps an HType or HFunc to its Constraints */
-    Map languages; /* cache of patterns.c */
+    Map languages;   /* cache of patterns.c */
     const Regex *item_pattern; /* private: the current LeafUse.item_pattern, or NULL */
-    Pool seen;       /* constants from the program, and values seen earlier */
+    Pool seen;                 /* constants from the program, and values seen earlier */
 } ValueGenerator;
 
 uint64_t random_next(uint64_t *state);

@@ -450,7 +450,8 @@ static void note_item_pattern(void *user, HExpr **e)
 {
     ItemPattern *p = user;
     bool has_items = (*e)->type->elem || (*e)->type->kind == HT_VARIANT;
-    uint32_t leaf = has_items && (*e)->kind == HX_FIELD ? leaf_of(p->reader, p->scope, *e) : NO_LEAF;
+    uint32_t leaf =
+        has_items && (*e)->kind == HX_FIELD ? leaf_of(p->reader, p->scope, *e) : NO_LEAF;
     if (leaf != NO_LEAF)
         p->reader->constraints->uses.data[leaf].item_pattern = p->pattern;
 }
