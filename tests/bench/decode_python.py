@@ -101,8 +101,8 @@ def main():
     for count, documents in (3, 3000), (200, 80), (3000, 6):
         check_verdicts(rng, count)
         best = microseconds([make_order(rng, count) for _ in range(documents)])
-        print(f"{count:6} lines:",
-              ", ".join(f"{name} {us:.1f} us ({us / best['DOL']:.2f})" for name, us in best.items()))
+        cells = (f"{name} {us:.1f} us ({us / best['DOL']:.2f})" for name, us in best.items())
+        print(f"{count:6} lines:", ", ".join(cells))
 
 
 main()

@@ -160,8 +160,10 @@ class Values(Case):
 
     def test_personal_values_are_never_shown(self):
         account = f.Account(user="ada", password="hunter2hunter2")
-        self.assertEqual(repr(account), "Account(user='ada', password=<personal>, notes=<personal>)")
-        for wrong in dict(password="hunter2"), dict(notes={"hunter2": 101}), dict(notes={"hunter2": ""}):
+        self.assertEqual(repr(account),
+                         "Account(user='ada', password=<personal>, notes=<personal>)")
+        for wrong in (dict(password="hunter2"), dict(notes={"hunter2": 101}),
+                      dict(notes={"hunter2": ""})):
             for make in (lambda: account.replace(**wrong),
                          lambda: f.Account.from_dict(account.to_dict() | wrong)):
                 with self.assertRaises(f.ValidationError) as caught:
@@ -169,10 +171,12 @@ class Values(Case):
                 self.assertNotIn("hunter2", repr(caught.exception) + str(caught.exception))
 
     def test_names(self):
-        value = f.Awkward(from_=1, from__=2, int=3, cls_=4, property=5, to_json_=6, x__hidden=7, x_dol=8)
+        value = f.Awkward(from_=1, from__=2, int=3, cls_=4, property=5, to_json_=6,
+                          x__hidden=7, x_dol=8)
         self.assertEqual(value.to_json(), '{"from":1,"from_":2,"int":3,"cls":4,"property":5,'
                                           '"to_json":6,"__hidden":7,"_id":8,"Point":null}')
-        self.assertEqual((f.Awkward.lambda_(class_=3), f.str(4), f.Issue(number=5).number), (3, "4", 5))
+        self.assertEqual((f.Awkward.lambda_(class_=3), f.str(4)), (3, "4"))
+        self.assertEqual(f.Issue(number=5).number, 5)
         self.assertIn("pointer", dir(f.Issue_))
 
     def test_documentation(self):
@@ -207,7 +211,8 @@ class Functions(Case):
         self.refused("constraint /name", f.greet, "")
         self.refused("type /b", f.divide, 1, None)
         trap = self.trapped("division_by_zero", f.divide, 1, 0)
-        self.assertRegex(str(pickle.loads(pickle.dumps(trap))), r"^division_by_zero at features.dol:\d+")
+        self.assertRegex(str(pickle.loads(pickle.dumps(trap))),
+                         r"^division_by_zero at features.dol:\d+")
 
     def test_finalisers_may_call_the_package(self):
         results = []
@@ -249,7 +254,8 @@ class Systems(Case):
         self.shop.add("nail", 2)
 
     def unchanged(self):
-        self.assertEqual((self.shop.stock, self.shop.takings, self.host.sales), ({"nail": 2}, 0, []))
+        self.assertEqual((self.shop.stock, self.shop.takings, self.host.sales),
+                         ({"nail": 2}, 0, []))
 
     def test_methods_change_the_state(self):
         self.assertEqual([self.shop.sell("nail"), self.shop.sell("nail")], [4, 8])

@@ -11,7 +11,8 @@ python=$scratch/venv/bin/python
     build==1.6.1 httpx==0.29.0 mypy==2.5.0 || { echo "cannot install from PyPI"; exit 77; }
 export CFLAGS='-O0 -g0'
 
-step "dolc writes the example's package" dolc "$example/orders.dol" --target python -o orders-package
+step "dolc writes the example's package" \
+    dolc "$example/orders.dol" --target python -o orders-package
 step "pip installs it" "$python" -m pip install ./orders-package
 step "dolc writes a second package" generate_features package
 # `build` makes the wheel from the sdist, so the sdist must be complete.

@@ -19,7 +19,8 @@ SEEDS = [(Job, row.split(b"\t")[1]) for row in ROWS if row.startswith(b"valid")]
     (f.Tree, b'{"children":[{"children":[]},{"children":[{"children":[]}]}]}'),
     (f.Shop, b'{"stock":{"a":999999,"b":0},"takings":17}'),
 ] * 4
-PIECES = [b'"', b"{", b"}", b"[", b"]", b",", b":", b"null", b"\\u", b"\xff", b"9", b"1e999", b"-", b""]
+PIECES = [b'"', b"{", b"}", b"[", b"]", b",", b":", b"null", b"\\u", b"\xff", b"9", b"1e999",
+          b"-", b""]
 OBJECTS = [None, True, -1, 7, 2**70, 1.5, "", "a", "\ud800", b"a", [], [1], [300], ("a",), {"a"},
            (True, "a"), (True, ""), {"a": [1]}, {"a": [101]}, {1: 2}, {f.ORIGIN: f.Light.Red},
            f.Some(None), f.Some("a"), f.Ok(1), f.Err(1), f.ORIGIN, f.Path(["a"]), object()]

@@ -62,7 +62,8 @@ class Web(unittest.TestCase):
 
     def test_errors_have_their_place(self):
         line = {"sku": "A", "quantity": 0, "cents": 300}
-        self.assertEqual(self.errors("/orders", json=ORDER | {"status": "lost", "lines": [line], "total": 0}),
+        order = ORDER | {"status": "lost", "lines": [line], "total": 0}
+        self.assertEqual(self.errors("/orders", json=order),
                          [("no_variant", "body", "status"),
                           ("constraint", "body", "lines", 0, "quantity")])
         detail = self.client.post("/orders", json=ORDER | {"total": 1}).json()["detail"]
@@ -75,7 +76,8 @@ class Web(unittest.TestCase):
         json = {"content-type": "application/json"}
         for body in b"[]", b'{"id": NaN}', b'{"\\ud800": 1}', b'{"customer": "\\ud800"}':
             self.assertTrue(self.errors("/orders", content=body, headers=json))
-        self.assertTrue(self.errors("/orders", content=b"\xff", headers={"content-type": "text/plain"}))
+        text = {"content-type": "text/plain"}
+        self.assertTrue(self.errors("/orders", content=b"\xff", headers=text))
 
     def test_responses_have_the_json_form(self):
         body = {"$id": "a", "runs-on": "arm/v8", "trigger": {"kind": "on-push", "branch": "main"}}
@@ -96,7 +98,8 @@ class Web(unittest.TestCase):
         self.assertLessEqual(set(references(document)), {prefix + name for name in schemas})
         body = document["paths"]["/orders"]["post"]["requestBody"]["content"]["application/json"]
         self.assertEqual(body["schema"]["$ref"], prefix + "Order")
-        self.assertEqual(schemas["Order"]["properties"]["lines"]["items"], {"$ref": prefix + "Line"})
+        self.assertEqual(schemas["Order"]["properties"]["lines"]["items"],
+                         {"$ref": prefix + "Line"})
         self.assertEqual(schemas["Line"]["properties"]["quantity"]["maximum"], 1000)
         self.assertEqual(list(references(schemas["Tree-Input"])), [prefix + "Tree-Input"])
         for schema in schemas.values():
