@@ -44,6 +44,16 @@ static inline dol_String dol_field_key(const dol_Field *f)
 
 /* ---- numbers (read_number.c) ---- */
 
+/* Stores the low bits of `v` as an integer of this type. */
+static inline void dol_store_bits(const dol_Type *type, uint64_t v, void *out)
+{
+    switch (type->size) {
+    case 1: *(uint8_t *)out = (uint8_t)v; break;
+    case 2: *(uint16_t *)out = (uint16_t)v; break;
+    case 4: *(uint32_t *)out = (uint32_t)v; break;
+    default: *(uint64_t *)out = v; break;
+    }
+}
 /* Whether s[0, n) matches [-] digits [. digits] [(e|E) [+|-] digits]. JSON also forbids leading
    zeros, which dol_has_extra_zero detects. */
 bool dol_is_number(const char *s, size_t n);

@@ -55,6 +55,34 @@ static DOL_APART bool read_unusual_number(Reader *r, const dol_Type *type, void 
     return whole == WHOLE_FITS || dol_fail_range(r, at, type);
 }
 
+/* Reads an integer of a few digits that comes next, without a sign or white space. Most numbers
+   have this form. Returns false, and reads nothing, for anything else. */
+static inline bool accept_natural(Reader *r, const dol_Type *type, void *out)
+{
+    enum { MAX_DIGITS = 18 };
+    const char *from = r->p, *p = from, *end = r->end;
+    uint64_t v = 0;
+    for (; p < end && *p >= '0' && *p <= '9'; p++)
+        v = v * 10 + (uint64_t)(*p - '0');
+    unsigned bits = type->size * 8u - (type->kind <= DOL_KIND_I64);
+    if (p == from || p - from > MAX_DIGITS || (*from == '0' && p - from > 1) || p == end ||
+        (*p != ',' && *p != '}' && *p != ']') || v >> 1 >> (bits - 1))
+        return false;
+    dol_store_bits(type, v, out);
+    r->p = p;
+    return true;
+}
+
+/* Like dol_read_part, with shortcuts for the most common types. */
+static inline bool read_inner(Reader *r, const dol_Type *type, void *out)
+{
+    if (type->kind >= DOL_KIND_I8 && type->kind <= DOL_KIND_U64 && accept_natural(r, type, out))
+        return true;
+    if (type->kind == DOL_KIND_STRING && !r->report)
+        return dol_read_string(r, out);
+    return dol_read_part(r, type, out);
+}
+
 static inline bool read_number(Reader *r, const dol_Type *type, void *out)
 {
     dol_skip_space(r);
@@ -190,7 +218,7 @@ static inline bool read_field(Reader *r, Object *o, uint32_t *index)
         return reject_member(r, DOL_ISSUE_DUPLICATE_KEY, at, "duplicate field ", f->key);
     }
     o->seen[i / 64] |= UINT64_C(1) << (i % 64);
-    return dol_expect(r, ':') && dol_read_part(r, f->type, o->out + f->offset);
+    return dol_expect(r, ':') && read_inner(r, f->type, o->out + f->offset);
 }
 
 /* Fills in a field that the object omits. It gets its default value if it has one, or else None if
@@ -327,7 +355,7 @@ static DOL_APART bool read_list(Reader *r, const dol_Type *elem, void *out)
     r->path = &step;
     for (; good && !dol_closes(r, ']'); step.index++)
         good = (!step.index || dol_expect(r, ',')) &&
-               dol_read_part(r, elem, dol_list_add(r->ctx, &list, elem->size));
+               read_inner(r, elem, dol_list_add(r->ctx, &list, elem->size));
     r->path = step.up;
     dol_list_store(out, list);
     return good;

@@ -34,14 +34,7 @@ static bool store_int(const dol_Type *type, bool negative, uint64_t v, void *out
     uint64_t most = UINT64_MAX >> (64u - bits_of(type));
     if (v > (is_signed ? (most >> 1) + negative : most) || (negative && !is_signed && v))
         return false;
-    if (negative)
-        v = 0 - v;
-    switch (type->size) {
-    case 1: *(uint8_t *)out = (uint8_t)v; break;
-    case 2: *(uint16_t *)out = (uint16_t)v; break;
-    case 4: *(uint32_t *)out = (uint32_t)v; break;
-    default: *(uint64_t *)out = v; break;
-    }
+    dol_store_bits(type, negative ? 0 - v : v, out);
     return true;
 }
 

@@ -112,21 +112,26 @@ static bool scan_escape(Reader *r, Text *t)
     return true;
 }
 
-/* Whether none of the eight bytes at `p` is a quote, a backslash, a control character or non-ASCII.
-   All eight are tested at once, as one 64-bit word. */
-static inline bool all_plain(const char *p)
+/* Tests the eight bytes at `p` at once for a quote, a backslash, a control character or non-ASCII.
+   Returns 0 if there is none. Otherwise the lowest set bit is in the least significant such byte.
+ */
+static inline uint64_t special_bytes(const char *p)
 {
-    const uint64_t ones = UINT64_C(0x0101010101010101);
-    uint64_t w;
-    memcpy(&w, p, sizeof w);
+    const uint64_t ones = UINT64_C(0x0101010101010101), w = dol_word_at(p);
     uint64_t quote = w ^ (ones * '"'), backslash = w ^ (ones * '\\');
-    return !(((quote - ones) | (backslash - ones) | (w - ones * 0x20) | w) & (ones << 7));
+    return ((quote - ones) | (backslash - ones) | (w - ones * 0x20) | w) & (ones << 7);
 }
 
 static inline const char *skip_plain(const char *p, const char *end)
 {
-    while (end - p >= 8 && all_plain(p))
-        p += 8;
+    const bool little_endian = dol_half_word_at("\1\0\0") == 1;
+    for (; end - p >= 8; p += 8) {
+        uint64_t special = special_bytes(p);
+        if (special && little_endian)
+            return p + dol_lowest_bit(special) / 8;
+        if (special)
+            break;
+    }
     while (p < end && *p >= 0x20 && *p != '"' && *p != '\\' && !(*p & 0x80))
         p++;
     return p;
