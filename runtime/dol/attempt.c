@@ -3,8 +3,8 @@
 
 #ifdef __wasm__
 
-bool dol_attempt(dol_Context *ctx, Replay *replay, void (*body)(dol_Context *, void *), void *data,
-                 Trapped *why)
+DOL_FLAT bool dol_attempt(dol_Context *ctx, Replay *replay, void (*body)(dol_Context *, void *),
+                          void *data, Trapped *why)
 {
     Replay unused = {0};
     Replay *r = replay ? replay : &unused;
