@@ -1,7 +1,7 @@
 //! Vectors of tests/specs/enr/vectors.tsv, with arguments that Rust constructs.
 
 use enr::entropy::{calculate_network_entropy, EntropyFactors};
-use enr::entropy::{NetworkEntropyInput, NetworkEntropyInputFields};
+use enr::types::{NetworkEntropyInput, NetworkEntropyInputFields};
 
 fn input(latency_variance_ms: f64) -> NetworkEntropyInputFields {
     NetworkEntropyInputFields {

@@ -24,7 +24,7 @@ while IFS= read -r expression; do
     set -- "$@" -e "$expression"
 done <"$scratch/expressions"
 # shellcheck disable=SC2086
-dolc compile $enr_corpus "$@" --target rust -o "$scratch/vectors" || exit 1
+dolc compile $enr_corpus "$@" --target rust -Wno-not-in-package -o "$scratch/vectors" || exit 1
 # shellcheck disable=SC2086
 dolc eval $enr_corpus "$@" >"$scratch/evaluated"
 

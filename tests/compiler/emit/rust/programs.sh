@@ -23,6 +23,9 @@ check "clippy accepts the example" clippy -p checkout -p orders
 sample_crate "$scratch/sample"
 enter "$scratch/consumer"
 cp "$here/api.rs" "$here/verdicts.rs" tests
+# The functions in the how-to guide become a library, which clippy checks below.
+awk 'BEGIN { print "#![allow(dead_code)]" } /^```/ { on = $0 == "```rust"; next } on' \
+    "$srcdir/docs/dol/how-to/rust.md" >src/lib.rs
 cargo_test --test serde
 check "clippy accepts the crates with serde" clippy -p consumer -p sample -p orders
 check "rustdoc accepts the crates" env RUSTDOCFLAGS='-D warnings' \
