@@ -1,0 +1,24 @@
+services:
+  web:
+    image: example/web
+    restart: sometimes
+    ports:
+      - "8080:80"
+      - "80800:80"
+    enviroment:
+      LOG_LEVEL: info
+    depends_on: [database]
+    volumes:
+      - type: bind
+        target: /srv/static
+  db:
+    image: postgres:17
+    networks: [storage]
+    network_mode: host
+    healthcheck:
+      test: [pg_isready]
+      interval: 30
+  worker:
+    command: work
+networks:
+  storage:
