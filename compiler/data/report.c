@@ -150,6 +150,8 @@ static void report_violation(const DataCheck *c, Span at, const EvalJsonError *e
     note_place(c, d, e, &facts);
     if (v->of->doc)
         diag_note(b, d, "%s", v->of->doc);
+    for (uint32_t i = 0; i < e->notes.len; i++)
+        diag_note(b, d, "%s", e->notes.data[i]);
     diag_peer(b, d, v->span, "required here");
 }
 

@@ -52,7 +52,7 @@ typedef struct EvalJsonError {
     const char *pointer;
     uint32_t pointer_len;
     const char *message;
-    VEC(const char *) notes;        /* why the cases of an untagged enumeration do not fit */
+    VEC(const char *) notes;        /* further explanations and suggestions */
     const EvalViolation *violation; /* EVAL_JSON_VIOLATION */
     uint32_t offset;                /* in bytes from the start of the text */
     uint32_t line, column;          /* not set by eval_json_check */

@@ -124,6 +124,13 @@ void ev_json_key_error(JsonReader *r, EvalJsonKind kind, const JsonValue *j, con
     va_end(ap);
 }
 
+void ev_json_note(JsonReader *r, const JsonValue *j, const char *note)
+{
+    EvalJsonError *e = r->errors && r->errors->len ? &r->errors->data[r->errors->len - 1] : NULL;
+    if (e && e->offset == j->offset)
+        vec_push(r->ev->tables, &e->notes, note);
+}
+
 const char *ev_json_kind_name(const JsonValue *j)
 {
     static const char *const names[] = {
@@ -177,7 +184,8 @@ static const JsonValue *follow(const HType *t, const JsonValue *j, const char *p
     return found;
 }
 
-void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalViolation v)
+void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalViolation v,
+                       const JsonValue *culprit)
 {
     Eval *ev = r->ev;
     r->failures++;
@@ -187,7 +195,8 @@ void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalVi
     Out *o = ev_text(ev);
     bool whole = pointer_onto(o, r->at);
     size_t own = o->len;
-    e.offset = follow(t, j, v.path, o)->offset;
+    const JsonValue *blamed = follow(t, j, v.path, o);
+    e.offset = (culprit ? culprit : blamed)->offset;
     o->len = whole ? o->len : own;
     keep_pointer(ev, &e, o);
     o = ev_text(ev);

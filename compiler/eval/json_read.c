@@ -51,6 +51,16 @@ static bool part(JsonReader *r, JsonStep s, const HType *t, const JsonValue *j, 
 
 /* ---- constraints ---- */
 
+static const JsonValue *culprit(JsonReader *r, const EvalViolation *violation, const JsonValue *j,
+                                const Word *v)
+{
+    const HConstraint *k = violation->of;
+    for (uint32_t i = 0; r->errors && !violation->trap && i < k->conjuncts.len; i++)
+        if (k->conjuncts.data[i].text == violation->conjunct)
+            return ev_json_culprit(r->ev, &k->conjuncts.data[i], j, v);
+    return NULL;
+}
+
 /* Checks the constraints of `t` itself, except those that would read a lost field. `failures` is
    the reader's count from before the value was read. */
 static void check_own(JsonReader *r, const HType *t, const JsonValue *j, const Word *v, Lost lost,
@@ -64,9 +74,11 @@ static void check_own(JsonReader *r, const HType *t, const JsonValue *j, const W
             continue;
         r->in_check = true;
         ev_constraint(r->ev, t, k, v, good_parts, ev_json_is_personal(r), &found);
+        for (uint32_t n = 0; n < found.items.len; n++) {
+            const EvalViolation *one = &found.items.data[n];
+            ev_json_violation(r, t, j, *one, culprit(r, one, j, v));
+        }
         r->in_check = false;
-        for (uint32_t n = 0; n < found.items.len; n++)
-            ev_json_violation(r, t, j, found.items.data[n]);
     }
 }
 
@@ -204,22 +216,35 @@ static const char *suggestion(JsonReader *r, const JsonValue *j, const char **na
     return near ? arena_printf(r->ev->tables, "; did you mean '%s'?", near) : "";
 }
 
+static const char *field_suggestion(JsonReader *r, const Parts *p, const JsonValue *key)
+{
+    if (!r->errors)
+        return "";
+    const char **names = ev_alloc(r->ev, p->count * sizeof *names);
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < p->count; i++)
+        if (!p->fields[i].json_rest)
+            names[n++] = json_field_name(&p->fields[i]);
+    return suggestion(r, key, names, n);
+}
+
 static void unknown_field(JsonReader *r, const Parts *p, const JsonValue *key)
 {
-    const char **names = ev_alloc(r->ev, p->count * sizeof *names);
-    for (uint32_t i = 0; i < p->count; i++)
-        names[i] = json_field_name(&p->fields[i]);
     ev_json_key_error(r, EVAL_JSON_UNKNOWN, key, key, "there is no field '%s'%s",
-                      ev_json_shown(r, key), r->errors ? suggestion(r, key, names, p->count) : "");
+                      ev_json_shown(r, key), field_suggestion(r, p, key));
 }
 
 static void rest_entry(JsonReader *r, Object *o, const JsonValue *key)
 {
     const HField *f = &o->parts.fields[o->rest];
     JsonStep s = {.kind = STEP_FIELD, .field = f};
-    uint64_t losses = r->losses;
+    uint64_t losses = r->losses, failures = r->failures;
     enter(r, &s);
     map_entry(r, f->type, key, (JsonStep){.key = key}, o->words + o->parts.offsets[o->rest]);
+    /* A key that the rest map rejects is often a misspelt field. */
+    const char *near = r->failures == failures ? "" : field_suggestion(r, &o->parts, key);
+    if (*near)
+        ev_json_note(r, key, arena_printf(r->ev->tables, "there is no such field%s", near));
     leave(r);
     o->lost |= r->losses == losses ? 0 : hir_field_bit(o->rest);
 }
@@ -326,6 +351,17 @@ static Lost record(JsonReader *r, const HType *t, const JsonValue *j, Word *v)
 
 /* ---- variants ---- */
 
+enum { MAX_LISTED_CASES = 20 };
+
+static void list_cases(JsonReader *r, const JsonValue *name, const char **names, uint32_t n)
+{
+    Out list = {.arena = r->ev->tables};
+    out_str(&list, "expected");
+    for (uint32_t i = 0; i < n; i++)
+        out_printf(&list, "%s '%s'", !i ? "" : i + 1 < n ? "," : " or", names[i]);
+    ev_json_note(r, name, list.data);
+}
+
 /* Returns the case called `name`, or reports an error and returns UINT32_MAX. `key` is the key
    whose value is `name`, if the enumeration has a tag. */
 static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name,
@@ -337,8 +373,11 @@ static uint32_t case_index(JsonReader *r, const HType *t, const JsonValue *name,
     const char **names = ev_alloc(r->ev, t->cases.len * sizeof *names);
     for (uint32_t i = 0; i < t->cases.len; i++)
         names[i] = json_case_name(&t->cases.data[i]);
+    const char *near = suggestion(r, name, names, t->cases.len);
     ev_json_key_error(r, EVAL_JSON_TYPE, name, key, "%s has no case '%s'%s", type_name(r, t),
-                      ev_json_shown(r, name), suggestion(r, name, names, t->cases.len));
+                      ev_json_shown(r, name), near);
+    if (r->errors && !*near && t->cases.len <= MAX_LISTED_CASES)
+        list_cases(r, name, names, t->cases.len);
     return UINT32_MAX;
 }
 

@@ -1,4 +1,4 @@
-/* The state of the JSON reader, shared by json_read.c, json_scalar.c and json_error.c. */
+/* The state of the JSON reader, shared by json_read.c and the files named below. */
 #ifndef DOLC_EVAL_JSON_READER_H
 #define DOLC_EVAL_JSON_READER_H
 
@@ -62,8 +62,18 @@ void ev_json_expected(JsonReader *r, const JsonValue *j, const char *what);
 const char *ev_json_kind_name(const JsonValue *j); /* "a number" */
 /* Returns the text of a string or number for a message, or a placeholder if it is personal. */
 const char *ev_json_shown(const JsonReader *r, const JsonValue *j);
-/* Records a violation of the current value, which has the type `t` and was read from `j`. */
-void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalViolation v);
+/* Records a violation of the current value, which has the type `t` and was read from `j`. It
+   is located at `culprit`, unless that is NULL. */
+void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalViolation v,
+                       const JsonValue *culprit);
+/* Adds a note to the latest error, if that has been recorded and is located at `j`. */
+void ev_json_note(JsonReader *r, const JsonValue *j, const char *note);
+
+/* ---- json_culprit.c ---- */
+/* The conjunct `c` is false for the value `v`, which was read from `j`. If it says that all
+   elements of a list or map satisfy something, returns the part of `j` with the first that does
+   not. Otherwise returns NULL. Runs the conjunct again. */
+const JsonValue *ev_json_culprit(Eval *ev, const HConjunct *c, const JsonValue *j, const Word *v);
 
 /* ---- json_scalar.c ---- */
 /* Reads a value of a type from HT_UNIT to HT_STRING. If `is_key` is set, `j` is the key of an

@@ -8,7 +8,8 @@ libdolc_sources += \
     compiler/eval/domain.c compiler/eval/escape.c compiler/eval/eval.c compiler/eval/eval.h \
     compiler/eval/fast.c compiler/eval/fast.h \
     compiler/eval/interp.c compiler/eval/interp.h compiler/eval/reuse.c \
-    compiler/eval/json.h compiler/eval/json_error.c compiler/eval/json_read.c \
+    compiler/eval/json.h compiler/eval/json_culprit.c \
+    compiler/eval/json_error.c compiler/eval/json_read.c \
     compiler/eval/json_reader.h compiler/eval/json_scalar.c \
     compiler/eval/json_write.c \
     compiler/eval/laws.c \

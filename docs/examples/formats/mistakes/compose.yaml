@@ -7,7 +7,6 @@ services:
       - "80800:80"
     enviroment:
       LOG_LEVEL: info
-    depends_on: [database]
     volumes:
       - type: bind
         target: /srv/static

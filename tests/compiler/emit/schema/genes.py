@@ -158,7 +158,8 @@ class Option(Type):
             f"forall {v} in {x}: {body}", f"forall {v} in {x}: {body}",
             f"exists {v} in {x}: {body}", f"{x}.is_some()", f"{x}.is_none()",
             f"match {x} {{ Some({v}) => {body}, None => true }}",
-            other and self.inner.atom(f"{x}.unwrap_or({other})"), other and f"{x} != Some({other})"])
+            other and self.inner.atom(f"{x}.unwrap_or({other})"),
+            other and f"{x} != Some({other})"])
 
 
 class Sequence(Type):
@@ -282,7 +283,7 @@ class Enum(Type):
         options += ['case = "lower"'] * self.is_lower
         has_fields = any(isinstance(payload, dict) for payload in self.cases.values())
         options += ["open"] * (has_fields and self.random.random() < 0.3)
-        variants = ", ".join(self.variant(name, lambda payload: payload.name) for name in self.cases)
+        variants = ", ".join(self.variant(name, lambda t: t.name) for name in self.cases)
         rule = self.atom("this") if self.random.random() < 0.3 else None
         module.declare(attribute(options) + f"gene {self.name} {{\ntype: enum {{ {variants} }}\n" +
                        (f"constraint whole {{ {rule} }}\n}}" if rule else "}"))
@@ -302,7 +303,8 @@ class Enum(Type):
     def value(self):
         name, payload = self.random.choice(list(self.cases.items()))
         name = name.lower() if self.is_lower != self.module.errs() else name
-        value = {"x": payload["x"].value()} if isinstance(payload, dict) else payload and payload.value()
+        is_named = isinstance(payload, dict)
+        value = {"x": payload["x"].value()} if is_named else payload and payload.value()
         if self.form == "tag":
             return {**(value or {}), "kind": name}
         return name if not payload else value if self.form == "untagged" else {name: value}
@@ -358,17 +360,19 @@ class Module:
     def scalar(self):
         choice = self.random.choice
         return choice([Integer(self, choice(["UInt8", "Int8", "Int32", "UInt64", "Int64"]))] * 4 +
-                      [String(self, "String")] * 4 + [Float(self, choice(["Float32", "Float64"]))] * 2 +
+                      [String(self, "String")] * 4 +
+                      [Float(self, choice(["Float32", "Float64"]))] * 2 +
                       [Bool(self, "Bool"), Char(self, "Char"), Duration(self, "Duration"),
                        Format(self, choice(list(FORMATS)))])
 
     def type(self, depth):
         if depth <= 0 or self.random.random() < 0.25:
             return self.scalar()
+        form = self.random.choice(["plain", "external", "tag", "untagged"])
         makers = [lambda: Option(self, self.type(depth - 1))] * 2 + [
             lambda: Sequence(self, "List", self.type(depth - 1)),
             lambda: Named(self, self.type(depth - 1)), lambda: Gene(self, depth),
-            lambda: Enum(self, depth, self.random.choice(["plain", "external", "tag", "untagged"]))] * 2
+            lambda: Enum(self, depth, form)] * 2
         loose = [lambda: Sequence(self, "Set", self.key()), lambda: Json(self, "Json"),
                  lambda: Map(self, self.key(), self.type(depth - 1)),
                  lambda: Tuple(self, [self.type(depth - 1), self.scalar()])]

@@ -44,7 +44,7 @@ def errors_of(cases):
     """Returns DOL's error codes for each case."""
     Path("values.jsonl").write_text("".join(
         json.dumps({name[2:]: value}) + "\n" for name, value in cases))
-    report = json.loads(dolc("check", "m.dol", "-Wno-all", "--data", "values.jsonl", "--as", "m.Any",
+    report = json.loads(dolc("check", "m.dol", "-Wno-all", "--data", "values.jsonl", "--as", "Any",
                              "--format", "json", "--max-errors", "100000", may_fail=True))
     errors = [set() for _ in cases]
     for error in report["diagnostics"]:
@@ -77,7 +77,8 @@ def strict_faults(n):
     is_open = n.get("type") == "object" and (n["additionalProperties"] is not False or
                                              n["required"] != list(n["properties"]))
     if (set(n) - STRICT_KEYWORDS or is_open or ("$ref" in n and len(n) > 1) or
-            not {"type", "anyOf", "$ref"} & set(n) or not re.match(r"\^.*\$$", n.get("pattern", "^$"))):
+            not {"type", "anyOf", "$ref"} & set(n) or
+            not re.match(r"\^.*\$$", n.get("pattern", "^$"))):
         yield n
     for inner in [*n.get("$defs", {}).values(), *n.get("properties", {}).values(),
                   *n.get("anyOf", []), *([n["items"]] if "items" in n else [])]:
@@ -121,7 +122,7 @@ def run(judge, seed, failures, counts):
         if not codes and not strict:
             check("the schema accepts what DOL accepts", case, valid)
         if codes and case[0] not in inexact and not as_string:
-            check(f"the {'strict ' * strict}schema rejects what DOL rejects, unless it lists a rule",
+            check(f"the {'strict ' * strict}schema rejects what DOL does, unless it lists a rule",
                   case, not valid)
         if valid and strict:
             check("DOL can read what the strict schema accepts", case, not codes & SHAPE_ERRORS)
