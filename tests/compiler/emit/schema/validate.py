@@ -14,7 +14,7 @@ READERS = SRCDIR / "tests/compiler/data/readers.dol"
 # The rows of readers.tsv that DOL rejects and the schema accepts. The schema names each of these
 # rules in a $comment or a description.
 NOT_EXPRESSIBLE = {
-    ("u8", "1.0"), ("u8", "1e2"),
+    ("u8", "1e-99999999999999999999"),  # Python reads this as 0.0
     ("by_text", '{"a":1,"a":2}'), ("record", '{"id":1,"id":1}'), ("by_number", '{"7":1,"07":2}'),
     ("by_pair", "[[[1,1],5],[[1,1],6]]"),
     ("moment", '"2100-02-29T00:00:00Z"'), ("moment", '"2026-02-29T00:00:00Z"'),
