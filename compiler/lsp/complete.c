@@ -555,6 +555,12 @@ static bool wants_type(const Token *before, const Token *bracket)
     }
 }
 
+/* Whether the cursor is in the `where` clause of `type T = U where …`. */
+static bool in_named_type_condition(const Completion *k)
+{
+    return bare_owner(k) && k->path.data[k->path.len - 1].kind == NODE_EXPR;
+}
+
 static void complete_body(Completion *k, const Token *before, const Token *bracket)
 {
     TokenKind in = bracket ? (TokenKind)bracket->pkind : T_EOF;
@@ -562,7 +568,7 @@ static void complete_body(Completion *k, const Token *before, const Token *brack
     const Def *owner = owner_at(&k->path);
     if (wants_type(before, bracket)) {
         complete_type(k);
-    } else if (!bracket) {
+    } else if (!bracket && !in_named_type_condition(k)) {
         offer_snippets(k, TOP);
     } else if (in == T_LB_BODY && starts) {
         offer_snippets(k, owner && owner->kind == DEF_TRAIT ? TRAIT : MEMBER);

@@ -9,7 +9,7 @@ find tests -type f ! -path '*/corpus/*' \( -name '*.err' -o -name '*.out' -o -na
 
 # Tests cannot show these: they need gigabytes of memory, depend on what is installed, or are faults
 # of dolc.
-untestable="E0110 E0871 E0872 E0875 E0909"
+untestable="E0110 E0871 E0872 E0875 E0909 E0980"
 
 # without TABLE: stores the codes of the table that have no page in `pages`, and those without a
 # test in `tests`.

@@ -614,6 +614,20 @@ def imports_are_added_by_completion():
 
 
 @test
+def completion_in_the_condition_of_a_named_type():
+    text = "type Code = String where value.ch > 0 and val\n"
+    c = Client(command)
+    c.start()
+    c.open("untitled:named", text)
+    for typed, label in ((".ch", "char_count"), ("and val", "value")):
+        position = {"line": 0, "character": text.index(typed) + len(typed)}
+        items = c.result("textDocument/completion", {"textDocument": {"uri": "untitled:named"},
+                                                     "position": position})["items"]
+        assert label in [i["label"] for i in items], items
+    alive(c)
+
+
+@test
 def completion_in_the_middle_of_a_word():
     text = GOOD + "\nfun two() -> UInt64 {\n    one()\n}\n"
     for can in (False, True):
