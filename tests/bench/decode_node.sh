@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 . "$here/peers.inc"
 if [ -n "$no_peers" ]; then
     echo "decode_node.sh: skipped, $no_peers"
-elif ! "$build/dolc" compile "$src/tests/bench/decode_rust/orders.dol" --target wasm --emit js \
+elif ! "$build/dolc" compile "$src/docs/examples/orders/orders.dol" --target wasm --emit js \
     -o "$work/orders.wasm"; then
     echo "decode_node.sh: skipped, no WASM target"
 else

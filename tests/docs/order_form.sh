@@ -53,7 +53,7 @@ serve_folder .
 browse page "$address/index.html" ${SCREENSHOT:+"--screenshot=$SCREENSHOT"} >seen
 cat >wanted <<'LINES'
 first: [] 490 cents
-another line: [] wrong sum, unknown
+another line: [/total] wrong sum, unknown
 new total: [] 0 cents
 express: [] 1500 cents
 mistakes: [/customer,/lines/0/cents,/lines/1/quantity] unknown

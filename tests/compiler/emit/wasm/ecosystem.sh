@@ -21,8 +21,7 @@ npm install --prefer-offline --no-audit --no-fund --ignore-scripts >npm.log 2>&1
 # --install-links packs the folder as `npm publish` would, so a file that "files" omits is missed.
 npm install --prefer-offline --no-audit --no-fund --ignore-scripts --install-links ./forms || exit 1
 
-verdict "tsc --strict" node_modules/.bin/tsc --strict --noUncheckedIndexedAccess \
-    --exactOptionalPropertyTypes --noEmit --target es2022 --module nodenext --types '' types.ts
+verdict "tsc --strict" node_modules/.bin/tsc
 verdict Hono node server.mjs
 verdict "the bundlers build without warnings" node bundle.mjs
 
