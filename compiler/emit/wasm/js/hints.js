@@ -2,10 +2,12 @@
 // are ambiguous. A position can have several types, because the variant of an enumeration is not
 // known until the module has decoded the value.
 import {
-  F32, F64, I64, JSON_TEXT, LIST, MAP, NAMED, OPTION, RECORD, SET, STRING, TUPLE, U64, UNIT,
+  F32, F64, I64, I8, JSON_TEXT, LIST, MAP, NAMED, OPTION, RECORD, SET, STRING, TUPLE, U64, UNIT,
 } from './types.js'
 
 const TAG = { id: -1, kind: STRING, cases: [] } // the type of a tag's value
+
+const isInteger = ({ kind }) => kind >= I8 && kind <= U64
 
 // Replaces named types, Options and enumerations with the types that their JSON can have.
 const expand = (type) => {
@@ -25,6 +27,19 @@ export const hintsFor = (cache, types) => {
   return cache.get(key)
 }
 
+const declaredFields = ({ fields, tag }) =>
+  [...fields.filter((field) => !field.rest), ...tag === null ? [] : [{ key: tag, type: TAG }]]
+
+// Returns the field, if any, that takes the keys that an object's type does not declare.
+const otherFields = (type) => {
+  if (type.kind !== RECORD) return [{ type: type.kind === MAP ? type.elem : type }]
+  return type.fields.filter((field) => field.rest)
+    .map((field) => ({ ...field, type: field.type.elem }))
+}
+
+const fieldForKey = (type, key) =>
+  declaredFields(type).find((field) => field.key === key) ?? otherFields(type)
+
 // A key of an object. Its hints are computed on first use, because types can be recursive.
 class Member {
   #cache
@@ -35,6 +50,7 @@ class Member {
     this.#cache = cache
     this.#types = fields.map((field) => field.type)
     this.personal = fields.some((field) => field.personal)
+    this.personalKey = fields.some((field) => field.personal && field.rest)
   }
 
   get hints() { return this.#hints ??= hintsFor(this.#cache, this.#types) }
@@ -52,19 +68,16 @@ class Hints {
     const pairMaps = of(MAP).filter((map) => map.pairs), maps = of(MAP).filter((map) => !map.pairs)
 
     this.float = has(F32, F64) && !has(STRING, JSON_TEXT) // "NaN" is read as a float
+    this.single = has(F32) && !has(F64, JSON_TEXT) && !types.some(isInteger) // only Float32
     this.wide = has(I64, U64) && !has(F32, F64, JSON_TEXT) // every number must be exact
     this.unit = has(UNIT) // undefined is a value, not a missing key
     this.pairs = pairMaps.length > 0 && !maps.length // a Map is written as an array of pairs
 
-    const fields = of(RECORD).flatMap((record) => record.fields)
-    const others = [...json, ...maps.map((map) => ({ type: map.elem })),
-      ...fields.filter((f) => f.rest).map((f) => ({ type: f.type.elem, personal: f.personal }))]
-    const tags = of(RECORD).filter(({ tag }) => tag !== null)
-      .map(({ tag }) => ({ key: tag, type: TAG }))
-    const declared = [...fields.filter((field) => !field.rest), ...tags]
-    this.#other = member(others)
-    this.members = new Map(declared.map(({ key }) =>
-      [key, member([...declared.filter((field) => field.key === key), ...others])]))
+    const objects = [...of(RECORD, JSON_TEXT), ...maps]
+    const keys = objects.flatMap(declaredFields).map(({ key }) => key)
+    this.#other = member(objects.flatMap(otherFields))
+    this.members = new Map(keys.map((key) =>
+      [key, member(objects.flatMap((type) => fieldForKey(type, key)))]))
 
     const items = [...json, ...of(LIST, SET).map((list) => ({ type: list.elem })),
       ...pairMaps.map((map) => ({ type: map.entry }))]

@@ -17,6 +17,14 @@ const PLACEHOLDER = '1e999'
 
 const encoder = new TextEncoder()
 
+// Rounds first, because the shortest decimal of a number that lies halfway between two Float32s is
+// closer to one of them. The module reports an overflow.
+const float32Text = (value) => {
+  const rounded = Math.fround(value)
+  if (!Number.isFinite(rounded)) return PLACEHOLDER
+  return Object.is(rounded, -0) ? '-0' : `${rounded}`
+}
+
 // Aborts writing. The message becomes an issue.
 class Abort extends Error {}
 
@@ -153,7 +161,7 @@ export class Writer {
       else this.#refuse('NaN and infinite numbers are not allowed here')
     } else if (hints.wide && Number.isInteger(value))
       this.#refuse('a number beyond 2^53 may have been rounded; use a BigInt')
-    else this.#ascii(`${value}`)
+    else this.#ascii(hints.single ? float32Text(value) : `${value}`)
   }
 
   #instance(hints, value, name) {
@@ -195,17 +203,17 @@ export class Writer {
   // The value of keys[i] is values[i] if `indexed`, and otherwise values[keys[i]].
   #object(hints, keys, values, indexed) {
     this.#byte(OPEN_OBJECT)
-    const start = this.#length, depth = this.#path.push('')
+    const start = this.#length, depth = this.#path.push(''), outer = this.#personal
     for (let i = 0; i < keys.length; i++) {
       const key = keys[i], member = hints.member(key)
       this.#path[depth - 1] = key
-      if (member?.personal && depth < this.#personal) this.#personal = depth
+      if (member?.personal) this.#personal = Math.min(outer, member.personalKey ? depth - 1 : depth)
       const value = indexed ? values[i] : values[key], inner = member?.hints ?? null
       if (value !== undefined || inner?.unit) {
         this.#key(key, this.#length > start)
         this.#value(inner, value)
       }
-      if (this.#personal === depth) this.#personal = NOT_PERSONAL
+      this.#personal = outer
     }
     this.#path.pop()
     this.#byte(CLOSE_OBJECT)

@@ -53,6 +53,7 @@ test('numbers that do not fit', () => {
   assert.equal(odd.small(-0), 0)
   assert.equal(odd.wide(-0), 0n)
   assert.equal(odd.ratio(Infinity), Infinity)
+  for (let i = 1; i < 20; i += 2) assert.equal(odd.ratio(1 + i * 2 ** -24), Math.fround(1 + i * 2 ** -24))
   refused('/x: ', () => odd.nothing(5))
 })
 test('values of another kind', () => {

@@ -98,6 +98,7 @@ await test('errors never show personal values', () => {
   const values = [{ password: 'secret' }, { password: 'secret\ud800' }, { password: ['secret'] },
     { password, answers: { secret: 300 } }, { password, answers: { secret: NaN } },
     { password, answers: new Map([['secret\ud800', 1]]) },
+    { password, secret: 300 }, { password, secret: NaN },
     { get password() { throw new Error('secret') } }]
   for (const value of values) {
     const { error } = Login.safeCheck(value)
