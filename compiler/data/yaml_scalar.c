@@ -144,7 +144,7 @@ const char *data_yaml_scalar(Arena *a, const char *text, size_t len, const char 
     if (tag && (strcmp(tag, "!") == 0 || strcmp(tag, YAML_CORE_TAG("str")) == 0))
         return NULL;
     if (len > 2 + MAX_RADIX_DIGITS && radix_of(&s))
-        return "an octal or hexadecimal integer has more than 1000 digits; quote it if it is a string";
+        return "an octal or hexadecimal integer has over 1000 digits; quote it if it is a string";
     bool has_nul = strlen(s.text) != len;
     for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
         if (tag && strcmp(tag, types[i].tag) != 0)

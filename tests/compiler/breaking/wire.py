@@ -1,5 +1,5 @@
-"""Compares the findings of `dolc breaking` with those in wire.txt, and with the results of passing the
-documents of each case between its two versions.
+"""Compares the findings of `dolc breaking` with those in wire.txt, and with the results of passing
+the documents of each case between its two versions.
 usage: wire.py DOLC CASES FOLDER"""
 import json
 import pathlib
@@ -12,7 +12,8 @@ MARKED = re.compile(r"^(old|new|told|means): (.*)\n", re.M)
 
 
 def dolc(*arguments):
-    return subprocess.run([DOLC, *arguments], cwd=FOLDER, capture_output=True, text=True, check=False)
+    return subprocess.run([DOLC, *arguments], cwd=FOLDER, capture_output=True, text=True,
+                          check=False)
 
 
 def findings():
@@ -36,7 +37,7 @@ def read(version, documents):
 
 
 def is_misread(writer, reader, documents):
-    """Old data is anything that the old version accepts, and new data is what the new one writes."""
+    """Old data is whatever the old version accepts, and new data is what the new one writes."""
     own = read(writer, documents)
     assert own, f"the {writer} version refuses {documents}"
     other = read(reader, documents if writer == "old" else json.dumps(own[0]))

@@ -13,7 +13,8 @@ rng = random.Random(SEED)
 DOCUMENTS = 25
 VALUES = {"UInt8": [0, 255], "Int8": [-128, 1], "Int32": [-70000, 7], "Float64": [0.5, 2],
           "Bool": [True], "String": ["", "a", "Aa"], "Char": ["a"], "Word": ["a", "bc"],
-          "Json": [None, {"z": [1]}, "a", 3], "Option<UInt8>": [None, 9], "Option<String>": [None, ""],
+          "Json": [None, {"z": [1]}, "a", 3], "Option<UInt8>": [None, 9],
+          "Option<String>": [None, ""],
           "List<UInt8>": [[], [1, 1]], "Set<UInt8>": [[1, 2]], "List<String>": [["a"]],
           "Map<String, UInt8>": [{}, {"a": 1}], "(UInt8, UInt8)": [[1, 1]]}
 DEFAULTS = {"UInt8": "1", "Int32": "2", "String": '""', "Option<UInt8>": "Some(1)"}
@@ -21,7 +22,8 @@ PRELUDE = 'module m @ 1.0.0\ntype Word = String where value.matches("^[a-z]+$")\
 
 
 def field(name):
-    return {"name": name, "key": name, "type": rng.choice(list(VALUES)), "default": rng.random() < 0.3}
+    return {"name": name, "key": name, "type": rng.choice(list(VALUES)),
+            "default": rng.random() < 0.3}
 
 
 def record():
@@ -89,13 +91,15 @@ def source(name, t):
     head = f"@json({', '.join(options)}) " if options else ""
     if "record" in t:
         rows = [f'@json("{f["key"]}") has {f["name"]}: {f["type"]}'
-                + (f" = {default_of(f, t)}" if default_of(f, t) else "") for f in t["record"]["fields"]]
+                + (f" = {default_of(f, t)}" if default_of(f, t) else "")
+                for f in t["record"]["fields"]]
         if t["record"]["rest"]:
             rows.append(f"@json(rest) has more: Map<String, {t['record']['rest']}>")
         return f"{head}gene {name} {{ {'; '.join(rows)} }}\n"
     rows = []
     for v in t["variants"]:
-        row = v["name"] if v["payload"] and t["form"] == "untagged" else f'@json("{v["key"]}") {v["name"]}'
+        is_nameless = v["payload"] and t["form"] == "untagged"
+        row = v["name"] if is_nameless else f'@json("{v["key"]}") {v["name"]}'
         fields = [f'@json("{f["key"]}") {f["name"]}: {f["type"]}'
                   for f in (v["payload"] or {}).get("fields", [])]
         rows.append(row + (f" {{ {', '.join(fields)} }}" if fields else ""))
@@ -125,8 +129,8 @@ def document(t):
 
 
 def dolc(*arguments, given=None):
-    run = subprocess.run([DOLC, *arguments], cwd=FOLDER, input=given, capture_output=True, text=True,
-                         check=False)
+    run = subprocess.run([DOLC, *arguments], cwd=FOLDER, input=given, capture_output=True,
+                         text=True, check=False)
     assert run.stdout, run.stderr
     return json.loads(run.stdout)
 
@@ -152,7 +156,8 @@ def main():
     news = [edited(edited(t)) if rng.random() < 0.4 else edited(t) for t in olds]
     old_documents, new_documents = write("old", olds), write("new", news)
     assert not refused("old", old_documents)
-    written = dolc("run", "new.dol", "--call", "m.echo", "--args", "-", given=json.dumps([new_documents]))
+    written = dolc("run", "new.dol", "--call", "m.echo", "--args", "-",
+                   given=json.dumps([new_documents]))
     found = dolc("breaking", "old.dol", "new.dol", "--format", "json")["diagnostics"]
     for party, observed in (("old-writers", refused("new", old_documents)),
                             ("old-readers", refused("old", written))):

@@ -112,8 +112,9 @@ def main():
     texts = [in_block_style(text) if i % 2 else text for i, text in enumerate(texts)]
     path = pathlib.Path(folder, "random.yaml")
     path.write_text("".join("---\n" + text for text in texts), encoding="utf-8")
-    run = subprocess.run([dolc, "check", pathlib.Path(__file__).with_name("yaml.dol"), "--data", path,
-                          "--as", "Shown", "--format", "json"], capture_output=True, check=False)
+    source = pathlib.Path(__file__).with_name("yaml.dol")
+    run = subprocess.run([dolc, "check", source, "--data", path, "--as", "Shown",
+                          "--format", "json"], capture_output=True, check=False)
     read = [shown(d) for d in json.loads(run.stdout)["diagnostics"]]
     good = len(read) == len(texts)
     for text, value in zip(texts, read):

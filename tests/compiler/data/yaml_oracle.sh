@@ -1,6 +1,6 @@
 # RUN
 # NEEDS: python3
-# dolc must read the same values from random YAML as PyYAML's own parser, which is written in Python.
+# dolc must read the same values from random YAML as PyYAML's own parser, which is not libyaml.
 grep -q 'define HAVE_LIBYAML' "$builddir/config.h" || { echo "no libyaml-dev"; exit 77; }
 for python in python3 /usr/bin/python3; do
     "$python" -c 'import yaml' 2>/dev/null &&
