@@ -62,7 +62,8 @@ def a_hundred_issues(answer):
 
 @case("Order", order_of(101))
 def one_too_many(answer):
-    return answer["truncated"] and places(answer) == [f"constraint /lines/{i}/count" for i in range(100)]
+    first = [f"constraint /lines/{i}/count" for i in range(100)]
+    return answer["truncated"] and places(answer) == first
 
 
 @case("Order", json.dumps({"name": "é" * 1000, "lines": [], "total": 0}, ensure_ascii=False))

@@ -1,6 +1,6 @@
-"""mutations.py MODULE COUNT DECODER...: mutates texts of wanted.dol or issues.dol. The decoders must
-give identical answers, with the codes, pointers and values that `dolc check --data` reports. A valid
-text must also survive being written and read again."""
+"""mutations.py MODULE COUNT DECODER...: mutates texts of wanted.dol or issues.dol. The decoders
+must give identical answers, with the codes, pointers and values that `dolc check --data` reports.
+A valid text must also survive being written and read again."""
 import json
 import random
 import re
@@ -76,8 +76,8 @@ def main(module, count, *decoders):
     first, *others = (decoded(d.split(), requests) for d in decoders)
     if others:
         report(f"{module}: the targets agree",
-               [(r, a, b) for other in others for r, a, b in zip(requests, first, other, strict=True)
-                if a != b])
+               [(r, a, b) for other in others
+                for r, a, b in zip(requests, first, other, strict=True) if a != b])
     pairs = zip(map(summary, map(issues_of, first)),
                 map(summary, checked(here / f"{module}.dol", requests)), strict=True)
     report(f"{module}: libdol and the command agree on {count} texts",

@@ -77,11 +77,12 @@ def called(command):
 
 
 def type_of(name):
-    return "readers." + (name.title() if name in NOTHING else name.title().replace("_", "") + "Value")
+    return "readers." + name.title().replace("_", "") + ("" if name in NOTHING else "Value")
 
 
 def decoded():
-    answers = decoders.decoded([work / "decoder"], [(type_of(name), text) for name, text, *_ in cases])
+    requests = [(type_of(name), text) for name, text, *_ in cases]
+    answers = decoders.decoded([work / "decoder"], requests)
     return [b"error" if decoders.issues_of(a) else a[len('{"value":'):-1] for a in answers]
 
 
