@@ -16,7 +16,8 @@ static void entry_onto(Out *o, const JsonStep *s)
     out_char(o, '[');
     if (s->personal || s->key_type->has_personal)
         out_str(o, EVAL_HIDDEN);
-    else if (s->key && json_key_kind(s->key_type) == JSON_KEY_INTEGER)
+    else if (s->key && json_key_kind(s->key_type) == JSON_KEY_INTEGER && s->key->len &&
+             strspn(s->key->text, "-0123456789") == s->key->len)
         out_bytes(o, s->key->text, s->key->len);
     else
         json_write(o, s->map_key);
