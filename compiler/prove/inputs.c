@@ -65,11 +65,11 @@ static Sample *concretize_string(Input *m, const SVal *v)
     }
     if (any_length && id != 0)
         length = 1;
-    if (length < 0 || length > MAX_STRING_BYTES) {
+    if (length > MAX_STRING_BYTES) {
         m->failed = true;
         length = 0;
     }
-    to->text = symex_matching_string(m->symex, m->model, id, (uint32_t)length, &to->len);
+    to->text = symex_matching_string(m->symex, m->model, v, &to->len);
     to->has_pattern = to->text != NULL;
     if (to->text)
         return to;

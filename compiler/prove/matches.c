@@ -144,18 +144,33 @@ static const Regex *language_in(SVals *s, const Model *model, Wide id)
     return tests.len ? regex_intersection(s->arena, tests.data, tests.len) : NULL;
 }
 
-const char *symex_matching_string(SymExec *ex, const Model *model, Wide id, uint32_t wanted,
+static bool counts_characters(const SymExec *ex)
+{
+    for (uint32_t i = 0; i < ex->approximations.len; i++)
+        if (strcmp(ex->approximations.data[i].prefix, SYM_CHAR_COUNT) == 0)
+            return true;
+    return false;
+}
+
+const char *symex_matching_string(SymExec *ex, const Model *model, const SVal *text,
                                   uint32_t *bytes)
 {
-    const Regex *r = language_in(&ex->syms, model, id);
+    SVals *s = &ex->syms;
+    /* The sampler keeps to only one of the two lengths. */
+    RegexUnit unit = counts_characters(ex) ? REGEX_CHARACTERS : REGEX_BYTES;
+    Wide id, wanted;
+    const Regex *r = model_value(model, text->value, &id) ? language_in(s, model, id) : NULL;
     if (!r)
         return NULL;
-    RegexSampler *sampler = regex_sampler_new(ex->syms.arena, r, REGEX_BYTES);
-    uint32_t length = regex_find_length(sampler, wanted, MAX_STRING_BYTES);
+    const Formula *size = unit == REGEX_BYTES ? sym_length(s, text) : sym_char_count(s, text);
+    if (!model_value(model, size, &wanted) || wanted < 0 || wanted > MAX_STRING_BYTES)
+        wanted = 0;
+    RegexSampler *sampler = regex_sampler_new(s->arena, r, unit);
+    uint32_t length = regex_find_length(sampler, (uint32_t)wanted, MAX_STRING_BYTES);
     if (length == REGEX_NO_LENGTH)
-        length = regex_find_length(sampler, wanted, 0);
+        length = regex_find_length(sampler, (uint32_t)wanted, 0);
     uint64_t random = (uint64_t)id;
     return length == REGEX_NO_LENGTH
                ? NULL
-               : regex_sample(ex->syms.arena, sampler, length, choose, &random, bytes);
+               : regex_sample(s->arena, sampler, length, choose, &random, bytes);
 }

@@ -303,10 +303,10 @@ const SVal *symex_prim(SymExec *ex, HExpr *e);
 
 /* ---- matches.c ---- */
 const SVal *symex_matches(SymExec *ex, HExpr *e);
-/* Returns a string that matches the same patterns as the string with the identity `id` does in the
-   model, and its size in *bytes. That is `wanted` if possible. Returns NULL if the model says
-   nothing about patterns for this string, or if there is no such string. */
-const char *symex_matching_string(SymExec *ex, const Model *model, Wide id, uint32_t wanted,
+/* Returns a string that matches the same patterns as `text` does in the model, and its size in
+   *bytes. It also has the same length if possible. Returns NULL if the model says nothing about
+   patterns for `text`, or if there is no such string. */
+const char *symex_matching_string(SymExec *ex, const Model *model, const SVal *text,
                                   uint32_t *bytes);
 /* Returns the result of applying the uninterpreted function `name` to `args`. Functions with the
    same name but different types are unrelated. */
