@@ -242,6 +242,17 @@ static const Symbolic *constructed(Execution *x, const Binding *bindings, const 
     return symbolic_new(x, (Symbolic){.kind = SYMBOLIC_MAKE, .constant = e, .items = items});
 }
 
+static const Symbolic *global(Execution *x, const HConst *c)
+{
+    Symbolic *value = map_get(&x->globals, map_key(c));
+    if (!value) {
+        value = ARENA_NEW(x->arena, Symbolic);
+        *value = *(c->value ? symbolic_of(x, NULL, c->value) : symbolic_unknown());
+        map_put(x->arena, &x->globals, map_key(c), value);
+    }
+    return value;
+}
+
 static const Symbolic *known(const Symbolic *t)
 {
     return t ? t : symbolic_unknown();
@@ -256,8 +267,7 @@ const Symbolic *symbolic_of(Execution *x, const Binding *b, const HExpr *e)
                    ? symbolic_test(x, cond_bool(e->bits))
                    : symbolic_new(x, (Symbolic){.kind = SYMBOLIC_CONSTANT, .constant = e});
     case HX_LOCAL: return known(symbolic_of_local(b, e->local));
-    case HX_GLOBAL:
-        return e->global->value ? symbolic_of(x, NULL, e->global->value) : symbolic_unknown();
+    case HX_GLOBAL: return global(x, e->global);
     case HX_COPY: return symbolic_of(x, b, e->copy.operand);
     case HX_FIELD: return operation(x, b, e, e->field.base, NULL);
     case HX_PAYLOAD: return operation(x, b, e, e->payload.base, NULL);

@@ -47,6 +47,7 @@ typedef struct Execution {
     Rule *rule;
     uint32_t steps; /* how many are left; the paths through a function may be exponentially many */
     uint32_t depth; /* of calls */
+    Map globals;    /* HConst -> Symbolic, because a loop may index a long list in each iteration */
 } Execution;
 
 /* Takes one step from the budget. Returns false if there is none left. */
