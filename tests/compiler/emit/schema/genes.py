@@ -5,7 +5,7 @@ values need not be valid: DOL's verdict is the expected answer.
 """
 import json
 
-TEXTS = ["", "a", "b", "ab", "a.b", "é", "éé", "a😀", "abc", "(a", "7", "ba", "abcde"]
+TEXTS = ["", "a", "b", "ab", "a.b", "é", "éé", "😀", "a😀", "abc", "(a", "7", "ba", "abcde"]
 PATTERNS = ["^[a-z]+$", "b", "^a", r"^(?:a|é)*$", r"^a\.b$", "^.{2}$", r"^\d$", "^a|b$"]
 FLOATS = [-1.5, 0.0, 0.1, 1.0, 2.5]
 OPERATORS = ["<", "<=", ">", ">=", "==", "!="]
@@ -107,6 +107,7 @@ class String(Type):
         test = self.random.choice(["starts_with", "ends_with", "contains"])
         return self.random.choice([
             self.compare(f"{x}.len()", limit), self.compare(f"{x}.char_count()", limit),
+            f"{x}.len() > {limit}",
             self.compare(x, self.literal()), f"{x}.{test}({self.literal()})", f"not {x}.is_empty()",
             f'{x}.matches(r"{self.random.choice(PATTERNS)}")', f"WORDS.contains({x})",
             f"{x}.matches({quoted(self.random.choice(PATTERNS))})"])
