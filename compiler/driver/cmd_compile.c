@@ -244,10 +244,10 @@ static int check_manifests(Driver *d, const char *output, const EmitFiles *files
         size_t len;
         if (fs_read(d->session->arena, path, 0, &text, &len) == 0 &&
             strncmp(text, mark, strlen(mark)) != 0)
-            return driver_error(
-                d,
-                "dolc has not generated '%s', and will not replace it; choose another directory with -o",
-                path);
+            return driver_error(d,
+                                "dolc has not generated '%s', and will not replace it; "
+                                "choose another directory with -o",
+                                path);
     }
     return EXIT_FINE;
 }
