@@ -1,3 +1,0 @@
-name: &a a
----
-name: *a

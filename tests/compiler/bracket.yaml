@@ -1,3 +1,0 @@
-name: a
-args: [a, b
-on: c

@@ -1,3 +1,0 @@
-﻿name: é
-x: "a b"
-replicas: many things

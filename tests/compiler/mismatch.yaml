@@ -1,1 +1,0 @@
-replicas: !!int 1.5

@@ -1,3 +1,0 @@
-name: a
-limits:
-	cpu: 1
