@@ -90,6 +90,16 @@ static void add_default(Schema *s, Node *n, const HField *f)
         node_set(s->arena, n, "default", node_literal(s->arena, json.data));
 }
 
+/* Whether `c` says that the rest map lacks a declared key, which is true of every JSON object. */
+static bool excludes_declared_key(Schema *s, const Cond *c, const Part *rest,
+                                  const Node *properties)
+{
+    if (c->kind != COND_HAS_KEY || !c->negated || c->part != rest)
+        return false;
+    const char *key = arena_strndup(s->arena, c->constant->str.text, c->constant->str.len);
+    return strlen(key) == c->constant->str.len && node_get(properties, key);
+}
+
 /* Describes the undeclared keys of `object` by the field with @json(rest), the subject `v`. */
 static void add_rest(Schema *s, Node *object, Node *properties, Subject v)
 {
@@ -98,10 +108,11 @@ static void add_rest(Schema *s, Node *object, Node *properties, Subject v)
     Conds conjuncts = cond_operands(a, v.cond, COND_AND);
     v.cond = cond_bool(true);
     for (uint32_t i = 0; i < conjuncts.len; i++) {
-        if (conjuncts.data[i]->kind == COND_ALL && !conjuncts.data[i]->negated && v.typed)
-            v.cond = cond_and(a, v.cond, conjuncts.data[i]);
-        else
-            cond_drop(conjuncts.data[i]);
+        const Cond *c = conjuncts.data[i];
+        if (c->kind == COND_ALL && !c->negated && v.typed)
+            v.cond = cond_and(a, v.cond, c);
+        else if (!excludes_declared_key(s, c, v.part, properties))
+            cond_drop(c);
     }
     if (!v.typed || s->strict)
         return;
