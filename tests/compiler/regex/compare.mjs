@@ -2,6 +2,7 @@
 // with several inputs. Both must refuse the same patterns, and agree on the others.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { createContext, Script } from 'node:vm';
 
 const [directory, seed, count] = process.argv.slice(2);
 const BATCH = 500;
@@ -105,7 +106,6 @@ function newCase() {
   const { text, example } = alternatives(below(3));
   let pattern = pick([text, `^(?:${text})$`, `^(?:${text})$`, `^${text}`, `${text}$`]);
   if (!below(6)) pattern = edit(pattern, pick([...'\\\\()[]{}?*+|^$-,<>=!1kpuxc', '(?', '\\u']));
-  // Long inputs could make Node backtrack for hours.
   const short = () => [...example()].slice(0, 12).join('');
   const inputs = [...several(3, short), ...several(4, () => edit(short(), character())),
     several(below(4), character).join('')];
@@ -134,6 +134,18 @@ function nodeAnswer({ pattern, inputs }) {
     return 'invalid';
   }
   return JSON.stringify(inputs.map((input) => test(regex, input)));
+}
+
+// Nested quantifiers can make Node backtrack for hours. Returns undefined if it takes a second.
+const context = createContext({});
+const script = new Script('run()');
+function nodeAnswerInTime(c) {
+  context.run = () => nodeAnswer(c);
+  try {
+    return script.runInContext(context, { timeout: 1000 });
+  } catch (error) {
+    if (error.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+  }
 }
 
 const escaped = (c) => `\\u{${hex(c.codePointAt(0))}}`;
@@ -179,9 +191,10 @@ while (totals.patterns < count) {
   addDolAnswers(cases);
   for (const c of cases) {
     totals.patterns++;
-    if (isLeftOut(c)) totals['left out']++;
-    else if (c.answer !== nodeAnswer(c)) {
-      if (totals.wrong++ < 10) console.log(`${JSON.stringify(c)}, but Node says ${nodeAnswer(c)}`);
+    const expected = isLeftOut(c) ? undefined : nodeAnswerInTime(c);
+    if (!expected) totals['left out']++;
+    else if (c.answer !== expected) {
+      if (totals.wrong++ < 10) console.log(`${JSON.stringify(c)}, but Node says ${expected}`);
     } else if (c.answer === 'invalid') totals.invalid++;
     else for (const found of JSON.parse(c.answer)) totals[found ? 'matches' : 'mismatches']++;
   }

@@ -1,6 +1,8 @@
 # RUN
 # SLOW
 # NEEDS: node
-# 100,000 random regular expressions give the same answers as in Node.
-node "$srcdir/tests/compiler/regex/compare.mjs" "$scratch" 2 100000 ||
-    echo "not ok compare.mjs ended early"
+# More than 100,000 random regular expressions give the same answers as in Node.
+for seed in 2 3 4 5; do
+    node "$srcdir/tests/compiler/regex/compare.mjs" "$scratch" $seed 25100 ||
+        echo "not ok compare.mjs ended early"
+done
