@@ -20,5 +20,6 @@ libdolc_sources += \
     compiler/breaking/same.c \
     compiler/breaking/shape.c \
     compiler/breaking/term.c compiler/breaking/term.h \
+    compiler/breaking/uses.c \
     compiler/breaking/values.c compiler/breaking/values.h \
     compiler/breaking/wire.c compiler/breaking/wire.h

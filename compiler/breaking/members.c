@@ -66,8 +66,10 @@ static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo 
         change(c, CHANGE_DEFAULT_REMOVED, new->name, span_of(old), span_of(new), NULL);
     else if (has_default(old))
         compare_defaults(c, old, new, is_omitted(c->gene->info->json.omit_none, new));
-    if (old->inline_enum && new->inline_enum)
+    if (old->inline_enum && new->inline_enum) {
         compare_enums(c, was, is);
+        compare_containers(c, was, is, new->name, span_of(old), span_of(new));
+    }
     c->counts = counts;
 }
 
@@ -236,6 +238,7 @@ void compare_genes(Comparison *c, const Def *old, const Def *new)
         compare_own_consts(c, a, b);
         compare_implemented(c, old, new);
     }
+    compare_containers(c, old->type, new->type, new->name, old->span, new->span);
     c->gene = NULL;
 }
 

@@ -108,6 +108,7 @@ bool object_of_type(const Program *p, Type *t, Object *o)
                   .types = ARENA_ARRAY(p->session->arena, Type *, info->fields.len + 1),
                   .count = info->fields.len,
                   .gene = info,
+                  .owner = t->def,
                   .open = info->json.open,
                   .omit_none = info->json.omit_none};
     for (uint32_t i = 0; i < o->count; i++) {
@@ -132,6 +133,7 @@ bool object_of_case(Case k, Object *o)
     *o = (Object){.fields = k.variant->fields.data,
                   .types = payload_types(k),
                   .count = k.variant->fields.len,
+                  .owner = k.type->def,
                   .open = form.open,
                   .omit_none = form.omit_none};
     find_rest(o);

@@ -56,8 +56,8 @@ static bool accepts_member(Flow *f, const Object *w, uint32_t i, const Object *r
     uint32_t k = object_find(r, &w->fields[i]);
     if (k < r->count)
         return reads(f, w->types[i], r->types[k]);
-    if (!r->rest)
-        return r->open;
+    if (!r->rest) /* set elements that differ only in a skipped key would be duplicates */
+        return r->open && !(type_places(f->c.after, r->owner) & PLACE_UNIQUE);
     return r->rest->args.data[0]->kind == TY_STRING && reads(f, w->types[i], r->rest->args.data[1]);
 }
 

@@ -33,6 +33,21 @@ typedef struct Case {
 unsigned wire_payloads(const Comparison *c, Case old, Case new);
 unsigned wire_shadowing(const Comparison *c, Case old, Case new);
 
+/* ---- uses.c: where a program uses a type ---- */
+
+typedef enum TypePlace {
+    PLACE_MAP_KEY = 1, /* the key of a map, whose form depends on it */
+    PLACE_OPTION = 2,  /* the value of an Option, whose form depends on it */
+    PLACE_UNIQUE = 4,  /* a part of a map key or a set element, which must differ from the others */
+    PLACE_ANY = 7
+} TypePlace;
+
+/* Returns the TypePlace bits of the type `d`, from all fields, payloads and signatures of `p`. */
+unsigned type_places(const Program *p, const Def *d);
+/* Reports a change of the declared type `old` that gives the maps or Options of it another form.
+   `was` and `is` are the locations of the declarations. */
+void compare_containers(const Comparison *c, Type *old, Type *new, Sym name, Span was, Span is);
+
 /* ---- shape.c: what values look like in JSON ---- */
 
 /* The members of a JSON object: the fields of a record, or the payload of a variant. */
@@ -42,6 +57,7 @@ typedef struct Object {
     uint32_t count;
     Type *rest;           /* the map that takes the undeclared keys, or NULL */
     const TypeInfo *gene; /* the record, whose rules apply; NULL for the fields of a variant */
+    const Def *owner;     /* the record or the enumeration */
     bool open, omit_none;
 } Object;
 
