@@ -69,7 +69,8 @@ bool eval_json_read(Eval *ev, HType *t, const char *text, size_t len, EvalValue 
 bool eval_json_convert(Eval *ev, HType *t, const JsonValue *json, const char *text, EvalValue *out,
                        EvalJsonErrors *errors);
 /* Like eval_json_convert, but also checks the constraints and stores all violations. A constraint
-   is skipped if it would use a part of the value that could not be read. Laws are not checked. */
+   is skipped if it would use a part of the value that could not be read. Laws are not checked.
+   The list ends after 100 violations whose paths are longer than 1 KiB. */
 bool eval_json_check(Eval *ev, HType *t, const JsonValue *json, EvalValue *out,
                      EvalJsonErrors *errors);
 

@@ -42,6 +42,7 @@ typedef struct JsonReader {
     uint64_t failures;      /* the number of errors and violations, including unrecorded ones */
     uint64_t losses;        /* the number of errors that have left a part of the value unread */
     uint32_t recorded;      /* the number of recorded errors that are not violations */
+    uint32_t long_paths;    /* the number of recorded violations that have a long path */
 } JsonReader;
 
 static inline bool ev_json_is_personal(const JsonReader *r)

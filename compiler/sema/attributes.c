@@ -87,7 +87,7 @@ static void check_attrs(Sema *sm, const Attrs *attrs)
     }
 }
 
-static bool has_attr(const Attrs *attrs, const char *name)
+bool sema_has_attribute(const Attrs *attrs, const char *name)
 {
     for (uint32_t i = 0; attrs && i < attrs->len; i++)
         if (attrs->data[i].name.sym && strcmp(attrs->data[i].name.sym->text, name) == 0)
@@ -95,12 +95,31 @@ static bool has_attr(const Attrs *attrs, const char *name)
     return false;
 }
 
+static void reject_personal(Sema *sm, const Attrs *attrs)
+{
+    for (uint32_t i = 0; attrs && i < attrs->len; i++) {
+        const Name name = attrs->data[i].name;
+        if (!name.sym || strcmp(name.sym->text, "personal") != 0)
+            continue;
+        Diag *d = diag_add(sm->d, DIAG_JSON_PLACE, name.span, "`@personal`", "this declaration");
+        diag_note(sm->d, d, "put it on each field that holds personal data");
+    }
+}
+
+static void reject_data_attributes(Sema *sm, const Attrs *attrs)
+{
+    json_attribute_reject(sm, attrs);
+    reject_personal(sm, attrs);
+}
+
 static void look_at(Sema *sm, Def *d)
 {
     check_attrs(sm, d->attrs);
     if (d->kind != DEF_GENE && d->kind != DEF_FIELD && d->kind != DEF_VARIANT)
         json_attribute_reject(sm, d->attrs);
-    d->deprecated |= has_attr(d->attrs, "deprecated");
+    if (d->kind != DEF_FIELD)
+        reject_personal(sm, d->attrs);
+    d->deprecated |= sema_has_attribute(d->attrs, "deprecated");
 }
 
 static void check_enum(Sema *sm, const EnumInfo *e)
@@ -123,10 +142,10 @@ static void check_type(Sema *sm, Def *d)
         }
     check_enum(sm, info->enumeration);
     for (uint32_t i = 0; i < info->consts.len; i++)
-        json_attribute_reject(sm, &info->consts.data[i]->constant->decl->attrs);
+        reject_data_attributes(sm, &info->consts.data[i]->constant->decl->attrs);
     for (uint32_t i = 0; i < info->constraints.len; i++)
         if (info->constraints.data[i]->decl)
-            json_attribute_reject(sm, &info->constraints.data[i]->decl->attrs);
+            reject_data_attributes(sm, &info->constraints.data[i]->decl->attrs);
     for (uint32_t i = 0; i < info->methods.len; i++)
         look_at(sm, info->methods.data[i]);
 }
@@ -168,7 +187,7 @@ void check_attributes(Sema *sm, Module *m)
 {
     enter_module(sm, m);
     check_attrs(sm, (const Attrs *)&m->unit->attrs);
-    json_attribute_reject(sm, &m->unit->attrs);
+    reject_data_attributes(sm, &m->unit->attrs);
     for (uint32_t i = 0; i < m->defs.len; i++) {
         Def *d = m->defs.data[i];
         look_at(sm, d);
@@ -176,7 +195,7 @@ void check_attributes(Sema *sm, Module *m)
             check_type(sm, d);
         else if (d->kind == DEF_EVOLVES) {
             if (!d->evolves->decl->source.segs.len)
-                json_attribute_reject(sm, &d->decl->attrs);
+                reject_data_attributes(sm, &d->decl->attrs);
             check_evolved(sm, d->evolves->decl);
             mark_evolved(sm, d->evolves->decl);
         }

@@ -46,6 +46,8 @@ typedef struct CrdtText {
 
 /* attributes.c: returns the strategy that the attribute `@crdt(…)` names. */
 CrdtStrategy crdt_strategy(const Attr *a);
+/* Whether one of `attrs`, which may be NULL, has that name. */
+bool sema_has_attribute(const Attrs *attrs, const char *name);
 
 /* crdt.c: returns the declarations that are derived from the genes of `m`, or NULL if there are
    none. */

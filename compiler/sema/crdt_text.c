@@ -4,7 +4,8 @@
      $G  the gene's type, as in `Box<T>`       $T  its type; for an OR-set, that of its elements
      $P  its type parameters, with bounds      $v  its visibility
      $V  its visibility                        $L, $H  the least and greatest value of a counter
-     $M  the name of its module                $S  the counter in `value`, as an Int64 */
+     $M  the name of its module                $S  the counter in `value`, as an Int64
+                                               $p  `@personal`, if the field has it */
 #include "sema/crdt.h"
 
 #include <string.h>
@@ -39,7 +40,7 @@ typedef struct Templates {
     {                                                                                         \
         {"set_"},                                                                             \
         {                                                                                     \
-            [PART_STATE] = "    $vhas $f: crdt." type "<$T> = crdt." type " {}\n",            \
+            [PART_STATE] = "    $p$vhas $f: crdt." type "<$T> = crdt." type " {}\n",          \
             [PART_UPDATES] =                                                                  \
                 "\n    /// Replaces `$f` and returns the delta.\n"                            \
                 "    $vfun set_$f(value: $T, replica: String, time: hybrid_clock.HybridTime)" \
@@ -59,7 +60,7 @@ static const Templates templates[CRDT_UNKNOWN] = {
     [CRDT_MV_REGISTER] = REGISTER("MvRegister"),
     [CRDT_IMMUTABLE].parts =
         {
-            [PART_STATE] = "    $vhas $f: crdt.WriteOnce<$T> = crdt.WriteOnce {}\n",
+            [PART_STATE] = "    $p$vhas $f: crdt.WriteOnce<$T> = crdt.WriteOnce {}\n",
             [PART_ASSIGN] = "            $f: this.$f.set(value.$f),\n",
             [PART_MERGE] = MERGE,
             [PART_READ] = READ_PRESENT,
@@ -70,7 +71,7 @@ static const Templates templates[CRDT_UNKNOWN] = {
     [CRDT_OR_SET].methods = {"add_", "remove_"},
     [CRDT_OR_SET].parts =
         {
-            [PART_STATE] = "    $vhas $f: crdt.OrSet<$T> = crdt.OrSet {}\n",
+            [PART_STATE] = "    $p$vhas $f: crdt.OrSet<$T> = crdt.OrSet {}\n",
             [PART_UPDATES] =
                 "\n    /// Adds an element to `$f` and returns the delta.\n"
                 "    $vfun add_$f(element: $T, replica: String) -> Self {\n"
@@ -93,7 +94,7 @@ static const Templates templates[CRDT_UNKNOWN] = {
     [CRDT_PN_COUNTER].methods = {"increment_", "decrement_"},
     [CRDT_PN_COUNTER].parts =
         {
-            [PART_STATE] = "    $vhas $f: crdt.PnCounter = crdt.PnCounter {}\n",
+            [PART_STATE] = "    $p$vhas $f: crdt.PnCounter = crdt.PnCounter {}\n",
             [PART_UPDATES] =
                 "\n    /// Adds `amount` to `$f` and returns the delta.\n"
                 "    $vfun increment_$f(amount: UInt64, replica: String) -> Self {\n"
@@ -139,6 +140,9 @@ static void put_variable(Out *o, const CrdtGene *g, const CrdtField *f, char nam
     case 'f': out_str(o, f->decl->name.sym->text); break;
     case 'T': out_str(o, f->type); break;
     case 'v': out_str(o, f->decl->is_private ? "private " : ""); break;
+    case 'p':
+        out_str(o, sema_has_attribute(&f->decl->attrs, "personal") ? "@personal " : "");
+        break;
     case 'L': out_i64(o, f->least); break;
     case 'H': out_i64(o, f->most); break;
     case 'S':

@@ -92,3 +92,8 @@ printf '{"a": 200, "b": 100}' >trap.json
 (dolc check trap.dol --data trap.json --as T) >out 2>&1
 [ $? -eq 1 ] && grep -q 'trap.json:1:1: error\[E0908\]' out && echo "ok a constraint that traps" ||
     { cat out; echo "not ok a constraint that traps"; }
+printf 'type Small = UInt8 where value < 3\n' >small.dol
+printf '{"%02000d": [9%s]}' 0 "$(printf '%0300d' 0 | sed 's/0/,9/g')" >long.json
+dolc check small.dol --data long.json --as 'Map<String, List<Small>>' >out 2>&1
+[ "$(tail -n 1 out)" = '100 errors' ] && echo "ok a long key is repeated at most 100 times" ||
+    echo "not ok a long key is repeated at most 100 times"

@@ -26,6 +26,11 @@ gene User {
     has keyed: Map<Secret, Word> = {}
 }
 
+gene Card {
+    @crdt(immutable) @personal has word: Word
+    @crdt(pn_counter) @personal private has count: Int64
+}
+
 fun accept(user: User) -> Bool { true }
 fun grow(secret: Secret) -> UInt16 { times(secret.pin) }
 fun times(n: UInt16) -> UInt16 { n * 100 }
@@ -64,6 +69,13 @@ data 'this is not JSON' '"password":"4711" x'
 printf '{"name":"a","password":"long enough 4711"}\n' >user.jsonl
 hidden 'name = "a"' check users.dol --data user.jsonl --as users.User
 hidden '"pointer":"/name"' check users.dol --data user.jsonl --as users.User --format json
+printf '{"count":4711}\n' >card.json
+hidden 'at /count' check users.dol --data card.json --as users.CardReplica
+for place in '@personal gene G { has n: UInt8 }' '@personal type T = UInt8' \
+    'enum E { @personal V(UInt8) }' '@personal fun f() {}'; do
+    echo "$place" >place.dol
+    hidden 'error[E0350]: `@personal` does not apply' check place.dol
+done
 
 call() { # expected text, function, argument
     hidden "$1" run users.dol --call "users.$2" --args "[$3]"
