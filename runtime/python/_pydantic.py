@@ -6,6 +6,7 @@ Only pydantic's hooks import this module, so the package does not depend on pyda
 from __future__ import annotations
 
 import importlib
+import re
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 # Imported by name, so that type checkers do not need pydantic either.
 _core: Any = importlib.import_module("pydantic_core")
 _DEFS = "#/$defs/"
+_NUMBER = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?")  # RFC 8259, section 6
 
 
 def _line_error(issue: Issue) -> dict[str, Any]:
@@ -30,10 +32,14 @@ def _line_error(issue: Issue) -> dict[str, Any]:
     }
 
 
-def _validate(cls: type[Value], data: object) -> Value:
+def _validate(cls: type[Value], lax: bool, data: object) -> Value:
     if isinstance(data, cls):
         return data
+    # Parameters in a path, a query or a header are strings, which pydantic's lax mode converts.
+    wants_number = lax and issubclass(cls, (int, float))
     try:
+        if wants_number and isinstance(data, str) and _NUMBER.fullmatch(data):
+            return cls.from_json(data)
         return cls.from_dict(data)
     except ValidationError as error:
         lines = [_line_error(issue) for issue in error.issues]
@@ -45,8 +51,12 @@ def core_schema(cls: type[Value]) -> Any:
     # With a reference, pydantic does not repeat the JSON Schema at each use. The class of a case
     # gets none: it shares the schema of its enumeration, but must not share the validator.
     name = cls.json_schema()["$ref"].removeprefix(_DEFS) if "_dol_index" in vars(cls) else None
-    return _core.core_schema.no_info_plain_validator_function(
-        partial(_validate, cls), ref=name and _reference(name), serialization=serializer
+    validator = _core.core_schema.no_info_plain_validator_function
+    return _core.core_schema.lax_or_strict_schema(
+        lax_schema=validator(partial(_validate, cls, True)),
+        strict_schema=validator(partial(_validate, cls, False)),
+        ref=name and _reference(name),
+        serialization=serializer,
     )
 
 

@@ -10,9 +10,11 @@ import sys
 import time
 from collections.abc import Callable, Mapping as Mapping, Sequence as Sequence, Set as Set
 from dataclasses import dataclass as dataclass, replace
+from datetime import date as date, datetime as datetime
 from typing import TYPE_CHECKING as TYPE_CHECKING, Self as Self
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar
 from typing import Final as Final, Protocol as Protocol, TypeAlias as TypeAlias, final as final
+from uuid import UUID as UUID
 
 from . import _errors, _native
 
@@ -79,12 +81,29 @@ class FrozenDict(dict[_K, _V]):
     clear = pop = popitem = setdefault = update = _refuse
 
 
+# Python's own classes for the types of `formats`. dolc names them in its annotations.
+_FORMATS: dict[str, tuple[type, Callable[[Any], str]]] = {
+    "formats.Date": (date, lambda value: value.isoformat()),
+    "formats.DateTime": (datetime, lambda value: value.isoformat()),
+    "formats.Uuid": (UUID, str),
+}
+
+
+def _formatted(cls: type[Value], value: object) -> object:
+    """Returns the text of `value` if that is Python's own form of `cls`, and otherwise `value`."""
+    entry = _FORMATS.get(cls._dol_name)
+    return entry[1](value) if entry and isinstance(value, entry[0]) else value
+
+
 def _plain(value: object) -> object:
     """Converts what json.dumps does not know."""
     if isinstance(value, Value):
         return value.to_dict()
     if isinstance(value, Mapping):
         return dict(value)
+    for kind, write in _FORMATS.values():
+        if isinstance(value, kind):
+            return write(value)
     raise TypeError(f"a value of type {type(value).__name__} has no JSON form")
 
 
@@ -318,7 +337,7 @@ def bind(
     _host_names, _clock = hosts, clock
     # In the order of `Helper` in binding.h.
     classes = (Some, Ok, Err, FrozenDict, System, Sequence, Set, Mapping)
-    functions = (_errors.invalid, _errors.mismatch, _errors.trap, _call_host)
+    functions = (_errors.invalid, _errors.mismatch, _errors.trap, _call_host, _formatted)
     attributes = ("_dol_handle", "value", "error")
     declared = tuple(_classes[index] for index in sorted(_classes))
     binding = _native.Binding(declared, (DEFAULT, *classes, *functions, *attributes))

@@ -72,6 +72,7 @@ typedef enum Helper {
     HELPER_MISMATCH,    /* (subject, path, code, message) -> ValidationError */
     HELPER_TRAP,        /* (JSON of dol_Error) -> exception */
     HELPER_CALL_HOST,   /* (index, arguments) -> result */
+    HELPER_FORMATTED,   /* (class, object) -> the text of a date or UUID, or else the object */
     HELPER_HANDLE_NAME, /* interned names of attributes */
     HELPER_VALUE_NAME,
     HELPER_ERROR_NAME,

@@ -153,6 +153,15 @@ static bool inside_field(Conversion *c, const Plan *p, uint32_t shape, uint32_t 
     return k && !k->tag && !(t->flags & DOL_UNTAGGED) && inside(c, k->key, 0);
 }
 
+/* Returns a new reference to the object that is converted in place of the member `o` of `p`. */
+static PyObject *formatted(const Conversion *c, const Plan *p, const dol_Field *f, PyObject *o)
+{
+    if (p->form != FORM_SCALAR || f->type->kind != DOL_KIND_STRING || PyUnicode_Check(o))
+        return Py_NewRef(o);
+    return PyObject_CallFunctionObjArgs(dol_py_helper(c->session->binding, HELPER_FORMATTED),
+                                        (PyObject *)p->cls, o, NULL);
+}
+
 /* Converts the objects in `fields`, or if that is NULL, the slots of `instance`. */
 static bool members(Conversion *c, const Plan *p, uint32_t shape, PyObject *instance,
                     PyObject *const *fields, char *out)
@@ -169,9 +178,9 @@ static bool members(Conversion *c, const Plan *p, uint32_t shape, PyObject *inst
             memcpy(out + f->offset, f->absent, f->type->size);
             continue;
         }
-        Py_INCREF(o);
-        bool good = convert(c, s->members[i].plan, o, out + f->offset);
-        Py_DECREF(o);
+        o = formatted(c, p, f, o);
+        bool good = o && convert(c, s->members[i].plan, o, out + f->offset);
+        Py_XDECREF(o);
         if (!good)
             return inside_field(c, p, shape, i);
     }

@@ -4,6 +4,7 @@
 #include "hir/json_type.h"
 
 #include <assert.h>
+#include <string.h>
 
 const char *py_builtin(const PyWriter *w, const char *name)
 {
@@ -59,7 +60,8 @@ static const char *collection(PyWriter *w, const HType *t, PyDirection d)
         const char *map = arena_printf(a, "_dol.Mapping[%s, %s]", exact, item);
         if (d == PY_RESULT || !py_is_scalar(t->key))
             return map;
-        return arena_printf(a, "%s | _dol.Mapping[%s, %s]", map, py_annotation(w, t->key, d), item);
+        const char *plain = py_annotation(w, json_named(t->key), d);
+        return arena_printf(a, "%s | _dol.Mapping[%s, %s]", map, plain, item);
     }
     if (d == PY_ARGUMENT)
         return arena_printf(a, "_dol.%s[%s]", t->kind == HT_SET ? "Set" : "Sequence", item);
@@ -67,11 +69,26 @@ static const char *collection(PyWriter *w, const HType *t, PyDirection d)
                              : arena_printf(a, "%s[%s, ...]", py_builtin(w, "tuple"), item);
 }
 
+/* Returns the argument for a named type over a string or a number. */
+static const char *scalar(PyWriter *w, const HType *t)
+{
+    /* The same as _FORMATS in _runtime.py. */
+    static const struct {
+        const char *type, *python;
+    } formats[] = {
+        {"formats.Date", "date"}, {"formats.DateTime", "datetime"}, {"formats.Uuid", "UUID"}};
+    const char *plain = py_annotation(w, t->fields.data[0].type, PY_ARGUMENT);
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++)
+        if (strcmp(t->name, formats[i].type) == 0)
+            return arena_printf(w->py->arena, "%s | _dol.%s", plain, formats[i].python);
+    return plain;
+}
+
 const char *py_annotation(PyWriter *w, const HType *t, PyDirection d)
 {
     assert(t->kind != HT_FUN);
     if (d == PY_ARGUMENT && py_is_scalar(t))
-        t = json_named(t);
+        return scalar(w, t);
     if (w->py->class_of[t->id])
         return class_reference(w, w->py->class_of[t->id]);
     switch ((int)t->kind) {

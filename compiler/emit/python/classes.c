@@ -97,9 +97,10 @@ static void write_constructor(PyWriter *w, const PyClass *c, const PyShape *s)
     vec_push(a, &arguments, arena_printf(a, "%u", c->index));
     vec_push(a, &arguments, arena_printf(a, "%td", s == &c->own ? 0 : s - c->cases));
     for (uint32_t i = 0; i < s->count; i++) {
+        const HType *accepted = py_is_scalar(c->type) ? c->type : s->fields[i].type;
         vec_push(a, &params,
                  arena_printf(a, "%s: %s%s", s->field_names[i],
-                              py_annotation(w, s->fields[i].type, PY_ARGUMENT),
+                              py_annotation(w, accepted, PY_ARGUMENT),
                               s->positional ? "" : default_of(a, &s->fields[i])));
         vec_push(a, &arguments, s->field_names[i]);
     }
@@ -206,7 +207,7 @@ static void write_head_and_fields(PyWriter *w, const PyClass *c)
         open_class(w, &c->own, "_dol.System", doc);
         write_state(w, c);
     } else if (py_is_scalar(t)) {
-        const char *base = py_annotation(w, t, PY_ARGUMENT);
+        const char *base = py_annotation(w, json_named(t), PY_ARGUMENT);
         open_class(w, &c->own, arena_printf(a, "_dol.Value, %s", base), doc);
         py_line(w, "__slots__ = ()");
         write_constructor(w, c, &c->own);

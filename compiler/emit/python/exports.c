@@ -229,6 +229,13 @@ static const char *host_name(const Py *py, const HHost *h)
     return name;
 }
 
+/* Returns the name of `m` without the first component, if the package's module has the same. */
+static const char *submodule_name(const Py *py, const PyModule *m)
+{
+    const char *root = py->modules.data[0]->hir->name;
+    return within(arena_printf(py->arena, "%.*s", (int)strcspn(root, "."), root), m->hir->name);
+}
+
 /* The order matters when names collide: the declarations of the program get theirs first. */
 static void name_all(Py *py)
 {
@@ -246,7 +253,7 @@ static void name_all(Py *py)
     }
     for (uint32_t i = 1; i < py->modules.len; i++)
         py->modules.data[i]->name =
-            py_claim(py, &py->modules.data[0]->scope, py->modules.data[i]->hir->name);
+            py_claim(py, &py->modules.data[0]->scope, submodule_name(py, py->modules.data[i]));
     for (uint32_t i = 0; i < py->classes.len; i++)
         name_cases(py, py->classes.data[i]);
     py->host_scope.place = PY_LOCAL;

@@ -1,6 +1,7 @@
 """Tests the package of spec/ as its users see it."""
 import copy
 import dataclasses
+import datetime
 import gc
 import pickle
 import sys
@@ -8,6 +9,7 @@ import threading
 import time
 import typing
 import unittest
+import uuid
 
 import features as f
 from features import parts, prelude, wanted
@@ -51,6 +53,20 @@ class Values(Case):
         self.assertEqual(f.echo(FULL), FULL)
         self.assertEqual(hash(f.echo(FULL)), hash(FULL))
         self.assertNotEqual(FULL.replace(twice=None), FULL)
+
+    def test_dates_and_uuids_are_accepted(self):
+        noon = datetime.datetime(2026, 1, 31, 12, tzinfo=datetime.UTC)
+        fields = dict(ticket=uuid.UUID(int=10), day=noon.date(), arrival=noon)
+        visit = f.Visit(**fields)
+        self.assertEqual((visit.ticket, visit.day, visit.arrival),
+                         ("00000000-0000-0000-0000-00000000000a", "2026-01-31",
+                          "2026-01-31T12:00:00+00:00"))
+        self.assertEqual(f.Visit.from_dict(fields), visit)
+        self.assertEqual(f.formats.DateTime(noon), visit.arrival)
+        self.refused("constraint /arrival", visit.replace, arrival=noon.replace(tzinfo=None))
+        self.refused("constraint /day", visit.replace, day=noon)
+        self.refused("type /ticket", visit.replace, ticket=noon)
+        self.refused("type", f.Name, noon)
 
     def test_fields_have_their_declared_types(self):
         self.assertEqual((FULL.list, FULL.set), ((0, 1, 2), frozenset("abé")))

@@ -21,6 +21,11 @@ dolc email.dol --target c --package mail -o hidden
 dolc email.dol --target python --package mail -o renamed
 check "--package names the package" '[ -f renamed/src/mail/__init__.py ]'
 
+printf 'module shop.api\nuse shop.cart.Cart\ngene Order { has cart: Cart }\n' >api.dol
+printf 'module shop.cart\ngene Cart { has items: UInt8 }\n' >cart.dol
+dolc api.dol cart.dol --target python --package shop -o nested
+check "a submodule does not repeat the first component" '[ -f nested/src/shop/cart.py ]'
+
 cat >higher.dol <<'END'
 module higher
 fun apply(f: fun(UInt8) -> UInt8) -> UInt8 { f(1) }

@@ -1,6 +1,8 @@
 """For mypy --strict, which also fails if a line with `type: ignore` has no error."""
 from collections.abc import Mapping
+from datetime import date, datetime
 from typing import assert_type
+from uuid import uuid4
 
 import features as f
 from features import parts
@@ -10,6 +12,7 @@ assert_type(point.replace(x=1).sum(), int)
 assert_type(f.Nested(list=[1], map={"a": [1]}).map, Mapping[f.Name, tuple[f.Percent, ...]])
 assert_type(f.take([1]), tuple[int | None, tuple[int, ...]])
 assert_type(f.Light.from_json("").to_json(), str)
+f.Visit(ticket=uuid4(), day=f.formats.Date(date.today()), arrival=datetime.now())
 f.Point(x="1")  # type: ignore[arg-type]
 f.Point(y=1)  # type: ignore[call-arg]
 point.x = 1  # type: ignore[misc]

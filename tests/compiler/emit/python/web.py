@@ -33,6 +33,11 @@ def envelope(body: Envelope) -> Envelope:
     return body
 
 
+@app.get("/shares/{share}")
+def share(share: f.Percent, name: f.Name) -> tuple[f.Percent, f.Name]:
+    return share, name
+
+
 @app.post("/accounts")
 def account(body: f.Account) -> None:
     pass
@@ -86,6 +91,14 @@ class Web(unittest.TestCase):
         self.assertEqual(self.client.post("/shapes?light=amber", json=body).json(), [body, "amber"])
         body = {"trees": [{"children": []}], "shape": "Empty"}
         self.assertEqual(self.client.post("/envelopes", json=body).json(), body)
+
+    def test_numbers_in_parameters(self):
+        self.assertEqual(self.client.get("/shares/7?name=8").json(), [7, "8"])
+        for text, code in ("101", "constraint"), ("256", "range"), ("7x", "type"):
+            detail = self.client.get(f"/shares/{text}?name=a").json()["detail"]
+            self.assertEqual((detail[0]["type"], detail[0]["loc"]), (code, ["path", "share"]))
+        validate = pydantic.TypeAdapter(f.Percent).validate_python
+        self.assertRaises(pydantic.ValidationError, validate, "7", strict=True)
 
     def test_personal_values_are_not_echoed(self):
         response = self.client.post("/accounts", json={"user": "a", "password": "hunter2"})
