@@ -2,7 +2,7 @@
 // with several inputs. Both must refuse the same patterns, and agree on the others.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { createContext, Script } from 'node:vm';
+import { runInNewContext } from 'node:vm';
 
 const [directory, seed, count] = process.argv.slice(2);
 const BATCH = 500;
@@ -136,15 +136,21 @@ function nodeAnswer({ pattern, inputs }) {
   return JSON.stringify(inputs.map((input) => test(regex, input)));
 }
 
-// Nested quantifiers can make Node backtrack for hours. Returns undefined if it takes a second.
-const context = createContext({});
-const script = new Script('run()');
-function nodeAnswerInTime(c) {
-  context.run = () => nodeAnswer(c);
-  try {
-    return script.runInContext(context, { timeout: 1000 });
-  } catch (error) {
-    if (error.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+// Nested quantifiers can make Node backtrack for hours. Each second, the case at hand is given up.
+function addNodeAnswers(cases) {
+  let next = 0;
+  const run = () => {
+    while (next < cases.length) {
+      const c = cases[next++];
+      c.expected = nodeAnswer(c);
+    }
+  };
+  while (next < cases.length) {
+    try {
+      runInNewContext('run()', { run }, { timeout: 1000 });
+    } catch (error) {
+      if (error.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    }
   }
 }
 
@@ -189,12 +195,12 @@ const totals = { patterns: 0, invalid: 0, 'left out': 0, matches: 0, mismatches:
 while (totals.patterns < count) {
   const cases = several(Math.min(BATCH, count - totals.patterns), newCase);
   addDolAnswers(cases);
+  addNodeAnswers(cases);
   for (const c of cases) {
     totals.patterns++;
-    const expected = isLeftOut(c) ? undefined : nodeAnswerInTime(c);
-    if (!expected) totals['left out']++;
-    else if (c.answer !== expected) {
-      if (totals.wrong++ < 10) console.log(`${JSON.stringify(c)}, but Node says ${expected}`);
+    if (!c.expected || isLeftOut(c)) totals['left out']++;
+    else if (c.answer !== c.expected) {
+      if (totals.wrong++ < 10) console.log(JSON.stringify(c));
     } else if (c.answer === 'invalid') totals.invalid++;
     else for (const found of JSON.parse(c.answer)) totals[found ? 'matches' : 'mismatches']++;
   }
