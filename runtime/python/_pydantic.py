@@ -65,13 +65,26 @@ def _reference(name: str) -> str:
     return f"{__package__}.{name}"
 
 
+def _has_ref(data: Any) -> bool:
+    if isinstance(data, dict):
+        return "$ref" in data or any(map(_has_ref, data.values()))
+    return isinstance(data, list) and any(map(_has_ref, data))
+
+
 def _linked(node: Any, handler: Callable[[Any], Any]) -> Any:
     """Copies a JSON Schema, with each reference replaced by the one that pydantic assigns."""
     if isinstance(node, list):
         return [_linked(item, handler) for item in node]
     if not isinstance(node, dict):
         return node
-    copy = {key: _linked(value, handler) for key, value in node.items()}
+    copy = {}
+    for key, value in node.items():
+        if key == "properties":  # its keys are not keywords
+            copy[key] = {name: _linked(schema, handler) for name, schema in value.items()}
+        elif key != "default":
+            copy[key] = _linked(value, handler)
+        elif not _has_ref(value):  # pydantic would take the data for a reference, and fail
+            copy[key] = value
     target = node.get("$ref")
     if isinstance(target, str) and target.startswith(_DEFS):
         reference = _reference(target.removeprefix(_DEFS))

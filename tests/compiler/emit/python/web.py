@@ -119,6 +119,17 @@ class Web(unittest.TestCase):
             self.assertNotIn("$defs", schema)
         self.assertIn("runs-on", schemas["Job"]["properties"])
 
+    def test_numbers_in_keys_and_unions(self):
+        keys = pydantic.TypeAdapter(dict[f.Percent, bool])
+        self.assertEqual(keys.validate_json(keys.dump_json({f.Percent(5): True})), {5: True})
+        self.assertEqual(pydantic.TypeAdapter(f.Percent | str).validate_python("5"), "5")
+
+    def test_a_default_is_not_a_schema(self):
+        properties = pydantic.TypeAdapter(f.Link).json_schema()["properties"]
+        self.assertEqual(properties["default"],
+                         {"$ref": "#/$defs/Point", "default": {"x": 0, "y": 0}})
+        self.assertNotIn("default", properties["target"])
+
     def test_a_case_is_a_type_of_its_own(self):
         both = pydantic.TypeAdapter(tuple[f.Shape.Circle, f.Shape])
         circle = {"Circle": {"radius": 3}}
