@@ -73,6 +73,9 @@ static void module_file(Rust *r, const RustModule *m, EmitFiles *files)
 {
     bool root = m == r->modules.data[0];
     rust_begin_file(r, m);
+    if (root) // before the crate's own documentation, which would otherwise be kept
+        rust_put(r, "// `cargo test --doc` ignores `doctest = false`, and runs indented text.\n"
+                    "#![cfg(not(doctest))]\n");
     rust_doc(r, "//!", m->doc);
     if (root) {
         allowed_lints(r);

@@ -19,6 +19,26 @@ pub fn deserialize<'de, T: Data, D: Deserializer<'de>>(from: D) -> Result<T, D::
     from_json(json).map_err(de::Error::custom)
 }
 
+/// How a deserializer has passed a value.
+#[derive(Clone, Copy)]
+enum Passed {
+    BorrowedStr,
+    TransientStr,
+    OwnedStr,
+    Other,
+}
+
+/// Whether serde_json may have made this entry for a number. A document can contain `NUMBER_KEY`
+/// too, but only serde_json's own entry has a borrowed key and owned digits. serde lends those
+/// digits if it has buffered the map, as for `flatten`, and then knows the size of the map.
+fn may_be_number(key: Passed, value: Passed, is_sized: bool) -> bool {
+    match (key, value) {
+        (Passed::BorrowedStr, Passed::OwnedStr) => true,
+        (Passed::BorrowedStr, Passed::TransientStr) => is_sized,
+        _ => false,
+    }
+}
+
 /// Appends one value to `json`.
 struct Writer<'a> {
     json: &'a mut String,
@@ -35,8 +55,8 @@ impl Writer<'_> {
         Ok(Writer { json: self.json, depth: self.depth + 1 })
     }
 
-    fn write<E: de::Error>(self, value: impl fmt::Debug) -> Result<(), E> {
-        write!(self.json, "{value:?}").map_err(E::custom)
+    fn write<E: de::Error>(self, value: impl fmt::Debug) -> Result<Passed, E> {
+        write!(self.json, "{value:?}").map(|()| Passed::Other).map_err(E::custom)
     }
 
     /// Replaces the comma after the last item, if any, with the closing bracket.
@@ -74,22 +94,22 @@ fn write_string(json: &mut String, mut text: &str) {
 }
 
 impl<'de> DeserializeSeed<'de> for Writer<'_> {
-    type Value = ();
-    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
+    type Value = Passed;
+    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<Passed, D::Error> {
         from.deserialize_any(self)
     }
 }
 
 macro_rules! literals {
     ($($visit:ident: $type:ty),*) => {$(
-        fn $visit<E: de::Error>(self, value: $type) -> Result<(), E> {
+        fn $visit<E: de::Error>(self, value: $type) -> Result<Passed, E> {
             self.write(value)
         }
     )*};
 }
 
 impl<'de> Visitor<'de> for Writer<'_> {
-    type Value = ();
+    type Value = Passed;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a value that JSON can represent")
@@ -97,7 +117,7 @@ impl<'de> Visitor<'de> for Writer<'_> {
 
     literals!(visit_bool: bool, visit_i64: i64, visit_u64: u64, visit_i128: i128, visit_u128: u128);
 
-    fn visit_f64<E: de::Error>(self, value: f64) -> Result<(), E> {
+    fn visit_f64<E: de::Error>(self, value: f64) -> Result<Passed, E> {
         match value {
             f64::INFINITY => self.visit_str("Infinity"),
             f64::NEG_INFINITY => self.visit_str("-Infinity"),
@@ -106,60 +126,70 @@ impl<'de> Visitor<'de> for Writer<'_> {
         }
     }
 
-    fn visit_str<E: de::Error>(self, text: &str) -> Result<(), E> {
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Passed, E> {
         write_string(self.json, text);
-        Ok(())
+        Ok(Passed::TransientStr)
     }
 
-    fn visit_bytes<E: de::Error>(self, bytes: &[u8]) -> Result<(), E> {
+    fn visit_borrowed_str<E: de::Error>(self, text: &'de str) -> Result<Passed, E> {
+        self.visit_str(text).and(Ok(Passed::BorrowedStr))
+    }
+
+    fn visit_string<E: de::Error>(self, text: String) -> Result<Passed, E> {
+        self.visit_str(&text).and(Ok(Passed::OwnedStr))
+    }
+
+    fn visit_bytes<E: de::Error>(self, bytes: &[u8]) -> Result<Passed, E> {
         self.write(bytes)
     }
 
-    fn visit_unit<E: de::Error>(self) -> Result<(), E> {
+    fn visit_unit<E: de::Error>(self) -> Result<Passed, E> {
         self.json.push_str("null");
-        Ok(())
+        Ok(Passed::Other)
     }
 
-    fn visit_none<E: de::Error>(self) -> Result<(), E> {
+    fn visit_none<E: de::Error>(self) -> Result<Passed, E> {
         self.visit_unit()
     }
 
-    fn visit_some<D: Deserializer<'de>>(mut self, from: D) -> Result<(), D::Error> {
+    fn visit_some<D: Deserializer<'de>>(mut self, from: D) -> Result<Passed, D::Error> {
         self.nested()?.deserialize(from)
     }
 
-    fn visit_newtype_struct<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
+    fn visit_newtype_struct<D: Deserializer<'de>>(self, from: D) -> Result<Passed, D::Error> {
         self.visit_some(from)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<(), A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<Passed, A::Error> {
         self.json.push('[');
         while items.next_element_seed(self.nested()?)?.is_some() {
             self.json.push(',');
         }
         self.close(']');
-        Ok(())
+        Ok(Passed::Other)
     }
 
-    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<(), A::Error> {
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<Passed, A::Error> {
         let start = self.json.len();
         self.json.push('{');
+        let is_sized = entries.size_hint().is_some();
         let mut key = self.json.len();
-        while entries.next_key_seed(self.nested()?)?.is_some() {
+        while let Some(name) = entries.next_key_seed(self.nested()?)? {
             // Other formats have integers as keys, which JSON writes as strings.
             if !self.json[key..].starts_with('"') {
                 let text = self.json.split_off(key);
                 write_string(self.json, &text);
             }
             self.json.push(':');
-            entries.next_value_seed(self.nested()?)?;
-            if key == start + 1 && self.unwrap_number(start) {
-                return Ok(());
+            let value = entries.next_value_seed(self.nested()?)?;
+            if key == start + 1 && may_be_number(name, value, is_sized) && self.unwrap_number(start)
+            {
+                return Ok(Passed::Other);
             }
             self.json.push(',');
             key = self.json.len();
         }
         self.close('}');
-        Ok(())
+        Ok(Passed::Other)
     }
 }

@@ -30,6 +30,7 @@ cargo_test --test serde
 check "clippy accepts the crates with serde" clippy -p consumer -p sample -p orders
 check "rustdoc accepts the crates" env RUSTDOCFLAGS='-D warnings' \
     cargo doc --quiet --offline --no-deps -p sample -p orders
+check "documentation is not run as tests" cargo test --quiet --offline --doc -p sample
 
 memcheck="valgrind -q --error-exitcode=9 --leak-check=full --errors-for-leak-kinds=definite,indirect"
 memcheck="$memcheck --show-leak-kinds=definite,indirect"

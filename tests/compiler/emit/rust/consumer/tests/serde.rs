@@ -41,6 +41,20 @@ fn values_have_the_shape_of_to_json() {
 }
 
 #[test]
+fn an_object_cannot_pose_as_a_number() {
+    for digits in ["5", r"\u0035"] {
+        let text = format!(r#"{{"$serde_json::private::Number":"{digits}"}}"#);
+        assert!(serde_json::from_str::<Percent>(&text).is_err());
+        assert!(serde_json::from_reader::<_, Percent>(text.as_bytes()).is_err());
+    }
+    let object = json!({"$serde_json::private::Number": "5"});
+    assert!(Percent::deserialize(&object).is_err());
+    assert!(serde_json::from_value::<Percent>(object).is_err());
+    assert!(serde_json::from_str::<Percent>("5.0").is_ok());
+    assert!(serde_json::from_value::<Percent>(json!(5.0)).is_ok());
+}
+
+#[test]
 fn messagepack() {
     let tree = Tree { value: -3, children: vec![Tree { value: 300, children: vec![] }] };
     let bytes = rmp_serde::to_vec(&tree).unwrap();
