@@ -4,7 +4,7 @@ libutil_core_la_SOURCES = \
     runtime/util/arena.c runtime/util/arena.h \
     runtime/util/fs.c runtime/util/fs.h \
     runtime/util/intern.c runtime/util/intern.h \
-    runtime/util/json.c runtime/util/json.h \
+    runtime/util/json.c runtime/util/json.h runtime/util/json_write.c \
     runtime/util/load.c runtime/util/load.h \
     runtime/util/map.c runtime/util/map.h \
     runtime/util/num.c runtime/util/num.h \
