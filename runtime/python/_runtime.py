@@ -151,6 +151,10 @@ class Value:
         """Returns `json.loads(self.to_json())`."""
         return json.loads(self.to_json())
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        # By default, protocols 0 and 1 restore a subclass of str or int without checking it.
+        return type(self).from_json, (self.to_json(),)
+
     @classmethod
     def json_schema(cls) -> dict[str, Any]:
         """Returns the JSON Schema (2020-12) of the type."""

@@ -90,7 +90,8 @@ typedef struct Binding {
     Plan *plans;       /* all of them, as a linked list */
     const Plan **types, **constants;
     Signature *functions, *hosts;
-    Session *spare; /* an idle session, or NULL */
+    Session *spare;      /* an idle session, or NULL */
+    Py_tss_t *outermost; /* in each thread, the stack address of its outermost call, or NULL */
 } Binding;
 
 static inline PyObject *dol_py_helper(const Binding *b, Helper which)
@@ -154,8 +155,7 @@ PyObject *dol_py_system_from_state(Binding *b, const Plan *plan, const void *sta
 PyObject *dol_py_system_from_snapshot(Binding *b, const Plan *plan, dol_String snapshot);
 /* Waits until no other thread uses the system `object`, and returns its handle. `*capsule` keeps
    the handle alive until dol_py_system_leave, which also resets the session. */
-Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object,
-                            PyObject **capsule);
+Handle *dol_py_system_enter(Binding *b, const Plan *plan, PyObject *object, PyObject **capsule);
 void dol_py_system_leave(Handle *h, PyObject *capsule);
 PyObject *dol_py_system_fields(Binding *b, const Plan *plan, PyObject *object); /* a tuple */
 

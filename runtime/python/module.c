@@ -122,7 +122,7 @@ static PyObject *constant(Binding *b, Args args, Py_ssize_t count)
 /* ---- functions ---- */
 
 typedef struct Call {
-    Session *session;
+    Session *session; /* holds the arguments */
     const dol_Function *function;
     Signature plans;
     uint32_t first; /* 1 if parameter 0 is the state of a running system, or else 0 */
@@ -183,11 +183,8 @@ static PyObject *results(const Call *c)
     return out;
 }
 
-static PyObject *invoke(Call *c, dol_System *system, Args args)
+static PyObject *invoke(Call *c, Session *s, dol_System *system)
 {
-    Session *s = c->session;
-    if (!take_arguments(c, args))
-        return NULL;
     bool good = dol_invoke(s->ctx, system, c->function, c->values + 1 + c->first, c->values[0]);
     if (good && !s->raised) /* an effect can fail after the call has succeeded */
         return results(c);
@@ -196,6 +193,18 @@ static PyObject *invoke(Call *c, dol_System *system, Args args)
     return NULL;
 }
 
+static PyObject *invoke_method(Call *c, PyObject *object)
+{
+    PyObject *capsule;
+    Handle *h = dol_py_system_enter(c->session->binding, c->plans[1], object, &capsule);
+    if (!h)
+        return NULL;
+    PyObject *out = invoke(c, h->session, h->system);
+    dol_py_system_leave(h, capsule);
+    return out;
+}
+
+/* The arguments are converted before a system is locked, because they may be systems themselves. */
 static PyObject *call(Binding *b, Args args, Py_ssize_t count)
 {
     Py_ssize_t i = index_argument(args, count, 1, 0, dol_py_table.module->count);
@@ -205,18 +214,12 @@ static PyObject *call(Binding *b, Args args, Py_ssize_t count)
     Call c = {.function = f, .plans = b->functions[i], .first = f->system != NULL};
     if (!c.plans || count - 1 != f->count)
         return wrong_call();
-    PyObject *out = NULL, *capsule;
-    if (f->system) {
-        Handle *h = dol_py_system_enter(b, c.plans[1], args[1], &capsule);
-        if (!h)
-            return NULL;
-        c.session = h->session;
-        out = invoke(&c, h->system, args + 1);
-        dol_py_system_leave(h, capsule);
-    } else if ((c.session = dol_py_session_take(b))) {
-        out = invoke(&c, NULL, args + 1);
-        dol_py_session_return(c.session);
-    }
+    if (!(c.session = dol_py_session_take(b)))
+        return NULL;
+    PyObject *out = NULL;
+    if (take_arguments(&c, args + 1))
+        out = f->system ? invoke_method(&c, args[1]) : invoke(&c, c.session, NULL);
+    dol_py_session_return(c.session);
     return out;
 }
 
@@ -286,7 +289,10 @@ static PyObject *binding_new(PyTypeObject *cls, PyObject *args, PyObject *keywor
         return NULL;
     b->classes = Py_NewRef(classes);
     b->helpers = Py_NewRef(helpers);
-    if (!dol_py_make_plans(b))
+    b->outermost = PyThread_tss_alloc();
+    if (!b->outermost || PyThread_tss_create(b->outermost) != 0)
+        PyErr_NoMemory();
+    if (PyErr_Occurred() || !dol_py_make_plans(b))
         Py_CLEAR(b);
     return (PyObject *)b;
 }
@@ -296,20 +302,46 @@ static void binding_free(Binding *b)
     PyTypeObject *cls = Py_TYPE(b);
     dol_py_session_free(b->spare);
     dol_py_free_plans(b);
+    PyThread_tss_free(b->outermost);
     Py_DECREF(b->classes);
     Py_DECREF(b->helpers);
     cls->tp_free(b);
     Py_DECREF(cls);
 }
 
-/* Python's API takes these tables without `const`, but does not change them. */
-#define METHOD(name)                                                  \
-    {                                                                 \
-#name, (PyCFunction)(void (*)(void))name, METH_FASTCALL, NULL \
+enum { NESTED_STACK_BYTES = 1 << 20 };
+
+/* One call uses a bounded amount of the C stack. But a host function, a finaliser or a method of an
+   argument can start another call on top of it, and Python's recursion limit does not count the
+   frames in between. */
+static PyObject *enter(PyObject *(*method)(Binding *, Args, Py_ssize_t), Binding *b, Args args,
+                       Py_ssize_t count)
+{
+    void *frame = __builtin_frame_address(0);
+    uintptr_t here = (uintptr_t)frame, base = (uintptr_t)PyThread_tss_get(b->outermost);
+    if (base && (base > here ? base - here : here - base) > NESTED_STACK_BYTES)
+        return PyErr_Format(PyExc_RecursionError, "calls of the package are nested too deeply");
+    if (base)
+        return method(b, args, count);
+    if (PyThread_tss_set(b->outermost, frame) != 0)
+        return PyErr_NoMemory();
+    PyObject *out = method(b, args, count);
+    PyThread_tss_set(b->outermost, NULL);
+    return out;
+}
+
+#define METHODS(X) \
+    X(decode) X(encode) X(construct) X(constant) X(call) X(state) X(snapshot) X(restore)
+#define ENTRY(name)                                                         \
+    static PyObject *enter_##name(PyObject *b, Args args, Py_ssize_t count) \
+    {                                                                       \
+        return enter(name, (Binding *)b, args, count);                      \
     }
-static PyMethodDef methods[] = {METHOD(decode),   METHOD(encode),  METHOD(construct),
-                                METHOD(constant), METHOD(call),    METHOD(state),
-                                METHOD(snapshot), METHOD(restore), {NULL, NULL, 0, NULL}};
+METHODS(ENTRY)
+
+/* Python's API takes these tables without `const`, but does not change them. */
+#define ROW(name) {#name, (PyCFunction)(void (*)(void))enter_##name, METH_FASTCALL, NULL},
+static PyMethodDef methods[] = {METHODS(ROW){NULL, NULL, 0, NULL}};
 
 static int add_type(PyObject *module)
 {

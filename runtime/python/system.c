@@ -102,15 +102,16 @@ static bool acquire(Handle *h)
     return true;
 }
 
-Handle *dol_py_system_enter(const Binding *b, const Plan *plan, PyObject *object,
-                            PyObject **capsule)
+Handle *dol_py_system_enter(Binding *b, const Plan *plan, PyObject *object, PyObject **capsule)
 {
     PyObject *name = dol_py_helper(b, HELPER_HANDLE_NAME);
     *capsule = Py_IS_TYPE(object, plan->cls) ? PyObject_GetAttr(object, name) : NULL;
     Handle *h = *capsule ? PyCapsule_GetPointer(*capsule, CAPSULE) : NULL;
     if (h && h->type == plan->type) {
-        if (acquire(h))
+        if (acquire(h)) {
+            h->session->binding = b; /* reloading the package frees the previous binding */
             return h;
+        }
     } else if (!PyErr_Occurred()) {
         PyErr_Format(PyExc_TypeError, "expected %s, not %s", plan->cls->tp_name,
                      Py_TYPE(object)->tp_name);

@@ -132,6 +132,9 @@ class Values(Case):
         self.refused("constraint /name", part.to_json)
         self.refused("constraint /part/name", parts.label, part)
         self.refused("constraint /name", pickle.loads, pickle.dumps(part))
+        for protocol in range(pickle.HIGHEST_PROTOCOL + 1):
+            forged = int.__new__(f.Percent, 101)
+            self.refused("constraint", lambda: pickle.loads(pickle.dumps(forged, protocol)))
         self.refused("type", object.__new__(f.Point).to_json)
         self.assertRaises(AttributeError, object.__new__(f.Shop).to_snapshot)
 
@@ -304,6 +307,32 @@ class Systems(Case):
     def test_host_functions_have_their_dol_names(self):
         self.host.delete = lambda: (1, "é")
         self.assertEqual(f.deleted(), "é")
+
+    def test_nested_calls_do_not_overflow_the_stack(self):
+        self.host.delete = lambda: (1, f.descend(900))
+        self.assertRaises(RecursionError, f.descend, 900)
+        self.host.delete = lambda: (1, f.greet("you"))
+        self.assertEqual(f.descend(900), "hello you" + "." * 900)
+
+        class Endless(list):
+            def __iter__(self):
+                return iter(tree.to_json())
+
+        tree = leaf = f.chain(500)
+        while leaf.children:
+            leaf = leaf.children[0]
+        object.__setattr__(leaf, "children", Endless())
+        self.assertRaises(RecursionError, tree.to_json)
+
+    def test_a_system_can_be_its_own_argument(self):
+        self.shop.sell("nail")
+        self.shop.absorb(self.shop)
+        self.assertEqual(self.shop.takings, 8)
+
+    def test_a_system_outlives_its_binding(self):
+        runtime = f._runtime  # importlib.reload also binds again, but would replace the classes
+        runtime.bind([], runtime._host_names, runtime._clock)
+        self.assertEqual(self.shop.sell("nail"), 4)
 
     def test_the_clock(self):
         self.assertAlmostEqual(f.clock().ms / 1000, time.time(), delta=600)
