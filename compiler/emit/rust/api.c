@@ -23,6 +23,8 @@ static RustModule *add_module(Rust *r, RustModule *parent, const char *dol_name,
         vec_push(r->arena, &parent->children, m);
     }
     rust_reserve(r, &m->modules, "dol");
+    if (!parent)
+        rust_reserve(r, &m->modules, "lib"); /* src/lib.rs would also be that module's file */
     for (size_t i = 0; i < sizeof prelude / sizeof *prelude; i++)
         rust_reserve(r, &m->items, prelude[i]);
     for (uint32_t i = 0; i < r->hp->modules.len; i++)

@@ -48,7 +48,8 @@ static void declare_system(WGen *g, Out *o, const HType *state)
         dts_doc(o, f->doc, 4);
         const char *name = strrchr(f->name, '.') + 1;
         has_free = has_free || strcmp(name, "free") == 0;
-        out_printf(o, "    %s", name);
+        out_str(o, "    ");
+        dts_key(o, name);
         signature(o, f, ": ");
         out_char(o, '\n');
     }
@@ -85,7 +86,7 @@ static void schema(Out *o, const JsEntry *entries, uint32_t n)
 /* Declares `n` entries as nested objects, so that `a.b.f` becomes member `f` of object `b` in
    object `a`. The entries must be sorted by name, and their names must share the first `at`
    bytes. */
-static void tree(Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned indent)
+static void tree(WGen *g, Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned indent)
 {
     for (uint32_t count; n; e += count, n -= count) {
         const char *part = e->name + at;
@@ -97,7 +98,8 @@ static void tree(Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned inden
         if (leaf)
             dts_doc(o, e->doc, indent);
         out_repeat(o, ' ', indent);
-        out_printf(o, "%.*s: ", (int)len, part);
+        dts_key(o, arena_strndup(g->arena, part, len));
+        out_str(o, ": ");
         if (leaf && e->type) {
             schema(o, e, count);
         } else if (leaf) {
@@ -107,7 +109,7 @@ static void tree(Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned inden
         }
         if (inner) {
             out_str(o, leaf ? " & {\n" : "{\n");
-            tree(o, e + leaf, count - leaf, at + len + 1, indent + 2);
+            tree(g, o, e + leaf, count - leaf, at + len + 1, indent + 2);
             out_repeat(o, ' ', indent);
             out_char(o, '}');
         }
@@ -126,7 +128,9 @@ static void host(Out *o, const HHost *h)
 {
     const char *dot = strrchr(h->name, '.');
     dts_doc(o, h->doc, 4);
-    out_printf(o, "    %s(", dot ? dot + 1 : h->name);
+    out_str(o, "    ");
+    dts_key(o, dot ? dot + 1 : h->name);
+    out_char(o, '(');
     for (uint32_t j = 0; j < h->params.len; j++) {
         out_str(o, j ? ", " : "");
         js_identifier(o, h->params.data[j].name, strlen(h->params.data[j].name));
@@ -157,7 +161,9 @@ static void hosts(WGen *g, Out *o)
         if (!is_first_of_module(g, i))
             continue;
         const char *module = import_at(g, i)->module;
-        out_printf(o, "  '%s'?: {\n", module);
+        out_str(o, "  ");
+        dts_key(o, module);
+        out_str(o, "?: {\n");
         for (uint32_t j = i; j < g->imports.len; j++)
             if (strcmp(import_at(g, j)->module, module) == 0)
                 host(o, import_at(g, j));
@@ -233,7 +239,7 @@ void wasm_dts(WGen *g, const char *name, EmitFiles *files)
     JsEntries entries = js_entries(g);
     Types declared = declare_types(g, &o, &entries);
     out_str(&o, "\nexport interface Module {\n");
-    tree(&o, entries.data, entries.len, 0, 2);
+    tree(g, &o, entries.data, entries.len, 0, 2);
     out_str(&o, "}\n\n");
     JsExports exports = js_exports(g, &entries);
     for (uint32_t i = 0; i < exports.len; i++)

@@ -48,11 +48,12 @@ static void string_literal(Out *o, const char *s)
     out_json_string(o, s, strlen(s));
 }
 
-static void property_name(Out *o, const char *key)
+void dts_key(Out *o, const char *key)
 {
     static const char letters[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_$0123456789";
-    if (*key && !(*key >= '0' && *key <= '9') && !key[strspn(key, letters)])
+    bool plain = *key && !(*key >= '0' && *key <= '9') && !key[strspn(key, letters)];
+    if (plain && strcmp(key, "new") != 0) /* `new(…)` would declare a constructor */
         out_str(o, key);
     else
         string_literal(o, key);
@@ -177,7 +178,7 @@ typedef struct Members {
 static void member(Out *o, const HType *owner, const HField *f, DtsForm form)
 {
     const HType *t = f->type;
-    property_name(o, json_field_name(f));
+    dts_key(o, json_field_name(f));
     if (form == DTS_INPUT && (f->absent || json_is_option(t)))
         fill(o, "?: 1 | undefined", t, NULL, form);
     else if (json_omits_none(owner, f) && !json_may_be_null(t->cases.data[1].fields.data[0].type))
@@ -202,7 +203,7 @@ static void object(Out *o, const Members *m, DtsForm form, unsigned indent)
     out_str(o, "{\n");
     if (m->tag) {
         out_repeat(o, ' ', indent + 2);
-        property_name(o, m->tag);
+        dts_key(o, m->tag);
         out_str(o, ": ");
         string_literal(o, m->tag_value);
         out_char(o, '\n');
@@ -246,7 +247,7 @@ static void one_case(Out *o, const HType *t, const HCase *c, DtsForm form)
         payload(o, t, c, form);
     } else {
         out_str(o, "{ ");
-        property_name(o, name);
+        dts_key(o, name);
         out_str(o, ": ");
         payload(o, t, c, form);
         out_str(o, " }");

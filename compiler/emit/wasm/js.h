@@ -27,7 +27,8 @@ JsExports js_exports(WGen *g, const JsEntries *entries);
 void js_subscripts(Out *o, const char *name);
 
 /* Writes the `n` bytes of a DOL name as an identifier. Punctuation, such as the brackets around
-   type arguments, becomes '_', and a reserved word gets a trailing '_'. */
+   type arguments, becomes '_'. A leading digit, which the name of a file may have, gets a '_' in
+   front, and a reserved word a trailing one. */
 void js_identifier(Out *o, const char *s, size_t n);
 
 /* ---- dts_types.c ---- */
@@ -37,6 +38,7 @@ void js_identifier(Out *o, const char *s, size_t n);
 typedef enum DtsForm { DTS_OUTPUT, DTS_INPUT } DtsForm;
 
 void dts_doc(Out *o, const char *text, unsigned indent); /* writes nothing for NULL */
+void dts_key(Out *o, const char *key); /* the name of a member, quoted if necessary */
 void dts_type(Out *o, const HType *t, DtsForm form);
 /* Opens the namespace of the declared type `t`, and writes "export KEYWORD NAME". The caller
    completes the declaration and closes the namespace. */

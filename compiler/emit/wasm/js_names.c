@@ -24,9 +24,11 @@ static bool is_reserved(const char *s, size_t n)
 
 void js_identifier(Out *o, const char *s, size_t n)
 {
+    if (n && *s >= '0' && *s <= '9')
+        out_char(o, '_');
     for (size_t i = 0; i < n; i++) {
-        bool plain = s[i] == '_' || (s[i] >= '0' && s[i] <= '9') || (s[i] | 32) >= 'a';
-        if (plain && (s[i] & 0x80) == 0)
+        bool letter = (s[i] | 32) >= 'a' && (s[i] | 32) <= 'z';
+        if (letter || s[i] == '_' || (s[i] >= '0' && s[i] <= '9'))
             out_char(o, s[i]);
         else if (i + 1 < n && s[i] != ' ')
             out_char(o, '_');

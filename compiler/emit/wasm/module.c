@@ -108,8 +108,24 @@ static bool write_beside(WGen *g, EmitFiles *files)
     return !(g->options->beside & BESIDE_WIT) || wasm_wit(g, base_name(g), files);
 }
 
+/* The name of a package appears in string literals, URLs and the patterns of package.json. */
+static bool check_package_name(HProgram *p, const char *name)
+{
+    const char *c = name;
+    while ((unsigned char)*c >= ' ' && !strchr("\"'\\#?%*", *c))
+        c++;
+    if (!*c)
+        return true;
+    DiagBag *bag = p->session->diags;
+    Diag *d = diag_add(bag, DIAG_JS_PACKAGE_NAME, ((Span){0, 0}), name);
+    diag_note(bag, d, "with -o, choose a file name without quotes, '\\', '#', '?', '%%' and '*'");
+    return false;
+}
+
 bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
 {
+    if ((o->beside & BESIDE_JS) && !check_package_name(p, emit_name(o, "module")))
+        return false;
     Binaryen b;
     const char *why = "";
     if (!binaryen_load(&b, &why)) {

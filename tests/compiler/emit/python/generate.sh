@@ -20,6 +20,11 @@ dolc email.dol --target python --package my-mail -o hidden
 dolc email.dol --target c --package mail -o hidden
 dolc email.dol --target python --package mail -o renamed
 check "--package names the package" '[ -f renamed/src/mail/__init__.py ]'
+printf 'gene Mail { has to: String }\n' >'a"
+).dol'
+dolc a*.dol --target python -o quoted
+check "the name of a file is escaped" \
+    'grep -qF "module a\\\"\\n)\"" quoted/pyproject.toml && python3 -m compileall -q quoted/src'
 
 printf 'module shop.api\nuse shop.cart.Cart\ngene Order { has cart: Cart }\n' >api.dol
 printf 'module shop.cart\ngene Cart { has items: UInt8 }\n' >cart.dol

@@ -28,3 +28,5 @@ dolc compile "$here/shop.dol" --target c --emit js -o "$scratch/c" 2>/dev/null
 [ $? -eq 2 ] && echo "ok --emit is of WASM" || echo "not ok --emit is of WASM"
 dolc compile "$here/shop.dol" --target wasm --emit jsx -o "$scratch/c" 2>/dev/null
 [ $? -eq 2 ] && echo "ok --emit of nothing known" || echo "not ok --emit of nothing known"
+dolc compile "$here/shop.dol" --target wasm --emit js -o "$scratch/it's.wasm" 2>&1 | grep -q E0898 &&
+    echo "ok a name with a quote" || echo "not ok a name with a quote"
