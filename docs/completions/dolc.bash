@@ -15,7 +15,8 @@ _dolc() {
     fi
     help=$(dolc "$command" --help 2>/dev/null)
     local choices
-    choices=$(printf '%s\n' "$help" | sed -n "s/.*$previous \([a-z|]*|[a-z|]*\).*/\1/p" | tr '|' ' ')
+    choices=$(printf '%s\n' "$help" |
+        sed -n "s/.*$previous \([a-z|-]*|[a-z|-]*\).*/\1/p" | tr '|' ' ')
     if [[ $previous == --* && -n $choices ]]; then
         COMPREPLY=($(compgen -W "$choices" -- "$word"))
     elif [[ $previous == -W || $previous == --warn || $previous == --deny ]]; then

@@ -29,5 +29,7 @@ complete_words() {
     echo "ok completes names of warnings" || echo "not ok completes names of warnings"
 [ "$(complete_words dolc check --format s)" = "sarif " ] && echo "ok completes choices" ||
     echo "not ok completes choices"
+[ "$(complete_words dolc breaking --ignore '')" = "sources old-writers old-readers binaries " ] &&
+    echo "ok completes choices with hyphens" || echo "not ok completes choices with hyphens"
 [ "$(complete_words dolc explain E0001)" = "E0001 " ] && echo "ok completes codes" ||
     echo "not ok completes codes"
