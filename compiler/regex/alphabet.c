@@ -75,7 +75,7 @@ bool rx_alphabet(RxCompiler *c)
             return false;
         refine(alphabet, &c->sets.data[i]->chars);
         if (alphabet->classes > REGEX_MAX_CLASSES)
-            return rx_too_large(c, "it tells more than 256 sets of characters apart");
+            return rx_too_large(c, "it distinguishes more than 256 sets of characters");
     }
     for (uint32_t i = 0; i < c->sets.len; i++)
         note_classes(alphabet, c->sets.data[i]);
