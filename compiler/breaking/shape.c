@@ -164,29 +164,34 @@ bool is_omitted(bool omit_none, const FieldInfo *f)
 
 /* ---- the types of JSON ---- */
 
-unsigned case_kinds(Case k)
+static unsigned unseen_type_kinds(const Program *p, Map *seen, Type *t);
+
+static unsigned unseen_case_kinds(Case k, Map *seen)
 {
     Type *payload = case_payload(k);
     if (payload)
-        return type_kinds(k.program, payload);
+        return unseen_type_kinds(k.program, seen, payload);
     return k.variant->fields.len ? JSON_KINDS_OBJECT : JSON_KINDS_STRING;
 }
 
-/* The recursion ends because a type can contain itself only through a list, map or set. */
-static unsigned enum_kinds(const Program *p, Type *t)
+/* An enumeration in `seen` adds nothing, because its JSON types are already in the result. Visiting
+   it again would take exponential time. */
+static unsigned enum_kinds(const Program *p, Map *seen, Type *t)
 {
+    if (map_put(p->session->arena, seen, map_key(t), t))
+        return 0;
     const EnumInfo *e = sema_enum(p, t);
     const JsonForm form = enum_form(e);
     unsigned kinds = 0;
     for (uint32_t i = 0; i < e->variants.len; i++) {
         const VariantInfo *v = &e->variants.data[i];
         bool is_bare = form.untagged || (!form.tag && !v->fields.len);
-        kinds |= is_bare ? case_kinds((Case){p, t, v}) : JSON_KINDS_OBJECT;
+        kinds |= is_bare ? unseen_case_kinds((Case){p, t, v}, seen) : JSON_KINDS_OBJECT;
     }
     return kinds;
 }
 
-unsigned type_kinds(const Program *p, Type *t)
+static unsigned unseen_type_kinds(const Program *p, Map *seen, Type *t)
 {
     t = underlying(p, t);
     if (t->kind >= TY_I8 && t->kind <= TY_F64)
@@ -203,14 +208,25 @@ unsigned type_kinds(const Program *p, Type *t)
         return is_object_key(p, t->args.data[0]) ? JSON_KINDS_OBJECT
                                                  : JSON_KINDS_OBJECT | JSON_KINDS_ARRAY;
     case TY_OPTION:
-        return JSON_KINDS_NULL | (needs_some(p, t->args.data[0]) ? (unsigned)JSON_KINDS_OBJECT
-                                                                 : type_kinds(p, t->args.data[0]));
-    case TY_ENUM: return enum_kinds(p, t);
+        return JSON_KINDS_NULL |
+               (needs_some(p, t->args.data[0]) ? (unsigned)JSON_KINDS_OBJECT
+                                               : unseen_type_kinds(p, seen, t->args.data[0]));
+    case TY_ENUM: return enum_kinds(p, seen, t);
     /* Of the prelude's genes, Json has every JSON type, and the times are also read from strings.
      */
     case TY_GENE: return t->def->module->is_std ? JSON_KINDS_ANY : JSON_KINDS_OBJECT;
     default: return JSON_KINDS_ANY;
     }
+}
+
+unsigned type_kinds(const Program *p, Type *t)
+{
+    return unseen_type_kinds(p, &(Map){0}, t);
+}
+
+unsigned case_kinds(Case k)
+{
+    return unseen_case_kinds(k, &(Map){0});
 }
 
 /* ---- variants that cannot be confused ---- */

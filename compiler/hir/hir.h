@@ -134,6 +134,9 @@ struct HType {
     bool has_personal; /* contains a `@personal` field at any depth */
     bool is_pub;
     HJsonForm json;
+    /* for an untagged enumeration, the result of json_first_kinds; see json_cache_kinds */
+    bool has_json_kinds;
+    unsigned json_kinds;
 };
 
 typedef enum HLocalKind {

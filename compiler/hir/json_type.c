@@ -88,9 +88,22 @@ unsigned json_first_kinds(const HType *t)
     case HT_MAP:
         return json_key_kind(t->key) == JSON_KEY_NONE ? JSON_KINDS_ARRAY : JSON_KINDS_OBJECT;
     case HT_RECORD: return record_kinds(t);
-    case HT_VARIANT: return variant_kinds(t);
+    case HT_VARIANT: return t->has_json_kinds ? t->json_kinds : variant_kinds(t);
     case HT_FUN:
     case HT_COUNT: break;
     }
     return 0;
+}
+
+void json_cache_kinds(HType *t)
+{
+    while (json_named(t) != t || json_is_option(t))
+        t = json_is_option(t) ? t->cases.data[1].fields.data[0].type : t->fields.data[0].type;
+    if (!t->json.untagged || t->has_json_kinds)
+        return;
+    for (const HCase *c = t->cases.data; c < t->cases.data + t->cases.len; c++)
+        if (c->is_tuple && c->fields.len == 1)
+            json_cache_kinds(c->fields.data[0].type);
+    t->json_kinds = variant_kinds(t);
+    t->has_json_kinds = true;
 }

@@ -101,5 +101,9 @@ typedef enum JsonKindSet {
 unsigned json_first_kinds(const HType *t);
 /* Like json_first_kinds, for one case of an untagged enumeration. */
 unsigned json_case_kinds(const HCase *c);
+/* Stores the JSON types of each untagged enumeration that a value of `t` can start with. Without
+   that, the two functions above take exponential time for nested enumerations. `t` and its parts
+   must be complete. hir_finish_types calls this. */
+void json_cache_kinds(HType *t);
 
 #endif

@@ -1,4 +1,5 @@
 /* Transitive properties of types: their definition order and what they contain. */
+#include "hir/json_type.h"
 #include "hir/order.h"
 
 #include <string.h>
@@ -115,8 +116,11 @@ void hir_finish_new_types(HProgram *p, uint32_t first)
         for (uint32_t i = first; i < p->types.len; i++)
             changed |= gather(p->types.data[i]);
     }
-    for (uint32_t i = first; i < p->types.len; i++)
+    for (uint32_t i = first; i < p->types.len; i++) {
         p->has_personal |= p->types.data[i]->has_personal;
+        if (p->types.data[i]->json.untagged)
+            json_cache_kinds(p->types.data[i]);
+    }
 }
 
 void hir_finish_types(HProgram *p)

@@ -375,7 +375,7 @@ bool hx_is_simple(const HExpr *e)
 
 HExpr *hx_own(Fn *fn, HExpr *e)
 {
-    if (!holds_heap(e->type) || hir_is_fresh(e))
+    if (!holds_heap(fn->lw, e->type) || hir_is_fresh(e))
         return e;
     if (e->kind == HX_SELECT) {
         e->select.then = hx_own(fn, e->select.then);

@@ -164,7 +164,7 @@ Subst subst_of(Lower *lw, const TypeInfo *info, const Type *closed); /* type arg
 Type *fn_type_of(Fn *fn, Type *t); /* substitutes type parameters */
 HType *fn_type(Fn *fn, Type *t);
 bool is_plain(const HType *t);          /* number, Bool, Char, String, unit */
-bool holds_heap(const HType *t);        /* valid even before hir_finish_types */
+bool holds_heap(Lower *lw, HType *t);   /* HType.has_heap, but valid before hir_finish_types */
 bool has_checks(Lower *lw, HType *t);   /* whether `t` or a type nested in it has constraints */
 bool has_system(Lower *lw, HType *t);   /* whether `t` is or contains the state of a system */
 bool has_function(Lower *lw, HType *t); /* whether `t` is or contains a function type */

@@ -166,9 +166,10 @@ static const HCase *rival(const HType *t, const HCase *c)
     return NULL;
 }
 
-static void check_untagged(Lower *lw, const HType *t)
+static void check_untagged(Lower *lw, HType *t)
 {
     DiagBag *b = lw->s->diags;
+    json_cache_kinds(t);
     for (const HCase *c = t->cases.data; c < t->cases.data + t->cases.len; c++) {
         const HCase *other = rival(t, c);
         if (!other || !case_contains(lw, c, t))

@@ -333,7 +333,7 @@ static void best_body(Fn *fn, Value *v, void *data)
 static HExpr *lw_best(Fn *fn, Sink *s)
 {
     HType *best = s->type->cases.data[1].fields.data[0].type;
-    if (holds_heap(best) && seq_keeps(s->seq)) {
+    if (holds_heap(fn->lw, best) && seq_keeps(s->seq)) {
         HType *found = hir_type(fn->hp, HT_BOOL), *where = hir_type(fn->hp, HT_U64);
         s->acc = start_acc(fn, "found", found, hx_bool(fn, false, s->at), s->at);
         s->where = start_acc(fn, "best", where, hx_u64(fn, 0, s->at), s->at);

@@ -10,24 +10,6 @@ bool is_plain(const HType *t)
     return t->kind <= HT_STRING;
 }
 
-/* Whether the type contains a list, map or set. The recursion terminates because a type can contain
-   itself only through a list, map or set, and the search stops there. */
-bool holds_heap(const HType *t)
-{
-    if (t->has_heap)
-        return true;
-    if (t->kind == HT_RECORD)
-        for (uint32_t i = 0; i < t->fields.len; i++)
-            if (holds_heap(t->fields.data[i].type))
-                return true;
-    if (t->kind == HT_VARIANT)
-        for (uint32_t i = 0; i < t->cases.len; i++)
-            for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
-                if (holds_heap(t->cases.data[i].fields.data[j].type))
-                    return true;
-    return false;
-}
-
 /* A search for a type among `t` and its nested types. Function types are not entered. */
 typedef struct Search {
     Arena *arena;
@@ -54,6 +36,12 @@ static bool search(Search *s, HType *t)
     return false;
 }
 
+static bool is_on_heap(const HType *t, const HType *unused)
+{
+    (void)unused;
+    return t->has_heap;
+}
+
 static bool is_constrained(const HType *t, const HType *unused)
 {
     (void)unused;
@@ -75,6 +63,11 @@ static bool is_function(const HType *t, const HType *unused)
 static bool is_wanted(const HType *t, const HType *wanted)
 {
     return t == wanted;
+}
+
+bool holds_heap(Lower *lw, HType *t)
+{
+    return search(&(Search){.arena = lw->a, .matches = is_on_heap}, t);
 }
 
 bool has_checks(Lower *lw, HType *t)
