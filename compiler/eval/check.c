@@ -105,8 +105,20 @@ static const char *shown(Check *c, const char *label, HFunc *f, const Word *v)
     return text;
 }
 
+/* Whether a violation at the current path is to be recorded. If so, counts it. */
+static bool admit(Check *c)
+{
+    EvalViolations *found = c->found;
+    if (found->abridged && found->long_paths == EVAL_JSON_MAX_ERRORS)
+        return false;
+    found->long_paths += c->path->len > EVAL_JSON_LONG_PATH;
+    return true;
+}
+
 static void add_trap(Check *c, const HType *t, const HConstraint *k)
 {
+    if (!admit(c))
+        return;
     const EvalTrap *trap = &c->ev->trap;
     const char *why = trap->message ? trap->message : hir_trap(trap->kind)->text;
     EvalViolation out = {.gene = t->name,
@@ -121,6 +133,8 @@ static void add_trap(Check *c, const HType *t, const HConstraint *k)
 
 static void add(Check *c, const HType *t, const HConstraint *k, const HConjunct *j, const Word *v)
 {
+    if (!admit(c))
+        return;
     EvalViolation out = {.gene = t->name,
                          .constraint = k->name,
                          .of = k,

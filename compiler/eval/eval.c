@@ -332,7 +332,7 @@ static void run_validation(Eval *ev, void *arg)
 bool eval_validate(Eval *ev, EvalValue v, EvalViolations *out)
 {
     Validation job = {v, out};
-    *out = (EvalViolations){.each = out->each};
+    *out = (EvalViolations){.each = out->each, .abridged = true};
     return ev_leaf(ev, run_validation, &job);
 }
 

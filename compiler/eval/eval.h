@@ -155,6 +155,11 @@ typedef struct EvalViolations {
     /* Input to eval_validate. If set, a constraint that traps is recorded as a violation and
        validation continues; otherwise the trap ends validation. */
     bool each;
+    /* Set by eval_validate: nothing more is recorded after EVAL_JSON_MAX_ERRORS violations with
+       long paths. A list that the program can see is never abridged, so that all targets agree on
+       it. */
+    bool abridged;
+    uint32_t long_paths;
     VEC(EvalViolation) items;
 } EvalViolations;
 /* Checks the constraints of `v` and stores the violations in *out, allocated in the evaluator's

@@ -59,6 +59,9 @@ typedef struct EvalJsonError {
 } EvalJsonError;
 typedef VEC(EvalJsonError) EvalJsonErrors;
 enum { EVAL_JSON_MAX_ERRORS = 100 };
+/* A long key is repeated in the path of every violation below it. Recording them all would take
+   memory that is quadratic in the size of the document. */
+enum { EVAL_JSON_LONG_PATH = 1024 };
 
 /* Reads a value of type t from JSON. If there are errors, returns false and stores all of them (at
    most 100). Constraints are not checked, except to choose a case of an untagged enumeration: see

@@ -156,10 +156,6 @@ const char *ev_json_shown(const JsonReader *r, const JsonValue *j)
 
 /* ---- violations ---- */
 
-/* A long key is repeated in the path of every violation below it. Recording them all would take
-   memory that is quadratic in the size of the document. */
-enum { LONG_PATH = 1024 };
-
 static const HField *field_named(const HType *t, const char *name, size_t len)
 {
     for (uint32_t i = 0; i < t->fields.len; i++)
@@ -208,7 +204,7 @@ void ev_json_violation(JsonReader *r, const HType *t, const JsonValue *j, EvalVi
     path_onto(o, r->at, true);
     if (*v.path)
         name_onto(o, v.path);
-    r->long_paths += o->len > LONG_PATH;
+    r->long_paths += o->len > EVAL_JSON_LONG_PATH;
     e.path = v.path = kept(ev, o);
     e.message = arena_printf(ev->tables, "`%s` does not hold", v.conjunct);
     EvalViolation *copy = ARENA_NEW(ev->tables, EvalViolation);

@@ -97,3 +97,8 @@ printf '{"%02000d": [9%s]}' 0 "$(printf '%0300d' 0 | sed 's/0/,9/g')" >long.json
 dolc check small.dol --data long.json --as 'Map<String, List<Small>>' >out 2>&1
 [ "$(tail -n 1 out)" = '100 errors' ] && echo "ok a long key is repeated at most 100 times" ||
     echo "not ok a long key is repeated at most 100 times"
+echo 'fun size(m: Map<String, List<Small>>) -> UInt64 { m.len() }' >>small.dol
+listed() { dolc run small.dol --call small.size --args "[$1]" | grep -o '"path"' | wc -l; }
+[ "$(listed "$(cat long.json)")" -eq 100 ] &&
+    [ "$(listed "$(sed 's/00*/k/' long.json)")" -eq 301 ] &&
+    echo "ok so it is in an argument" || echo "not ok so it is in an argument"
