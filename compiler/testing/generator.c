@@ -249,6 +249,16 @@ static const Constraint *choose(Solver *s, const Constraint *any)
     return r;
 }
 
+/* A leaf keeps its first test of each pattern. In `s.matches(P) and (not s.matches(P) or …)`, the
+   second test would leave no string to choose from. */
+static void add_pattern(Solver *s, const Constraint *r)
+{
+    for (uint32_t i = 0; i < s->patterns[r->of].len; i++)
+        if (s->patterns[r->of].data[i].regex == r->pattern)
+            return;
+    vec_push(s->m->arena, &s->patterns[r->of], ((RegexTest){r->pattern, r->negated}));
+}
+
 static bool apply(Solver *s, const Constraint *r)
 {
     switch (r->kind) {
@@ -265,9 +275,7 @@ static bool apply(Solver *s, const Constraint *r)
         return s->cases[r->of] != 0;
     }
     case CONSTRAINT_STRING: s->strings[r->of] = r; return true;
-    case CONSTRAINT_PATTERN:
-        vec_push(s->m->arena, &s->patterns[r->of], ((RegexTest){r->pattern, r->negated}));
-        return true;
+    case CONSTRAINT_PATTERN: add_pattern(s, r); return true;
     case CONSTRAINT_OPAQUE: return true;
     }
     return true;
