@@ -24,7 +24,8 @@ typedef enum Breakage {
 Breakage breakage_named(const char *name);
 
 /* Compares two programs and reports every unannounced break of a party in the set `checked` as a
-   diagnostic (E0951, E0952, W0982). Both programs must belong to session `s` and be free of errors.
+   diagnostic (E0951, E0952, W0982). Also warns about each field that has lost `@personal` (W0983).
+   Both programs must belong to session `s` and be free of errors.
 
    Only the requested modules are compared, and they are paired by name. If each program has exactly
    one requested module, those two are paired regardless of their names. */

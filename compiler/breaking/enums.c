@@ -33,6 +33,10 @@ static void compare_variant(const Comparison *c, Case old, Case new)
                arena_printf(c->session->arena, "\"%s\"", written_name(v)));
     change_wire(c, same_payload(c, v, w) ? CHANGE_PAYLOAD_FORM : CHANGE_PAYLOAD,
                 comparable ? wire_payloads(c, old, new) : 0, w->name, was, is, NULL);
+    for (uint32_t i = 0; i < v->fields.len; i++)
+        for (uint32_t k = 0; k < w->fields.len; k++)
+            if (v->fields.data[i].name == w->fields.data[k].name)
+                compare_personal(c, &v->fields.data[i], &w->fields.data[k]);
     if (v->index != w->index || v->number != w->number)
         change(c, CHANGE_VARIANT_MOVED, w->name, was, is, NULL);
     if (comparable)

@@ -148,6 +148,9 @@ void find_renames(Comparison *c);
 /* Returns the JSON form of an enumeration. */
 JsonForm enum_form(const EnumInfo *e);
 
+/* members.c: warns if the field has lost `@personal`, whatever the versions announce. */
+void compare_personal(const Comparison *c, const FieldInfo *old, const FieldInfo *new);
+
 /* enums.c: compares two versions of an enumeration, which are given as types. */
 void compare_enums(Comparison *c, Type *old, Type *new);
 

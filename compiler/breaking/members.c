@@ -2,6 +2,7 @@
 #include "breaking/wire.h"
 
 #include "hir/lower.h"
+#include "sema/crdt.h"
 
 static const Span nowhere = {0, 0};
 
@@ -43,6 +44,21 @@ static bool became_private(Comparison *c, const Def *old, const Def *new)
     return now;
 }
 
+static bool is_personal(const FieldInfo *f)
+{
+    return f->decl && sema_has_attribute(&f->decl->attrs, "personal");
+}
+
+void compare_personal(const Comparison *c, const FieldInfo *old, const FieldInfo *new)
+{
+    if (!is_personal(old) || is_personal(new) || !new->decl)
+        return;
+    DiagBag *b = c->session->diags;
+    Diag *d = diag_add(b, DIAG_PERSONAL_REMOVED, new->decl->name.span, new->name->text);
+    diag_peer(b, d, old->decl->name.span, "before");
+    diag_note(b, d, "errors and traps may now show its value");
+}
+
 /* Compares two versions of a field. `old` belongs to the gene `owner`, and `new` to c->gene. */
 static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo *old,
                           const FieldInfo *new, bool moved)
@@ -66,6 +82,7 @@ static void compare_field(Comparison *c, const TypeInfo *owner, const FieldInfo 
         change(c, CHANGE_DEFAULT_REMOVED, new->name, span_of(old), span_of(new), NULL);
     else if (has_default(old))
         compare_defaults(c, old, new, is_omitted(c->gene->info->json.omit_none, new));
+    compare_personal(c, old, new);
     if (old->inline_enum && new->inline_enum) {
         compare_enums(c, was, is);
         compare_containers(c, was, is, new->name, span_of(old), span_of(new));
