@@ -190,6 +190,31 @@ static const char *first_module(const Program *p, const HProgram *hir)
     return first ? first->name->text : NULL;
 }
 
+/* Returns the letters and digits of the project's name, with an underscore for each gap between
+   them, or NULL if there are none. The result is safe in a file name. */
+static const char *project_word(Driver *d)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+    const char *name = d->inputs.project ? d->inputs.project : "";
+    Out o = {.arena = d->session->arena};
+    for (const char *p = name + strcspn(name, letters); *p; p += strcspn(p, letters)) {
+        size_t len = strspn(p, letters);
+        out_printf(&o, "%s%.*s", o.len ? "_" : "", (int)len, p);
+        p += len;
+    }
+    return o.len ? o.data : NULL;
+}
+
+/* Supplies the names that the command line has not chosen. */
+static void default_names(Driver *d, const Build *b, EmitOptions *o)
+{
+    o->project = project_word(d);
+    if (!o->name && o->beside & (BESIDE_JS | BESIDE_DTS))
+        o->name = o->project;
+    if (!o->name)
+        o->name = first_module(b->program, b->hir);
+}
+
 /* Checks that every --export names a function that can be exported. Returns false after an error.
  */
 static bool check_exports(Driver *d, const HProgram *p, const EmitOptions *o)
@@ -299,8 +324,8 @@ int cmd_COMPILE(Driver *d)
         output_name(&b, "expressions", "e");
     if (good && !(check_exports(d, b.hir, &options) && find_root(d, b.hir, &options)))
         return EXIT_USAGE;
-    if (good && !options.name)
-        options.name = first_module(b.program, b.hir);
+    if (good)
+        default_names(d, &b, &options);
     session_stage(d->session, "emit");
     good = good && target->emit(b.hir, &options, &files);
     session_stage(d->session, "write");

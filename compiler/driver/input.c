@@ -59,6 +59,8 @@ static bool add_project(Session *s, Inputs *in, const char *dir)
 {
     Project p;
     bool good = project_load(s, dir, &p);
+    if (good && !in->files.len)
+        in->project = p.name;
     for (uint32_t i = 0; good && i < p.warnings.len; i++)
         diags_set_warning(s->diags, p.warnings.data[i]);
     for (uint32_t i = 0; i < p.include.len; i++)

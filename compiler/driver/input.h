@@ -6,9 +6,10 @@
 #include "driver/project.h"
 
 typedef struct Inputs {
-    Strings files;  /* in argument order, without duplicates; directory entries are sorted */
-    Strings search; /* import directories: -I, project `include`, then the stdlib;
-                       NULL-terminated */
+    Strings files;       /* in argument order, without duplicates; directory entries are sorted */
+    Strings search;      /* import directories: -I, project `include`, then the stdlib;
+                            NULL-terminated */
+    const char *project; /* the name in the dol.toml that supplied the first file, or NULL */
 } Inputs;
 
 /* Returns the directory of the running executable, or NULL if it is unknown. An uninstalled or

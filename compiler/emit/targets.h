@@ -45,7 +45,8 @@ typedef struct EmitOptions {
     int optimize;
     unsigned beside;     /* BESIDE_* flags that select companion files to emit */
     const char *name;    /* the base name for single-file output, or NULL for the default */
-    const char *package; /* python, rust: its name, or NULL to derive that from `name` */
+    const char *package; /* python, rust: its name, or NULL to derive that from the next */
+    const char *project; /* the project's name as an ASCII word, or NULL to use `name` instead */
     /* Native target: the output file name, whose suffix (.o, .s, .bc or .ll) selects the format. C
        target: the base name of the single .c and .h file, or NULL. */
     const char *file;
@@ -106,9 +107,9 @@ bool emit_wasm(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits the file options->file, and C headers if options->beside has BESIDE_HEADER. Defined only if
    configure found LLVM's headers. */
 bool emit_native(HProgram *p, const EmitOptions *options, EmitFiles *files);
-/* Emits the source tree of a Python package. options->name is the module that it is named after. */
+/* Emits the source tree of a Python package. options->name is the module at its root. */
 bool emit_python(HProgram *p, const EmitOptions *options, EmitFiles *files);
-/* Emits a Rust crate. options->name is the module that it is named after. */
+/* Emits a Rust crate. options->name is the module at its root. */
 bool emit_rust(HProgram *p, const EmitOptions *options, EmitFiles *files);
 /* Emits NAME.schema.json, which describes options->root, or else the public types of the requested
    modules. Warns about each rule that the schema does not check. */

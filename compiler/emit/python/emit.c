@@ -122,7 +122,9 @@ bool emit_python(HProgram *p, const EmitOptions *options, EmitFiles *files)
 {
     const HModule *root = first_module(p, options);
     Py py = {.hp = p, .arena = p->arena};
-    py.package = options->package ? options->package : py_flatten(p->arena, root->name);
+    py.package = options->package ? options->package : options->project;
+    if (!py.package)
+        py.package = py_flatten(p->arena, root->name);
     const char *fault = py_package_name_fault(py.package);
     if (fault) {
         DiagBag *b = p->session->diags;

@@ -135,7 +135,10 @@ bool emit_rust(HProgram *p, const EmitOptions *options, EmitFiles *files)
     }
     if (!package_open(&r.c, p, options))
         return false;
-    rust_plan(&r, first_module, options->package);
+    const char *crate = options->package;
+    if (!crate && options->project)
+        crate = rust_crate_name(&r, options->project);
+    rust_plan(&r, first_module, crate);
     manifest(&r, first_module, files);
     package_add_embedded(r.arena, rust_top_files, "", files);
     c_files(&r, files);

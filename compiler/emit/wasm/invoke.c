@@ -8,9 +8,18 @@
 
 enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 24 };
 
+/* Whether `f` is a function of the standard library that a JavaScript package merely uses. */
+static bool is_library_helper(const WGen *g, const HFunc *f)
+{
+    if (!(g->options->beside & (BESIDE_JS | BESIDE_DTS)) || g->options->with_main || !f->span.lo)
+        return false;
+    const SourceFile *file = sources_find(&g->session->sources, f->span.lo);
+    return file && file->is_std && !hir_is_requested(g->hp, f->module);
+}
+
 bool wasm_is_shown(const WGen *g, const HFunc *f)
 {
-    bool selected = !g->options->export_count;
+    bool selected = !g->options->export_count && !is_library_helper(g, f);
     for (uint32_t i = 0; i < g->options->export_count; i++)
         selected |= strcmp(g->options->exports[i], f->name) == 0;
     return selected && emit_can_export(f);
