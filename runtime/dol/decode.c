@@ -60,7 +60,7 @@ void dol_fail_job(const dol_Context *ctx, Job *job)
             0, 0                                                                                  \
     }
     static const dol_Issue memory = FIXED_ISSUE(DOL_ISSUE_OUT_OF_MEMORY, "out of memory"),
-                           depth = FIXED_ISSUE(DOL_ISSUE_TRAP, "nested too deeply to be written");
+                           depth = FIXED_ISSUE(DOL_ISSUE_TRAP, "nested too deeply");
 #undef FIXED_ISSUE
     /* Rules run in attempts, so nothing else can end the call. */
     *job->issues =

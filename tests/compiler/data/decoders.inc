@@ -24,9 +24,10 @@ native_decoder() {
         link_decoder "$1" "$scratch/$1-native" "$scratch/$1.o"
 }
 
+# Node's default stack is too small to list the issues of a value near the depth limit.
 wasm_decoder() {
     dolc compile "$here/$1.dol" --target wasm -O0 --emit layout -o "$scratch/$1.wasm" &&
-        echo "node $here/decode.mjs $scratch/$1.wasm"
+        echo "node --stack-size=4000 $here/decode.mjs $scratch/$1.wasm"
 }
 
 # Prints the targets that can be tested here.
