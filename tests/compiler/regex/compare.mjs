@@ -126,6 +126,15 @@ function test(regex, input) {
   });
 }
 
+// In Node 18, a negated class next to a literal matches only half of a surrogate pair. Putting the
+// class in a group avoids that bug, and does not change the meaning.
+const HAS_NEGATION_BUG = !/^[^b]b/u.test('😀b');
+function corrected(regex) {
+  if (!HAS_NEGATION_BUG) return regex;
+  const group = (token) => (token.startsWith('[^') ? `(?:${token})` : token);
+  return new RegExp(regex.source.replace(/\\[^]|\[(?:\\[^]|[^\]\\])*\]/g, group), 'u');
+}
+
 function nodeAnswer({ pattern, inputs }) {
   let regex;
   try {
@@ -133,6 +142,7 @@ function nodeAnswer({ pattern, inputs }) {
   } catch {
     return 'invalid';
   }
+  regex = corrected(regex);
   return JSON.stringify(inputs.map((input) => test(regex, input)));
 }
 

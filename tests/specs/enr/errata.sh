@@ -29,6 +29,7 @@ while read -r number kind word; do
             [ -f "$srcdir/$directory/$word" ] && continue 2
         done
         ;;
+    tests/*.sh) [ -f "$srcdir/$word" ] && continue ;;
     'dolc '*) continue ;;
     esac
     [ "$kind" = test ] && grep -qx -- "$word" "$scratch/ids" && continue
