@@ -26,12 +26,15 @@ test-programs: $(test_programs)
 tested_playground = $(if $(why_no_playground),,playground/index.html)
 
 check-local: $(test_programs) $(if $(LONG),$(tested_playground))
-	@$(run_tests) $(if $(TESTS),$(TESTS),. $(check_PROGRAMS))
+	@$(run_tests) $(TESTS)
 
-# This takes between some minutes and an hour. It runs all tests, then valgrind, then the steps of
-# .ci/run and of a release.
-check-all: $(test_programs) $(tested_playground)
-	@$(SHELL) $(top_srcdir)/tests/harness/all.sh "$(abs_top_srcdir)" $(check_PROGRAMS)
+# Runs every test. After an interruption or a failure, RESUME=1 runs only those that have not passed.
+check-all: all $(test_programs) $(tested_playground)
+	@$(run_tests) --slow --journal check-all.journal $(RESUME:1=--resume) $(TESTS)
+
+clean-tests:
+	rm -rf test-logs test-times.tsv test-skipped.tsv check-all.journal
+clean-local: clean-tests
 
 # --- measurements: every script of tests/bench/ gets the build and the source directory
 bench_programs = tests/bench/ageing tests/bench/bench_frontend tests/bench/counted \
@@ -147,7 +150,7 @@ format:
 	@srcdir="$(abs_top_srcdir)" $(SHELL) $(top_srcdir)/tests/tidy/clang_format.sh --write
 
 CLEANFILES += $(EXTRA_PROGRAMS)
-.PHONY: test-programs format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
+.PHONY: clean-tests test-programs format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
 
 # --- the consensus engine in a simulated world with faults; arguments select longer runs or
 # measurements

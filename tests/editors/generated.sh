@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: tree-sitter node
 # The committed parser must be what the tree-sitter CLI generates from grammar.js, and the tests of
 # the CLI must pass.

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # Each editor must know exactly the words of tokens.def.
 set -u
 cd "$srcdir" || exit 2

@@ -1,8 +1,8 @@
 # RUN
 # WAITS
+# NEEDS: enr:node
 # Replays the corpora of the network's fuzz targets.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 
 for name in link node live; do
     if output=$("$builddir/tests/fuzz/fuzz_$name" -runs=0 "fuzz/corpus/$name" 2>&1); then

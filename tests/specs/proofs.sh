@@ -1,6 +1,6 @@
 # RUN
 # LONG
-# FIRST
+# TIMEOUT: 40 minutes
 # NEEDS: z3
 # Proves the rules that handle credits. proofs_slow.sh proves the rest of specs/.
 cd "$srcdir" || exit 2

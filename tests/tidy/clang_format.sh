@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # Checks that all hand-written C is formatted as .clang-format specifies. With --write, which
 # `make format` passes, it formats the files instead.
 set -u

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # Every diagnostic must have a page, and a test must show it. The test can be the example on the
 # page, or a golden or script that contains its code.
 set -u

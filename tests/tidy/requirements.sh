@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Each of the 118 requirements must have one row, which names a test that exists.
 cd "$srcdir" || exit 2

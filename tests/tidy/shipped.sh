@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # enr must use every module of specs/.
 tool=$srcdir/tests/tidy/shipped.py

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Every text of a message must be in a golden, so that somebody has read it. unshown.txt lists the
 # exceptions.

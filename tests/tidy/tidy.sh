@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # Checks the rules of style in CONTRIBUTING.md that a program can check.
 set -u
 cd "$srcdir" || exit 2

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Every field of a structure must be read, and every function must be called.
 tool=$srcdir/tests/tidy/unused.py

@@ -1,12 +1,9 @@
 # RUN
 # SLOW
 # WAITS
-# NEEDS: ip nft dolc vde_switch wirefilter
+# NEEDS: enr:node namespaces ip nft dolc vde_switch wirefilter
 # Injects the faults of faults.dol into real processes, with the same checker as in the simulator.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-ip netns add "c$$" 2>/dev/null || { echo "not permitted to create network namespaces"; exit 77; }
-ip netns del "c$$"
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime
 export TMPDIR ENR_SPECS ENR_INCLUDE
 timeout 300 enr chaos --real runtime/enr/chaos/faults.dol >"$scratch/out" 2>&1

@@ -1,8 +1,8 @@
 # RUN
 # WAITS
+# NEEDS: enr:node
 # Tests libenr against the leader of a three-node cluster.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # 'enr backup' on a node without a replica of the ledger. Its key is all that it has to lose.
 . runtime/enr/cluster/restore.inc
 network 4

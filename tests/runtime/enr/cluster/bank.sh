@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq curl python3
+# NEEDS: enr:node namespaces jq curl python3
 # The bank test with real processes: five nodes in two regions pay each other while nodes are
 # killed, paused and partitioned. See bank.py.
 . runtime/enr/cluster/nodes.inc

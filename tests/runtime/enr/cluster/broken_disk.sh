@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: curl jq
+# NEEDS: enr:node namespaces curl jq
 # The disk of a voter fails permanently, and its node keeps running. A fourth node can replace it.
 # Then another voter crashes.
 . runtime/enr/cluster/nodes.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Three regions pay each other in a circle. Only the first region has initial credits.
 . runtime/enr/cluster/nodes.inc
 found 1 && start 1 || setup_failed "the founder starts"

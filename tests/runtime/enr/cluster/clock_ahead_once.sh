@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # One of three nodes starts once with its clock a year ahead.
 . runtime/enr/cluster/nodes.inc
 is_refused_as_draining() {

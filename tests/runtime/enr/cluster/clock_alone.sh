@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The only node of a network has no peer that could tell it that its clock is wrong.
 . runtime/enr/cluster/nodes.inc
 follows() { # N ERROR_S: whether the node's wall clock is wrong by about that much

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq curl
+# NEEDS: enr:node namespaces jq curl
 # A node without a replica pays, boots again with its clock in 1970, and pays again.
 . runtime/enr/cluster/nodes.inc
 . runtime/enr/cluster/payments.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The power fails. Three machines without real-time clocks boot with different old times, and a
 # time server corrects them later.
 . runtime/enr/cluster/nodes.inc

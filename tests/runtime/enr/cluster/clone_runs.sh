@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The SD card of a voter is cloned for another machine. Both machines run.
 . runtime/enr/cluster/restore.inc
 network 3

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Files are deleted or replaced while a node runs: https://github.com/etcd-io/etcd/issues/13521
 . runtime/enr/cluster/restore.inc
 found 1 && start 1 && eventually is 1 .is_leader || setup_failed "the node starts"

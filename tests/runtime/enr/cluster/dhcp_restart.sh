@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # After a reboot, DHCP assigns another address to a machine whose node has the default settings.
 . runtime/enr/cluster/nodes.inc
 network 3

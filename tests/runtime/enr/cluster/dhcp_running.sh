@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # A machine's address changes while its node runs, as when a laptop joins another Wi-Fi network.
 . runtime/enr/cluster/nodes.inc
 network 2

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Two of three voters are revoked at once, which ends the quorum of region 0. Node 1 recovers the
 # network. Node 4 is a leaf of that region, and node 5 has founded region 1.
 . runtime/enr/cluster/recovery.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The user refers to machines by name, as with MagicDNS or mDNS.
 . runtime/enr/cluster/nodes.inc
 printf '127.0.0.1 localhost\n10.0.0.1 pi-one\n' >"$scratch/hosts"

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Any member can invite, also after the founder has a new key and while the founder is off.
 . runtime/enr/cluster/nodes.inc
 network 3

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The machines' kernels were booted with ipv6.disable=1.
 . runtime/enr/cluster/nodes.inc
 without_ipv6=$scratch/without_ipv6

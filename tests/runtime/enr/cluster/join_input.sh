@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The arguments of `enr join` come from files, chat messages and the output of `ip address`.
 . runtime/enr/cluster/nodes.inc
 network 1

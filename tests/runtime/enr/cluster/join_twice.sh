@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The first `enr join` fails because the inviter is not running yet, and the user repeats it.
 . runtime/enr/cluster/nodes.inc
 found 1 && words=$(invitation 1) || setup_failed "the founder invites"

@@ -2,7 +2,6 @@
 # restarts the script in private network, mount and PID namespaces, so that no process or interface
 # outlives the test. The test is skipped without the privilege or the tools to do that.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 if [ $$ != 1 ]; then
     for tool in unshare nsenter ip; do
         command -v $tool >/dev/null || { echo "no $tool"; exit 77; }

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Two of three voters are gone for good. The third recovers the network, and later does so again.
 . runtime/enr/cluster/recovery.inc
 network 3

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Node 2 bids, and node 3 sells what it may not have. The price stays in escrow until delivery.
 . runtime/enr/cluster/nodes.inc
 network 3

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: curl jq nft
+# NEEDS: enr:node namespaces curl jq nft
 # The links have an MTU of 1,280 bytes, like Tailscale's, and drop IP fragments.
 . runtime/enr/cluster/nodes.inc
 machines 1 2 3

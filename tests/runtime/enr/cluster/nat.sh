@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft
+# NEEDS: enr:node namespaces jq nft
 # A node is behind a NAT that forwards its port, as in a container started with `docker run -p`.
 . runtime/enr/cluster/nodes.inc
 network 2

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: curl jq prlimit
+# NEEDS: enr:node namespaces curl jq prlimit
 # A connection arrives while a voter has no free file descriptor:
 # https://github.com/etcd-io/etcd/issues/1496
 . runtime/enr/cluster/restore.inc

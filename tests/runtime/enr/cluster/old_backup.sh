@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # A voter is restored from 'enr backup' while the only other voter with its payments is down.
 . runtime/enr/cluster/restore.inc
 network 3

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Like old_backup.sh, with a plain copy of the data directory that is written over the same files.
 . runtime/enr/cluster/restore.inc
 restore() { # N DIRECTORY

@@ -1,6 +1,7 @@
 # RUN
 # LONG
 # WAITS
+# NEEDS: enr:node namespaces
 # Tests three machines in network namespaces. Each joins with one command; then the leader is
 # partitioned from the others and reconnected.
 . runtime/enr/cluster/machines.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq curl
+# NEEDS: enr:node namespaces jq curl
 # A batch names payees in three regions.
 . runtime/enr/cluster/nodes.inc
 . runtime/enr/cluster/payments.inc

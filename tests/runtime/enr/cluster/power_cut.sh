@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Four nodes lose power. Three come back, but the founder stays off.
 . runtime/enr/cluster/nodes.inc
 network 4

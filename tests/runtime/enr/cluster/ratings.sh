@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # SLOW
 # A node's rank depends on what the other nodes measure, not on its own configuration.
 . runtime/enr/cluster/nodes.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq curl
+# NEEDS: enr:node namespaces jq curl
 # Payments are made, and are repeated after the payer has restarted without a network, and after the
 # payee has died. No answer may claim that nothing was paid.
 . runtime/enr/cluster/nodes.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # A voter is restored while the others run. Then a data directory is moved while a voter is lost.
 . runtime/enr/cluster/restore.inc
 network 3

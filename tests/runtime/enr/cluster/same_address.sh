@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft
+# NEEDS: enr:node namespaces jq nft
 # Every machine has the address of Docker's bridge, and one accepts no incoming connections.
 . runtime/enr/cluster/nodes.inc
 machines 1 2 3

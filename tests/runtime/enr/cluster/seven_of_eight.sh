@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Seven of eight nodes are destroyed, including all voters. The survivor never had a replica.
 . runtime/enr/cluster/recovery.inc
 found 1 && start 1 || setup_failed "the founder starts"

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Of two nodes, one is drained, stopped and revoked. Then the other's log is damaged.
 . runtime/enr/cluster/restore.inc
 network 2

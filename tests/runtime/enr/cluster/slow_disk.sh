@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Every fsync takes 600 ms on all three voters, as on busy SD cards. Then the leader dies.
 . runtime/enr/cluster/nodes.inc
 faulty_machines

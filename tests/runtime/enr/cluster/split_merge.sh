@@ -2,7 +2,7 @@
 # WAITS
 # LONG
 # SLOW
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # A region of eight nodes splits. The new region survives a power cut, is found by a node that joins
 # later, and merges back once it has become too small.
 . runtime/enr/cluster/nodes.inc

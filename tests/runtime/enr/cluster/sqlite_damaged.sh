@@ -1,10 +1,9 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # After a power cut, ledger.sqlite starts with garbage. It is only a copy, and is never synced.
 . runtime/enr/cluster/nodes.inc
-command -v python3 >/dev/null || { echo "no python3"; exit 77; }
 network 2
 crash 2
 export_file=$scratch/home2/.enr/ledger.sqlite

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Every node can read balances and order books. A node that is cut off refuses to, unless it is
 # asked for a stale read, whose age it states.
 . runtime/enr/cluster/nodes.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The founder's laptop is stolen. The other two voters, which are no admins, revoke it by a vote.
 . runtime/enr/cluster/nodes.inc
 network 3

@@ -1,6 +1,6 @@
 # RUN
 # WAITS
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # SLOW
 # A laptop that is a voter sleeps for 70 s, so that the others declare it dead. Its wall clock is
 # right when it wakes up.

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # All machines sleep for a month, which is longer than the escrow period.
 . runtime/enr/cluster/nodes.inc
 month_s=2592000

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # After a power cut, the machines have each other's addresses:
 # https://github.com/hashicorp/nomad/issues/12926
 . runtime/enr/cluster/nodes.inc

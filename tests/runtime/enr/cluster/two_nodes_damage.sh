@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # One byte in the log of one of two voters is damaged. The other voter has every entry.
 . runtime/enr/cluster/nodes.inc
 network 2

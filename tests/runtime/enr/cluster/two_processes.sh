@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # Two containers share one volume. Each has its own network, so their ports do not collide.
 . runtime/enr/cluster/nodes.inc
 found 1 && start 1 && eventually is 1 .is_leader || setup_failed "the founder starts"

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft
+# NEEDS: enr:node namespaces jq nft
 # The firewall of a new machine lets TCP in, but not UDP.
 . runtime/enr/cluster/nodes.inc
 network 2

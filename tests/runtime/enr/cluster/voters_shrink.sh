@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # SLOW
 # One of three nodes is off for long enough to be declared dead. Then a second one stops, and the
 # first comes back.

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # A backup fails on a full disk, and the wrong backup is restored:
 # https://github.com/hashicorp/consul/issues/5314, https://github.com/hashicorp/vault/issues/31933
 . runtime/enr/cluster/restore.inc

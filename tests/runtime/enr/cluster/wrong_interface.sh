@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq
+# NEEDS: enr:node namespaces jq
 # The first interface of a machine is a bridge that is down and that no other machine can reach.
 . runtime/enr/cluster/nodes.inc
 network 2

@@ -1,10 +1,9 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: curl jq nft python3
+# NEEDS: enr:gateway namespaces curl jq nft python3
 # Three networks on separate machines, with default settings. Machine 1 lends a model to the network
 # of the machines 2 and 3. Machine 4 is a third network.
-enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 . runtime/enr/cluster/nodes.inc
 
 machines 1 2 3 4

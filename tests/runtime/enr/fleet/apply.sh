@@ -1,7 +1,7 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:gateway python3
 # enr apply, enr plan and enr fleet with real nodes.
 . runtime/enr/keys/keys.inc
 export XDG_CONFIG_HOME="$scratch/config" XDG_CACHE_HOME="$scratch/cache" srcdir

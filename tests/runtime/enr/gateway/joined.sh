@@ -1,9 +1,8 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq python3 tcpdump
+# NEEDS: enr:gateway namespaces jq python3 tcpdump
 # Joining is the whole configuration. joined_engines.sh does the same with real model servers.
-enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 . runtime/enr/cluster/nodes.inc
 
 start_engines() {

@@ -1,8 +1,7 @@
 # RUN
 # SLOW
-# NEEDS: jq python3 tcpdump llama-server ollama hf
+# NEEDS: enr:gateway namespaces jq python3 tcpdump llama-server ollama hf
 # Like joined.sh, with llama.cpp, Ollama and SmolLM2. `hf` is the command of huggingface_hub.
-enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 [ -d "$scratch/smol" ] ||
     hf download HuggingFaceTB/SmolLM2-135M-Instruct config.json generation_config.json \
         model.safetensors tokenizer.json tokenizer_config.json --local-dir "$scratch/smol" ||

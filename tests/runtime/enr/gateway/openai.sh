@@ -1,9 +1,8 @@
 # RUN
 # SLOW
-# NEEDS: python3
+# NEEDS: enr:gateway python3
 # Tests the gateway with the official OpenAI clients for Python and JavaScript.
 set -u
-enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 packages=${DOLC_OPENAI:-$scratch/packages}
 if [ -z "${DOLC_OPENAI:-}" ]; then
     rm -rf "$packages"

@@ -1,11 +1,8 @@
 # RUN
 # SLOW
 # WAITS
-# NEEDS: go ip nft dolc vde_switch wirefilter
+# NEEDS: enr:node namespaces go ip nft dolc vde_switch wirefilter
 # Porcupine checks a history of six processes in two regions, under the faults of faults.dol.
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
-ip netns add "h$$" 2>/dev/null || { echo "not permitted to create network namespaces"; exit 77; }
-ip netns del "h$$"
 . runtime/enr/history/checker.inc
 export TMPDIR="$scratch" ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 

@@ -1,8 +1,7 @@
 # RUN
 # LONG
-# NEEDS: go
+# NEEDS: enr:consensus go
 # Porcupine checks simulated histories of two regions. Edited histories test the checker itself.
-enr sim -n 2 -t 0 | grep -q 'consensus group' || { echo "Raft is not in this build"; exit 77; }
 . runtime/enr/history/checker.inc
 
 for seed in $(seq "${SEEDS:-2}"); do

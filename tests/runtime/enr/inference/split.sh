@@ -1,9 +1,8 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: jq python3 ss
+# NEEDS: enr:gateway namespaces jq python3 ss
 # Splits a model over network namespaces, with stubs for the programs of llama.cpp.
-enr run --help >/dev/null 2>&1 || { echo "enr run is not in this build"; exit 77; }
 . runtime/enr/cluster/nodes.inc
 
 programs=/run/programs model=$scratch/stub.gguf context=4096 budget_mb=70

@@ -1,9 +1,8 @@
 # RUN
 # SLOW
-# NEEDS: jq python3 ss micromamba g++
+# NEEDS: enr:gateway namespaces jq python3 ss micromamba g++
 # Like split.sh, with llama.cpp and SmolLM2-135M. install.inc fetches them, unless $ENR_TEST_LLAMA is
 # a directory in which it has already done so.
-enr run --help >/dev/null 2>&1 || { echo "enr run is not in this build"; exit 77; }
 llama=${ENR_TEST_LLAMA:-$scratch/llama}
 [ -f "$llama/smol.gguf" ] || sh runtime/enr/inference/install.inc "$llama" >"$scratch/install" 2>&1 ||
     { echo "cannot install llama.cpp and the model: $(tail -n 1 "$scratch/install")"; exit 77; }

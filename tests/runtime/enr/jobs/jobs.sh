@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Jobs on real nodes. tests/specs/jobs/protocol.dol has lost messages and hostile members.
 . runtime/enr/security/lab.inc
 [ "$(id -u)" = 0 ] || unshare -Um true 2>/dev/null || { echo "needs user namespaces"; exit 77; }

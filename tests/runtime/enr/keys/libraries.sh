@@ -1,6 +1,6 @@
 # RUN
 # SLOW
-# NEEDS: python3
+# NEEDS: enr:gateway python3
 # pymacaroons narrows a key, and the official OpenAI and Anthropic clients use it. $DOLC_KEY_CLIENTS
 # may name a directory with the packages of requirements.txt.
 . runtime/enr/keys/keys.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: chromium python3
+# NEEDS: enr:gateway chromium python3
 # Keys and partners on the status page. $SCREENSHOTS may name a directory for screenshots.
 . runtime/enr/keys/keys.inc
 python3 -B runtime/enr/keys/status_page.py

@@ -1,11 +1,9 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: ip nft dolc vde_switch wirefilter
+# NEEDS: namespaces enr:gateway ip nft dolc vde_switch wirefilter
 # Five processes add and delete notes under the faults of faults.dol.
 . runtime/enr/memory/memory.inc
-ip netns add "m$$" 2>/dev/null || { echo "not permitted to create network namespaces"; exit 77; }
-ip netns del "m$$"
 export TMPDIR="$scratch" ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 timeout 400 enr chaos --real --nodes 5 --notes runtime/enr/memory/faults.dol >"$scratch/out" 2>&1 &&
     grep -q 'notes: [1-9][0-9]* added, [1-9][0-9]* deleted' "$scratch/out" || printf 'not '

@@ -1,6 +1,6 @@
 # RUN
 # SLOW
-# NEEDS: python3
+# NEEDS: enr:gateway python3
 # The official MCP client stores notes through one node, and finds them by meaning through another,
 # with all-MiniLM-L6-v2. $DOLC_MCP may name a directory with the packages of requirements.txt.
 . runtime/enr/memory/memory.inc

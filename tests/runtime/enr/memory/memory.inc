@@ -1,6 +1,5 @@
 # Sourced by the tests of the memory.
 . runtime/enr/security/lab.inc
-enr memory --help >/dev/null 2>&1 || { echo "enr memory is not in this build"; exit 77; }
 export XDG_CONFIG_HOME="$scratch/config" XDG_CACHE_HOME="$scratch/cache" builddir srcdir
 export PYTHONPATH=runtime/enr/security:runtime/enr/gateway:runtime/enr/spirits
 

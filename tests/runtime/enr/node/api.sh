@@ -1,9 +1,8 @@
 # RUN
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Calls every route of a three-node cluster, and validates each response against openapi.json.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 python3 -c 'import jsonschema' 2>/dev/null || { echo "python3-jsonschema is missing"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR

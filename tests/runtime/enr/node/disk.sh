@@ -1,10 +1,9 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: python3 sqlite3
+# NEEDS: enr:node python3 sqlite3
 # The write-ahead log and the SQL export stay bounded, however many payments a node writes.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

@@ -1,11 +1,10 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: prometheus promtool python3
+# NEEDS: enr:node prometheus promtool python3
 # Checks the alert rules with promtool, then lets Prometheus scrape three nodes and checks that every
 # query of the dashboard returns a result.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

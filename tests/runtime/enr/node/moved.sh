@@ -1,9 +1,9 @@
 # RUN
 # WAITS
+# NEEDS: enr:node
 # Both nodes change their addresses while stopped, so each knows only the other's old address. They
 # must reconnect once seed_addresses contains a new address.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

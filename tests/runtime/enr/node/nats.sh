@@ -1,11 +1,10 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: nats-server python3
+# NEEDS: enr:node nats-server python3
 # Three nodes run the same payments twice: over direct connections, and over a NATS server that is
 # restarted midway. Both runs must end with the same balances.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

@@ -1,10 +1,9 @@
 # RUN
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Tests nodes as processes: crashes, corrupt files, joining, invalid configurations, and requests
 # that a node must reject.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

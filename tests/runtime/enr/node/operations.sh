@@ -1,6 +1,6 @@
 # RUN
 # WAITS
-# NEEDS: sqlite3
+# NEEDS: enr:node namespaces sqlite3
 # Runs every command of docs/enr/how-to/operations.md verbatim, on machines that are network
 # namespaces. Placeholders such as NODE are replaced with real values.
 . runtime/enr/cluster/machines.inc

@@ -1,10 +1,9 @@
 # RUN
 # WAITS
-# NEEDS: chromium pkill
+# NEEDS: enr:node chromium pkill
 # Renders a node's status page in a browser. The content must fit wide and narrow windows, and a
 # stopped node must appear with a closed gate.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

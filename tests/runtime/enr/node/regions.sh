@@ -1,11 +1,10 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Runs two regions of three nodes each. Payments cross between the regions, and one region keeps
 # working while the other is down. Then another node creates a third region.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

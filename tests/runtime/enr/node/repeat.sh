@@ -1,11 +1,10 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Payments with an idempotency key are retried until their result is known, while the leader and the
 # payer are killed. Each payment must be applied exactly once.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 TMPDIR=$scratch
 export TMPDIR
 port=$DOLC_TEST_PORT

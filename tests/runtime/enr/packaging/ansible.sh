@@ -1,14 +1,13 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: ansible-playbook ssh curl jq python3 dpkg-shlibdeps start-stop-daemon
+# NEEDS: enr:gateway namespaces ansible-playbook ssh curl jq python3 dpkg-shlibdeps start-stop-daemon
 # The playbooks take three fresh hosts over ssh to a first answer, distribute a file, and federate
 # with a fourth host. A second run of each changes nothing, and no secret is logged or appears in a
 # command line.
 [ -x /usr/sbin/sshd ] || { echo "no sshd"; exit 77; }
 /usr/bin/python3 -c 'import apt' 2>/dev/null || { echo "no python3-apt"; exit 77; }
 [ ! -e /var/lib/enr ] || { echo "this machine has a node, so its overlays are not fresh"; exit 77; }
-enr gateway --help >/dev/null 2>&1 || { echo "enr gateway is not in this build"; exit 77; }
 . runtime/enr/cluster/nodes.inc
 packaging=$srcdir/runtime/enr/packaging
 

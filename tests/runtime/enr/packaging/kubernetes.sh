@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: python3 openssl etcd kube-apiserver kubectl
+# NEEDS: enr:gateway python3 openssl etcd kube-apiserver kubectl
 # enr operator against a real API server. There is no kubelet, so no pod runs: the server only
 # validates the Deployment, and the operator runs here with the token of its service account.
 # conda-forge has the programs, as kubernetes-server and kubernetes-client.

@@ -1,11 +1,10 @@
 # RUN
 # WAITS
 # SLOW
-# NEEDS: dpkg-shlibdeps debootstrap
+# NEEDS: enr:node dpkg-shlibdeps debootstrap
 # Installs the Debian package in a minimal system that has only its declared dependencies, as the
 # container image does. MIRROR may select another Debian mirror.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 [ "$(id -u)" = 0 ] || { echo "debootstrap needs root"; exit 77; }
 root=$scratch/root
 trap 'umount "$root/proc" 2>/dev/null' EXIT

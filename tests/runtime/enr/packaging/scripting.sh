@@ -1,6 +1,6 @@
 # RUN
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:gateway python3
 # What scripts need of the command line: enr invite --json, --token-file and enr wait.
 . runtime/enr/keys/keys.inc
 python3 -B runtime/enr/packaging/scripting.py

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft curl
+# NEEDS: enr:node namespaces jq nft curl
 # The reachability matrix and enr doctor show what is wrong with the network.
 . runtime/enr/paths/paths.inc
 # Node 3 also announces a host name, which leads to an address that no machine has.

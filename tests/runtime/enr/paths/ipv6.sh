@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq curl
+# NEEDS: enr:node namespaces jq curl
 # Node 1 has only IPv4, node 3 has only IPv6, and node 2 has both.
 . runtime/enr/paths/paths.inc
 machines 1 2 3

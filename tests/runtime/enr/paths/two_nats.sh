@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft curl
+# NEEDS: enr:node namespaces jq nft curl
 # Nodes 2 and 3 are behind separate NATs that forward no port, and have the same private address.
 # Only node 1 is reachable, and relays between them.
 . runtime/enr/paths/paths.inc

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: jq nft curl python3 wg wireguard-go tcpdump
+# NEEDS: enr:node namespaces jq nft curl python3 wg wireguard-go tcpdump
 # Two nodes are connected by two WireGuard tunnels with an MTU of 1280. The tunnel in use fails
 # silently under payments. If MAX_PAUSE_MS is set, as by `make bench`, the pause is checked too.
 . runtime/enr/paths/paths.inc

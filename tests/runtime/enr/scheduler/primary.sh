@@ -1,6 +1,6 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 . runtime/enr/security/lab.inc
 PYTHONPATH=runtime/enr/security python3 -B runtime/enr/scheduler/primary.py

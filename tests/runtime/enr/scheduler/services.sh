@@ -1,7 +1,7 @@
 # RUN
 # LONG
 # WAITS
-# NEEDS: unbound python3
+# NEEDS: enr:node namespaces unbound python3
 # Runs a real DNS resolver as a service on two machines (network namespaces). When the first replica
 # is overloaded, the scheduler starts a second one on the other machine, which keeps serving after
 # the first machine dies.

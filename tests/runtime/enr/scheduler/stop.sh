@@ -1,9 +1,8 @@
 # RUN
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 # A node stops even if a service ignores SIGTERM, and its recording replays with the scheduler.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 verdict() { # name, exit code
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: cargo-audit
 # Checks Cargo.lock against a local copy of the RustSec advisory database, which `cargo audit`
 # downloads. runtime/enr/engines/.cargo/audit.toml lists the accepted advisories.

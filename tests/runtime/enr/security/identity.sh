@@ -1,6 +1,6 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: python3
+# NEEDS: enr:node python3
 . runtime/enr/security/lab.inc
 run_checks identity

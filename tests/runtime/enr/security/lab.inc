@@ -1,6 +1,5 @@
 # Sourced by the scripts that run checks with lab.py.
 set -u
-enr up --help >/dev/null 2>&1 || { echo "enr node is not in this build"; exit 77; }
 
 export ENR_PEER="$builddir/tests/runtime/enr/security/peer/peer"
 

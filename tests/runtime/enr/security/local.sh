@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Attacks a node as another user of the machine: through its TCP port, its files and its terminal.
 . runtime/enr/security/lab.inc
 run_checks local

@@ -1,7 +1,7 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Checks the TLS handshake against OpenSSL 3.5 or later, which is $OPENSSL or the one on the PATH.
 . runtime/enr/security/lab.inc
 

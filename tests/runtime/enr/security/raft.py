@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Hostile Raft messages, and the revocation of a voter."""
 from lab import check, expect, leader, main, until
 from peer import Member, Refused, sized, varint

@@ -1,5 +1,5 @@
 # RUN
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: systemd-analyze
 # Checks the systemd unit: its syntax, its limits, and that it permits the isolation of services.
 set -u

@@ -1,8 +1,8 @@
 # RUN
 # SLOW
+# NEEDS: enr:consensus
 # The household scenario for 30 days with 3 seeds, and for 2 days with 50 seeds.
 set -u
-grep -q '^ENGINE_LIBS = .' "$builddir/Makefile" || { echo "no consensus engine"; exit 77; }
 {
     for seed in 101 102 103; do echo "$seed 30"; done
     for seed in $(seq 50); do echo "$seed 2"; done

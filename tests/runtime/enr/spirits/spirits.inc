@@ -1,6 +1,5 @@
 # Sourced by the tests of Spirits.
 set -u
-enr spirit --help >/dev/null 2>&1 || { echo "enr spirit is not in this build"; exit 77; }
 export XDG_CONFIG_HOME="$scratch/config" XDG_CACHE_HOME="$scratch/cache" builddir srcdir
 export PYTHONPATH=runtime/enr/security:runtime/enr/gateway
 

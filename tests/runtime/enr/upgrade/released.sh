@@ -1,5 +1,5 @@
 # RUN
 # WAITS
-# NEEDS: python3
+# NEEDS: enr:node python3
 . runtime/enr/security/lab.inc
 python3 -B runtime/enr/upgrade/released.py

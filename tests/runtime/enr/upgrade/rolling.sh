@@ -1,6 +1,6 @@
 # RUN
 # WAITS
 # LONG
-# NEEDS: python3
+# NEEDS: enr:node python3
 . runtime/enr/security/lab.inc
 ENR_NEXT=$builddir/tests/runtime/enr/upgrade/next python3 -B runtime/enr/upgrade/rolling.py

@@ -1,6 +1,6 @@
 # RUN
 # SLOW
-# NEEDS: python3
+# NEEDS: enr:node python3
 # Upgrades real nodes to a second build of enr, which has the changes of next_format.py. Set
 # $ENR_NEXT to such a build to skip the compilation.
 . runtime/enr/security/lab.inc

@@ -1,11 +1,4 @@
-"""Runs checks against networks of real nodes on the loopback interface.
-
-A script marks its checks with @check and calls main(). Each check receives its own Lab, and all
-checks of a script run concurrently. The script's arguments select checks by a part of their name.
-
-$ENR is the program under test. The nodes use the 100 ports that start at $DOLC_TEST_PORT.
-$ENR_TEST_TIMEOUT_S limits each wait for a condition.
-"""
+"""Real nodes, which are created as a user creates them: with `enr init` and invitations."""
 import concurrent.futures
 import http.client
 import json
@@ -13,48 +6,16 @@ import os
 import pathlib
 import re
 import resource
-import shutil
 import subprocess
-import sys
 import tempfile
-import time
-import traceback
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "node"))
-import unix_http
+from . import unix_http
+from .conditions import TIMEOUT_S, Failure, expect, until
 
 ENR = os.environ.get("ENR", "enr")
 SANITIZED = bool(os.environ.get("DOLC_TEST_SANITIZED"))
-TIMEOUT_S = int(os.environ.get("ENR_TEST_TIMEOUT_S", "60"))
 FIRST_PORT = int(os.environ.get("DOLC_TEST_PORT", "24000"))
 free_ports = list(range(FIRST_PORT, FIRST_PORT + 100))
-checks = []
-
-
-class Failure(Exception):
-    pass
-
-
-def expect(condition, seen):
-    """Returns `condition` if it is true, and fails the check otherwise. `seen` describes the
-    failure; it is a string, or a function that returns one."""
-    if not condition:
-        raise Failure(seen() if callable(seen) else seen)
-    return condition
-
-
-def until(condition, seconds=TIMEOUT_S):
-    """Returns the first true result of condition(), or None after the timeout. The errors that a
-    starting or restarting node causes count as false."""
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        try:
-            if value := condition():
-                return value
-        except (OSError, ValueError, LookupError, TypeError, http.client.HTTPException):
-            pass
-        time.sleep(0.2)
-    return None
 
 
 def exchange(connection, method, path, body, headers):
@@ -287,37 +248,3 @@ def leader(nodes):
     """Waits until one of the nodes is the Raft leader, and returns that node."""
     found = until(lambda: next((n for n in nodes if n.runs() and n.status()["is_leader"]), None))
     return expect(found, "there is no leader")
-
-
-def check(function):
-    checks.append(function)
-    return function
-
-
-def run_check(function):
-    """Returns whether the check has passed, and the lines to print."""
-    lab, problems = Lab(), []
-    for step in (lambda: function(lab), lab.close):
-        try:
-            step()
-        except Failure as failure:
-            problems += str(failure).splitlines() or ["failed"]
-        except Exception:
-            problems += traceback.format_exc().splitlines()
-    if problems:
-        for node in lab.nodes:
-            problems.append(f"--- log of {os.path.basename(node.directory)} ({node.id})")
-            problems += node.log().splitlines()[-25:]
-    shutil.rmtree(lab.directory, ignore_errors=True)
-    verdict = f"{'not ok' if problems else 'ok'} {function.__name__.replace('_', ' ')}"
-    return not problems, [verdict] + ["# " + line for line in problems]
-
-
-def main():
-    selected = [one for one in checks if any(part in one.__name__ for part in sys.argv[1:] or [""])]
-    failed = not selected
-    with concurrent.futures.ThreadPoolExecutor(len(selected) or 1) as pool:
-        for passed, lines in pool.map(run_check, selected):
-            print("\n".join(lines), flush=True)
-            failed |= not passed
-    sys.exit(failed)

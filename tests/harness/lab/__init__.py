@@ -1,0 +1,11 @@
+"""The harness for tests with real nodes.
+
+A script marks its checks with @check and calls main(). Each check receives its own Lab, and all
+checks of a script run concurrently. The script's arguments select checks by a part of their name.
+
+$ENR is the program under test. The nodes use the 100 ports that start at $DOLC_TEST_PORT.
+$ENR_TEST_TIMEOUT_S limits each wait for a condition.
+"""
+from .checks import check, main
+from .conditions import TIMEOUT_S, Failure, expect, until
+from .nodes import ENR, SANITIZED, Lab, Node, enr, exchange, leader, request

@@ -1,0 +1,32 @@
+"""How a check fails, and the one way to wait for something."""
+import http.client
+import os
+import time
+
+TIMEOUT_S = int(os.environ.get("ENR_TEST_TIMEOUT_S", "60"))
+
+
+class Failure(Exception):
+    pass
+
+
+def expect(condition, seen):
+    """Returns `condition` if it is true, and fails the check otherwise. `seen` describes the
+    failure; it is a string, or a function that returns one."""
+    if not condition:
+        raise Failure(seen() if callable(seen) else seen)
+    return condition
+
+
+def until(condition, seconds=TIMEOUT_S):
+    """Returns the first true result of condition(), or None after the timeout. The errors that a
+    starting or restarting node causes count as false."""
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
+        try:
+            if value := condition():
+                return value
+        except (OSError, ValueError, LookupError, TypeError, http.client.HTTPException):
+            pass
+        time.sleep(0.2)
+    return None

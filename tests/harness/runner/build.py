@@ -1,0 +1,73 @@
+"""What a build directory and its machine offer to tests."""
+import functools
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+
+from catalog import ROOT, UsageError
+
+# The optional parts that a test can need, with their Automake conditionals.
+PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NATS",
+         "enr:node": "NODE", "enr:spirits": "SPIRITS"}
+
+# No process outlives a PID namespace. The shell stays as its first process, to reap orphans.
+UNSHARE = ["unshare", "--pid", "--mount", "--fork", "--kill-child", "--mount-proc"]
+PRIVATE_PROCESSES = [*UNSHARE, "sh", "-c", '"$@"; exit', "sh"]
+PRIVATE_NETWORK = [*UNSHARE, "--net", "sh", "-c", "ip link set lo up && mkdir -p /run/netns && "
+                   'mount -t tmpfs none /run/netns && "$@"; exit', "sh"]
+
+
+class Build:
+    def __init__(self, directory):
+        self.directory = pathlib.Path(directory).resolve()
+        try:
+            status = (self.directory / "config.status").read_text().replace('"\\\n"', "")
+        except FileNotFoundError:
+            raise UsageError(f"{self.directory} is not a build directory; run the tests in the "
+                             "directory in which you ran configure") from None
+        self.variables = dict(re.findall(r'^S\["(\w+)"\]="(.*)"$', status, re.M))
+        self.is_sanitized = "-fsanitize=address" in self.variables["DOLC_CFLAGS"]
+        self.kind = "sanitized" if self.is_sanitized else "optimized"
+        self.path = f"{self.directory}{os.pathsep}{os.environ['PATH']}"
+
+    @functools.cached_property
+    def has_namespaces(self):
+        return bool(shutil.which("unshare")) and subprocess.run(
+            [*PRIVATE_NETWORK, "true"], capture_output=True).returncode == 0
+
+    def isolation(self, test):
+        """Returns the prefix that runs a command in the test's own namespaces."""
+        if not self.has_namespaces:
+            return []
+        is_offline = "WAITS" in test.flags and "DOWNLOADS" not in test.flags
+        return PRIVATE_NETWORK if is_offline else PRIVATE_PROCESSES
+
+    def lacks(self, need):
+        """Returns why something that a test needs is not available, or None if it is."""
+        if need in PARTS:
+            is_built = self.variables[PARTS[need] + "_TRUE"] == ""
+            return None if is_built else f"configure has turned off {need}"
+        if need == "namespaces":
+            return None if self.has_namespaces else "creating namespaces needs root and iproute2"
+        return None if shutil.which(need, path=self.path) else f"{need} is not installed"
+
+    def program(self, unit_test):
+        return self.directory / "tests" / unit_test.name.removesuffix(".c")
+
+    def environment(self):
+        """Returns the variables that all tests get."""
+        # A test's own make must not join the make that runs the tests.
+        unwanted = ("DOLC_STDLIB", "DOLC_TEST_SANITIZED", "MAKEFLAGS", "MAKELEVEL", "MFLAGS")
+        result = {name: value for name, value in os.environ.items() if name not in unwanted}
+        result.update(srcdir=str(ROOT.parent), builddir=str(self.directory), PATH=self.path,
+                      LC_ALL="C.UTF-8", NO_COLOR="1", PYTHONDONTWRITEBYTECODE="1",
+                      DOLC_LIBDOL=f"-I{ROOT.parent}/runtime {self.directory}/.libs/libdol.a -lm")
+        if self.is_sanitized:
+            result["DOLC_TEST_SANITIZED"] = "yes"
+        # Programs that link the build's libraries need the same instrumentation.
+        if self.is_sanitized or "--coverage" in self.variables["DOLC_CFLAGS"]:
+            compiler = re.sub(r"^\S*ccache ", "", self.variables["CC"])
+            result["CC"] = f"{compiler} {self.variables['DOLC_LDFLAGS']}"
+        return result

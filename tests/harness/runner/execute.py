@@ -1,0 +1,155 @@
+"""Runs one test in its own directories, ports and namespaces."""
+import contextlib
+import pathlib
+import queue
+import random
+import shutil
+import subprocess
+import tempfile
+import time
+
+import results
+from catalog import ROOT, Kind
+
+# Blocks of 100 ports, for tests without their own network. They lie below the ephemeral ports,
+# because a client could otherwise connect to itself, and above 11434, where nodes look for Ollama.
+PORT_BLOCKS = range(12000, 32000, 100)
+OMITTED_SLOW = "SLOW; make check-all runs them"
+
+
+class Executor:
+    """`work` is a directory for the whole run; `options` are those of the command line."""
+
+    def __init__(self, build, processes, work, options):
+        self.build, self.processes, self.work, self.options = build, processes, work, options
+        self.ports = queue.SimpleQueue()
+        for port in random.sample(PORT_BLOCKS, len(PORT_BLOCKS)):  # other runs may be active
+            self.ports.put(port)
+        self.environment = build.environment() | {
+            "DOLC_TEST_WORK": str(work),
+            "DOLC_TEST_BLESS": "yes" if options.bless else "no",
+            "XDG_CACHE_HOME": str(work / "cache"),
+        }
+
+    def run(self, test):
+        """Returns the test's result. Raises processes.Interrupted if the run is stopped."""
+        if reason := self.reason_to_omit(test):
+            return results.skipped(test, reason)
+        if reason := self.first_lack(test.needs) or self.missing_program(test):
+            result = results.skipped(test, reason)
+            if self.options.is_ci:
+                result.forbid_skips()
+            return result
+        if reason := self.first_lack(test.optional or []):
+            return results.skipped(test, reason)
+        result = self.execute(test)
+        if self.options.is_ci and test.optional is None and not result.failures:
+            result.forbid_skips()
+        if test.slow_checks and not self.is_slow(test):
+            result.skips.append((test.slow_checks, OMITTED_SLOW))
+        return result
+
+    def is_slow(self, test):
+        return self.options.slow or "SLOW" in test.flags
+
+    def reason_to_omit(self, test):
+        if "NAMED" not in test.flags and not self.options.slow:
+            if "SLOW" in test.flags:
+                return OMITTED_SLOW
+            if "LONG" in test.flags and not self.options.long:
+                return "LONG; make check LONG=1 runs them"
+        if test.build == "optimized" and self.build.is_sanitized:
+            return "only for builds without sanitizers"
+        return None
+
+    def first_lack(self, needs):
+        return next(filter(None, map(self.build.lacks, needs)), None)
+
+    def missing_program(self, test):
+        if test.kind is Kind.UNIT and not self.build.program(test).is_file():
+            return "not built; see the summary of configure, or run make test-programs"
+        return None
+
+    def execute(self, test):
+        started = time.monotonic()
+        with self.private_resources(test) as (private, environment):
+            run = self.run_golden if test.kind is Kind.GOLDEN else self.run_checks
+            result, ended = run(test, private, environment)
+            # A test may not notice that a node has died, or may even expect it.
+            for report in sorted(private.glob("sanitizer.*")):
+                result.output += report.read_text(errors="replace")
+                result.failures.append(f"a sanitizer has reported an error in process "
+                                       f"{report.suffix[1:]}")
+        result.wall_s, result.cpu_s = time.monotonic() - started, ended.cpu_s
+        return result
+
+    @contextlib.contextmanager
+    def private_resources(self, test):
+        """Yields a temporary directory and the test's environment."""
+        private = pathlib.Path(tempfile.mkdtemp(prefix="", dir=self.work))
+        private.chmod(0o1777)  # like /tmp: some tests run programs as other users
+        scratch = self.work / f"{test.name}.tmp"
+        scratch.parent.mkdir(parents=True, exist_ok=True)
+        port = self.ports.get()
+        environment = self.environment | {
+            "scratch": str(scratch), "TMPDIR": str(private), "DOLC_TEST_PORT": str(port),
+            "DOLC_TEST_SLOW": "yes" if self.is_slow(test) else "no"}
+        if self.build.is_sanitized:
+            for name in "ASAN_OPTIONS", "UBSAN_OPTIONS":
+                environment[name] = f"{environment.get(name, '')}:log_path={private}/sanitizer"
+        try:
+            yield private, environment
+        finally:
+            self.ports.put(port)
+            for directory in private, scratch:
+                shutil.rmtree(directory, ignore_errors=True)
+
+    def spawn(self, test, command, environment, **options):
+        # Real nodes have timers, so they get the processors before the tests that only compute.
+        priority = [] if "WAITS" in test.flags else ["nice"]
+        return self.processes.run([*priority, *self.build.isolation(test), *command],
+                                  test.timeout_s, env=environment, **options)
+
+    def run_golden(self, test, private, environment):
+        directory, path = location(test)
+        scratch = environment["scratch"]
+        script = "\n".join(test.commands).replace("%s", path)
+        script = script.replace("%b", path.rpartition(".")[0]).replace("%t", scratch)
+        with open(private / "stdout", "w+b") as out, open(private / "stderr", "w+b") as err:
+            ended = self.spawn(test, ["sh", "-uc", script], environment, cwd=directory,
+                               stdout=out, stderr=err)
+            streams = {suffix: contents(file).replace(scratch.encode(), b"%t")
+                       for suffix, file in ((".out", out), (".err", err))}
+        return results.judge_golden(test, streams, ended.code, self.options.bless), ended
+
+    def run_checks(self, test, private, environment):
+        directory, path = location(test)
+        pathlib.Path(environment["scratch"]).mkdir()
+        if test.kind is Kind.UNIT:
+            directory, command = self.build.directory, [self.build.program(test)]
+            environment["CMOCKA_MESSAGE_OUTPUT"] = "TAP"
+        elif test.path.suffix == ".py":
+            command = ["python3", "-u", path]
+            environment["PYTHONPATH"] = f"{ROOT}/harness:{ROOT}/runtime/enr"
+        else:
+            command = ["sh", path]
+        with open(private / "output", "a+b") as file:
+            ended = self.spawn(test, command, environment, cwd=directory, stdout=file,
+                               stderr=subprocess.STDOUT)
+            output = contents(file).decode(errors="replace")
+        if self.options.bless and test.kind is Kind.SCRIPT and ended.code == 0:
+            counted = results.count_checks(test, output)
+            if not counted.failures:
+                results.declare_checks(test, counted.checks, self.is_slow(test))
+        return results.judge_checks(test, output, ended.code, self.is_slow(test)), ended
+
+
+def location(test):
+    """Returns the working directory of a test, and its path from there."""
+    path = test.name.removeprefix("compiler/")
+    return ROOT / test.name.removesuffix(path), path
+
+
+def contents(file):
+    file.seek(0)
+    return file.read()

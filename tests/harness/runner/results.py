@@ -1,0 +1,123 @@
+"""Turns the output of a test into counts of checks."""
+import dataclasses
+import difflib
+import re
+
+from catalog import Kind
+
+SKIP_CODE = 77  # as in Automake
+
+
+@dataclasses.dataclass
+class Result:
+    name: str
+    passed: int = 0
+    failures: list = dataclasses.field(default_factory=list)
+    skips: list = dataclasses.field(default_factory=list)  # pairs of a count and a reason
+    wall_s: float = 0
+    cpu_s: float = 0
+    output: str = ""
+
+    @property
+    def skipped(self):
+        return sum(count for count, _ in self.skips)
+
+    @property
+    def checks(self):
+        return self.passed + len(self.failures) + self.skipped
+
+    def forbid_skips(self):
+        self.failures += [f"CI=true allows no skip here: {reason}" for _, reason in self.skips]
+        self.skips = []
+
+
+def skipped(test, reason):
+    """Returns the result of a test that does not start."""
+    return Result(test.name, skips=[((test.checks or 1) + test.slow_checks, reason)])
+
+
+def describe_exit(test, code):
+    if code is None:
+        return f"timeout after {test.timeout_s / 60:g} minutes"
+    return f"killed by signal {-code}" if code < 0 else f"exit code {code}"
+
+
+def count_checks(test, output):
+    """Counts the lines `ok NAME`, `not ok NAME` and `ok NAME # SKIP REASON`, which are TAP's."""
+    result = Result(test.name, output=output)
+    for negation, text in re.findall(r"^(not )?ok(?: (.*))?$", output, re.M):
+        name, is_skipped, reason = text.partition("# SKIP")
+        # cmocka writes "not ok" for a skipped test.
+        if is_skipped and (not negation or test.kind is Kind.UNIT):
+            result.skips.append((1, f"{name.strip()}: {reason.strip()}"))
+        elif negation:
+            result.failures.append(text)
+        else:
+            result.passed += 1
+    return result
+
+
+def expected_checks(test, output, is_slow):
+    if test.checks is not None:
+        return test.checks + (test.slow_checks if is_slow else 0)
+    plans = re.findall(r"^1\.\.(\d+)$", output, re.M) if test.kind is Kind.UNIT else []
+    return sum(map(int, plans))
+
+
+def judge_checks(test, output, code, is_slow):
+    """Returns the result of a script or a unit test. `code` is None after a timeout."""
+    result = count_checks(test, output)
+    expected = expected_checks(test, output, is_slow)
+    missing = expected - result.checks
+    if code == SKIP_CODE:
+        result.skips.append((max(missing, 1), output.rstrip().rpartition("\n")[2] or "no reason"))
+        return result
+    if code is None or code != 0 and not result.failures:
+        result.failures.append(describe_exit(test, code))
+    elif not result.failures and (missing or not expected):
+        result.failures.append(f"has run {result.checks} checks, but declares {expected}; "
+                               "if that is intended, correct its CHECKS line")
+    if result.checks < expected:
+        result.skips.append((expected - result.checks, "not reached"))
+    return result
+
+
+def declare_checks(test, count, is_slow):
+    """Rewrites the number of checks in the header of a script."""
+    marker = "CHECKS"
+    if is_slow and test.slow_checks:
+        marker, count = "SLOW-CHECKS", count - test.checks
+        test.slow_checks = count
+    else:
+        test.checks = count
+    old = test.path.read_text()
+    new, found = re.subn(rf"^# {marker}: .*$", f"# {marker}: {count}", old, 1, re.M)
+    if not found:
+        new = re.sub(r"^# RUN$", f"# RUN\n# {marker}: {count}", old, 1, re.M)
+    if new != old:
+        test.path.write_text(new)
+
+
+def difference(golden, actual):
+    """Returns a diff of a golden file, which may be missing, and the actual bytes."""
+    wanted = golden.read_bytes() if golden.exists() else b""
+    lines = difflib.diff_bytes(difflib.unified_diff, wanted.splitlines(True),
+                               actual.splitlines(True), bytes(golden), b"actual")
+    return b"".join(lines).decode(errors="replace")
+
+
+def judge_golden(test, streams, code, bless):
+    """Returns the result of a golden test. `streams` maps the goldens' suffixes to the output."""
+    problems, output = [], ""
+    if code != test.exit_code:
+        problems.append(f"{describe_exit(test, code)} instead of exit code {test.exit_code}")
+    for suffix, actual in streams.items():
+        golden = test.path.with_suffix(suffix)
+        if bless and code is not None:
+            golden.write_bytes(actual) if actual else golden.unlink(missing_ok=True)
+        elif diff := difference(golden, actual):
+            problems.append(f"the output differs from {golden.name}")
+            output += diff
+    if problems:
+        return Result(test.name, failures=["; ".join(problems)], output=output)
+    return Result(test.name, passed=1)
