@@ -4,7 +4,13 @@ AM_CPPFLAGS = $(LLVM_CPPFLAGS) -I$(top_srcdir)/compiler -I$(top_builddir)/compil
     -I$(top_srcdir)/runtime \
     -D_XOPEN_SOURCE=700 -DDOLC_DATADIR='"$(pkgdatadir)"' -DDOLC_LIBDIR='"$(pkglibdir)"'
 AM_CFLAGS = $(DOLC_CFLAGS)
-AM_LDFLAGS = $(DOLC_LDFLAGS)
+AM_LDFLAGS = $(DOLC_LDFLAGS) $(if $(filter -fsanitize=address,$(DOLC_LDFLAGS)),$(load_cxx_library))
+# Binaryen is loaded on demand and throws exceptions, which AddressSanitizer can intercept only if
+# the C++ library was loaded at startup.
+load_cxx_library = -Wl,--push-state,--no-as-needed,-l:libstdc++.so.6,--pop-state
+
+# ccache then reads the compiler's dependency files, instead of running the preprocessor again.
+export CCACHE_DEPEND = 1
 
 bin_PROGRAMS = dolc
 lib_LTLIBRARIES = libdolc.la
@@ -78,10 +84,6 @@ libdolc_la_LINK = LD='$(LD)' NM='$(NM)' AR='$(AR)' RANLIB='$(RANLIB)' $(SHELL) \
 
 dolc_SOURCES = compiler/driver/main.c
 dolc_LDADD = libdolc-core.la
-# Binaryen is loaded on demand and throws exceptions, which AddressSanitizer can intercept only if
-# the C++ library was loaded at startup.
-load_cxx_library = -Wl,--no-as-needed,-l:libstdc++.so.6
-dolc_LDFLAGS = $(AM_LDFLAGS) $(if $(filter -fsanitize=address,$(AM_LDFLAGS)),$(load_cxx_library))
 
 # `make dolc` needs this rule, because it does not build BUILT_SOURCES by itself.
 $(libdolc_core_la_OBJECTS): | $(BUILT_SOURCES)

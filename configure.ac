@@ -44,6 +44,8 @@ AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers],
 AC_ARG_ENABLE([hardening], [AS_HELP_STRING([--disable-hardening],
               [omit the stack protector, _FORTIFY_SOURCE, full RELRO and PIE])],
               [], [enable_hardening=yes])
+AC_ARG_ENABLE([ccache], [AS_HELP_STRING([--disable-ccache],
+              [do not use ccache, even if it is installed])], [], [enable_ccache=check])
 
 DOLC_CFLAGS=
 DOLC_LDFLAGS=
@@ -112,6 +114,12 @@ DOLC_CHECK_SPIRITS([1.86])
 # --- needed only by the tests
 DOLC_CHECK_CMOCKA
 AC_CHECK_PROG([VALGRIND], [valgrind], [valgrind])
+
+# This comes last, because the programs that configure compiles are not worth caching.
+have_ccache=no
+AS_IF([test "$enable_ccache" != no], [AC_CHECK_PROG([CCACHE], [ccache], [ccache])], [CCACHE=])
+AS_CASE([$CC:$CCACHE], [*ccache*:*], [have_ccache=yes], [*:?*], [have_ccache=yes CC="$CCACHE $CC"])
+AS_IF([test "$enable_ccache$have_ccache" = yesno], [AC_MSG_ERROR([ccache not found])])
 
 AC_CONFIG_FILES([Makefile libdolc.pc libdol.pc])
 # dolc looks for its standard library beside itself first, so that it can run from the build

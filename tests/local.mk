@@ -43,11 +43,11 @@ EXTRA_PROGRAMS += $(bench_programs)
 tests_bench_ageing_SOURCES = tests/bench/ageing.c
 tests_bench_ageing_CPPFLAGS = $(enr_cppflags)
 tests_bench_ageing_LDADD = $(sim_libs)
-$(tests_bench_ageing_OBJECTS): enr.gen/node/node.h
+$(tests_bench_ageing_OBJECTS): | enr.gen/stamp
 tests_bench_traffic_SOURCES = tests/bench/traffic.c
 tests_bench_traffic_CPPFLAGS = $(enr_cppflags)
 tests_bench_traffic_LDADD = $(sim_libs)
-$(tests_bench_traffic_OBJECTS): enr.gen/node/node.h
+$(tests_bench_traffic_OBJECTS): | enr.gen/stamp
 tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_counted_SOURCES = tests/bench/local/counted.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
@@ -97,7 +97,7 @@ tests_fuzz_fuzz_link_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_link_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_link_LDADD = $(node_libs)
 fuzz_node_program = enr
-$(tests_fuzz_fuzz_link_OBJECTS): enr.gen/node/node.h
+$(tests_fuzz_fuzz_link_OBJECTS): | enr.gen/stamp
 tests_fuzz_fuzz_live_SOURCES = tests/fuzz/fuzz_live.c $(fuzz_main)
 tests_fuzz_fuzz_live_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_live_LDFLAGS = $(fuzz_ldflags)
@@ -106,7 +106,7 @@ tests_fuzz_fuzz_node_SOURCES = tests/fuzz/fuzz_node.c $(fuzz_main)
 tests_fuzz_fuzz_node_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_node_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_node_LDADD = $(node_libs)
-$(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): enr.gen/node/node.h
+$(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): | enr.gen/stamp
 endif
 
 # Generated files may be missing unless "make all" was run before.

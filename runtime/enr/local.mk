@@ -1,7 +1,7 @@
 # enr, the cluster daemon. The local.mk of each directory adds its sources to one of three lists:
 #
-#   libsim_la_SOURCES   the core and the simulator, which need only libdol
-#   libnode_la_SOURCES  the daemon, which also needs the libraries that configure looks for
+#   libsim_a_SOURCES    the core and the simulator, which need only libdol
+#   libnode_a_SOURCES   the daemon, which also needs the libraries that configure looks for
 #   enr_SOURCES         the command line
 enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -DENR_VERSION='"$(PACKAGE_VERSION)"'
 if CONSENSUS
@@ -20,24 +20,16 @@ if GATEWAY
 enr_cppflags += -DENR_GATEWAY
 endif
 
-# These libraries are linked only into programs. Without this flag, libtool compiles every file a
-# second time as position-independent code.
-static_only = --tag=disable-shared
-
-noinst_LTLIBRARIES += libsim.la
-libsim_la_LIBTOOLFLAGS = $(static_only)
-libsim_la_SOURCES =
-nodist_libsim_la_SOURCES = enr.gen/node/node.c
-libsim_la_CPPFLAGS = $(enr_cppflags)
-libsim_la_LIBADD = libdol.la -lm
-sim_libs = libsim.la $(ENGINE_LIBS)
+noinst_LIBRARIES = libsim.a
+libsim_a_SOURCES =
+libsim_a_CPPFLAGS = $(enr_cppflags)
+sim_libs = libsim.a enr.gen/libspecs.a libdol.la $(ENGINE_LIBS) -lm
 
 if NODE
-noinst_LTLIBRARIES += libnode.la
-libnode_la_LIBTOOLFLAGS = $(static_only)
-libnode_la_SOURCES =
-libnode_la_CPPFLAGS = $(enr_cppflags)
-node_libs = libnode.la libenr-http.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
+noinst_LIBRARIES += libnode.a
+libnode_a_SOURCES =
+libnode_a_CPPFLAGS = $(enr_cppflags)
+node_libs = libnode.a libenr-http.la libutil-core.la $(sim_libs) $(NODE_LIBS) $(GATEWAY_LIBS)
 else
 node_libs = libenr-http.la libutil-core.la $(sim_libs)
 endif
@@ -50,8 +42,8 @@ enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
 
-# Objects that include the generated header.
-enr_objects = $(libsim_la_OBJECTS) $(libnode_la_OBJECTS) $(enr_OBJECTS)
+# Objects that include generated headers.
+enr_objects = $(libsim_a_OBJECTS) $(libnode_a_OBJECTS) $(enr_OBJECTS)
 
 include runtime/enr/common/local.mk
 include runtime/enr/config/local.mk
@@ -89,9 +81,10 @@ include runtime/enr/client/local.mk
 include runtime/enr/cli/local.mk
 include runtime/enr/packaging/local.mk
 
-$(enr_objects): enr.gen/node/node.h
+# After the first build, the compiler's dependency files say which headers each object includes.
+$(enr_objects): | enr.gen/stamp
 
-# The modules whose functions the C code calls. The first one names the generated files.
+# The modules whose functions the C code calls.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages economy/settlements \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
@@ -111,10 +104,27 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     memory/api memory/notes memory/replica memory/search pulse/health \
     trust/actions trust/delegation trust/roster trust/statements
 
-# dolc does not rewrite files whose content is unchanged, so a stamp file records the last run.
-enr.gen/stamp: dolc$(EXEEXT) $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)
+# dolc writes one C file and one header for each module. It does not rewrite files whose content is
+# unchanged, so a stamp file records the last run.
+enr.gen/stamp: dolc$(EXEEXT) $(top_srcdir)/runtime/enr/local.mk \
+    $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)
 	$(AM_V_GEN)./dolc compile $(enr_modules:%=$(srcdir)/specs/%.dol) \
-	    $(srcdir)/specs/*/subsystem.dol -I $(srcdir)/specs \
-	    --target c --single-file -o enr.gen && touch $@
-enr.gen/node/node.c enr.gen/node/node.h: enr.gen/stamp
-	@test -f $@ || { rm -f enr.gen/stamp; $(MAKE) $(AM_MAKEFLAGS) enr.gen/stamp; }
+	    $(srcdir)/specs/*/subsystem.dol -I $(srcdir)/specs --target c --deps -o enr.gen && touch $@
+
+# The files of dolc's last run. The empty recipe makes make look at their times again.
+enr_generated := $(filter enr.gen/%,$(subst :, ,$(shell cat enr.gen/dolc.d 2>/dev/null)))
+$(enr_generated): enr.gen/stamp ;
+enr.gen/stamp: $(if $(filter-out $(wildcard $(enr_generated)),$(enr_generated)),enr-regenerate)
+
+# Only dolc knows which modules are imported, so a second make reads the list after dolc has run.
+enr.gen/libspecs.a: enr.gen/stamp
+	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory enr-specs
+specs_objects = $(patsubst %.c,%.o,$(filter %.c,$(enr_generated)))
+enr-specs: $(specs_objects)
+	$(AM_V_AR)rm -f enr.gen/libspecs.a && $(AR) qcs enr.gen/libspecs.a $^
+enr.gen/%.o: enr.gen/%.c
+	$(AM_V_CC)$(CC) -Ienr.gen -I$(top_srcdir)/runtime $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) \
+	    -MMD -MP -c -o $@ $<
+-include $(wildcard $(specs_objects:.o=.d))
+
+.PHONY: enr-regenerate enr-specs

@@ -5,6 +5,8 @@
 #include "enr/http/server.h"
 #include "enr/node/node.h"
 
+#include <node/api.h>
+
 typedef struct api_Read api_Read;
 
 struct node_Api {

@@ -1,6 +1,6 @@
 EXTRA_DIST += runtime/enr/api/openapi.in.json runtime/enr/api/page.html
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/api/admin_routes.c \
     runtime/enr/api/entropy.c \
     runtime/enr/api/idempotency.c runtime/enr/api/idempotency.h \
@@ -16,7 +16,7 @@ libnode_la_SOURCES += \
     runtime/enr/api/status.c \
     runtime/enr/api/throughput.c
 # A rule that named the one object would replace the rule that Automake generates for it.
-$(libnode_la_OBJECTS): enr.gen/node/page.h
+$(libnode_a_OBJECTS): | enr.gen/node/page.h
 endif
 
 # Replaces the line "schemas": {} of the template with the `$defs` of the generated JSON Schema.

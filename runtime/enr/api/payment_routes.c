@@ -3,6 +3,8 @@
 #include "enr/api/api_internal.h"
 #include "enr/api/idempotency.h"
 
+#include <ledger/exchange.h>
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>

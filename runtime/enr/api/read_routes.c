@@ -4,6 +4,8 @@
 
 #include "util/utf8.h"
 
+#include <node/reads.h>
+
 #include <inttypes.h>
 
 /* ---- responses ---- */

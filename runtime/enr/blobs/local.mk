@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/blobs/exchange.c \
     runtime/enr/blobs/exchange.h \
     runtime/enr/blobs/store.c \

@@ -1,6 +1,8 @@
 /* The clients of a history in the simulator. */
 #include "enr/chaos/history.h"
 
+#include <node/reads.h>
+
 #include <stdlib.h>
 
 enum { STEP_US = 10 * SIM_MS, RETRY_DELAY_US = 100 * SIM_MS, BALANCE = 100000000 };

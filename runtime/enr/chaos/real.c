@@ -5,6 +5,8 @@
 #include "enr/cli/cli.h"
 #include "enr/chaos/real.h"
 
+#include <ledger/upkeep.h>
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>

@@ -4,6 +4,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <chaos/runner.h>
+
 enum { SCENARIO_MAX_EXPECTATIONS = 16, SCENARIO_MAX_ACTIONS = 200, SCENARIO_TEXT_BYTES = 2000 };
 
 /* The result of one run. It contains no pointers, so a worker can send it through a pipe. */

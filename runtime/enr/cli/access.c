@@ -5,6 +5,8 @@
 #include "util/out.h"
 #include "util/utf8.h"
 
+#include <keys/caveats.h>
+
 #include <getopt.h>
 #include <sodium.h>
 

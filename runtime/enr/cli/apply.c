@@ -3,6 +3,8 @@
    secrets and packages that do not belong in the logs. */
 #include "enr/cli/apply_inner.h"
 
+#include <fleet/changes.h>
+
 #include <assert.h>
 #include <sodium.h>
 

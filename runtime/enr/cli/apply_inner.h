@@ -9,6 +9,8 @@
 #include "enr/identity/roster.h"
 #include "util/fs.h"
 
+#include <fleet/desired.h>
+
 typedef struct Apply {
     enr_Request *request;
     const enr_ApplyOptions *options;

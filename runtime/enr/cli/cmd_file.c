@@ -2,6 +2,8 @@
 #include "enr/cli/file_import.h"
 #include "enr/cli/json_writer.h"
 
+#include <files/registry.h>
+
 #include <errno.h>
 #include <fcntl.h>
 #include <getopt.h>

@@ -5,6 +5,8 @@
 #include "util/out.h"
 #include "util/utf8.h"
 
+#include <jobs/record.h>
+
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>

@@ -3,6 +3,8 @@
 
 #include "util/out.h"
 
+#include <keys/status.h>
+
 #include <inttypes.h>
 
 static const char usage[] =

@@ -1,6 +1,8 @@
 /* enr share, enr federate and enr partner: lend to and borrow from other networks. */
 #include "enr/cli/access.h"
 
+#include <federation/status.h>
+
 #include <inttypes.h>
 #include <unistd.h>
 

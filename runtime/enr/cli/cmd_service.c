@@ -1,6 +1,8 @@
 /* enr service: lists services, approves their change requests and checks fencing tokens. */
 #include "enr/cli/access.h"
 
+#include <scheduler/approvals.h>
+
 #include <inttypes.h>
 
 static const char usage[] =

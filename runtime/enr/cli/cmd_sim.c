@@ -5,6 +5,8 @@
 #include "enr/core/authorization.h"
 #include "enr/sim/household.h"
 
+#include <node/status.h>
+
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>

@@ -2,6 +2,8 @@
 
 #include "util/fs.h"
 
+#include <files/registry.h>
+
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>

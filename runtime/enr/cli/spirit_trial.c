@@ -3,6 +3,8 @@
 #include "enr/cli/spirit.h"
 #include "enr/identity/rekey.h"
 
+#include <spirits/patterns.h>
+
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>

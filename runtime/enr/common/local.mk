@@ -1,7 +1,7 @@
-libsim_la_SOURCES += runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
+libsim_a_SOURCES += runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
     runtime/enr/common/member_id.h
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/common/address.c runtime/enr/common/address.h \
     runtime/enr/common/clock.c runtime/enr/common/clock.h \
     runtime/enr/common/private.c runtime/enr/common/private.h \

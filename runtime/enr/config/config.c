@@ -3,6 +3,8 @@
 #include "enr/core/format.h"
 #include "util/toml.h"
 
+#include <node/settings.h>
+
 #include <assert.h>
 #include <dol/dol.h>
 #include <errno.h>

@@ -6,7 +6,7 @@
 #include "enr/core/core.h"
 #include "enr/identity/peers.h"
 
-#include <node/node.h> /* generated */
+#include <node/config.h>
 
 /* NODE_PATH and NODE_FILE are the buffer sizes for a path and for a file name, including the NUL.
    NODE_SEEDS is the maximum number of seed addresses. */

@@ -1,4 +1,4 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/config/config.c runtime/enr/config/config.h
 endif

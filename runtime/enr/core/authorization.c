@@ -1,5 +1,8 @@
 #include "enr/core/inner.h"
 
+#include <mesh/authorization.h>
+#include <node/streams.h>
+
 #include <assert.h>
 #include <stdlib.h>
 

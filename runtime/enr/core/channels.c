@@ -2,6 +2,8 @@
    interface. */
 #include "enr/core/channels.h"
 
+#include <node/node.h>
+
 static node_node_Node *node_of(dol_Context *ctx)
 {
     return dol_state(ctx);

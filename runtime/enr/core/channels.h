@@ -3,8 +3,9 @@
 #ifndef ENR_CORE_CHANNELS_H
 #define ENR_CORE_CHANNELS_H
 
+#include <mesh/membership.h>
+
 #include <dol/dol.h>
-#include <node/node.h> /* generated from specs/ */
 
 typedef enum core_ChannelId {
     CORE_CHANNEL_mesh = 0,

@@ -2,6 +2,9 @@
 #include "enr/core/inner.h"
 #include "enr/core/upgrade.h"
 
+#include <mesh/authorization.h>
+#include <node/status.h>
+
 #include <assert.h>
 #include <stdlib.h>
 

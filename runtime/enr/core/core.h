@@ -13,6 +13,17 @@
 #include "enr/core/channels.h"
 #include "enr/core/format.h"
 
+#include <economy/calls.h>
+#include <mesh/clocks.h>
+#include <node/options.h>
+
+
+/* The headers that define these types include the headers of every subsystem. The types are
+   incomplete here, so that a change to one subsystem does not recompile the other drivers. */
+typedef struct node_node_Node node_node_Node;                 /* <node/node.h> */
+typedef struct node_status_NodeStatus node_status_NodeStatus; /* <node/status.h> */
+typedef struct dol_Option_enr_pricing_PriceQuote dol_Option_enr_pricing_PriceQuote;
+
 enum {
     /* The maximum size of a frame in a datagram. Larger frames are sent on a stream. */
     CORE_FRAME_MAX_BYTES = 1100,

@@ -4,8 +4,9 @@
 #ifndef ENR_CORE_ENTRY_CACHE_H
 #define ENR_CORE_ENTRY_CACHE_H
 
+#include <ledger/messages.h>
+
 #include <dol/dol.h>
-#include <node/node.h>
 
 typedef struct core_Entries core_Entries;
 

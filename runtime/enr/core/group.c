@@ -2,6 +2,8 @@
 
 #include "enr/core/inner.h"
 
+#include <mesh/authorization.h>
+
 #include <assert.h>
 
 typedef struct Query {

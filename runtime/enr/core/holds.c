@@ -2,6 +2,8 @@
 
 #include "enr/common/bytes.h"
 
+#include <node/api.h>
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>

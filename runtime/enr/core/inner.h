@@ -6,6 +6,8 @@
 #include "enr/core/entry_cache.h"
 #include "enr/core/rate_limit.h"
 
+#include <node/node.h>
+
 enum { CORE_MAX_MESSAGE_TYPES = 32 /* per channel */ };
 
 /* The sender of a message, and the row of the authorization table for its type (NULL if the type is

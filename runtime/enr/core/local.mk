@@ -1,4 +1,4 @@
-libsim_la_SOURCES += \
+libsim_a_SOURCES += \
     runtime/enr/core/authorization.c runtime/enr/core/authorization.h \
     runtime/enr/core/format.c runtime/enr/core/format.h \
     runtime/enr/core/history.c runtime/enr/core/history.def \
@@ -15,7 +15,7 @@ libsim_la_SOURCES += \
     runtime/enr/core/core.c runtime/enr/core/core.h \
     runtime/enr/core/entry_cache.c runtime/enr/core/entry_cache.h
 if CONSENSUS
-libsim_la_SOURCES += \
+libsim_a_SOURCES += \
     runtime/enr/core/restart.c runtime/enr/core/restart.h \
     runtime/enr/core/voter.c runtime/enr/core/voter.h
 endif

@@ -6,6 +6,8 @@
 #include "enr/common/bytes.h"
 #include "enr/core/holds.h"
 
+#include <spirits/subsystem.h>
+
 /* Set the first three fields, and zero the others. */
 typedef struct core_Runs {
     core_Holds *holds;

@@ -4,6 +4,9 @@
 
 #include "enr/core/core.h"
 
+#include <recovery/merge.h>
+#include <recovery/subsystem.h>
+
 /* Returns the node's snapshots as a packed call of the channel `recovery`. The driver stores the
    result, and passes it to core_call after a restart. It is valid until the next call on the core,
    and empty on failure. */

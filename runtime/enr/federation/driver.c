@@ -3,6 +3,8 @@
 
 #include "enr/node/paths.h"
 
+#include <node/api.h>
+
 /* ---- shared helpers ---- */
 
 const federation_registry_Registry *federation_registry(Federation *federation)

@@ -4,6 +4,8 @@
 
 #include "enr/keys/keys.h"
 
+#include <federation/protocol.h>
+
 typedef struct Federation Federation; /* the state of the driver of CORE_CHANNEL_federation */
 typedef struct Call federation_Call;
 

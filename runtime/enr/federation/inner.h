@@ -12,6 +12,9 @@
 #include "enr/keys/entries.h"
 #include "enr/net/buffered.h"
 
+#include <federation/directory.h>
+#include <federation/status.h>
+
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 if NODE
 if GATEWAY
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/federation/borrower.c \
     runtime/enr/federation/calls.c \
     runtime/enr/federation/driver.c \
@@ -13,6 +13,6 @@ libnode_la_SOURCES += \
     runtime/enr/federation/routes.c \
     runtime/enr/federation/spaces.c
 else
-libnode_la_SOURCES += runtime/enr/federation/disabled.c
+libnode_a_SOURCES += runtime/enr/federation/disabled.c
 endif
 endif

@@ -3,6 +3,8 @@
 
 #include "util/utf8.h"
 
+#include <node/node.h>
+
 /* A handler runs inside a call, so that it can use any DOL function. */
 typedef struct Exchange {
     Federation *federation;

@@ -11,6 +11,9 @@
 #include "enr/files/store.h"
 #include "enr/keys/entries.h"
 
+#include <files/status.h>
+#include <files/subsystem.h>
+
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/files/copies.c \
     runtime/enr/files/download.c \
     runtime/enr/files/download.h \

@@ -2,6 +2,8 @@
 
 #include "enr/core/json.h"
 
+#include <files/registry.h>
+
 #include <assert.h>
 #include <dirent.h>
 #include <errno.h>

@@ -1,6 +1,9 @@
 /* The fleet as a subsystem of the node: the desired state, the timers and the log events. */
 #include "enr/fleet/inner.h"
 
+#include <fleet/changes.h>
+#include <scheduler/subsystem.h>
+
 const fleet_subsystem_State *fleet_state(const Fleet *fleet)
 {
     return &core_state(fleet->node->mesh)->subsystems.fleet;

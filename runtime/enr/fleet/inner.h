@@ -8,6 +8,9 @@
 #include "enr/inference/inference.h"
 #include "enr/keys/entries.h"
 
+#include <fleet/status.h>
+#include <fleet/subsystem.h>
+
 #include <stdlib.h>
 #include <string.h>
 

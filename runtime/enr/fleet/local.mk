@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/fleet/chains.c \
     runtime/enr/fleet/driver.c \
     runtime/enr/fleet/inner.h \

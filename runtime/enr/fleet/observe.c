@@ -1,6 +1,8 @@
 /* Measures what this node offers to the fleet, and how the chains of which it is the head are. */
 #include "enr/fleet/inner.h"
 
+#include <paths/subsystem.h>
+
 #include <inttypes.h>
 
 enum { MEGABYTE_BITS = 20 };

@@ -3,6 +3,9 @@
 
 #include "enr/keys/keys.h"
 
+#include <fleet/changes.h>
+#include <node/api.h>
+
 /* An entry of the logs also has a kind and a clock. */
 enum { MAX_DECLARATION_BYTES = TLOG_MAX_ENTRY_BYTES - 1000 };
 

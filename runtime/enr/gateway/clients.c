@@ -1,6 +1,8 @@
 /* Who a request comes from, and what its API key or its partner's share allows. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 Client *client_new(keys_Credential *credential)
 {
     Client *client = node_alloc(1, sizeof *client);

@@ -1,6 +1,8 @@
 /* The gateway as a subsystem of the node. */
 #include "enr/gateway/inner.h"
 
+#include <node/api.h>
+
 static void *start(node_Node *node, const node_config_EnrConfig *settings)
 {
     (void)settings; /* the gateway has its own copy, which SIGHUP replaces */

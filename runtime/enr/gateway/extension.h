@@ -4,6 +4,8 @@
 
 #include "enr/keys/keys.h"
 
+#include <federation/protocol.h>
+
 typedef struct Gateway Gateway;
 typedef struct Request Request;
 

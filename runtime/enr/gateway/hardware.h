@@ -2,7 +2,8 @@
 #ifndef ENR_GATEWAY_HARDWARE_H
 #define ENR_GATEWAY_HARDWARE_H
 
-#include <node/node.h> /* generated */
+#include <gateway/catalog.h>
+
 #include <stdio.h>
 #include <uv.h>
 

@@ -19,6 +19,11 @@
 #include "enr/sandbox/pool.h"
 #include "util/json.h"
 
+#include <gateway/billing.h>
+#include <gateway/health.h>
+#include <gateway/retry.h>
+#include <gateway/status.h>
+
 #include <assert.h>
 #include <curl/curl.h>
 #include <inttypes.h>

@@ -1,10 +1,10 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/gateway/hardware.c runtime/enr/gateway/hardware.h \
     runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h \
     runtime/enr/gateway/text.c runtime/enr/gateway/text.h
 if GATEWAY
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/gateway/attempt.c \
     runtime/enr/gateway/body.c \
     runtime/enr/gateway/body.h \
@@ -59,6 +59,6 @@ tests_runtime_enr_gateway_hardware_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_gateway_hardware_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_gateway_hardware_OBJECTS)
 else
-libnode_la_SOURCES += runtime/enr/gateway/disabled.c
+libnode_a_SOURCES += runtime/enr/gateway/disabled.c
 endif
 endif

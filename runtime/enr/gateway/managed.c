@@ -1,6 +1,8 @@
 /* The model servers that the fleet runs on this node, and the requests that wait for the fleet. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 #include <strings.h>
 
 /* ---- servers ---- */

@@ -1,6 +1,9 @@
 /* The providers that other members announce, and what the mesh knows about a provider's node. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+#include <node/node.h>
+
 /* ---- catalogs ---- */
 
 static void import_model(const Provider *provider, node_Bytes *list,

@@ -1,6 +1,9 @@
 /* The lists of models, in OpenAI's format and in Ollama's. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/ollama.h>
+#include <gateway/openai.h>
+
 #include <strings.h>
 
 static int compare_listings(const void *left, const void *right)

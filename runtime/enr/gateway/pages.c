@@ -2,6 +2,8 @@
    the size of every list and object is limited. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 enum { MAX_ENTRIES = 1000, MAX_MEMBERS = 256, MAX_REPORTED_SLOTS = 256 };
 
 static const struct {

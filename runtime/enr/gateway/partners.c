@@ -1,6 +1,8 @@
 /* The providers that partner networks lend, and the models that this network lends. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 /* ---- borrowing ---- */
 
 static Provider *provider_for(Gateway *gateway, const gateway_Lender *lender)

@@ -1,6 +1,8 @@
 /* The table of providers, and the names of their models. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 #include <strings.h>
 
 /* ---- models ---- */

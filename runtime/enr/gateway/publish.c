@@ -1,6 +1,8 @@
 /* Passes this node's catalog and load to the core, which spreads them to the other members. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/subsystem.h>
+
 static const gateway_subsystem_State *state_of(const Gateway *gateway)
 {
     return &core_state(gateway->node->mesh)->subsystems.gateway;

@@ -1,6 +1,9 @@
 /* The life of a request, from its validation to the end of its response. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/ollama.h>
+#include <gateway/openai.h>
+
 #include <stdarg.h>
 
 Request *request_new(Gateway *gateway, const Responder *responder, void *connection,

@@ -5,7 +5,7 @@
 
 #include "enr/identity/keys.h"
 
-#include <node/node.h> /* generated */
+#include <gateway/balancer.h>
 
 typedef enum gateway_Sealed { SEAL_MISSING, SEAL_GOOD, SEAL_WRONG } gateway_Sealed;
 

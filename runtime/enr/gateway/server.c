@@ -1,6 +1,8 @@
 /* The gateway's HTTP routes and their access control. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/ollama.h>
+
 #include <strings.h>
 #include <sys/resource.h>
 

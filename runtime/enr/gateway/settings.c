@@ -1,6 +1,8 @@
 /* Reads everything that can fail before any of it is applied, so that a reload is atomic. */
 #include "enr/gateway/inner.h"
 
+#include <gateway/sharing.h>
+
 #include <errno.h>
 
 enum { MAX_FILE_BYTES = 1 << 16 };

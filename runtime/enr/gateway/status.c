@@ -3,6 +3,10 @@
 #include "enr/gateway/inner.h"
 #include "enr/http/metrics.h"
 
+#include <gateway/openai.h>
+#include <gateway/presence.h>
+#include <gateway/subsystem.h>
+
 enum { MAX_LISTED_QUEUE = 100, STATUS_DISCONNECTED = 499 /* as in nginx's log */ };
 
 /* ---- GET /health ---- */

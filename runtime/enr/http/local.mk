@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/http/listen.c \
     runtime/enr/http/metrics.c runtime/enr/http/metrics.h \
     runtime/enr/http/response.c \

@@ -7,6 +7,8 @@
 
 #include "enr/identity/roster.h"
 
+#include <trust/actions.h>
+
 /* Checks that the local node may issue an invitation of this kind. */
 const char *node_check_invitation(node_Roster *roster, trust_actions_InvitationKind kind);
 /* Parses and validates the JSON of a join request from the owner of `key`. */

@@ -6,6 +6,8 @@
 #include "enr/identity/peers.h"
 #include "enr/core/core.h"
 
+#include <trust/actions.h>
+
 /* The contents of a token. The struct has no padding, and a token is its bytes in hexadecimal. */
 typedef struct node_Token {
     uint8_t secret[16];

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/identity/actions.c runtime/enr/identity/actions.h \
     runtime/enr/identity/carriers.c runtime/enr/identity/carriers.h \
     runtime/enr/identity/generation.c runtime/enr/identity/generation.h \

@@ -6,6 +6,8 @@
 #include "enr/common/address.h"
 #include "enr/identity/network.h"
 
+#include <trust/roster.h>
+
 enum {
     NODE_MAX_PEERS = 1000, /* maximum number of members: MAX_MEMBERS in specs/trust/roster.dol */
     NODE_MAX_KNOWN = 4096  /* maximum number of members and former members */

@@ -4,6 +4,8 @@
 
 #include "enr/identity/statements.h"
 
+#include <trust/delegation.h>
+
 typedef struct node_Records node_Records;
 
 /* Like dol_context_new(NULL), but exits when memory runs out, as node_alloc does. */

@@ -10,6 +10,8 @@
 #include "enr/tlog/store.h"
 #include "enr/core/core.h"
 
+#include <trust/statements.h>
+
 /* The kind of a log entry that contains a RootEntry. */
 #define NODE_ROOT_KIND "root"
 

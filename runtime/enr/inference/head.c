@@ -2,6 +2,9 @@
    leases its workers, starts llama-server with a tunnel to each, and offers it to the gateway. */
 #include "enr/inference/inner.h"
 
+#include <inference/commands.h>
+#include <inference/supervision.h>
+
 #include <fcntl.h>
 #include <stdarg.h>
 #include <sys/socket.h>

@@ -1,6 +1,8 @@
 /* The chains that should exist, and what this node's settings allow it to run. */
 #include "enr/inference/inner.h"
 
+#include <gateway/health.h>
+
 /* ---- chains ---- */
 
 const inference_Chain *chain_find(const inference_Inference *inference, uint64_t id)

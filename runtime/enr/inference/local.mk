@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/inference/gguf.c runtime/enr/inference/gguf.h \
     runtime/enr/inference/inference.h
 
@@ -9,7 +9,7 @@ tests_runtime_enr_inference_gguf_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_inference_gguf_LDADD = $(node_libs) $(CMOCKA_LIBS)
 
 if GATEWAY
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/inference/head.c \
     runtime/enr/inference/inference.c \
     runtime/enr/inference/inner.h \
@@ -18,6 +18,6 @@ libnode_la_SOURCES += \
     runtime/enr/inference/sockets.c \
     runtime/enr/inference/worker.c
 else
-libnode_la_SOURCES += runtime/enr/inference/disabled.c
+libnode_a_SOURCES += runtime/enr/inference/disabled.c
 endif
 endif

@@ -1,6 +1,9 @@
 /* Runs a program of llama.cpp. Its output goes to the debug log, and explains an exit. */
 #include "enr/inference/inner.h"
 
+#include <inference/commands.h>
+#include <inference/supervision.h>
+
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>

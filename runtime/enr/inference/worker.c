@@ -3,6 +3,8 @@
    gets a fresh process, because a worker serves one client at a time. */
 #include "enr/inference/inner.h"
 
+#include <inference/commands.h>
+
 struct Worker {
     Worker *next;
     inference_Inference *inference;

@@ -1,6 +1,8 @@
 /* The daemon's driver for specs/jobs/subsystem.dol. */
 #include "enr/jobs/inner.h"
 
+#include <node/workload.h>
+
 #include <unistd.h>
 
 enum { SUPERVISION_INTERVAL_MS = 50 };

@@ -7,6 +7,8 @@
 #include "enr/scheduler/process.h"
 #include "enr/storage/local_store.h"
 
+#include <jobs/subsystem.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/jobs/billing.c \
     runtime/enr/jobs/driver.c \
     runtime/enr/jobs/inner.h \

@@ -1,6 +1,8 @@
 /* The routes /v1/jobs of the node's API. */
 #include "enr/jobs/inner.h"
 
+#include <jobs/status.h>
+
 #include <errno.h>
 
 enum { MAX_BODY_BYTES = 1 << 18 /* the longest input, with every byte escaped */ };

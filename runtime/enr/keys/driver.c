@@ -3,6 +3,8 @@
 
 #include "enr/node/audit.h"
 
+#include <node/api.h>
+
 enum { LOG_BURST = 50, LOG_INTERVAL_MS = 10000 };
 
 static const char space[] = "api-keys", usage_key[] = "usage";

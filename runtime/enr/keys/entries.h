@@ -5,6 +5,8 @@
 
 #include "enr/node/node.h"
 
+#include <files/registry.h>
+
 typedef struct keys_Entries {
     node_Node *node;
     const char *kind;

@@ -8,6 +8,9 @@
 #include "enr/keys/macaroon.h"
 #include "enr/storage/local_store.h"
 
+#include <keys/status.h>
+#include <keys/subsystem.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

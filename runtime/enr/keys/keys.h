@@ -7,6 +7,8 @@
 
 #include "enr/node/node.h"
 
+#include <keys/registry.h>
+
 enum { KEYS_ERROR_BYTES = 400, KEYS_NAME_BYTES = 64 };
 
 typedef struct keys_Keys keys_Keys; /* the state of the driver of CORE_CHANNEL_keys */

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/keys/credential.c \
     runtime/enr/keys/driver.c \
     runtime/enr/keys/entries.c \

@@ -2,6 +2,8 @@
    no node has to trust another's vectors, and the work needs no lease. */
 #include "enr/memory/inner.h"
 
+#include <memory/search.h>
+
 enum {
     MAX_BATCH = 64,
     EXAMINED_PER_PASS = 16,

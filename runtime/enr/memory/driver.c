@@ -1,6 +1,8 @@
 /* The memory as a driver of the node. */
 #include "enr/memory/inner.h"
 
+#include <node/api.h>
+
 enum { WAKE_DELAY_MS = 50, REOPEN_DELAY_MS = 10000 };
 
 Memory *memory_of(const node_Node *node)

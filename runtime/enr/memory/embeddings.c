@@ -2,6 +2,8 @@
    takes a quarter of the space and changes a cosine by less than 0.01. */
 #include "enr/memory/inner.h"
 
+#include <memory/search.h>
+
 #include <math.h>
 
 enum { MAX_DIMENSIONS = 16384, BLOCK = 64, MAX_NESTING = 16 };

@@ -13,6 +13,8 @@
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"
 
+#include <memory/replica.h>
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>

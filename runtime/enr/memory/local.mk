@@ -1,6 +1,6 @@
 if NODE
 if GATEWAY
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/memory/calls.c \
     runtime/enr/memory/changes.c \
     runtime/enr/memory/consolidate.c \
@@ -24,6 +24,6 @@ tests_runtime_enr_memory_append_entries_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_memory_append_entries_LDADD = $(node_libs)
 enr_objects += $(tests_runtime_enr_memory_append_entries_OBJECTS)
 else
-libnode_la_SOURCES += runtime/enr/memory/disabled.c
+libnode_a_SOURCES += runtime/enr/memory/disabled.c
 endif
 endif

@@ -5,6 +5,8 @@
 
 #include "enr/node/node.h"
 
+#include <memory/api.h>
+
 typedef struct Memory Memory;
 typedef struct memory_Call memory_Call;
 

@@ -2,6 +2,8 @@
 #include "enr/memory/inner.h"
 #include "util/utf8.h"
 
+#include <logs/policy.h>
+
 int64_t notes_find(Memory *memory, dol_String id)
 {
     return database_run(memory->db, "SELECT note FROM notes WHERE id = ?", "s", id);

@@ -1,6 +1,8 @@
 /* Passes the `memory` entries and the roster to the replica, and its events to the database. */
 #include "enr/memory/inner.h"
 
+#include <logs/policy.h>
+
 static const char entry_kind[] = "memory";
 
 const memory_replica_Replica *replica_state(const Memory *memory)

@@ -1,6 +1,8 @@
 /* Searches a space by its full text, by embeddings, or by both. */
 #include "enr/memory/inner.h"
 
+#include <memory/search.h>
+
 /* The vectors that one pass compares, which takes a few milliseconds. */
 enum { SCANNED_PER_PASS = 4000 };
 

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/net/buffered.c runtime/enr/net/buffered.h \
     runtime/enr/net/bytestream.c runtime/enr/net/bytestream.h \
     runtime/enr/net/datagram.c runtime/enr/net/datagram.h \
@@ -37,7 +37,7 @@ tests_runtime_enr_net_stream_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_net_stream_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_net_stream_OBJECTS)
 if NATS
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/net/nats.c runtime/enr/net/nats.h
 endif
 endif

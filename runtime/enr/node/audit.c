@@ -4,6 +4,8 @@
 #include "enr/tlog/chain.h"
 #include "enr/tlog/inner.h"
 
+#include <logs/audit.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,8 @@
 /* Supplies the core with elapsed time and the wall clock, and warns of clock skew. */
 #include "enr/node/node.h"
 
+#include <paths/subsystem.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 

@@ -2,6 +2,8 @@
    state that was last logged. */
 #include "enr/node/node.h"
 
+#include <node/status.h>
+
 /* Credit redistributions older than this are not logged, because they are past events that the node
    is replaying from the Raft log at startup. */
 enum { MAX_EVENT_AGE_MS = 60000 };

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/node/authorize.c runtime/enr/node/authorize.h \
     runtime/enr/node/membership.c runtime/enr/node/membership.h \
     runtime/enr/node/admission.c runtime/enr/node/admission.h \
@@ -77,7 +77,7 @@ tests_runtime_enr_security_peer_peer_LDFLAGS = $(AM_LDFLAGS) \
     -Wl,--wrap=node_links_new -Wl,--wrap=node_send_frame
 enr_objects += $(tests_runtime_enr_security_peer_peer_OBJECTS)
 if NATS
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/node/nats_transport.c
 endif
 unit_programs += tests/runtime/enr/node/resources

@@ -14,6 +14,8 @@
 #include "enr/node/signatures.h"
 #include "enr/node/upgrade.h"
 
+#include <node/status.h>
+
 #include <assert.h>
 #include <arpa/inet.h>
 #include <errno.h>

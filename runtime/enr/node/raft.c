@@ -7,6 +7,8 @@
 #include "enr/storage/log_store.h"
 #include "enr/storage/posix_disk.h"
 
+#include <node/status.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

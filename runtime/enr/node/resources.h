@@ -4,6 +4,8 @@
 
 #include "enr/core/core.h"
 
+#include <node/entropy.h>
+
 #include <stdio.h>
 #include <uv.h>
 

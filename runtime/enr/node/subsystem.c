@@ -3,6 +3,8 @@
 
 #include "enr/node/node.h"
 
+#include <node/api.h>
+
 #include <assert.h>
 
 static const node_Driver *const drivers[NODE_DRIVERS] = {

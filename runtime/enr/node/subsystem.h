@@ -11,7 +11,11 @@
 #include "enr/http/metrics.h"
 #include "enr/http/server.h"
 
+#include <node/config.h>
+
 typedef struct node_Node node_Node;
+typedef struct node_api_HealthResponse node_api_HealthResponse; /* <node/api.h> */
+typedef struct node_api_StatusResponse node_api_StatusResponse;
 
 /* Only `start` and `stop` are required. `state` is the pointer that `start` returned. */
 typedef struct node_Driver {

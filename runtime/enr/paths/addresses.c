@@ -5,6 +5,8 @@
 #include "enr/tlog/store.h"
 #include "util/json.h"
 
+#include <paths/subsystem.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,6 +2,8 @@
    paths.subsystem, and makes no decisions of its own. */
 #include "enr/paths/inner.h"
 
+#include <paths/subsystem.h>
+
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>

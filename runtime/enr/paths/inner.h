@@ -5,6 +5,8 @@
 #include "enr/net/interfaces.h"
 #include "enr/node/paths.h"
 
+#include <paths/candidate.h>
+
 enum { PATHS_ID_BYTES = NODE_ID / 2 /* size of a node id in binary */ };
 
 typedef struct node_Paths node_Paths;

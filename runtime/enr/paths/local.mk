@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/paths/addresses.c \
     runtime/enr/paths/driver.c \
     runtime/enr/paths/inner.h \

@@ -8,6 +8,8 @@
    acknowledgement thus validates an address, like PATH_RESPONSE in RFC 9000, section 8.2. */
 #include "enr/paths/inner.h"
 
+#include <paths/subsystem.h>
+
 #include <string.h>
 
 enum { PROBE, SEARCHING_PROBE, ACK };

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/payments/holds.c \
     runtime/enr/payments/payments.c
 endif

@@ -2,6 +2,8 @@
    prices, and tracks each request until its result arrives. */
 #include "enr/node/node.h"
 
+#include <node/status.h>
+
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>

@@ -2,6 +2,8 @@
 #include "enr/core/json.h"
 #include "enr/node/audit.h"
 
+#include <node/api.h>
+
 #include <stdlib.h>
 
 enum { REPORT_INTERVAL_S = 5 };

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += runtime/enr/pulse/driver.c
+libnode_a_SOURCES += runtime/enr/pulse/driver.c
 endif
 
 unit_programs += tests/runtime/enr/pulse/simulated

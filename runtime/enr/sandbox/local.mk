@@ -1,6 +1,6 @@
 if NODE
 if GATEWAY
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/sandbox/frame.c \
     runtime/enr/sandbox/frame.h \
     runtime/enr/sandbox/host_calls.def \

@@ -8,7 +8,7 @@
 #include "enr/blobs/store.h"
 #include "enr/identity/keys.h"
 
-#include <node/node.h> /* generated */
+#include <spirits/status.h>
 
 enum { SANDBOX_MAX_PACKAGE_BYTES = 4 << 20, SANDBOX_ERROR_BYTES = 600 };
 

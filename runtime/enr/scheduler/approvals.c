@@ -3,6 +3,8 @@
 
 #include "enr/core/json.h"
 
+#include <scheduler/subsystem.h>
+
 static void evaluate(dol_Context *ctx, dol_List_keys_authority_Origin origins, dol_List decisions,
                      void *approvals)
 {

@@ -5,6 +5,8 @@
 #include "enr/core/json.h"
 #include "enr/node/paths.h"
 
+#include <scheduler/subsystem.h>
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>

@@ -5,6 +5,8 @@
 #include "enr/keys/entries.h"
 #include "enr/scheduler/process.h"
 
+#include <scheduler/approvals.h>
+
 enum { SCHEDULER_STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
 
 #define STRING(s) (int)(s).len, (s).data

@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/scheduler/approvals.c \
     runtime/enr/scheduler/driver.c \
     runtime/enr/scheduler/inner.h \

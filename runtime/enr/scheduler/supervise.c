@@ -3,6 +3,8 @@
 
 #include "util/out.h"
 
+#include <scheduler/subsystem.h>
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>

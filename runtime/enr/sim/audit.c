@@ -1,6 +1,8 @@
 /* Audits the nodes' ledgers against the simulator's ground truth. */
 #include "enr/sim/inner.h"
 
+#include <chaos/audit.h>
+
 #include <stdlib.h>
 
 struct sim_Auditor {

@@ -2,6 +2,8 @@
    how often each fault affects the run, so that a scenario can detect a fault that did nothing. */
 #include "enr/sim/inner.h"
 
+#include <economy/messages.h>
+
 #include <assert.h>
 #include <stdlib.h>
 

@@ -4,6 +4,11 @@
  */
 #include "enr/sim/inner.h"
 
+#include <gateway/balancer.h>
+#include <gateway/billing.h>
+#include <gateway/health.h>
+#include <gateway/subsystem.h>
+
 #include <stdlib.h>
 
 enum {

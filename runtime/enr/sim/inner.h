@@ -5,6 +5,10 @@
 #include "enr/core/json.h"
 #include "enr/sim/sim.h"
 
+#include <paths/subsystem.h>
+#include <scheduler/subsystem.h>
+#include <spirits/subsystem.h>
+
 typedef enum sim_Kind {
     SIM_FRAME,        /* a frame arrives */
     SIM_WAKE,         /* the timers of a node are due */

@@ -2,6 +2,8 @@
    and only reports can block that key. */
 #include "enr/sim/inner.h"
 
+#include <keys/subsystem.h>
+
 static const char key[] = "000000000000000000000000000000aa";
 
 void sim_use_key(sim_World *world, sim_Node *node, uint64_t tokens)

@@ -1,4 +1,4 @@
-libsim_la_SOURCES += \
+libsim_a_SOURCES += \
     runtime/enr/sim/arbitrary.c runtime/enr/sim/arbitrary.h \
     runtime/enr/sim/audit.c \
     runtime/enr/sim/disk.c runtime/enr/sim/disk.h \
@@ -51,9 +51,14 @@ tests_runtime_enr_sim_members_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_sim_members_OBJECTS)
 
 if CONSENSUS
-libsim_la_SOURCES += \
+libsim_a_SOURCES += \
     runtime/enr/sim/group.c
 
+test_helpers += tests/runtime/enr/sim/seeds
+tests_runtime_enr_sim_seeds_SOURCES = tests/runtime/enr/sim/seeds.c
+tests_runtime_enr_sim_seeds_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_sim_seeds_LDADD = $(sim_libs)
+enr_objects += $(tests_runtime_enr_sim_seeds_OBJECTS)
 unit_programs += tests/runtime/enr/sim/reads
 tests_runtime_enr_sim_reads_SOURCES = tests/runtime/enr/sim/reads.c
 tests_runtime_enr_sim_reads_CPPFLAGS = $(enr_cppflags)

@@ -7,8 +7,16 @@
 
 #include "enr/core/holds.h"
 
+#include <chaos/scenarios.h>
+#include <paths/candidate.h>
+#include <scheduler/replication.h>
+
 #include <assert.h>
 #include <stdio.h>
+
+/* Incomplete for the same reason as the types in core.h; <chaos/audit.h> defines them. */
+typedef struct chaos_audit_Auditor chaos_audit_Auditor;
+typedef struct dol_List_node_status_NodeStatus dol_List_node_status_NodeStatus;
 
 typedef uint64_t sim_Time; /* microseconds since the start of the run */
 #define SIM_MS 1000u

@@ -2,6 +2,8 @@
    records the results. */
 #include "enr/sim/inner.h"
 
+#include <economy/payments.h>
+
 #include <assert.h>
 #include <stdlib.h>
 

@@ -2,6 +2,8 @@
 #include "enr/core/group.h"
 #include "enr/sim/inner.h"
 
+#include <node/status.h>
+
 #include <assert.h>
 #include <stdlib.h>
 

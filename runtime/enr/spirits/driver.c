@@ -1,6 +1,8 @@
 /* Spirits as a subsystem of the node, and helpers shared by its files. */
 #include "enr/spirits/inner.h"
 
+#include <node/api.h>
+
 enum {
     CLOCK_CHECK_S = 60,
     SHUTDOWN_GRACE_MS = 10000, /* for the runs in progress */

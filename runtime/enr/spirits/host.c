@@ -1,6 +1,9 @@
 /* The host functions that stay within the node. runs.c has checked the capability. */
 #include "enr/spirits/inner.h"
 
+#include <enr/host.h>
+#include <node/senses.h>
+
 #include <strings.h>
 
 /* ---- the mesh ---- */

@@ -1,6 +1,6 @@
 if NODE
 if SPIRITS
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/spirits/driver.c \
     runtime/enr/spirits/filters.c \
     runtime/enr/spirits/host.c \
@@ -15,7 +15,7 @@ libnode_la_SOURCES += \
     runtime/enr/spirits/visits.c \
     runtime/enr/spirits/webhooks.c
 else
-libnode_la_SOURCES += runtime/enr/spirits/disabled.c
+libnode_a_SOURCES += runtime/enr/spirits/disabled.c
 endif
 endif
 

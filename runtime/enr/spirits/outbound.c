@@ -2,6 +2,8 @@
 #include "enr/gateway/span.h"
 #include "enr/spirits/inner.h"
 
+#include <spirits/patterns.h>
+
 #include <curl/curl.h>
 #include <strings.h>
 

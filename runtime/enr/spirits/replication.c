@@ -3,6 +3,8 @@
    receiver acknowledges with one byte once it has merged every storage. Guests take no part. */
 #include "enr/spirits/inner.h"
 
+#include <spirits/storage.h>
+
 enum { RETRY_S = 3 };
 
 static const char service[] = "spirit-store";

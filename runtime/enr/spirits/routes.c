@@ -3,6 +3,8 @@
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 
+#include <spirits/storage.h>
+
 enum { LISTED_RUNS = 5, MAX_QUEUED_BYTES = 64 << 20 /* for each Spirit */ };
 
 /* ---- the list ---- */

@@ -1,6 +1,8 @@
 /* Keeps a spirits.storage.Storage for each Spirit, and saves it in the local store. */
 #include "enr/spirits/inner.h"
 
+#include <spirits/storage.h>
+
 enum { KEY_BYTES = NODE_ID + 1 + NAME_BYTES };
 
 typedef struct Access {

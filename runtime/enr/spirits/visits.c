@@ -2,6 +2,8 @@
    coordinator, except those that ask about this node. */
 #include "enr/spirits/inner.h"
 
+#include <node/node.h>
+
 enum {
     MAX_WAITING_PER_PEER = 8,
     WAIT_MS = 5000 /* for the package and a free slot, and beyond the timeout of the run */

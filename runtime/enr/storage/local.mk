@@ -1,9 +1,9 @@
-libsim_la_SOURCES += \
+libsim_a_SOURCES += \
     runtime/enr/storage/disk.h \
     runtime/enr/storage/log_store.c runtime/enr/storage/log_store.h \
     runtime/enr/storage/wal.c runtime/enr/storage/wal.h
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/storage/directory_format.c runtime/enr/storage/directory_format.h \
     runtime/enr/storage/local_store.c runtime/enr/storage/local_store.h \
     runtime/enr/storage/migrations.c \

@@ -2,6 +2,8 @@
 
 #include "enr/common/bytes.h"
 
+#include <node/status.h>
+
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>

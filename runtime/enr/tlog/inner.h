@@ -6,6 +6,8 @@
 #include "enr/core/core.h"
 #include "enr/tlog/tiles.h"
 
+#include <hybrid_clock.h>
+
 #include <inttypes.h>
 
 /* The start of a stored entry. The JSON of its body and a closing brace follow. */

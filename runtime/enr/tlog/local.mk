@@ -1,5 +1,5 @@
 if NODE
-libnode_la_SOURCES += \
+libnode_a_SOURCES += \
     runtime/enr/tlog/backup.c runtime/enr/tlog/backup.h \
     runtime/enr/tlog/chain.c runtime/enr/tlog/chain.h \
     runtime/enr/tlog/checkpoint.c runtime/enr/tlog/checkpoint.h \

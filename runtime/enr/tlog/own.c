@@ -1,6 +1,8 @@
 /* Writes the node's own logs, and starts a new life whenever continuing could fork them. */
 #include "enr/tlog/inner.h"
 
+#include <logs/policy.h>
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>

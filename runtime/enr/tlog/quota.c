@@ -1,6 +1,8 @@
 /* Measures an author's logs, and applies the quotas of specs/logs/policy.dol to them. */
 #include "enr/tlog/inner.h"
 
+#include <logs/policy.h>
+
 static void add_bundle(logs_policy_Usage *usage, const uint8_t *bundle, size_t len)
 {
     const uint8_t *entry;

@@ -1,5 +1,7 @@
 #include "enr/tlog/segment.h"
 
+#include <logs/policy.h>
+
 #include <assert.h>
 #include <stdlib.h>
 #include <unistd.h>

@@ -2,6 +2,8 @@
 #include "enr/tlog/inner.h"
 #include "util/json.h"
 
+#include <logs/policy.h>
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -2,6 +2,8 @@
 #include "enr/tlog/segment.h"
 #include "enr/tlog/witness.h"
 
+#include <logs/policy.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 

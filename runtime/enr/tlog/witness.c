@@ -1,5 +1,7 @@
 #include "enr/tlog/witness.h"
 
+#include <logs/policy.h>
+
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>

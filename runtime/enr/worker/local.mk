@@ -4,7 +4,7 @@ EXTRA_DIST += $(interpreter_sources)
 
 # The runtimes of the sanitizers need system calls and address space that the sandbox denies.
 confined_cflags = $(filter-out -fsanitize%,$(AM_CFLAGS))
-confined_ldflags = $(filter-out -fsanitize%,$(AM_LDFLAGS))
+confined_ldflags = $(filter-out -fsanitize%,$(DOLC_LDFLAGS))
 
 if SPIRITS
 bin_PROGRAMS += enr-worker

@@ -11,6 +11,8 @@
 #include "enr/node/authorize.h"
 #include "enr/sim/arbitrary.h"
 
+#include <scheduler/subsystem.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

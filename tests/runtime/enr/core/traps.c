@@ -9,6 +9,8 @@
 
 #include "enr/core/core.h"
 
+#include <node/node.h>
+
 enum { NOW = 1000, BALANCE = 1000 };
 
 static void on_failure(void *user, const char *subsystem, dol_String error)

@@ -10,6 +10,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <files/subsystem.h>
+
 #include <stdlib.h>
 
 enum {

@@ -9,6 +9,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <fleet/subsystem.h>
+
 #include <stdlib.h>
 #include <string.h>
 

@@ -10,6 +10,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <keys/alerts.h>
+
 #include <stdlib.h>
 #include <string.h>
 

@@ -12,6 +12,8 @@
 #include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 
+#include <economy/messages.h>
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

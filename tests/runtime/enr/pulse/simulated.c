@@ -8,6 +8,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 enum { LOWEST = 400, HIGHEST = 600 }; /* of the honest values */
 
 static sim_World *new_world(uint32_t nodes)

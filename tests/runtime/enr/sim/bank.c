@@ -11,6 +11,8 @@
 #include "enr/sim/sim.h"
 #include "settings.h"
 
+#include <node/node.h>
+
 #define RESULT(name) economy_calls_PaymentResult_##name
 #define FAULT(name) chaos_scenarios_ChaosAction_action_type_##name
 enum {

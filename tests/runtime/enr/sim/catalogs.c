@@ -8,6 +8,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <gateway/subsystem.h>
+
 enum { NODES = 12, SEEDS = 3, HOST = NODES - 1 };
 
 static void run_for(sim_World *world, unsigned seconds)

@@ -1,6 +1,8 @@
 /* Tests that suspend and wrong clocks leave no lasting damage in a simulated network. */
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

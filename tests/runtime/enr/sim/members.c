@@ -9,6 +9,8 @@
 #include "enr/core/authorization.h"
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 static sim_World *start(uint32_t nodes, uint32_t joiners)
 {
     char *why;

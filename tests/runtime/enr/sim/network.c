@@ -13,6 +13,8 @@
 #include "settings.h"
 #include "enr/sim/sim.h"
 
+#include <node/status.h>
+
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 enum { SEEDS = 5, STEP = 100 * SIM_MS };
 

@@ -13,6 +13,8 @@
 #include "settings.h"
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 #define CUT chaos_scenarios_ChaosAction_action_type_PartitionNetwork
 #define KILL chaos_scenarios_ChaosAction_action_type_KillNode
 enum { NODES = 24, SAVING = 40 * SIM_SECOND, SEEDS = 4 };

@@ -9,6 +9,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <scheduler/subsystem.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 

@@ -12,6 +12,8 @@
 #include "settings.h"
 #include "enr/sim/sim.h"
 
+#include <node/status.h>
+
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 enum {
     SEEDS = 8,

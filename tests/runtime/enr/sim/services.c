@@ -8,6 +8,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <scheduler/subsystem.h>
+
 enum { NODES = 9, REPLICAS = 3, SEEDS = 5 };
 
 static void run_for(sim_World *world, unsigned seconds)

@@ -12,6 +12,9 @@
 #include "enr/core/entry_cache.h"
 #include "enr/core/authorization.h"
 
+#include <economy/messages.h>
+#include <ledger/batcher.h>
+
 /* Delivers a certificate of `claim` that one or two `voters` have signed, sent by the last voter.
  */
 static void certify(core_Context *core, core_Node *node, mesh_certificates_LeadershipClaim claim,

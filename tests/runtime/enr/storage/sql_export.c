@@ -8,6 +8,8 @@
 
 #include "enr/storage/sql_export.h"
 
+#include <node/status.h>
+
 #include <fcntl.h>
 #include <sqlite3.h>
 #include <stdio.h>

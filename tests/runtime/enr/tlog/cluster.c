@@ -1,5 +1,7 @@
 #include "cluster.h"
 
+#include <logs/policy.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -4,6 +4,8 @@
 #include "enr/tlog/chain.h"
 #include "enr/tlog/verify.h"
 
+#include <logs/policy.h>
+
 #include <stdlib.h>
 
 static tlog_Hash hash_of(const char *hex)

@@ -2,6 +2,8 @@
 #include "cluster.h"
 #include "enr/tlog/witness.h"
 
+#include <logs/policy.h>
+
 /* Starts the four machines, and links each to the next. */
 static Machine *start_line(Cluster *cluster)
 {

@@ -11,6 +11,9 @@
 #include "enr/core/authorization.h"
 #include "enr/sim/arbitrary.h"
 
+#include <node/config.h>
+#include <scheduler/subsystem.h>
+
 #define BYTES(literal) ((dol_String){literal, sizeof literal - 1})
 #define PAYLOAD(bytes)           \
     {                            \

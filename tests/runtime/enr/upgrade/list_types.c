@@ -8,6 +8,9 @@
 #include "enr/core/core.h"
 #include "enr/node/authorize.h"
 
+#include <gateway/balancer.h>
+#include <trust/actions.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
