@@ -1,10 +1,14 @@
 # Read by tests that run native code, which dolc makes with LLVM.
 
-# Prints why there can be no programs from native code, or nothing.
+# Prints why there can be no programs from native code, or nothing. The runner counts the
+# checks that are left out for this reason as skipped.
 native_missing() {
-    "${builddir:-.}/dolc" compile --target native -O0 -o - "$srcdir/tests/compiler/run/skeleton.dol" \
-        >/dev/null 2>&1 || { echo "no LLVM"; return; }
-    [ -f "${builddir:-.}/.libs/libdol.a" ] || echo "no libdol.a"
+    if ! "${builddir:-.}/dolc" compile --target native -O0 -o - \
+        "$srcdir/tests/compiler/run/skeleton.dol" >/dev/null 2>&1; then
+        echo "no LLVM"
+    elif [ ! -f "${builddir:-.}/.libs/libdol.a" ]; then
+        echo "no libdol.a"
+    fi | tee -a "${DOLC_TEST_SKIPS:-/dev/null}"
 }
 
 # native_program PROGRAM LEVEL FILE...: a program that calls the functions of the files by name.

@@ -15,18 +15,18 @@ compilers() {
         echo "$cross_compiler -std=c11 -O2 ${static--static} -ffp-contract=off $warnings"
         return 0
     fi
-    if command -v gcc >/dev/null; then
+    if have gcc; then
         echo "gcc-O2 gcc -std=c11 -O2 -ffp-contract=off $warnings"
     else
         echo "cc ${CC:-cc} -std=c11 -O2 -ffp-contract=off"
     fi
-    command -v tcc >/dev/null && echo "tcc tcc -Wall -Werror"
+    have tcc && echo "tcc tcc -Wall -Werror"
     [ "${DOLC_TEST_SLOW:-no}" = yes ] || return 0
-    if command -v gcc >/dev/null; then
+    if have gcc; then
         echo "gcc-O0 gcc -std=c11 -O0 $warnings"
         echo "gcc-asan gcc -std=c11 -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=all"
     fi
-    command -v clang >/dev/null || return 0
+    have clang || return 0
     echo "clang-O0 clang -std=c11 -O0 $warnings"
     echo "clang-O2 clang -std=c11 -O2 -ffp-contract=off $warnings"
 }
@@ -86,8 +86,7 @@ same_values() {
 
 # -e EXPRESSION...: runs the expressions over $files as WebAssembly.
 wasm_targets() {
-    reason=$(wasm_missing)
-    [ -z "$reason" ] || { echo "skip $prefix: WASM, $reason"; return; }
+    [ -z "$(wasm_missing)" ] || return 0
     levels=0
     [ "${DOLC_TEST_SLOW:-no}" = no ] || levels="0 1 2 z"
     for level in $levels; do
@@ -98,7 +97,7 @@ wasm_targets() {
         in_node "$work/o$level.wasm" $calls >"$work/got" 2>>"$work/errors"
         same_values "WASM -O$level"
     done
-    [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v wasm2c >/dev/null || return 0
+    [ "${DOLC_TEST_SLOW:-no}" = yes ] && have wasm2c || return 0
     wasm2c_program "$work/o2.wasm" "$work/wasm2c" >"$work/errors" 2>&1
     # shellcheck disable=SC2086
     "$work/wasm2c" $calls >"$work/got" 2>>"$work/errors"

@@ -1,10 +1,14 @@
 # Functions for tests of the WASM target. They need a dolc with this target, and Node.
 
-# Prints the reason why WASM cannot be tested here, or nothing if it can.
+# Prints the reason why WASM cannot be tested here, or nothing if it can. The runner counts the
+# checks that are left out for this reason as skipped.
 wasm_missing() {
-    dolc compile --help | grep -q 'c|wasm' && dolc compile --target wasm -O0 -o - \
-        "$srcdir/tests/compiler/run/skeleton.dol" 2>/dev/null >/dev/null || { echo "no WASM target"; return; }
-    command -v node >/dev/null || echo "no node"
+    if ! dolc compile --target wasm -O0 -o - "$srcdir/tests/compiler/run/skeleton.dol" \
+        >/dev/null 2>&1; then
+        echo "no WASM target"
+    elif ! command -v node >/dev/null; then
+        echo "no node"
+    fi | tee -a "${DOLC_TEST_SKIPS:-/dev/null}"
 }
 
 # Removes the folder from the file names in traps, because it differs between targets.

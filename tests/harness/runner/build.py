@@ -30,7 +30,7 @@ class Build:
         self.variables = dict(re.findall(r'^S\["(\w+)"\]="(.*)"$', status, re.M))
         self.is_sanitized = "-fsanitize=address" in self.variables["DOLC_CFLAGS"]
         self.kind = "sanitized" if self.is_sanitized else "optimized"
-        self.path = f"{self.directory}{os.pathsep}{os.environ['PATH']}"
+        self.path = f"{self.directory}:{ROOT}/harness/bin:{os.environ['PATH']}"
 
     @functools.cached_property
     def has_namespaces(self):

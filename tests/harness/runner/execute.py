@@ -93,6 +93,7 @@ class Executor:
         port = self.ports.get()
         environment = self.environment | {
             "scratch": str(scratch), "TMPDIR": str(private), "DOLC_TEST_PORT": str(port),
+            "DOLC_TEST_SKIPS": str(private / "skips"),
             "DOLC_TEST_SLOW": "yes" if self.is_slow(test) else "no"}
         if self.build.is_sanitized:
             for name in "ASAN_OPTIONS", "UBSAN_OPTIONS":
@@ -120,7 +121,10 @@ class Executor:
                                stdout=out, stderr=err)
             streams = {suffix: contents(file).replace(scratch.encode(), b"%t")
                        for suffix, file in ((".out", out), (".err", err))}
-        return results.judge_golden(test, streams, ended.code, self.options.bless), ended
+        result = results.judge_golden(test, streams, ended.code, self.options.bless)
+        if omission := omissions(private):
+            result.skips.append((1, omission))
+        return result, ended
 
     def run_checks(self, test, private, environment):
         directory, path = location(test)
@@ -137,17 +141,24 @@ class Executor:
             ended = self.spawn(test, command, environment, cwd=directory, stdout=file,
                                stderr=subprocess.STDOUT)
             output = contents(file).decode(errors="replace")
-        if self.options.bless and test.kind is Kind.SCRIPT and ended.code == 0:
+        omission, is_slow = omissions(private), self.is_slow(test)
+        if self.options.bless and test.kind is Kind.SCRIPT and ended.code == 0 and not omission:
             counted = results.count_checks(test, output)
-            if not counted.failures:
-                results.declare_checks(test, counted.checks, self.is_slow(test))
-        return results.judge_checks(test, output, ended.code, self.is_slow(test)), ended
+            if counted.passed and not counted.failures:
+                results.declare_checks(test, counted.checks, is_slow)
+        return results.judge_checks(test, output, ended.code, omission, is_slow), ended
 
 
 def location(test):
     """Returns the working directory of a test, and its path from there."""
     path = test.name.removeprefix("compiler/")
     return ROOT / test.name.removesuffix(path), path
+
+
+def omissions(private):
+    """Returns the reasons that a test has given to harness/bin/skipping, or an empty string."""
+    path = private / "skips"
+    return "; ".join(sorted(set(path.read_text().splitlines()))) if path.exists() else ""
 
 
 def contents(file):

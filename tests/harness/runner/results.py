@@ -64,8 +64,9 @@ def expected_checks(test, output, is_slow):
     return sum(map(int, plans))
 
 
-def judge_checks(test, output, code, is_slow):
-    """Returns the result of a script or a unit test. `code` is None after a timeout."""
+def judge_checks(test, output, code, omission, is_slow):
+    """Returns the result of a script or a unit test. `code` is None after a timeout. `omission`
+    is the test's reason for leaving out checks, if it has given one."""
     result = count_checks(test, output)
     expected = expected_checks(test, output, is_slow)
     missing = expected - result.checks
@@ -74,6 +75,8 @@ def judge_checks(test, output, code, is_slow):
         return result
     if code is None or code != 0 and not result.failures:
         result.failures.append(describe_exit(test, code))
+    elif omission and missing >= 0 and expected:
+        result.skips.append((max(missing, 1), omission))
     elif not result.failures and (missing or not expected):
         result.failures.append(f"has run {result.checks} checks, but declares {expected}; "
                                "if that is intended, correct its CHECKS line")
