@@ -55,7 +55,6 @@ try() {
 prepare_autotools() { autoreconf -fi && ./configure; }
 prepare_cmake() { cmake -B build; }
 prepare_meson() { meson setup build; }
-have() { command -v "$1" >/dev/null 2>&1; }
 
 have autoreconf && try autotools shop make
 have cmake && try cmake build/shop cmake --build build

@@ -59,4 +59,4 @@ diff "$scratch/wanted" "$scratch/seen" && [ -s "$scratch/seen" ] || {
     echo "not ok the page prices as the evaluator does"
     exit 1
 }
-cat "$scratch/seen"
+echo "ok the page prices as the evaluator does"

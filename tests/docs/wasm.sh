@@ -54,7 +54,7 @@ for attempt in range(100):
 else:
     sys.exit("no answer")
 FETCH
-if [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v chromium >/dev/null; then
+if [ "${DOLC_TEST_SLOW:-no}" = yes ] && have chromium; then
     timeout 120 chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage \
         --user-data-dir="$scratch/profile" --virtual-time-budget=10000 \
         --dump-dom "http://127.0.0.1:$port/index.html" 2>log | grep -q '<p id="open">open: 20</p>' &&

@@ -2,8 +2,8 @@
 # are separated by tabs: id, basis, absolute tolerance, expected JSON, the wrong value in the
 # listing of the architecture document ("-" if there is none), and expression.
 
-# values TABLE PREFIX FILE...: computes every expression over these files with the evaluator and as
-# compiled C, and compares the results.
+# values TABLE PREFIX FILE...: computes every expression over these files with the evaluator, and
+# compares the results with the table. targets.sh compares compiled code with the evaluator.
 values() {
     table=$1 prefix=$2
     shift 2
@@ -25,34 +25,6 @@ values() {
         echo "not ok $prefix: dolc eval (exit $code)"
     fi
     compare_values "$scratch/evaluated"
-
-    if compile_values "$@"; then
-        if diff "$scratch/evaluated" "$scratch/compiled"; then
-            echo "ok $prefix: C gives the same to the bit"
-        else
-            echo "not ok $prefix: C gives the same to the bit"
-        fi
-    else
-        echo "not ok $prefix: C builds"
-    fi
-}
-
-# compile_values -e EXPRESSION...: over $files.
-compile_values() {
-    # shellcheck disable=SC2086
-    dolc compile $files "$@" --target c --with-main -o "$scratch/c" || return 1
-    find "$scratch/c" -name '*.c' >"$scratch/sources"
-    # shellcheck disable=SC2046
-    ${CC:-cc} -std=c11 -w ${optimize:--O0} -ffp-contract=off -I"$scratch/c" -I"$srcdir/runtime" \
-        -o "$scratch/program" $(cat "$scratch/sources") "$builddir/.libs/libdol.a" -lm || return 1
-    count=$(($# / 2))
-    set --
-    n=1
-    while [ "$n" -le "$count" ]; do
-        set -- "$@" "expressions.e$n" '[]'
-        n=$((n + 1))
-    done
-    "$scratch/program" "$@" >"$scratch/compiled"
 }
 
 # compare_values VALUES: compares computed values, one on each line, with the rows of $table.

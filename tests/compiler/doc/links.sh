@@ -51,7 +51,7 @@ LINKS
 done
 
 # With Graphviz there are drawings. Nothing in the output mentions Graphviz.
-if command -v dot >/dev/null; then
+if have dot; then
     for page in enr.septal enr.core index; do
         grep -q '<svg ' "enr/$page.html" && echo "ok a drawing in $page" || echo "not ok a drawing in $page"
     done
@@ -70,8 +70,6 @@ for path in sys.argv[1:]:
     ids = [e.getAttribute("id") for e in svg.getElementsByTagName("*") if e.hasAttribute("id")]
     assert len(ids) == len(set(ids)), path
 DRAWINGS
-else
-    echo "drawings: skipped, no dot"
 fi
 
 # The example of docs/dol/how-to/doc.md must compile, including the examples inside it.

@@ -13,8 +13,7 @@ library=$builddir/.libs/libdol.a
 tab=$(printf '\t')
 cd "$scratch" || exit 2
 python3 "$srcdir/tests/compiler/hostile/targets.py" . || exit 1
-[ -f "$library" ] || echo "C: skipped, no libdol.a"
-[ -z "$no_wasm" ] || echo "WASM: skipped, $no_wasm"
+[ -f "$library" ] || skipping "no libdol.a"
 
 bounded() {
     (

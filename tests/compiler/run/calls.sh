@@ -35,6 +35,8 @@ if [ -f "$library" ]; then
             -o "$work/program" "$work"/c/*.c "$library" -lm || echo "C: does not build"
     make_calls "$work/program" >"$work/c.out"
     diff "$work/eval" "$work/c.out" | sed 's/^/C: /'
+else
+    skipping "no libdol.a"
 fi
 
 . "$srcdir/tests/harness/native.sh"
@@ -57,7 +59,7 @@ if [ -z "$(wasm_missing)" ]; then
         echo "WASM: is not made"
     in_node "$work/module.wasm" "$@" >"$work/wasm.out" 2>&1
     sed 's/^[^=]* => //' "$work/eval" | diff - "$work/wasm.out" | sed 's/^/WASM: /'
-    if [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v wasm2c >/dev/null; then
+    if [ "${DOLC_TEST_SLOW:-no}" = yes ] && have wasm2c; then
         wasm2c_program "$work/module.wasm" "$work/wasm2c"
         "$work/wasm2c" "$@" >"$work/wasm2c.out" 2>&1
         sed 's/^[^=]* => //' "$work/eval" | diff - "$work/wasm2c.out" | sed 's/^/wasm2c: /'

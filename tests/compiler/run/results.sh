@@ -7,6 +7,7 @@ set -u
 work=$DOLC_TEST_WORK/run.$$
 mkdir -p "$work"
 library=$builddir/.libs/libdol.a
+[ -f "$library" ] || skipping "no libdol.a"
 
 check() { # target, function, what it must give; the result is in $work/got
     got=$(sed 's/^{"trap":{"kind":"\([a-z_]*\)".*/trap \1/' "$work/got")
@@ -68,7 +69,7 @@ for file in "$srcdir"/tests/compiler/run/*.dol; do
             targets="$targets wasm"
         call_all "$work/wasm" in_node "$work/module.wasm"
     fi
-    if [ -z "$no_wasm" ] && [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v wasm2c >/dev/null; then
+    if [ -z "$no_wasm" ] && [ "${DOLC_TEST_SLOW:-no}" = yes ] && have wasm2c; then
         targets="$targets wasm2c"
         wasm2c_program "$work/module.wasm" "$work/by_c" && call_all "$work/wasm2c" "$work/by_c"
     fi

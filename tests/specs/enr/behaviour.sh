@@ -1,6 +1,5 @@
 #!/bin/sh
 # RUN
-# LONG
 # Tests the ENR specifications with the fixtures of cases.dol. The expected results are calculated
 # by hand.
 set -u

@@ -1,6 +1,5 @@
 #!/bin/sh
 # RUN
-# LONG
 # Tests the numbers of the ENR specifications. Every expression of vectors.tsv must evaluate to
 # its expected value. The "document" column has the wrong value from the architecture document.
 set -u

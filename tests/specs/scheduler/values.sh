@@ -1,5 +1,4 @@
 # RUN
-# LONG
 # Tests specs/scheduler with the fixtures of cases.dol. The expected values are calculated by hand or
 # taken from the source documents ("doc").
 set -u

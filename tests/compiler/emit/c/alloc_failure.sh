@@ -1,11 +1,11 @@
 # RUN
 # SLOW
-# Lets every allocation of every run test fail once: see failing_main.c.
+# Lets the allocations of every run test fail, one at a time: see failing_main.c.
 set -u
 . "$srcdir/tests/harness/targets.sh"
 tab=$(printf '\t')
 cc="${CC:-cc} -std=c11 -g -O1 -DDOL_CHUNK=0"
-command -v gcc >/dev/null &&
+have gcc &&
     cc="gcc -std=c11 -g -O1 -DDOL_CHUNK=0 -fsanitize=address,undefined -fno-sanitize-recover=all"
 mkdir "$scratch/lib"
 for file in "$srcdir"/runtime/dol/*.c "$srcdir/tests/compiler/emit/c/failing_main.c"; do

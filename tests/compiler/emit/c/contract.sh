@@ -35,7 +35,7 @@ for name in $files; do
 done
 
 # --- the stack: -fstack-usage tells for each frame whether its size is known
-if command -v gcc >/dev/null; then
+if have gcc; then
     dolc compile "$here/kitchen.hir" --target c -o "$scratch/kitchen" || exit 1
     mkdir "$scratch/usage" && cd "$scratch/usage" || exit 2
     for file in "$srcdir"/runtime/dol/*.c "$scratch/kitchen/kitchen.c"; do
@@ -52,7 +52,7 @@ if command -v gcc >/dev/null; then
 fi
 
 # --- threads
-if [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v clang >/dev/null; then
+if [ "${DOLC_TEST_SLOW:-no}" = yes ] && have clang; then
     dolc compile "$here/kitchen.hir" --target c -o "$scratch/kitchen" || exit 1
     clang -std=c11 -g -O1 -fsanitize=thread -I"$scratch/kitchen" -I"$srcdir/runtime" \
         -o "$scratch/threads" "$here/api.c" "$scratch/kitchen/kitchen.c" "$srcdir"/runtime/dol/*.c \

@@ -29,7 +29,7 @@ try small 12 200 $cc -DDOL_SMALL_NODES -DDOL_VERIFY
 [ "${DOLC_TEST_SLOW:-no}" = yes ] || exit 0
 # shellcheck disable=SC2086
 try plain 100 1000 $cc
-if command -v gcc >/dev/null; then
+if have gcc; then
     try asan 100 300 gcc -std=c11 -g -O1 -DDOL_CHUNK=0 -DDOL_SMALL_NODES \
         -fsanitize=address,undefined -fno-sanitize-recover=all
 fi

@@ -101,6 +101,14 @@ static bool run(const Calls *c, int i, Failing *f, unsigned long n)
     return good && (f->held == 0 || fail(c, i, n, "memory is lost"));
 }
 
+/* Trying each of a call's allocations takes quadratic time. In long calls, which repeat a few
+   allocations in loops, only the first ones and a sample of the others fail. */
+static unsigned long next_failure(unsigned long n, unsigned long made)
+{
+    enum { EXHAUSTIVE = 200, SAMPLES = 50 };
+    return n < EXHAUSTIVE ? n + 1 : n + 1 + made / SAMPLES;
+}
+
 int failing_main(int argc, char **argv, const dol_Module *const *modules, uint32_t count)
 {
     Calls c = {argv + 1, (argc - 1) / 2, modules, count, NULL};
@@ -110,7 +118,7 @@ int failing_main(int argc, char **argv, const dol_Module *const *modules, uint32
     for (int i = 0; good && i < c.count; i++) {
         Failing none = {.left = ~0ul};
         good = run(&c, i, &none, 0);
-        for (unsigned long n = 0; good && n < none.made; n++)
+        for (unsigned long n = 0; good && n < none.made; n = next_failure(n, none.made))
             good = run(&c, i, &(Failing){.left = n}, n);
         all += none.made;
     }

@@ -1,4 +1,6 @@
 # RUN
+# BUILD: optimized
+# OPTIONAL
 # Compiles generated C with the flags of typical hosts. There must be no warning with -Wall -Wextra,
 # and floats must have the same values without -ffp-contract=off, even if the machine has a fused
 # multiply-add instruction.
@@ -6,7 +8,7 @@ set -u
 here=$srcdir/tests/compiler/emit/c
 compilers=
 for cc in gcc clang; do
-    command -v $cc >/dev/null && compilers="$compilers $cc"
+    have $cc && compilers="$compilers $cc"
 done
 [ -n "$compilers" ] || { echo "neither gcc nor clang"; exit 77; }
 
@@ -26,16 +28,15 @@ for file in "$here/flags.dol" "$srcdir/tests/compiler/run/bounds.dol" "$srcdir/t
     done
 done
 
-case $(uname -m) in x86_64) ;; *) exit 0 ;; esac
-# These compilers do not link a libdol that has sanitizers.
-[ -z "${DOLC_TEST_SANITIZED:-}" ] || exit 0
+[ "$(uname -m)" = x86_64 ] || { echo "the other checks are for x86-64"; exit 77; }
 for cc in $compilers; do
     $cc -O2 -march=haswell -I"$scratch/flags" -I"$srcdir/runtime" -S "$scratch/flags/flags.c" \
         -o "$scratch/flags.s" || exit 1
     verdict=ok
     grep -E 'vfn?m(add|sub)' "$scratch/flags.s" && verdict="not ok"
     echo "$verdict products are rounded before they are added: $cc"
-    grep -qw fma /proc/cpuinfo && grep -qw avx2 /proc/cpuinfo || continue
+    grep -qw fma /proc/cpuinfo && grep -qw avx2 /proc/cpuinfo ||
+        { skipping "this processor has no FMA"; continue; }
     $cc -O2 -march=haswell -I"$scratch/flags" -I"$srcdir/runtime" "$scratch"/flags/*.c \
         "$builddir/.libs/libdol.a" -lm -o "$scratch/program" || exit 1
     got=$("$scratch/program" flags.left '[0.1, 10]' flags.left_in_list '[[0.1], [10]]' \

@@ -44,7 +44,7 @@ for level in 0 2; do
 done
 
 # The headers must also compile as C++, and #line must refer to the source.
-if command -v g++ >/dev/null; then
+if have g++; then
     # shellcheck disable=SC2086
     g++ -std=c++17 $warnings -I"$scratch/c" -I"$srcdir/runtime" -x c++ -fsyntax-only \
         "$scratch/c/kitchen.h" && echo "ok kitchen: C++" || echo "not ok kitchen: C++"
@@ -54,7 +54,7 @@ grep -q '^#line 9[0-9] ".*kitchen.hir"' "$scratch/single/kitchen.c" && echo "ok 
 
 rm "$scratch/c/main.c"
 sanitize=
-command -v gcc >/dev/null && sanitize="-g -fsanitize=address,undefined -fno-sanitize-recover=all"
+have gcc && sanitize="-g -fsanitize=address,undefined -fno-sanitize-recover=all"
 # shellcheck disable=SC2086
 ${CC:-cc} -std=c11 $sanitize -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/failing" \
     -DDOL_CHUNK=0 "$here/alloc_failure.c" "$scratch/c/kitchen.c" "$srcdir"/runtime/dol/*.c -lm &&
@@ -71,7 +71,7 @@ if [ -z "$(native_missing)" ]; then
         "$scratch/api" || echo "not ok kitchen: api of native code"
 fi
 # There is no global state: the runtime and generated code must not have writable data.
-if command -v objdump >/dev/null && [ -d "$scratch/lib-gcc-O2" ]; then
+if have objdump && [ -d "$scratch/lib-gcc-O2" ]; then
     gcc -std=c11 -O2 -I"$scratch/c" -I"$srcdir/runtime" -c "$scratch/c/kitchen.c" -o "$scratch/k.o"
     objdump -t "$scratch/k.o" "$scratch"/lib-gcc-O2/*.o |
         grep -E '[[:space:]]O \.(t?data|t?bss)[[:space:]]' >"$scratch/writable"

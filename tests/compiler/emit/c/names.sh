@@ -26,7 +26,7 @@ while read -r name command; do
     want='7 {"errno":3,"NULL":1,"int":-1,"template":"??/","linux":true,"union":7} true '
     check "$name" [ "$got" = "$want" ]
 done <"$scratch/compilers"
-if command -v g++ >/dev/null; then
+if have g++; then
     # shellcheck disable=SC2086
     check C++ g++ -std=c++17 $warnings -I"$scratch/c" -I"$srcdir/runtime" -x c++ -fsyntax-only \
         "$scratch/c/signal_.h"
@@ -88,7 +88,7 @@ rm -rf "$scratch/c"
 dolc compile "$scratch/macros.dol" --target c -o "$scratch/c" >"$scratch/log" 2>&1 ||
     { head -n 20 "$scratch/log"; echo "not ok names: macros"; }
 for command in "${CC:-cc} -std=c11" "gcc -std=gnu11" "g++ -std=gnu++17 -x c++"; do
-    command -v "${command%% *}" >/dev/null || continue
+    have "${command%% *}" || continue
     # shellcheck disable=SC2086
     check "$(wc -l <"$scratch/macros" | tr -d ' ') macros: $command" $command -I"$scratch/c" \
         -I"$srcdir/runtime" -fsyntax-only "$scratch/c/macros.h"

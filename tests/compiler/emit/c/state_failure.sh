@@ -33,8 +33,8 @@ try small 7 $cc -DDOL_CHUNK=0 -DDOL_SMALL_NODES -DDOL_VERIFY
 try plain 1 $cc
 [ "${DOLC_TEST_SLOW:-no}" = yes ] || exit 0
 try every 1 $cc -DDOL_CHUNK=0
-if command -v gcc >/dev/null; then
+if have gcc; then
     try asan 3 gcc -std=c11 -g -O1 -DDOL_CHUNK=0 -fsanitize=address,undefined \
         -fno-sanitize-recover=all
 fi
-command -v valgrind >/dev/null && try valgrind 97 $cc -DDOL_CHUNK=0
+have valgrind && try valgrind 97 $cc -DDOL_CHUNK=0

@@ -51,7 +51,7 @@ try host "" 300 2 gcc
 emulated() { # machine, C compiler...
     machine=$1
     shift
-    if command -v "$1" >/dev/null && command -v "qemu-$machine" >/dev/null; then
+    if have "$1" && have "qemu-$machine"; then
         emulator=qemu-$machine
         try "$machine" "--triple $machine-linux-gnu" 300 3 "$@" -static
     fi

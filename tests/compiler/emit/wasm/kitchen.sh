@@ -32,7 +32,7 @@ for level in 0 2 z; do
     dolc compile "$here/kitchen.hir" --target wasm -O$level --with-main -o "$scratch/kitchen.wasm" ||
         exit 1
     compare "-O$level" in_node "$scratch/kitchen.wasm"
-    [ "${DOLC_TEST_SLOW:-no}" = yes ] && command -v wasm2c >/dev/null || continue
+    [ "${DOLC_TEST_SLOW:-no}" = yes ] && have wasm2c || continue
     wasm2c_program "$scratch/kitchen.wasm" "$scratch/program" || {
         echo "not ok kitchen: -O$level by wasm2c is not built"
         continue

@@ -2,7 +2,8 @@
 # A module without the loader contains only what its exports need.
 set -u
 . "$srcdir/tests/harness/wasm.sh"
-[ -z "$(wasm_missing)" ] || { echo "skip small modules: $(wasm_missing)"; exit 0; }
+reason=$(wasm_missing)
+[ -z "$reason" ] || { echo "$reason"; exit 77; }
 here=$srcdir/tests/compiler/emit/wasm
 cd "$scratch" || exit 1
 

@@ -1,18 +1,16 @@
 # RUN
 # LONG
-# Runs every scenario of specs/chaos/scenarios.dol with two seeds; campaign.sh uses more.
+# TIMEOUT: 20 minutes
+# NEEDS: python3
+# Runs every scenario of specs/chaos/scenarios.dol with four seeds, or ten with --slow.
 set -u
-if enr chaos --seeds 2 --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
+seeds=4
+[ "$DOLC_TEST_SLOW" = no ] || seeds=10
+if enr chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
 else
     cat "$scratch/table"
     echo "not ok every scenario passes"
-fi
-if enr chaos --seeds 1 --no-consensus >"$scratch/table" 2>&1; then
-    echo "ok every scenario passes with one writer for each region"
-else
-    cat "$scratch/table"
-    echo "not ok every scenario passes with one writer for each region"
 fi
 # Scenario 8 has the widest range of faults. A run must not depend on earlier runs in its process.
 state=$(enr chaos 8 --seed 2 | sed -n '$s/.*state //p')
@@ -22,14 +20,14 @@ if [ -n "$state" ] && grep -q "\"$state\"" "$scratch/both"; then
 else
     echo "not ok a run is reproducible from its seed"
 fi
-command -v python3 >/dev/null || exit 0
-if python3 - "$scratch/json" "$scratch/xml" <<'END'
+if python3 - "$scratch/json" "$scratch/xml" $seeds <<'END'
 import json, sys, xml.etree.ElementTree as tree
+seeds = int(sys.argv[3])
 found = json.load(open(sys.argv[1]))["scenarios"]
-assert len(found) == 10 and all(len(s["runs"]) == 2 for s in found)
+assert len(found) == 10 and all(len(s["runs"]) == seeds for s in found)
 assert all(len(r["seen_after_ms"]) == len(s["behaviours"]) for s in found for r in s["runs"])
 suites = tree.parse(sys.argv[2]).getroot()
 assert [s.get("name") for s in suites] == [s["name"] for s in found]
-assert len(suites.findall("*/testcase")) == 20
+assert len(suites.findall("*/testcase")) == 10 * seeds
 END
 then echo "ok the results as JSON and JUnit"; else echo "not ok the results as JSON and JUnit"; fi

@@ -6,6 +6,8 @@
 
    A run is a minute of virtual time with a client, faults, leadership transfers and membership
    changes. A fault-free period follows, after which all members must agree. */
+/* RUN */
+/* CHECKS: 1 */
 #include "world.h"
 
 #include <stdio.h>

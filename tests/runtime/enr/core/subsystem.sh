@@ -1,10 +1,10 @@
 # RUN
 # LONG
+# NEEDS: enr:node make tcc
 # Follows "a subsystem of enr" in CONTRIBUTING.md on a copy of the sources: adds the example's files
 # and one row to each table, and runs the result in the simulator.
 set -u
-[ -f "$builddir/tests/runtime/enr/upgrade/list_types" ] ||
-    { echo "enr node is not in this build"; exit 77; }
+. harness/make.inc
 verdict() { # name, exit code
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; exit 1; fi
 }
@@ -22,19 +22,20 @@ newest=$(($("$builddir/tests/runtime/enr/upgrade/list_types" newest) + 1))
 sed -i "/^const NEWEST_FORMAT/s/[0-9]*\$/$newest/" specs/mesh/formats.dol
 line '   NEW_TYPE(11, greeter' | sed "s/11/$newest/" >>enr/core/history.def
 
-modules=$(printf 'print:\n\t@echo $(enr_modules)\n' | make -s -C "$builddir" -f Makefile -f - \
-    --no-print-directory print | tail -n 1)
-# shellcheck disable=SC2046,SC2086
-dolc compile $(printf 'specs/%s.dol ' $modules) specs/*/subsystem.dol -I specs --target c \
-    --single-file -o gen
+# shellcheck disable=SC2046
+dolc compile $(make_variable enr_modules | sed 's|.*|specs/&.dol|') specs/*/subsystem.dol -I specs \
+    --target c -o gen
 verdict "the specifications compile" $?
 
 cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
 # The single-writer mode needs no consensus engine and no disk.
 rm enr/core/restart.c enr/core/voter.c enr/sim/group.c enr/sim/disk.c
-$cc -w -c gen/node/node.c enr/core/*.c "$srcdir/runtime/enr/common/bytes.c" &&
-    $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o \
-        "$builddir/.libs/libdol.a" -lm &&
+# tcc compiles the generated code much faster than gcc does, but the code needs its library.
+libraries="$builddir/.libs/libdol.a $(tcc -print-search-dirs | grep libtcc1.a) -lm"
+# shellcheck disable=SC2046,SC2086
+tcc -w -r -o specs.o -Igen -I"$srcdir/runtime" $(find gen -name '*.c') &&
+    $cc -w -c enr/core/*.c "$srcdir/runtime/enr/common/bytes.c" &&
+    $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o $libraries &&
     [ "$(./greeter)" = "4 3" ]
 verdict "a node is greeted by its four peers, and forgets the peer that dies" $?
 
@@ -44,7 +45,7 @@ verdict "the driver compiles" $?
 
 upgrade=$srcdir/tests/runtime/enr/upgrade
 echo 'const char *node_message_name(unsigned type) { return 0; }' >no_daemon.c
-$cc -w -o list_types "$upgrade/list_types.c" no_daemon.c ./*.o "$builddir/.libs/libdol.a" -lm &&
+$cc -w -o list_types "$upgrade/list_types.c" no_daemon.c ./*.o $libraries &&
     ./list_types layout $((newest - 1)) | cmp - "$upgrade/formats/$((newest - 1))/layout.txt" &&
     ./list_types layout $newest | grep -q '^channel [0-9]*: greeter'
 verdict "the previous format is unchanged" $?

@@ -1,5 +1,6 @@
 # RUN
 # SLOW
+# DOWNLOADS
 # WAITS
 # NEEDS: enr:node namespaces go ip nft dolc vde_switch wirefilter
 # Porcupine checks a history of six processes in two regions, under the faults of faults.dol.

@@ -1,6 +1,7 @@
 # RUN
 # WAITS
 # SLOW
+# DOWNLOADS
 # NEEDS: enr:node dpkg-shlibdeps debootstrap
 # Installs the Debian package in a minimal system that has only its declared dependencies, as the
 # container image does. MIRROR may select another Debian mirror.
@@ -16,8 +17,8 @@ verdict "make deb" $?
 sh "$srcdir/docs/operations/base.sh" "$package" "$scratch/image" >"$scratch/out" 2>&1
 code=$?
 if [ $code != 0 ] && grep -q 'Failed getting\|Unable to connect' "$scratch/out"; then
-    echo "ok no mirror of Debian can be reached"
-    exit 0
+    echo "no mirror of Debian can be reached"
+    exit 77
 fi
 verdict "the base of the container image" $code
 rm -f "$package"

@@ -5,7 +5,6 @@ set -u
 enr criteria --json >"$scratch/json"
 code=$?
 if [ "$code" -lt 2 ]; then echo "ok the criteria are measured"; else echo "not ok the criteria are measured"; fi
-command -v python3 >/dev/null || exit 0
 python3 - "$scratch/json" "$code" "$(enr spirit --help >/dev/null 2>&1 && echo shown || echo not built)" <<'END'
 import json, sys
 

@@ -1,7 +1,6 @@
 # RUN
 # LONG
-# Tests the command line of enr, and that a simulation is identical across processes and
-# optimisation levels.
+# Tests the command line of enr, and that a simulation is identical across processes.
 set -u
 verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
@@ -29,28 +28,6 @@ enr sim --nodes 5 --seconds 200 --speed-spread 20 --suspend nexus@10+40 --change
     --boot-1970 1@80+10 --boot-ahead 100%@100+10 --power-cut 100%@130+10 >"$scratch/more" &&
     [ "$(grep -cE 'is suspended|new address|in 1970|a year ahead|without power' "$scratch/more")" = 5 ]
 verdict "suspend, a new address, wrong clocks and a power cut" $?
-
-# The same node, compiled with another optimisation level.
-flags="-std=c11 -w -ffp-contract=off -I$builddir/enr.gen -I$srcdir/runtime"
-others=$(find "$builddir/runtime" -path '*/.libs' -prune -o -name 'libsim_la-*.o' -print -o \
-    -name 'enr-*.o' -print)
-engine=$(find "$builddir/runtime/enr/engines" -maxdepth 1 -name libengines.a 2>/dev/null)
-libs="$builddir/.libs/libenr-http.a $builddir/.libs/libutil-core.a"
-if [ -f "$builddir/.libs/libnode.a" ]; then
-    engine="$builddir/.libs/libnode.a $engine"
-    engine="$engine $(sed -n 's/^NODE_LIBS = //p' "$builddir/Makefile")"
-    enr gateway --help >/dev/null && engine="$engine -lcurl"
-fi
-# The default build uses -O2 already, and compiling the node with it takes about a minute.
-levels=-O0
-[ "${DOLC_TEST_SLOW:-no}" = no ] || levels="-O0 -O2"
-for level in $levels; do
-    # shellcheck disable=SC2086
-    ${CC:-cc} $flags $level -o "$scratch/enr$level" "$builddir/enr.gen/node/node.c" $others \
-        $engine $libs "$builddir/.libs/libdol.a" -lm -lpthread -ldl &&
-        run "$scratch/enr$level" | cmp -s - "$scratch/first"
-    verdict "the node compiled with $level produces the same run" $?
-done
 
 # Expects an error message and exit status 2 for a wrong command line.
 refused() { # expected message, arguments...

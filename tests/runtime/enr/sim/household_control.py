@@ -1,12 +1,12 @@
-"""Builds the simulator with one known fault at a time, and checks that the household scenario fails.
-
-usage: household_control.py --source DIR --build DIR --work DIR [NAME]...
-"""
-import argparse
+# RUN
+# SLOW
+# NEEDS: enr:consensus make
+"""The household scenario fails if known faults are put back into the specifications."""
 import os
-import sys
+import re
+import subprocess
 
-from faults import Bench, run
+from variant import Variants, fits
 
 # For each fault, the replacements that put it back: (file, correct code, faulty code).
 FAULTS = {
@@ -27,59 +27,23 @@ FAULTS = {
          "present(mesh, ledger.replica, economy.gates.shut.keys())")],
 }
 SEEDS = [6, 2, 1, 3, 4, 5, 7, 8]
-MAIN = """#include "enr/sim/household.h"
-#include <stdlib.h>
-int main(int argc, char **argv)
-{
-    puts(sim_run_household(strtoull(argv[1], NULL, 10), 2, NULL).violation);
-    return 0;
-}
-"""
 
 
-def write(path, text):
-    with open(path, "w", encoding="utf-8") as file:
-        file.write(text)
-
-
-def first_violation(bench, replacements):
-    """Returns the first check that fails with the fault, or None."""
-    originals = {}
-    for name, correct, faulty in replacements:
-        path = os.path.join(bench.work, name)
-        with open(path, encoding="utf-8") as file:
-            text = file.read()
-        if text.count(correct) != 1:
-            sys.exit(f"{name} does not contain exactly once: {correct}")
-        originals.setdefault(path, text)
-        write(path, text.replace(correct, faulty))
-    bench.compile_specs()
-    bench.link("household")
-    for path, text in originals.items():
-        write(path, text)
+def first_violation(enr):
+    """Returns the first check of the scenario that fails, or None."""
     for seed in SEEDS:
-        done = run(["./household", str(seed)], cwd=bench.work)
-        if done.returncode != 0:
-            sys.exit(f"the simulator crashed with seed {seed}: {done.stdout}")
-        if done.stdout.strip():
-            return f"seed {seed}, {done.stdout.strip()}"
+        done = subprocess.run([enr, "sim", "--household", "--days", "2", "--seed", str(seed)],
+                              capture_output=True, text=True)
+        assert done.returncode >= 0, f"the simulator has crashed with seed {seed}: {done.stderr}"
+        result = re.search(r"^result +(.*)", done.stdout, re.M)[1]
+        if result != "passed":
+            return f"seed {seed}, {result}"
     return None
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.split("\n\n", maxsplit=1)[0])
-    for name in ["source", "build", "work"]:
-        parser.add_argument("--" + name, required=True)
-    parser.add_argument("names", nargs="*", default=list(FAULTS))
-    arguments = parser.parse_args()
-    bench = Bench(arguments, 0, programs={})
-    write(os.path.join(bench.work, "household.c"), MAIN)
-    bench.programs["household"] = ["household.c"]
-    bench.compile_c(["household.c"])
-    for name in arguments.names:
-        violation = first_violation(bench, FAULTS[name])
-        print(f"# {violation}\nok {name}" if violation else f"not ok {name}", flush=True)
-
-
-if __name__ == "__main__":
-    main()
+variants = Variants(os.environ["scratch"])
+for name, edits in FAULTS.items():
+    assert all(map(fits, edits)), f"{name} does not fit the specifications"
+    variants.plant(edits)
+    violation = first_violation(variants.link("enr"))
+    print(f"# {violation}\nok {name}" if violation else f"not ok {name}")

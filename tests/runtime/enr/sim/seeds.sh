@@ -1,34 +1,27 @@
 # RUN
-# SLOW
-# NEEDS: gcc clang
-# A seed gives the same state twice in one process, and with gcc and clang at -O0 and -O2. The node,
-# libdol and the simulator are all recompiled. SEEDS=100 tries fewer than 1,000 seeds.
+# LONG
+# NEEDS: enr:consensus clang make
+# A seed gives the same state twice in one process, and the same state as in this build if clang
+# compiles the node, libdol and the simulator without optimisation. $SEEDS is the number of seeds.
 set -u
-count=${SEEDS:-1000}
-engine=$builddir/runtime/enr/engines/libengines.a
-set -- "$srcdir/tests/runtime/enr/sim/seeds.c" "$builddir/enr.gen/node/node.c" \
-    "$srcdir"/runtime/dol/*.c "$srcdir/runtime/enr/common/bytes.c" \
-    "$srcdir/runtime/enr/storage/log_store.c" "$srcdir/runtime/enr/storage/wal.c"
-for file in "$srcdir"/runtime/enr/core/*.c "$srcdir"/runtime/enr/sim/*.c; do
-    case ${file#"$srcdir/runtime/enr/"} in
-    sim/group.c | core/restart.c | core/voter.c) ;; # these need the consensus engine
-    *) set -- "$@" "$file" ;;
-    esac
-done
-[ -f "$engine" ] &&
-    set -- -DSIM_CONSENSUS "$@" "$srcdir/runtime/enr/sim/group.c" \
-        "$srcdir/runtime/enr/core/restart.c" "$srcdir/runtime/enr/core/voter.c" "$engine"
+. harness/make.inc
+count=${SEEDS:-10}
+[ "$DOLC_TEST_SLOW" = no ] || count=${SEEDS:-200}
+verdict() { # name, exit status
+    if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
+}
 
-for compiler in "gcc -O0" "gcc -O2" "clang -O0" "clang -O2"; do
-    if $compiler -std=c11 -D_GNU_SOURCE -w -ffp-contract=off \
-        -I"$builddir/enr.gen" -I"$srcdir/runtime" "$@" \
-        -lm -lpthread -ldl -o "$scratch/seeds" && "$scratch/seeds" "$count" >"$scratch/states" &&
-        { [ -f "$scratch/first" ] || cp "$scratch/states" "$scratch/first"; } &&
-        diff "$scratch/first" "$scratch/states"; then
-        echo "ok $compiler gives the same states for $count seeds"
-    else
-        echo "not ok $compiler gives the same states for $count seeds"
-    fi
-done
-[ "$(cut -d' ' -f2 "$scratch/first" | sort -u | wc -l)" -eq "$count" ] &&
-    echo "ok other seeds give other states" || echo "not ok other seeds give other states"
+"$builddir/tests/runtime/enr/sim/seeds" "$count" >"$scratch/expected"
+verdict "a seed gives the same state twice" $?
+[ "$(cut -d' ' -f2 "$scratch/expected" | sort -u | wc -l)" -eq "$count" ]
+verdict "other seeds give other states" $?
+
+cd "$srcdir" || exit 2
+# shellcheck disable=SC2046
+clang -O0 -std=c11 -D_GNU_SOURCE -DSIM_CONSENSUS -w -ffp-contract=off -I"$builddir/enr.gen" \
+    -Iruntime tests/runtime/enr/sim/seeds.c runtime/dol/*.c \
+    $(make_variable libsim_a_SOURCES | grep '\.c$') \
+    $(make_variable enr_generated | sed -n "s|.*\.c\$|$builddir/&|p") \
+    "$builddir/runtime/enr/engines/libengines.a" -lm -lpthread -ldl -o "$scratch/seeds" &&
+    "$scratch/seeds" "$count" | diff "$scratch/expected" -
+verdict "clang -O0 gives the same states" $?

@@ -1,4 +1,0 @@
-# RUN
-# SLOW
-# Runs every scenario of specs/chaos/scenarios.dol with more seeds than simulated.sh does.
-enr chaos --seeds 10
