@@ -124,13 +124,6 @@ static bool read_failure(pid_t pid, int fd, Failure *failure)
     return TEMP_FAILURE_RETRY(read(fd, failure, sizeof *failure)) > 0;
 }
 
-pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
-                      char error[SCHEDULER_ERROR_BYTES])
-{
-    const scheduler_Inheritance defaults = {.streams = {-1, -1, -1}};
-    return scheduler_spawn_with(command, sandbox, &defaults, error);
-}
-
 /* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
 pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
                            const scheduler_Inheritance *inheritance,

@@ -11,11 +11,6 @@
 char **scheduler_argv_new(dol_List_String command, dol_List_String arguments);
 void scheduler_argv_free(char **argv); /* accepts NULL */
 
-/* Starts `command`, a NULL-terminated argument vector, inside the sandbox. The child inherits only
-   standard output and standard error, and gets SIGTERM if this process dies. If the program cannot
-   be run, returns 0 and stores the cause and the remedy in `error`. */
-pid_t scheduler_spawn(char *const *command, const scheduler_Sandbox *sandbox,
-                      char error[SCHEDULER_ERROR_BYTES]);
 /* What a child gets instead of the node's own standard streams and environment. */
 typedef struct scheduler_Inheritance {
     int streams[3]; /* descriptors above 2, which the caller still owns; -1 keeps the default */
@@ -23,6 +18,9 @@ typedef struct scheduler_Inheritance {
     bool ignores_sigpipe;
     const scheduler_Watchdog *watchdog; /* that is to watch the child, or NULL */
 } scheduler_Inheritance;
+/* Starts `command`, a NULL-terminated argument vector, inside the sandbox. By default the child
+   inherits only standard output and standard error. It gets SIGTERM if this process dies. If the
+   program cannot be run, returns 0 and stores the cause and the remedy in `error`. */
 pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
                            const scheduler_Inheritance *inheritance,
                            char error[SCHEDULER_ERROR_BYTES]);
