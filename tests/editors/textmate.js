@@ -18,7 +18,7 @@ const captures = {
   number: 'number', boolean: 'boolean', keyword: 'keyword', operator: 'sign',
   punctuation: 'sign', attribute: 'attribute', variable: 'name', 'variable.builtin': 'name',
   function: 'name', type: 'name', constant: 'name', constructor: 'name', property: 'name',
-  module: 'name', 
+  module: 'name',
 };
 const scopes = {
   comment: 'comment', string: 'string', 'constant.character.escape': 'escape',

@@ -284,8 +284,8 @@ static bool continues_last(const Ahead *a)
 {
     static const char *const tokens[] = {
         ")", "]", "|]", "}", ",", ".", "..", "..=", "->", "=>", "=", "+=", "-=", "*=", "/=", "%=",
-        "&=", "|=", ":=", "|>", "??", "?", "||", "&&", "==", "!=", "<", ">", "<=", ">=", "+", "-", "*", "/",
-        "%", "^", NULL};
+        "&=", "|=", ":=", "|>", "??", "?", "||", "&&", "==", "!=", "<", ">", "<=", ">=",
+        "+", "-", "*", "/", "%", "^", NULL};
     return a->kind == A_WORD ? is_one_of(a->text, infix_words)
                              : a->kind == A_OTHER && is_one_of(a->text, tokens);
 }
@@ -428,7 +428,8 @@ static bool is_keyword_member(const Line *line, unsigned i)
         return false;
     if (is(t, "has")) {
         const Ahead *after = &line->at[end];
-        return word && (after->kind == A_END || is(after, ":") || is(after, "=") || is(after, "is"));
+        return word &&
+               (after->kind == A_END || is(after, ":") || is(after, "=") || is(after, "is"));
     }
     if (is(t, "state"))
         return word && is(&t[2], ":");
