@@ -1,9 +1,9 @@
 # RUN
-# BUILD: optimized
+# CHECKS: 1
+# SOURCE-ONLY
 # Checks that all hand-written C is formatted as .clang-format specifies. With --write, which
 # `make format` passes, it formats the files instead.
-set -u
-cd "$srcdir" || exit 2
+. "$(dirname "$0")/check.inc"
 
 # Other versions break some lines differently.
 for tool in clang-format-14 clang-format ''; do
@@ -11,9 +11,19 @@ for tool in clang-format-14 clang-format ''; do
     "$tool" --version 2>/dev/null | grep -q 'version 14\.' && break
 done
 
-options='--dry-run --Werror'
-[ "${1:-}" != --write ] || options=-i
-generated='syntax/(lexer\.c|parser\.[ch])|wasm/(runtime_bytes|loader_text)\.h|doc/assets\.h|_files\.h'
-# shellcheck disable=SC2086
-find compiler docs editors include runtime tests -name '*.[ch]' |
-    grep -vE "tree-sitter|node_modules|^compiler/.*($generated)\$" | xargs "$tool" $options
+generated='syntax/(lexer\.c|parser\.[ch])|(wasm/(runtime_bytes|loader_text)|doc/assets|_files)\.h'
+sources() {
+    find compiler docs editors include runtime tests -name '*.[ch]' |
+        grep -vE "tree-sitter|node_modules|^compiler/.*($generated)\$"
+}
+
+unformatted() {
+    sources >"$scratch/sources"
+    xargs "$tool" --dry-run --Werror <"$scratch/sources"
+}
+
+if [ "${1:-}" = --write ]; then
+    sources | xargs "$tool" -i
+else
+    check "every C source is formatted" unformatted
+fi

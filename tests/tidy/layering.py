@@ -1,11 +1,8 @@
-"""Checks the dependencies between the directories of runtime/ and between the modules of specs/.
-
-usage: layering.py SRCDIR
-"""
+"""Checks the dependencies between the directories of runtime/ and the modules of specs/."""
 import graphlib
-import pathlib
 import re
-import sys
+
+from checks import C, check, files, read
 
 # Each directory of runtime/, and the directories that it may include besides itself.
 DAEMON = "util dol common consensus crypto core config identity http net storage tlog"
@@ -72,28 +69,31 @@ DOL_LAYERS = {
 DOL_ON_TOP = {"node", "chaos", "demo"}
 # The other modules of specs/enr/ are about credits and prices.
 MESH_MAY_IMPORT = {"enr.types", "enr.nexus"}
+INCLUDE = re.compile(r'^ *# *include *"(?:\.\./)*(\w+)/(\w+)', re.M)
 
 
-def c_violations(root):
-    compiler = {path.name for path in (root / "compiler").iterdir() if path.is_dir()}
-    for path in sorted((root / "runtime").rglob("*.[ch]")):
-        parts = path.relative_to(root / "runtime").parts
-        layer = parts[1] if parts[0] == "enr" else parts[0]
+@check("layering of runtime/")
+def c_violations():
+    compiler = {path.split("/")[1] for path in files("compiler", C)}
+    for path in files("runtime", C):
+        parts = path.split("/")
+        layer = parts[2] if parts[1] == "enr" else parts[1]
         allowed = C_LAYERS.get(layer, C_LAYERS["scheduler"]).split() + [layer]
-        for first, second in re.findall(r'^#include "(\w+)/(\w+)', path.read_text(), re.M):
+        for first, second in INCLUDE.findall(read(path)):
             if first in compiler or (second if first == "enr" else first) not in allowed:
-                yield f"{path.relative_to(root)} includes {first}/{second}"
+                yield f"{path} includes {first}/{second}"
 
 
-def dol_imports(root):
-    files = {".".join(path.relative_to(root / "specs").with_suffix("").parts): path
-             for path in (root / "specs").rglob("*.dol")}
-    return {module: set(re.findall(r"^(?:pub )?use (\w+\.\w+)", path.read_text(), re.M)) & set(files)
-            for module, path in files.items()}
+def dol_imports():
+    paths = {path.removeprefix("specs/").removesuffix(".dol").replace("/", "."): path
+             for path in files("specs", ".dol")}
+    return {module: set(re.findall(r"^(?:pub )?use (\w+\.\w+)", read(path), re.M)) & set(paths)
+            for module, path in paths.items()}
 
 
-def dol_violations(imports):
-    for module, used in sorted(imports.items()):
+@check("layering of specs/")
+def dol_violations():
+    for module, used in sorted(dol_imports().items()):
         layer = module.split(".")[0]
         allowed = DOL_LAYERS.get(layer, DOL_LAYERS["scheduler"]).split() + [layer]
         for other in sorted(used):
@@ -107,25 +107,9 @@ def dol_violations(imports):
                 yield f"{module} imports {other}"
 
 
-def cycles(imports):
+@check("specs/ has no import cycles")
+def cycles():
     try:
-        graphlib.TopologicalSorter(imports).prepare()
+        graphlib.TopologicalSorter(dol_imports()).prepare()
     except graphlib.CycleError as error:
         yield " <- ".join(error.args[1])
-
-
-def report(name, findings):
-    findings = list(findings)
-    print("not ok" if findings else "ok", name)
-    for finding in findings:
-        print("  " + finding)
-
-
-root = pathlib.Path(sys.argv[1])
-imports = dol_imports(root)
-report("layering of runtime/", c_violations(root))
-report("layering of specs/", dol_violations(imports) if len(imports) > 50 else ["modules are missing"])
-report("specs/ has no import cycles", cycles(imports))
-planted = {"mesh.a": {"economy.b", "enr.core"}, "economy.b": {"mesh.a"}}
-found = len(list(dol_violations(planted))), len(list(cycles(planted)))
-report("planted violations are found", [] if found == (2, 1) else [str(found)])

@@ -1,36 +1,53 @@
 # RUN
-# BUILD: optimized
+# CHECKS: 4
+# SOURCE-ONLY
 # NEEDS: python3
 # No directory may include or import a higher layer. The rules for compiler/ are below; layering.py
 # has those for runtime/ and specs/.
-set -u
-cd "$srcdir/compiler" || exit 2
-base="util"; source="$base source"; syntax="$source syntax"; sema="$syntax regex sema"
-hir="$sema hir"; emit="$hir emit"
-all="$emit eval jit data solver breaking explore prove testing fmt doc lsp driver"
-for folder in solver regex source syntax sema hir fmt doc eval breaking explore prove testing emit/c \
-    emit/wasm emit/llvm emit/schema emit/package emit/python emit/rust jit data driver lsp; do
-    [ -d "$folder" ] || continue
-    case $folder in
-    source) may=$source ;; syntax) may=$syntax ;; sema) may=$sema ;;
-    regex) may="$base regex" ;;
-    solver) may="$base solver" ;; prove) may="$hir eval testing explore solver prove" ;;
-    explore) may="$hir eval testing jit explore" ;;
-    hir) may=$hir ;; eval) may="$hir eval" ;; testing) may="$hir eval testing" ;;
-    fmt) may="$syntax fmt" ;; jit) may="$hir eval emit jit dol" ;; data) may="$hir eval jit data" ;;
-    breaking) may="$hir eval solver prove breaking" ;;
-    doc) may="$sema fmt doc" ;; emit/llvm) may="$hir emit/c emit/llvm" ;;
-    emit/schema) may="$hir eval $folder" ;;
-    emit/package) may="$hir emit/c $folder" ;;
-    emit/python | emit/rust) may="$hir emit/c emit/schema emit/package $folder" ;;
-    emit/*) may="$hir $folder" ;; *) may=$all ;;
+. "$(dirname "$0")/check.inc"
+
+# Sets `may` to the directories that a directory of compiler/ may include besides itself.
+rule() {
+    source="util source"; syntax="$source syntax"; sema="$syntax regex sema"; hir="$sema hir"
+    case $1 in
+    source | regex | solver) may=util ;;
+    syntax) may=$source ;;
+    fmt) may=$syntax ;;
+    sema | hir) may=$sema ;;
+    doc) may="$sema fmt" ;;
+    testing | emit/schema) may="$hir eval" ;;
+    jit) may="$hir eval emit dol" ;;
+    data) may="$hir eval jit" ;;
+    explore) may="$hir eval testing jit" ;;
+    prove) may="$hir eval testing explore solver" ;;
+    breaking) may="$hir eval solver prove" ;;
+    emit/llvm | emit/package) may="$hir emit/c" ;;
+    emit/python | emit/rust) may="$hir emit/c emit/schema emit/package" ;;
+    eval | emit | emit/*) may=$hir ;;
+    driver | lsp)
+        may="$hir emit eval jit data solver breaking explore prove testing fmt doc lsp driver" ;;
+    *) may= ;;
     esac
-    pattern=$(printf '%s' "$may" | tr ' ' '|')
-    if find "$folder" -name '*.[chy]' -o -name '*.re' -o -name '*.def' | xargs grep -nE '#include "[a-z_/]+/' |
-        grep -vE "#include \"(($pattern)/|(emit/(calls|layout|personal|targets)|dol/match|dol/read_time)\.h)"; then
-        echo "not ok layering of $folder (it may include: $may)"
-    else
-        echo "ok layering of $folder"
-    fi
-done
-python3 "$srcdir/tests/tidy/layering.py" "$srcdir"
+}
+# The headers that every directory may include.
+shared='(emit/(calls|layout|personal|targets)|dol/match|dol/read_time)[.]h'
+
+compiler_violations() {
+    cd compiler
+    find . -name '*.[chy]' -o -name '*.re' -o -name '*.def' >"$scratch/sources"
+    nonempty "$scratch/sources"
+    for folder in */ emit/*/; do
+        folder=${folder%/}
+        rule "$folder"
+        # Each directory in emit/ has its own rule.
+        if [ "$folder" = emit ]; then below='[^/]*$'; else below=; may="$may $folder"; fi
+        allowed="\"(($(printf '%s' "${may# }" | tr ' ' '|'))/|$shared)"
+        grep "^\./$folder/$below" "$scratch/sources" | xargs awk -v allowed="$allowed" '
+            /^ *# *include *"[^"]*\// && $0 !~ allowed {
+                print "compiler" substr(FILENAME, 2) ":" FNR ": " $0
+            }' /dev/null
+    done
+}
+
+check "layering of compiler/" compiler_violations
+python3 "$tidy/layering.py"

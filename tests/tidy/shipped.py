@@ -1,15 +1,16 @@
 """Finds the modules of specs/ that enr does not use.
-usage: shipped.py GENERATED.c, in the top folder
 
-GENERATED.c is the C code that dolc has generated for enr. The roots are the names that the C files
-of runtime/enr/ mention. A module is used if a root leads to one of its functions or
-constraints, so an import or an entry in enr_modules is not enough. A module without functions is used
-if a root leads to one of its types or constants."""
+The roots are the names that the C files of runtime/enr/ mention. A module is used if a root leads
+to one of its functions or constraints in the generated C, so an import or an entry in enr_modules
+is not enough. A module without functions is used if a root leads to one of its types or
+constants."""
+import os
 import pathlib
 import re
-import sys
+import subprocess
 
-NOISE = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
+from checks import check, code, files, read
+
 WORD = re.compile(r"[A-Za-z_]\w*")
 # A definition starts in the first column, and its other lines are indented or start with a brace.
 DEFINITION = re.compile(r"^[A-Za-z_].*(?:\n(?:[ {}].*|\w+:.*|(?=\n )))*", re.M)
@@ -22,14 +23,20 @@ FUNCTION_TABLE = "node_node_functions"
 DEMONSTRATION = pathlib.Path("specs/demo.dol")
 
 
-def code_of(path):
-    return NOISE.sub(" ", path.read_text(encoding="utf-8"))
+def generate():
+    """Returns the C code of enr's modules, compiled to one file, however the build divides it."""
+    lists = re.findall(r"^enr_modules \+?=((?:.*\\\n)*.*)", read("runtime/enr/local.mk"), re.M)
+    modules = [f"specs/{name}.dol" for name in re.findall(r"[\w/]+", " ".join(lists))]
+    output = os.environ["scratch"]
+    subprocess.run(["dolc", "compile", *modules, *files("specs", "/subsystem.dol"), "-I", "specs",
+                    "--target", "c", "--single-file", "-o", output], check=True)
+    return code(output + "/node/node.h") + code(output + "/node/node.c")
 
 
 def references(generated):
     """Maps each function, type and variable of the generated code to the names that it mentions."""
     graph = {}
-    for text in DEFINITION.findall(code_of(generated.with_suffix(".h")) + code_of(generated)):
+    for text in DEFINITION.findall(generated):
         match = DEFINED.match(text)
         if match and FUNCTION_TABLE != match[2]:
             name = match[1] or match[2]
@@ -39,14 +46,15 @@ def references(generated):
     return graph
 
 
-def roots(graph):
+def roots():
     """Includes the names that macros build for each subsystem and layer."""
-    code = " ".join(code_of(path) for path in pathlib.Path("runtime/enr").rglob("*.[ch]"))
+    text = " ".join(map(code, files("runtime/enr", (".c", ".h"))))
     channels = re.findall(r"\b(?:SUBSYSTEM|LAYER)\((\w+),",
-                          code + code_of(pathlib.Path("runtime/enr/core/subsystems.def")))
-    names = set(WORD.findall(code))
-    for pasted in set(re.findall(r"\b\w+(?:##\w+)+", code)):
-        names.update(re.sub(r"(?:^|##)(?:name|layer|subsystem)##", channel, pasted) for channel in channels)
+                          text + code("runtime/enr/core/subsystems.def"))
+    names = set(WORD.findall(text))
+    for pasted in set(re.findall(r"\b\w+(?:##\w+)+", text)):
+        names.update(re.sub(r"(?:^|##)(?:name|layer|subsystem)##", channel, pasted)
+                     for channel in channels)
     return names
 
 
@@ -72,12 +80,9 @@ def is_used(path, names):
     return any(name in own or name + "_type" in own for name in declarations)
 
 
-def main():
-    graph = references(pathlib.Path(sys.argv[1]))
-    names = reachable(graph, roots(graph))
-    for path in sorted(pathlib.Path("specs").rglob("*.dol")):
+@check("every module of specs/ is used")
+def unused_modules():
+    names = reachable(references(generate()), roots())
+    for path in map(pathlib.Path, files("specs", ".dol")):
         if path != DEMONSTRATION and not is_used(path, names):
-            print(f"{path}: enr does not use this module; call it, or move it out of specs/")
-
-
-main()
+            yield f"{path}: enr does not use this module; call it, or move it out of specs/"

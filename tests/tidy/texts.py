@@ -1,31 +1,17 @@
 """Finds texts of messages that no golden shows.
 
-texts.py SOURCE: reads the texts of diag.def, of elsewhere.def and of the calls of diag_note,
-diag_fix, diag_peer and diag_add. It searches the expected output of the tests for their literal
-parts, and prints FILE: TEXT for each that it does not find. Texts in tests/tidy/unshown.txt, which
-gives a reason for each, are exceptions. They are reported if a test does show them.
+Reads the texts of diag.def, of elsewhere.def and of the calls of diag_note, diag_fix, diag_peer and
+diag_add, and searches the expected output of the tests for their literal parts.
 """
 
-import os
 import re
-import sys
+
+from checks import check, except_for, files, read
 
 LITERAL = re.compile(r'"((?:[^"\\]|\\.)*)"')
 CONVERSION = re.compile(r"%[-0-9.*]*(?:ll|l|z)?[a-zA-Z%]")
 CALL = re.compile(r"\bdiag_(note|fix|peer|add|add_any)\(")
 LEAST = 6  # the least number of characters for which a part is searched
-
-
-def files(folder, *endings):
-    for path, _, names in sorted(os.walk(folder)):
-        for name in sorted(names):
-            if name.endswith(endings):
-                yield os.path.join(path, name)
-
-
-def read(path):
-    with open(path, encoding="utf-8", errors="replace") as f:
-        return f.read()
 
 
 def text_of(literal):
@@ -55,14 +41,14 @@ def texts(source):
         yield text_of(match.group(1).replace("\0", '\\"'))
 
 
-def wanted(root):
-    for path in files(os.path.join(root, "compiler"), ".c", ".re", ".y"):
+def wanted():
+    for path in files("compiler", (".c", ".re", ".y")):
         source = read(path)
         for call in CALL.finditer(source):
             for text in texts(arguments(source, call.end())):
                 yield path, text
     for name in ("diag.def", "elsewhere.def"): # the message is the last column, or NULL
-        path = os.path.join(root, "compiler/source", name)
+        path = "compiler/source/" + name
         source = re.sub(r"/\*.*?\*/", "", read(path), flags=re.S)
         for row in re.finditer(r"^(?:D|ELSEWHERE)\(", source, re.M):
             columns = arguments(source, row.end())
@@ -70,29 +56,11 @@ def wanted(root):
                 yield path, list(texts(columns))[-1]
 
 
-def main(root):
-    shown = "\n".join(read(p) for p in files(os.path.join(root, "tests"), ".err", ".out"))
-    shown = re.sub(r"\s+", " ", shown)
-    reasons = {}
-    for line in read(os.path.join(root, "tests/tidy/unshown.txt")).splitlines():
-        if line and not line.startswith("#"):
-            text, _, reason = line.rpartition(" -- ")
-            reasons[text] = reason
-    seen = set()
-    for path, text in wanted(root):
-        parts = [re.sub(r"\s+", " ", p).strip() for p in CONVERSION.split(text)]
-        for part in parts:
-            if len(part) < LEAST or not re.search("[a-z]{3}", part) or part in seen:
-                continue
-            seen.add(part)
-            if part in shown:
-                if part in reasons:
-                    print(f"tests/tidy/unshown.txt: {part}: is shown by a test")
-            elif part not in reasons:
-                print(f"{os.path.relpath(path, root)}: {part}")
-    for part in reasons:
-        if part not in seen:
-            print(f"tests/tidy/unshown.txt: {part}: there is no such text")
-
-
-main(sys.argv[1])
+@check("every text of a message is shown by a test")
+def unshown_texts():
+    shown = re.sub(r"\s+", " ", "\n".join(map(read, files("tests", (".err", ".out")))))
+    parts = {re.sub(r"\s+", " ", part).strip(): path
+             for path, text in wanted() for part in CONVERSION.split(text)}
+    return except_for("unshown.txt", {
+        part: f"{path}: {part}" for part, path in parts.items()
+        if len(part) >= LEAST and re.search("[a-z]{3}", part) and part not in shown})

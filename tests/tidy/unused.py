@@ -3,25 +3,22 @@ usage: unused.py, in the top folder
 
 If only one source file declares a structure, its fields must be read in that file. All other fields
 may be read anywhere. Names that macros construct from words in .def files count as uses."""
-import pathlib
+import collections
 import re
-import sys
 
-CODE = re.compile(r"\.(c|cc|h|y|re|def)$")
-NOISE = re.compile(r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
+from checks import C, COMMENT_OR_LITERAL, check, code, except_for, files, read
+
 STRUCT = re.compile(r"\b(?:struct|union)\s*\w*\s*\{")
-FUNCTION = re.compile(r"^(?!static\b|typedef\b|#|extern\b|return\b|else\b)[A-Za-z_][\w ]*[ *]+(\w+)\([^;{}]*\)\s*\{", re.M)
-PROTOTYPE = re.compile(r"^(?!return\b)(?:extern |static )?[A-Za-z_][\w ]*[ *]+(\w+)\([^;{}]*\)[^;{}=]*;", re.M)
+# The C compiler reports unused static functions, unless they are inline.
+FUNCTION = re.compile(r"^(?!static\b(?! inline)|typedef\b|extern\b|return\b|else\b)"
+                      r"[A-Za-z_][\w ]*[ *]+(\w+)\([^;{}]*\)\s*\{", re.M)
+PROTOTYPE = re.compile(r"^(?!return\b)[A-Za-z_][\w ]*[ *]+(\w+)\([^;{}]*\)[^;{}=]*;", re.M)
 MEMBER = re.compile(r"(\*\s*\w+)?(?:->|\.)\s*([A-Za-z_]\w*)\b(?=\s*(\S{0,3}))")
 PASTED = re.compile(r"\b(\w+)##")
 
 
-def read(folders):
-    """Returns the text of each source without comments and literals."""
-    files = sorted(p for f in folders for p in pathlib.Path(f).rglob("*") if CODE.search(p.name) and p.is_file())
-    skip = ("compiler/syntax/lexer.c", "compiler/syntax/parser.c", "compiler/syntax/parser.h", "/golden/", "tree-sitter")
-    return {str(p): NOISE.sub(" ", p.read_text(encoding="utf-8", errors="replace")) for p in files
-            if not any(s in str(p) for s in skip)}
+def sources(places):
+    return {path: code(path) for path in files(places, C) if "/golden/" not in path}
 
 
 def body(text, start):
@@ -49,17 +46,21 @@ def fields_of(text):
                 continue
             for part in declaration.split(","):
                 name = re.search(r"\b([a-z_]\w*)\s*(?:\[[^\]]*\]\s*)*(?::\s*\d+)?\s*$", part)
-                if name and len(part.split()) + part.count("*") > (0 if part is not declaration else 1):
+                words = len(part.split()) + part.count("*")
+                if name and words > (0 if part is not declaration else 1):
                     yield name.group(1)
 
 
 def read_names(text):
     """Returns every x of `a.x` and `a->x` that is read. Assignments to it do not count, except
     `*a->x = …`."""
-    return {name for through, name, after in MEMBER.findall(text) if through or not re.match(r"=(?!=)", after)}
+    return {name for through, name, after in MEMBER.findall(text)
+            if through or not re.match(r"=(?!=)", after)}
 
 
-def unused_fields(texts):
+@check("every field in compiler/ is read")
+def unused_fields():
+    texts = sources("compiler")
     anywhere = read_names(" ".join(texts.values()))
     for path, text in texts.items():
         if path.endswith(".y"):
@@ -70,39 +71,38 @@ def unused_fields(texts):
                 yield f"{path}: the field `{name}` is never read"
 
 
-def unused_functions(texts):
-    everything = " ".join(texts.values())
-    words = {}
-    for word in re.findall(r"\w+", everything):
-        words[word] = words.get(word, 0) + 1
+def called_by_generated_code():
+    """Returns the names in the string literals of the back ends."""
+    literals = [text for path in files("compiler/emit", C)
+                for text in COMMENT_OR_LITERAL.findall(read(path)) if text.startswith('"')]
+    # export_runtime adds the prefix.
+    exports = re.findall(r'"(\w+)"', read("compiler/emit/wasm/invoke.c"))
+    names = re.findall(r"\w+", re.sub(r"\\.", " ", " ".join(literals)))
+    return {*names, *("dol_wasm_" + name for name in exports)}
+
+
+@check("every function is called")
+def unused_functions():
+    texts = sources("compiler include runtime tests")
+
+    def words_of(paths):
+        return [word for path in paths for word in re.findall(r"\w+", texts[path])]
+
+    uses = collections.Counter(words_of(texts))
     for text in texts.values():
-        for name in FUNCTION.findall(text) + PROTOTYPE.findall(text):
-            words[name] -= 1
-    rows = set(re.findall(r"\w+", " ".join(t for p, t in texts.items() if p.endswith(".def"))))
-    interface = set(re.findall(r"\w+", " ".join(t for p, t in texts.items() if p.startswith("include/"))))
-    pasted = set(PASTED.findall(everything))
-    for path, text in texts.items():
-        for match in FUNCTION.finditer(text) if path.startswith("compiler/") else []:
-            name = match.group(1)
-            itself = len(re.findall(r"\b" + name + r"\b", body(text, match.end())))
+        uses.subtract(FUNCTION.findall(text) + PROTOTYPE.findall(text))
+    rows = set(words_of(path for path in texts if path.endswith(".def")))
+    entry_points = {"main", *words_of(files("include", C))}
+    generated_calls = called_by_generated_code()
+    pasted = set(PASTED.findall(" ".join(texts.values())))
+    found = {}
+    for path in files("compiler runtime", C):
+        for match in FUNCTION.finditer(texts[path]):
+            name = match[1]
+            if name in entry_points or (path.startswith("runtime/") and name in generated_calls):
+                continue
+            itself = re.findall(r"\w+", body(texts[path], match.end())).count(name)
             made = any(name.startswith(p) and name[len(p):] in rows for p in pasted)
-            if words[name] <= itself and not made and name != "main" and name not in interface:
-                yield f"{path}: nobody calls `{name}`"
-
-
-def verdict(name, findings):
-    findings = list(findings)
-    print(("not ok " if findings else "ok ") + name)
-    for f in findings:
-        print("  " + f)
-
-
-def main():
-    sys.setrecursionlimit(10000)
-    compiler = read(["compiler"])
-    users = read(["compiler", "include", "runtime", "tests"])
-    verdict("every field is read", unused_fields(compiler))
-    verdict("every function is called", unused_functions(users))
-
-
-main()
+            if uses[name] <= itself and not made:
+                found[name] = f"{path}: nobody calls `{name}`"
+    return except_for("uncalled.txt", found)

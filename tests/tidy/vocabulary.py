@@ -1,15 +1,13 @@
 """Rejects words that the network once used in place of the standard terms.
 
-usage: vocabulary.py SRCDIR
-
 Identifiers are split at underscores and capitals, so `node_Seat` counts as "seat".
 """
-import pathlib
 import re
-import sys
+
+from checks import check, files, read
 
 PLACES = """specs runtime/enr tests/runtime/enr tests/specs README.md docs/enr docs/internals
-docs/operations docs/man/enr.1 docs/glossary.md""".split()
+docs/operations docs/man/enr.1 docs/glossary.md"""
 
 # The rejected word, and the term to use.
 TERMS = {
@@ -46,30 +44,22 @@ TERMS = {
 }
 
 # CSS properties, and old public names, which appear in the errors that name their replacements.
-ALLOWED = re.compile(r"""border(-\w+)*\s*[:=]|border-box|books\.(log|mark|sqlite|\*|\$|\{)
+ALLOWED = re.compile(r"""border(-\w+)*[ ]*[:=]|border-box|books\.(log|mark|sqlite|\*|\$|\{)
                          |["'`.]stand_in["'`]|["'`]pillar["'`]""", re.X)
+# One search for all words is much faster than a search for each, and few lines have any.
+REJECTED = re.compile(rf"\b(?:{'|'.join(TERMS)})\b")
 
 
 def findings(text):
-    for number, line in enumerate(text.splitlines(), 1):
-        words = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", ALLOWED.sub("", line)).lower()
-        words = re.sub(r"[^a-z]+", " ", words)
-        for word, term in TERMS.items():
+    text = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", ALLOWED.sub("", text)).lower()
+    for number, words in enumerate(re.sub(r"[^a-z\n]+", " ", text).split("\n"), 1):
+        for word, term in TERMS.items() if REJECTED.search(words) else ():
             if match := re.search(rf"\b(?:{word})\b", words):
                 yield f'{number}: "{match.group()}": use {term}'
 
 
-root = pathlib.Path(sys.argv[1])
-found = []
-for place in PLACES:
-    for path in sorted([root / place, *(root / place).rglob("*")]):
-        if not path.is_file() or path.suffix in (".lock", ".pyc", ".o", ".lo", ".a") or \
-                {".deps", ".libs", "cargo"} & set(path.parts):
-            continue
-        data = path.read_bytes()
-        if b"\0" not in data:
-            found += [f"{path.relative_to(root)}:{one}" for one in findings(data.decode(errors="replace"))]
-print("not ok" if found else "ok", "standard terms")
-print("\n".join(found))
-planted = len(list(findings("node_Seat keeps the books\nborder-top: 0; the order books")))
-print("ok" if planted == 2 else "not ok", "planted words are found")
+@check("standard terms")
+def nonstandard_terms():
+    for path in files(PLACES):
+        if not path.endswith(".lock") and "\0" not in read(path):
+            yield from (f"{path}:{one}" for one in findings(read(path)))

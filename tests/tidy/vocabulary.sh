@@ -1,5 +1,7 @@
 # RUN
-# BUILD: optimized
+# CHECKS: 1
+# SOURCE-ONLY
 # NEEDS: python3
 # The network uses the standard terms of its field; see vocabulary.py.
-python3 "$srcdir/tests/tidy/vocabulary.py" "$srcdir"
+. "$(dirname "$0")/check.inc"
+python3 "$tidy/vocabulary.py"
