@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# SOURCE-ONLY
+# BUILD: optimized
 # Every diagnostic must have a page, and a test must show it. The test can be the example on the
 # page, or a golden or script that contains its code.
 . "$(dirname "$0")/check.inc"

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # No directory may include or import a higher layer. The rules for compiler/ are below; layering.py
 # has those for runtime/ and specs/.

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 36
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3 nm ar
 # Every style check must report the violations that planted.txt plants for it.
 . "$(dirname "$0")/check.inc"

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Each requirement must have one row, which names a test that exists.
 . "$(dirname "$0")/check.inc"

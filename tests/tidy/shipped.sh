@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # enr must use every module of specs/.
 . "$(dirname "$0")/check.inc"

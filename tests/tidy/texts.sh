@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Every text of a message must be in a golden, so that somebody has read it. unshown.txt lists the
 # exceptions.

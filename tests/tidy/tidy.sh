@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 16
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Checks the rules of style in CONTRIBUTING.md that a program can check.
 . "$(dirname "$0")/check.inc"

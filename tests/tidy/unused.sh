@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # Every field of a structure must be read, and every function must be called. uncalled.txt lists the
 # exceptions.

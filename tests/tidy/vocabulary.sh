@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# SOURCE-ONLY
+# BUILD: optimized
 # NEEDS: python3
 # The network uses the standard terms of its field; see vocabulary.py.
 . "$(dirname "$0")/check.inc"
