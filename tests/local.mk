@@ -9,23 +9,25 @@ LDADD = libdolc-core.la $(CMOCKA_LIBS)
 EXTRA_DIST += tests
 
 # TESTS='compiler/run/text.dol compiler/fmt' selects tests; BLESS=1 rewrites their goldens; LONG=1
-# adds the tests marked LONG; SLOWEST=N lists the N tests that took longest.
+# adds the tests marked LONG; GATE=1 runs the share of .ci/run that belongs to this kind of build;
+# SLOWEST=N lists the N tests that took longest.
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
-    $(SLOWEST:%=--slowest %)
-test_programs = dolc $(check_PROGRAMS) $(test_helpers) tests/fuzz/fuzz_eval tests/bench/evaluated \
+    $(GATE:1=--gate) $(SLOWEST:%=--slowest %)
+test_programs = $(bin_PROGRAMS) $(check_PROGRAMS) $(test_helpers) $(fuzz_programs) tests/bench/evaluated \
     tests/bench/counted $(smith_programs) tests/compiler/explore/explore \
-    tests/compiler/host/evaluated \
-    $(network_fuzz_programs)
+    tests/compiler/host/evaluated
 
 # test_helpers are programs that scripts run. They are built with the tests, but are no tests.
 EXTRA_PROGRAMS += $(test_helpers)
 
 test-programs: $(test_programs)
 
-# Compiling the playground takes a minute, so only LONG and SLOW runs test it.
-tested_playground = $(if $(why_no_playground),,playground/index.html)
+# Compiling the playground takes a minute, so only LONG and SLOW runs test it. It is the same in
+# all builds, so a sanitized build leaves it out.
+tested_playground = $(if $(why_no_playground)$(filter -fsanitize=address,$(DOLC_CFLAGS)),,\
+    playground/index.html)
 
-check-local: $(test_programs) $(if $(LONG),$(tested_playground))
+check-local: $(test_programs) $(if $(LONG)$(GATE),$(tested_playground))
 	@$(run_tests) $(TESTS)
 
 # Runs every test. After an interruption or a failure, RESUME=1 runs only those that have not passed.
@@ -90,8 +92,7 @@ tests_fuzz_fuzz_unpack_SOURCES = tests/fuzz/fuzz_unpack.c $(fuzz_main)
 tests_fuzz_fuzz_unpack_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_unpack_LDADD = libdol.la
 if NODE
-network_fuzz_programs = tests/fuzz/fuzz_link tests/fuzz/fuzz_live tests/fuzz/fuzz_node
-fuzz_programs += $(network_fuzz_programs)
+fuzz_programs += tests/fuzz/fuzz_link tests/fuzz/fuzz_live tests/fuzz/fuzz_node
 tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(test_hosts) $(fuzz_main)
 tests_fuzz_fuzz_link_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_link_LDFLAGS = $(fuzz_ldflags)
@@ -110,17 +111,10 @@ $(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): | enr.gen/stamp
 endif
 
 # Generated files may be missing unless "make all" was run before.
-fuzz fuzz-corpus fuzz-coverage: $(BUILT_SOURCES) $(fuzz_node_program)
+fuzz fuzz-coverage: $(BUILT_SOURCES) $(fuzz_node_program)
 
 fuzz: $(fuzz_programs)
 	@$(SHELL) $(top_srcdir)/tests/fuzz/fuzz.sh "$(abs_top_srcdir)" $(FUZZ_SECONDS) $(fuzz_programs)
-
-# Runs each target with its corpus and every .dol file of the tree. A failure ends the program.
-fuzz-corpus: $(fuzz_programs)
-	@for program in $(fuzz_programs); do \
-	    echo $$program; DOLC_STDLIB=$(top_srcdir)/stdlib ./$$program -runs=0 \
-	        $(top_srcdir)/tests $(top_srcdir)/specs $(top_srcdir)/stdlib || exit 1; \
-	done
 
 # Measures the coverage of the corpora: ./configure --enable-gcov --disable-shared CFLAGS=-O0
 fuzz-coverage: $(fuzz_programs)
@@ -150,7 +144,7 @@ format:
 	@srcdir="$(abs_top_srcdir)" $(SHELL) $(top_srcdir)/tests/tidy/clang_format.sh --write
 
 CLEANFILES += $(EXTRA_PROGRAMS)
-.PHONY: clean-tests test-programs format check-all bench fuzz fuzz-corpus fuzz-coverage smith coverage
+.PHONY: clean-tests test-programs format check-all bench fuzz fuzz-coverage smith coverage
 
 # --- the consensus engine in a simulated world with faults; arguments select longer runs or
 # measurements

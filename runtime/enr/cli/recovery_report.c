@@ -104,7 +104,10 @@ static void print_losses(const recovery_Plan *plan)
          "  - Every payment after a region's snapshot, even if it was confirmed. An idle ledger\n"
          "    gets no new snapshot, so an old snapshot may still be complete.\n"
          "  - All reservations, market orders and idempotency keys.\n"
-         "  - The other nodes' membership and rights, until they run 'enr follow'.");
+         "  - The other nodes' membership and rights, until they run 'enr follow'.\n"
+         "  - All notes, API keys, files, Spirits and partners, and the desired state. The texts\n"
+         "    of the notes stay in the subdirectory generation-N. Copy what you need from the\n"
+         "    subdirectory files now, because the node deletes its contents after a day.");
     for (uint32_t i = 0; i < plan->lost_regions.len; i++)
         printf("  - All balances of region %" PRIu64 ", for which no snapshot is used.\n",
                plan->lost_regions.data[i]);
