@@ -67,7 +67,7 @@ def verdict(name, runner, counts, text="", code=None):
     if output.endswith(last) and text in output and runner.returncode == code:
         print("ok", name)
     else:
-        print("not ok", name, *output.splitlines(), f"exit code {runner.returncode}", sep="\n# ")
+        print(f"not ok {name}", *output.splitlines(), f"exit code {runner.returncode}", sep="\n# ")
 
 
 def interruption():

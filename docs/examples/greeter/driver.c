@@ -1,6 +1,8 @@
 /* The daemon's driver for the example subsystem: it sets the greeting and serves the status. */
 #include "enr/node/node.h"
 
+#include <node/node.h>
+
 static void *start(node_Node *node, const node_config_EnrConfig *settings)
 {
     (void)settings;

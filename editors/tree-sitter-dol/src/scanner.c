@@ -8,27 +8,27 @@
 #include <string.h>
 
 enum Token { /* in the order of `externals` in grammar.js */
-    NEWLINE,
-    SENTENCE_START,
-    RULE_SENTENCE_START,
-    SENTENCE_END,
-    RECORD_OPEN,
-    MAP_OPEN,
-    PATTERN_OPEN,
-    IDIOM_OPEN,
-    QUANTIFIER_DOT,
-    EXEGESIS_TEXT,
-    RAW_TEXT,
-    STRING_CONTENT,
-    TRIPLE_CONTENT,
-    BLOCK_COMMENT,
-    LBRACE,
-    RBRACE,
-    REQUIRES,
-    ENSURES,
-    WHERE,
-    INVARIANT,
-    ERROR_SENTINEL
+             NEWLINE,
+             SENTENCE_START,
+             RULE_SENTENCE_START,
+             SENTENCE_END,
+             RECORD_OPEN,
+             MAP_OPEN,
+             PATTERN_OPEN,
+             IDIOM_OPEN,
+             QUANTIFIER_DOT,
+             EXEGESIS_TEXT,
+             RAW_TEXT,
+             STRING_CONTENT,
+             TRIPLE_CONTENT,
+             BLOCK_COMMENT,
+             LBRACE,
+             RBRACE,
+             REQUIRES,
+             ENSURES,
+             WHERE,
+             INVARIANT,
+             ERROR_SENTINEL
 };
 
 /* The only state kept between tokens: one plus the column after a '}' that is followed by a word on
@@ -103,10 +103,10 @@ static bool is_one_of(const char *text, const char *const *words)
     return false;
 }
 
-static const char *const reserved[] = {
-    "if",     "else",     "match", "for", "while", "loop", "return", "break", "continue",
-    "and",    "or",       "not",   "implies", "as", "in",  "true",   "false", "this",
-    "fun",    "const",    "mut",   "forall",  "exists", NULL};
+static const char *const reserved[] = {"if",      "else",  "match",    "for",    "while",  "loop",
+                                       "return",  "break", "continue", "and",    "or",     "not",
+                                       "implies", "as",    "in",       "true",   "false",  "this",
+                                       "fun",     "const", "mut",      "forall", "exists", NULL};
 static const char *const infix_words[] = {"else", "and", "or", "implies", "as", "in", NULL};
 
 static bool is_reserved(const Ahead *a)
@@ -206,9 +206,9 @@ static void read_number(TSLexer *lx, Ahead *a)
 /* Reads an operator, which can be up to three characters long. */
 static void read_operator(TSLexer *lx, Ahead *a, int32_t c)
 {
-    static const char *const pairs[] = {"->", "=>", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=",
-                                        "%=", "&=", "|=", ":=", "|>", "??", "||", "&&", "::", "..",
-                                        "|]", NULL};
+    static const char *const pairs[] = {"->", "=>", "==", "!=", "<=", ">=", "+=", "-=",
+                                        "*=", "/=", "%=", "&=", "|=", ":=", "|>", "??",
+                                        "||", "&&", "::", "..", "|]", NULL};
     a->kind = A_OTHER;
     a->text[0] = c > 0 && c < 0x80 ? (char)c : '?';
     a->text[1] = lx->lookahead > 0 && lx->lookahead < 0x80 ? (char)lx->lookahead : ' ';
@@ -283,9 +283,9 @@ static Ahead read_ahead(TSLexer *lx)
 static bool continues_last(const Ahead *a)
 {
     static const char *const tokens[] = {
-        ")", "]", "|]", "}", ",", ".", "..", "..=", "->", "=>", "=", "+=", "-=", "*=", "/=", "%=",
-        "&=", "|=", ":=", "|>", "??", "?", "||", "&&", "==", "!=", "<", ">", "<=", ">=",
-        "+", "-", "*", "/", "%", "^", NULL};
+        ")",  "]",  "|]", "}",  ",",  ".",  "..", "..=", "->", "=>", "=",  "+=", "-=",
+        "*=", "/=", "%=", "&=", "|=", ":=", "|>", "??",  "?",  "||", "&&", "==", "!=",
+        "<",  ">",  "<=", ">=", "+",  "-",  "*",  "/",   "%",  "^",  NULL};
     return a->kind == A_WORD ? is_one_of(a->text, infix_words)
                              : a->kind == A_OTHER && is_one_of(a->text, tokens);
 }
@@ -293,8 +293,8 @@ static bool continues_last(const Ahead *a)
 /* Whether the line after one that ends in this token continues it (marked AFTER). */
 static bool continues_next(const Ahead *a)
 {
-    static const char *const endings[] = {"?", ")", "]", "|]", "}", ">", "...", ";", "#", "!",
-                                          NULL};
+    static const char *const endings[] = {"?",   ")", "]", "|]", "}", ">",
+                                          "...", ";", "#", "!",  NULL};
     if (a->kind == A_WORD)
         return is(a, "not") || (is_one_of(a->text, infix_words) && !is(a, "else"));
     return a->kind == A_OTHER && !is_one_of(a->text, endings);
@@ -314,8 +314,8 @@ typedef struct Line {
 
 static bool is_predicate(const Ahead *a)
 {
-    static const char *const words[] = {"has",      "is",      "emits",   "never", "requires",
-                                        "matches",  "derives", "uses",    NULL};
+    static const char *const words[] = {"has",     "is",      "emits", "never", "requires",
+                                        "matches", "derives", "uses",  NULL};
     return a->kind == A_WORD && is_one_of(a->text, words);
 }
 
@@ -365,23 +365,24 @@ static unsigned dotted_end(const Line *line, unsigned i)
 {
     const Ahead *t = line->at;
     for (i++; i + 2 < LINE_SIZE && is(&t[i], ".") && !t[i].blank && t[i + 1].kind == A_WORD &&
-              !t[i + 1].blank; i += 2)
+              !t[i + 1].blank;
+         i += 2)
         ;
     return i;
 }
 
 static bool is_type_name(const Ahead *a)
 {
-    static const char *const lower[] = {"i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64",
-                                        "f32", "f64", "bool", "string", NULL};
-    return a->kind == A_WORD && ((a->text[0] >= 'A' && a->text[0] <= 'Z') ||
-                                 is_one_of(a->text, lower));
+    static const char *const lower[] = {"i8",  "i16", "i32", "i64",  "u8",     "u16", "u32",
+                                        "u64", "f32", "f64", "bool", "string", NULL};
+    return a->kind == A_WORD &&
+           ((a->text[0] >= 'A' && a->text[0] <= 'Z') || is_one_of(a->text, lower));
 }
 
 static bool is_plain_sentence(const Line *line)
 {
-    static const char *const members[] = {"state", "constraint", "rule", "provides", "fun", "law",
-                                          "impl", "type", "const", NULL};
+    static const char *const members[] = {"state", "constraint", "rule", "provides", "fun",
+                                          "law",   "impl",       "type", "const",    NULL};
     const Ahead *t = line->at;
     if (!line->plain || line->words < 2)
         return false;
@@ -452,8 +453,8 @@ static bool is_keyword_member(const Line *line, unsigned i)
 /* Whether a line in a type's body is an ontology sentence. Mirrors the compiler's member(). */
 static bool is_member_sentence(const Line *line)
 {
-    static const char *const members[] = {"fun",    "const",  "impl", "pub", "sex", "extern",
-                                          "effect", "atomic", NULL};
+    static const char *const members[] = {"fun",    "const",  "impl",   "pub", "sex",
+                                          "extern", "effect", "atomic", NULL};
     const Ahead *t = line->at;
     bool word = t[1].kind == A_WORD;
     if (t->kind != A_WORD || !word)
@@ -603,9 +604,9 @@ static bool scan_line_end(Scanner *s, TSLexer *lx, const bool *valid, uint32_t c
    item ends. */
 static bool opens_map(TSLexer *lx)
 {
-    static const char *const ends[] = {",", ";", "=", "+=", "-=", "=>", "|", "||", "if", "match",
-                                       "for", "while", "loop", "return", "forall", "exists", "fun",
-                                       "mut", "const", NULL};
+    static const char *const ends[] = {
+        ",",   ";",     "=",    "+=",     "-=",     "=>",     "|",   "||",  "if",    "match",
+        "for", "while", "loop", "return", "forall", "exists", "fun", "mut", "const", NULL};
     Ahead before = {.kind = A_OTHER};
     unsigned depth = 0;
     for (unsigned i = 0;; i++) {
@@ -821,19 +822,15 @@ static bool scan(Scanner *s, TSLexer *lx, const bool *valid)
     while (is_blank(lx->lookahead) && !at_end(lx) && !(line_ends && lx->lookahead == '\n'))
         skip(lx);
     switch (lx->lookahead) {
-    case '/':
-        return valid[BLOCK_COMMENT] && scan_comment(lx, valid);
+    case '/': return valid[BLOCK_COMMENT] && scan_comment(lx, valid);
     case '}':
         if (valid[SENTENCE_END] && !error)
             return scan_line_end(s, lx, valid, column);
         return valid[RBRACE] && scan_close_brace(s, lx);
-    case '{':
-        return !error && scan_open_brace(lx, valid);
+    case '{': return !error && scan_open_brace(lx, valid);
     case '[':
-    case '.':
-        return !error && scan_bracket_or_dot(lx, valid);
-    default:
-        break;
+    case '.': return !error && scan_bracket_or_dot(lx, valid);
+    default: break;
     }
     if (line_ends)
         return scan_line_end(s, lx, valid, column);

@@ -132,12 +132,9 @@ core_Context *core_context_new(const core_Effects *effects, const dol_Allocator 
         return NULL;
     core->effects = *effects;
     core->events_end = &core->events;
-    core_bind_effects(core);
     core->ctx = dol_context_new(allocator);
     core->entries = core_entries_new(allocator);
-    if (!core->ctx || !core->entries ||
-        !dol_context_set_host(core->ctx, node_node_host_key, &core->host) ||
-        !core_load_rules(core)) {
+    if (!core->ctx || !core->entries || !core_bind_effects(core) || !core_load_rules(core)) {
         core_context_free(core);
         return NULL;
     }
@@ -153,6 +150,7 @@ void core_context_free(core_Context *core)
         dol_context_free(core->ctx);
     core_entries_free(core->entries);
     core_free_rules(core);
+    free(core->hosts);
     free(core);
 }
 

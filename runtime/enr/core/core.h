@@ -17,7 +17,6 @@
 #include <mesh/clocks.h>
 #include <node/options.h>
 
-
 /* The headers that define these types include the headers of every subsystem. The types are
    incomplete here, so that a change to one subsystem does not recompile the other drivers. */
 typedef struct node_node_Node node_node_Node;                 /* <node/node.h> */

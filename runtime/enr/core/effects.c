@@ -119,22 +119,38 @@ static void on_refuse_message(void *user, dol_Context *ctx)
     core_refuse(core->current, &core->origin, mesh_channel_Refusal_Invalid);
 }
 
-void core_bind_effects(core_Context *core)
-{
-    node_node_host *host = &core->host;
-    host->user = core;
-    host->mesh_messages_send = mesh_send;
-    host->ledger_messages_send = ledger_send;
-    host->economy_messages_send = economy_send;
-    host->economy_calls_notify = on_payment_result;
-    host->notify_read = on_read_result;
-    host->request_group = on_group_request;
-    host->propose = on_propose;
-    host->publish = on_publish;
-    host->refuse_message = on_refuse_message;
-#define SUBSYSTEM(name, channel)               \
-    host->name##_subsystem_send = name##_send; \
-    host->name##_subsystem_notify = name##_notify;
+/* Each module that declares effects has a table of host functions. */
+struct core_Hosts {
+    mesh_channel_host channel;
+    mesh_messages_host mesh;
+    ledger_messages_host ledger;
+    ledger_queries_host queries;
+    economy_messages_host economy;
+    economy_calls_host calls;
+    node_node_host node;
+#define SUBSYSTEM(name, channel) name##_subsystem_host name##_subsystem;
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM
+};
+
+#define BIND(table, module, ...)                              \
+    (core->hosts->table = (module##_host){core, __VA_ARGS__}, \
+     dol_context_set_host(core->ctx, module##_host_key, &core->hosts->table))
+
+bool core_bind_effects(core_Context *core)
+{
+    core->hosts = malloc(sizeof *core->hosts);
+    bool ok = core->hosts && BIND(channel, mesh_channel, .refuse_message = on_refuse_message) &&
+              BIND(mesh, mesh_messages, .send = mesh_send, .request_group = on_group_request) &&
+              BIND(ledger, ledger_messages, .send = ledger_send, .propose = on_propose) &&
+              BIND(queries, ledger_queries, .notify_read = on_read_result) &&
+              BIND(economy, economy_messages, .send = economy_send) &&
+              BIND(calls, economy_calls, .notify = on_payment_result) &&
+              BIND(node, node_node, .publish = on_publish);
+#define SUBSYSTEM(name, channel) \
+    ok = ok &&                   \
+         BIND(name##_subsystem, name##_subsystem, .send = name##_send, .notify = name##_notify);
+#include "enr/core/subsystems.def"
+#undef SUBSYSTEM
+    return ok;
 }

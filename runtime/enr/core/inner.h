@@ -28,7 +28,7 @@ struct core_Context {
     dol_Context *ctx;
     core_Entries *entries;
     core_Effects effects;
-    node_node_host host;
+    struct core_Hosts *hosts;
     core_Node *current; /* the node whose call is running, or NULL */
     core_Event *events, **events_end;
     core_Rule *rules;
@@ -70,8 +70,9 @@ void core_refuse(core_Node *node, const core_Origin *origin, mesh_channel_Refusa
 
 /* ---- effects.c ---- */
 
-/* Fills in core->host, through which the DOL code performs its effects. */
-void core_bind_effects(core_Context *core);
+/* Gives core->ctx the host functions through which the DOL code performs its effects. Returns false
+   if there is no memory. The caller frees core->hosts in either case. */
+bool core_bind_effects(core_Context *core);
 /* Packs a message into a frame, for a node whose newest format is `reader`. Must run inside a call
    of `ctx`, which owns the result. */
 dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_String from,

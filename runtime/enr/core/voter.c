@@ -3,6 +3,8 @@
 #include "enr/core/group.h"
 #include "enr/core/upgrade.h"
 
+#include <node/node.h>
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,6 +2,8 @@
    its plan. */
 #include "enr/files/inner.h"
 
+#include <node/node.h>
+
 enum { SCAN_INTERVAL_S = 5 };
 
 /* ---- shared helpers ---- */

@@ -3,6 +3,8 @@
 
 #include "util/utf8.h"
 
+#include <node/node.h>
+
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -2,6 +2,7 @@
 #include "enr/fleet/inner.h"
 
 #include <fleet/changes.h>
+#include <node/node.h>
 #include <scheduler/subsystem.h>
 
 const fleet_subsystem_State *fleet_state(const Fleet *fleet)

@@ -1,6 +1,7 @@
 /* Measures what this node offers to the fleet, and how the chains of which it is the head are. */
 #include "enr/fleet/inner.h"
 
+#include <node/node.h>
 #include <paths/subsystem.h>
 
 #include <inttypes.h>

@@ -2,6 +2,7 @@
 #include "enr/gateway/inner.h"
 
 #include <gateway/subsystem.h>
+#include <node/node.h>
 
 static const gateway_subsystem_State *state_of(const Gateway *gateway)
 {

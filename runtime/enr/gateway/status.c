@@ -6,6 +6,7 @@
 #include <gateway/openai.h>
 #include <gateway/presence.h>
 #include <gateway/subsystem.h>
+#include <node/node.h>
 
 enum { MAX_LISTED_QUEUE = 100, STATUS_DISCONNECTED = 499 /* as in nginx's log */ };
 

@@ -79,8 +79,9 @@ bool node_stage_generation(const node_Config *config, char staging[NODE_PATH])
 
 /* ---- switching ---- */
 
-/* The node's key, id and settings, and the files of its services, outlive a generation. The texts of
-   the notes move with the logs, because a node erases every text that its logs do not mention. */
+/* The node's key, id and settings, and the files of its services, outlive a generation. The texts
+   of the notes move with the logs, because a node erases every text that its logs do not mention.
+ */
 static int is_of_generation(const struct dirent *entry)
 {
     static const char *const names[] = {"audit.key", "founding", "grants",   "invitations",

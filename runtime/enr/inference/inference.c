@@ -2,6 +2,7 @@
 #include "enr/inference/inner.h"
 
 #include <gateway/health.h>
+#include <node/node.h>
 
 /* ---- chains ---- */
 

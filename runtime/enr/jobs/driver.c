@@ -1,6 +1,7 @@
 /* The daemon's driver for specs/jobs/subsystem.dol. */
 #include "enr/jobs/inner.h"
 
+#include <node/node.h>
 #include <node/workload.h>
 
 #include <unistd.h>

@@ -4,6 +4,8 @@
 #include "enr/node/signatures.h"
 #include "util/utf8.h"
 
+#include <node/node.h>
+
 #include <arpa/inet.h>
 
 /* A handler runs inside a call, so that it can use any DOL function. */

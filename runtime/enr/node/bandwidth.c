@@ -1,5 +1,7 @@
 #include "enr/node/bandwidth.h"
 
+#include <node/node.h>
+
 #include <stdlib.h>
 #include <string.h>
 

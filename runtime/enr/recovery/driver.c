@@ -2,6 +2,8 @@
 #include "enr/node/node.h"
 #include "enr/recovery/snapshots.h"
 
+#include <node/node.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

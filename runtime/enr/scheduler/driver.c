@@ -5,6 +5,7 @@
 #include "enr/core/json.h"
 #include "enr/node/paths.h"
 
+#include <node/node.h>
 #include <scheduler/subsystem.h>
 
 #include <assert.h>

@@ -3,6 +3,7 @@
 #include "enr/sim/inner.h"
 
 #include <economy/messages.h>
+#include <node/node.h>
 
 #include <assert.h>
 #include <stdlib.h>

@@ -8,6 +8,7 @@
 #include <gateway/billing.h>
 #include <gateway/health.h>
 #include <gateway/subsystem.h>
+#include <node/node.h>
 
 #include <stdlib.h>
 

@@ -2,6 +2,8 @@
 
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>

@@ -3,6 +3,7 @@
 #include "enr/sim/inner.h"
 
 #include <keys/subsystem.h>
+#include <node/node.h>
 
 static const char key[] = "000000000000000000000000000000aa";
 

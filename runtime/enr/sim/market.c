@@ -2,6 +2,8 @@
    cancels its previous order, or confirms a delivery. The simulator records the trades. */
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 #include <assert.h>
 
 enum {

@@ -2,6 +2,8 @@
 #include "enr/core/snapshots.h"
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 void sim_save_snapshots(sim_Node *node)
 {
     dol_String saved = core_save_snapshots(node->mesh);

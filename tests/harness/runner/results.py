@@ -77,11 +77,12 @@ def judge_checks(test, output, code, omission, is_slow):
         result.failures.append(describe_exit(test, code))
     elif omission and missing >= 0 and expected:
         result.skips.append((max(missing, 1), omission))
+        return result
     elif not result.failures and (missing or not expected):
         result.failures.append(f"has run {result.checks} checks, but declares {expected}; "
                                "if that is intended, correct its CHECKS line")
-    if result.checks < expected:
-        result.skips.append((expected - result.checks, "not reached"))
+    if missing > 0:
+        result.skips.append((missing, "not reached"))
     return result
 
 

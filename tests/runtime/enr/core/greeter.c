@@ -1,6 +1,8 @@
 /* Runs the example subsystem in the simulator. subsystem.sh compiles this file. */
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 enum { NODES = 5 };
 
 static unsigned greetings(sim_World *world)

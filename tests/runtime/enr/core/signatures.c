@@ -11,6 +11,8 @@
 
 #include "enr/core/authorization.h"
 
+#include <node/node.h>
+
 enum { NOW = 1000, NODES = 5, VOTERS = 3 };
 
 static const char names[] = "abcde";

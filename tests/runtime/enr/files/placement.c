@@ -11,6 +11,7 @@
 #include "enr/sim/sim.h"
 
 #include <files/subsystem.h>
+#include <node/node.h>
 
 #include <stdlib.h>
 

@@ -10,6 +10,7 @@
 #include "enr/sim/sim.h"
 
 #include <fleet/subsystem.h>
+#include <node/node.h>
 
 #include <stdlib.h>
 #include <string.h>

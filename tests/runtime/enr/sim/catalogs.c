@@ -9,6 +9,7 @@
 #include "enr/sim/sim.h"
 
 #include <gateway/subsystem.h>
+#include <node/node.h>
 
 enum { NODES = 12, SEEDS = 3, HOST = NODES - 1 };
 

@@ -9,6 +9,7 @@
 
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
 #include <scheduler/subsystem.h>
 
 #include <inttypes.h>

@@ -9,6 +9,8 @@
 #include "enr/core/authorization.h"
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum { BALANCE = 1000 };

@@ -10,6 +10,8 @@
 #include "enr/core/snapshots.h"
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 enum { MAX_NODES = 100 };
 
 static void run_for(sim_World *world, uint64_t seconds)

@@ -8,6 +8,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 enum { SEEDS = 4, VOTERS = 3, BLOCKS = 0, FILES = 1 /* the strength of RestoreImage */ };
 

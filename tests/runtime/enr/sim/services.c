@@ -8,6 +8,7 @@
 
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
 #include <scheduler/subsystem.h>
 
 enum { NODES = 9, REPLICAS = 3, SEEDS = 5 };

@@ -14,6 +14,7 @@
 
 #include <economy/messages.h>
 #include <ledger/batcher.h>
+#include <node/node.h>
 
 /* Delivers a certificate of `claim` that one or two `voters` have signed, sent by the last voter.
  */

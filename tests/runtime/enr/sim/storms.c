@@ -13,6 +13,8 @@
 #include "settings.h"
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 #define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 enum { SEEDS = 3, NODES = 60 };
 /* In seconds: faults begin until STORM and last at most LONGEST. A voter may object to an entry for

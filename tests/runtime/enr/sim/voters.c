@@ -13,6 +13,8 @@
 #include "enr/core/authorization.h"
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 enum { BALANCE = 1000, STOLEN = 1000000 };
 enum { SNAPSHOT = 4, HEARTBEAT = 5 }; /* the kinds of Raft messages in codec.rs */
 

@@ -8,6 +8,8 @@
 
 #include "enr/sim/sim.h"
 
+#include <node/node.h>
+
 enum { NODES = 5, BALANCE = 100000, EVERY_S = 40, SLOTS = 12, SEEDS = 4 };
 
 static sim_World *new_world(unsigned seed)

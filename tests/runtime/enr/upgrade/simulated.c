@@ -13,6 +13,8 @@
 #include "enr/core/upgrade.h"
 #include "enr/sim/inner.h"
 
+#include <node/node.h>
+
 enum { OLD = MESH_FORMAT, NEW, NODES = 4 };
 
 core_History core_history(void)
