@@ -48,11 +48,18 @@ const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, con
 {
     const SVal **args = new_arguments(ex, l, state);
     uint32_t n = hir_law_quantified(s, l);
-    for (uint32_t i = 0; i < n; i++)
+    bool is_finite = true;
+    for (uint32_t i = 0; i < n; i++) {
         args[i] = arbitrary_value(ex, l, i);
+        is_finite = is_finite && count_values(param_type(l, i));
+    }
     if (l->two_state)
         args[n] = old;
-    return symex_holds(ex, l->holds, args);
+    Formulas *f = ex->syms.f;
+    const Formula *holds = symex_holds(ex, l->holds, args);
+    /* At run time, the law is checked only for values that occur in the state, and there may be
+       none. Without this disjunct, the code after a check could assume that such a value exists. */
+    return is_finite ? holds : f_or(f, f_fresh_bool(f, "absent"), holds);
 }
 
 /* ---- instances ------------------------------------------------------------------------------- */

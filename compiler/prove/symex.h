@@ -292,7 +292,9 @@ void symex_try_mark_valid(SymExec *ex, HStmt *check);
 /* Returns a condition that is true if the single-state laws hold in `state`, for use as a fact. */
 const Formula *symex_laws_given(SymExec *ex, const HSystem *s, const SVal *state);
 /* Returns the goal for proving law `l` in `state`: a condition that the solver can falsify if the
-   law can be violated. `old` is the state before the call, and is used only by two-state laws. */
+   law can be violated. `old` is the state before the call, and is used only by two-state laws.
+   The goal may be assumed after a check, but then says nothing about a law that ranges over the
+   values in the state; symex_laws_given does. */
 const Formula *symex_law_holds(SymExec *ex, const HSystem *s, const HLaw *l, const SVal *old,
                                const SVal *state);
 
