@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import importlib
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from dataclasses import is_dataclass
+from enum import Enum
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ._errors import Issue, ValidationError
-
-if TYPE_CHECKING:
-    from ._runtime import Value
+from ._runtime import Record, System, Value
 
 # Imported by name, so that type checkers do not need pydantic either.
 _core: Any = importlib.import_module("pydantic_core")
@@ -46,8 +46,74 @@ def _validate(cls: type[Value], lax: bool, data: object) -> Value:
     raise _core.ValidationError.from_exception_data(cls.__name__, lines)
 
 
+def _may_omit_fields(value: Any, info: Any) -> bool:
+    """Whether exclude_none, exclude_unset or exclude_defaults concerns a field within `value`."""
+    omits_defaults = info.exclude_unset or info.exclude_defaults
+    if not info.exclude_none and not omits_defaults:
+        return False
+    if isinstance(value, (Mapping, tuple, frozenset)):
+        parts = list(value.items() if isinstance(value, Mapping) else value)
+    elif is_dataclass(type(value)):
+        parts = [getattr(value, name) for name in value.__slots__]
+    else:
+        return isinstance(value, System)
+    if isinstance(value, Record) and info.exclude_none and None in parts:
+        return True
+    if isinstance(value, Record) and omits_defaults and value.__new__.__kwdefaults__:
+        return True
+    return any(_may_omit_fields(part, info) for part in parts)
+
+
+def _field_keys(value: Record, info: Any) -> dict[str, str]:
+    """Maps the names of the attributes, which pydantic's filters use, to the keys in JSON."""
+    keys = dict(zip(value.__slots__, value._dol_keys or ()))
+    if (info.exclude_unset or info.exclude_defaults) and value.__new__.__kwdefaults__:
+        raise TypeError(f"cannot apply exclude_unset or exclude_defaults to {value._dol_name}")
+    for name, key in keys.items():
+        if key not in keys and key in (info.exclude or ()):
+            raise TypeError(f"cannot exclude the JSON key {key!r}; name the attribute {name!r}")
+    return {n: k for n, k in keys.items() if not info.exclude_none or getattr(value, n) is not None}
+
+
+def _map_key(key: Any) -> str:
+    if isinstance(key, Enum):
+        return str(key.value)
+    return key if isinstance(key, str) else int.__repr__(key)
+
+
+def _filtered(pair: tuple[Any, Any], info: Any) -> Any:
+    """Takes a value and its JSON data, and returns the part of the data that `info` selects.
+
+    pydantic filters one level at a time and calls back for each item, so its own rules apply to
+    `__all__`, negative indexes and the like.
+    """
+    value, data = pair
+    is_filtered = info.include is not None or info.exclude or _may_omit_fields(value, info)
+    if not is_filtered or not isinstance(data, (dict, list)):
+        return data
+    options = {name: getattr(info, name) for name in _OPTIONS}
+    if isinstance(value, tuple):
+        return _LIST.to_python(list(zip(value, data)), **options)
+    if isinstance(value, Mapping) and isinstance(data, dict):
+        keys = {key: _map_key(key) for key in value}
+        pairs = {name: (value[name], data[key]) for name, key in keys.items()}
+    elif isinstance(value, Record) and value._dol_keys is not None and isinstance(data, dict):
+        keys = _field_keys(value, info)
+        pairs = {n: (getattr(value, n), data[key]) for n, key in keys.items() if key in data}
+    else:
+        raise TypeError(f"cannot include or exclude parts of a {type(value).__qualname__}")
+    return {keys[name]: item for name, item in _DICT.to_python(pairs, **options).items()}
+
+
+_OPTIONS = ("include", "exclude", "exclude_none", "exclude_unset", "exclude_defaults")
+_serializer = partial(_core.core_schema.plain_serializer_function_ser_schema, info_arg=True)
+_PAIR = _core.core_schema.any_schema(serialization=_serializer(_filtered))
+_LIST = _core.SchemaSerializer(_core.core_schema.list_schema(_PAIR))
+_DICT = _core.SchemaSerializer(_core.core_schema.dict_schema(values_schema=_PAIR))
+
+
 def core_schema(cls: type[Value]) -> Any:
-    serializer = _core.core_schema.plain_serializer_function_ser_schema(lambda v: v.to_dict())
+    serializer = _serializer(lambda value, info: _filtered((value, value.to_dict()), info))
     # With a reference, pydantic does not repeat the JSON Schema at each use. The class of a case
     # gets none: it shares the schema of its enumeration, but must not share the validator.
     name = cls.json_schema()["$ref"].removeprefix(_DEFS) if "_dol_index" in vars(cls) else None

@@ -181,6 +181,7 @@ class Record(Value):
     __slots__: tuple[str, ...] = ()
     _dol_case: ClassVar[int] = 0
     _dol_personal: ClassVar[tuple[str, ...]] = ()
+    _dol_keys: ClassVar[tuple[str, ...] | None] = None  # of the fields in JSON, if each has one
 
     def __repr__(self) -> str:
         fields = (

@@ -68,6 +68,18 @@ static void write_fields(PyWriter *w, const PyShape *s)
     }
 }
 
+/* Writes `_dol_keys` if each field of the gene is exactly one key of its JSON object. */
+static void write_keys(PyWriter *w, const PyClass *c)
+{
+    PyItems keys = {0};
+    for (uint32_t i = 0; i < c->own.count; i++) {
+        if (c->type->origin == HR_NAMED || c->own.fields[i].json_rest)
+            return;
+        vec_push(w->py->arena, &keys, quoted(w, json_field_name(&c->own.fields[i])));
+    }
+    py_list(w, "_dol_keys = (", keys, keys.len == 1 ? ",)" : ")");
+}
+
 /* Returns " = DEFAULT" for a field that can be omitted. Simple values are spelled out, so that
    editors show them; the extension fills in the others. */
 static const char *default_of(Arena *a, const HField *f)
@@ -214,6 +226,7 @@ static void write_head_and_fields(PyWriter *w, const PyClass *c)
     } else {
         py_line(w, "%s", dataclass);
         open_class(w, &c->own, t->json.raw ? "_dol.Json" : "_dol.Record", doc);
+        write_keys(w, c);
         write_record_body(w, c, &c->own);
     }
 }

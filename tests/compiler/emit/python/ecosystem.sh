@@ -19,6 +19,9 @@ step "dolc writes a second package" generate_features package
 step "build makes an sdist and a wheel" "$python" -m build package
 step "pip installs the wheel" "$python" -m pip install package/dist/features-1.2.3-*.whl
 step "FastAPI serves both packages" env PYTHONPATH="$example/python" "$python" "$here/web.py"
+step "dolc writes a third package" dolc "$here/spec/filters.dol" --target python -o filters-package
+step "pip installs that too" "$python" -m pip install ./filters-package
+step "include and exclude work as for pydantic's models" "$python" "$here/exclude.py"
 step "mypy --strict accepts the packages" "$python" -m mypy --strict -p orders -p features
 step "mypy --strict accepts their users, and finds mistakes" \
     "$python" -m mypy --strict "$example/python/app.py" "$here/typed.py"
