@@ -6,7 +6,7 @@
 #include "testing/mutate.h"
 
 /* Implements `dolc test --mutate`. Warns about each mutant that survives the tests. Returns false
-   after a usage error, or if the tests kill fewer mutants than --at-least requires. */
+   after reporting an error, or if --at-least is not met, as when no mutant was tested. */
 bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options);
 
 #endif
