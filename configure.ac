@@ -78,13 +78,22 @@ AC_ARG_WITH([binaryen], [AS_HELP_STRING([--without-binaryen], [leave the WASM ta
 have_binaryen=no
 AS_IF([test "$with_binaryen" != no],
       [AC_CHECK_HEADER([binaryen-c.h], [have_binaryen=yes])])
-AS_IF([test "$with_binaryen$have_binaryen" = yesno], [AC_MSG_ERROR([binaryen-c.h not found])])
+why_no_binaryen="no binaryen-c.h"
+# Version 110 added a parameter for the name of the memory to this and other functions.
+AS_IF([test "$have_binaryen" = yes],
+      [AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <binaryen-c.h>]],
+                                          [[BinaryenMemoryFill(0, 0, 0, 0);
+                                            (void)BinaryenFeatureExtendedConst;]])],
+                         [],
+                         [have_binaryen=no
+                          why_no_binaryen="binaryen-c.h is incompatible; it needs Binaryen 108"])])
+AS_IF([test "$with_binaryen$have_binaryen" = yesno], [AC_MSG_ERROR([$why_no_binaryen])])
 # The tarball contains libdol as WebAssembly. In a checkout it is built.
 AC_CHECK_PROGS([CLANG], [clang clang-19 clang-18 clang-17 clang-16 clang-15 clang-14], [no])
 AC_CHECK_PROGS([WASM_LD], [wasm-ld wasm-ld-19 wasm-ld-18 wasm-ld-17 wasm-ld-16 wasm-ld-15 dnl
                            wasm-ld-14], [no])
 why_no_wasm=
-AS_IF([test "$have_binaryen" = no], [why_no_wasm=" (no binaryen-c.h)"],
+AS_IF([test "$have_binaryen" = no], [why_no_wasm=" ($why_no_binaryen)"],
       [test ! -f "$srcdir/compiler/emit/wasm/runtime_bytes.h" &&
        (test "$CLANG" = no || test "$WASM_LD" = no)],
       [have_binaryen=no

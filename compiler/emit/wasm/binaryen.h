@@ -51,8 +51,8 @@ typedef struct Binaryen {
 #undef F
 } Binaryen;
 
-/* Fills in `b`. If the library or one of its functions is missing, returns false and sets *why to a
-   static string or a dlerror() message. */
+/* Fills in `b`. If the library is missing or incompatible, returns false and sets *why to a static
+   string or a dlerror() message. */
 bool binaryen_load(Binaryen *b, const char **why);
 void binaryen_unload(Binaryen *b);
 
