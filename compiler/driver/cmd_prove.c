@@ -3,6 +3,7 @@
 #include "driver/save_tests.h"
 
 #include "util/fs.h"
+#include "util/process.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -79,6 +80,9 @@ static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Pro
 {
     /* Verdicts from a custom solver are not cached, because its version is unknown. */
     bool kept = !opt_given(&d->options, OPT_SOLVER) && !opt_given(&d->options, OPT_FRESH);
+    uint64_t jobs = process_cores() < PROCESS_MAX_WORKERS ? process_cores() : PROCESS_MAX_WORKERS;
+    if (!driver_number(d, OPT_JOBS, PROCESS_MAX_WORKERS, &jobs))
+        return false;
     Replay replay = {.build = b};
     const ProveOptions options = {.solver = opt_value(&d->options, OPT_SOLVER, NULL),
                                   .confirm = replay_confirm,
@@ -86,9 +90,14 @@ static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Pro
                                   .cache = kept ? fs_cache(d->session->arena) : NULL,
                                   .trials = trials,
                                   .max_states = max_states,
+                                  .jobs = (uint32_t)jobs,
                                   .progress = progress_is_visible() ? show_progress : NULL};
     if (!build_proof(b, &options, proof))
         return false;
+    if (proof->lost) {
+        driver_error(d, "the process that was proving `%s` died", proof->lost);
+        return false;
+    }
     if (replay.missing)
         out_str(&d->err,
                 "dolc: note: counterexamples were replayed only in the evaluator, because no "

@@ -1,5 +1,7 @@
 #include "driver/mutate_tests.h"
 
+#include "util/process.h"
+
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
@@ -47,10 +49,7 @@ static void report(Tests *t, const Mutation *s)
 static void run(Driver *d, Tests *t, const EvalOptions *options, const Mutants *m, uint32_t max,
                 uint32_t *tried, uint32_t *killed)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    uint32_t group = processors < 1               ? 1
-                     : processors > MAX_PROCESSES ? MAX_PROCESSES
-                                                  : (uint32_t)processors;
+    uint32_t cores = process_cores(), group = cores < MAX_PROCESSES ? cores : MAX_PROCESSES;
     for (uint32_t at = 0; at < m->mutations.len && *tried < max && !d->misused; at += group) {
         pid_t children[MAX_PROCESSES];
         uint32_t n = m->mutations.len - at < group ? m->mutations.len - at : group;

@@ -146,14 +146,19 @@ static Finding take_finding(Prover *p, const char **at, uint32_t anchor)
     return f;
 }
 
+void findings_read(Prover *p, const char *text, size_t len, uint32_t anchor, Findings *out)
+{
+    for (const char *at = text; at < text + len;)
+        vec_push(p->own, out, take_finding(p, &at, anchor));
+}
+
 bool cache_find(Cache *c, Prover *p, const Digest *key, uint32_t anchor, Findings *out)
 {
     Record *r = map_get(&c->records, index_of(key));
     if (!r || memcmp(r->key.bytes, key->bytes, SHA256_BYTES) != 0)
         return false;
     r->used = true;
-    for (const char *at = r->text; at < r->text + r->len;)
-        vec_push(p->own, out, take_finding(p, &at, anchor));
+    findings_read(p, r->text, r->len, anchor, out);
     return true;
 }
 
@@ -211,11 +216,16 @@ static void put_finding(Out *o, const Finding *f, uint32_t anchor)
         put_number(o, f->site->index);
 }
 
+void findings_write(Out *o, const Findings *findings, uint32_t anchor)
+{
+    for (uint32_t i = 0; i < findings->len; i++)
+        put_finding(o, &findings->data[i], anchor);
+}
+
 void cache_add(Cache *c, const Digest *key, uint32_t anchor, const Findings *findings)
 {
     Out o = {.arena = c->arena};
-    for (uint32_t i = 0; i < findings->len; i++)
-        put_finding(&o, &findings->data[i], anchor);
+    findings_write(&o, findings, anchor);
     Record *r = ARENA_NEW(c->arena, Record);
     *r = (Record){*key, o.len ? o.data : "", o.len, true};
     map_put(c->arena, &c->records, index_of(key), r);

@@ -244,6 +244,16 @@ Functions content_in_order(Contents *c)
     return all;
 }
 
+Functions content_dependencies(Contents *c, const HFunc *f)
+{
+    Functions all = {0};
+    search(c, f->id);
+    for (uint32_t i = 0; i < c->found.len; i++)
+        if (c->found.data[i] < c->first_type)
+            vec_push(c->arena, &all, c->program->funcs.data[c->found.data[i]]);
+    return all;
+}
+
 /* ---- cache keys ------------------------------------------------------------------------------ */
 
 /* Adds the outcome of a function's proof to `key`. The proofs of its callers rely on that outcome,

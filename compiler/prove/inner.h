@@ -99,6 +99,8 @@ typedef VEC(HFunc *) Functions;
 /* Returns all functions in dependency order: except within a cycle, each function comes after those
    that it depends on. */
 Functions content_in_order(Contents *c);
+/* Returns `f` and all functions that it depends on, directly or not. */
+Functions content_dependencies(Contents *c, const HFunc *f);
 /* The content_of_* functions hash a declaration into `key`. The hash covers the declaration's HIR,
    the HIR of all its dependencies, and what has been proved about those dependencies so far. */
 void content_of_function(Contents *c, const HFunc *f, Sha256 *key);
@@ -118,6 +120,9 @@ void cache_add(Cache *c, const Digest *key, uint32_t anchor, const Findings *fin
 /* Writes the file if a record was added. Keeps at most `max_records` records, preferring those used
    in this run. */
 void cache_close(Cache *c, uint32_t max_records);
+/* The format of a record, in which workers also send their findings. `text` must be complete. */
+void findings_write(Out *o, const Findings *findings, uint32_t anchor);
+void findings_read(Prover *p, const char *text, size_t len, uint32_t anchor, Findings *out);
 /* Adds the options that verdicts depend on to `key`. */
 void cache_key_options(Sha256 *key, const ProveOptions *o);
 

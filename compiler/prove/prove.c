@@ -1,5 +1,6 @@
 #include "prove/inner.h"
 
+#include "util/process.h"
 #include "util/stack.h"
 
 #include <assert.h>
@@ -82,14 +83,22 @@ typedef struct Unit {
     Digest key;
     bool is_changed; /* the findings differ from those in the cache */
     Findings findings;
+    bool is_started;
+    uint32_t rank;              /* a function's position in the order of the proofs */
+    uint32_t blockers;          /* how often it occurs in `blocked` of unfinished units */
+    VEC(struct Unit *) blocked; /* the units that must not start before this one has finished */
 } Unit;
+typedef VEC(Unit *) Units;
 
 typedef struct Campaign {
     Prover prover;
     Proof *proof;
     Map caches; /* HModule -> Cache */
-    VEC(Unit *) genes, systems;
+    Units genes, systems;
     Unit **functions; /* indexed by HFunc.id; NULL for a function that is not verified on its own */
+    ProcessWorker workers[PROCESS_MAX_WORKERS];
+    Unit *tasks[PROCESS_MAX_WORKERS]; /* the unit of each worker */
+    uint32_t running;                 /* the number of workers */
 } Campaign;
 
 static Cache *cache_of(Campaign *c, const char *module)
@@ -132,19 +141,13 @@ static Findings findings_of_methods(Campaign *c, const HSystem *s)
     return all;
 }
 
-static void prove_unit(Campaign *c, Unit *u)
+/* Returns whether the findings are final. */
+static bool prove_unit(Campaign *c, Unit *u)
 {
     Prover *p = &c->prover;
-    p->progress.name = u->name;
-    p->progress.done++;
-    u->cache = cache_of(c, u->module);
-    if (u->cache)
-        u->key = key_of(p, u);
-    if (session_cancelled(p->program->session) ||
-        (u->cache && cache_find(u->cache, p, &u->key, u->anchor, &u->findings)))
-        return;
-    prove_show_progress(p);
-    p->is_incomplete = false;
+    /* Nothing may carry over from the previous unit, which depends on the number of jobs. */
+    p->is_incomplete = p->by_solver = false;
+    p->solver_failures = 0;
     if (u->gene) {
         prove_gene(p, u->gene, &u->findings);
     } else if (u->fn) {
@@ -153,11 +156,7 @@ static void prove_unit(Campaign *c, Unit *u)
         const Findings known = findings_of_methods(c, u->system);
         prove_system(p, u->system, &known, &u->findings);
     }
-    /* A system's findings depend on those of its methods, which the cache key does not cover. They
-       are therefore cached only if all findings so far are final. */
-    bool is_final = !p->is_incomplete && !session_cancelled(p->program->session);
-    c->proof->is_final = c->proof->is_final && is_final;
-    u->is_changed = u->system ? c->proof->is_final : is_final;
+    return !p->is_incomplete && !session_cancelled(p->program->session);
 }
 
 /* Makes the result of a function's proof available to the proofs of its callers. */
@@ -211,6 +210,126 @@ static void list_units(Campaign *c)
             vec_push(p->own, &c->systems,
                      new_unit(p, (Unit){.system = s, .name = s->name, .module = s->module}));
     }
+}
+
+/* ---- scheduling ------------------------------------------------------------------------------ */
+
+static void finish_unit(Campaign *c, const Unit *u)
+{
+    if (u->fn)
+        finish_function(&c->prover, u);
+    for (uint32_t i = 0; i < u->blocked.len; i++)
+        u->blocked.data[i]->blockers--;
+}
+
+static void accept_findings(Campaign *c, Unit *u, bool is_final)
+{
+    u->is_changed = is_final;
+    c->proof->is_final = c->proof->is_final && is_final;
+    finish_unit(c, u);
+}
+
+/* Runs in a worker. The answer is one byte that says whether the findings are final, followed by
+   the findings. */
+static void prove_in_worker(void *user, Out *answer)
+{
+    Campaign *c = user;
+    Unit *u = c->tasks[c->running];
+    out_char(answer, prove_unit(c, u) ? 'y' : 'n');
+    findings_write(answer, &u->findings, u->anchor);
+}
+
+/* Takes the findings from the cache, or starts a worker, or else proves the unit right here. */
+static void start_unit(Campaign *c, Unit *u)
+{
+    Prover *p = &c->prover;
+    u->is_started = true;
+    if (u->fn)
+        outline_of(p->outlines, u->fn)->progress = PROOF_RUNNING;
+    p->progress.name = u->name;
+    p->progress.done++;
+    u->cache = cache_of(c, u->module);
+    if (u->cache)
+        u->key = key_of(p, u);
+    if (session_cancelled(p->program->session) ||
+        (u->cache && cache_find(u->cache, p, &u->key, u->anchor, &u->findings))) {
+        finish_unit(c, u);
+        return;
+    }
+    prove_show_progress(p);
+    c->tasks[c->running] = u;
+    if (p->options->jobs > 1 && process_fork(&c->workers[c->running], prove_in_worker, c))
+        c->running++;
+    else
+        accept_findings(c, u, prove_unit(c, u));
+}
+
+static void join_worker(Campaign *c)
+{
+    Out answer = {0};
+    uint32_t i = 0;
+    bool is_complete = process_join(c->workers, c->running--, &i, &answer) && answer.len;
+    Unit *u = c->tasks[i];
+    c->tasks[i] = c->tasks[c->running];
+    c->workers[i] = c->workers[c->running];
+    if (is_complete) {
+        findings_read(&c->prover, answer.data + 1, answer.len - 1, u->anchor, &u->findings);
+        accept_findings(c, u, answer.data[0] == 'y');
+    } else {
+        c->proof->lost = u->name;
+    }
+    out_free(&answer);
+}
+
+/* A unit may block only later ones, so none is left when the last worker has finished. */
+static void prove_units(Campaign *c, Units units)
+{
+    uint32_t jobs = c->prover.options->jobs ? c->prover.options->jobs : 1;
+    assert(jobs <= PROCESS_MAX_WORKERS);
+    for (;;) {
+        for (uint32_t i = 0; i < units.len && c->running < jobs && !c->proof->lost; i++)
+            if (!units.data[i]->is_started && !units.data[i]->blockers)
+                start_unit(c, units.data[i]);
+        if (!c->running)
+            return;
+        join_worker(c);
+    }
+}
+
+/* Makes two functions keep their order if either depends on the other. Each proof then sees the
+   same finished and unfinished proofs as with one job, even within a cycle. */
+static void add_blockers(Campaign *c, Unit *u)
+{
+    const Functions needed = content_dependencies(c->prover.contents, u->fn);
+    for (uint32_t i = 0; i < needed.len; i++) {
+        Unit *other = c->functions[needed.data[i]->id];
+        if (!other || other == u)
+            continue;
+        Unit *first = other->rank < u->rank ? other : u, *second = first == u ? other : u;
+        vec_push(c->prover.own, &first->blocked, second);
+        second->blockers++;
+    }
+}
+
+/* Callees are proved before their callers, because a caller's proof needs to know which of the
+   callee's trap sites were proved and which were deferred. */
+static Units functions_in_order(Campaign *c)
+{
+    Prover *p = &c->prover;
+    const Functions order = content_in_order(p->contents);
+    Units units = {0};
+    for (uint32_t i = 0; i < order.len; i++) {
+        /* The weights within a cycle depend on which is computed first, so fix them here. */
+        outline_weight(p->outlines, order.data[i]);
+        Unit *u = c->functions[order.data[i]->id];
+        if (!u)
+            continue;
+        u->rank = i;
+        vec_push(p->own, &units, u);
+    }
+    for (uint32_t i = 0; p->options->jobs > 1 && i < units.len; i++)
+        add_blockers(c, units.data[i]);
+    return units;
 }
 
 /* ---- from findings to properties ------------------------------------------------------------- */
@@ -326,31 +445,22 @@ static void store_all(Campaign *c)
         cache_close(c->caches.entries[i].value, MAX_RECORDS);
 }
 
-/* Proves all genes, functions and systems. Callees are proved before their callers, because a
-   caller's proof needs to know which of the callee's trap sites were proved and which were
-   deferred. */
 static void prove_all(void *user)
 {
     Campaign *c = user;
     Prover *p = &c->prover;
-    const Functions order = content_in_order(p->contents);
     find_exposed_functions(p);
     list_units(c);
-    for (uint32_t i = 0; i < order.len; i++) {
-        Unit *u = c->functions[order.data[i]->id];
-        if (!u)
-            continue;
-        outline_of(p->outlines, u->fn)->progress = PROOF_RUNNING;
-        prove_unit(c, u);
-        finish_function(p, u);
-    }
-    for (uint32_t i = 0; i < c->genes.len; i++)
-        prove_unit(c, c->genes.data[i]);
-    for (uint32_t i = 0; i < c->systems.len; i++)
-        prove_unit(c, c->systems.data[i]);
+    prove_units(c, functions_in_order(c));
+    prove_units(c, c->genes);
+    prove_units(c, c->systems);
+    /* A system's findings depend on those of its methods, which the cache key does not cover. They
+       are therefore cached only if all findings are final. */
+    for (uint32_t i = 0; i < c->systems.len && !c->proof->is_final; i++)
+        c->systems.data[i]->is_changed = false;
     p->progress.name = NULL;
     prove_show_progress(p);
-    if (session_cancelled(p->program->session))
+    if (c->proof->lost || session_cancelled(p->program->session))
         c->proof->is_final = false;
     else
         make_proof(c);

@@ -65,6 +65,9 @@ typedef struct Proof {
     VEC(Property) remarks;
     uint32_t count[VERDICT_COUNT]; /* of `properties` */
     bool is_final; /* the verdicts may be cached: no solver failed and the run was not cancelled */
+    /* The function, gene or system whose worker died, or NULL. If set, the proof is empty and the
+       caller must report an error. */
+    const char *lost;
 } Proof;
 
 /* Replays the counterexample of every property for which property_is_unconfirmed is true. If a
@@ -92,6 +95,9 @@ typedef struct ProveOptions {
     uint32_t trials;
     uint32_t max_states; /* see ExploreOptions.max_states */
     bool skip_search;    /* do not search for the reachable states of systems */
+    /* Number of worker processes, at most PROCESS_MAX_WORKERS; 0 or 1 forks none. The results do
+       not depend on it. */
+    uint32_t jobs;
     void (*progress)(void *user, const ProveProgress *p); /* may be NULL */
     void *progress_user;
 } ProveOptions;

@@ -1,5 +1,6 @@
 #include "util/process.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -7,6 +8,9 @@
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/prctl.h>
+#endif
 
 extern char **environ;
 
@@ -107,4 +111,68 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idl
     if (end == PROCESS_FINE && !(WIFEXITED(status) && WEXITSTATUS(status) == 0))
         end = PROCESS_FAILED;
     return end;
+}
+
+/* ---- workers --------------------------------------------------------------------------------- */
+
+uint32_t process_cores(void)
+{
+    long cores = sysconf(_SC_NPROCESSORS_ONLN);
+    return cores < 1 ? 1 : (uint32_t)cores;
+}
+
+/* Returns the worker's exit status. */
+static int work(pid_t parent, int to, void (*run)(void *user, Out *answer), void *user)
+{
+    Out answer = {0};
+#ifdef __linux__
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+#endif
+    if (getppid() != parent)
+        return 1;
+    run(user, &answer);
+    for (size_t written = 0; written < answer.len;) {
+        ssize_t n = write(to, answer.data + written, answer.len - written);
+        if (n < 0 && errno != EINTR)
+            return 1;
+        written += n > 0 ? (size_t)n : 0;
+    }
+    return 0;
+}
+
+bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *user)
+{
+    int fds[2];
+    if (!cloexec_pipe(fds))
+        return false;
+    pid_t parent = getpid(), child = fork();
+    if (child == 0) {
+        close(fds[0]);
+        _exit(work(parent, fds[1], run, user));
+    }
+    close(fds[1]);
+    if (child < 0)
+        close(fds[0]);
+    *w = (ProcessWorker){child, fds[0]};
+    return child > 0;
+}
+
+bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer)
+{
+    struct pollfd fds[PROCESS_MAX_WORKERS];
+    int none = -1, status = -1;
+    assert(count > 0 && count <= PROCESS_MAX_WORKERS);
+    for (uint32_t i = 0; i < count; i++)
+        fds[i] = (struct pollfd){.fd = workers[i].pipe, .events = POLLIN};
+    /* A worker writes only when it has finished. If poll fails, waiting for any worker will do. */
+    while (poll(fds, count, -1) < 0 && errno == EINTR)
+        continue;
+    for (*which = 0; *which < count - 1 && !fds[*which].revents;)
+        ++*which;
+    const ProcessWorker *w = &workers[*which];
+    ProcessEnd end = exchange(&none, w->pipe, &(Out){0}, answer, -1);
+    close(w->pipe);
+    while (waitpid(w->pid, &status, 0) < 0 && errno == EINTR)
+        continue;
+    return end == PROCESS_FINE && WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }

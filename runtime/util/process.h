@@ -16,4 +16,20 @@ typedef enum ProcessEnd {
    writes for `idle_timeout_ms`; -1 means no timeout. */
 ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idle_timeout_ms);
 
+/* Returns the number of online processors, which is at least 1. */
+uint32_t process_cores(void);
+
+/* A forked copy of this process that computes one answer. */
+typedef struct ProcessWorker {
+    int pid, pipe;
+} ProcessWorker;
+enum { PROCESS_MAX_WORKERS = 256 };
+
+/* Starts a worker that calls `run` and exits, or returns false. The worker stays in the process
+   group, so Ctrl-C reaches it. On Linux it is also killed if the calling thread ends. */
+bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *user);
+/* Waits until one of the `count` workers has ended, sets *which to its index, and appends its
+   answer to *answer. Returns false if that worker died, and so the answer is incomplete. */
+bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer);
+
 #endif

@@ -32,6 +32,21 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idl
     return PROCESS_MISSING;
 }
 
+uint32_t process_cores(void)
+{
+    return 1;
+}
+
+bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *user)
+{
+    return false;
+}
+
+bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer)
+{
+    return false;
+}
+
 bool link_shared(const char *object, const char *library, bool *missing)
 {
     *missing = true;
