@@ -37,9 +37,10 @@ typedef struct Row {
     dol_List cells, numbers, by_name, rows, bytes;
 } Row;
 
-#define LIST(name, kind, elem, key, entry, offset)                                                 \
-    {                                                                                              \
-        name, kind, sizeof(dol_List), DOL_POINTS, entry, offset, 0, elem, key, NULL, NULL, NULL, 0 \
+#define LIST(name_, kind_, elem_, key_, entry_, offset_)                             \
+    {                                                                                \
+        .name = name_, .kind = kind_, .size = sizeof(dol_List), .flags = DOL_POINTS, \
+        .entry = entry_, .offset = offset_, .elem = elem_, .key = key_               \
     }
 
 extern const dol_Type row_type;
@@ -49,22 +50,17 @@ static const dol_Field pair_fields[] = {DOL_FIELD_AS(Cell, as.pair.a, "0", dol_I
 static const dol_Case cell_cases[] = {{"Empty", "Empty", 0, NULL, 0, false, 0, NULL},
                                       {"Text", "Text", 1, text_fields, 1, false, 0, NULL},
                                       {"Pair", "Pair", 2, pair_fields, 2, false, 0, NULL}};
-static const dol_Type cell_type = {
-    "Cell", DOL_KIND_VARIANT, sizeof(Cell), DOL_POINTS, 0, 0, 3, NULL, NULL,
-    NULL,   cell_cases,       NULL,         0};
-static const dol_Type maybe_type = {"Option<u16>",
-                                    DOL_KIND_OPTION,
-                                    sizeof(((Row *)NULL)->maybe),
-                                    0,
-                                    0,
-                                    2,
-                                    0,
-                                    &dol_UInt16_type,
-                                    NULL,
-                                    NULL,
-                                    NULL,
-                                    NULL,
-                                    0};
+static const dol_Type cell_type = {.name = "Cell",
+                                   .kind = DOL_KIND_VARIANT,
+                                   .size = sizeof(Cell),
+                                   .flags = DOL_POINTS,
+                                   .count = 3,
+                                   .cases = cell_cases};
+static const dol_Type maybe_type = {.name = "Option<u16>",
+                                    .kind = DOL_KIND_OPTION,
+                                    .size = sizeof(((Row *)NULL)->maybe),
+                                    .offset = 2,
+                                    .elem = &dol_UInt16_type};
 static const dol_Type cells_type = LIST("List<Cell>", DOL_KIND_LIST, &cell_type, NULL, 0, 0);
 static const dol_Type numbers_type = LIST("Set<u32>", DOL_KIND_SET, &dol_UInt32_type, NULL, 0, 0);
 static const dol_Type names_type = LIST("Map<String, Cell>", DOL_KIND_MAP, &cell_type,
@@ -79,9 +75,12 @@ static const dol_Field row_fields[] = {
     DOL_FIELD(Row, numbers, numbers),    DOL_FIELD(Row, by_name, names),
     DOL_FIELD(Row, rows, rows),          DOL_FIELD(Row, bytes, bytes),
 };
-const dol_Type row_type = {
-    "Row", DOL_KIND_RECORD, sizeof(Row), DOL_POINTS, 0, 0, DOL_COUNT(row_fields), NULL,
-    NULL,  row_fields,      NULL,        NULL,       0};
+const dol_Type row_type = {.name = "Row",
+                           .kind = DOL_KIND_RECORD,
+                           .size = sizeof(Row),
+                           .flags = DOL_POINTS,
+                           .count = DOL_COUNT(row_fields),
+                           .fields = row_fields};
 
 typedef struct Input {
     dol_String bytes;
