@@ -90,7 +90,7 @@ tests_fuzz_fuzz_breaking_SOURCES = tests/fuzz/fuzz_breaking.c $(fuzz_main)
 tests_fuzz_fuzz_breaking_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_unpack_SOURCES = tests/fuzz/fuzz_unpack.c $(fuzz_main)
 tests_fuzz_fuzz_unpack_LDFLAGS = $(fuzz_ldflags)
-tests_fuzz_fuzz_unpack_LDADD = libdol.la
+tests_fuzz_fuzz_unpack_LDADD = libdol.la libutil-core.la
 if NODE
 fuzz_programs += tests/fuzz/fuzz_link tests/fuzz/fuzz_live tests/fuzz/fuzz_node
 tests_fuzz_fuzz_link_SOURCES = tests/fuzz/fuzz_link.c $(test_hosts) $(fuzz_main)
