@@ -2,10 +2,11 @@
 
 A script marks its checks with @check and calls main(). Each check receives its own Lab, and all
 checks of a script run concurrently. The script's arguments select checks by a part of their name.
+models.py has the stub model server.
 
 $ENR is the program under test. The nodes use the 100 ports that start at $DOLC_TEST_PORT.
 $ENR_TEST_TIMEOUT_S limits each wait for a condition.
 """
-from .checks import check, main
-from .conditions import TIMEOUT_S, Failure, expect, until
-from .nodes import ENR, SANITIZED, Lab, Node, enr, exchange, leader, request
+from .checks import check, main, report
+from .conditions import TIMEOUT_S, Failure, expect, skip, until
+from .nodes import BUILD, ENR, SANITIZED, Lab, Node, enr, exchange, leader, request

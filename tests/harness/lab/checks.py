@@ -3,9 +3,10 @@ import concurrent.futures
 import os
 import shutil
 import sys
+import tempfile
 import traceback
 
-from .conditions import Failure
+from .conditions import Failure, Skip
 from .nodes import Lab
 
 checks = []
@@ -16,12 +17,27 @@ def check(function):
     return function
 
 
+def report(name, is_good=True, seen="", skipped=None):
+    """Prints the result of one step of a scenario, whose steps share their nodes and so cannot be
+    separate checks. `seen` describes a failure, and `skipped` is why the step has not run."""
+    problems = [] if is_good else str(seen).splitlines() or ["failed"]
+    print("\n".join(lines_of(name, problems, skipped)), flush=True)
+
+
+def lines_of(name, problems, skipped):
+    if problems:
+        return [f"not ok {name}"] + ["# " + line for line in problems]
+    return [f"ok {name} # SKIP {skipped}" if skipped else f"ok {name}"]
+
+
 def run_check(function):
     """Returns whether the check has passed, and the lines to print."""
-    lab, problems = Lab(), []
+    lab, problems, skipped = Lab(), [], None
     for step in (lambda: function(lab), lab.close):
         try:
             step()
+        except Skip as reason:
+            skipped = str(reason)
         except Failure as failure:
             problems += str(failure).splitlines() or ["failed"]
         except Exception:
@@ -31,14 +47,17 @@ def run_check(function):
             problems.append(f"--- log of {os.path.basename(node.directory)} ({node.id})")
             problems += node.log().splitlines()[-25:]
     shutil.rmtree(lab.directory, ignore_errors=True)
-    verdict = f"{'not ok' if problems else 'ok'} {function.__name__.replace('_', ' ')}"
-    return not problems, [verdict] + ["# " + line for line in problems]
+    return not problems, lines_of(function.__name__.replace("_", " "), problems, skipped)
 
 
-def main():
+def main(at_once=None):
+    """Runs the checks, all concurrently or at most `at_once` at a time, and exits."""
     selected = [one for one in checks if any(part in one.__name__ for part in sys.argv[1:] or [""])]
     failed = not selected
-    with concurrent.futures.ThreadPoolExecutor(len(selected) or 1) as pool:
+    with (tempfile.TemporaryDirectory() as home,
+          concurrent.futures.ThreadPoolExecutor(at_once or len(selected) or 1) as pool):
+        # Some commands keep files there, such as the key of a Spirit's author.
+        os.environ.update(XDG_CONFIG_HOME=home + "/config", XDG_CACHE_HOME=home + "/cache")
         for passed, lines in pool.map(run_check, selected):
             print("\n".join(lines), flush=True)
             failed |= not passed

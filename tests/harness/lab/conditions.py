@@ -10,6 +10,15 @@ class Failure(Exception):
     pass
 
 
+class Skip(Exception):
+    pass
+
+
+def skip(reason):
+    """Ends a check that cannot run on this machine."""
+    raise Skip(reason)
+
+
 def expect(condition, seen):
     """Returns `condition` if it is true, and fails the check otherwise. `seen` describes the
     failure; it is a string, or a function that returns one."""
@@ -21,12 +30,13 @@ def expect(condition, seen):
 def until(condition, seconds=TIMEOUT_S):
     """Returns the first true result of condition(), or None after the timeout. The errors that a
     starting or restarting node causes count as false."""
-    deadline = time.monotonic() + seconds
+    deadline, pause_s = time.monotonic() + seconds, 0.025
     while time.monotonic() < deadline:
         try:
             if value := condition():
                 return value
         except (OSError, ValueError, LookupError, TypeError, http.client.HTTPException):
             pass
-        time.sleep(0.2)
+        time.sleep(pause_s)
+        pause_s = min(2 * pause_s, 0.2)
     return None

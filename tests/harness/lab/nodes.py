@@ -13,6 +13,7 @@ from . import unix_http
 from .conditions import TIMEOUT_S, Failure, expect, until
 
 ENR = os.environ.get("ENR", "enr")
+BUILD = pathlib.Path(os.environ.get("builddir", "."), "tests/runtime/enr")  # has the test programs
 SANITIZED = bool(os.environ.get("DOLC_TEST_SANITIZED"))
 FIRST_PORT = int(os.environ.get("DOLC_TEST_PORT", "24000"))
 free_ports = list(range(FIRST_PORT, FIRST_PORT + 100))
@@ -43,6 +44,7 @@ def enr(*arguments):
 
 class Node:
     """A data directory, and the process that runs in it. `id` is set by the first start."""
+    command = "node"
 
     def __init__(self, lab):
         self.port, self.http = lab.port(), lab.port()
@@ -71,7 +73,7 @@ class Node:
     def start(self, wait=True, max_files=None, environment=None):
         """Starts the node and waits until it responds or exits. Returns whether it is running."""
         with open(self.directory + ".log", "ab") as log:
-            self.process = subprocess.Popen([self.program, "node", "--config", self.config],
+            self.process = subprocess.Popen([self.program, self.command, "--config", self.config],
                                             env={**os.environ, **(environment or {})},
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         if wait:
@@ -177,11 +179,22 @@ class Lab:
 
     def __init__(self):
         self.directory = tempfile.mkdtemp(prefix="enr-lab-")
-        self.nodes, self.cleanups = [], []
+        self.nodes, self.cleanups, self.ports = [], [], []
 
     def port(self):
         """Returns a port that no other check of this script uses."""
-        return expect(free_ports, "the script has used all of its 100 ports").pop(0)
+        self.ports.append(port := expect(free_ports, "the script uses all of its 100 ports").pop(0))
+        return port
+
+    def spawn(self, *command, **options):
+        """Runs another program until the end of the check. The result's `output()` returns what it
+        has printed so far."""
+        descriptor, path = tempfile.mkstemp(dir=self.directory)
+        with open(descriptor, "ab") as log:
+            process = subprocess.Popen(command, stdout=log, stderr=log, **options)
+        process.output = pathlib.Path(path).read_bytes
+        self.cleanups += [process.wait, process.kill]
+        return process
 
     def found(self, settings="", start=True, options=()):
         """Creates a network. `settings` is appended to the founder's enr.toml."""
@@ -237,6 +250,7 @@ class Lab:
             cleanup()
         with concurrent.futures.ThreadPoolExecutor(len(self.nodes) or 1) as pool:
             list(pool.map(Node.stop, self.nodes))
+        free_ports.extend(self.ports)
         for node in self.nodes:
             # A check may send SIGKILL, or SIGTERM before the node handles that signal.
             code = node.process.returncode if node.process else 0
