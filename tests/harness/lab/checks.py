@@ -6,7 +6,7 @@ import sys
 import tempfile
 import traceback
 
-from .conditions import Failure, Skip
+from .conditions import Failure, skip
 from .nodes import Lab
 
 checks = []
@@ -36,7 +36,7 @@ def run_check(function):
     for step in (lambda: function(lab), lab.close):
         try:
             step()
-        except Skip as reason:
+        except skip as reason:
             skipped = str(reason)
         except Failure as failure:
             problems += str(failure).splitlines() or ["failed"]

@@ -10,13 +10,8 @@ class Failure(Exception):
     pass
 
 
-class Skip(Exception):
-    pass
-
-
-def skip(reason):
-    """Ends a check that cannot run on this machine."""
-    raise Skip(reason)
+class skip(Exception):
+    """Raised, with a reason, if this machine cannot run a check."""
 
 
 def expect(condition, seen):
