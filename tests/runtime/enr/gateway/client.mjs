@@ -1,10 +1,10 @@
-// Tests the gateway with the official OpenAI client: node client.mjs BASE_URL
+// Tests the gateway with the official OpenAI client: node client.mjs BASE_URL EXPECTED_TEXT
 import assert from "node:assert";
 import OpenAI from "openai";
 
 const client = new OpenAI({baseURL: process.argv[2], apiKey: "x", maxRetries: 0, timeout: 20000});
 const ask = {model: "m", messages: [{role: "user", content: "Is it broken?"}]};
-const text = "It is not broken.";
+const text = process.argv[3];
 const tools = [{type: "function", function: {name: "forecast", parameters: {type: "object"}}}];
 
 const tests = {
@@ -15,7 +15,7 @@ const tests = {
     async streaming() {
         let all = "";
         for await (const chunk of await client.chat.completions.create({...ask, stream: true}))
-            all += chunk.choices[0].delta.content;
+            all += chunk.choices[0].delta.content ?? "";
         assert.equal(all, text);
     },
     async tools() {

@@ -1,139 +1,137 @@
-"""Tests the gateway with the official OpenAI client for Python. Prints "ok NAME" and "not ok NAME"."""
+"""A gateway in front of stub model servers, and the requests that the checks send to gateways."""
+import concurrent.futures
+import http.client
+import json
 import os
-import sys
-import threading
+import signal
 import time
-import traceback
 
-import openai
-import stub
-from stub import Gateway, Stub
+from lab import TIMEOUT_S, Node, enr, expect, until
+from lab.models import TEXT
 
-ASK = {"model": "m", "messages": [{"role": "user", "content": "Is it broken?"}]}
-tests = []
-
-
-def against(*answers):
-    """Registers a test that runs with one stub provider for each given handler."""
-    def decorate(test):
-        def run():
-            stubs = [Stub(answer) for answer in answers]
-            gateway = Gateway(os.path.join(sys.argv[1], test.__name__),
-                              [(f"s{i}", one, f"priority = {i}") for i, one in enumerate(stubs)],
-                              'idle_timeout = "2s"')
-            client = openai.OpenAI(base_url=f"http://127.0.0.1:{gateway.port}/v1", api_key="x",
-                                   max_retries=0, timeout=20)
-            try:
-                test(client, *stubs)
-                client.close()
-                assert gateway.stop() == 0
-            finally:
-                gateway.process.kill()
-                for one in stubs:
-                    one.stop()
-        run.__name__ = test.__name__
-        tests.append(run)
-        return run
-    return decorate
+QUESTION = "Say something. " * 40
+PRICE = "price_per_1k_tokens = 1000"  # one credit for a token
+KEYS = {"ann": ["--credits-per-day", "300"], "bob": ["--cloud"]}  # the options of `enr key add`
+ANN, BOB = {"Authorization": "ann"}, {"Authorization": "bob"}  # see with_key
 
 
-def streamed(client):
-    return [chunk.choices[0].delta.content
-            for chunk in client.chat.completions.create(**ASK, stream=True)]
+def chat(content=QUESTION, model="m", **more):
+    return {"model": model, "messages": [{"role": "user", "content": content}], **more}
 
 
-@against(stub.fine)
-def chat(client, _):
-    answer = client.chat.completions.create(**ASK)
-    assert answer.choices[0].message.content == "It is not broken."
-    assert answer.usage.total_tokens == 8
+def together(count, function):
+    with concurrent.futures.ThreadPoolExecutor(count) as pool:
+        return list(pool.map(function, range(count)))
 
 
-@against(stub.fine)
-def streaming(client, _):
-    assert streamed(client) == stub.WORDS
+def avoid_midnight(seconds=120):
+    """Daily limits are reset at 00:00 UTC, so a check that begins just before then has to wait."""
+    left = 86400 - time.time() % 86400
+    time.sleep(left + 1 if left < seconds else 0)
 
 
-@against(stub.in_pieces)
-def streaming_in_pieces(client, _):
-    assert streamed(client) == ["Grüße", " 🙂", "!"]
+def add_keys(admin, keys):
+    """Adds API keys on a running admin, and returns them by name."""
+    avoid_midnight(120 if keys else 0)
+    results = {name: admin.enr("key", "add", name, *more) for name, more in dict(keys).items()}
+    for result in results.values():
+        expect(result.returncode == 0, "enr key add: " + result.output)
+    return {name: result.stdout.strip() for name, result in results.items()}
 
 
-@against(stub.fine)
-def tools(client, _):
-    tool = {"type": "function", "function": {"name": "forecast", "parameters": {"type": "object"}}}
-    call = client.chat.completions.create(**ASK, tools=[tool]).choices[0].message.tool_calls[0]
-    assert (call.function.name, call.function.arguments) == ("forecast", '{"city": "Bern"}')
+def with_key(headers, keys):
+    """Replaces the name of a key in the headers by the key."""
+    return {name: "Bearer " + keys[value] if value in keys else value
+            for name, value in dict(headers).items()}
 
 
-@against(stub.fine)
-def completions_embeddings_and_models(client, _):
-    assert client.completions.create(model="m", prompt="x").choices[0].text == "It is not broken."
-    assert client.embeddings.create(model="m", input="x", encoding_format="float") \
-        .data[0].embedding == [0.5, -1.0]
-    assert [model.id for model in client.models.list()] == ["m"]
+def provider(name, url, toml=""):
+    return f'\n[[gateway.providers]]\nname = "{name}"\nurl = "{url}"\n{toml}\n'
 
 
-@against(stub.fine)
-def errors(client, _):
-    try:
-        client.chat.completions.create(model="unknown", messages=[])
-        assert False
-    except openai.NotFoundError as error:
-        assert "No provider has the model unknown." in str(error)
+class Answer:
+    def __init__(self, response, raw):
+        self.status, self.header, self.raw = response.status, response.getheader, raw
+        lines = [line[5:].strip() for line in raw.splitlines() if line.startswith(b"data:")]
+        self.events = [json.loads(line) for line in lines if line != b"[DONE]"]
+        self.errors = [event["error"] for event in self.events if "error" in event]
+        self.deltas = [one["delta"] for event in self.events for one in event.get("choices", [])]
+        self.text = "".join(delta.get("content") or "" for delta in self.deltas)
+        self.good = self.status == 200 and self.text == TEXT and not self.errors
+
+    def __str__(self):
+        if self.events:
+            errors = [error["message"] for error in self.errors]
+            return f"status {self.status}, {self.text.count('w')} words, errors {errors}"
+        return f"status {self.status}, {self.raw[:130]!r}"
 
 
-@against(stub.wrong, stub.silent, stub.dies_at_once, stub.slow(0.5))
-def the_fourth_one_answers(client, *stubs):
-    """Only a stream can be silent for too long while its provider is healthy."""
-    chunks = client.chat.completions.create(**ASK, stream=True)
-    assert "".join(one.delta.content or "" for chunk in chunks for one in chunk.choices) == "It is not broken."
-    assert all(one.seen for one in stubs)
+class Gateway(Node):
+    """`enr gateway` in front of stubs, which it closes at the end of the check. Those without a
+    name are p0, p1 and so on. With `keys` or `is_node`, it is the founder of a network instead."""
 
+    def __init__(self, lab, *stubs, settings="", files=(), environment=None, port=None, wait=True,
+                 keys=(), is_node=False):
+        super().__init__(lab)
+        self.api_port, self.keys = port or lab.port(), {}
+        self.url = f"http://127.0.0.1:{self.api_port}/v1"
+        if keys or is_node:
+            result = enr("init", *self.options())
+            expect(result.returncode == 0, "enr init: " + result.output)
+        else:
+            self.command = "gateway"
+            os.mkdir(self.directory)
+            self.write("enr.toml", '[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n')
+        text = f'\n[gateway]\naddress = "127.0.0.1:{self.api_port}"\ndiscover_ports = []\n'
+        text += ("require_key = true\n" if keys else "") + settings
+        for i, stub in enumerate(stubs):
+            text += provider(stub.name or f"p{i}", stub.url, stub.toml)
+        self.write("enr.toml", text, "a")
+        for name, content in dict(files).items():
+            self.write(name, content)
+        self.start(wait=False, environment=environment)
+        lab.cleanups += [*(stub.close for stub in stubs), self.close]
+        if wait:  # It logs one event when it listens, and one after the first probe of a provider.
+            expect(until(lambda: self.log().count(" gateway.") > len(stubs)),
+                   "the gateway does not start")
+        self.keys = add_keys(self, keys)
 
-@against(stub.dies_in_the_middle, stub.fine)
-def a_stream_that_breaks_is_an_error(client, *_):
-    words = []
-    try:
-        for chunk in client.chat.completions.create(**ASK, stream=True):
-            words.append(chunk.choices[0].delta.content)
-        assert False
-    except openai.APIError as error:
-        assert "failed mid-response" in str(error)
-    assert words == stub.WORDS[:2]
+    def close(self):
+        """A clean exit lets a sanitized build report leaks."""
+        self.stop()
+        code = self.process.returncode
+        expect(code == 0 or "cannot listen" in self.log(), f"the gateway's exit status is {code}")
 
+    def reload(self):
+        """Sends SIGHUP, and returns whether the gateway has accepted its settings."""
+        seen = len(self.log())
+        self.process.send_signal(signal.SIGHUP)
+        expect(until(lambda: "gateway.reload" in self.log()[seen:]), "the gateway does not reload")
+        return "gateway.reloaded" in self.log()[seen:]
 
-@against(stub.endless)
-def cancellation(client, provider):
-    stream = client.chat.completions.create(**ASK, stream=True)
-    next(iter(stream))
-    stream.close()
-    for _ in range(200):
-        if provider.disconnects:
-            break
-        time.sleep(0.05)
-    assert provider.disconnects == 1
+    def edit(self, old, new):
+        self.write("enr.toml", self.read("enr.toml").decode().replace(old, new))
 
+    def send(self, body=None, path="/v1/chat/completions", method="POST", headers=()):
+        connection = http.client.HTTPConnection("127.0.0.1", self.api_port, timeout=TIMEOUT_S)
+        data = json.dumps(body).encode() if isinstance(body, dict) else body
+        connection.request(method, path, data, with_key(headers, self.keys))
+        return connection
 
-@against(stub.slow(0.05))
-def many_at_once(client, _):
-    answers = []
+    def ask(self, *more, **named):
+        connection = self.send(*more, **named)
+        try:
+            response = connection.getresponse()
+            return Answer(response, response.read())
+        finally:
+            connection.close()
 
-    def ask():
-        answers.append(client.chat.completions.create(**ASK).choices[0].message.content)
-    threads = [threading.Thread(target=ask) for _ in range(20)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    assert answers == ["It is not broken."] * 20
+    def get(self, path):
+        return self.ask(None, path, "GET", BOB if self.keys else ()).raw
 
+    def providers(self):
+        return json.loads(self.get("/status"))["providers"]
 
-for test in tests:
-    name = "openai: " + test.__name__.replace("_", " ")
-    try:
-        test()
-        print("ok", name, flush=True)
-    except Exception:  # pylint: disable=broad-except
-        traceback.print_exc(file=sys.stdout)
-        print("not ok", name, flush=True)
+    def total(self, what):
+        """Returns the sum of a number in /status over all providers."""
+        return sum(one[what] for one in self.providers())

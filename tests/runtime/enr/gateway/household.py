@@ -1,13 +1,12 @@
-"""Nodes with stub model servers, for mesh.py and paid.py."""
+"""Nodes with stub model servers that they discover."""
 import http.client
 import json
 import signal
 import threading
 
-from cases import Answer, Stub, add_keys, chat, fine, with_key
+from gateway.client import Answer, add_keys, chat, with_key
 from lab import TIMEOUT_S, expect, request, until
-
-TOKENS = 170  # of one answer of the stub
+from lab.models import Stub, fine
 
 
 def engine(lab, answer=fine, models=("m",), owner="llamacpp", slots=4):
@@ -28,16 +27,23 @@ def machine(lab, name, *engines, settings="", rights=(), files=(), measures=Fals
     port = lab.port()
     text = (f'\n[gateway]\naddress = "127.0.0.1:{port}"\ncheck_interval = "1s"\n'
             f"measure_speed = {json.dumps(measures)}\n" + ("require_key = true\n" if keys else "") +
-            f"discover_ports = {[stub.server_port for stub in engines]}\n{settings}\n")
+            f"discover_ports = {[stub.port for stub in engines]}\n{settings}\n")
     options = {"start": False, "options": ["--name", name]}
     founder = founder or (lab.nodes[0] if lab.nodes and not founds else None)
     node = lab.join(founder, text, rights=rights, **options) if founder else lab.found(text, **options)
     for file, content in dict(files).items():
         node.write(file, content)
     expect(node.start(), "a node does not start")
-    node.gateway, node.name, node.keys = port, name, add_keys(founder.config if founder else node.config, keys)
+    node.gateway, node.name, node.keys = port, name, add_keys(founder or node, keys)
     expect(until(lambda: len(node.status()["api_keys"]["keys"]) >= len(keys)), "the keys do not arrive")
     return node
+
+
+def household(lab, *names):
+    nodes = [machine(lab, name) for name in names]
+    expect(until(lambda: all(a.accepts(b) for a in nodes for b in nodes)),
+           "the nodes do not all connect")
+    return nodes
 
 
 def providers(node):

@@ -1,24 +1,11 @@
-"""Tests the gateway with llama.cpp and a model with random weights: llama.py DIRECTORY MODEL."""
+"""Tests the gateway with llama.cpp and a model with random weights. See llama.sh."""
 import os
-import subprocess
-import sys
-import time
 
 import openai
-from stub import Gateway, Stub, dies_at_once, free_port
 
-directory, model = sys.argv[1:]
-
-
-class Server:
-    """Runs llama.cpp's llama-server."""
-
-    def __init__(self):
-        self.port = free_port()
-        with open(os.path.join(directory, "server"), "w", encoding="utf-8") as log:
-            self.process = subprocess.Popen(
-                ["llama-server", "-m", model, "--host", "127.0.0.1", "--port", str(self.port),
-                 "--threads", "1", "--alias", "tiny"], stdout=log, stderr=log)
+from gateway.client import Gateway, provider
+from lab import check, expect, main, until
+from lab.models import Stub, dies_at_once
 
 
 def answers(port):
@@ -36,19 +23,18 @@ def answers(port):
             whole.usage.total_tokens, len(pieces) > 5)
 
 
-os.makedirs(directory, exist_ok=True)
-server, dead = Server(), Stub(dies_at_once, models=["tiny"])
-gateway = Gateway(os.path.join(directory, "gateway"), [
-    ("dead", dead), ("llama", server, 'kind = "LlamaCpp"', "priority = 1")])
-try:
-    for _ in range(600):
-        if "llama is healthy" in gateway.said():
-            break
-        time.sleep(0.1)
-    direct, through = answers(server.port), answers(gateway.port)
-    good = direct == through and direct[0] == direct[1] and len(direct[0]) > 5 and direct[4]
-    print("ok" if good else f"not ok {direct} {through}", "llama.cpp answers through the gateway")
-finally:
-    gateway.stop()
-    server.process.kill()
-    dead.stop()
+@check
+def llama_cpp_answers_through_the_gateway(lab):
+    port = lab.port()
+    lab.spawn("llama-server", "-m", os.environ["scratch"] + "/tiny.gguf", "--host", "127.0.0.1",
+              "--port", str(port), "--threads", "1", "--alias", "tiny")
+    llama = provider("llama", f"http://127.0.0.1:{port}/v1", 'kind = "LlamaCpp"\npriority = 1')
+    gateway = Gateway(lab, Stub(dies_at_once, models=["tiny"]),
+                      settings='check_interval = "500ms"' + llama)
+    expect(until(lambda: "llama is healthy" in gateway.log()), "llama-server does not start")
+    direct, through = answers(port), answers(gateway.api_port)
+    expect(direct == through and direct[0] == direct[1] and len(direct[0]) > 5 and direct[4],
+           f"{direct} {through}")
+
+
+main()

@@ -1,15 +1,20 @@
-"""The gateway on real nodes. See mesh.sh."""
+# RUN
+# CHECKS: 8
+# WAITS
+# NEEDS: enr:gateway
+"""Joined nodes share their models, and fail over between them."""
 import base64
 import hashlib
 import json
 import pathlib
 import signal
 
-from cases import TEXT, Answer, chat, dies_after, fine
-from household import (ask, await_providers, await_status, engine, get, machine, providers,
-                       read_words, reload, send, stalling)
+from gateway.client import Answer, chat
+from gateway.household import (ask, await_providers, await_status, engine, get, machine, providers,
+                               read_words, reload, send, stalling)
 from lab import check, enr, expect, main, until
-from peer import Member, Refused
+from lab.models import TEXT, dies_after, fine
+from security.peer import Member, Refused
 
 
 def model_names(node):

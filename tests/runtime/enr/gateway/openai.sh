@@ -1,6 +1,8 @@
 # RUN
+# CHECKS: 16
 # SLOW
-# NEEDS: enr:gateway python3
+# DOWNLOADS
+# NEEDS: enr:gateway npm
 # Tests the gateway with the official OpenAI clients for Python and JavaScript.
 set -u
 packages=${DOLC_OPENAI:-$scratch/packages}
@@ -10,14 +12,12 @@ if [ -z "${DOLC_OPENAI:-}" ]; then
         -r "$srcdir/tests/runtime/enr/gateway/requirements.txt" >"$scratch/pip.log" 2>&1 ||
         { echo "pip cannot install the package openai"; exit 77; }
 fi
-export PYTHONDONTWRITEBYTECODE=1
-PYTHONPATH=$packages python3 "$srcdir/tests/runtime/enr/gateway/client.py" "$scratch/work"
-
-command -v npm >/dev/null || exit 0
 if (mkdir -p "$scratch/npm" && cd "$scratch/npm" && cp "$srcdir/tests/runtime/enr/gateway/package.json" . &&
     npm install --no-audit --no-fund --ignore-scripts) >"$scratch/npm.log" 2>&1; then
     cp "$srcdir/tests/runtime/enr/gateway/client.mjs" "$scratch/npm/"
-    python3 "$srcdir/tests/runtime/enr/gateway/javascript.py" "$scratch/work" "$scratch/npm/client.mjs"
+    export CLIENT_MJS="$scratch/npm/client.mjs"
 else
-    echo "# npm cannot install the package openai"
+    echo "npm cannot install the package openai"
+    exit 77
 fi
+PYTHONPATH=harness:runtime/enr:$packages python3 -B runtime/enr/gateway/official.py

@@ -1,12 +1,18 @@
-"""The gateway's part of the status page. See page.sh."""
+# RUN
+# CHECKS: 1
+# LONG
+# WAITS
+# NEEDS: enr:gateway chromium
+"""Uses the gateway's part of the status page in a browser. If $SCREENSHOTS names a directory, it
+receives a screenshot of each state."""
 import itertools
 import os
 import re
 
-from browser import Browser
-from cases import TEXT
-from household import await_providers, engine, machine, reload
+from gateway.browser import Browser
+from gateway.household import await_providers, engine, machine, reload
 from lab import check, expect, main, until
+from lab.models import TEXT
 
 
 def text(browser, element):

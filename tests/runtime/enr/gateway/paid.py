@@ -1,12 +1,18 @@
-"""Priced models on real nodes. See paid.sh."""
+# RUN
+# CHECKS: 8
+# WAITS
+# LONG
+# NEEDS: enr:gateway
+"""Requests between nodes are reserved and settled in the ledger."""
 import json
 import os
 import signal
 
-from cases import ANN, BOB, KEYS, PRICE, chat, fine
-from household import (TOKENS, await_balance, await_providers, await_status, engine, machine, providers,
-                       read_words, reload, send, stalling)
+from gateway.client import ANN, BOB, KEYS, PRICE, chat
+from gateway.household import (await_balance, await_providers, await_status, engine, machine,
+                               providers, read_words, reload, send, stalling)
 from lab import check, expect, main, until
+from lab.models import TOKENS, fine
 
 
 @check

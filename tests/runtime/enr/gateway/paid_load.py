@@ -1,11 +1,17 @@
-"""Priced models under load. See paid_load.sh."""
+# RUN
+# CHECKS: 1
+# LONG
+# NEEDS: enr:gateway
+"""Tokens, credits and budgets agree after 1,000 concurrent paid streams."""
 import json
 import resource
 import threading
 
-from cases import BOB, PRICE, Answer, chat, fine, together
-from household import TOKENS, await_balance, await_providers, engine, machine, read_words, send, stalling
+from gateway.client import BOB, PRICE, Answer, chat, together
+from gateway.household import (await_balance, await_providers, engine, machine, read_words, send,
+                               stalling)
 from lab import check, expect, leader, main, until
+from lab.models import TOKENS, fine
 
 
 @check

@@ -1,10 +1,15 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:node
 """What real nodes measure about themselves and their peers, and what follows from it."""
 import json
 import pathlib
 import re
 
 from lab import check, expect, main, until
-from peer import Member
+from security.peer import Member
 
 
 def resident_bytes(node):
