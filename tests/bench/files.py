@@ -4,8 +4,8 @@ import os
 import subprocess
 import time
 
+from files.stores import MB, await_holders, make_file, output_of, run, settings, start_command
 from lab import check, expect, main, until
-from stores import MB, await_holders, make_file, output_of, run, settings, start_command
 
 LINK_BYTES_PER_S = 100_000_000 // 8
 SIZE = int(os.environ.get("FILE_MB", "256")) * MB

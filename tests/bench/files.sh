@@ -10,4 +10,4 @@ command -v tc >/dev/null && unshare --net true 2>/dev/null ||
     { echo "  skipped, needs tc and the privilege to create namespaces"; exit 0; }
 export PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=runtime/enr/security:runtime/enr/files exec unshare --net python3 -B bench/files.py
+PYTHONPATH=harness:runtime/enr exec unshare --net python3 -B bench/files.py

@@ -10,9 +10,10 @@ import sys
 import time
 import types
 
-from cases import chat, slow
-from household import ask, await_providers, engine, machine
+from gateway.client import chat
+from gateway.household import ask, await_providers, engine, machine
 from lab import Lab, until
+from lab.models import slow
 
 EVENT = b'data: {"id":"c","object":"chat.completion.chunk","created":1,"model":"m",' \
         b'"choices":[{"index":0,"delta":{"content":" word"},"finish_reason":null}]}\n\n'

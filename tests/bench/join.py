@@ -1,11 +1,9 @@
 """Grows a network by a chain of invitations, and times each join. See join.sh."""
-import pathlib
 import shutil
 import statistics
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "runtime" / "enr" / "security"))
 from lab import TIMEOUT_S, Lab, expect
 
 NODES = 8

@@ -4,4 +4,4 @@
 # usage: join.sh BUILDDIR SRCDIR
 set -eu
 "$1/enr" up --help >/dev/null 2>&1 || { echo "join: skipped, enr node is not built"; exit 0; }
-ENR=$1/enr python3 -B "$2/tests/bench/join.py"
+ENR=$1/enr PYTHONPATH=$2/tests/harness python3 -B "$2/tests/bench/join.py"

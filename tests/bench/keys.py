@@ -2,9 +2,9 @@
 import statistics
 import time
 
-from clients import add_key, await_key, narrow, status_of, succeeds
-from household import engine, machine
+from gateway.household import engine, machine
 from lab import check, expect, main
+from keys.clients import add_key, await_key, narrow, status_of, succeeds
 
 RUNS = 10
 

@@ -7,4 +7,4 @@ echo "API keys and partners:"
 "$builddir/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
 export PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=runtime/enr/keys:runtime/enr/gateway:runtime/enr/security python3 -B bench/keys.py
+PYTHONPATH=harness:runtime/enr python3 -B bench/keys.py

@@ -7,9 +7,10 @@ import sqlite3
 import statistics
 import time
 
-from household import engine, machine
+from gateway.household import engine, machine
 from lab import Lab
-from notes import MODEL, addition, append_entries, await_memory, body, call, search, store_notes
+from memory.notes import (MODEL, addition, append_entries, await_memory, body, call, search,
+                          store_notes)
 
 QUOTA, DIMENSIONS = 25_000, 384
 draw = random.Random(1)

@@ -7,4 +7,4 @@ echo "Memory:"
 "$builddir/enr" memory --help >/dev/null 2>&1 || { echo "  skipped, enr memory is not built"; exit 0; }
 export builddir srcdir PATH="$builddir:$PATH" ENR_TEST_TIMEOUT_S=600
 cd "$srcdir/tests"
-PYTHONPATH=runtime/enr/memory:runtime/enr/gateway:runtime/enr/security python3 -B bench/memory.py
+PYTHONPATH=harness:runtime/enr python3 -B bench/memory.py

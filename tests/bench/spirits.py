@@ -8,10 +8,10 @@ import statistics
 import struct
 import time
 
-from household import await_providers, engine, machine
+from gateway.household import await_providers, engine, machine
 from lab import Lab, request
-from projects import EXAMPLES, deploy, example, project, run
-from worker import DONE, Worker, call, compile_dol, entry, imports, wasm
+from spirits.projects import EXAMPLES, deploy, example, project, run
+from spirits.worker import DONE, Worker, call, compile_dol, entry, imports, wasm
 
 try:
     import wasmtime

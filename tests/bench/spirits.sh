@@ -8,4 +8,4 @@ echo "Spirits:"
 command -v wat2wasm >/dev/null || { echo "  skipped, no wat2wasm"; exit 0; }
 export builddir srcdir PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=runtime/enr/spirits:runtime/enr/gateway:runtime/enr/security python3 -B bench/spirits.py
+PYTHONPATH=harness:runtime/enr python3 -B bench/spirits.py

@@ -1,12 +1,17 @@
-"""See chaos.sh."""
+# RUN
+# CHECKS: 1
+# WAITS
+# SLOW
+# NEEDS: enr:gateway
+"""Kills and pauses the nodes of two federated networks at random. $SEED selects the faults."""
 import os
 import random
 import signal
 
-from clients import add_key, await_key, status_of, succeeds
-from household import engine, machine
+from federation.partners import await_state, federate, share
+from gateway.household import engine, machine
 from lab import check, expect, main
-from partners import await_state, federate, share
+from keys.clients import add_key, await_key, status_of, succeeds
 
 ROUNDS = 8
 

@@ -1,5 +1,5 @@
 """Helpers for the checks of federation."""
-from clients import models_of, succeeds
+from keys.clients import models_of, succeeds
 from lab import expect, until
 
 

@@ -1,10 +1,16 @@
-"""See network.sh. $FILE_MB is the size of the file in the first check."""
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:gateway
+"""Files on real nodes: transfers, damaged copies, crashes and repair. large.sh uses 1 GiB. $FILE_MB
+is the size of the file in the first check."""
 import os
 import resource
 
+from files.stores import (MB, Origin, await_file, await_holders, corrupt, hash_of, listed,
+                          make_file, output_of, refused, run, settings, start_command, store_of)
 from lab import check, expect, main, until
-from stores import (MB, Origin, await_file, await_holders, corrupt, hash_of, listed, make_file, output_of, refused,
-                    run, settings, start_command, store_of)
 
 SIZE = int(os.environ.get("FILE_MB", "8")) * MB + 12345
 

@@ -1,15 +1,20 @@
-"""See sources.sh."""
+# RUN
+# CHECKS: 4
+# WAITS
+# LONG
+# NEEDS: enr:gateway
+"""'enr file' on one node, with each kind of source."""
 import hashlib
 import json
 import os
 import pathlib
 import resource
 import shutil
-import subprocess
-import sys
 
+from files.stores import (MB, Origin, corrupt, hash_of, listed, make_file, refused, run, settings,
+                          store_of)
 from lab import check, expect, main, until
-from stores import MB, Origin, corrupt, hash_of, listed, make_file, refused, run, settings, store_of
+from lab.models import write_model
 
 os.environ["no_proxy"] = "*"
 
@@ -130,8 +135,7 @@ def an_apply_publishes_neither_a_secret_nor_a_file_that_is_no_model(lab):
     expect("not a usable GGUF" in output and "hunter2" not in output, output)
     expect(not listed(node, "m.gguf"), "the download has been added")
 
-    stub = pathlib.Path(__file__).parent / "../inference/stub.py"
-    subprocess.run([sys.executable, stub, origin.path], check=True)
+    write_model(origin.path)
     expect(node.enr("apply", desired).returncode == 0, "the model is refused")
     expect(not json.loads(node.enr("plan", desired, "--json").stdout)["changed"],
            "the source is not recognized")

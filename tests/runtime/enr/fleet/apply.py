@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 6
+# LONG
+# WAITS
+# NEEDS: enr:gateway
 """Checks of the desired state. A stub replaces llama.cpp.
 
 The stub's model has six layers with 16 MB of cache each, and almost no weights. So a head needs
@@ -9,16 +14,14 @@ import http.server
 import json
 import os
 import pathlib
-import shutil
 import subprocess
-import sys
 import threading
 
-from clients import add_key, bearer, fails, succeeds
-from lab import check, enr, expect, main, request, until
-from partners import share
+from federation.partners import share
+from keys.clients import add_key, bearer, fails, succeeds
+from lab import ENR, check, enr, expect, main, request, until
+from lab.models import install, write_model
 
-STUB = pathlib.Path(__file__).resolve().parent.parent / "inference" / "stub.py"
 MODEL = '[[models]]\nname = "m"\nfile = "m.gguf"\nmax_latency_ms = 3000\n'
 
 
@@ -33,9 +36,8 @@ def machine(lab, settings=""):
 
 def model_host(lab, memory_mb):
     if not lab.nodes:
-        subprocess.run([sys.executable, STUB, os.path.join(lab.directory, "m.gguf")], check=True)
-        for name in ("llama-server", "rpc-server"):
-            os.chmod(shutil.copy(STUB, os.path.join(lab.directory, name)), 0o755)
+        write_model(os.path.join(lab.directory, "m.gguf"))
+        install(lab.directory)
     return machine(lab, f'[budget]\nmemory_mb = {memory_mb}\n[inference]\nisolate = false\n'
                         f'server = "{lab.directory}/llama-server"\nworker = "{lab.directory}/rpc-server"\n')
 
@@ -112,7 +114,7 @@ def the_files_of_models_get_free_names_and_stay(lab):
     node = machine(lab)
     def new_model(name):
         path = pathlib.Path(lab.directory, name)
-        subprocess.run([sys.executable, STUB, path], check=True)
+        write_model(path)
         return hashlib.sha256(path.read_bytes()).hexdigest()
     def apply(source, digest):
         text = MODEL.replace("m.gguf", source)
@@ -222,7 +224,7 @@ def partners_and_spirits_follow_the_file(lab):
     kinds = ["partner"]
     if enr("spirit", "--help").returncode == 0:
         directory = os.path.join(lab.directory, "hello")
-        subprocess.run([os.environ.get("ENR", "enr"), "spirit", "new", "hello"], cwd=lab.directory, check=True,
+        subprocess.run([ENR, "spirit", "new", "hello"], cwd=lab.directory, check=True,
                        capture_output=True)
         succeeds(enr("spirit", "build", directory))
         text += '[[spirits]]\npackage = "hello/hello.spirit"\n'

@@ -1,4 +1,9 @@
-"""Faults of the processes that run a model. stub.py replaces llama.cpp."""
+# RUN
+# CHECKS: 4
+# LONG
+# WAITS
+# NEEDS: enr:gateway
+"""The fleet's models survive frozen and killed processes, and refuse other members."""
 import hashlib
 import itertools
 import json
@@ -9,10 +14,11 @@ import re
 import signal
 import subprocess
 
-import ask
+from inference import ask
+from inference.machines import (HALF_MB, WHOLE_MB, await_placements, declare, install, machine,
+                                model_of)
 from lab import ENR, TIMEOUT_S, check, expect, main, request, until
-from machines import HALF_MB, WHOLE_MB, await_placements, declare, install, machine, model_of
-from peer import Member
+from security.peer import Member
 
 
 def pid_of(node, role):

@@ -1,22 +1,16 @@
-"""Nodes whose llama.cpp is stub.py, and the desired state that they run."""
+"""Nodes whose llama.cpp is the stub of lab/models.py, and the desired state that they run."""
 import json
-import os
 import pathlib
-import shutil
-import subprocess
-import sys
 
-from lab import expect, until
+from lab import expect, models, until
 
-STUB = pathlib.Path(__file__).with_name("stub.py")
 WHOLE_MB, HALF_MB = 200, 90  # budgets for all layers of the stub's model, and for three of six
 
 
 def install(lab):
     lab.model, lab.pause = pathlib.Path(lab.directory, "m.gguf"), pathlib.Path(lab.directory, "pause")
-    subprocess.run([sys.executable, STUB, lab.model], check=True)
-    for name in ("llama-server", "rpc-server"):
-        os.chmod(shutil.copy(STUB, os.path.join(lab.directory, name)), 0o755)
+    models.write_model(lab.model)
+    models.install(lab.directory)
 
 
 def machine(lab, memory_mb, inference="", gateway="", budget=""):

@@ -1,12 +1,18 @@
-"""See page.sh."""
+# RUN
+# CHECKS: 1
+# WAITS
+# SLOW
+# NEEDS: enr:gateway chromium
+"""Placements, files and jobs on the status page. $SCREENSHOTS may name a directory for
+screenshots."""
 import os
 import re
 import subprocess
 
-import stores
-from browser import Browser
+from files import stores
+from gateway.browser import Browser
 from lab import ENR, check, expect, main, until
-from machines import HALF_MB, await_placements, declare, install, machine
+from inference.machines import HALF_MB, await_placements, declare, install, machine
 
 SETTINGS = """
 [[jobs]]

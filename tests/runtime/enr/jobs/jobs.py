@@ -1,8 +1,15 @@
-"""The checks of jobs.sh."""
+# RUN
+# CHECKS: 2
+# WAITS
+# LONG
+# NEEDS: enr:node
+"""Jobs on real nodes. tests/specs/jobs/protocol.dol has lost messages and hostile members."""
 import json
+import os
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
 
 from lab import ENR, TIMEOUT_S, check, expect, main, until
@@ -199,4 +206,7 @@ def jobs_are_paid_for_and_survive_the_death_of_a_node(lab):
     equal(lines(traces / "moved"), ["1", "2"])
 
 
+if os.geteuid() != 0 and subprocess.run(["unshare", "-Um", "true"]).returncode != 0:
+    print("needs user namespaces")
+    sys.exit(77)
 main()

@@ -4,7 +4,7 @@ import hashlib
 import hmac
 import json
 
-from household import ask, await_status
+from gateway.household import ask, await_status
 from lab import enr, expect, request, until
 
 

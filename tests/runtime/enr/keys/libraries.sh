@@ -1,9 +1,12 @@
 # RUN
+# CHECKS: 1
 # SLOW
-# NEEDS: enr:gateway python3
+# DOWNLOADS
+# NEEDS: enr:gateway
 # pymacaroons narrows a key, and the official OpenAI and Anthropic clients use it. $DOLC_KEY_CLIENTS
 # may name a directory with the packages of requirements.txt.
-. runtime/enr/keys/keys.inc
+set -u
+export PYTHONPATH=harness:runtime/enr
 packages=${DOLC_KEY_CLIENTS:-$scratch/packages}
 [ -n "${DOLC_KEY_CLIENTS:-}" ] ||
     python3 -m pip install --quiet --upgrade --target "$packages" -r runtime/enr/keys/requirements.txt \

@@ -3,9 +3,9 @@ import anthropic
 import openai
 from pymacaroons import Macaroon
 
-from clients import add_key, await_key, narrow, succeeds
-from household import engine, machine
+from gateway.household import engine, machine
 from lab import check, enr, expect, main
+from keys.clients import add_key, await_key, narrow, succeeds
 
 MESSAGES = [{"role": "user", "content": "Hello!"}]
 

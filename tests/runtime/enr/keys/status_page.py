@@ -1,11 +1,17 @@
-"""See page.sh."""
+# RUN
+# CHECKS: 1
+# WAITS
+# SLOW
+# NEEDS: enr:gateway chromium
+"""Keys and partners on the status page. $SCREENSHOTS may name a directory for screenshots."""
 import os
 import re
 
-from browser import Browser
-from clients import add_key, await_key, succeeds
-from household import TOKENS, engine, machine
+from gateway.browser import Browser
+from gateway.household import engine, machine
 from lab import check, expect, main, until
+from lab.models import TOKENS
+from keys.clients import add_key, await_key, succeeds
 
 
 @check

@@ -7,9 +7,9 @@ import numpy
 import onnxruntime
 import tokenizers
 
-from household import engine, machine
+from gateway.household import engine, machine
 from lab import check, expect, main
-from notes import await_memory
+from memory.notes import await_memory
 
 MODEL = "all-MiniLM-L6-v2"
 # No question has a word of its note.

@@ -1,9 +1,12 @@
 # RUN
+# CHECKS: 1
 # SLOW
-# NEEDS: enr:gateway python3
+# DOWNLOADS
+# NEEDS: enr:gateway
 # The official MCP client stores notes through one node, and finds them by meaning through another,
 # with all-MiniLM-L6-v2. $DOLC_MCP may name a directory with the packages of requirements.txt.
-. runtime/enr/memory/memory.inc
+set -u
+export PYTHONPATH=harness:runtime/enr
 packages=${DOLC_MCP:-$scratch/packages}
 [ -n "${DOLC_MCP:-}" ] ||
     python3 -m pip install --quiet --upgrade --target "$packages" -r runtime/enr/memory/requirements.txt \
@@ -13,4 +16,4 @@ python3 -B -c 'import sys, huggingface_hub as hub
 for name in "tokenizer.json", "onnx/model.onnx":
     hub.hf_hub_download("Xenova/all-MiniLM-L6-v2", name, local_dir=sys.argv[1])' "$MINILM" \
     >"$scratch/hub.log" 2>&1 || { echo "cannot download the model"; exit 77; }
-run_checks meaning
+python3 -B runtime/enr/memory/meaning.py

@@ -1,21 +1,18 @@
-"""See network.sh, quota.sh and slow_node.sh."""
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:gateway nats-server
+"""The memory on several nodes: partitions, NATS, liars, revocations and Spirits."""
 import json
-import signal
 import socket
-import subprocess
-import threading
 
-from household import machine
-from lab import check, enr, expect, main, until
-from notes import (add, addition, append_entries, await_memory, await_texts, body, call, delete, embed, embedder,
-                   files_with, id_of, listed, search, store_notes, texts)
-from peer import Member
-
-
-def household(lab, *names):
-    nodes = [machine(lab, name) for name in names]
-    expect(until(lambda: all(a.accepts(b) for a in nodes for b in nodes)), "the nodes do not all connect")
-    return nodes
+from gateway.household import household, machine
+from lab import check, enr, expect, main, skip, until
+from memory.notes import (add, addition, append_entries, await_memory, await_texts, body, call,
+                          delete, files_with, id_of, listed, search, store_notes, texts)
+from security.peer import Member
+from spirits.projects import deploy, project, run
 
 
 def survive_a_partition(lab, a, b, c):
@@ -64,8 +61,7 @@ def both_sides_of_a_partition_converge(lab):
 @check
 def the_result_is_the_same_over_nats(lab):
     port = lab.port()
-    server = subprocess.Popen(["nats-server", "-a", "127.0.0.1", "-p", str(port)], stderr=subprocess.DEVNULL)
-    lab.cleanups += [server.wait, server.kill]
+    lab.spawn("nats-server", "-a", "127.0.0.1", "-p", str(port))
     expect(until(lambda: not socket.create_connection(("127.0.0.1", port)).close()), "NATS does not start")
     nodes = household(lab, "a", "b", "c")
     for node in nodes:
@@ -76,29 +72,6 @@ def the_result_is_the_same_over_nats(lab):
         node.start()
     survive_a_partition(lab, *nodes)
     expect('"Bus"' in json.dumps(nodes[0].status()["reachability"]), lambda: str(nodes[0].status()["reachability"]))
-
-
-@check
-def a_slow_node_holds_up_nobody_and_loses_nothing(lab):
-    """The node is frozen, and its model is stalled, for as long as the others work and another
-    45 seconds."""
-    released = threading.Event()
-    lab.cleanups.append(released.set)
-    a, b = household(lab, "a", "b")
-    slow = machine(lab, "slow", embedder(lab, lambda request: released.wait() and embed(request)))
-    lab.cleanups.append(lambda: slow.process.send_signal(signal.SIGCONT))
-    expected = {}
-    for turn in range(2):
-        expected[add(slow, f"slow {turn}")] = f"slow {turn}"
-        slow.process.send_signal(signal.SIGSTOP)
-        for writer, reader in [(a, b), (b, a)] * 3:
-            expected[note := add(writer, "fast", "home")] = "fast"
-            expect(until(lambda: texts(reader)[note] == "fast"), "a note waits for the slow node")
-        a.let_run(45)
-        slow.process.send_signal(signal.SIGCONT)
-    await_texts([a, b, slow], expected)
-    released.set()
-    await_memory(b, unembedded=0)
 
 
 @check
@@ -154,23 +127,9 @@ def entries_after_a_revocation_are_void(lab):
 
 
 @check
-def all_nodes_apply_an_authors_quota(lab):
-    a, b = household(lab, "a", "b")
-    await_texts([a, b], {add(b, "small"): "small"})
-    b.stop()
-    large = [addition(b"%d" % i, "large", bytes=16384) for i in range(4100)]
-    append_entries(b, [body("Add", one) for one in large])
-    b.start()
-    expect(call(b, "POST", "/home", {"text": "x"})[0] == 507, "a node exceeds its quota")
-    for node in a, b:
-        await_memory(node, notes=4096, waiting=0)
-        statuses = [call(node, "GET", "/large/" + id_of(b.id, large[i]))[0] for i in (4094, 4095)]
-        expect(statuses == [200, 404], str(statuses))
-    add(a, "another author")
-
-
 def a_spirit_uses_the_spaces_of_its_manifest(lab):
-    from projects import deploy, project, run
+    if enr("spirit", "--help").returncode != 0:
+        raise skip("configure has turned off enr:spirits")
     node = machine(lab, "laptop")
     add(node, "Rex likes bones", "facts")
     deploy(node, project(lab, "diarist", """
@@ -185,6 +144,4 @@ def a_spirit_uses_the_spaces_of_its_manifest(lab):
     expect(notes == [("Rex likes bones", "spirit:diarist")] and not search(node, "x", "facts"), str(notes))
 
 
-if enr("spirit", "--help").returncode == 0:
-    check(a_spirit_uses_the_spaces_of_its_manifest)
 main()

@@ -7,8 +7,8 @@ import sqlite3
 import subprocess
 import urllib.parse
 
-from household import engine
-from lab import expect, until
+from gateway.household import engine
+from lab import BUILD, expect, until
 
 MODEL = "tiny-embed"
 TOPICS = ["cat kitten feline", "car automobile vehicle", "bread loaf baguette"]
@@ -108,7 +108,7 @@ def body(kind, value, after=None):
 
 def append_entries(node, bodies, ahead_ms=0):
     """The node must be stopped."""
-    subprocess.run([os.environ["builddir"] + "/tests/runtime/enr/memory/append_entries", node.directory, str(ahead_ms)],
+    subprocess.run([BUILD / "memory/append_entries", node.directory, str(ahead_ms)],
                    input="".join(json.dumps(one) + "\n" for one in bodies), text=True, check=True)
 
 

@@ -1,14 +1,19 @@
-"""See single.sh."""
+# RUN
+# CHECKS: 6
+# WAITS
+# NEEDS: enr:gateway
+"""The memory of one node: HTTP, MCP, the command, searches, erasure and the work of an idle
+node."""
 import json
 import os
 import random
 import threading
 
-from cases import fine
-from household import ask, await_providers, machine
+from gateway.household import ask, await_providers, machine
 from lab import check, expect, main, request, until
-from notes import (MODEL, add, await_memory, call, delete, embed, embedder, embedding, files_with, listed, search,
-                   succeeds, texts)
+from lab.models import fine
+from memory.notes import (MODEL, add, await_memory, call, delete, embed, embedder, embedding,
+                          files_with, listed, search, succeeds, texts)
 
 
 def fails(response, status, code):

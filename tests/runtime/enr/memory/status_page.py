@@ -1,11 +1,17 @@
-"""See page.sh."""
+# RUN
+# CHECKS: 1
+# WAITS
+# SLOW
+# NEEDS: enr:gateway chromium
+"""Uses the memory and the pulse on the status page. $SCREENSHOTS may name a directory for
+screenshots."""
 import os
 import re
 
-from browser import Browser
-from household import machine
+from gateway.browser import Browser
+from gateway.household import machine
 from lab import check, expect, main, until
-from notes import add
+from memory.notes import add
 
 
 @check

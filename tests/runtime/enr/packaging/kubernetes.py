@@ -3,17 +3,15 @@ import base64
 import json
 import os
 import pathlib
-import shutil
 import subprocess
-import sys
 
-from cases import chat
-from household import engine, machine
-from lab import TIMEOUT_S, check, expect, main, request, until
+from gateway.client import chat
+from gateway.household import engine, machine
+from lab import TIMEOUT_S, check, expect, main, report, request, until
+from lab.models import install, write_model
 from operators import Operator, key_ids
 
 MANIFESTS = pathlib.Path(__file__).resolve().parents[4] / "runtime/enr/packaging/kubernetes"
-STUB = pathlib.Path(__file__).resolve().parents[1] / "inference/stub.py"
 
 
 class Cluster:
@@ -28,10 +26,7 @@ class Cluster:
         self.start()
 
     def spawn(self, *command):
-        with open(self.lab.directory + "/cluster.log", "ab") as log:
-            process = subprocess.Popen(command, cwd=self.lab.directory, stdout=log, stderr=log)
-        self.lab.cleanups += [process.wait, process.kill]
-        return process
+        return self.lab.spawn(*command, cwd=self.lab.directory)
 
     def start(self):
         self.server = self.spawn(
@@ -42,7 +37,7 @@ class Cluster:
             "--service-account-key-file", "accounts.key", "--service-account-signing-key-file", "accounts.key",
             "--service-cluster-ip-range", "192.0.2.0/24")
         expect(until(lambda: self.run("get", "--raw", "/readyz").returncode == 0),
-               lambda: pathlib.Path(self.lab.directory, "cluster.log").read_text()[-2000:])
+               lambda: self.server.output().decode(errors="replace")[-2000:])
 
     def run(self, *arguments, stdin=""):
         return subprocess.run(["kubectl", "--server", self.url, "--certificate-authority", self.ca_file,
@@ -186,9 +181,9 @@ def only_its_own_entries_are_deleted(cluster, node, operator):
 
 @check
 def the_operator_stops_cleanly(lab):
-    server = shutil.copy(STUB, lab.directory + "/llama-server")
-    os.chmod(server, 0o755)
-    subprocess.run([sys.executable, STUB, lab.directory + "/tiny.gguf"], check=True)
+    install(lab.directory)
+    write_model(lab.directory + "/tiny.gguf")
+    server = lab.directory + "/llama-server"
     node = machine(lab, "admin", settings=f'require_key = true\n[inference]\nserver = "{server}"\nisolate = false')
     expect(node.enr("file", "add", lab.directory + "/tiny.gguf").returncode == 0, "enr file add has failed")
     node.write("fleet.toml", '[[keys]]\nname = "manual"\n')
@@ -204,7 +199,7 @@ def the_operator_stops_cleanly(lab):
                  a_partner_is_accepted, changes_are_noticed_after_a_crash, nothing_changes_without_the_server,
                  a_stopped_node_is_reported, only_its_own_entries_are_deleted]:
         step(cluster, node, operator)
-        print("ok", step.__name__.replace("_", " "), flush=True)
+        report(step.__name__.replace("_", " "))
     operator.stop()
 
 

@@ -1,9 +1,12 @@
 # RUN
+# CHECKS: 9
 # WAITS
 # SLOW
-# NEEDS: enr:gateway python3 openssl etcd kube-apiserver kubectl
+# NEEDS: enr:gateway openssl
+# OPTIONAL: kube-apiserver kubectl etcd
 # enr operator against a real API server. There is no kubelet, so no pod runs: the server only
 # validates the Deployment, and the operator runs here with the token of its service account.
 # conda-forge has the programs, as kubernetes-server and kubernetes-client.
-. runtime/enr/keys/keys.inc
+set -u
+export PYTHONPATH=harness:runtime/enr
 ENR_TEST_TIMEOUT_S=180 python3 -B runtime/enr/packaging/kubernetes.py

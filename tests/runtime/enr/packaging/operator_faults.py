@@ -1,4 +1,9 @@
-"""Faults that a real API server does not produce on demand."""
+# RUN
+# CHECKS: 2
+# WAITS
+# LONG
+# NEEDS: enr:gateway openssl
+"""enr operator against an API server that misbehaves. kubernetes.sh uses a real one."""
 import http.server
 import json
 import queue
@@ -7,7 +12,7 @@ import subprocess
 import threading
 import urllib.parse
 
-from household import machine
+from gateway.household import machine
 from lab import check, expect, main, request, until
 from operators import Operator, key_ids
 

@@ -1,9 +1,13 @@
-"""Sets up two networks as a script would, without a secret in any command line."""
+# RUN
+# CHECKS: 1
+# WAITS
+# NEEDS: enr:gateway
+"""What scripts need of the command line: enr invite --json, --token-file and enr wait."""
 import hashlib
 import json
 import subprocess
 
-from household import engine, machine
+from gateway.household import engine, machine
 from lab import ENR, TIMEOUT_S, Node, check, enr, expect, main
 
 NO_GATEWAY = '\n[gateway]\naddress = ""\ndiscover_ports = []\n'

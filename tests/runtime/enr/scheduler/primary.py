@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 4
+# LONG
+# WAITS
+# NEEDS: enr:node
 """Primaries, change requests, GPUs and budgets with real nodes and real processes."""
 import http.server
 import json

@@ -1,9 +1,14 @@
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:node
 """A member writes statements to its shared log that `enr` would never write."""
 import base64
 import pathlib
 
 from lab import check, expect, main, until
-from peer import STRANGER_ALPN, TYPES, Member, Stranger
+from security.peer import STRANGER_ALPN, TYPES, Member, Stranger
 
 QUOTA = 20
 

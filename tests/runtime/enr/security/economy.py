@@ -1,8 +1,13 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:node
 """A member tries to frame the nexus, and to control where services run."""
 import time
 
 from lab import check, expect, leader, main, until
-from peer import Member, Refused
+from security.peer import Member, Refused
 
 RESOURCES = ["cpu_available", "memory_available", "gpu_available", "storage_available",
              "bandwidth_available", "credit_balance"]

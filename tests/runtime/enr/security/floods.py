@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 4
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Strangers get fixed limits of descriptors, memory and CPU time."""
 import json
 import os
@@ -8,7 +13,7 @@ import struct
 import time
 
 from lab import SANITIZED, TIMEOUT_S, check, expect, main, until
-from peer import STRANGER_ALPN, TYPES, Member, Stranger
+from security.peer import STRANGER_ALPN, TYPES, Member, Stranger
 
 
 def descriptors(node):

@@ -1,8 +1,13 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# SLOW
+# NEEDS: enr:node
 """A thief fills the shared log of a stolen node."""
 import glob
 
 from lab import check, expect, main, until
-from peer import Member
+from security.peer import Member
 
 
 def stored_sizes(node, author):

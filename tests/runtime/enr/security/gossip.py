@@ -1,10 +1,15 @@
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:node
 """A member gossips about other nodes and about invented nodes."""
 import json
 import struct
 import time
 
 from lab import check, expect, main, until
-from peer import Member, Refused, varint
+from security.peer import Member, Refused, varint
 
 
 def announcement(node_id, sign, incarnation, healthy=True):

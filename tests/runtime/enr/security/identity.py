@@ -1,10 +1,15 @@
+# RUN
+# CHECKS: 10
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Admission, revocation and key rotation, through the commands that a user runs."""
 import json
 import os
 import shutil
 
 from lab import Node, check, enr, expect, main, until
-from members import await_links, await_payment, await_revoked, fails, succeeds
+from security.members import await_links, await_payment, await_revoked, fails, succeeds
 
 
 @check

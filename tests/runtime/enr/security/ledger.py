@@ -1,8 +1,13 @@
+# RUN
+# CHECKS: 8
+# WAITS
+# LONG
+# NEEDS: enr:node
 """A member that is no voter claims to lead the region, or abuses the ledger's requests."""
 import concurrent.futures
 
 from lab import SANITIZED, check, expect, leader, main, until
-from peer import Member, Refused, sized, varint
+from security.peer import Member, Refused, sized, varint
 
 
 def request(member, number, payments):

@@ -1,7 +1,11 @@
+# RUN
+# CHECKS: 14
+# WAITS
+# LONG
+# NEEDS: enr:node
 """What other users of the machine can do to a node."""
 import concurrent.futures
 import contextlib
-import http.server
 import json
 import os
 import re
@@ -12,6 +16,7 @@ import subprocess
 import threading
 
 from lab import ENR, Node, check, enr, expect, main, request, until
+from lab.models import Stub, fine
 
 # ESC, the C1 control CSI, a right-to-left override, a right-to-left mark and a line separator.
 CONTROLS = "\x1b\x9b\u202e\u200f\u2028"
@@ -178,30 +183,11 @@ def a_directory_and_a_port_have_one_node(lab):
     expect("in use" in second.log(), "the second node does not name the cause")
 
 
-class SlowProvider(http.server.BaseHTTPRequestHandler):
-    """Lists one model, and delays each inference until the server's `release` event is set."""
-
-    def do_GET(self):
-        body = b'{"data": [{"id": "small"}]}'
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def do_POST(self):
-        self.rfile.read(int(self.headers["Content-Length"]))
-        self.server.release.wait()
-        self.do_GET()
-
-    def log_message(self, *_):
-        pass
-
-
 @check
 def a_model_name_cannot_control_the_terminal(lab):
-    provider = http.server.ThreadingHTTPServer(("127.0.0.1", lab.port()), SlowProvider)
-    provider.release = threading.Event()
-    threading.Thread(target=provider.serve_forever, daemon=True).start()
+    released = threading.Event()
+    provider = Stub(lambda call: (released.wait(), fine(call)), models=["small"])
+    lab.cleanups.append(provider.close)
     port = lab.port()
     node = lab.found(f"""
 [gateway]
@@ -210,7 +196,7 @@ decision_log = "decisions"
 
 [[gateway.providers]]
 name = "one"
-url = "http://127.0.0.1:{provider.server_port}/v1"
+url = "{provider.url}"
 max_concurrency = 1
 fallback_model = "small"
 """)
@@ -226,7 +212,7 @@ fallback_model = "small"
             expect_escaped("enr status --json", output)
             expect(json.loads(output)["gateway"]["waiting"][0]["model"] == HOSTILE, "JSON changed")
         finally:
-            provider.release.set()
+            released.set()
     expect_escaped("the decision log", node.read("decisions").decode())
     replay = enr("route", "--replay", node.directory + "/decisions")
     expect(replay.returncode == 0, replay.output)
@@ -238,7 +224,6 @@ def error_messages_are_escaped(lab):
     expect_escaped("an error message", result.stderr)
 
 
-os.umask(0o022)
 @check
 def a_slow_payment_says_what_it_waits_for(lab):
     node = lab.found()
@@ -251,4 +236,5 @@ def a_slow_payment_says_what_it_waits_for(lab):
     expect("waiting up to" in notice, notice)
 
 
+os.umask(0o022)
 main()

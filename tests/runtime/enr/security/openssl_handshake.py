@@ -1,15 +1,25 @@
-"""Connects OpenSSL to real nodes, as docs/enr/reference/wire-protocol.md specifies."""
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:node
+# OPTIONAL
+"""Connects OpenSSL to real nodes, as docs/enr/reference/wire-protocol.md specifies.
+
+It needs OpenSSL 3.5 or later, which is $OPENSSL or the one on the PATH.
+"""
 import hashlib
 import os
-import pathlib
 import re
+import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 
 from lab import TIMEOUT_S, check, expect, main, until
 
-OPENSSL = os.environ["OPENSSL"]
+OPENSSL = os.environ.get("OPENSSL", "openssl")
 ED25519_PREFIX = bytes.fromhex("302a300506032b6570032100")  # of a DER SubjectPublicKeyInfo
 MLDSA_KEY_BYTES = 1312
 PROOF = re.compile(rb"\x80\0\0\0(.{32})(.{32})(.{64})", re.S)
@@ -38,17 +48,12 @@ def key_of(lab, node):
 
 def start(lab, key, *arguments):
     """Starts s_client or s_server. Returns a function that reads the output so far."""
-    output = save(lab)
     options = ["-enable_server_rpk", "-enable_client_rpk", "-keymatexport", "EXPORTER-enr-proof",
                "-keymatexportlen", "32"]
     if key:  # The tools require a certificate, but send only its key.
         certificate = save(lab, openssl("req", "-x509", "-key", key, "-subj", "/CN=test"))
         options += ["-key", key, "-cert", certificate]
-    with open(output, "ab") as file:
-        process = subprocess.Popen([OPENSSL, *arguments, *options], stdin=subprocess.PIPE,
-                                   stdout=file, stderr=file)
-    lab.cleanups.append(lambda: (process.kill(), process.wait()))
-    return pathlib.Path(output).read_bytes
+    return lab.spawn(OPENSSL, *arguments, *options, stdin=subprocess.PIPE).output
 
 
 def expect_proof(lab, output, node, is_initiator):
@@ -121,4 +126,7 @@ def openssl_server_is_refused_with_another_key(lab):
     expect(not PROOF.search(output()), "the node has sent its proof")
 
 
+if not shutil.which(OPENSSL) or b"ML-DSA-44" not in openssl("list", "-signature-algorithms"):
+    print("needs OpenSSL 3.5 or later, for ML-DSA; set OPENSSL to its path")
+    sys.exit(77)
 main()

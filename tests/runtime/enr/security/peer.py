@@ -1,4 +1,4 @@
-"""The script's side of the hostile test peer in peer/, for checks that use lab.py.
+"""The script's side of the hostile test peer in peer/, for checks that use the lab.
 
 Member is a node that has joined with a genuine invitation and sends whatever a check asks for.
 Stranger opens TLS connections with any key. $ENR_PEER is the program that both run.
@@ -13,9 +13,9 @@ import struct
 import subprocess
 import threading
 
-from lab import TIMEOUT_S, Failure, expect, until
+from lab import BUILD, TIMEOUT_S, Failure, expect, until
 
-PROGRAM = os.environ.get("ENR_PEER", "peer")
+PROGRAM = BUILD / "security/peer/peer"
 SOURCES = pathlib.Path(__file__).resolve().parents[4] / "runtime" / "enr"
 
 

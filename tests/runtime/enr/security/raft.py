@@ -5,7 +5,7 @@
 # NEEDS: enr:node
 """Hostile Raft messages, and the revocation of a voter."""
 from lab import check, expect, leader, main, until
-from peer import Member, Refused, sized, varint
+from security.peer import Member, Refused, sized, varint
 
 SNAPSHOT, HEARTBEAT = 4, 5
 MAX_TERM = 2**60 - 1

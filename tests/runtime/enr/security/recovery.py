@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 6
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Attacks on disaster recovery, backups and idempotency keys."""
 import json
 import pathlib
@@ -6,7 +11,7 @@ import socket
 import struct
 
 from lab import TIMEOUT_S, check, enr, expect, main, until
-from peer import Member
+from security.peer import Member
 
 SNAPSHOTS = "recovery.subsystem.Call"
 

@@ -1,12 +1,17 @@
+# RUN
+# CHECKS: 7
+# WAITS
+# LONG
+# NEEDS: enr:node /usr/bin/python3
 """A service must not be able to read the node's key or to act as the node."""
+import functools
 import json
 import os
 import pwd
 import shutil
 import subprocess
-import sys
 
-from lab import ENR, Node, check, expect, main, until
+from lab import ENR, Node, check, expect, main, skip, until
 
 # Arguments: a label, the data directory and the key file. Prints the attacks that have succeeded to
 # the node's log. It uses the system's Python, which every user can run.
@@ -59,9 +64,14 @@ def succeeds(*command, **options):
 
 
 def check_if(condition, reason):
-    def skip(function):
-        print(f"# skipped {function.__name__}: {reason}")
-    return check if condition else skip
+    def register(function):
+        @functools.wraps(function)
+        def run(lab):
+            if not condition:
+                raise skip(reason)
+            function(lab)
+        return check(run)
+    return register
 
 
 def start(lab, user, settings="", prefix=(), outside_key=False, port=5353, command=None):
@@ -100,9 +110,6 @@ def expect_isolated(node):
 
 
 ENR = os.path.abspath(shutil.which(ENR))
-if not os.path.exists(PYTHON):
-    print(f"{PYTHON} is missing")
-    sys.exit(77)
 as_root = check_if(IS_ROOT and succeeds("true", **ORDINARY), "needs root")
 as_user = check_if(succeeds(ENR, "--version", **ORDINARY) and succeeds("unshare", "-Urm", "true", **ORDINARY),
                    "an ordinary user cannot run enr or create namespaces")

@@ -1,12 +1,16 @@
+# RUN
+# CHECKS: 8
+# WAITS
+# LONG
+# NEEDS: enr:node
 """What a machine without a key of the network can read, replay or impersonate."""
 import os
 import shutil
 import socket
 import struct
-import subprocess
 
-from lab import TIMEOUT_S, check, expect, leader, main, until
-from peer import FORMAT, STRANGER_ALPN, TYPES, Member, Refused, Stranger
+from lab import TIMEOUT_S, check, expect, leader, main, skip, until
+from security.peer import FORMAT, STRANGER_ALPN, TYPES, Member, Refused, Stranger
 
 SECRET = "for members only"
 AMOUNT = 77
@@ -123,11 +127,12 @@ def datagrams_cannot_be_read(lab):
     expect(not readable, f"{len(readable)} of {len(datagrams)} datagrams contain a node id")
 
 
+@check
 def a_subscriber_of_the_bus_cannot_read(lab):
+    if not shutil.which("nats-server"):
+        raise skip("nats-server is not installed")
     port = lab.port()
-    bus = subprocess.Popen(["nats-server", "-a", "127.0.0.1", "-p", str(port)],
-                           stderr=subprocess.DEVNULL)
-    lab.cleanups.append(lambda: (bus.kill(), bus.wait()))
+    lab.spawn("nats-server", "-a", "127.0.0.1", "-p", str(port))
     subscriber = expect(until(lambda: socket.create_connection(("127.0.0.1", port), TIMEOUT_S)),
                         "nats-server does not start")
     lab.cleanups.append(subscriber.close)
@@ -154,8 +159,6 @@ def a_subscriber_of_the_bus_cannot_read(lab):
     expect(SECRET.encode() not in traffic, "the broadcast is readable")
 
 
-if shutil.which("nats-server"):
-    check(a_subscriber_of_the_bus_cannot_read)
 
 
 def query(member, node):

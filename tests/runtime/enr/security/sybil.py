@@ -1,8 +1,13 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:node
 """One member invites several nodes of its own, which must not count in any majority."""
 import struct
 
 from lab import check, expect, main, until
-from peer import Member
+from security.peer import Member
 
 
 def send_wrong_time(liars, nodes):

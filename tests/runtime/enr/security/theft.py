@@ -1,10 +1,15 @@
+# RUN
+# CHECKS: 6
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Admins and voters revoke each other after a theft, and the root key settles the dispute."""
 import os
 import pathlib
 import shutil
 
 from lab import check, expect, main, until
-from members import await_links, await_payment, await_revoked, fails, succeeds
+from security.members import await_links, await_payment, await_revoked, fails, succeeds
 
 
 def remove_root_key(founder):

@@ -1,15 +1,21 @@
-"""See examples.sh. triggers.py has the examples redact and routing."""
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:spirits clang wasm-ld curl z3
+"""Runs the commands of the tutorial, and the examples. triggers.py has the examples redact and
+routing."""
 import json
 import os
 import pathlib
 import re
 import subprocess
 
-from cases import TEXT
-from household import await_providers, engine, machine
+from gateway.household import await_providers, engine, machine
 from lab import check, enr, expect, main, request
-from projects import EXAMPLES, deploy, example, has, run, succeeds
-from worker import compile_dol
+from lab.models import TEXT
+from spirits.projects import EXAMPLES, deploy, example, has, run, succeeds
+from spirits.worker import compile_dol
 
 
 @check
@@ -40,7 +46,7 @@ def modules_in_dol_and_c_run_without_a_network(lab):
 @check
 def the_examples_work(lab):
     model, site = engine(lab), engine(lab, lambda call: call.whole(200, b""))
-    origin = f"http://127.0.0.1:{site.server_port}"
+    origin = f"http://127.0.0.1:{site.port}"
     node = machine(lab, "laptop", model, settings=f'[spirits]\nlocal_hosts = ["{origin}"]')
     for name in ("digest", "triage", "uptime"):
         deploy(node, example(lab, "spirits/" + name, origin))

@@ -1,4 +1,11 @@
-"""usage: fuzz.py SECONDS [SEED]. A finding is a worker that dies, panics or hangs, or fuel that depends on the slices."""
+# RUN
+# CHECKS: 1
+# SLOW
+# NEEDS: enr:spirits wat2wasm wasm-opt
+"""Runs random and mutated modules, for ten minutes by default: fuzz.py [SECONDS [SEED]]
+
+A finding is a worker that dies, panics or hangs, or fuel that depends on the slices.
+"""
 import collections
 import os
 import pathlib
@@ -10,9 +17,11 @@ import subprocess
 import sys
 import time
 
-from worker import ALLOCATOR, DONE, HOST_CALLS, LOADED, MEMORY, Worker, call, compile_dol, entry, imports, wasm
+from lab import report
+from spirits.worker import (ALLOCATOR, DONE, HOST_CALLS, LOADED, MEMORY, Worker, call, compile_dol,
+                            entry, imports, wasm)
 
-SCRATCH = pathlib.Path(os.environ["XDG_CONFIG_HOME"]).parent
+SCRATCH = pathlib.Path(os.environ["scratch"])
 EDGES = [0, 1, 8, 1024, 65_524, 65_528, 65_535, 65_536, 2**31 - 1, -1, -8]
 
 
@@ -54,7 +63,7 @@ def try_module(module, name):
 
 
 def main():
-    end, counts = time.monotonic() + int(sys.argv[1]), collections.Counter()
+    end, counts = time.monotonic() + int((sys.argv[1:] or [600])[0]), collections.Counter()
     random.seed(sys.argv[2] if sys.argv[2:] else "0")
     buyer = compile_dol("runtime/enr/spirits/buyer.dol", SCRATCH, "-Oz"), "handle"
     while time.monotonic() < end:
@@ -65,9 +74,9 @@ def main():
             except (AssertionError, OSError, struct.error) as error:
                 path = pathlib.Path(os.environ["builddir"], "finding.wasm")
                 path.write_bytes(module)
-                print(f"not ok {path} after {dict(counts)}: {error!r}")
+                report("no finding", False, f"{path} after {dict(counts)}: {error!r}")
                 sys.exit(1)
-    print(f"ok no finding in {dict(counts)}")
+    report(f"no finding in {dict(counts)}")
 
 
 main()

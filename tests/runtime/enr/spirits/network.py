@@ -1,4 +1,9 @@
-"""See network.sh."""
+# RUN
+# CHECKS: 7
+# WAITS
+# LONG
+# NEEDS: enr:spirits wat2wasm pgrep
+"""Spirits on real nodes: deployment, payment, schedules and hostile packages."""
 import concurrent.futures
 import os
 import pathlib
@@ -7,11 +12,12 @@ import signal
 import subprocess
 import threading
 
-from cases import PRICE, TEXT, fine
-from household import TOKENS, await_balance, await_status, engine, machine
+from gateway.client import PRICE
+from gateway.household import await_balance, await_status, engine, machine
 from lab import check, expect, main, until
-from projects import await_spirits, build, deploy, has, project, run, runs, succeeds
-from worker import MEMORY, entry, forever, wasm
+from lab.models import TEXT, TOKENS, fine
+from spirits.projects import await_spirits, build, deploy, has, project, run, runs, succeeds
+from spirits.worker import MEMORY, entry, forever, wasm
 
 FUEL_PRICE = "[spirits]\nprice_per_billion_fuel = 100"
 BUYER = pathlib.Path("runtime/enr/spirits/buyer.dol").read_text().replace("module buyer", "module main")

@@ -7,7 +7,7 @@ import shutil
 import threading
 
 from lab import enr, expect, until
-from worker import HOST_CALLS
+from spirits.worker import HOST_CALLS
 
 EXAMPLES = pathlib.Path(os.environ["srcdir"], "docs/examples")
 

@@ -1,12 +1,14 @@
-"""See sandbox.sh."""
-import os
+# RUN
+# CHECKS: 9
+# NEEDS: enr:spirits wat2wasm
+"""Hostile modules, exact fuel and the seccomp filter, on a worker without a node."""
 import pathlib
 import signal
 import subprocess
 
-from lab import check, expect, main
-from worker import (ALLOCATOR, DONE, FAILED, HOST_CALLS, MEMORY, Worker, call, compile_dol, entry, forever, imports,
-                    types_of, wasm)
+from lab import BUILD, check, expect, main
+from spirits.worker import (ALLOCATOR, DONE, FAILED, HOST_CALLS, MEMORY, Worker, call, compile_dol,
+                            entry, forever, imports, types_of, wasm)
 
 ZERO = entry("(i64.const 0)")
 
@@ -115,7 +117,7 @@ def a_loop_costs_its_instructions(_):
 @check
 def a_worker_that_breaks_out_is_killed(_):
     for action in ("open", "socket", "kill", "exec", "code", "data"):
-        code = subprocess.run([os.environ["builddir"] + "/tests/runtime/enr/spirits/escape", action]).returncode
+        code = subprocess.run([BUILD / "spirits/escape", action]).returncode
         expect(code == (0 if action == "data" else -signal.SIGSYS), f"{action}: status {code}")
 
 

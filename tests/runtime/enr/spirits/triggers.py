@@ -1,13 +1,18 @@
-"""See triggers.sh."""
+# RUN
+# CHECKS: 5
+# LONG
+# WAITS
+# NEEDS: enr:spirits wat2wasm
+"""Spirits in the gateway: routes, filters, routing rules and requests to hosts."""
 import concurrent.futures
 import json
 import os
 
-from cases import ANN, BOB, with_key
-from household import ask, await_providers, engine, machine, reload
+from gateway.client import ANN, BOB, with_key
+from gateway.household import ask, await_providers, engine, machine, reload
 from lab import check, expect, main, request
-from projects import build, deploy, example, has, project, run, succeeds
-from worker import wasm
+from spirits.projects import build, deploy, example, has, project, run, succeeds
+from spirits.worker import wasm
 
 SECRET = [{"role": "user", "content": "My key is sk-0123456789abcdef0123."}]
 
@@ -44,7 +49,7 @@ def a_route_has_its_request_and_a_transactional_store(lab):
 @check
 def only_listed_public_hosts_can_be_reached(lab):
     stub = engine(lab)
-    port = stub.server_port
+    port = stub.port
     local = [f"http://{host}:{port}" for host in ("localhost", "127.0.0.2", "0.0.0.0", "[::1]", "169.254.169.254")]
     allowed = f"http://127.0.0.1:{port}"
     node = machine(lab, "laptop", settings=f'[spirits]\nlocal_hosts = ["{allowed}"]')

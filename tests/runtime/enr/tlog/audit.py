@@ -1,16 +1,20 @@
-"""Checks the signed logs of real nodes. See audit.sh."""
+# RUN
+# CHECKS: 11
+# WAITS
+# LONG
+# NEEDS: enr:node
+"""Tests the signed logs of real nodes, and the commands enr audit and enr backup."""
 import hashlib
 import hmac
 import json
-import os
 import pathlib
 import shutil
 import socket
 import struct
 import subprocess
 
-from lab import ENR, check, enr, expect, main, until
-from peer import Member
+from lab import BUILD, check, enr, expect, main, until
+from security.peer import Member
 
 
 def entries(node, *options):
@@ -149,9 +153,7 @@ def recorded_frames(path, own_id):
 def the_chain_matches_a_recording(lab):
     a = lab.found(start=False)
     recording = pathlib.Path(lab.directory, "recording")
-    a.process = subprocess.Popen([ENR, "node", "--config", a.config], stderr=subprocess.DEVNULL,
-                                 env=dict(os.environ, ENR_RECORD=str(recording)))
-    a.await_start()
+    a.start(environment={"ENR_RECORD": str(recording)})
     b = lab.member(a)
     expect(until(lambda: a.pay(b.id) == "paid" and b.accepts(a)), "the founder cannot pay")
     a.stop()
@@ -254,7 +256,7 @@ def a_restored_node_does_not_fork_although_its_peer_lacks_the_lost_entries(lab):
 @check
 def a_node_that_forks_its_log_is_exposed_and_isolated(lab):
     def forge(node, peer):
-        subprocess.run([os.environ["ENR_APPEND_NOTE"], node.directory, json.dumps(peer.id)],
+        subprocess.run([BUILD / "tlog/append_note", node.directory, json.dumps(peer.id)],
                        check=True)
         expect(node.start(), "the node does not start")
     a, c, clone = write_twice(lab, forge)

@@ -1,6 +1,7 @@
 """Saves the fixtures of the newest format in formats/N/, which released.py tests ever after.
 
-usage: freeze.py BUILDDIR [--replace]
+usage: PYTHONPATH=tests/harness:tests/runtime/enr python3 tests/runtime/enr/upgrade/freeze.py \\
+           BUILDDIR [--replace]
 
 --replace overwrites the fixtures. Use it only for a format that has not been released.
 """
@@ -16,8 +17,8 @@ os.environ["builddir"] = os.path.abspath(sys.argv[1])
 os.environ["ENR"] = os.path.join(os.environ["builddir"], "enr")
 sys.dont_write_bytecode = True
 
-from common import FORMATS, RULES, list_types
 from lab import Lab, expect, until
+from upgrade.common import FORMATS, RULES, list_types
 
 PRIMARY = """
 [[services]]

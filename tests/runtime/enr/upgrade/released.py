@@ -1,3 +1,7 @@
+# RUN
+# CHECKS: 7
+# WAITS
+# NEEDS: enr:node
 """Checks that this build still reads and writes every format in formats/."""
 import difflib
 import json
@@ -7,8 +11,8 @@ import re
 import subprocess
 import tarfile
 
-from common import FORMATS, HERE, RULES, SOURCES, list_types
 from lab import Node, check, enr, expect, main, until
+from upgrade.common import FORMATS, HERE, RULES, SOURCES, list_types
 
 FIRST, NEWEST = 6, int(list_types("newest"))
 ALL = range(FIRST, NEWEST + 1)

@@ -1,3 +1,8 @@
+# RUN
+# CHECKS: 6
+# WAITS
+# LONG
+# NEEDS: enr:node
 """Upgrades real nodes from $ENR to $ENR_NEXT, whose newest format is one higher.
 
 $ENR_NEXT is either the program next.c, or a build with the changes of next_format.py. In the second
@@ -12,11 +17,12 @@ import re
 import threading
 import time
 
-from common import list_types
-from lab import ENR, check, expect, leader, main, until
-from peer import Member
+from lab import BUILD, ENR, check, expect, leader, main, until
+from security.peer import Member
+from upgrade.common import list_types
 
-NEXT, HAS_CHANGES = os.environ["ENR_NEXT"], bool(os.environ.get("ENR_NEXT_HAS_CHANGES"))
+NEXT = os.environ.get("ENR_NEXT", str(BUILD / "upgrade/next"))
+HAS_CHANGES = bool(os.environ.get("ENR_NEXT_HAS_CHANGES"))
 OLD = int(list_types("newest"))
 NEW = OLD + 1
 LARGE = 6000  # more than the new rule of next_format.py allows in one payment

@@ -1,9 +1,11 @@
 # RUN
+# CHECKS: 4
 # SLOW
-# NEEDS: enr:node python3
+# NEEDS: enr:node
 # Upgrades real nodes to a second build of enr, which has the changes of next_format.py. Set
 # $ENR_NEXT to such a build to skip the compilation.
-. runtime/enr/security/lab.inc
+set -u
+export PYTHONPATH=harness:runtime/enr
 if [ -z "${ENR_NEXT:-}" ]; then
     copy=$scratch/sources
     mkdir "$copy" &&

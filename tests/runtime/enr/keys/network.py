@@ -1,15 +1,22 @@
-"""API keys on real nodes. See keys.sh."""
+# RUN
+# CHECKS: 13
+# WAITS
+# LONG
+# NEEDS: enr:gateway
+"""API keys on real nodes: caveats, limits, blocks and faults. gossip.c checks the times."""
 import http.client
 import json
 import pathlib
 import re
 
-from cases import Answer, avoid_midnight, chat, slow, together
-from clients import (add_key, await_audit, await_key, bearer, decode, encode, fails, listed, models_of, narrow,
-                     status_of, succeeds, with_caveat)
-from household import TOKENS, ask, await_providers, engine, machine, read_words, reload, send, stalling
+from gateway.client import Answer, avoid_midnight, chat, together
+from gateway.household import (ask, await_providers, engine, machine, read_words, reload, send,
+                               stalling)
 from lab import check, enr, expect, main, request, until
-from peer import Member, Refused
+from lab.models import TOKENS, slow
+from keys.clients import (add_key, await_audit, await_key, bearer, decode, encode, fails, listed,
+                          models_of, narrow, status_of, succeeds, with_caveat)
+from security.peer import Member, Refused
 
 
 @check

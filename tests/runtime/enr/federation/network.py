@@ -1,16 +1,22 @@
-"""Partner networks on real nodes. See federation.sh."""
+# RUN
+# CHECKS: 10
+# WAITS
+# LONG
+# NEEDS: enr:gateway
+"""Partner networks on the loopback interface: terms, tiers, attacks and faults."""
 import http.client
 import itertools
 import json
 import struct
 
-from cases import Answer, avoid_midnight, chat
-from clients import (add_key, await_audit, await_key, await_refusal, bearer, fails, models_of, narrow, status_of,
-                     succeeds)
-from household import TOKENS, ask, await_providers, engine, machine, read_words, send, stalling
+from federation.partners import await_models, await_state, federate, partner, share
+from gateway.client import Answer, avoid_midnight, chat
+from gateway.household import ask, await_providers, engine, machine, read_words, send, stalling
 from lab import check, expect, main, request, until
-from partners import await_models, await_state, federate, partner, share
-from peer import FORMAT, TYPES, Stranger
+from lab.models import TOKENS
+from keys.clients import (add_key, await_audit, await_key, await_refusal, bearer, fails, models_of,
+                          narrow, status_of, succeeds)
+from security.peer import FORMAT, TYPES, Stranger
 
 
 @check

@@ -1,6 +1,0 @@
-# RUN
-# WAITS
-# LONG
-# NEEDS: enr:node python3
-. runtime/enr/security/lab.inc
-run_checks strangers
