@@ -10,4 +10,5 @@ command -v tc >/dev/null && unshare --net true 2>/dev/null ||
     { echo "  skipped, needs tc and the privilege to create namespaces"; exit 0; }
 export PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=harness:runtime/enr exec unshare --net python3 -B bench/files.py
+# Without -P, the script would hide the package of the same name.
+PYTHONPATH=harness:runtime/enr exec unshare --net python3 -BP bench/files.py

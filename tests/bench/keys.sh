@@ -7,4 +7,5 @@ echo "API keys and partners:"
 "$builddir/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
 export PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=harness:runtime/enr python3 -B bench/keys.py
+# Without -P, the script would hide the package of the same name.
+PYTHONPATH=harness:runtime/enr python3 -BP bench/keys.py

@@ -7,4 +7,5 @@ echo "Memory:"
 "$builddir/enr" memory --help >/dev/null 2>&1 || { echo "  skipped, enr memory is not built"; exit 0; }
 export builddir srcdir PATH="$builddir:$PATH" ENR_TEST_TIMEOUT_S=600
 cd "$srcdir/tests"
-PYTHONPATH=harness:runtime/enr python3 -B bench/memory.py
+# Without -P, the script would hide the package of the same name.
+PYTHONPATH=harness:runtime/enr python3 -BP bench/memory.py

@@ -8,4 +8,5 @@ echo "Spirits:"
 command -v wat2wasm >/dev/null || { echo "  skipped, no wat2wasm"; exit 0; }
 export builddir srcdir PATH="$builddir:$PATH"
 cd "$srcdir/tests"
-PYTHONPATH=harness:runtime/enr python3 -B bench/spirits.py
+# Without -P, the script would hide the package of the same name.
+PYTHONPATH=harness:runtime/enr python3 -BP bench/spirits.py
