@@ -79,7 +79,7 @@ static const Criterion criteria[] = {
     {"integration", "The specifications compile to matching C (the document says Rust)", NOTHING,
      false, 0, NULL, "tests/specs/enr/vectors.sh, tests/specs/enr/behaviour.sh", NULL},
     {"integration", "Host functions can be called from WebAssembly", NOTHING, false, 0, NULL,
-     "enr spirit run, tests/runtime/enr/spirits/network.sh", SPIRITS_LACKING},
+     "enr spirit run, tests/runtime/enr/spirits/network.py", SPIRITS_LACKING},
     {"integration", "All existing tests pass", NOTHING, false, 0, NULL, "make check", NULL},
     {"documentation", "The architecture is described", NOTHING, false, 0, NULL,
      "docs/enr/design/architecture.md", NULL},

@@ -22,7 +22,7 @@ def expect(condition, seen):
     return condition
 
 
-def until(condition, seconds=TIMEOUT_S):
+def until(condition, seconds=TIMEOUT_S, interval_s=0.2):
     """Returns the first true result of condition(), or None after the timeout. The errors that a
     starting or restarting node causes count as false."""
     deadline, pause_s = time.monotonic() + seconds, 0.025
@@ -32,6 +32,6 @@ def until(condition, seconds=TIMEOUT_S):
                 return value
         except (OSError, ValueError, LookupError, TypeError, http.client.HTTPException):
             pass
-        time.sleep(pause_s)
-        pause_s = min(2 * pause_s, 0.2)
+        time.sleep(min(pause_s, interval_s))
+        pause_s = min(2 * pause_s, interval_s)
     return None

@@ -6,11 +6,12 @@ import os
 import pathlib
 import re
 import resource
-import subprocess
 import tempfile
 
 from . import unix_http
-from .conditions import TIMEOUT_S, Failure, expect, until
+from .commands import Process, run
+from .conditions import TIMEOUT_S, expect, skip, until
+from .machines import Machine, build_faults
 
 ENR = os.environ.get("ENR", "enr")
 BUILD = pathlib.Path(os.environ.get("builddir", "."), "tests/runtime/enr")  # has the test programs
@@ -34,48 +35,72 @@ def request(port, method, path, body=None, headers=None, seconds=20, host="127.0
     return exchange(connection, method, path, body, headers)
 
 
-def enr(*arguments):
-    """Runs a command. The result's `output` is its stdout followed by its stderr."""
-    result = subprocess.run([ENR, *arguments], capture_output=True, text=True, errors="replace",
-                            stdin=subprocess.DEVNULL, timeout=2 * TIMEOUT_S)
-    result.output = (result.stdout + result.stderr).strip()
-    return result
+def enr(*arguments, machine=None, **options):
+    """Runs a command, and returns a commands.Result."""
+    return (machine.run if machine else run)(ENR, *arguments, **options)
 
 
 class Node:
-    """A data directory, and the process that runs in it. `id` is set by the first start."""
-    command = "node"
+    """A data directory, and the process that runs in it. `id` is set by the first start.
 
-    def __init__(self, lab):
-        self.port, self.http = lab.port(), lab.port()
-        self.directory = os.path.join(lab.directory, f"n{len(lab.nodes) + 1}")
+    On a machine, a node has the default directory and addresses, as it does for a user."""
+
+    def __init__(self, lab, machine=None):
+        self.machine = machine or (lab.machine() if lab.on_machines else None)
+        if self.machine:
+            self.port, self.http = 7946, 7947
+            self.directory = str(self.machine.home / ".enr")
+        else:
+            self.port, self.http = lab.port(), lab.port()
+            self.directory = os.path.join(lab.directory, f"n{len(lab.nodes) + 1}")
         self.config = os.path.join(self.directory, "enr.toml")
         self.process = self.id = self.joined = None
-        self.program = ENR
+        self.program, self.subcommand = ENR, "node"
         lab.nodes.append(self)
 
     def options(self):
         """Returns the options with which `enr init` or `enr join` creates this node."""
+        if self.machine:
+            return []
         return ["--data-dir", self.directory, "--address", f"127.0.0.1:{self.port}",
                 "--http", f"127.0.0.1:{self.http}"]
 
-    def enr(self, *arguments):
-        return enr(*arguments, "--config", self.config)
+    def config_option(self):
+        return [] if self.machine else ["--config", self.config]
+
+    def enr(self, *arguments, **options):
+        return enr(*arguments, *self.config_option(), machine=self.machine, **options)
+
+    def json(self, *arguments):
+        """Returns what a command prints with --json, or None if it fails."""
+        result = self.enr(*arguments, "--json")
+        return json.loads(result.stdout) if result.succeeds() else None
+
+    def path(self, name):
+        return pathlib.Path(self.directory, name)
 
     def read(self, name):
-        return pathlib.Path(self.directory, name).read_bytes()
+        return self.path(name).read_bytes()
+
+    def set_gossip(self, name, value):
+        """Sets a key of the table [gossip] in enr.toml."""
+        text = re.sub(rf"(?m)^{name} =.*\n", "", self.read("enr.toml").decode())
+        table = "\n[gossip]\n"
+        self.write("enr.toml", text.replace(table, f"{table}{name} = {json.dumps(value)}\n"))
 
     def write(self, name, content, mode="w"):
         with open(os.path.join(self.directory, name), mode,
                   opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
             file.write(content)
 
-    def start(self, wait=True, max_files=None, environment=None):
-        """Starts the node and waits until it responds or exits. Returns whether it is running."""
-        with open(self.directory + ".log", "ab") as log:
-            self.process = subprocess.Popen([self.program, self.command, "--config", self.config],
-                                            env={**os.environ, **(environment or {})},
-                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    def start(self, wait=True, max_files=None, environment=None, command=None):
+        """Starts the node and waits until it responds or exits. Returns whether it is running.
+        `command` replaces `enr node`."""
+        command = command or [self.program, self.subcommand, *self.config_option()]
+        if self.machine:
+            faults = (f"{name}={value}" for name, value in self.machine.lab.faults.items())
+            command = self.machine.command("env", f"MACHINE={self.machine.home}", *faults, *command)
+        self.process = Process(command, self.directory + ".log", environment)
         if wait:
             self.await_start()
         if max_files and self.runs():
@@ -92,12 +117,7 @@ class Node:
 
     def stop(self):
         if self.runs():
-            self.process.terminate()
-            try:
-                self.process.wait(TIMEOUT_S)
-            except subprocess.TimeoutExpired:
-                self.kill()
-                raise Failure("a node does not exit after SIGTERM") from None
+            self.process.stop()
 
     def kill(self):
         self.process.kill()
@@ -106,6 +126,9 @@ class Node:
     def log(self):
         path = pathlib.Path(self.directory + ".log")
         return path.read_text(errors="replace") if path.exists() else ""
+
+    def has_logged(self, event):
+        return f" {event}: " in self.log()
 
     def request(self, method, path, body=None, headers=None, seconds=20):
         """Sends an HTTP request to enr.sock. Returns the response's status, body and headers."""
@@ -127,6 +150,22 @@ class Node:
         peer = self.peer(other.id)
         return bool(peer and not peer["revoked"] and peer["connected"] and peer["state"] == "Alive")
 
+    def sees(self, other):
+        """Returns whether this node considers `other` alive."""
+        return (self.peer(other.id) or {}).get("state") == "Alive"
+
+    def is_leader(self):
+        return self.status()["is_leader"]
+
+    def is_voter(self):
+        return self.status()["is_voter"]
+
+    def has_voters(self, count):
+        return len(self.state()["voters"]) == count
+
+    def has_finding(self, code):
+        return any(finding["code"] == code for finding in self.status()["findings"])
+
     def metric(self, name, *labels):
         """Returns the sum of those series of enr_NAME whose labels contain all of `labels`."""
         text = self.request("GET", "/metrics")[1].decode()
@@ -147,11 +186,20 @@ class Node:
         response = self.post(f"/v1/pay?to={seller_id}&amount=1")
         return response.get("reason") or response.get("status")
 
+    def pays(self, payee, amount=1):
+        """Returns whether `enr pay` succeeds."""
+        return self.enr("pay", payee.id, amount).succeeds()
+
+    def credits(self, owner):
+        """Returns a linearizable balance in the ledger of this node's region, or None."""
+        return (self.json("balance") or {}).get("balances", {}).get(owner.id, {}).get("total")
+
     def let_run(self, seconds):
         """Waits until the node's own clock has advanced, so that its timers have run. Use it only
         to show that something does not happen."""
         end_ms = self.status()["up_ms"] + 1000 * seconds
-        expect(until(lambda: self.status()["up_ms"] > end_ms), "a node has stopped responding")
+        expect(until(lambda: self.status()["up_ms"] > end_ms, seconds + TIMEOUT_S),
+               "a node has stopped responding")
 
     def balances(self):
         return {owner: credits["amount"] for owner, credits in self.state()["balances"].items()}
@@ -175,43 +223,79 @@ class Node:
 
 
 class Lab:
-    """The nodes and other resources of one check. The functions in `cleanups` run at its end."""
+    """The nodes and other resources of one check. The functions in `cleanups` run at its end.
 
-    def __init__(self):
+    With `on_machines`, each node gets a new machine, unless it is given one."""
+
+    def __init__(self, on_machines=False):
         self.directory = tempfile.mkdtemp(prefix="enr-lab-")
         self.nodes, self.cleanups, self.ports = [], [], []
+        self.on_machines, self.machines, self.switch, self.faults = on_machines, [], None, {}
+
+    def path(self, name):
+        return pathlib.Path(self.directory, name)
+
+    def verify(self, name, condition):
+        """Reports one check of a scenario."""
+        expect(condition, name)
+        print("ok", name, flush=True)
+
+    def require(self, name, condition):
+        """Like verify(), for a step that only prepares a check. Returns `condition`."""
+        return expect(condition, "setup: " + name)
+
+    def spawn(self, *command, **options):
+        """Starts a commands.Process, which is stopped at the end."""
+        process = Process(command, self.path(f"output{len(self.cleanups)}"), **options)
+        self.cleanups.append(process.stop)
+        return process
+
+    def machine(self, plugged=True):
+        """Creates a machine. Machine N has the address 10.0.0.N on this lab's switch."""
+        if not self.switch:
+            self.switch = Machine(self, 0)
+            self.switch.configure("ip link add switch type bridge; ip link set switch up")
+        machine = Machine(self, len(self.machines) + 1)
+        self.machines.append(machine)
+        if plugged:
+            machine.plug()
+        return machine
+
+    def set_hosts(self, addresses):
+        """Replaces /etc/hosts, by a mount that only a scenario on machines keeps private."""
+        assert self.on_machines
+        hosts, entries = self.path("hosts"), {"localhost": "127.0.0.1", **addresses}.items()
+        hosts.write_text("".join(f"{address} {name}\n" for name, address in entries))
+        if not run("mount", "--bind", hosts, "/etc/hosts").succeeds():
+            raise skip("cannot replace /etc/hosts")
+
+    def enable_faults(self):
+        """Makes the nodes that start from now on obey Machine.fault()."""
+        self.faults = build_faults(self.directory)
 
     def port(self):
         """Returns a port that no other check of this script uses."""
         self.ports.append(port := expect(free_ports, "the script uses all of its 100 ports").pop(0))
         return port
 
-    def spawn(self, *command, **options):
-        """Runs another program until the end of the check. The result's `output()` returns what it
-        has printed so far."""
-        descriptor, path = tempfile.mkstemp(dir=self.directory)
-        with open(descriptor, "ab") as log:
-            process = subprocess.Popen(command, stdout=log, stderr=log, **options)
-        process.output = pathlib.Path(path).read_bytes
-        self.cleanups += [process.wait, process.kill]
-        return process
-
-    def found(self, settings="", start=True, options=()):
+    def found(self, settings="", start=True, options=(), machine=None):
         """Creates a network. `settings` is appended to the founder's enr.toml."""
-        node = Node(self)
-        result = enr("init", *node.options(), *options)
+        node = Node(self, machine)
+        result = enr("init", *node.options(), *options, machine=node.machine)
         expect(result.returncode == 0, "enr init: " + result.output)
         node.write("enr.toml", settings, "a")
         if start:
             expect(node.start(), "the founder does not start")
         return node
 
-    def join(self, inviter, settings="", start=True, options=(), rights=(), invitation=None):
+    def join(self, inviter, settings="", start=True, options=(), rights=(), invitation=None,
+             machine=None):
         """Joins a new node; `rights` are options of `enr invite`. A failed join does not fail the
         check: the node's `joined` is the result of `enr join`."""
-        node = Node(self)
+        node = Node(self, machine)
         invitation = invitation or inviter.invite(*rights)
-        node.joined = enr("join", *invitation, *node.options(), "--no-start", *options)
+        node.joined = enr("join", *invitation, *node.options(), "--no-start", *options,
+                          machine=node.machine)
         if node.joined.returncode == 0:
             node.write("enr.toml", settings, "a")
             if start:
@@ -224,15 +308,16 @@ class Lab:
         expect(node.runs(), "a new node does not run; enr join: " + node.joined.output)
         return node
 
-    def network(self, count=3, settings=""):
+    def network(self, count=3, settings="", machines=None):
         """Returns a founder and the nodes that it has invited. The first three nodes are the
         voters, and the founder has paid 1,000 credits to each other node."""
-        nodes = [self.found(settings)]
-        nodes += [self.member(nodes[0], settings) for _ in range(min(count, 3) - 1)]
+        machines = machines or [None] * count
+        nodes = [self.found(settings, machine=machines[0])]
+        nodes += [self.member(nodes[0], settings, machine=one) for one in machines[1:3]]
         voters = sorted(node.id for node in nodes)
         expect(until(lambda: all(sorted(node.state()["voters"]) == voters for node in nodes)),
                "the first nodes do not become voters")
-        nodes += [self.member(nodes[0], settings) for _ in range(count - 3)]
+        nodes += [self.member(nodes[0], settings, machine=one) for one in machines[3:]]
         expect(until(lambda: all(a.accepts(b) for a in nodes for b in nodes)),
                "the nodes do not all connect")
         for node in nodes[1:]:
@@ -244,6 +329,17 @@ class Lab:
         until(lambda: all(node.state()["nexus"] == voters[0] for node in nodes), 15)
         return nodes
 
+    def up(self, count, *options):
+        """Runs `enr up` to its end, and returns its nodes, which are stopped."""
+        nodes = [Node(self) for _ in range(count)]  # their ports are consecutive, as in `enr up`
+        result = enr("up", "--nodes", count, "--port", nodes[0].port, "--quiet", "--keep", *options,
+                     environment={"TMPDIR": self.directory})
+        expect(result.succeeds(), "enr up: " + result.output)
+        kept = result.find("^Data directories kept in (.*)")
+        for number, node in enumerate(nodes, 1):
+            os.rename(f"{kept}/node{number}", node.directory)
+        return nodes
+
     def close(self):
         """Stops all nodes. Fails if a node has crashed or a sanitizer has reported an error."""
         for cleanup in reversed(self.cleanups):
@@ -251,11 +347,19 @@ class Lab:
         with concurrent.futures.ThreadPoolExecutor(len(self.nodes) or 1) as pool:
             list(pool.map(Node.stop, self.nodes))
         free_ports.extend(self.ports)
+        for machine in filter(None, [*self.machines, self.switch]):
+            machine.remove()
         for node in self.nodes:
             # A check may send SIGKILL, or SIGTERM before the node handles that signal.
             code = node.process.returncode if node.process else 0
             expect(code >= 0 or code in (-9, -15), f"a node was terminated by signal {-code}")
             expect(not re.search("Sanitizer|runtime error:", node.log()), "a sanitizer has failed")
+
+
+def pay_each_other(first, second):
+    """Returns whether each node comes to pay the other. A payment needs a leader, a path to it, and
+    a payee that the payer considers alive."""
+    return until(lambda: first.pays(second, 100)) and until(lambda: second.pays(first))
 
 
 def leader(nodes):

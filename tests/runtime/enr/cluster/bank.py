@@ -1,119 +1,123 @@
-"""The clients of bank.sh. Arguments: the scratch directory and the number of nodes.
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:node namespaces
+"""The bank test with real processes: five nodes in two regions pay each other while nodes are
+killed, paused and partitioned.
 
-Each node's client pays with idempotency keys, and repeats old payments at random, until the file
-`stop` exists. Every unknown outcome is then looked up, and each balance must match exactly."""
+Each node's client pays with idempotency keys, and repeats old payments at random. Every unknown
+outcome is then looked up, and each balance must match exactly."""
 import concurrent.futures
 import dataclasses
-import http.client
-import json
-import pathlib
 import random
-import sys
-import time
+import threading
 
-from unix_http import Connection
+from cluster.common import found_without_deposits, new_region, pause, resume
+from lab import TIMEOUT_S, Node, leader, scenario, until
+from lab.payments import ask, batch_status
 
-scratch, nodes = pathlib.Path(sys.argv[1]), range(1, int(sys.argv[2]) + 1)
-ids = {node: (scratch / f"id{node}").read_text().strip() for node in nodes}
 FUNDS, TAX_DIVISOR = 10000, 50
+payments, has_ended = [], threading.Event()
 
 
 @dataclasses.dataclass
 class Payment:
-    payer: int
+    payer: Node
     key: str
-    amounts: dict  # by payee; a single payee makes it a purchase
+    amounts: dict  # by payee's id; a single payee makes it a purchase
     prices: set = dataclasses.field(default_factory=set)  # of all final responses; 0 if refused
     was_unknown: bool = False
 
-
-def request(node, method, path, body=None, key=None):
-    """Returns the response as JSON, or {} if there is none."""
-    connection = Connection(f"{scratch}/home{node}/.enr", 2)
-    try:
-        connection.request(method, path, body, {"Idempotency-Key": key} if key else {})
-        return json.loads(connection.getresponse().read())
-    except (OSError, http.client.HTTPException, ValueError):
-        return {}
-    finally:
-        connection.close()
-
-
-def attempt(payment, looks_up=False):
-    """Sends a payment or looks it up. Returns whether its outcome is known."""
-    lines = [(ids[payee], amount) for payee, amount in payment.amounts.items()]
-    if looks_up:
-        response = request(payment.payer, "GET", f"/v1/payments/{payment.key}")
-    elif len(lines) == 1:
-        path = "/v1/pay?to=%s&amount=%d" % lines[0]
-        response = request(payment.payer, "POST", path, key=payment.key)
-    else:
-        body = "".join("%s %d\n" % line for line in lines)
-        response = request(payment.payer, "POST", "/v1/payments", body, payment.key)
-    if response.get("status") in ("paid", "refused"):
-        payment.prices.add(response["price"])
-    payment.was_unknown |= not payment.prices
-    return bool(payment.prices)
-
-
-def until(condition, seconds=120):
-    end = time.monotonic() + seconds
-    while not (result := condition()) and time.monotonic() < end:
-        time.sleep(0.2)
-    return result
+    def attempt(self, looks_up=False):
+        """Sends the payment or looks it up. Returns whether its outcome is known."""
+        lines = list(self.amounts.items())
+        if looks_up:
+            request = "GET", f"/v1/payments/{self.key}"
+        elif len(lines) == 1:
+            request = "POST", "/v1/pay?to=%s&amount=%d" % lines[0], None, self.key
+        else:
+            request = "POST", "/v1/payments", "".join("%s %d\n" % line for line in lines), self.key
+        response = ask(self.payer, *request, seconds=2)
+        if response.get("status") in ("paid", "refused"):
+            self.prices.add(response["price"])
+        self.was_unknown |= not self.prices
+        return bool(self.prices)
 
 
 def run_client(node):
-    payments, others = [], [other for other in nodes if other != node]
-    while not (scratch / "stop").exists():
+    own, others = [], [other.id for other in nodes if other is not node]
+    while not has_ended.wait(0.2):
         payees = random.sample(others, random.randint(1, 3))
         amounts = {payee: random.choice([*range(1, 20), 10**12]) for payee in payees}
-        issued = random.random() < 0.5 and request(node, "POST", "/v1/keys").get("key")
-        payments.append(Payment(node, issued or f"key-{len(payments)}", amounts))
-        attempt(payments[-1])
-        attempt(random.choice(payments[-10:]), looks_up=random.random() < 0.3)
-        with open(scratch / "attempts", "a") as attempts:
-            attempts.write("\n")
-        time.sleep(0.2)
-    for payment in payments:
-        until(lambda: payment.prices or attempt(payment, looks_up=True))
-    return payments
+        issued = random.random() < 0.5 and ask(node, "POST", "/v1/keys", seconds=2).get("key")
+        own.append(Payment(node, issued or f"key-{len(own)}", amounts))
+        own[-1].attempt()
+        random.choice(own[-10:]).attempt(looks_up=random.random() < 0.3)
+        payments.append(own[-1])
+    for payment in own:
+        until(lambda: payment.prices or payment.attempt(looks_up=True), 2 * TIMEOUT_S)
+
+
+def await_attempts():
+    """Waits until the clients have made more attempts, so that each fault overlaps with some."""
+    wanted = len(payments) + 30
+    lab.require("the clients make progress", until(lambda: len(payments) >= wanted))
+
+
+def inject(fault, repair, victim=None):
+    await_attempts()
+    victim = victim or leader(nodes[:3])
+    fault(victim)
+    await_attempts()
+    repair(victim)
+    lab.require("the node runs again", victim.runs())
 
 
 def balances():
-    """Returns each node's credits in all regions, or None if a region cannot be read."""
-    regions = [request(1, "GET", f"/v1/balances?region={n}").get("balances") for n in (0, 1)]
-    if None in regions:
-        return None
-    return {node: sum(one.get(ids[node], {}).get("total", 0) for one in regions) for node in nodes}
-
-
-def check(name, good, detail=""):
-    print("ok" if good else "not ok", name)
-    if not good:
-        print("#", detail)
+    """Returns each node's credits in all regions."""
+    regions = [ask(founder, "GET", f"/v1/balances?region={n}")["balances"] for n in (0, 1)]
+    return {node: sum(one.get(node.id, {}).get("total", 0) for one in regions) for node in nodes}
 
 
 def funded():
     found = balances()
-    return found and all(found[node] == FUNDS for node in nodes[1:]) and found
+    return all(found[node] == FUNDS for node in nodes[1:]) and found
 
 
-def main():
-    expected = until(funded)
+with scenario(on_machines=True) as lab:
+    founder = found_without_deposits(lab)
+    nodes = [founder, lab.member(founder), lab.member(founder), new_region(lab, founder, 1),
+             lab.member(founder, options=["--region", 1])]
+    lab.require("the voters are complete",
+                until(lambda: founder.has_voters(3) and nodes[3].has_voters(2)))
+    # A batch has no surcharge, so its tax is an integer and the founder carries no fraction.
+    for node in nodes[1:]:
+        lab.require("a node is paid", until(lambda: founder.sees(node)) and until(
+            lambda: batch_status(founder, f"{node.id} {FUNDS}", f"funds-{node.id[:8]}") == "paid"))
+    expected = lab.require("the funds arrive", until(funded, 2 * TIMEOUT_S))
+
     with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
-        payments = [payment for made in pool.map(run_client, nodes) for payment in made]
+        clients = [pool.submit(run_client, node) for node in nodes]
+        try:
+            inject(Node.kill, Node.start)
+            inject(pause, resume)
+            inject(lambda node: node.machine.isolate(), lambda node: node.machine.reconnect())
+            inject(Node.kill, Node.start, nodes[3])
+        finally:
+            has_ended.set()
+    lab.verify("the clients complete their checks", all(one.result() is None for one in clients))
+
     wrong = [payment for payment in payments if len(payment.prices) != 1]
-    check("every payment has exactly one final outcome", not wrong, wrong)
+    print("# payments without exactly one outcome:", wrong)
+    lab.verify("every payment has exactly one final outcome", not wrong)
     paid = [payment for payment in payments if any(payment.prices)]
-    check("some outcomes were unknown", any(payment.was_unknown for payment in payments))
-    check("some payments were made, and some refused", 0 < len(paid) < len(payments))
+    lab.verify("some outcomes were unknown", any(payment.was_unknown for payment in payments))
+    lab.verify("some payments were made, and some refused", 0 < len(paid) < len(payments))
     for node in nodes:
-        spent = sum(max(payment.prices) for payment in paid if payment.payer == node)
-        earned = sum(payment.amounts.get(node, 0) for payment in paid)
+        spent = sum(max(payment.prices) for payment in paid if payment.payer is node)
+        earned = sum(payment.amounts.get(node.id, 0) for payment in paid)
         expected[node] += earned - spent - spent // TAX_DIVISOR
-    check("every credit is accounted for", until(lambda: balances() == expected),
-          (balances(), expected))
-
-
-main()
+    print("# expected balances:", list(expected.values()))
+    lab.verify("every credit is accounted for",
+               until(lambda: balances() == expected, 2 * TIMEOUT_S))

@@ -79,7 +79,7 @@ class Gateway(Node):
             result = enr("init", *self.options())
             expect(result.returncode == 0, "enr init: " + result.output)
         else:
-            self.command = "gateway"
+            self.subcommand = "gateway"
             os.mkdir(self.directory)
             self.write("enr.toml", '[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n')
         text = f'\n[gateway]\naddress = "127.0.0.1:{self.api_port}"\ndiscover_ports = []\n'

@@ -1,54 +1,60 @@
-"""The stub model servers and the client of joined.inc."""
-import http.client
-import json
+# RUN
+# CHECKS: 4
+# WAITS
+# LONG
+# NEEDS: enr:gateway namespaces tcpdump
+"""Joining is the whole configuration. Three machines have no edited setting: llama.cpp runs on the
+first, Ollama on the second, and a client on the third. joined_engines.py does the same with real
+model servers."""
 import pathlib
-import sys
-import threading
-import time
 
-from cases import Stub, chat, fine
+from lab import scenario, until
 
-MAX_TOKENS = 60
+PROGRAMS = pathlib.Path(__file__).with_name("joined_programs.py")
 
 
-def serve(port, owner, model):
-    """Stalls after eight words, unless it continues another server's answer."""
-    def answer(call):
-        if call.body.get("stream") and len(call.body["messages"]) == 1:
-            call.stream(call.events()[:9], end=False)
-            threading.Event().wait()
-        fine(call)
-    Stub(answer, port=int(port), listing=lambda call: call.whole(200, {"data": [{"id": model, "owned_by": owner}]}))
-    threading.Event().wait()
+def has_both(node):
+    models = node.status()["gateway"]["models"]
+    return [(model["name"], sorted(model["providers"])) for model in models] == [
+        ("smol", ["m1/llama.cpp", "m2/ollama"])]
 
 
-def stream(request):
-    """Returns the headers and the chunks. Uses OpenAI's client if that is installed."""
-    try:
-        import openai
-    except ImportError:
-        connection = http.client.HTTPConnection("127.0.0.1", 7948, timeout=100)
-        connection.request("POST", "/v1/chat/completions", json.dumps(request))
-        response = connection.getresponse()
-        return response.headers, (json.loads(line[6:]) for line in response if line.startswith(b"data: {"))
-    client = openai.OpenAI(base_url="http://127.0.0.1:7948/v1", api_key="none", max_retries=0, timeout=100,
-                           http_client=openai.DefaultHttpxClient(trust_env=False))
-    chunks = client.chat.completions.create(**request)
-    return chunks.response.headers, (chunk.to_dict() for chunk in chunks)
+def exercise(lab, machines, check_clients=lambda: None):
+    """The first two machines serve the model "smol"."""
+    one, two, three = machines
+    capture = lab.switch.capture(three.port, lab.path("capture"))
+    founder = lab.found(options=["--name", "m1"], machine=one)
+    lab.member(founder, options=["--name", "m2"], machine=two)
+    node = lab.member(founder, options=["--name", "m3"], machine=three)
+    lab.verify("the third machine lists one model on two engines", until(lambda: has_both(node)))
+    check_clients()
+
+    for fault in "cable", "kill":
+        lab.require("the machine returns", until(lambda: has_both(node)))
+        provider = lab.path(f"provider-{fault}")
+        client = three.spawn("python3", PROGRAMS, "ask", provider)
+        # A real engine does not wait for the fault.
+        serving = lab.require("the answer begins", until(
+            lambda: machines[int(provider.read_text()[1]) - 1], interval_s=0.02))
+        if fault == "cable":
+            serving.isolate()
+        else:
+            serving.kill()
+        result = client.finish()
+        lab.verify(f"the client gets one completion ({fault})", result.succeeds() and until(
+            lambda: "continued" in node.status()["gateway"]["recent"][0]["detail"]))
+        print("#", result.output)
+        serving.reconnect()
+
+    capture.stop()
+    packets = lab.path("capture").read_bytes()
+    lab.verify("a capture shows neither prompts nor responses", len(packets) > 20000
+               and b"lighthouse" not in packets and b"chat.completion" not in packets)
 
 
-def ask(path):
-    """Writes the name of the provider to `path` once its stream has begun."""
-    headers, arriving = stream(chat("Write a long story about a lighthouse.", "smol", stream=True, temperature=0,
-                                    max_tokens=MAX_TOKENS, stream_options={"include_usage": True}))
-    pathlib.Path(path).write_text(headers["X-Enr-Provider"])
-    times, chunks = zip(*((time.monotonic(), chunk) for chunk in arriving))
-    choices = [choice for chunk in chunks for choice in chunk["choices"]]
-    words = [choice["delta"]["content"] for choice in choices if choice["delta"].get("content")]
-    print(f"{headers['X-Enr-Provider']}, pause of {max(b - a for a, b in zip(times, times[1:])):.2f} s: {''.join(words)!r}")
-    assert len({chunk["id"] for chunk in chunks}) == 1
-    assert [choice for choice in choices if choice.get("finish_reason")] == choices[-1:]
-    assert 20 <= len(words) <= chunks[-1]["usage"]["completion_tokens"] <= MAX_TOKENS, chunks[-1]
-
-
-{"serve": serve, "ask": ask}[sys.argv[1]](*sys.argv[2:])
+if __name__ == "__main__":
+    with scenario(on_machines=True) as lab:
+        machines = [lab.machine() for _ in range(3)]
+        machines[0].spawn("python3", PROGRAMS, "serve", 8080, "llamacpp", "smol.gguf")
+        machines[1].spawn("python3", PROGRAMS, "serve", 11434, "library", "smol:latest")
+        exercise(lab, machines)

@@ -1,4 +1,4 @@
-# Installs llama.cpp with RPC, and SmolLM2-135M as smol.gguf, for split_llama.sh: install.inc DIR
+# Installs llama.cpp with RPC, and SmolLM2-135M as smol.gguf, for split_llama.py: install.inc DIR
 #
 # conda-forge builds llama.cpp without RPC, so the backend is compiled as a plug-in. The source
 # archive of this llama-cpp-python has the same ggml interface as this llama.cpp.

@@ -14,7 +14,7 @@ def install(lab):
 
 
 def machine(lab, memory_mb, inference="", gateway="", budget=""):
-    """Isolation may need privileges, so split.sh tests it."""
+    """Isolation may need privileges, so split.py tests it."""
     port = lab.port()
     settings = f"""
 [gateway]

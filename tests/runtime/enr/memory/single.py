@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 6
+# CHECKS: 7
 # WAITS
 # NEEDS: enr:gateway
 """The memory of one node: HTTP, MCP, the command, searches, erasure and the work of an idle
@@ -175,6 +175,20 @@ def a_damaged_database_is_reported(lab):
     expect(node.start(), "the node does not start")
     fails(call(node, "POST", "/home", {"text": "y"}), 503, "memory_unavailable")
     expect("memory.store_failed" in node.log() and "remove it" in node.status()["memory"]["problem"], "no report")
+
+
+@check
+def a_recovery_keeps_the_texts_of_the_notes(lab):
+    node = machine(lab, "laptop")
+    add(node, "the only copy")
+    expect(until(lambda: node.json("recover", "--dry-run")), "there is no snapshot")
+    node.stop()
+    result = node.enr("recover", "--yes")
+    expect(result.succeeds("All notes"), result.output)
+    expect(node.start(), "the node does not start")
+    add(node, "a note of the new generation")  # so the node has compared its texts with its logs
+    node.stop()
+    expect(b"the only copy" in node.read("generation-1/memory.db"), "the text is erased")
 
 
 main()

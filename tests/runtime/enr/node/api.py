@@ -31,7 +31,7 @@ called = set()
 
 def require(condition):
     """Waits for something without which the remaining steps cannot run."""
-    return expect(until(condition), lambda: f"timed out; enr up has printed {up.output()}")
+    return expect(until(condition), lambda: f"timed out; enr up has printed {up.result().output}")
 
 
 def data_dir(node=1):
@@ -325,7 +325,7 @@ def documentation():
     report("metrics.md lists the metrics", served == listed, served ^ listed)
     missing = [name for name in [*spec["paths"], *status()] if name + "`" not in api_doc]
     report("http-api.md lists the paths and status fields", not missing, missing)
-    # operations.sh covers the success of the routes that change the membership.
+    # operations.py covers the success of the routes that change the membership.
     untested = set(spec["paths"]) - called - {"/v1/rekey", "/v1/revoke", "/v1/root-statements",
                                               "/v1/leave"}
     report("every path has succeeded", not untested, untested)
@@ -334,8 +334,7 @@ def documentation():
 with contextlib.closing(Lab()) as lab:
     scratch, first_port = lab.directory, lab.port()
     up = lab.spawn(ENR, "up", "--nodes", "3", "--port", str(first_port), "--idle", "--quiet",
-                   env={**os.environ, "TMPDIR": scratch})
-    lab.cleanups += [up.wait, up.terminate]  # lets it stop its nodes
+                   environment={"TMPDIR": scratch})
     spec = json.loads(require(lambda: send("GET", "/v1/openapi.json")[1]))
     token = open(f"{data_dir()}/api.token").read()
     require(lambda: sum(peer["connected"] for peer in status()["peers"]) == 3)

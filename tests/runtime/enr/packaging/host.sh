@@ -1,5 +1,5 @@
 #!/bin/sh
-# Turns a network namespace into a fresh Debian host for ansible.sh, and runs its sshd. The host
+# Turns a network namespace into a fresh Debian host for ansible.py, and runs its sshd. The host
 # sees this machine's programs, but its changes go to a private overlay. It must be started in a new
 # mount namespace.
 # usage: host.sh KEYS_DIRECTORY

@@ -37,7 +37,7 @@ class Cluster:
             "--service-account-key-file", "accounts.key", "--service-account-signing-key-file", "accounts.key",
             "--service-cluster-ip-range", "192.0.2.0/24")
         expect(until(lambda: self.run("get", "--raw", "/readyz").returncode == 0),
-               lambda: self.server.output().decode(errors="replace")[-2000:])
+               lambda: self.server.result().output[-2000:])
 
     def run(self, *arguments, stdin=""):
         return subprocess.run(["kubectl", "--server", self.url, "--certificate-authority", self.ca_file,

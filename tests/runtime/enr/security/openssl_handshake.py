@@ -53,7 +53,7 @@ def start(lab, key, *arguments):
     if key:  # The tools require a certificate, but send only its key.
         certificate = save(lab, openssl("req", "-x509", "-key", key, "-subj", "/CN=test"))
         options += ["-key", key, "-cert", certificate]
-    return lab.spawn(OPENSSL, *arguments, *options, stdin=subprocess.PIPE).output
+    return lab.spawn(OPENSSL, *arguments, *options, stdin=subprocess.PIPE).log.read_bytes
 
 
 def expect_proof(lab, output, node, is_initiator):

@@ -8,11 +8,10 @@ import json
 import os
 import pathlib
 import re
-import subprocess
 import tarfile
 
 from lab import Node, check, enr, expect, main, until
-from upgrade.common import FORMATS, HERE, RULES, SOURCES, list_types
+from upgrade.common import FORMATS, RULES, SOURCES, list_types
 
 FIRST, NEWEST = 6, int(list_types("newest"))
 ALL = range(FIRST, NEWEST + 1)
@@ -117,14 +116,10 @@ def data_directories_start(lab):
 
 @check
 def data_directories_start_ten_years_later(lab):
-    library, machine = os.path.join(lab.directory, "machine.so"), os.path.join(lab.directory, "m")
-    subprocess.run([*os.environ.get("CC", "cc").split(), "-shared", "-fPIC", "-o", library,
-                    HERE.parent / "cluster" / "machine.c"], check=True)
-    pathlib.Path(machine + ".clock").write_text(str(10 * YEAR_S))
-    options = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
+    lab.enable_faults()
+    lab.path("m.clock").write_text(str(10 * YEAR_S))
     for number in ALL:
-        start_released(lab, number,
-                       {"LD_PRELOAD": library, "MACHINE": machine, "ASAN_OPTIONS": options})
+        start_released(lab, number, {**lab.faults, "MACHINE": str(lab.path("m"))})
 
 
 main()

@@ -1,0 +1,81 @@
+"""Runs programs, in the foreground or in the background."""
+import collections
+import os
+import pathlib
+import re
+import subprocess
+
+from .conditions import TIMEOUT_S, Failure
+
+recent = collections.deque(maxlen=3)  # results, for the report of a failed scenario
+
+
+class Result(subprocess.CompletedProcess):
+    """`output` is stdout followed by stderr. A pattern is a regular expression for a part of it."""
+
+    def __init__(self, *fields):
+        super().__init__(*fields)
+        self.output = (self.stdout + self.stderr).strip()
+        recent.append(self)
+
+    def find(self, pattern):
+        """Returns the first group of the first match, or None."""
+        found = re.search(pattern, self.output, re.M)
+        return found and found[1]
+
+    def says(self, *patterns):
+        return all(re.search(pattern, self.output, re.M) for pattern in patterns)
+
+    def exits(self, code, *patterns):
+        return self.returncode == code and self.says(*patterns)
+
+    def succeeds(self, *patterns):
+        return self.exits(0, *patterns)
+
+    def fails(self, *patterns):
+        return self.returncode > 0 and self.says(*patterns)
+
+
+def run(*command, input="", environment=None, seconds=2 * TIMEOUT_S, cwd=None):
+    """Runs a command to its end. `environment` has additional variables."""
+    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, input=input,
+                          errors="replace", env={**os.environ, **(environment or {})},
+                          timeout=seconds, cwd=cwd)
+    return Result(done.args, done.returncode, done.stdout, done.stderr)
+
+
+def cc(*arguments):
+    """Runs the C compiler for a test's own tool. It omits the sanitizer options of $CC, because a
+    preloaded library runs before a sanitizer is ready, and in programs that have none."""
+    compiler = [word for word in os.environ.get("CC", "cc").split() if "sanitize" not in word]
+    return run(*compiler, *arguments)
+
+
+class Process(subprocess.Popen):
+    """A command in the background, whose stdout and stderr go to the file `log`."""
+
+    def __init__(self, command, log, environment=None, stdin=subprocess.DEVNULL, cwd=None):
+        self.log = pathlib.Path(log)
+        with open(log, "ab") as file:
+            super().__init__(list(map(str, command)), env={**os.environ, **(environment or {})},
+                             stdin=stdin, stdout=file, stderr=file, cwd=cwd)
+
+    def runs(self):
+        return self.poll() is None
+
+    def result(self):
+        """Returns the result so far."""
+        return Result(self.args, self.poll(), self.log.read_text(errors="replace"), "")
+
+    def finish(self, seconds=2 * TIMEOUT_S):
+        self.wait(seconds)
+        return self.result()
+
+    def stop(self):
+        self.terminate()
+        try:
+            self.wait(TIMEOUT_S)
+        except subprocess.TimeoutExpired:
+            self.kill()
+            self.wait()
+            raise Failure(f"{' '.join(self.args)} does not exit after SIGTERM") from None

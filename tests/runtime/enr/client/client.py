@@ -1,0 +1,42 @@
+# RUN
+# CHECKS: 34
+# WAITS
+# NEEDS: enr:node
+"""Tests libenr against the leader of a three-node cluster."""
+import os
+import pathlib
+
+from lab import ENR, TIMEOUT_S, enr, run, scenario, until
+
+SOURCE, BUILD = pathlib.Path(os.environ["srcdir"]), pathlib.Path(os.environ["builddir"])
+SHARED = BUILD / ".libs/libenr.so"
+
+with scenario() as lab:
+    client = lab.path("client")
+    lab.require("the client builds", run(
+        "./libtool", "--silent", "--tag=CC", "--mode=link", *os.environ.get("CC", "cc").split(),
+        "-std=c11", "-Wall", "-Wextra", "-Werror", f"-I{SOURCE}/runtime/enr/client",
+        SOURCE / "tests/runtime/enr/client/client.c", "libenr.la", "-o", client, cwd=BUILD
+    ).succeeds())
+    name = "libenr exports only enr_* symbols"
+    if SHARED.exists():
+        symbols = run("nm", "-D", "--defined-only", SHARED).stdout.splitlines()
+        lab.verify(name, symbols and all(" enr_" in line for line in symbols))
+    else:
+        print(f"ok {name} # SKIP the build has no shared libraries")
+
+    port = lab.port()
+    up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600, "--idle", "--quiet")
+    data = lab.require("enr up starts", until(lambda: up.result().find("Data directory: (.*)")))
+    directories = [f"{data}/node{number}" for number in (1, 2, 3)]
+    leader = directories[(int(up.result().find(r"http://127.0.0.1:(\d+)/")) - port) // 2]
+    # One node can buy from another only after that.
+    lab.require("all nodes know each other", until(
+        lambda: enr("members", "--config", f"{leader}/enr.toml").stdout.count("Alive") == 3))
+    lab.path("fake").mkdir()
+    result = run(client, leader, lab.path("fake"), seconds=5 * TIMEOUT_S)
+    print(result.output)  # its own checks
+    lab.require("the client runs to its end", result.succeeds())
+    lab.verify("all nodes received the broadcast", until(lambda: all(
+        enr("status", "--json", "--config", f"{directory}/enr.toml").says('"data":"6100622263"')
+        for directory in directories)))

@@ -1,0 +1,34 @@
+# RUN
+# CHECKS: 5
+# WAITS
+# LONG
+# NEEDS: enr:node namespaces
+"""Files are deleted or replaced while a node runs: https://github.com/etcd-io/etcd/issues/13521"""
+import os
+import shutil
+
+from lab import scenario, until
+
+
+def fails_to_write():
+    node.enr("ask", "cpu", 1, 12, "--timeout", 1)
+    return node.has_logged("wal.write_failed")
+
+
+with scenario(on_machines=True) as lab:
+    node = lab.found()
+    lab.require("the node leads", until(node.is_leader))
+    for name in "ledger.wal", "ledger.durable":
+        moved = node.path(name).rename(lab.path("moved"))
+        if name == "ledger.durable":
+            shutil.copy(moved, node.path(name))
+        lab.verify(f"no write is acknowledged without the original {name}",
+                   until(fails_to_write) and "deleted or replaced" in node.log())
+        moved.replace(node.path(name))
+        lab.verify(f"writes resume when {name} returns",
+                   until(lambda: node.has_logged("wal.write_recovered")))
+        os.truncate(node.process.log, 0)
+    os.rename(node.directory, lab.path("gone"))
+    lab.verify("the node exits with an error when its data directory is gone",
+               until(lambda: not node.runs()) and node.has_logged("node.directory_lost")
+               and node.process.returncode > 0)

@@ -1,0 +1,31 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# LONG
+# NEEDS: enr:node namespaces
+"""After a power cut, ledger.sqlite starts with garbage. It is only a copy, and is never synced."""
+import contextlib
+import os
+import sqlite3
+
+from cluster.common import overwrite
+from lab import scenario, until
+
+
+def has_balance():
+    with contextlib.closing(sqlite3.connect(export)) as database:
+        with contextlib.suppress(sqlite3.Error):
+            return (node.id, 1000) in database.execute("SELECT * FROM accounts")
+
+
+with scenario(on_machines=True) as lab:
+    _, node = lab.network(2)
+    node.kill()
+    export = node.path("ledger.sqlite")
+    for journal in export.parent.glob("ledger.sqlite-*"):
+        journal.unlink()
+    overwrite(export, 0, os.urandom(4096))
+    lab.verify("the node starts", node.start())
+    lab.verify("it moves the file aside and logs that",
+               node.read("ledger.sqlite.damaged") and "ledger.sqlite was damaged" in node.log())
+    lab.verify("the new file has the balances", until(has_balance))

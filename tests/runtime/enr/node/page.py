@@ -1,0 +1,54 @@
+# RUN
+# CHECKS: 3
+# WAITS
+# NEEDS: enr:node chromium
+"""Renders a node's status page in a browser. The content must fit wide and narrow windows, and a
+stopped node must appear with a closed gate."""
+import os
+import pathlib
+import re
+import signal
+
+from lab import ENR, TIMEOUT_S, run, scenario, until
+
+HEALTHY = [
+    r"3 of 3 nodes are alive\. The leader is node[123]\.", "Leader of the region",
+    # The pool has its reserve of 100,000 credits, and the 2 % tax on the funding of two nodes.
+    r"In the pool</td><td><svg.*<td>104,\d+</td>", "Network entropy",
+    '<th scope="row">node[123]</th>.*<td>udp [0-9.]* ms</td>', 'data-fits="yes"']
+CLOSED_GATE = ['<line [^>]*class="gate"', r"Gate closed\.[^<]*</td>",
+               "The gate towards node[123] is closed"]
+
+
+def shows(width, patterns):
+    """Renders the page until it matches; the founder may still be handing over the leadership."""
+    return until(lambda: run(
+        "chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--dump-dom",
+        f"--user-data-dir={lab.path('browser')}", f"--window-size={width},900",
+        "--virtual-time-budget=5000", page).says(*patterns), 3 * TIMEOUT_S)
+
+
+def child_for(name):
+    children = pathlib.Path(f"/proc/{up.pid}/task/{up.pid}/children").read_text().split()
+    return next(int(pid) for pid in children
+                if f"/{name}/enr.toml" in pathlib.Path(f"/proc/{pid}/cmdline").read_text())
+
+
+with scenario() as lab:
+    port = lab.port()
+    up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600,
+                   environment={"TMPDIR": lab.directory})
+    page = lab.require("enr up prints the address of a page",
+                       until(lambda: up.result().find(r"(http://[0-9.:]*/#token=[0-9a-f]*)")))
+    for width in 1100, 500:
+        lab.verify(f"the page at {width} pixels", shows(width, HEALTHY))
+
+    shown = (int(re.search(r":(\d+)/", page)[1]) - port + 1) // 2  # the node that serves the page
+    [journal] = lab.path(".").glob(f"enr-up-*/node{shown}/journal")
+    name = f"node{shown % 3 + 1}"
+    stopped = child_for(name)
+    os.kill(stopped, signal.SIGSTOP)
+    lab.cleanups.append(lambda: os.kill(stopped, signal.SIGCONT))
+    # Only the latest event counts, because a slow start may have closed and reopened the gate.
+    until(lambda: "is closed" in re.findall(f"The gate towards {name}.*", journal.read_text())[-1])
+    lab.verify("a closed gate", shows(1100, CLOSED_GATE))
