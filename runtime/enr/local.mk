@@ -118,7 +118,7 @@ enr.gen/stamp: $(if $(filter-out $(wildcard $(enr_generated)),$(enr_generated)),
 
 # Only dolc knows which modules are imported, so a second make reads the list after dolc has run.
 enr.gen/libspecs.a: enr.gen/stamp
-	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory enr-specs
+	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory --old-file=$< enr-specs
 specs_objects = $(patsubst %.c,%.o,$(filter %.c,$(enr_generated)))
 enr-specs: $(specs_objects)
 	$(AM_V_AR)rm -f enr.gen/libspecs.a && $(AR) qcs enr.gen/libspecs.a $^

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 16
 # LONG
 # The formats of docs/examples/formats must accept their samples and report mistakes at their lines.
 set -u

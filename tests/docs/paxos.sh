@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # The largest example of docs/dol/protocols.md must fit within the default limit of dolc prove.
 if ! grep -q '^#define HAVE_LLVM' "$builddir/config.h"; then

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 24
 # LONG
 # NEEDS: python3
 # Checks docs/dol/protocols.md and its examples. Paxos needs LLVM, and has its own test.

@@ -1,6 +1,8 @@
 # RUN
 # BUILD: optimized
-# NEEDS: tree-sitter node
+# CHECKS: 4
+# NEEDS: node
+# OPTIONAL: tree-sitter
 # The committed parser must be what the tree-sitter CLI generates from grammar.js, and the tests of
 # the CLI must pass.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 54
 # LONG
 # Compares the tree-sitter grammar with the compiler. Every .dol file that the compiler can parse
 # must have a tree of the same shape without errors. If the compiler reports a syntax error, the

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 50
 # LONG
 # NEEDS: nvim
 # Tests headless Neovim with the configuration that is part of the project: highlighting,

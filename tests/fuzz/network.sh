@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # WAITS
 # NEEDS: enr:node
 # Replays the corpora of the network's fuzz targets.

@@ -1,4 +1,5 @@
 # make_variable NAME: prints the words of a variable in the build's Makefile, one on each line.
 make_variable() {
-    make -s -C "$builddir" --eval="print: ; \$(info \$($1))" print | tr -s ' ' '\n'
+    make -s -C "$builddir" --old-file=Makefile --eval="print: ; \$(info \$($1))" print |
+        tr -s ' ' '\n'
 }

@@ -24,7 +24,8 @@ def run(command, directory):
 @functools.cache
 def make_variable(name):
     """Returns the words of a variable in the build's Makefile."""
-    printed = run(["make", "-s", f"--eval=print: ; $(info $({name}))", "print"], BUILD)
+    printed = run(["make", "-s", "--old-file=Makefile", f"--eval=print: ; $(info $({name}))",
+                   "print"], BUILD)
     return shlex.split(printed)
 
 

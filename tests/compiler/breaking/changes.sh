@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 161
 # LONG
 # NEEDS: python3
 # Every kind of change between two versions must be reported exactly once, with those whom it

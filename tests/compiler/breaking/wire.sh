@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 69
 # LONG
 # NEEDS: python3
 # What `dolc breaking` says about old writers and old readers must be what happens when one version

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # NEEDS: python3
 # After a random edit for which `dolc breaking` reports no broken direction, the documents of one

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 12
 # LONG
 # NEEDS: python3
 # dol_decode in C, native code and WebAssembly: the verdicts of wanted.tsv, the issues of issues.py,

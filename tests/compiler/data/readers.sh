@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 15
 # LONG
 # NEEDS: python3
 # All readers of JSON must agree on the texts of readers.tsv: the evaluator, `dolc check --data`, C,

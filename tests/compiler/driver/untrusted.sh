@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 38
 # LONG
 # An untrusted project must not make any command read or write a file outside of it.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # LONG
 # Every executor makes exactly the host calls that calls.txt lists for an expression, both when its
 # value is used and when it is not.

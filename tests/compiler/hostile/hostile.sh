@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 53
 # LONG
 # NEEDS: python3
 # Tests hostile inputs. dolc must end by itself with the documented exit code and a message, never

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # LONG
 # If LLVM is installed, long calls are JIT-compiled. Results, traps and new states must match the
 # evaluator's. The sum of i % 7 for 0 <= i < n is n / 7 * 21, plus the incomplete last cycle.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 35
 # LONG
 # NEEDS: python3
 # Tests the protocol: start and end, hostile clients, cancellation, encodings, folders, files and

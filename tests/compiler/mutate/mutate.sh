@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # LONG
 # NEEDS: python3
 # Injects one error into each of 1,000 copies of the shipped specs (120 without --slow). At least

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # LONG
 # A cached verdict is not reused after anything that it depends on has changed.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # NEEDS: python3 z3
 # The verdicts on properties of small integers must agree with an exhaustive test (judge.py). The

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 20
 # LONG
 # NEEDS: python3
 # Twenty equivalent rewrites (renaming, reordering, negation, mirroring) must not change a verdict.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # LONG
 # Makes the calls of local_laws.dol with a libdol in which every list of three items is a tree,
 # loops move all values in every iteration, and incremental results are compared with full ones.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 890
 # LONG
 # A line `// => RESULT` in tests/compiler/run/*.dol gives the result of the function below it: JSON, or `trap
 # KIND`. The result must be the same in the evaluator and in every other target of this build.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # LONG
 # Loops that run long reuse their memory, in every target. The first calls are those of reuse.dol
 # with more rounds; a model in Python gave the answers. Then the memory is limited. At last, libdol

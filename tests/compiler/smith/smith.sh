@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # NEEDS: python3
 # Runs a few random programs in the evaluator, as C and as WASM. The programs are always the same.

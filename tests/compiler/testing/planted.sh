@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # LONG
 # 30 systems with one bug each (lost update, double spend, stale lock, missing check). Every seed
 # must find all bugs, and each saved test must fail until its bug is fixed. Fixed systems must pass.

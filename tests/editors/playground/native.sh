@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # LONG
 # NEEDS: node
 # The playground's dolc must give the output of the native dolc.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # LONG
 # NEEDS: chromium python3
 # Uses the playground in Chromium, from a file: URL. Set SCREENSHOTS to a directory to get pictures.

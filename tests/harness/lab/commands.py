@@ -72,10 +72,15 @@ class Process(subprocess.Popen):
         return self.result()
 
     def stop(self):
-        self.terminate()
-        try:
-            self.wait(TIMEOUT_S)
-        except subprocess.TimeoutExpired:
-            self.kill()
-            self.wait()
-            raise Failure(f"{' '.join(self.args)} does not exit after SIGTERM") from None
+        stop(self)
+
+
+def stop(process):
+    """Ends any subprocess.Popen, which must obey SIGTERM."""
+    process.terminate()
+    try:
+        process.wait(TIMEOUT_S)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait()
+        raise Failure(f"{' '.join(map(str, process.args))} does not exit after SIGTERM") from None

@@ -9,7 +9,7 @@ import resource
 import tempfile
 
 from . import unix_http
-from .commands import Process, run
+from .commands import Process, run, stop
 from .conditions import TIMEOUT_S, expect, skip, until
 from .machines import Machine, build_faults
 
@@ -117,7 +117,7 @@ class Node:
 
     def stop(self):
         if self.runs():
-            self.process.stop()
+            stop(self.process)
 
     def kill(self):
         self.process.kill()

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 16
 # LONG
 # NEEDS: node npm bash
 # Runs the composite action step by step. Some inputs are ordinary, others are like those of

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # LONG
 # Tests promises of docs/dol/reference/c.md: functions marked DOL_NO_ALLOC allocate no memory, the stack size of
 # each function is known at compile time, and contexts of several threads share nothing.

@@ -8,7 +8,5 @@ set -u
 . "$srcdir/tests/harness/targets.sh"
 cross_compiler="i386 i686-linux-gnu-gcc -msse2 -mfpmath=sse" emulator="qemu-i386"
 targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
-    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

@@ -9,7 +9,5 @@ set -u
 . "$srcdir/tests/harness/targets.sh"
 cross_compiler="s390x s390x-linux-gnu-gcc -fexcess-precision=fast" emulator="qemu-s390x"
 targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
-    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

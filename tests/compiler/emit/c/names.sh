@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 41
 # LONG
 # Tests names that C, C++, macros or libc reserve, and declarations that would have the same C name.
 # The output must be the same every time, and files whose content is the same must not be rewritten.

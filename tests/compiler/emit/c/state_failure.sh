@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # LONG
 # Whichever allocation fails in a call, the state must not change, and the system must still work.
 set -u

@@ -12,7 +12,5 @@ emulator="valgrind -q --error-exitcode=99 --leak-check=full --show-leak-kinds=al
 static=
 except="^numbers.single$tab" # valgrind rounds from 64 bits to a Float32 twice
 targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
-    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 run_tests

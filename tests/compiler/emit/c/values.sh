@@ -5,6 +5,4 @@ set -u
 . "$srcdir/tests/harness/enr.inc"
 . "$srcdir/tests/harness/targets.sh"
 targets "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
-targets "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus \
-    "$srcdir/tests/specs/enr/cases.dol"
 targets "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # NEEDS: python3 gcc
 # Checks that native code follows the C calling convention. Of two modules with random signatures,

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # LONG
 # Installs a generated package with pip, without a network, and tests it from Python.
 set -u

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 18
 # LONG
 # NEEDS: cargo
 # Builds a generated crate, and runs api.rs and the table of verdicts on it.

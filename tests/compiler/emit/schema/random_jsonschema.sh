@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 7
 # LONG
 # Compares DOL with Python's jsonschema on random genes and values: see random_genes.py.
 set -u

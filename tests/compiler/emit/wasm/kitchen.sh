@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # LONG
 # Compiles every construct of HIR to WebAssembly, from its text form. The results must be those of
 # the C target (tests/compiler/emit/c).

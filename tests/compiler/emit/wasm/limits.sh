@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # LONG
 # If a module exceeds a limit of the engines, there must be an error and no output.
 set -u

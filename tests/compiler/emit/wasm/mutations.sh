@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # LONG
 # NEEDS: node
 # Passes damaged JSON to the JavaScript package, which must neither crash nor grow.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 12
 # LONG
 # NEEDS: node
 # Tests the custom sections and the source map of -g. The output must not depend on the number of

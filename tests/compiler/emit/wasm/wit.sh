@@ -1,6 +1,7 @@
 # RUN
 # SLOW
-# NEEDS: wasm-tools
+# CHECKS: 8
+# OPTIONAL: wasm-tools
 # wasm-tools must accept the output of --emit wit (cargo install wasm-tools --version 1.219.1
 # --locked).
 set -u

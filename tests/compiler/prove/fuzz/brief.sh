@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 11
 # LONG
 # NEEDS: python3
 # A few fixed programs of the soundness fuzzer. campaign.sh runs many more.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 21
 # LONG
 # With default options, `dolc test` must pass the correct billing system and find each of its twenty
 # one-line faults.

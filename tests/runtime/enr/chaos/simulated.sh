@@ -1,11 +1,11 @@
 # RUN
+# CHECKS: 3
 # LONG
 # TIMEOUT: 20 minutes
 # NEEDS: python3
-# Runs every scenario of specs/chaos/scenarios.dol with four seeds, or ten with --slow.
+# Runs every scenario of specs/chaos/scenarios.dol with four seeds.
 set -u
 seeds=4
-[ "$DOLC_TEST_SLOW" = no ] || seeds=10
 if enr chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
 else

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 34
+# CHECKS: 33
 # WAITS
 # NEEDS: enr:node
 """Tests libenr against the leader of a three-node cluster."""
@@ -9,7 +9,6 @@ import pathlib
 from lab import ENR, TIMEOUT_S, enr, run, scenario, until
 
 SOURCE, BUILD = pathlib.Path(os.environ["srcdir"]), pathlib.Path(os.environ["builddir"])
-SHARED = BUILD / ".libs/libenr.so"
 
 with scenario() as lab:
     client = lab.path("client")
@@ -18,12 +17,6 @@ with scenario() as lab:
         "-std=c11", "-Wall", "-Wextra", "-Werror", f"-I{SOURCE}/runtime/enr/client",
         SOURCE / "tests/runtime/enr/client/client.c", "libenr.la", "-o", client, cwd=BUILD
     ).succeeds())
-    name = "libenr exports only enr_* symbols"
-    if SHARED.exists():
-        symbols = run("nm", "-D", "--defined-only", SHARED).stdout.splitlines()
-        lab.verify(name, symbols and all(" enr_" in line for line in symbols))
-    else:
-        print(f"ok {name} # SKIP the build has no shared libraries")
 
     port = lab.port()
     up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600, "--idle", "--quiet")

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # LONG
 # NEEDS: go
 # Porcupine checks the history of a service's lease while its primaries are killed, paused, suspended

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # LONG
 # NEEDS: enr:consensus go
 # Porcupine checks simulated histories of two regions. Edited histories test the checker itself.

@@ -1,6 +1,7 @@
 # RUN
 # BUILD: optimized
-# NEEDS: cargo-audit
+# CHECKS: 1
+# OPTIONAL: cargo-audit
 # Checks Cargo.lock against a local copy of the RustSec advisory database, which `cargo audit`
 # downloads. runtime/enr/engines/.cargo/audit.toml lists the accepted advisories.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 25
 # LONG
 # Tests the 18 success criteria, except those that depend on the speed of this machine.
 set -u

@@ -1,5 +1,6 @@
 # RUN
 # LONG
+# NEEDS: enr:consensus
 # Tests the command line of enr, and that a simulation is identical across processes.
 set -u
 verdict() { # name, exit status
@@ -61,11 +62,9 @@ export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 enr chaos --seeds 2 "$srcdir/docs/examples/chaos/deaths.dol" >"$scratch/own" 2>&1 &&
     grep -q '^Two Deaths: 2 of 2 runs passed$' "$scratch/own"
 verdict "scenarios of a file" $?
-if [ -n "$engine" ]; then # without consensus groups, nodes have no logs
-    enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
-        grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
-    verdict "a scenario with a damaged log and one-way partitions" $?
-fi
+enr chaos --seeds 2 "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/own" 2>&1 &&
+    grep -q '^Returns: 2 of 2 runs passed$' "$scratch/own"
+verdict "a scenario with a damaged log and one-way partitions" $?
 sed 's/"out"/"sideways"/' "$srcdir/docs/examples/chaos/returns.dol" >"$scratch/returns.dol"
 refused 'parameters_are_valid' chaos "$scratch/returns.dol"
 refused 'cannot read' chaos "$scratch/nothing.dol"

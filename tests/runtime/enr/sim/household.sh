@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # LONG
 # NEEDS: enr:consensus
 # One day of the household scenario. household_campaign.sh runs many more.

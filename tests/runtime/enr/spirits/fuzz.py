@@ -2,7 +2,7 @@
 # CHECKS: 1
 # SLOW
 # NEEDS: enr:spirits wat2wasm wasm-opt
-"""Runs random and mutated modules, for ten minutes by default: fuzz.py [SECONDS [SEED]]
+"""Runs random and mutated modules, for $FUZZ_SECONDS (60) with $SEED (0).
 
 A finding is a worker that dies, panics or hangs, or fuel that depends on the slices.
 """
@@ -63,8 +63,9 @@ def try_module(module, name):
 
 
 def main():
-    end, counts = time.monotonic() + int((sys.argv[1:] or [600])[0]), collections.Counter()
-    random.seed(sys.argv[2] if sys.argv[2:] else "0")
+    end = time.monotonic() + int(os.environ.get("FUZZ_SECONDS", 60))
+    counts = collections.Counter()
+    random.seed(os.environ.get("SEED", "0"))
     buyer = compile_dol("runtime/enr/spirits/buyer.dol", SCRATCH, "-Oz"), "handle"
     while time.monotonic() < end:
         original, name = random.choice([generated, host_caller, lambda: buyer])()

@@ -1,5 +1,7 @@
 # RUN
+# CHECKS: 3
 # NEEDS: python3
+# OPTIONAL
 # OpenSSL 3.5 or later ($OPENSSL, or openssl) verifies a daily root, and the ML-DSA signature of a
 # checkpoint.
 . runtime/enr/tlog/example.inc
