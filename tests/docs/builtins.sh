@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # docs/dol/reference/builtins.md must be the output of `dolc explain builtins`, which is made from the table of
 # built-in methods. So no method can be missing. --bless writes the file again.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # NEEDS: python3
 # Tests docs/dol/how-to/ci.md: its files, and the commands in its console examples with their output.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 12
 # NEEDS: git python3
 # Runs the shell examples of docs/dol/how-to/ci.md, and its comparison with the target branch, in a repository
 # like the one that the page describes. They must succeed, and each must fail when the mistake that

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # NEEDS: python3
 # The commands of docs/dol/how-to/foreign-json.md must print what the page shows.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # docs/dol/reference/project.md must describe every key of dol.toml and no others, and its example must be
 # accepted. The files that `dolc init` writes must be formatted and free of errors, and they must do
 # what their comments say.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # docs/dol/how-to/testing.md: the first counterexample is as the page shows it, and the other examples behave as told.
 set -u
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # NEEDS: python3
 # The commands of docs/dol/tutorial.md must print what the page shows.
 rm -rf "$scratch/tutorial" && mkdir "$scratch/tutorial" && cd "$scratch/tutorial" || exit 2

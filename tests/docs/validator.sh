@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # NEEDS: python3
 # The servers of docs/examples/validator answer requests as they say, in C and in Python.
 set -u

@@ -1,4 +1,6 @@
 # RUN
+# CHECKS: 4
+# SLOW-CHECKS: 1
 # NEEDS: node python3
 # Tests docs/dol/how-to/wasm.md. Its files are saved under the names that the text gives them, its commands are
 # run in order, and their output must be the one on the page.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 17
 # NEEDS: node
 # The text of each VS Code snippet must be valid DOL that `dolc fmt` does not change.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # BUILD: optimized
 # Each editor must know exactly the words of tokens.def.
 set -u

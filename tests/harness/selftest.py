@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 1
+# CHECKS: 37
 # BUILD: optimized
 """Tests the runner on small tests that pass, fail, hang and cheat, in a tree of their own."""
 import os
@@ -32,19 +32,23 @@ CASES = [
     ("a timeout", TWO + "# TIMEOUT: 0.005 minutes\nsleep 100", (0, 1, 2), "timeout"),
     ("a failure is no skip", TWO + "echo ok a; echo 'not ok b # SKIP'", (1, 1, 0), ""),
     ("a failure before a skip", TWO + "echo not ok a; exit 77", (0, 1, 1), ""),
-    ("a missing program", TWO + "# NEEDS: no-such\n" + BOTH, [(0, 0, 2), (0, 1, 0)], "no-such"),
-    ("a missing part", TWO + "# NEEDS: enr:node\n" + BOTH, [(0, 0, 2), (0, 1, 0)], "enr:node"),
+    ("a missing program", TWO + "# NEEDS: no-such\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "no-such"),
+    ("a missing part", TWO + "# NEEDS: enr:node\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "enr:node"),
     ("exit code 77", TWO + "echo ok a; echo why; exit 77", [(1, 0, 1), (1, 1, 0)], "why"),
     ("a skipped check", TWO + "echo ok a; echo 'ok b # SKIP why'", [(1, 0, 1), (1, 1, 0)], "why"),
+    ("a skip in lower case", TWO + "echo ok a; echo 'ok b # skip'", (1, 0, 1), ""),
     ("have", TWO + "have no-such && echo ok a; echo ok b", [(1, 0, 1), (1, 1, 0)], "no-such"),
     ("an optional program", TWO + "# OPTIONAL: no-such\n" + BOTH, [(0, 0, 2)] * 2, "no-such"),
     ("a SLOW test", TWO + "# SLOW\n" + BOTH, [(0, 0, 2)] * 2, "check-all"),
     ("SLOW checks", TWO + "# SLOW-CHECKS: 3\n" + BOTH, [(2, 0, 3)] * 2, "check-all"),
     ("a sanitizer's report", TWO + SANITIZER, (2, 1, 0), "use-after-free"),
+    ("a report on stderr", TWO + "echo 'a.c:1:2: runtime error: x'; " + BOTH, (2, 1, 0), ""),
     ("a golden test passes", "# RUN: true", (1, 0, 0), ""),
     ("output without a golden", "# RUN: echo surprise", (0, 1, 0), "+surprise"),
     ("a wrong exit code", "# RUN: true\n# EXIT: 1", (0, 1, 0), "instead of exit code 1"),
 ]
+WRONG_HEADERS = [TWO + "# NEDS: jq", TWO + "# NEEDS jq", TWO + "# NEEDS: enr:nod", "#RUN",
+                 "# CHECKS: 2", "true\n" + TWO, "# RUN: true\n# CHECKS: 2"]
 
 
 def write(**tests):
@@ -98,8 +102,9 @@ def main():
         verdict(name, start(), counts[0] if isinstance(counts, list) else counts, text)
     write(t_c="int main(void) { return cmocka_run_" + "group_tests(0, 0, 0); }")
     verdict("a unit test that is not built", start(CI="true"), (0, 1, 0), "not built")
-    write(t_sh=TWO + "# NEDS: jq\n" + BOTH)
-    verdict("a misspelt marker", start(), None, "t.sh:3: NEDS", 2)
+    for header in WRONG_HEADERS:
+        write(t_sh=header + "\n" + BOTH, other_sh=TWO + BOTH)
+        verdict(f"the header {header!r} is refused".replace("#", ""), start(), None, "t.sh", 2)
     interruption()
 
 

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # A DateTime gets one issue: about its syntax, or else about a leap second.
 cd "$scratch" || exit 2
 printf 'use formats.{ DateTime }\ngene Event { has at: DateTime }\n' >event.dol

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 33
 # Tests every function of the standard library.
 set -u
 . "$srcdir/tests/harness/values.sh"

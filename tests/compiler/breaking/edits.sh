@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # NEEDS: python3 z3
 # What 200 edits of constraints do to data is what trying all values says, and each that loses some
 # shows one.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # Removing `@personal` gets a warning, even with a new major version. Adding it does not.
 cd "$scratch" || exit 2
 cat >old.dol <<'END'

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 136
 # NEEDS: python3
 # Removing a construct must change a diagnostic, the HIR or a result. This shows that dolc does not
 # just parse the construct and then ignore it.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 1
 # LONG
 # NEEDS: python3
 # Random updates, delivered in random order with losses and duplicates, agree with an independent

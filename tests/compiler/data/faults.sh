@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: python3
 # Checks 100 data files in three syntaxes, with one to five planted faults each. Every fault must be
 # reported at its place, and nothing else.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 40
 # NEEDS: python3
 # Tests data that is broken, huge or misleading. There must be a clear message at its place. The
 # exit code is 1, or 2 if the data cannot be read.

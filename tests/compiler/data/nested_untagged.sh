@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # Each enumeration holds the previous one twice, so visiting every path would take 2^60 steps.
 cd "$scratch" || exit 2
 {

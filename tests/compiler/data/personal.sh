@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 25
 # No diagnostic, violation or trap shows the value of a `@personal` field. Each case must fail with
 # the given text, and must not show "4711", which only the personal values contain.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # NEEDS: python3
 # The issues of dol_decode, dol_validate and dol_encode in C. decode.sh has the other targets.
 set -u

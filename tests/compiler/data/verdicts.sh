@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # NEEDS: python3
 # The command and dol_decode give the verdicts of wanted.tsv, and agree on mutations of its rows.
 # decode.sh runs the table as native code and WebAssembly.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # The messages for YAML with mistakes must have the places and underlines in yaml_errors.out.
 grep -q 'define HAVE_LIBYAML' "$builddir/config.h" || { echo "no libyaml-dev"; exit 77; }
 cd "$scratch" || exit 2
@@ -79,4 +80,5 @@ printf 'password: hunter2\npassword: hunter3: x\n' | show personal Login
 
 golden=$srcdir/tests/compiler/data/yaml_errors.out
 [ "${DOLC_TEST_BLESS:-no}" = yes ] && cp shown "$golden"
-diff "$golden" shown
+diff "$golden" shown &&
+    echo "ok the messages are those of yaml_errors.out"

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: python3
 # dolc must read the same values from random YAML as PyYAML's own parser, which is not libyaml.
 grep -q 'define HAVE_LIBYAML' "$builddir/config.h" || { echo "no libyaml-dev"; exit 77; }

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # NEEDS: python3
 # Functions that may trap must be documented as such.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # The documentation gives the names that `@json` derives.
 set -u
 dolc doc "$srcdir/tests/compiler/run/foreign.dol" --pages markdown -o "$scratch/doc" >/dev/null ||

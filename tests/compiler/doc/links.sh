@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # NEEDS: python3
 # Makes pages for specs/enr with the standard library, and for a module with every construct. They
 # must be well-formed and have no dead links.

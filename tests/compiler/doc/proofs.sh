@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # --prove shows the verdict of dolc prove about each function.
 cd "$scratch" || exit 2
 cat >shown.dol <<'DOL'

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 27
 # Tests how dolc doc writes its files. The output must be the same every time, only changed files
 # may be written, and each file must be complete or untouched. If writing fails, there must be an
 # error.

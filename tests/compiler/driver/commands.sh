@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 27
 # Tests each command with right and wrong arguments: its exit code, and a word of its output.
 set -u
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 22
 # The manual, the completions and --help must describe the same commands and options.
 set -u
 page=$srcdir/docs/man/dolc.1

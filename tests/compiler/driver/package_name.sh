@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # A package is named after its project, unless --package names it or the files are listed.
 cd "$scratch" && mkdir project || exit 2
 printf '[project]\nname = "room-booking"\n' >project/dol.toml

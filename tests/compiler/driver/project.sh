@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 18
 # The settings in dol.toml must take effect, and mistakes in it must be reported at their place.
 set -u
 mkdir -p "$scratch/p/src/deep" "$scratch/p/lib/util" && cd "$scratch/p" || exit 2

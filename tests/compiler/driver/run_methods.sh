@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # `dolc run` can call methods. A method of a system works on the result of its new(), or on --state.
 # Traps show the calls that led to them.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 11
 # NEEDS: python3
 # The SARIF log must contain what the standard requires and what code scanning reads: rules are
 # referred to by index, regions are in order, and URIs are valid.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 25
 # Tests standard input, closed and full outputs, and which output goes to which stream.
 set -u
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # Tests what dolc prints about itself, and that a full disk counts as a failure.
 set -u
 case $(dolc --version) in

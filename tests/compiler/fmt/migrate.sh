@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # dolc migrate there and back must restore the text, and both spellings must have the same meaning.
 set -u
 export DOLC_STDLIB="$scratch/tree/stdlib"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 10
 # HIR as text. lower/NAME.dol: the functions of module hir.NAME after all passes, as in NAME.golden.
 # passes/NAME.hir: the functions after pass NAME (up to the first '-'), as in NAME.golden.
 set -u

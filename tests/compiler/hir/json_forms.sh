@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # The text form of HIR keeps the JSON forms.
 set -u
 cd "$scratch" || exit 2

@@ -1,4 +1,6 @@
 # RUN
+# CHECKS: 1
+# OPTIONAL
 # Checks the seven listings of the ENR architecture document, which are not part of this tree. If
 # DOLC_LISTINGS names a folder that contains them, checking them together must give exactly the
 # reports in expected.txt: no syntax error, and each fault once, at its line.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # Cached verdicts are reused only for unchanged code. A fake z3 counts its invocations and always
 # returns unknown.
 cd "$scratch" || exit 2

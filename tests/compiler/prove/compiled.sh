@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # NEEDS: cc
 # A counterexample must also trap in compiled C. A mismatch or a missing C compiler is reported.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # The number of jobs must not affect any result, and no worker may get lost or be left behind.
 here=$srcdir/tests/compiler/prove
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: python3 z3
 # The verdicts on properties of updated maps (sums, counts and keys) must agree with an exhaustive
 # test of all small maps (maps.py).

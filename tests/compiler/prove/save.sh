@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # --save writes counterexamples as DOL tests, which fail until the bug is fixed.
 set -u
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 7
 # An external solver that is missing, crashes, lies or prints garbage must not yield a proof. The
 # property is true, but too hard for the built-in solver.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: python3
 # The prover proves nothing false about patterns.
 python3 "$srcdir/tests/compiler/regex/proofs.py" "$scratch" 150 ||

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 113
 # Tests faults that users have reported. table.txt contains the right results.
 set -u
 cd "$srcdir/tests/compiler/reports" || exit 2

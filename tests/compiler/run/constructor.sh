@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # The arguments of a constructor that come from outside must satisfy their constraints. If such a
 # call fails, the previous system remains.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # A state that passes between the host and a specification satisfies its constraints and laws. The
 # state 1 is valid, 7 violates a constraint, and 10 violates a law.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # Every source of the tree must give the same results before the passes, after them, and with lists
 # changed in place, as in the back ends. Its HIR must be readable (tests/fuzz/fuzz_eval.c).
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 18
 # With 30 times as large a state, a call takes at most five times as many steps, in the evaluator
 # and in WebAssembly.
 set -u

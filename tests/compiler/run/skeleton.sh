@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # A small test of every stage. The function must give the same value, violate the same constraint,
 # and overflow at the same place in the evaluator, as compiled C and as WebAssembly.
 set -u

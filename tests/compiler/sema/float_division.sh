@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: python3
 # If integers are divided where a float is expected, the suggested fix must give the mathematical
 # result.

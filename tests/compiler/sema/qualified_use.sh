@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # A path through an imported module counts as a use of the import, in its short and its full form.
 set -u
 cd "$scratch" && mkdir a || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # NEEDS: python3
 # Tests the grammar of files that were written for other DOL compilers. dolc must read everything
 # that it allows.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # A file must have the same meaning with the line ends of Windows as with others. Its texts,
 # exegesis, trees, HIR and C must be the same, and fmt must give the same lines.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # NEEDS: clang
 # The C code from --emit must agree with `dolc test`: written tests run under cmocka, and pure
 # functions under libFuzzer.

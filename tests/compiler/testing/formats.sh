@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # Machine-readable test output (TAP, JUnit, GitHub), and --filter.
 set -u
 cd "$srcdir/tests/compiler/testing" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # NEEDS: cc
 # A mutation run that has tested nothing must not look like a perfect one.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # --emit random writes DOL functions that generate valid values. Their bounds are exact, so every
 # bound must be reached.
 set -u

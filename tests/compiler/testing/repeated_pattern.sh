@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # One rule requires a pattern, and a branch of another excludes it. If the generator gave up when it
 # picks that branch, it would never complete a value with this many fields.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # --save writes counterexamples as formatted DOL tests with the imports that they need. The tests
 # fail until the bug is fixed.
 set -u

@@ -6,7 +6,7 @@ import sys
 import tempfile
 import traceback
 
-from .conditions import Failure, skip
+from .conditions import Failure, Skipped, expect
 from .nodes import Lab
 
 checks = []
@@ -33,13 +33,15 @@ def lines_of(name, problems, skipped):
 def run_check(function):
     """Returns whether the check has passed, and the lines to print."""
     lab, problems, skipped = Lab(), [], None
-    for step in (lambda: function(lab), lab.close):
+    for step in (lambda: expect(function(lab) is not False, "the check returns False"), lab.close):
         try:
             step()
-        except skip as reason:
+        except Skipped as reason:
             skipped = str(reason)
         except Failure as failure:
             problems += str(failure).splitlines() or ["failed"]
+            problems += [f"at {frame.filename}:{frame.lineno}"
+                         for frame in traceback.extract_tb(failure.__traceback__)[2:-1]]
         except Exception:
             problems += traceback.format_exc().splitlines()
     if problems:

@@ -10,13 +10,20 @@ class Failure(Exception):
     pass
 
 
-class skip(Exception):
-    """Raised, with a reason, if this machine cannot run a check."""
+class Skipped(Exception):
+    pass
+
+
+def skip(reason):
+    """Ends a check or a scenario that this machine cannot run."""
+    raise Skipped(reason)
 
 
 def expect(condition, seen):
     """Returns `condition` if it is true, and fails the check otherwise. `seen` describes the
     failure; it is a string, or a function that returns one."""
+    if callable(condition):
+        raise TypeError("a function is always true; pass it to until()")
     if not condition:
         raise Failure(seen() if callable(seen) else seen)
     return condition

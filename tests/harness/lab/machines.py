@@ -17,7 +17,7 @@ def make_mounts_private():
     """Lets the calling thread and its children mount over /etc/hosts or write to /run, without an
     effect on the host."""
     if libc.unshare(CLONE_NEWNS):
-        raise skip("no privilege to create namespaces")
+        skip("no privilege to create namespaces")
     for options in ("--make-rprivate", "/"), ("-t", "tmpfs", "none", "/run"):
         expect(run("mount", *options).succeeds(), "cannot mount a private /run")
 
@@ -131,7 +131,7 @@ class Machine:
         result = self.run("nft", rules)
         expect(not result.says("syntax error"), result.output)
         if not result.succeeds():
-            raise skip("the kernel refuses an nftables rule: " + result.output.partition("\n")[0])
+            skip("the kernel refuses an nftables rule: " + result.output.partition("\n")[0])
 
     def drop(self, hook, expression):
         """Drops the packets that match an nftables expression. `hook` is input or output."""

@@ -267,7 +267,7 @@ class Lab:
         hosts, entries = self.path("hosts"), {"localhost": "127.0.0.1", **addresses}.items()
         hosts.write_text("".join(f"{address} {name}\n" for name, address in entries))
         if not run("mount", "--bind", hosts, "/etc/hosts").succeeds():
-            raise skip("cannot replace /etc/hosts")
+            skip("cannot replace /etc/hosts")
 
     def enable_faults(self):
         """Makes the nodes that start from now on obey Machine.fault()."""

@@ -7,7 +7,7 @@ import traceback
 
 from . import commands
 from .checks import report
-from .conditions import Failure, skip
+from .conditions import Failure, Skipped
 from .machines import make_mounts_private
 from .nodes import Lab
 
@@ -35,7 +35,7 @@ def scenario(on_machines=False):
         if on_machines:
             make_mounts_private()
         yield lab
-    except skip as reason:
+    except Skipped as reason:
         print(reason, flush=True)
         code = SKIP_CODE
     except Exception as error:

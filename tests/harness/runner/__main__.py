@@ -19,10 +19,10 @@ from report import Report
 
 WAITING_PER_JOB = 5  # a test that waits for sanitized nodes uses about a sixth of a core
 
-EPILOG = """With CI=true in the environment, a check that is skipped because a tool, a privilege or
-a part of the build is missing fails instead, unless its test is marked OPTIONAL. The exit code is 0
-if a check has passed and none has failed, 1 otherwise, 2 after a usage error, and 130 after an
-interruption. docs/internals/testing.md describes how to write a test."""
+EPILOG = """With CI=true in the environment, a test that skips checks or lacks something that it
+needs fails, unless it is marked OPTIONAL. The exit code is 0 if a check has passed and none has
+failed, 1 otherwise, 2 if the runner cannot do its work, and 130 after an interruption.
+docs/internals/testing.md describes how to write a test."""
 
 
 def positive(text):
@@ -100,25 +100,32 @@ def run_all(tests, executor, jobs, report, journal):
 
 def remark(processes, journal, earlier, build):
     if processes.is_stopping:
-        return "INTERRUPTED" + ("; continue with RESUME=1 or --resume" if journal else "")
+        return "INTERRUPTED" + ("; to continue, repeat the command with RESUME=1 or --resume"
+                                if journal else "")
     if earlier:
         changed = journal.changed_file(build)
-        return (f"{len(earlier)} tests passed before the run was resumed, and were not repeated" +
-                (f", although {changed} has changed since" if changed else ""))
+        return (f"tests that passed before the run was resumed, and were not repeated: "
+                f"{len(earlier)}" + (f"; {changed} has changed since" if changed else ""))
     return None
 
 
 def main():
     options = parse_options()
     build, processes = Build("."), Processes()
+    if not os.access(build.directory, os.W_OK):
+        raise UsageError(f"cannot write the results to {build.directory}")
+    if not sys.stdout:
+        raise UsageError("standard output is closed")
+    sys.stdout.reconfigure(errors="backslashreplace")
     tests = select(options, build)
     journal = options.journal and Journal(options.journal, options)
     report = Report(build.directory, len(tests))
     earlier = {test.name for test in tests if journal and test.name in journal.earlier}
     for name in earlier:
         report.add(journal.earlier[name])
-    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-        signal.signal(number, lambda *_: processes.stop())
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGQUIT, signal.SIGHUP:
+        if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup
+            signal.signal(number, lambda *_: processes.stop())
     with tempfile.TemporaryDirectory(prefix="dolc-tests-", ignore_cleanup_errors=True) as work:
         os.chmod(work, 0o711)  # some tests run programs as other users
         executor = Executor(build, processes, pathlib.Path(work), options)
@@ -130,6 +137,6 @@ def main():
 
 try:
     sys.exit(main())
-except UsageError as error:
-    print(f"tests/run.sh: {error}", file=sys.stderr)
-    sys.exit(2)
+except (UsageError, OSError) as error:
+    print(f"tests/run.sh: {error}", file=sys.stderr, flush=True)
+    os._exit(2)  # exit() would fail again on a closed pipe

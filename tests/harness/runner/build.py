@@ -6,17 +6,19 @@ import re
 import shutil
 import subprocess
 
-from catalog import ROOT, UsageError
-
-# The optional parts that a test can need, with their Automake conditionals.
-PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NATS",
-         "enr:node": "NODE", "enr:spirits": "SPIRITS"}
+from catalog import PARTS, ROOT, UsageError
 
 # No process outlives a PID namespace. The shell stays as its first process, to reap orphans.
-UNSHARE = ["unshare", "--pid", "--mount", "--fork", "--kill-child", "--mount-proc"]
+UNSHARE = ["setpriv", "--pdeathsig", "KILL",
+           "unshare", "--pid", "--mount", "--fork", "--kill-child", "--mount-proc"]
 PRIVATE_PROCESSES = [*UNSHARE, "sh", "-c", '"$@"; exit', "sh"]
 PRIVATE_NETWORK = [*UNSHARE, "--net", "sh", "-c", "ip link set lo up && mkdir -p /run/netns && "
                    'mount -t tmpfs none /run/netns && "$@"; exit', "sh"]
+
+
+@functools.cache
+def works(*prefix):
+    return subprocess.run(["env", *prefix, "true"], capture_output=True).returncode == 0
 
 
 class Build:
@@ -28,21 +30,16 @@ class Build:
             raise UsageError(f"{self.directory} is not a build directory; run the tests in the "
                              "directory in which you ran configure") from None
         self.variables = dict(re.findall(r'^S\["(\w+)"\]="(.*)"$', status, re.M))
-        self.is_sanitized = "-fsanitize=address" in self.variables["DOLC_CFLAGS"]
+        self.is_sanitized = bool(re.search("-fsanitize=(address|undefined)",
+                                           self.variables["DOLC_CFLAGS"]))
         self.kind = "sanitized" if self.is_sanitized else "optimized"
         self.path = f"{self.directory}:{ROOT}/harness/bin:{os.environ['PATH']}"
 
-    @functools.cached_property
-    def has_namespaces(self):
-        return bool(shutil.which("unshare")) and subprocess.run(
-            [*PRIVATE_NETWORK, "true"], capture_output=True).returncode == 0
-
     def isolation(self, test):
         """Returns the prefix that runs a command in the test's own namespaces."""
-        if not self.has_namespaces:
-            return []
-        is_offline = "WAITS" in test.flags and "DOWNLOADS" not in test.flags
-        return PRIVATE_NETWORK if is_offline else PRIVATE_PROCESSES
+        if "WAITS" in test.flags and "DOWNLOADS" not in test.flags and works(*PRIVATE_NETWORK):
+            return PRIVATE_NETWORK
+        return PRIVATE_PROCESSES if works(*PRIVATE_PROCESSES) else []
 
     def lacks(self, need):
         """Returns why something that a test needs is not available, or None if it is."""
@@ -50,7 +47,7 @@ class Build:
             is_built = self.variables[PARTS[need] + "_TRUE"] == ""
             return None if is_built else f"configure has turned off {need}"
         if need == "namespaces":
-            return None if self.has_namespaces else "creating namespaces needs root and iproute2"
+            return None if works(*PRIVATE_NETWORK) else "namespaces need root and iproute2"
         return None if shutil.which(need, path=self.path) else f"{need} is not installed"
 
     def program(self, unit_test):
@@ -58,8 +55,10 @@ class Build:
 
     def environment(self):
         """Returns the variables that all tests get."""
-        # A test's own make must not join the make that runs the tests.
-        unwanted = ("DOLC_STDLIB", "DOLC_TEST_SANITIZED", "MAKEFLAGS", "MAKELEVEL", "MFLAGS")
+        # A test's own make must not join the make that runs the tests, and Python must not drop
+        # assertions.
+        unwanted = ("DOLC_STDLIB", "DOLC_TEST_SANITIZED", "MAKEFLAGS", "MAKELEVEL", "MFLAGS",
+                    "BLESS", "LONG", "GATE", "RESUME", "TESTS", "PYTHONOPTIMIZE")
         result = {name: value for name, value in os.environ.items() if name not in unwanted}
         result.update(srcdir=str(ROOT.parent), builddir=str(self.directory), PATH=self.path,
                       LC_ALL="C.UTF-8", NO_COLOR="1", PYTHONDONTWRITEBYTECODE="1",

@@ -8,6 +8,11 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]  # tests/
 SUFFIXES = (".c", ".dol", ".py", ".sh")
 FLAGS = ("DOWNLOADS", "LONG", "SLOW", "WAITS")
 MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
+# A line that was probably meant as a marker, wherever it is and however it is spelled.
+ATTEMPT = re.compile(r"\ufeff?(?://|#) *(RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b")
+# The optional parts of the build that a test can need, with their Automake conditionals.
+PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NATS",
+         "enr:node": "NODE", "enr:spirits": "SPIRITS"}
 
 
 class UsageError(Exception):
@@ -63,7 +68,7 @@ class Test:
             self.checks = int(value)
         elif marker == "SLOW-CHECKS":
             self.slow_checks = int(value)
-        elif marker == "NEEDS" and value:
+        elif marker == "NEEDS" and value and set(re.findall(r"\S*:\S*", value)) <= set(PARTS):
             self.needs += value.split()
         elif marker == "OPTIONAL":
             self.optional = (self.optional or []) + value.split()
@@ -92,13 +97,18 @@ def read(path):
     text = path.read_text(errors="surrogateescape")
     markers = [(number, found[1], found[2] or "") for number, line in header_lines(path, text)
                if (found := MARKER.fullmatch(line))]
+    valid = {number for number, _, _ in markers}
+    for number, line in enumerate(text.split("\n"), 1):
+        if ATTEMPT.match(line) and number not in valid:
+            raise UsageError(f"{path}:{number}: a marker must be in the comments at the start of "
+                             "the file, and have the form `# NAME` or `# NAME: VALUE`")
     runs = [value for _, marker, value in markers if marker == "RUN"]
     if path.suffix == ".c" and (runs or "cmocka_run_group_tests" in text):
         kind = Kind.UNIT
     elif runs:
         kind = Kind.GOLDEN if any(runs) or path.suffix == ".dol" else Kind.SCRIPT
-    elif path.suffix != ".c" and re.search(r"^(//|#) RUN(:|$)", text, re.M):
-        raise UsageError(f"{path}: RUN must be in the comments at the start of the file")
+    elif any(ATTEMPT.match(f"# {marker}") for _, marker, _ in markers):
+        raise UsageError(f"{path}: the header has markers, but no RUN")
     else:
         return None
     test = Test(str(path.relative_to(ROOT)), kind)
@@ -110,6 +120,10 @@ def read(path):
                              "see docs/internals/testing.md") from None
     if kind is Kind.GOLDEN and not test.commands:
         raise UsageError(f"{path}: RUN needs a command")
+    if kind is Kind.GOLDEN and test.checks is not None:
+        raise UsageError(f"{path}: a script with CHECKS must have a RUN without a command")
+    if test.slow_checks and test.checks is None:
+        raise UsageError(f"{path}: SLOW-CHECKS needs CHECKS")
     return test
 
 
@@ -125,7 +139,7 @@ def find(name):
     tests = [test for file in files
              if file.suffix in SUFFIXES and file.is_file() and (test := read(file))]
     if not tests:
-        raise UsageError(f"{path} contains no test")
+        raise UsageError(f"{path} contains no test; a test has a RUN line in its header")
     if not path.is_dir():
         tests[0].flags.add("NAMED")
     return tests

@@ -3,6 +3,8 @@ import contextlib
 import pathlib
 import queue
 import random
+import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -14,6 +16,8 @@ from catalog import ROOT, Kind
 # Blocks of 100 ports, for tests without their own network. They lie below the ephemeral ports,
 # because a client could otherwise connect to itself, and above 11434, where nodes look for Ollama.
 PORT_BLOCKS = range(12000, 32000, 100)
+# gcc's UBSan ignores log_path, and so does a program that has lost its environment.
+SANITIZER_REPORT = re.compile(r"SUMMARY: \w+Sanitizer|:\d+: runtime error: ")
 OMITTED_SLOW = "SLOW; make check-all runs them"
 
 
@@ -76,10 +80,10 @@ class Executor:
             run = self.run_golden if test.kind is Kind.GOLDEN else self.run_checks
             result, ended = run(test, private, environment)
             # A test may not notice that a node has died, or may even expect it.
-            for report in sorted(private.glob("sanitizer.*")):
-                result.output += report.read_text(errors="replace")
-                result.failures.append(f"a sanitizer has reported an error in process "
-                                       f"{report.suffix[1:]}")
+            reports = [path.read_text(errors="replace") for path in private.glob("sanitizer.*")]
+            if reports or self.build.is_sanitized and SANITIZER_REPORT.search(result.output):
+                result.failures.append("a sanitizer has reported an error")
+                result.output = "".join(reports) + result.output
         result.wall_s, result.cpu_s = time.monotonic() - started, ended.cpu_s
         return result
 
@@ -87,12 +91,14 @@ class Executor:
     def private_resources(self, test):
         """Yields a temporary directory and the test's environment."""
         private = pathlib.Path(tempfile.mkdtemp(prefix="", dir=self.work))
-        private.chmod(0o1777)  # like /tmp: some tests run programs as other users
+        (private / "t").mkdir()  # short, because the paths of sockets are limited
+        for directory in private, private / "t":
+            directory.chmod(0o1777)  # like /tmp: some tests run programs as other users
         scratch = self.work / f"{test.name}.tmp"
         scratch.parent.mkdir(parents=True, exist_ok=True)
         port = self.ports.get()
         environment = self.environment | {
-            "scratch": str(scratch), "TMPDIR": str(private), "DOLC_TEST_PORT": str(port),
+            "scratch": str(scratch), "TMPDIR": str(private / "t"), "DOLC_TEST_PORT": str(port),
             "DOLC_TEST_SKIPS": str(private / "skips"),
             "DOLC_TEST_SLOW": "yes" if self.is_slow(test) else "no"}
         if self.build.is_sanitized:
@@ -114,8 +120,9 @@ class Executor:
     def run_golden(self, test, private, environment):
         directory, path = location(test)
         scratch = environment["scratch"]
-        script = "\n".join(test.commands).replace("%s", path)
-        script = script.replace("%b", path.rpartition(".")[0]).replace("%t", scratch)
+        values = {"%s": path, "%b": path.rpartition(".")[0], "%t": scratch}
+        script = re.sub("%[sbt]", lambda found: shlex.quote(values[found[0]]),
+                        "\n".join(test.commands))
         with open(private / "stdout", "w+b") as out, open(private / "stderr", "w+b") as err:
             ended = self.spawn(test, ["sh", "-uc", script], environment, cwd=directory,
                                stdout=out, stderr=err)
@@ -140,7 +147,7 @@ class Executor:
         with open(private / "output", "a+b") as file:
             ended = self.spawn(test, command, environment, cwd=directory, stdout=file,
                                stderr=subprocess.STDOUT)
-            output = contents(file).decode(errors="replace")
+            output = contents(file).decode(errors="surrogateescape")
         omission, is_slow = omissions(private), self.is_slow(test)
         if self.options.bless and test.kind is Kind.SCRIPT and ended.code == 0 and not omission:
             counted = results.count_checks(test, output)

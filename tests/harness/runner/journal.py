@@ -31,8 +31,10 @@ class Journal:
         except (OSError, ValueError):
             raise UsageError(f"there is no run to resume in {path}") from None
         self.started = found.pop("started", 0)
-        if found != header:
-            raise UsageError(f"the run in {path} had other options, so it cannot be resumed")
+        for name, value in header.items():
+            if found.get(name) != value:
+                raise UsageError(f"cannot resume the run in {path}, in which {name} was "
+                                 f"{found.get(name)} instead of {value}")
         for line in lines:
             try:
                 result = Result(**json.loads(line))

@@ -29,7 +29,7 @@ class Report:
         log.unlink(missing_ok=True)
         if result.failures:
             log.parent.mkdir(parents=True, exist_ok=True)
-            log.write_text(result.output)
+            log.write_text(result.output, "utf-8", "surrogateescape")
             lines = [line for line in result.output.splitlines() if not line.startswith("ok ")]
             shown = [f"  {line[:300]}" for line in lines[:LINES_SHOWN]]
             if len(lines) > LINES_SHOWN:
@@ -80,7 +80,11 @@ class Report:
         for line in failures + ([remark] if remark else []):
             self.say(line)
         passed = sum(result.passed for result in self.results)
+        if failures:
+            self.say(f"the output of the failed tests is in {self.directory / 'test-logs'}")
+        elif not passed:
+            self.say("no check has run, which counts as a failure")
         skipped = sum(result.skipped for result in self.results)
-        self.say(f"the checks of {self.total} tests took {duration(time.monotonic() - self.started)}")
+        self.say(f"tests: {self.total}; time: {duration(time.monotonic() - self.started)}")
         self.say(f"{passed} passed, {len(failures)} failed, {skipped} skipped")
         return passed, len(failures)

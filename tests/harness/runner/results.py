@@ -27,8 +27,10 @@ class Result:
         return self.passed + len(self.failures) + self.skipped
 
     def forbid_skips(self):
-        self.failures += [f"CI=true allows no skip here: {reason}" for _, reason in self.skips]
-        self.skips = []
+        """Turns one check of each skip into a failure."""
+        self.failures += [f"{reason} (with CI=true, only an OPTIONAL test may skip checks)"
+                          for _, reason in self.skips]
+        self.skips = [(count - 1, reason) for count, reason in self.skips if count > 1]
 
 
 def skipped(test, reason):
@@ -46,7 +48,7 @@ def count_checks(test, output):
     """Counts the lines `ok NAME`, `not ok NAME` and `ok NAME # SKIP REASON`, which are TAP's."""
     result = Result(test.name, output=output)
     for negation, text in re.findall(r"^(not )?ok(?: (.*))?$", output, re.M):
-        name, is_skipped, reason = text.partition("# SKIP")
+        name, is_skipped, reason = re.sub(r"(?i)# *skip\w*", "# SKIP", text).partition("# SKIP")
         # cmocka writes "not ok" for a skipped test.
         if is_skipped and (not negation or test.kind is Kind.UNIT):
             result.skips.append((1, f"{name.strip()}: {reason.strip()}"))
@@ -79,8 +81,8 @@ def judge_checks(test, output, code, omission, is_slow):
         result.skips.append((max(missing, 1), omission))
         return result
     elif not result.failures and (missing or not expected):
-        result.failures.append(f"has run {result.checks} checks, but declares {expected}; "
-                               "if that is intended, correct its CHECKS line")
+        result.failures.append(f"the number of checks is {result.checks}, but it declares "
+                               f"{expected}; if that is intended, --bless writes its CHECKS line")
     if missing > 0:
         result.skips.append((missing, "not reached"))
     return result
@@ -102,12 +104,19 @@ def declare_checks(test, count, is_slow):
         test.path.write_text(new)
 
 
+def visible(data):
+    """Returns lines that also show invalid bytes, carriage returns and a missing final newline."""
+    *lines, rest = data.decode(errors="backslashreplace").replace("\r", "\\r").split("\n")
+    return [line + "\n" for line in lines] + ([rest + " (no newline)\n"] if rest else [])
+
+
 def difference(golden, actual):
     """Returns a diff of a golden file, which may be missing, and the actual bytes."""
     wanted = golden.read_bytes() if golden.exists() else b""
-    lines = difflib.diff_bytes(difflib.unified_diff, wanted.splitlines(True),
-                               actual.splitlines(True), bytes(golden), b"actual")
-    return b"".join(lines).decode(errors="replace")
+    if wanted == actual:
+        return ""
+    lines = difflib.unified_diff(visible(wanted), visible(actual), str(golden), "actual")
+    return "".join(lines) or "they differ in how a byte is escaped\n"
 
 
 def judge_golden(test, streams, code, bless):
@@ -117,10 +126,11 @@ def judge_golden(test, streams, code, bless):
         problems.append(f"{describe_exit(test, code)} instead of exit code {test.exit_code}")
     for suffix, actual in streams.items():
         golden = test.path.with_suffix(suffix)
-        if bless and code is not None:
+        if bless and code == test.exit_code:
             golden.write_bytes(actual) if actual else golden.unlink(missing_ok=True)
         elif diff := difference(golden, actual):
-            problems.append(f"the output differs from {golden.name}")
+            problems.append(f"the output differs from {golden.name}" if golden.exists() else
+                            f"there is output, but no {golden.name}, which --bless would write")
             output += diff
     if problems:
         return Result(test.name, failures=["; ".join(problems)], output=output)

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 99
 # Tests the ENR specifications with the fixtures of cases.dol. The expected results are calculated
 # by hand.
 set -u

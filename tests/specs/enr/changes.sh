@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # Mutation test: the DOL tests and tables of this directory, and five other test files, must
 # kill at least 95% of 500 mutants, which are sampled with a fixed seed.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 6
 # LONG
 # The demonstration must print the text in demo.txt. If a constant of a specification changes,
 # exactly the lines that depend on it must change, and their new values must follow from the

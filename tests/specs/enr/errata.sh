@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 1
 # docs/errata.md must contain every number once, and everything that it names must exist: the tests
 # in the tables, and the laws, constraints, genes, functions and files of the specifications.
 set -u
@@ -62,3 +63,4 @@ for file in tests/compiler/prove/document.dol tests/compiler/testing/document.do
     sed -nE 's/^(fun|system) [eE]([0-9]+)[ (].*/\2/p' "$srcdir/$file" | sort -n | diff "$scratch/listed" - ||
         { echo "$file shows other faults than docs/errata.md says"; exit 1; }
 done
+echo "ok the errata agree with their tests"

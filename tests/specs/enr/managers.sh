@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 1
 # Tests the systems that make decisions, with constant responses from the host functions.
 # managers.txt contains the expected decisions, and the commands that the systems send to the
 # ledger.
@@ -69,4 +70,5 @@ shared() {
 if [ "${DOLC_TEST_BLESS:-no}" = yes ]; then
     cp "$scratch/found" "$srcdir/tests/specs/enr/managers.txt"
 fi
-diff -u "$srcdir/tests/specs/enr/managers.txt" "$scratch/found"
+diff -u "$srcdir/tests/specs/enr/managers.txt" "$scratch/found" &&
+    echo "ok the managers are those of managers.txt"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 260
 # Tests the numbers of the ENR specifications. Every expression of vectors.tsv must evaluate to
 # its expected value. The "document" column has the wrong value from the architecture document.
 set -u

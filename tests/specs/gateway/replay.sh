@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # Recorded decisions of a gateway are made again: by its own rules, which must decide the same, and by
 # the example of docs/enr/how-to/gateway.md. The record is written by hand.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # LONG
 # NEEDS: z3
 # Conservation of credits is proved for every command, and the proof fails without a debit.

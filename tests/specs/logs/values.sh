@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # Tests the policy of the signed logs. The expected values are calculated by hand.
 set -u
 . "$srcdir/tests/harness/values.sh"

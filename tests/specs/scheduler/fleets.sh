@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # LONG
 # Checks the statistics of the simulations in fleets.dol and faults.dol. `make check-all` performs
 # the full number of runs.

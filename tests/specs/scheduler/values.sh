@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 23
 # Tests specs/scheduler with the fixtures of cases.dol. The expected values are calculated by hand or
 # taken from the source documents ("doc").
 set -u

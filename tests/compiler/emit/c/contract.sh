@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 4
+# SLOW-CHECKS: 1
 # LONG
 # Tests promises of docs/dol/reference/c.md: functions marked DOL_NO_ALLOC allocate no memory, the stack size of
 # each function is known at compile time, and contexts of several threads share nothing.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # Tests when effects are sent, and with which values.
 set -u
 here=$srcdir/tests/compiler/emit/c

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 16
 # BUILD: optimized
 # OPTIONAL
 # Compiles generated C with the flags of typical hosts. There must be no warning with -Wall -Wextra,

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # Calls that copy much and keep little do not make the memory of a system grow.
 set -u
 here=$srcdir/tests/compiler/emit/c

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # Chains of list operations must become loops without calls, and so without allocations.
 # Neighbouring chains over the same list must become one loop. The test examines the machine code
 # that gcc -O2 makes from the generated C.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # A host may use the memory of its arguments for something else after each function of a call.
 set -u
 here=$srcdir/tests/compiler/emit/c

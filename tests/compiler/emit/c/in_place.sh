@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 58
 # Calls that change lists of a system in place: cases that random calls seldom meet.
 set -u
 here=$srcdir/tests/compiler/emit/c

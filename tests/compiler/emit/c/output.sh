@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # If the output cannot be written, the exit code must be 2, one message must name the file and the
 # reason, and the old files must still be complete.
 set -u

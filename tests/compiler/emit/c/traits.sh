@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # In C, a trait is a struct of function pointers, and each system that implements it has a table of
 # this type. So one function of the host must work with both systems.
 set -u
@@ -75,9 +76,11 @@ ${CC:-cc} -std=c11 -Wall -Wextra -Werror -I"$scratch/c" -I"$srcdir/runtime" -o "
     "$scratch/use.c" "$scratch"/c/*.c "$builddir/.libs/libdol.a" -lm || exit 1
 [ "$("$scratch/use")" = "21021 2021" ] || { "$scratch/use"; exit 1; }
 
+echo "ok traits in C"
 . "$srcdir/tests/harness/native.sh"
 [ -z "$(native_missing)" ] || exit 0
 dolc compile "$scratch/tally.dol" --target native -o "$scratch/tally.o" || exit 1
 ${CC:-cc} -std=c11 -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/use" "$scratch/use.c" \
     "$scratch/tally.o" "$builddir/.libs/libdol.a" -lm || exit 1
 [ "$("$scratch/use")" = "21021 2021" ] || { "$scratch/use"; exit 1; }
+echo "ok traits in native code"

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # Functions that only read a value do not copy it, even if it passes through Options, lists and maps.
 set -u
 cat >"$scratch/shelf.dol" <<'DOL'

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 8
 # NEEDS: gcc objdump nm
 # Checks the outputs of `--target native`: objects, assembly, bitcode, textual IR, shared libraries,
 # headers and -g line information. Also checks the error for an unknown architecture.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 4
 # A package replaces an earlier one, but never a project that someone has written.
 set -u
 cd "$scratch" || exit 2

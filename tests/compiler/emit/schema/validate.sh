@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # Judges the generated schemas with an independent validator, Python's jsonschema: see validate.py.
 set -u
 . "$srcdir/tests/compiler/emit/schema/python.inc"

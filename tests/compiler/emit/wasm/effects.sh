@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: node
 # Tests effects that fail in JavaScript (effects.mjs).
 set -u

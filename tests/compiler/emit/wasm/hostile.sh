@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # NEEDS: node
 # Passes random valid, invalid and hostile values through the loader, and compares the results with
 # a model.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # NEEDS: node
 # A JavaScript package is named after its project, and does not export the standard library.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # NEEDS: node
 # Tests the loader with names and values that are meant to mislead it (odd.mjs).
 set -u

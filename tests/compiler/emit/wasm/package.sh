@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 23
 # NEEDS: node python3
 # Tests the files that are written beside a module: runs the loader, and checks the contents of the
 # others.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 15
 # NEEDS: node
 # Tests parse, check, stringify and Standard Schema of the JavaScript package, and that it gives the
 # verdicts of data/wanted.tsv.

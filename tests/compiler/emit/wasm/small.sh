@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 15
 # A module without the loader contains only what its exports need.
 set -u
 . "$srcdir/tests/harness/wasm.sh"

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # NEEDS: cc
 # dolc must refuse an incompatible Binaryen before it calls any of its functions.
 cd "$scratch" || exit 2

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 12
 # Tests names that become equal in kebab case, and types that WIT does not have.
 set -u
 . "$srcdir/tests/harness/wasm.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 21
 # Tests the rows of the document's section 10.1, "DOL to HIR translation". The document names the
 # nodes of another compiler, and the right column contains their counterparts here.
 set -u

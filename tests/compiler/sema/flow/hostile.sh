@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # Tests inputs that are made to be expensive for the flow passes. Each must end with the right
 # diagnostics.
 set -u

@@ -12,7 +12,7 @@ with scenario(on_machines=True) as lab:
     wrapper, source = lab.path("without_ipv6"), pathlib.Path(__file__).with_name("without_ipv6.c")
     lab.require("the wrapper builds", cc("-o", wrapper, source).succeeds())
     if not run(wrapper, "true").succeeds():
-        raise skip("the kernel has no seccomp filters")
+        skip("the kernel has no seccomp filters")
     one, two = lab.machine(), lab.machine()
     for machine in one, two:
         machine.run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6")

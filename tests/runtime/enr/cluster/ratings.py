@@ -26,7 +26,7 @@ with scenario(on_machines=True) as lab:
 
     limit = f"tc qdisc add dev {first.machine.port} root tbf rate 8mbit burst 16k latency 50ms"
     if not lab.switch.run(*limit.split()).succeeds():
-        raise skip("the kernel cannot limit the rate of a link")
+        skip("the kernel cannot limit the rate of a link")
     for node in nodes:
         node.machine.fault("skipped", 700)
     lab.verify("the other voters measure a slow link",

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # docs/enr/reference/log-events.md lists exactly the events that the code logs, with their levels.
 # An event is found by its two adjacent arguments: LOG_LEVEL_WARN, "member.suspect".
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # docs/enr/reference/authorization.md lists exactly the rows of the authorization table.
 set -u
 program=$builddir/tests/runtime/enr/core/authorization

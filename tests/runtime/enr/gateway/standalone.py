@@ -1,14 +1,13 @@
 # RUN
 # CHECKS: 30
 # WAITS
-# NEEDS: enr:gateway
+# NEEDS: enr:gateway promtool
 """Tests the gateway with slow, failing, unresponsive and crashing providers, and hostile
 clients."""
 import json
 import os
 import pathlib
 import re
-import shutil
 import socket
 import subprocess
 import threading
@@ -374,10 +373,9 @@ def counters_are_monotonic(lab):
     gateway = start(lab, Stub(toml=PRICE))
     def counters():
         text = gateway.get("/metrics").decode()
-        if shutil.which("promtool"):
-            lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
-                                  capture_output=True, check=False)
-            assert lint.returncode == 0, lint.stdout + lint.stderr
+        lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
+                              capture_output=True, check=False)
+        assert lint.returncode == 0, lint.stdout + lint.stderr
         pairs = (line.rsplit(" ", 1) for line in text.splitlines() if line[0] != "#")
         return {name: float(value) for name, value in pairs if "_total" in name}
     before = counters()

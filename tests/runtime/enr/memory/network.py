@@ -129,7 +129,7 @@ def entries_after_a_revocation_are_void(lab):
 @check
 def a_spirit_uses_the_spaces_of_its_manifest(lab):
     if enr("spirit", "--help").returncode != 0:
-        raise skip("configure has turned off enr:spirits")
+        skip("configure has turned off enr:spirits")
     node = machine(lab, "laptop")
     add(node, "Rex likes bones", "facts")
     deploy(node, project(lab, "diarist", """

@@ -29,7 +29,7 @@ class Host:
         self.sshd = self.machine.spawn("unshare", "--mount", "sh", HERE / "host.sh", lab.directory)
         lab.require("sshd starts", until(lambda: self.sshd.result().says("listening|mount:")))
         if refusal := self.sshd.result().find("(mount:.*)"):
-            raise skip(refusal)
+            skip(refusal)
 
     def run(self, *command):
         return run("nsenter", "--target", self.sshd.pid, "--net", "--mount", *command)
@@ -135,11 +135,11 @@ enr:
 
 with scenario(on_machines=True) as lab:
     if not os.access("/usr/sbin/sshd", os.X_OK):
-        raise skip("no sshd")
+        skip("no sshd")
     if not run("env", "/usr/bin/python3", "-c", "import apt").succeeds():
-        raise skip("no python3-apt")
+        skip("no python3-apt")
     if os.path.exists("/var/lib/enr"):
-        raise skip("this machine has a node, so its overlays are not fresh")
+        skip("this machine has a node, so its overlays are not fresh")
     for name in "host", "user":
         run("ssh-keygen", "-qt", "ed25519", "-N", "", "-f", lab.path(name))
     lab.path("known_hosts").write_text("* " + lab.path("host.pub").read_text())

@@ -12,7 +12,7 @@ with scenario(on_machines=True) as lab:
     for machine in machines[1:]:
         command = f"ip address add fd00::{machine.number}/64 dev eth0 nodad"
         if not machine.run(*command.split()).succeeds():
-            raise skip("the kernel has no IPv6")
+            skip("the kernel has no IPv6")
     machines[2].configure("ip -4 address flush dev eth0")
     first, second = lab.network(2, machines=machines[:2])
 

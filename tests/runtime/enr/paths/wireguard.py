@@ -56,7 +56,7 @@ def has_packets(t, expression):
 
 with scenario(on_machines=True) as lab:
     if not os.path.exists("/dev/net/tun"):
-        raise skip("no /dev/net/tun")
+        skip("no /dev/net/tun")
     machines = [lab.machine(plugged=False), lab.machine(plugged=False)]
     for machine in machines:
         machine.configure("umask 077; wg genkey >~/key")

@@ -1,6 +1,7 @@
 # RUN
 # CHECKS: 4
 # WAITS
+# BUILD: both
 # LONG
 # NEEDS: enr:node
 """Strangers get fixed limits of descriptors, memory and CPU time."""

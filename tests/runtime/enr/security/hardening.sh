@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 12
 # NEEDS: readelf
 # Checks that the programs have the exploit mitigations that configure enables by default.
 set -u

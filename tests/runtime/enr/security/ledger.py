@@ -1,6 +1,7 @@
 # RUN
 # CHECKS: 8
 # WAITS
+# BUILD: both
 # LONG
 # NEEDS: enr:node
 """A member that is no voter claims to lead the region, or abuses the ledger's requests."""

@@ -68,7 +68,7 @@ def check_if(condition, reason):
         @functools.wraps(function)
         def run(lab):
             if not condition:
-                raise skip(reason)
+                skip(reason)
             function(lab)
         return check(run)
     return register

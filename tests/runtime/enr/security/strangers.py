@@ -130,7 +130,7 @@ def datagrams_cannot_be_read(lab):
 @check
 def a_subscriber_of_the_bus_cannot_read(lab):
     if not shutil.which("nats-server"):
-        raise skip("nats-server is not installed")
+        skip("nats-server is not installed")
     port = lab.port()
     lab.spawn("nats-server", "-a", "127.0.0.1", "-p", str(port))
     subscriber = expect(until(lambda: socket.create_connection(("127.0.0.1", port), TIMEOUT_S)),

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 20
 # BUILD: optimized
 # NEEDS: systemd-analyze
 # Checks the systemd unit: its syntax, its limits, and that it permits the isolation of services.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # LONG
 # NEEDS: enr:consensus clang make
 # A seed gives the same state twice in one process, and the same state as in this build if clang

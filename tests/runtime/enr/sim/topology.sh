@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # Simulates the irregular fleet of the routing document: two LANs that n02 bridges, a VPN and a
 # cloud link. Of its 21 pairs, 3 + 3 + 1 + 1 share a network. n05 reaches n03 and n04 only through
 # n00 and n02, which is one relay too many.

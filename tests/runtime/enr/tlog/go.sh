@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # LONG
 # NEEDS: go
 # Go's sumdb/tlog and sumdb/note verify a log of three tile levels, and find an edited entry.
