@@ -31,7 +31,8 @@ check-local: $(test_programs) $(if $(LONG)$(GATE),$(tested_playground))
 	@$(run_tests) $(TESTS)
 
 # Runs every test. After an interruption or a failure, RESUME=1 runs only those that have not passed.
-check-all: all $(test_programs) $(tested_playground)
+check-all: all
+	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory test-programs $(tested_playground)
 	@$(run_tests) --slow --journal check-all.journal $(RESUME:1=--resume) $(TESTS)
 
 clean-tests:

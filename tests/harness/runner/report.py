@@ -61,7 +61,8 @@ class Report:
         rows = sorted((result.name, count, reason)
                       for result in self.results for count, reason in result.skips)
         listing = self.directory / "test-skipped.tsv"
-        listing.write_text("".join("\t".join(map(str, row)) + "\n" for row in rows))
+        listing.write_text("".join("\t".join(map(str, row)) + "\n" for row in rows),
+                           "utf-8", "surrogateescape")
         by_reason = collections.defaultdict(list)
         for name, count, reason in rows:
             by_reason[reason].append((name, count))
