@@ -49,5 +49,5 @@ CLEANFILES += compiler/prove/identity.h
 compiler/prove/cache.lo: compiler/prove/identity.h
 
 compiler/prove/identity.h: $(libdolc_sources)
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && cat $^ | sha256sum | \
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && cat $(filter-out %/parser.h,$^) | sha256sum | \
 	    sed 's/\([0-9a-f]*\).*/#define PROVER_IDENTITY "\1"/' >$@.tmp && mv $@.tmp $@

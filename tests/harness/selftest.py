@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 37
+# CHECKS: 45
 # BUILD: optimized
 """Tests the runner on small tests that pass, fail, hang and cheat, in a tree of their own."""
 import os

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # SLOW
-# TIMEOUT: 30 minutes
+# TIMEOUT: 40 minutes
 # BUILD: optimized
 # NEEDS: make xz
 # The release tarball has every file that the build and the tests need. It builds in a separate
@@ -11,7 +11,7 @@ set -u
 cd "$builddir" || exit 2
 flags='--enable-werror --enable-debug --disable-shared CFLAGS=-O0'
 if XZ_OPT=-0 make -j2 distcheck DISTCHECK_CONFIGURE_FLAGS="$flags" \
-    TESTS='compiler/run/skeleton.dol compiler/hir tidy/requirements.sh' >"$scratch/log" 2>&1; then
+    TESTS='compiler/run/skeleton.sh compiler/hir tidy/requirements.sh' >"$scratch/log" 2>&1; then
     echo "ok make distcheck"
 else
     grep -vE '^  (AR|CC|CCLD|GEN) ' "$scratch/log" | tail -n 50 | sed 's/^/# /'

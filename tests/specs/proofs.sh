@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 5
 # LONG
 # TIMEOUT: 40 minutes
 # NEEDS: z3

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # NEEDS: python3
 # SLOW
 # A value of one gigabyte must be refused as too large. A gigabyte of lines must not need more

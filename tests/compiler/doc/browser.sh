@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # SLOW
 # NEEDS: chromium python3 dot
 # Tests the pages in a headless browser, at the width of a desktop screen and of a phone. They must

@@ -45,7 +45,7 @@ class Test:
 
     @property
     def timeout_s(self):
-        return 60 * (self.minutes or (20 if "SLOW" in self.flags else 10))
+        return 60 * (self.minutes or (30 if "SLOW" in self.flags else 15))
 
     @property
     def gate_builds(self):

@@ -113,7 +113,7 @@ class Executor:
 
     def spawn(self, test, command, environment, **options):
         # Real nodes have timers, so they get the processors before the tests that only compute.
-        priority = [] if "WAITS" in test.flags else ["nice"]
+        priority = [] if "WAITS" in test.flags else ["nice", "-n", "5"]
         return self.processes.run([*priority, *self.build.isolation(test), *command],
                                   test.timeout_s, env=environment, **options)
 

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # SLOW
 # NEEDS: git python3
 # Runs the hooks of .pre-commit-hooks.yaml with pre-commit. It uses the configuration of docs/dol/how-to/ci.md

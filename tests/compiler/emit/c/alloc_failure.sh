@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 46
 # SLOW
 # Lets the allocations of every run test fail, one at a time: see failing_main.c.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # WAITS
 # SLOW
 # BUILD: optimized
@@ -6,4 +7,5 @@
 # Tests suspend, boots with wrong clocks and a power cut on real processes.
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    timeout 200 enr chaos --real "$srcdir/tests/runtime/enr/chaos/clocks.dol"
+    timeout 200 enr chaos --real "$srcdir/tests/runtime/enr/chaos/clocks.dol" &&
+    echo "ok the nodes recover"

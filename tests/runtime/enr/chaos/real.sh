@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # WAITS
 # NEEDS: enr:node namespaces ip nft dolc vde_switch wirefilter

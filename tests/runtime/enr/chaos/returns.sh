@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # WAITS
 # SLOW
 # BUILD: optimized
@@ -7,4 +8,5 @@
 # tests/runtime/enr/sim/enr.sh simulates the same scenario.
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    timeout 200 enr chaos --real "$srcdir/docs/examples/chaos/returns.dol"
+    timeout 200 enr chaos --real "$srcdir/docs/examples/chaos/returns.dol" &&
+    echo "ok the nodes recover"

@@ -44,10 +44,13 @@ def new_region(lab, inviter, region):
     return lab.member(inviter, options=["--region", region, "--new-region"])
 
 
-def overwrite(path, offset, data):
+def damage(path, offset, count=1):
+    """Inverts bytes of a file. Overwriting them might write what is already there."""
     with open(path, "r+b") as file:
         file.seek(offset)
-        file.write(data)
+        data = file.read(count)
+        file.seek(offset)
+        file.write(bytes(byte ^ 0xFF for byte in data))
 
 
 # ---- enr recover and enr follow ----

@@ -6,7 +6,7 @@
 """Of two nodes, one is drained, stopped and revoked. Then the other's log is damaged."""
 import re
 
-from cluster.common import overwrite
+from cluster.common import damage
 from lab import scenario, until
 
 with scenario(on_machines=True) as lab:
@@ -25,7 +25,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("a running node is not restored",
                node.enr("restore", backup).fails("already running"))
     node.stop()
-    overwrite(node.path("ledger.wal"), 100, b"X")
+    damage(node.path("ledger.wal"), 100)
     current_format = node.read("format")
     node.write("format", "200\n")
     lab.verify("a directory with a newer format is neither restored nor recovered",

@@ -5,10 +5,9 @@
 # NEEDS: enr:node namespaces
 """After a power cut, ledger.sqlite starts with garbage. It is only a copy, and is never synced."""
 import contextlib
-import os
 import sqlite3
 
-from cluster.common import overwrite
+from cluster.common import damage
 from lab import scenario, until
 
 
@@ -24,7 +23,7 @@ with scenario(on_machines=True) as lab:
     export = node.path("ledger.sqlite")
     for journal in export.parent.glob("ledger.sqlite-*"):
         journal.unlink()
-    overwrite(export, 0, os.urandom(4096))
+    damage(export, 0, 4096)
     lab.verify("the node starts", node.start())
     lab.verify("it moves the file aside and logs that",
                node.read("ledger.sqlite.damaged") and "ledger.sqlite was damaged" in node.log())

@@ -4,7 +4,7 @@
 # LONG
 # NEEDS: enr:node namespaces
 """One byte in the log of one of two voters is damaged. The other voter has every entry."""
-from cluster.common import overwrite
+from cluster.common import damage
 from lab import pay_each_other, scenario, until
 
 with scenario(on_machines=True) as lab:
@@ -12,7 +12,7 @@ with scenario(on_machines=True) as lab:
     for damaged, intact in (second, first), (first, second):
         lab.require("the other node has the ledger", until(lambda: second.id in intact.balances()))
         damaged.stop()
-        overwrite(damaged.path("ledger.wal"), 100, b"X")
+        damage(damaged.path("ledger.wal"), 100)
         lab.require("the log is corrupt", damaged.start() and "wal.corrupt" in damaged.log())
         lab.verify(f"node {intact.machine.number} restores node {damaged.machine.number}",
                    until(damaged.is_voter) and until(lambda: intact.has_voters(2))

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # SLOW
 # DOWNLOADS
 # WAITS

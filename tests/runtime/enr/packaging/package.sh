@@ -24,6 +24,7 @@ verdict "the base of the container image" $code
 rm -f "$package"
 
 # Repeat the steps of the Containerfile.
+unset TMPDIR # it does not exist in the image
 mkdir "$root"
 tar -C "$root" -xf "$scratch/image/base.tar"
 mount -t proc proc "$root/proc"

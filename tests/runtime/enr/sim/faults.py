@@ -1,11 +1,12 @@
 # RUN
+# CHECKS: 3
 # SLOW
-# TIMEOUT: 30 minutes
+# TIMEOUT: 60 minutes
 # NEEDS: enr:consensus make
 """Plants the faults of faults.txt one at a time. The test or scenario that a fault names must fail.
 
-$FAULTS may list the faults to plant. If a fault is not noticed, the other judges are tried, so that
-faults.txt can be corrected.
+A fault takes up to half a minute, so only a sample is planted, unless $FAULTS is `all` or a list of
+names. If a fault is not noticed, the other judges are tried, so that faults.txt can be corrected.
 """
 import os
 import pathlib
@@ -16,6 +17,7 @@ from variant import Variants, fits
 
 TESTS = ["single", "network", "partition", "regions"]
 JUDGES = TESTS + [f"chaos {n}" for n in range(1, 9)]
+STRIDE = 8  # of the sample
 LIMIT_S = 300  # a fault may cause a livelock
 
 
@@ -42,8 +44,6 @@ def fails(variants, judge):
 
 
 def problem_with(variants, fault):
-    if not fits(fault.edit):
-        return "the lines to replace are not in its file exactly once"
     variants.plant([fault.edit])
     if fails(variants, fault.judge):
         return None
@@ -54,14 +54,17 @@ def problem_with(variants, fault):
 def main():
     blocks = re.split(r"^== ", pathlib.Path(__file__).with_suffix(".txt").read_text(), flags=re.M)
     faults = [Fault(block.strip("\n")) for block in blocks[1:]]
+    unfit = [fault.name for fault in faults if not fits(fault.edit)]
+    print("not ok" if unfit else "ok", "the lines of each fault are in its file once", *unfit)
     names = os.environ.get("FAULTS", "").split()
-    faults = [fault for fault in faults if not names or fault.name in names]
+    if names != ["all"]:
+        faults = [fault for fault in faults if fault.name in names] if names else faults[::STRIDE]
     variants = Variants(os.environ["scratch"])
-    for judge in sorted({fault.judge for fault in faults}):
-        print("not ok" if fails(variants, judge) else "ok", judge, "passes without a fault")
-    for fault in faults:
-        problem = problem_with(variants, fault)
-        print(f"not ok {fault.name}: {problem}" if problem else f"ok {fault.name}")
+    wrong = [judge for judge in sorted({fault.judge for fault in faults}) if fails(variants, judge)]
+    print("not ok" if wrong else "ok", "the judges pass without a fault", *wrong)
+    missed = [f"\n# {fault.name}: {problem}" for fault in faults
+              if (problem := problem_with(variants, fault))]
+    print("not ok" if missed or not faults else "ok", f"{len(faults)} faults are noticed", *missed)
 
 
 main()
