@@ -2,17 +2,9 @@
 #include "enr/core/format.h"
 
 #include <economy/calls.h>
-#include <federation/subsystem.h>
-#include <files/subsystem.h>
-#include <fleet/subsystem.h>
 #include <gateway/balancer.h>
-#include <gateway/subsystem.h>
-#include <jobs/subsystem.h>
-#include <keys/subsystem.h>
 #include <ledger/ledger.h>
-#include <pulse/subsystem.h>
-#include <scheduler/subsystem.h>
-#include <spirits/subsystem.h>
+#include <node/subsystems.h>
 
 #define NEW_TYPE(format, type) {format, &type##_type, NULL, false, NULL},
 #define NEW_FIELD(format, type, name) {format, &type##_type, name, false, NULL},

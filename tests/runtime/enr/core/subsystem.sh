@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # LONG
 # NEEDS: enr:node make tcc
 # Follows "a subsystem of enr" in CONTRIBUTING.md on a copy of the sources: adds the example's files

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 33
 # LONG
 # NEEDS: enr:consensus
 # Tests the command line of enr, and that a simulation is identical across processes.
