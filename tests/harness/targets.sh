@@ -1,10 +1,10 @@
 # targets TABLE PREFIX FILE...: compiles every expression of a table (see values.sh) and compares
 # the results with the output of `dolc eval FILE...`, including traps and violations. Tests source
 # this file. The C compilers are gcc -O2 with all warnings as errors, and tcc. With --slow there are
-# also gcc -O0, clang -O0 and -O2, and gcc with AddressSanitizer and UndefinedBehaviorSanitizer. If
+# also clang -O2, and gcc with AddressSanitizer and UndefinedBehaviorSanitizer. If
 # cross_compiler is set, it is the only one. Then the expressions are run as native code that dolc
-# makes itself, and as WebAssembly under Node; with --slow, at every optimisation level, and through
-# wasm2c.
+# makes itself, and as WebAssembly under Node; with --slow, also optimised, and through wasm2c.
+# The random programs of smith.py cover the other optimisation levels.
 . "$srcdir/tests/harness/wasm.sh"
 . "$srcdir/tests/harness/native.sh"
 warnings="-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror"
@@ -23,11 +23,9 @@ compilers() {
     have tcc && echo "tcc tcc -Wall -Werror"
     [ "${DOLC_TEST_SLOW:-no}" = yes ] || return 0
     if have gcc; then
-        echo "gcc-O0 gcc -std=c11 -O0 $warnings"
         echo "gcc-asan gcc -std=c11 -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=all"
     fi
     have clang || return 0
-    echo "clang-O0 clang -std=c11 -O0 $warnings"
     echo "clang-O2 clang -std=c11 -O2 -ffp-contract=off $warnings"
 }
 
@@ -88,7 +86,7 @@ same_values() {
 wasm_targets() {
     [ -z "$(wasm_missing)" ] || return 0
     levels=0
-    [ "${DOLC_TEST_SLOW:-no}" = no ] || levels="0 1 2 z"
+    [ "${DOLC_TEST_SLOW:-no}" = no ] || levels="0 2"
     for level in $levels; do
         # shellcheck disable=SC2086
         dolc compile $files "$@" --target wasm -O$level --with-main -o "$work/o$level.wasm" \
@@ -136,7 +134,6 @@ targets() {
     done <"$work/compilers"
     [ -z "${cross_compiler:-}" ] || return 0
     levels="0 2"
-    [ "${DOLC_TEST_SLOW:-no}" = no ] || levels="0 1 2 s"
     [ -z "$(native_missing)" ] || levels=
     for level in $levels; do
         # shellcheck disable=SC2086

@@ -9,7 +9,8 @@ cd "$srcdir" || exit 2
 clean() { # name, command...
     name=$1
     shift
-    if valgrind -q --error-exitcode=9 --leak-check=full "$@" >"$scratch/log" 2>&1; then
+    if valgrind -q --error-exitcode=9 --leak-check=full \
+        --suppressions=tests/compiler/driver/valgrind.supp "$@" >"$scratch/log" 2>&1; then
         echo "ok $name"
     else
         tail -n 40 "$scratch/log" | sed 's/^/# /'

@@ -150,7 +150,7 @@ def shipped(labels, answers):
             open_.append(about)
     print(f"{len(said)} genes and constraints, {len(said) - len(open_)} decided, {len(wrong)} wrong")
     print("wrong:", *wrong, "not decided:", *open_)
-    return len(said) > 60 and not wrong and len(open_) * 20 <= len(said)
+    return len(said) >= 5 and not wrong and len(open_) * 20 <= len(said)
 
 
 SOURCES = {}

@@ -1,12 +1,11 @@
 # RUN
-# SLOW
+# CHECKS: 1
+# LONG
 # NEEDS: python3 z3
-# The verdicts on the constraints in specs/, stdlib/ and docs/ must match the results of manual
-# review (shipped.txt).
-. "$srcdir/tests/harness/enr.inc"
+# The verdicts on the constraints in stdlib/ and docs/ must match the results of manual review
+# (shipped.txt). tests/specs/proofs.sh covers specs/.
 cd "$srcdir" || exit 2
-dolc prove --all $enr_corpus specs/gateway specs/scheduler specs/node/status.dol stdlib/prelude.dol \
-    docs/examples/shop >"$scratch/answer" 2>/dev/null
+dolc prove --all stdlib/prelude.dol docs/examples/shop >"$scratch/answer" 2>/dev/null
 # Selects the documentation examples that are complete modules with constraints.
 for page in $(find docs -name '*.md' ! -path 'docs/diagnostics/*' | LC_ALL=C sort); do
     awk -v to="$scratch/$(basename "$page" .md)" '/^```dol$/ { n++; on = 1; next } /^```/ { on = 0 }

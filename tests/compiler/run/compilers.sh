@@ -1,7 +1,7 @@
 # RUN
 # SLOW
-# Compiles tests/compiler/run/*.dol to C and makes their calls, with every installed compiler, with and
-# without optimisation, and with sanitizers. Values, traps and violations must be those of the
+# Compiles tests/compiler/run/*.dol to C and makes their calls, with every installed compiler, and
+# with sanitizers. Values, traps and violations must be those of the
 # evaluator.
 set -u
 . "$srcdir/tests/harness/targets.sh"

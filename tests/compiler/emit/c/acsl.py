@@ -43,6 +43,16 @@ def has_loop(name, all_functions, seen=()):
         has_loop(c, all_functions, (*seen, name)) for c in calls(body) if c not in seen and c != name)
 
 
+def helpers_of(names, all_functions):
+    """The functions with contracts that these call, directly or not. Callees come first."""
+    found = []
+    for name in names:
+        for callee in sorted(calls(all_functions[name][1])):
+            if callee in all_functions and all_functions[callee][0]:
+                found += helpers_of([callee], all_functions) + [callee]
+    return list(dict.fromkeys(found))
+
+
 def reason(body):
     if "dol_add_" in body or "dol_mul_" in body:
         return "its arithmetic can trap"
@@ -91,8 +101,7 @@ def main():
     conditions = sorted(set(conditions))
     plain = [c for c in conditions if not has_loop(c, all_functions)]
     with_contract = [c for c in plain if all_functions[c][0]]
-    helpers = sorted({h for c in with_contract for h in calls(all_functions[c][1])
-                      if h in all_functions and all_functions[h][0]})
+    helpers = helpers_of(with_contract, all_functions)
     header = source.relative_to(folder).with_suffix(".h")
     open_ = prove(folder, runtime, header, helpers + with_contract, all_functions)
     for c in plain:

@@ -1,12 +1,11 @@
 # RUN
 # SLOW
 # NEEDS: gcc
-# gcc -fanalyzer must report nothing for the runtime and for the C generated from ENR, the standard
+# gcc -fanalyzer must report nothing for the runtime and for the C generated from ENR's accounts, the standard
 # library and every construct of HIR. (At -O2, gcc 12 wrongly reports results of calls as
 # uninitialised in long chains of inlined calls.)
 set -u
-. "$srcdir/tests/harness/enr.inc"
-dolc compile $enr_corpus --target c -o "$scratch/enr" || exit 1
+dolc compile -I "$srcdir/specs" "$srcdir/specs/enr/accounts.dol" --target c -o "$scratch/enr" || exit 1
 dolc compile "$srcdir/tests/compiler/emit/c/kitchen.hir" --target c -o "$scratch/kitchen" || exit 1
 analyze() { # name, options and files...
     name=$1

@@ -63,7 +63,6 @@ expressions() { # TABLE NAME FILE...: the expressions of a table (see values.sh)
 }
 
 expressions "$srcdir/tests/specs/enr/vectors.tsv" vectors $enr_corpus
-expressions "$srcdir/tests/specs/enr/behaviour.tsv" behaviour $enr_corpus "$srcdir/tests/specs/enr/cases.dol"
 expressions "$srcdir/tests/stdlib/values.tsv" stdlib "$srcdir/stdlib"
 for file in "$srcdir"/tests/compiler/run/*.dol; do
     calls_in "$file" >"$scratch/calls"

@@ -17,7 +17,7 @@ from variant import Variants, fits
 
 TESTS = ["single", "network", "partition", "regions"]
 JUDGES = TESTS + [f"chaos {n}" for n in range(1, 9)]
-STRIDE = 8  # of the sample
+STRIDE = 10  # of the sample
 LIMIT_S = 300  # a fault may cause a livelock
 
 

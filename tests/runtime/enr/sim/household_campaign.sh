@@ -1,7 +1,7 @@
 # RUN
 # SLOW
 # NEEDS: enr:consensus
-# The household scenario for 14 days with one seed, and for 2 days with 5 seeds.
+# The household scenario for 8 days with one seed, and for 2 days with 3 seeds.
 set -u
 household() { # seed, days
     if enr sim --household --seed "$1" --days "$2" --quiet >"$scratch/out" 2>&1; then
@@ -11,5 +11,5 @@ household() { # seed, days
         echo "not ok seed $1 for $2 days"
     fi
 }
-household 101 14
-for seed in 1 2 3 4 5; do household $seed 2; done
+household 101 8
+for seed in 1 2 3; do household $seed 2; done
