@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 3
+# BUILD: optimized
 # NEEDS: python3
 # The servers of docs/examples/validator answer requests as they say, in C and in Python.
 set -u
@@ -41,9 +42,13 @@ if [ -f "$builddir/.libs/libdolc.a" ]; then
     python3 "$scratch/ask.py" "the server in C" "$scratch/server" 0 "$example/orders.dol" orders.Order
     "$scratch/server" 0 "$example/orders.dol" orders.Ordre 2>&1 | grep -q 'no rules for orders.Ordre' &&
         echo "ok a type that does not exist" || echo "not ok a type that does not exist"
+else
+    skipping "no libdolc.a"
 fi
 # A build without shared libraries has nothing that Python could load.
 if [ -f "$builddir/.libs/libdolc.so" ]; then
     DOLC_LIBRARY=$builddir/.libs/libdolc.so python3 "$scratch/ask.py" "the server in Python" \
         python3 "$example/server.py" 0 "$example/orders.dol" orders.Order
+else
+    skipping "no libdolc.so"
 fi

@@ -4,7 +4,6 @@
 # also clang -O2, and gcc with AddressSanitizer and UndefinedBehaviorSanitizer. If
 # cross_compiler is set, it is the only one. Then the expressions are run as native code that dolc
 # makes itself, and as WebAssembly under Node; with --slow, also optimised, and through wasm2c.
-# The random programs of smith.py cover the other optimisation levels.
 . "$srcdir/tests/harness/wasm.sh"
 . "$srcdir/tests/harness/native.sh"
 warnings="-Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror"

@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 3
+# BUILD: optimized
 # NEEDS: clang
 # The C code from --emit must agree with `dolc test`: written tests run under cmocka, and pure
 # functions under libFuzzer.

@@ -40,7 +40,9 @@ while read -r name command; do
     # shellcheck disable=SC2086
     build "$name" $command && compare "$name"
 done <"$scratch/compilers"
-for level in 0 2; do
+levels="0 2"
+[ "$DOLC_TEST_SLOW" = no ] || levels="0 1 2 s"
+for level in $levels; do
     [ -z "$(native_missing)" ] || continue
     build_native "native-O$level" $level "$here/kitchen.hir" && compare "native-O$level"
 done

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-/* Returns the first of 100 ports, which tests/harness/run-one.sh assigns. Outside the harness, the
+/* Returns the first of 100 ports, which the runner of the tests assigns. Outside the runner, the
    ports are fixed. */
 static inline unsigned first_port(void)
 {

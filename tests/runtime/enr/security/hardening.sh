@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 12
+# BUILD: optimized
 # NEEDS: readelf
 # Checks that the programs have the exploit mitigations that configure enables by default.
 set -u
@@ -22,9 +23,9 @@ for program in dolc enr; do
     has "immediate binding" 'BIND_NOW|FLAGS_1.* NOW'
     has "a non-executable stack" 'GNU_STACK.* RW +0x'
     has "a stack protector" __stack_chk_fail
-    # _FORTIFY_SOURCE needs optimization and conflicts with AddressSanitizer.
-    case $flags in *-fsanitize=address*) continue ;; esac
     if grep -Eq '^CFLAGS = (.* )?-O[1-3s]?( |$)' "$builddir/Makefile"; then
         has "fortified library calls" 'printf_chk'
+    else
+        skipping "_FORTIFY_SOURCE needs optimization"
     fi
 done
