@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # WAITS
 # SLOW
 # DOWNLOADS
