@@ -6,6 +6,7 @@ whose objects they replace. A fault must therefore not change a type or a functi
 import functools
 import os
 import pathlib
+import re
 import shlex
 import shutil
 import subprocess
@@ -44,11 +45,19 @@ class Variants:
         self.original = self.generate()
 
     def generate(self):
-        """Returns the text of each C file that dolc generates from the copy of specs/."""
+        """Returns the text of each file that dolc generates from the copy of specs/."""
         roots = [f"specs/{name}.dol" for name in make_variable("enr_modules")]
         roots += sorted(self.directory.glob("specs/*/subsystem.dol"))
         run(["dolc", "compile", *roots, "-I", "specs", "--target", "c", "-o", "gen"], self.directory)
-        return {file: file.read_text() for file in (self.directory / "gen").rglob("*.c")}
+        return {file: file.read_text() for file in (self.directory / "gen").rglob("*.[ch]")}
+
+    def affected(self, generated):
+        """Returns the C files that have changed, or that use a constant whose value has."""
+        constants = {name for file, text in generated.items() if file.suffix == ".h"
+                     for line in set(text.splitlines()) - set(self.original[file].splitlines())
+                     for name in re.findall(r"(\w+) = ", line)}
+        return [file for file, text in generated.items() if file.suffix == ".c"
+                and (text != self.original[file] or any(name in text for name in constants))]
 
     def plant(self, edits):
         """Compiles the files that the edits change, for the following calls of link()."""
@@ -58,7 +67,7 @@ class Variants:
         for file, text in texts.items():
             (self.directory / file).parent.mkdir(parents=True, exist_ok=True)
             (self.directory / file).write_text(text)
-        changed = [file for file, text in self.generate().items() if text != self.original[file]]
+        changed = self.affected(self.generate())
         changed += [self.directory / file for file in texts if file.endswith(".c")]
         assert changed, "the fault does not change any code"
         self.objects = [self.compile(file) for file in changed]

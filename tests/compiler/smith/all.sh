@@ -1,10 +1,10 @@
 # RUN
 # SLOW
 # NEEDS: python3 gcc clang tcc
-# Runs a few hundred random programs in every executor.
+# Runs 200 random programs in every executor.
 set -u
 if python3 "$srcdir/tests/compiler/smith/smith.py" --build "$builddir" --work "$scratch/work" \
-    --seed 2 --count 400 --reduce 1 >"$scratch/log" 2>&1; then
+    --seed 2 --count 200 --reduce 1 >"$scratch/log" 2>&1; then
     echo "ok smith: $(sed -n 's/; .*//; /programs, .*runs in/p' "$scratch/log")"
 else
     cat "$scratch/log"

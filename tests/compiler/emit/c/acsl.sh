@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: frama-c why3 z3 python3
 # Frama-C proves that the conditions of specs/enr that have no loop return what their contracts say, for

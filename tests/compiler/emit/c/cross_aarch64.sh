@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 48
 # SLOW
 # NEEDS: aarch64-linux-gnu-gcc qemu-aarch64
 # Tests another architecture. The vectors of ENR, the values of the standard library and the run

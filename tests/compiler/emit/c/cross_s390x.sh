@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 47
 # SLOW
 # NEEDS: s390x-linux-gnu-gcc qemu-s390x
 # Tests a big-endian machine. The values of the standard library and the run

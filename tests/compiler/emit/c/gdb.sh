@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 9
 # SLOW
 # NEEDS: gcc gdb
 # With -g, as C and as native code, a debugger must show the .dol file: it can stop at a line and step to the next one, and a

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 47
 # SLOW
 # NEEDS: gcc valgrind
 # Runs tests under valgrind, which must find no invalid access, no use of uninitialised memory and

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 18
 # SLOW
 # Tests the ENR vectors and the values of the standard library with compiled C.
 set -u

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 288
 # SLOW
 # NEEDS: aarch64-linux-gnu-gcc qemu-aarch64 riscv64-linux-gnu-gcc qemu-riscv64
 # NEEDS: i686-linux-gnu-gcc qemu-i386

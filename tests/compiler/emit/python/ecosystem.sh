@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 15
 # SLOW
 # Tests generated packages with tools from PyPI: build, mypy, pydantic and FastAPI. Then it repeats
 # the tests of package.sh with AddressSanitizer.

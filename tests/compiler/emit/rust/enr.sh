@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 264
 # SLOW
 # NEEDS: cargo
 # NEEDS: cargo-clippy

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 7
 # SLOW
 # NEEDS: python3 node npm
 # Compares DOL with ajv on random genes and values: see random_genes.py.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # SLOW
 # NEEDS: node npm
 # The output of --emit dts must compile with `tsc --strict`, and wrong uses of it must be errors

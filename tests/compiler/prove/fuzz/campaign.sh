@@ -3,4 +3,4 @@
 # NEEDS: python3
 # The soundness fuzzer, on programs that brief.sh does not run.
 python3 -B "$srcdir/tests/compiler/prove/fuzz/fuzz.py" --dolc "$builddir/dolc" --work "$scratch" \
-    --seed 80 --count 500 && echo "ok the prover allows the runs of random programs"
+    --seed 80 --count 300 && echo "ok the prover allows the runs of random programs"

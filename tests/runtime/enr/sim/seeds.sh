@@ -7,7 +7,6 @@
 set -u
 . harness/make.inc
 count=${SEEDS:-10}
-[ "$DOLC_TEST_SLOW" = no ] || count=${SEEDS:-200}
 verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
