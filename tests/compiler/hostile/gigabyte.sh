@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # SLOW
 # Tests a line of one gigabyte. dolc must either refuse or read it, in bounded memory, with a
 # message.

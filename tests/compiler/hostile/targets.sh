@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 126
 # SLOW
 # NEEDS: python3
 # Tests sources that the checker accepts but that are difficult for the later stages (targets.py).

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # NEEDS: python3
 # SLOW
 # Does the same with 10,000 edits. The server's memory must not grow.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # SLOW
 # NEEDS: python3
 # Checks the expected verdicts in the corpus by testing each property on all arguments.

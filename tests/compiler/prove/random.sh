@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: python3
 # Every proved property of a random program must survive random calls. `--trials` makes the calls,

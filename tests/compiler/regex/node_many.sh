@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 3
 # SLOW
 # NEEDS: node
 # 30,000 random regular expressions give the same answers as in Node.

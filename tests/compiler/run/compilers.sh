@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 46
 # SLOW
 # NEEDS: clang
 # Compiles tests/compiler/run/*.dol with clang -O2, without a warning, and makes their calls. Values,

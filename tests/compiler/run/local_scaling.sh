@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 44
 # SLOW
 # With 50 times as large a state, a call from DOL on a local system takes at most five times as many
 # instructions or steps, on every target. `make bench` measures the same at a million entries.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # RUN
+# CHECKS: 23
 # SLOW
 # NEEDS: cargo
 # NEEDS: cargo-clippy

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # SLOW
 # NEEDS: node npm chromium python3
 # Installs a generated package with npm, and uses it with tsc, Hono, esbuild, webpack and Vite.

@@ -118,6 +118,8 @@ class Dolc:
         options = {"builtin": ["--fresh", "--solver", ""], "z3": ["--fresh"], "cache": []}[mode]
         # --solver would disable the cache, so z3 is hidden instead.
         environment = {"XDG_CACHE_HOME": self.directory, "PATH": "/nonexistent"}
+        # With several jobs, the limit on CPU time would end a worker, which looks like a crash.
+        options += ["--jobs", "1"]
         done = self.run(["prove", "--all", "--trials", "1", "--max-states", "300", *options],
                         split_files(module.name, list(map(with_migration, module.lines))),
                         environment if mode == "cache" else None)
