@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 18
 # SLOW
 # NEEDS: make pkg-config cc
 # Builds docs/examples/shop with Autotools, CMake and Meson, using an installed dolc. Each must

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: node npm chromium python3
 # Builds docs/examples/orders/web with the commands of its README, and fills in the form in Chromium.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: chromium python3
 # Tests the page of docs/examples/pricing in a headless browser. The prices must be those of the

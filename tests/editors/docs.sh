@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 13
 # SLOW
 # NEEDS: nvim node npm clang wasm-ld
 # Runs the commands of docs/dol/how-to/editors.md in order, as a new user would, on a copy of the source tree.

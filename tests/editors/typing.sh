@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 20
 # SLOW
 # Tests every prefix of ten files, and many edits: see grammar.sh.
 set -u

@@ -3,7 +3,7 @@
 import { enr } from './enr.js'
 
 const form = document.getElementById('inputs')
-const factors = enr.entropy.EntropyFactors.default()
+const factors = {} // every factor has a default
 
 const price = () => {
   const value = (name) => form.elements[name].valueAsNumber

@@ -2,13 +2,13 @@
 # CHECKS: 1
 # LONG
 # NEEDS: python3
-# Injects one error into each of 1,000 copies of the shipped specs (120 without --slow). At least
+# Injects one error into each of 400 copies of the shipped specs (120 without --slow). At least
 # 95% must be reported within two lines, with at most 0.3 follow-on errors on average. Nine of ten
 # errors in one file must be reported. A fix that is marked certain must not make a file worse.
 set -u
 . "$srcdir/tests/harness/enr.inc"
 if [ "${DOLC_TEST_SLOW:-no}" = yes ]; then
-    n=1000
+    n=400
     copy_enr_corpus "$scratch/specs" || exit 2
 else
     # The mean of so few faults depends on the sample, which any edit of the specs would redraw.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: python3 gcc clang tcc
 # Runs 200 random programs in every executor.

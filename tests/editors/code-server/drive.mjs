@@ -37,11 +37,13 @@ await until("the file is open as DOL", () => /\bDOL\b/.test(document.querySelect
 await until("in a folder that is not trusted it is highlighted", () =>
   /Restricted/.test(document.querySelector(".statusbar").innerText) &&
   new Set([...document.querySelectorAll(".view-line span span")].map((s) => getComputedStyle(s).color)).size >= 5);
-const plain = await page.evaluate(colour);
+const plain = await (await page.waitForFunction(colour)).jsonValue();
 await shot("restricted");
+await page.waitForSelector(".monaco-dialog-box .monaco-button");
 for (const button of await page.$$(".monaco-dialog-box .monaco-button"))
   if (/^Yes/.test(await button.evaluate((e) => e.innerText))) await button.click();
-await until("the server colours what the grammar cannot know", `(${colour})() !== ${JSON.stringify(plain)}`);
+await until("the server colours what the grammar cannot know",
+  `![undefined, ${JSON.stringify(plain)}].includes((${colour})())`);
 await until("a whole file has no problems", () =>
   document.getElementById("status.problems").innerText.match(/\d+/)?.[0] === "0");
 await shot("trusted");
