@@ -208,8 +208,8 @@ static const Change *start_moving(dol_Context *ctx, void *list, uint64_t index, 
     Head *root = dol_head(l.data), *leaf = (Head *)(uintptr_t)root->leaf;
     uint64_t at = index - root->leaf_from;
     note_way(root);
-    ItemsChange *r =
-        record(ctx, root, leaf, dol_at(dol_items(leaf), at, size), (leaf->count - at) * size);
+    ItemsChange *r = record(ctx, root, leaf, dol_at(dol_items(leaf), at, size),
+                            (size_t)(leaf->count - at) * size);
     r->change.tail = how;
     count_items(r, false);
     root->edits++;

@@ -173,7 +173,7 @@ static bool can_subtract(const Parts *p)
 
 static bool has_numbers(const Parts *p, const struct Kept *k)
 {
-    return p->n == 0 || memcmp(k->numbers, p->numbers, p->n * sizeof *k->numbers) == 0;
+    return p->n == 0 || memcmp(k->numbers, p->numbers, (size_t)p->n * sizeof *k->numbers) == 0;
 }
 
 static inline bool is_known(const Parts *p, const struct Kept *k)
@@ -194,7 +194,7 @@ static struct Kept *entry_of(const Parts *p, Head *h, struct Kept *k)
     }
     if (p->n) {
         k->known = is_known(p, k);
-        memcpy(k->numbers, p->numbers, p->n * sizeof *k->numbers);
+        memcpy(k->numbers, p->numbers, (size_t)p->n * sizeof *k->numbers);
     }
     return k;
 }
@@ -234,7 +234,7 @@ static void forget(dol_Heap *heap, struct Kept **place)
 {
     struct Kept *k = *place;
     *place = k->next;
-    dol_heap_give(heap, k, sizeof *k + k->n * sizeof *k->numbers);
+    dol_heap_give(heap, k, sizeof *k + (size_t)k->n * sizeof *k->numbers);
 }
 
 void dol_forget_kept(dol_System *system, Head *h)

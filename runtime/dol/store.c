@@ -655,7 +655,7 @@ DOL_OPTIONAL void dol_forget(dol_Context *ctx, dol_System *system)
     while (system->fresh_blobs) {
         Blob *b = system->fresh_blobs;
         system->fresh_blobs = b->next;
-        dol_heap_give(&system->heap, b, b->bytes);
+        dol_heap_give(&system->heap, b, (size_t)b->bytes);
     }
     dol_forget_known(system, system->known_before);
 }
@@ -685,7 +685,7 @@ DOL_OPTIONAL void dol_reclaim(dol_Context *ctx, dol_System *system)
     while (system->dead_blobs_before) {
         Blob *b = system->dead_blobs_before;
         system->dead_blobs_before = b->next;
-        dol_heap_give(&system->heap, b, b->bytes);
+        dol_heap_give(&system->heap, b, (size_t)b->bytes);
     }
     system->dead_blobs_before = system->dead_blobs;
     system->dead_blobs = NULL;

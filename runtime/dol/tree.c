@@ -500,7 +500,7 @@ void dol_tree_build(dol_Context *ctx, bool in_heap, Access access, dol_List from
             uint64_t n = run.end - i, room = most - leaf->count;
             n = n < room ? n : room;
             memcpy(dol_at(dol_items(leaf), leaf->count, size),
-                   dol_at(run.items, i - run.from, size), n * size);
+                   dol_at(run.items, i - run.from, size), (size_t)n * size);
             leaf->count += (uint32_t)n;
             i += n;
         }

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: node npm clang wasm-ld
 # Tests the grammar as WebAssembly, in which form browsers load it. It must give the same tree as

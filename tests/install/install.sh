@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 11
 # SLOW
 # NEEDS: make pkg-config cc
 # Tests what `make install` has installed. The command must find its library, a program must build
