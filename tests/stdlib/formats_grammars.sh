@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # SLOW
 # NEEDS: python3
 # Email and Uri agree with an interpreter for the grammars of the RFCs, which comes from PyPI.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 2
 # SLOW
 # The long forms of gossip.c and macaroon.c.
 for program in gossip macaroon; do

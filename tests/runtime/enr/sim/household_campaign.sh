@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # SLOW
 # NEEDS: enr:consensus
 # The household scenario for 8 days with one seed, and for 2 days with 3 seeds.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # SLOW
 # NEEDS: enr:consensus make
 """The household scenario fails if known faults are put back into the specifications."""

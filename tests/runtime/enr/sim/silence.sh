@@ -44,7 +44,7 @@ alarms() { # label, arguments of enr sim...
     label=$1
     shift
     enr sim --quiet --seconds 600 "$@" >"$scratch/alarms"
-    count=$(sed -n 's/^suspected \([0-9]*\) times .*/\1/p' "$scratch/alarms")
+    count=$(sed -n 's/^refuted  *\([0-9]*\) false suspicions.*/\1/p' "$scratch/alarms")
     echo "# 24 nodes, ten minutes, $label: suspected $count times a node that was alive"
     [ -n "$count" ]
     verdict "false suspicions are counted ($label)" $?
