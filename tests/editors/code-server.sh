@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 7
 # SLOW
 # NEEDS: node npm chromium python3
 # Tests the packed extension in Visual Studio Code, which runs as code-server in headless Chromium.

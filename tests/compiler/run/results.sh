@@ -1,7 +1,7 @@
 #!/bin/sh
 # RUN
 # CHECKS: 890
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 178
 # LONG
 # A line `// => RESULT` in tests/compiler/run/*.dol gives the result of the function below it: JSON, or `trap
 # KIND`. The result must be the same in the evaluator and in every other target of this build.

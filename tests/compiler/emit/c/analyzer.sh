@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 50
 # SLOW
 # NEEDS: gcc
 # gcc -fanalyzer must report nothing new for the runtime and for the C generated from ENR's accounts, the standard

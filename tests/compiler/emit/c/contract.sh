@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 27
 # LONG
 # Tests promises of docs/dol/reference/c.md: functions marked DOL_NO_ALLOC allocate no memory, the stack size of
 # each function is known at compile time, and contexts of several threads share nothing.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 47
 # SLOW
 # NEEDS: i686-linux-gnu-gcc qemu-i386
 # Tests 32-bit pointers. The values of the standard library and the run tests

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 2
 # LONG
 # Calls that change lists, maps and sets of a system in place must do the same as on a plain value.
 set -u

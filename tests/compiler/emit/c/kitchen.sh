@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 26
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 4
 # LONG
 # Compiles every construct of HIR to C, from its text form. There must be no warning, the calls
 # below must return the given values, and each run must end properly wherever memory runs out.

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 41
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 10
 # LONG
 # Tests names that C, C++, macros or libc reserve, and declarations that would have the same C name.
 # The output must be the same every time, and files whose content is the same must not be rewritten.

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 6
 # LONG
 # Whichever allocation fails in a call, the state must not change, and the system must still work.
 set -u

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 8
 # LONG
 # NEEDS: python3 gcc
 # Checks that native code follows the C calling convention. Of two modules with random signatures,

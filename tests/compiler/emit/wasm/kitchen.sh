@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# SLOW-CHECKS: 1
+# SLOW-CHECKS: 3
 # LONG
 # Compiles every construct of HIR to WebAssembly, from its text form. The results must be those of
 # the C target (tests/compiler/emit/c).

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 1
 # SLOW
 # NEEDS: python3
 # The soundness fuzzer, on programs that brief.sh does not run.

@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 10
 # SLOW
 # NEEDS: python3
 # The soundness fuzzer must detect each fault of faults.txt.

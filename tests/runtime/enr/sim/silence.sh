@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 6
 # SLOW
 # Tests the speed of gossip and of failure detection: first with many runs of the gossip module
 # alone, then with complete nodes in a network whose nexus is killed.
