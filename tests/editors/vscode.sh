@@ -1,4 +1,5 @@
 # RUN
+# CHECKS: 4
 # SLOW
 # NEEDS: node npm
 # Tests the extension for VS Code. Its TextMate grammar must agree with tree-sitter, its manifest
