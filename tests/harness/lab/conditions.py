@@ -3,7 +3,9 @@ import http.client
 import os
 import time
 
-TIMEOUT_S = int(os.environ.get("ENR_TEST_TIMEOUT_S", "60"))
+# This only detects a hang. In .ci/run, a command can get less than a tenth of a core, and some
+# compute for 15 seconds.
+TIMEOUT_S = int(os.environ.get("ENR_TEST_TIMEOUT_S", "180"))
 
 
 class Failure(Exception):

@@ -9,4 +9,4 @@
 # conda-forge has the programs, as kubernetes-server and kubernetes-client.
 set -u
 export PYTHONPATH=harness:runtime/enr
-ENR_TEST_TIMEOUT_S=180 python3 -B runtime/enr/packaging/kubernetes.py
+python3 -B runtime/enr/packaging/kubernetes.py
