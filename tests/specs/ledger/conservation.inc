@@ -30,9 +30,11 @@ verdict() {
         awk -F ': ' '/the law `conservation`/ { print $2 }'
 }
 
-# remove_each PATTERN: the proof must fail without any one line of the ledger that matches.
+# remove_each PATTERN: the proof must fail without any one line of the ledger that matches. A line
+# that moves zero credits only opens an account, so the law holds without it.
 remove_each() {
-    (cd "$srcdir/specs/ledger" && grep -nE "$1" ./*.dol) >lines || echo "not ok no line matches $1"
+    (cd "$srcdir/specs/ledger" && grep -nE "$1" ./*.dol) | grep -v 'Credits::zero())$' >lines ||
+        echo "not ok no line matches $1"
     while IFS=: read -r file line _; do
         case $(verdict "$file" "$line" </dev/null) in
         unknown | refuted) echo "ok the proof fails without $file:$line" ;;

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 20
+# CHECKS: 19
 # SLOW
 # NEEDS: z3
 # The conservation proof fails if any one debit or credit is removed from the ledger.
