@@ -152,7 +152,7 @@ AC_MSG_NOTICE([
     consensus engine    $have_consensus$why_no_consensus
     enr node            $have_node$why_no_node
     NATS as a bus       $have_nats$why_no_nats
-    enr gateway         $have_gateway$why_no_gateway
+    gateway             $have_gateway$why_no_gateway
     enr spirit          $have_spirits$why_no_spirits
     unit tests          $have_cmocka (cmocka)
 ])

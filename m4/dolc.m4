@@ -194,11 +194,11 @@ AC_SUBST([LLVM_CPPFLAGS])
 AM_CONDITIONAL([LLVM], [test "$have_llvm" = yes])
 ])
 
-# DOLC_CHECK_GATEWAY: finds out whether 'enr gateway' can be built, which needs a node and libcurl 7.85.
+# DOLC_CHECK_GATEWAY: finds out whether the gateway can be built, which needs a node and libcurl 7.85.
 # Sets have_gateway, why_no_gateway and GATEWAY_LIBS.
 AC_DEFUN([DOLC_CHECK_GATEWAY], [
 AC_ARG_WITH([gateway], [AS_HELP_STRING([--with-gateway=auto|yes|no],
-            [build 'enr gateway', which needs 'enr node' and libcurl (auto)])],
+            [build the gateway, which needs 'enr node' and libcurl (auto)])],
             [], [with_gateway=auto])
 have_gateway=no
 why_no_gateway=
@@ -214,7 +214,7 @@ AS_IF([test "$with_gateway" = no], [why_no_gateway=" (switched off)"],
        AS_IF([test "$have_gateway" = no],
              [why_no_gateway=" (install libcurl4-openssl-dev, 7.85 or later)"])])
 AS_IF([test "$with_gateway$have_gateway" = yesno],
-      [AC_MSG_ERROR(['enr gateway' can't be built$why_no_gateway])])
+      [AC_MSG_ERROR([the gateway can't be built$why_no_gateway])])
 AC_SUBST([GATEWAY_LIBS])
 AM_CONDITIONAL([GATEWAY], [test "$have_gateway" = yes])
 ])
@@ -230,7 +230,7 @@ why_no_spirits=" (it needs x86-64 or AArch64)"
 DOLC_IF_CPP([defined __LP64__ && (defined __x86_64__ || defined __AARCH64EL__)], [why_no_spirits=])
 AC_CHECK_FUNC([closefrom], [], [why_no_spirits=" (it needs glibc 2.34)"])
 AS_IF([test "$with_spirits" = no], [why_no_spirits=" (switched off)"],
-      [test "$have_gateway" = no], [why_no_spirits=" (it needs enr gateway)"],
+      [test "$have_gateway" = no], [why_no_spirits=" (it needs the gateway)"],
       [AS_VERSION_COMPARE([$dolc_rust], [$1],
            [why_no_spirits=" (it needs rustc $1: install rustc-web from bookworm-security)"])])
 AS_IF([test -z "$why_no_spirits"],

@@ -1,13 +1,14 @@
 #!/bin/sh
-# Measures how long a decision of specs/gateway takes, and what a proxy adds to a request: enr gateway, nginx as a plain proxy, and LiteLLM's proxy, in
-# front of the same provider, which answers at once (nginx with a fixed text). Needs nginx and wrk.
+# Measures how long a decision of specs/gateway takes, and what a proxy adds to a request. The proxies
+# are enr, nginx and LiteLLM. All use the same provider, which answers at once (nginx with a fixed
+# text). Needs nginx and wrk.
 # LiteLLM is left out unless BENCH_LITELLM names a folder into which pip has installed litellm[proxy].
 #   BENCH_SECONDS=5
 # usage: gateway.sh BUILDDIR SRCDIR
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 seconds=${BENCH_SECONDS:-5}
-port=$((26000 + $$ % 1200 * 5))
+port=$((26000 + $$ % 1000 * 6))
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 pids=
 trap 'for pid in $pids; do kill "$pid" 2>/dev/null || :; done; wait; rm -rf "$work"' EXIT
@@ -23,7 +24,7 @@ for tool in nginx wrk; do
     command -v $tool >/dev/null || PATH=$PATH:/usr/sbin
     command -v $tool >/dev/null || { echo "  skipped, no $tool"; exit 0; }
 done
-"$build/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
+"$build/enr" run --help >/dev/null 2>&1 || { echo "  skipped, the gateway is not built"; exit 0; }
 
 answer='{"id":"c1","object":"chat.completion","created":1,"model":"m","choices":[{"index":0,"finish_reason":"stop","message":{"role":"assistant","content":"Yes."}}],"usage":{"prompt_tokens":3,"completion_tokens":1,"total_tokens":4}}'
 cat >"$work/nginx.conf" <<END
@@ -60,11 +61,9 @@ END
 nginx -c "$work/nginx.conf" 2>"$work/nginx.log" &
 pids="$pids $!"
 
-cat >"$work/enr.toml" <<END
-[node]
-key_file = "node.key"
-role = "Leaf"
-region = 0
+"$build/enr" init --data-dir "$work/node" --address "127.0.0.1:$((port + 4))" \
+    --http "127.0.0.1:$((port + 5))" >/dev/null
+cat >>"$work/node/enr.toml" <<END
 [gateway]
 address = "127.0.0.1:$((port + 2))"
 [[gateway.providers]]
@@ -72,7 +71,7 @@ name = "provider"
 url = "http://127.0.0.1:$port/v1"
 max_concurrency = 64
 END
-"$build/enr" gateway --config "$work/enr.toml" 2>"$work/enr.log" &
+"$build/enr" node --config "$work/node/enr.toml" 2>"$work/enr.log" &
 pids="$pids $!"
 
 cat >"$work/ask.lua" <<'END'
@@ -112,5 +111,5 @@ row() { # name, port
 }
 row "no proxy" "$port"
 row nginx $((port + 1))
-row "enr gateway" $((port + 2))
+row enr $((port + 2))
 [ -z "${BENCH_LITELLM:-}" ] || row LiteLLM $((port + 3))

@@ -7,6 +7,6 @@ shift 2
 PATH=$PATH:/usr/sbin
 echo "the cost of the gateway:"
 command -v nginx >/dev/null || { echo "  skipped, no nginx"; exit 0; }
-"$build/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
+"$build/enr" run --help >/dev/null 2>&1 || { echo "  skipped, the gateway is not built"; exit 0; }
 ENR=$build/enr PYTHONPATH=$src/tests/harness:$src/tests/runtime/enr \
     python3 -B "$src/tests/bench/gateway_cost.py" "$@"

@@ -4,7 +4,7 @@
 set -eu
 builddir=$(cd "$1" && pwd) srcdir=$(cd "$2" && pwd)
 echo "API keys and partners:"
-"$builddir/enr" gateway --help >/dev/null 2>&1 || { echo "  skipped, enr gateway is not built"; exit 0; }
+"$builddir/enr" run --help >/dev/null 2>&1 || { echo "  skipped, the gateway is not built"; exit 0; }
 export PATH="$builddir:$PATH"
 cd "$srcdir/tests"
 # Without -P, the script would hide the package of the same name.

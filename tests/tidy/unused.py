@@ -81,9 +81,9 @@ def called_by_generated_code():
     return {*names, *("dol_wasm_" + name for name in exports)}
 
 
-@check("every function is called")
-def unused_functions():
-    texts = sources("compiler include runtime tests")
+def uncalled(paths, callers):
+    """Returns a finding for each function of the files that nothing under `callers` calls."""
+    texts = sources(callers)
 
     def words_of(paths):
         return [word for path in paths for word in re.findall(r"\w+", texts[path])]
@@ -96,7 +96,7 @@ def unused_functions():
     generated_calls = called_by_generated_code()
     pasted = set(PASTED.findall(" ".join(texts.values())))
     found = {}
-    for path in files("compiler runtime", C):
+    for path in paths:
         for match in FUNCTION.finditer(texts[path]):
             name = match[1]
             if name in entry_points or (path.startswith("runtime/") and name in generated_calls):
@@ -105,4 +105,12 @@ def unused_functions():
             made = any(name.startswith(p) and name[len(p):] in rows for p in pasted)
             if uses[name] <= itself and not made:
                 found[name] = f"{path}: nobody calls `{name}`"
-    return except_for("uncalled.txt", found)
+    return found
+
+
+@check("every function is called, and in enr not only by tests")
+def unused_functions():
+    # The simulator and the client library exist to be called by other programs.
+    daemon = [path for path in files("runtime/enr", C) if not re.search("/(sim|client)/", path)]
+    anywhere = uncalled(files("compiler runtime", C), "compiler include runtime tests")
+    return except_for("uncalled.txt", anywhere | uncalled(daemon, "include runtime"))

@@ -87,8 +87,8 @@ static Count *count_of(Replay *replay, const gateway_balancer_Record *record,
     return count;
 }
 
-/* Checks the record's signature and its link to the previous line. A gateway without a node key
-   signs nothing, and lines of format 6 have no link. */
+/* Checks the record's signature and its link to the previous line. The first line of a file has no
+   link, and a hand-written file has no signatures. */
 static void check_signature(dol_Context *ctx, Replay *replay, const gateway_balancer_Record *record)
 {
 #ifdef ENR_NODE

@@ -48,7 +48,6 @@ endif
 if GATEWAY
 enr_SOURCES += \
     runtime/enr/cli/chat.c runtime/enr/cli/chat.h \
-    runtime/enr/cli/cmd_gateway.c \
     runtime/enr/cli/cmd_run.c \
     runtime/enr/cli/cmd_memory.c \
     runtime/enr/cli/cmd_operator.c \

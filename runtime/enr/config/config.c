@@ -219,6 +219,11 @@ static void add_remedy(const Reader *r, const char *key, char *why, size_t size)
         for (uint32_t i = 0; i < type->count; i++, len = strlen(why))
             snprintf(why + len, size - len, "%s %.*s", i ? "," : "; expected one of",
                      (int)type->fields[i].key_len, type->fields[i].key);
+    } else if (strstr(why, "no such case") && type->kind == DOL_KIND_ENUM) {
+        len = 0;
+        for (uint32_t i = 0; i < type->count; i++, len = strlen(why))
+            snprintf(why + len, size - len, "%s \"%s\"", i ? "," : "expected one of",
+                     type->cases[i].name);
     } else if (!strcmp(why, "expected '['") && type->kind == DOL_KIND_LIST && !r->is_json) {
         if (type->elem->kind == DOL_KIND_RECORD)
             snprintf(why, size, "expected a list of tables; start each with [[%s]]", key);
@@ -242,87 +247,6 @@ static void report_dol_error(const Reader *r, const dol_Error *error)
     add_remedy(r, key, why + rest, sizeof why - (size_t)rest);
     report_error(r, offset, line == 2 ? "" : key,
                  why + rest); /* line 2 has the whole file's table */
-}
-
-/* ---- renamed settings ---- */
-
-static const struct {
-    const char *old_key, *new_name;
-} renamed[] = {
-    {"gateway.silence", "idle_timeout"},
-    {"gateway.deadline", "request_timeout"},
-    {"gateway.hedge", "hedge_delay"},
-    {"gateway.overflow", "spillover_delay"},
-    {"gateway.queue", "max_queue"},
-    {"gateway.cache_size", "cache_size_mb"},
-    {"gateway.cache_lasts", "cache_ttl"},
-    {"gateway.record_file", "decision_log"},
-    {"gateway.providers.stand_in", "fallback_model"},
-    {"gateway.providers.slots", "max_concurrency"},
-    {"gateway.providers.rank", "priority"},
-    {"gateway.providers.continues", "supports_prefill"},
-    {"gateway.providers.context", "context_length"},
-    {"gateway.providers.price", "price_per_1k_tokens"},
-    {"services.copies", "replicas"},
-    {"services.changed", "on_change"},
-    {"services.cpu", "cpu_millicores"},
-    {"services.memory", "memory_mb"},
-};
-
-static const char *new_name_of(const char *key)
-{
-    for (size_t i = 0; i < DOL_COUNT(renamed); i++)
-        if (!strcmp(key, renamed[i].old_key))
-            return renamed[i].new_name;
-    return NULL;
-}
-
-/* Reports a string that is no kind of provider, and lists the kinds. */
-static bool is_known_kind(const Reader *r, const JsonValue *v, const dol_Type *type,
-                          const char *key)
-{
-    char why[300] = "expected one of";
-    if (v->kind != JSON_STRING || type != &gateway_config_ProviderKind_type)
-        return true;
-    for (uint32_t i = 0; i < type->count; i++) {
-        size_t len = strlen(why);
-        if (!strcmp(type->cases[i].name, v->text))
-            return true;
-        snprintf(why + len, sizeof why - len, "%s \"%s\"", i ? "," : "", type->cases[i].name);
-    }
-    report_error(r, v->offset, key,
-                 strcmp(v->text, "Gateway")
-                     ? why
-                     : "this kind no longer exists; remove the provider, and join its machine");
-    return false;
-}
-
-/* Reports an error for each obsolete key name under `v`, and names its replacement. A key that is a
-   member of `type` is never reported. `path` is the dotted path of `v`, without array indices.
-   Returns true if there were no errors. */
-static bool reject_renamed(const Reader *r, const JsonValue *v, const dol_Type *type,
-                           const char *path)
-{
-    bool good = true;
-    if (type->kind == DOL_KIND_OPTION)
-        type = type->elem;
-    for (uint32_t i = 0; v->kind == JSON_ARRAY && type->kind == DOL_KIND_LIST && i < v->len; i++)
-        good &= reject_renamed(r, &v->items[i], type->elem, path);
-    for (uint32_t i = 0; v->kind == JSON_OBJECT && i < v->len; i++) {
-        const JsonValue *name = &v->items[2 * i];
-        const dol_Type *member = type_of_member(type, name);
-        char key[200], why[100];
-        snprintf(key, sizeof key, "%s%s%.*s", path, *path ? "." : "", (int)name->len, name->text);
-        if (member) {
-            good &=
-                is_known_kind(r, name + 1, member, key) && reject_renamed(r, name + 1, member, key);
-        } else if (new_name_of(key)) {
-            snprintf(why, sizeof why, "this setting was renamed to '%s'", new_name_of(key));
-            report_error(r, name->offset, key, why);
-            good = false;
-        }
-    }
-    return good;
 }
 
 /* ---- the settings ---- */
@@ -528,8 +452,6 @@ static bool decode(Reader *r, dol_Context *ctx)
         report_error(r, error.offset, "", error.message);
         return false;
     }
-    if (!reject_renamed(r, r->tree, r->type, ""))
-        return false;
     put_value(r, r->tree, r->type);
     if (!dol_call(ctx, NULL, read_value, r))
         report_dol_error(r, dol_error(ctx));

@@ -67,11 +67,6 @@ void core_free_rules(core_Context *core)
     free(core->rules);
 }
 
-const core_Rule *core_rule_at(const core_Context *core, uint32_t index)
-{
-    return index < core->rule_count ? &core->rules[index] : NULL;
-}
-
 const core_Rule *core_find_rule(const core_Context *core, const core_Channel *channel,
                                 const char *message)
 {

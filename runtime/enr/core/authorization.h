@@ -14,8 +14,6 @@ typedef struct core_Rule {
     uint64_t max_bytes, per_second;
 } core_Rule;
 
-/* Returns the row with this index, or NULL past the end. Rows live as long as the context. */
-const core_Rule *core_rule_at(const core_Context *core, uint32_t index);
 /* Returns the row for a type of message, or NULL if there is none. `channel` is NULL for the rows
    of specs/node/streams.dol. */
 const core_Rule *core_find_rule(const core_Context *core, const core_Channel *channel,

@@ -679,10 +679,7 @@ bool core_was_malformed(const core_Context *core)
 /* ---- packing ---- */
 
 typedef struct Packing {
-    /* the type of `value`; if NULL, `value` is a message to be packed into a frame for `channel` */
     const dol_Type *type;
-    const core_Channel *channel;
-    dol_String from, to;
     const void *value;
     dol_String bytes;
 } Packing;
@@ -690,26 +687,14 @@ typedef struct Packing {
 static void pack_value(dol_Context *ctx, void *data)
 {
     Packing *p = data;
-    p->bytes = p->type ? core_encode(ctx, p->type, p->value)
-                       : core_make_frame(ctx, p->channel, p->from, p->to, p->value, UINT8_MAX);
-}
-
-static dol_String pack(core_Context *core, Packing packing)
-{
-    assert(!core->current && (packing.type || packing.channel));
-    dol_context_reset(core->ctx);
-    return dol_call(core->ctx, NULL, pack_value, &packing) ? packing.bytes : (dol_String){NULL, 0};
+    p->bytes = core_encode(ctx, p->type, p->value);
 }
 
 dol_String core_pack(core_Context *core, const dol_Type *type, const void *value)
 {
-    return pack(core, (Packing){.type = type, .value = value});
-}
-
-dol_String core_pack_frame(core_Context *core, core_ChannelId channel, dol_String from,
-                           dol_String to, const void *message)
-{
-    return pack(
-        core,
-        (Packing){.channel = core_channel(channel), .from = from, .to = to, .value = message});
+    Packing packing = {.type = type, .value = value};
+    assert(!core->current);
+    dol_context_reset(core->ctx);
+    dol_call(core->ctx, NULL, pack_value, &packing);
+    return packing.bytes;
 }

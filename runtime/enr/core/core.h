@@ -206,9 +206,6 @@ bool core_was_malformed(const core_Context *core);
 
 /* Returns the result of core_encode. */
 dol_String core_pack(core_Context *core, const dol_Type *type, const void *value);
-/* Packs a value of the channel's message_type into a frame, without signing it. */
-dol_String core_pack_frame(core_Context *core, core_ChannelId channel, dol_String from,
-                           dol_String to, const void *message);
 
 /* Returns the limits on the size of a region that the ENR document specifies. */
 static inline ledger_region_size_RegionSizes core_default_region_sizes(void)

@@ -14,9 +14,9 @@
 
 #include <dol/dol.h>
 
-/* The first released format. It never changes: it also identifies the layouts that enclose encoded
-   values, such as the headers of datagrams and of log records. */
-enum { MESH_FORMAT = 6 };
+/* The first format. It never changes: it also identifies the layouts that enclose encoded values,
+   such as the headers of datagrams and of log records. */
+enum { MESH_FORMAT = 10 };
 
 typedef struct core_Change {
     uint8_t format; /* the first format that has the addition */

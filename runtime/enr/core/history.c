@@ -1,8 +1,6 @@
 /* The history is in a file of its own, so that a test can replace it at link time. */
 #include "enr/core/format.h"
 
-#include <economy/calls.h>
-#include <gateway/balancer.h>
 #include <ledger/ledger.h>
 #include <node/subsystems.h>
 

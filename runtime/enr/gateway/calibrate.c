@@ -75,7 +75,7 @@ void calibration_tick(Gateway *gateway)
 {
     if (gateway->shutdown_ms || (gateway->calibration && gateway->calibration->stage == ENDED))
         calibration_stop(gateway);
-    if (!gateway->node || !gateway->config->measure_speed || gateway->shutdown_ms)
+    if (!gateway->config->measure_speed || gateway->shutdown_ms)
         return;
     for (size_t i = 0; i < gateway->providers.count && !gateway->calibration; i++) {
         Model *model = find_unmeasured(gateway->providers.list[i]);

@@ -35,7 +35,7 @@ bool clients_need_keys(const Gateway *gateway, const http_Request *http)
         is_proxied |= http_header(http, proxy_headers[i]) != NULL;
     return gateway_sharing_requires_key(gateway->rules, gateway->config,
                                         !address->sin6_family || node_is_loopback(address),
-                                        is_proxied, gateway->keys && keys_exist(gateway->keys));
+                                        is_proxied, keys_exist(gateway->keys));
 }
 
 /* Stores the verified key, or NULL if the request needs none. */
@@ -46,8 +46,6 @@ static bool identify(const Gateway *gateway, http_Request *http, http_Refusal *r
     const char *token = http_token(http);
     char source[NODE_ADDRESS_BYTES];
     *credential = NULL;
-    if (!gateway->keys)
-        return true; /* settings_load has made sure that no key is needed */
     keys_subject_of(&address, source);
     if (!keys_admits_address(gateway->keys, source, refusal->message))
         refusal->status = 403;
@@ -101,8 +99,7 @@ static bool allows(const Client *client, keys_caveats_Access access, char why[KE
 
 static void log_refusal(const Gateway *gateway, const Client *client, const char *why)
 {
-    if (gateway->keys)
-        keys_log_refusal(gateway->keys, "forbidden", client ? client->name : "localhost", why);
+    keys_log_refusal(gateway->keys, "forbidden", client ? client->name : "localhost", why);
 }
 
 bool gateway_allows(const Gateway *gateway, http_Request *http, keys_caveats_Access access,

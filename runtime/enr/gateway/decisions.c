@@ -1,28 +1,12 @@
 /* Records routing decisions: a summary in the node's audit log, and optionally the whole input in
    the decision log, whose lines are signed and form a hash chain. */
 #include "enr/gateway/inner.h"
-#include "enr/identity/rekey.h"
 #include "enr/node/audit.h"
 #include "util/out.h"
 
 #include <errno.h>
 
 enum { MAX_RECORD_BYTES = 4 << 20 };
-
-/* Loads the node's key. A missing key is not an error, since a gateway can run without a node. */
-static bool read_identity(Decisions *decisions, const node_Config *config)
-{
-    decisions->identity = node_alloc(1, sizeof *decisions->identity);
-    if (node_own_key(config, decisions->identity))
-        return true;
-    int why = errno;
-    free(decisions->identity);
-    decisions->identity = NULL;
-    if (why != ENOENT)
-        fprintf(stderr, "enr: %s: %s\n", config->key_file,
-                why == EINVAL ? "not a valid key file" : strerror(why));
-    return why == ENOENT;
-}
 
 /* Continues the chain of an existing file. A line that a crash has cut short is ended first. */
 static void read_last_line(Decisions *decisions)
@@ -55,28 +39,24 @@ bool decisions_open(Gateway *gateway)
         return false;
     }
     read_last_line(decisions);
-    return read_identity(decisions, &gateway->settings->node);
+    return true;
 }
 
 void decisions_close(Decisions *decisions)
 {
     if (decisions->file)
         fclose(decisions->file);
-    if (decisions->identity)
-        node_identity_end(decisions->identity);
-    free(decisions->identity);
     decisions->file = NULL;
-    decisions->identity = NULL;
     *decisions->previous = 0;
 }
 
-static void write_line(dol_Context *ctx, Decisions *decisions, gateway_balancer_Record record)
+static void write_line(dol_Context *ctx, Gateway *gateway, gateway_balancer_Record record)
 {
+    Decisions *decisions = &gateway->decisions;
     gateway_Digits digits;
     Out line = {0};
     record.previous = dol_str(decisions->previous);
-    if (decisions->identity)
-        gateway_seal(ctx, decisions->identity, &digits, &record);
+    gateway_seal(ctx, &gateway->node->me, &digits, &record);
     dol_String json = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
     out_escaped(&line, json.data, json.len, OUT_ESCAPE_JSON);
     fprintf(decisions->file, "%s\n", line.data);
@@ -101,8 +81,8 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
     Gateway *gateway = request->gateway;
     Decisions *decisions = &gateway->decisions;
     if (decisions->file)
-        write_line(ctx, decisions, *record);
-    if (!gateway->node || !record->decision.provider.some)
+        write_line(ctx, gateway, *record);
+    if (!record->decision.provider.some)
         return;
     if (!may_audit(decisions, gateway_now(gateway))) {
         decisions->omitted++;

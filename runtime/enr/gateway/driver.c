@@ -6,7 +6,7 @@
 static void *start(node_Node *node, const node_config_EnrConfig *settings)
 {
     (void)settings; /* the gateway has its own copy, which SIGHUP replaces */
-    Gateway *gateway = gateway_new(&node->loop, node, node->subsystems.config_path);
+    Gateway *gateway = gateway_new(node);
     if (gateway)
         node_bytestreams_serve(node->bytestreams, GATEWAY_SERVICE, visits_accept, gateway);
     return gateway;

@@ -70,10 +70,8 @@ static void on_tick(uv_timer_t *timer)
     calibration_tick(gateway);
     visits_sweep(gateway);
     rule_work(gateway);
-    if (gateway->node && gateway->has_new_catalog)
+    if (gateway->has_new_catalog)
         publish_catalog(gateway);
-    if (!gateway->node && gateway->shutdown_ms && gateway_drain(gateway))
-        uv_stop(gateway->loop);
 }
 
 /* ---- settings ---- */
@@ -85,10 +83,6 @@ static void apply_settings(Gateway *gateway, Settings *settings)
     gateway->settings = settings;
     gateway->config = &settings->config;
     cache_begin(gateway);
-    if (gateway->config->keys_file.len)
-        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.keys_file_ignored",
-                  "The keys in gateway.keys_file no longer work. Add new keys with 'enr key add', "
-                  "and replace that setting by require_key = true.");
     providers_apply_settings(gateway);
     for (Request *request = gateway->first; request; request = request->next)
         if (request->stage != ENDED && !request->streaming)
@@ -113,7 +107,7 @@ static const char *find_fixed_setting(const Settings *old, const Settings *new)
 static void on_hangup(uv_signal_t *signal, int number)
 {
     Gateway *gateway = signal->data;
-    Settings *settings = settings_load(gateway->config_path, gateway->node != NULL);
+    Settings *settings = settings_load(gateway->node->subsystems.config_path);
     const char *fixed = settings ? find_fixed_setting(gateway->settings, settings) : NULL;
     (void)number;
     if (!settings || fixed) {
@@ -145,7 +139,7 @@ static bool listen_for_clients(Gateway *gateway)
                  settings->tls_key.len ? "s" : "", address);
         log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
                   "The gateway is listening on %s", gateway->url);
-    } else if (gateway->node && settings->has_default_address && errno == EADDRINUSE) {
+    } else if (settings->has_default_address && errno == EADDRINUSE) {
         log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.not_listening",
                   "Another process has %s, so this node serves no clients; see gateway.address.",
                   address);
@@ -170,17 +164,16 @@ static void open_handles(Gateway *gateway)
     uv_signal_start(&gateway->hangup, on_hangup, SIGHUP);
 }
 
-Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path)
+Gateway *gateway_new(node_Node *node)
 {
-    Settings *settings = settings_load(config_path, node != NULL);
+    Settings *settings = settings_load(node->subsystems.config_path);
     if (!settings)
         return NULL;
     Gateway *gateway = node_alloc(1, sizeof *gateway);
-    gateway->loop = loop;
+    gateway->loop = &node->loop;
     gateway->node = node;
-    gateway->keys = node ? node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys) : NULL;
-    gateway->config_path = config_path;
-    gateway->logger = node ? node->logger : (log_Logger){0};
+    gateway->keys = node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys);
+    gateway->logger = node->logger;
     gateway->base = node_system_time_ms();
     gateway->started = node_uptime_ms();
     gateway->rules = dol_context_new(NULL);
@@ -219,7 +212,7 @@ bool gateway_drain(Gateway *gateway)
     gateway_fail_requests(gateway);
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
-    return (!gateway->first && !(gateway->node && gateway->node->holds.first)) ||
+    return (!gateway->first && !gateway->node->holds.first) ||
            now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
 }
 
@@ -255,41 +248,4 @@ void gateway_free(Gateway *gateway)
     uv_close((uv_handle_t *)&gateway->curl_timer, on_closed);
     uv_close((uv_handle_t *)&gateway->soon, on_closed);
     uv_close((uv_handle_t *)&gateway->hangup, on_closed);
-}
-
-/* ---- without a node ---- */
-
-/* A second signal stops the gateway immediately. */
-static void on_signal(uv_signal_t *signal, int number)
-{
-    Gateway *gateway = signal->data;
-    (void)number;
-    if (gateway->shutdown_ms || gateway_drain(gateway))
-        uv_stop(gateway->loop);
-}
-
-int gateway_run(const char *config_path)
-{
-    static const int numbers[] = {SIGTERM, SIGINT};
-    uv_signal_t signals[DOL_COUNT(numbers)];
-    uv_loop_t loop;
-    if (sodium_init() < 0 || uv_loop_init(&loop) < 0)
-        return 2;
-    signal(SIGPIPE, SIG_IGN);
-    for (size_t i = 0; i < DOL_COUNT(numbers); i++) {
-        uv_signal_init(&loop, &signals[i]);
-        uv_signal_start(&signals[i], on_signal, numbers[i]);
-    }
-    Gateway *gateway = gateway_new(&loop, NULL, config_path);
-    int status = gateway ? 0 : 2;
-    if (gateway) {
-        signals[0].data = signals[1].data = gateway;
-        uv_run(&loop, UV_RUN_DEFAULT);
-        gateway_free(gateway);
-    }
-    for (size_t i = 0; i < DOL_COUNT(numbers); i++)
-        uv_close((uv_handle_t *)&signals[i], NULL);
-    uv_run(&loop, UV_RUN_DEFAULT);
-    uv_loop_close(&loop);
-    return status;
 }

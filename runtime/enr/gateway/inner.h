@@ -10,7 +10,6 @@
 
 #include "enr/core/json.h"
 #include "enr/gateway/extension.h"
-#include "enr/gateway/gateway.h"
 #include "enr/gateway/hardware.h"
 #include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
@@ -536,7 +535,6 @@ void filter_cancel(Request *request);
 
 typedef struct Decisions {
     FILE *file;
-    node_Identity *identity;                /* signs the lines; NULL without a node key */
     char previous[GATEWAY_LINE_HASH_BYTES]; /* of the file's last line */
     uint64_t audit_due_ms, omitted;         /* the rate limit of the audit log */
 } Decisions;
@@ -608,7 +606,7 @@ typedef struct Settings {
 } Settings;
 
 /* Returns NULL after reporting an error. */
-Settings *settings_load(const char *path, bool has_node);
+Settings *settings_load(const char *path);
 void settings_free(Settings *settings);        /* accepts NULL */
 void settings_free_secret(node_Bytes *secret); /* erases the bytes first */
 /* Resolves a file name from the configuration against the directory of enr.toml. */
@@ -619,11 +617,10 @@ void settings_path(const Settings *settings, dol_String name, char path[NODE_PAT
 enum { CONVERSATIONS = 4096 };
 
 struct Gateway {
-    node_Node *node; /* NULL in `enr gateway` */
-    keys_Keys *keys; /* NULL in `enr gateway` */
+    node_Node *node;
+    keys_Keys *keys;
     gateway_Partners partners;
     uv_loop_t *loop;
-    const char *config_path;
     Settings *settings;
     const gateway_config_GatewayConfig *config; /* of `settings`; a reload replaces both */
     dol_Context *rules;                         /* for routing, the catalogs and the status */
@@ -666,9 +663,8 @@ struct Gateway {
     uint64_t recent_count;
 };
 
-/* `node` may be NULL. `config_path` must outlive the gateway. Returns NULL after
-   reporting an error. */
-Gateway *gateway_new(uv_loop_t *loop, node_Node *node, const char *config_path);
+/* Returns NULL after reporting an error. */
+Gateway *gateway_new(node_Node *node);
 /* Stops accepting requests. Returns whether the gateway is ready for gateway_free. */
 bool gateway_drain(Gateway *gateway);
 /* Aborts all requests. The memory is freed in the next iteration of the loop. */

@@ -20,7 +20,6 @@ libnode_a_SOURCES += \
     runtime/enr/gateway/feedback.c \
     runtime/enr/gateway/filter.c \
     runtime/enr/gateway/gateway.c \
-    runtime/enr/gateway/gateway.h \
     runtime/enr/gateway/inner.h \
     runtime/enr/gateway/limits.c \
     runtime/enr/gateway/managed.c \

@@ -8,11 +8,10 @@ enum { PROBE_TIMEOUT_MS = 5000, MAX_RESPONSE_BYTES = 8 << 20 };
 
 static void report_found(const Provider *provider)
 {
-    bool is_shared = provider->is_shared && provider->gateway->node;
     log_write(&provider->gateway->logger, LOG_LEVEL_INFO, "gateway.provider_found",
               "Found %s at %s, with %zu %s.%s", provider->server, provider->root,
               provider->model_count, NODE_PLURAL(provider->model_count, "model"),
-              is_shared ? " The other members can use it; see gateway.share." : "");
+              provider->is_shared ? " The other members can use it; see gateway.share." : "");
 }
 
 static void conclude(Provider *provider, bool is_up)

@@ -226,7 +226,7 @@ static void set_url(Provider *provider, dol_String url)
 void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config)
 {
     const Gateway *gateway = provider->gateway;
-    bool has_prefix = provider->origin != CONFIGURED && gateway->node;
+    bool has_prefix = provider->origin != CONFIGURED;
     COPY_STRING(provider->server, config->name);
     COPY_STRING(provider->fallback_model, config->fallback_model);
     COPY_STRING(provider->node, config->node);

@@ -116,9 +116,8 @@ static bool occupies(const Request *request, const Provider *provider)
 dol_Option_UInt64 publish_reference_price(dol_Context *ctx, const Gateway *gateway,
                                           const Model *model)
 {
-    return gateway->node ? gateway_oracle_Oracle_price_of(ctx, &state_of(gateway)->oracle,
-                                                          dol_str(model->original_name))
-                         : (dol_Option_UInt64){0};
+    return gateway_oracle_Oracle_price_of(ctx, &state_of(gateway)->oracle,
+                                          dol_str(model->original_name));
 }
 
 static void update_price(dol_Context *ctx, void *data)

@@ -287,7 +287,7 @@ static bool expects_provider(const Request *request)
 {
     const Gateway *gateway = request->gateway;
     uint64_t now = gateway_now(gateway);
-    bool has_peers = gateway->node && gateway->node->peers.count > 1;
+    bool has_peers = gateway->node->peers.count > 1;
     if (!all_known(&gateway->providers) || !all_known(&gateway->scouts) ||
         (has_peers && now - gateway->base < gateway_health_GRACE_MS))
         return true;

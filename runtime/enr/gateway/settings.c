@@ -1,8 +1,6 @@
 /* Reads everything that can fail before any of it is applied, so that a reload is atomic. */
 #include "enr/gateway/inner.h"
 
-#include <gateway/sharing.h>
-
 #include <errno.h>
 
 enum { MAX_FILE_BYTES = 1 << 16 };
@@ -39,16 +37,11 @@ void settings_free_secret(node_Bytes *secret)
     node_bytes_free(secret);
 }
 
-static bool read_provider(Settings *settings, uint32_t index, bool has_node)
+static bool read_provider(Settings *settings, uint32_t index)
 {
     const gateway_config_ProviderConfig *config = NODE_ITEM(settings->config.providers, index);
     char key[100];
     node_Bytes text = {0};
-    if (config->node.len && !has_node) {
-        fprintf(stderr, "enr: provider %.*s: the setting 'node' needs a node; run 'enr node'\n",
-                (int)config->name.len, config->name.data);
-        return false;
-    }
     snprintf(key, sizeof key, "key_file of provider %.*s", (int)config->name.len,
              config->name.data);
     bool ok = read_named_file(settings, key, config->key_file, &text);
@@ -60,20 +53,6 @@ static bool read_provider(Settings *settings, uint32_t index, bool has_node)
     }
     settings_free_secret(&text);
     return ok;
-}
-
-/* API keys are in the signed logs, which only a node has. */
-static bool check_keys(const Settings *settings, bool has_node)
-{
-    const struct sockaddr_in6 *address = &settings->address;
-    if (has_node || !gateway_sharing_requires_key(
-                        settings->memory, &settings->config,
-                        !address->sin6_family || node_is_loopback(address), false, false))
-        return true;
-    fputs("enr: a gateway with a non-loopback address, require_key or keys_file needs API keys, "
-          "which need a node; run 'enr init', 'enr node' and 'enr key add'\n",
-          stderr);
-    return false;
 }
 
 static void read_defaults(dol_Context *ctx, void *config)
@@ -95,19 +74,19 @@ static bool read_config(Settings *settings, const char *path)
     return !*address || node_read_address(address, &settings->address);
 }
 
-Settings *settings_load(const char *path, bool has_node)
+Settings *settings_load(const char *path)
 {
     Settings *settings = node_alloc(1, sizeof *settings);
     const gateway_config_GatewayConfig *config = &settings->config;
     settings->memory = dol_context_new(NULL);
     bool ok =
-        settings->memory && read_config(settings, path) && check_keys(settings, has_node) &&
+        settings->memory && read_config(settings, path) &&
         read_named_file(settings, "gateway.tls_certificate_file", config->tls_certificate_file,
                         &settings->tls_certificate) &&
         read_named_file(settings, "gateway.tls_key_file", config->tls_key_file, &settings->tls_key);
     settings->provider_keys = node_alloc(config->providers.len + 1, sizeof(char *));
     for (uint32_t i = 0; ok && i < config->providers.len; i++)
-        ok = read_provider(settings, i, has_node);
+        ok = read_provider(settings, i);
     if (ok)
         return settings;
     settings_free(settings);

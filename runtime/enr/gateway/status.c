@@ -123,7 +123,7 @@ static void add_machine(dol_Context *ctx, const Provider *provider,
         status->hardware.value =
             gateway_subsystem_State_catalog_of(ctx, &core_state(node->mesh)->subsystems.gateway, id)
                 .hardware;
-    } else if (node && provider->loopback_port) {
+    } else if (provider->loopback_port) {
         status->machine = dol_str(node_self(&node->peers)->name);
         status->hardware.value = hardware_describe(ctx, &provider->gateway->hardware);
     }

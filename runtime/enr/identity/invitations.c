@@ -81,14 +81,14 @@ const char *node_find_invitation(const char *directory, dol_String secret,
     node_Bytes text;
     Moment created;
     unsigned number;
-    uint64_t credits = 0; /* the files of format 6 lack the field */
+    uint64_t credits;
     path_of(directory, secret, path);
     if (!node_read_file(path, MAX_FILE_BYTES, &text))
         return errno == EACCES ? "the node cannot read the invitation; run 'enr invite' as the "
                                  "user that runs the node"
                                : "the token is invalid or was used already";
     bool good = sscanf((char *)text.data, "%u %" SCNu64 " %" SCNu64 " %36s %" SCNu64, &number,
-                       &created.wall_ms, &created.uptime_ms, created.boot_id, &credits) >= 4 &&
+                       &created.wall_ms, &created.uptime_ms, created.boot_id, &credits) == 5 &&
                 number < trust_actions_InvitationKind_case_count && !has_expired(&created);
     node_bytes_free(&text);
     if (!good) {

@@ -6,7 +6,6 @@
 #include "enr/node/audit.h"
 
 enum {
-    FIRST_FORMAT = 9,
     MAX_IDS = 128,
     HEADER_BYTES = ID_DIGITS + 4,
     MAX_RESPONSE_BYTES = 4 << 20,
@@ -147,7 +146,7 @@ static void continue_download(Memory *memory, TextPeer *state)
 
 static bool can_serve(const node_Peer *peer)
 {
-    return peer && !peer->revoked && peer->format >= FIRST_FORMAT && node_is_connected(peer);
+    return peer && !peer->revoked && node_is_connected(peer);
 }
 
 static bool has_room(const TextPeer *state)

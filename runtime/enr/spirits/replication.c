@@ -35,8 +35,7 @@ static Partner *partner_of(Spirits *spirits, node_Peer *peer)
 static bool takes_part(const Spirits *spirits, const node_Peer *peer)
 {
     const node_Peer *self = node_self(&spirits->node->peers);
-    return peer != self && self->rights && peer->rights && !peer->revoked &&
-           peer->format >= enr_leases_LEASES_FORMAT;
+    return peer != self && self->rights && peer->rights && !peer->revoked;
 }
 
 /* ---- sending ---- */

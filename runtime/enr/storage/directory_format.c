@@ -39,8 +39,7 @@ static bool read_state(const char *directory, State *state, char *error)
     }
     unsigned long format = strtoul((const char *)file.data, &rest, 10);
     *state = (State){(uint8_t)format, !strcmp(rest, " migrating\n"), true};
-    bool is_valid = format >= MESH_FORMAT && format <= UINT8_MAX &&
-                    (state->is_migrating || !strcmp(rest, "\n"));
+    bool is_valid = format && format <= UINT8_MAX && (state->is_migrating || !strcmp(rest, "\n"));
     node_bytes_free(&file);
     if (!is_valid)
         snprintf(error, NODE_FORMAT_ERROR_BYTES,
@@ -54,7 +53,12 @@ static bool check_state(const char *directory, uint8_t newest, State *state, cha
 {
     if (!read_state(directory, state, error))
         return false;
-    if (state->format > core_history().newest)
+    if (state->format < MESH_FORMAT)
+        snprintf(error, NODE_FORMAT_ERROR_BYTES,
+                 "%s has format %d, but the oldest supported format is %d. Nothing was changed. "
+                 "Create the node again in a new directory.",
+                 directory, state->format, MESH_FORMAT);
+    else if (state->format > core_history().newest)
         snprintf(error, NODE_FORMAT_ERROR_BYTES,
                  "%s needs format %d, but this version of enr supports formats up to %d. Nothing "
                  "was changed. Run the newer version of enr again.",
@@ -64,7 +68,7 @@ static bool check_state(const char *directory, uint8_t newest, State *state, cha
                  "%s needs format %d, but node.max_format is %d. Nothing was changed. Remove the "
                  "setting.",
                  directory, state->format, newest);
-    return state->format <= newest;
+    return state->format >= MESH_FORMAT && state->format <= newest;
 }
 
 uint8_t node_check_directory_format(const char *directory, uint8_t newest,

@@ -240,12 +240,6 @@ bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json,
     return append(store, kind, json, json_len, true);
 }
 
-void tlog_change_key(tlog_Store *store, const node_Identity *me)
-{
-    store->options.me = me;
-    store->life = 0;
-}
-
 void tlog_publish(tlog_Store *store, tlog_Log *log)
 {
     if (!tlog_is_own(store, &log->checkpoint.name) || log->published == log->checkpoint.size)

@@ -101,9 +101,6 @@ bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json,
    restored from a disk image, and a peer may have other entries at the next positions. After
    MAX_PRECAUTIONARY_LIVES of specs/logs/policy.dol, it does so only if the files are a copy. */
 void tlog_suspect_rollback(tlog_Store *store);
-/* Signs all later entries with another key, in a new life. `me` must outlive the store. Opening the
-   store with a new key has the same effect. */
-void tlog_change_key(tlog_Store *store, const node_Identity *me);
 
 /* Stores the heads of up to `max` shared logs of an author in `heads`, oldest life first. Returns
    the number of the author's shared logs, which may exceed `max`. */

@@ -55,7 +55,7 @@ class Node:
             self.directory = os.path.join(lab.directory, f"n{len(lab.nodes) + 1}")
         self.config = os.path.join(self.directory, "enr.toml")
         self.process = self.id = self.joined = None
-        self.program, self.subcommand = ENR, "node"
+        self.program = ENR
         lab.nodes.append(self)
 
     def options(self):
@@ -96,7 +96,7 @@ class Node:
     def start(self, wait=True, max_files=None, environment=None, command=None):
         """Starts the node and waits until it responds or exits. Returns whether it is running.
         `command` replaces `enr node`."""
-        command = command or [self.program, self.subcommand, *self.config_option()]
+        command = command or [self.program, "node", *self.config_option()]
         if self.machine:
             faults = (f"{name}={value}" for name, value in self.machine.lab.faults.items())
             command = self.machine.command("env", f"MACHINE={self.machine.home}", *faults, *command)

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 36
+# CHECKS: 35
 # Tests specs/gateway with the fixtures of cases.dol. The expected values are calculated by hand or
 # taken from the source documents ("doc").
 set -u

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "enr/core/authorization.h"
+#include "enr/core/inner.h"
 #include "enr/node/authorize.h"
 #include "enr/sim/arbitrary.h"
 
@@ -16,6 +17,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+static const core_Rule *rule_at(const core_Context *core, uint32_t index)
+{
+    return index < core->rule_count ? &core->rules[index] : NULL;
+}
 
 /* The receiver is in region 0. */
 static const struct {
@@ -242,7 +248,7 @@ static void test_no_row_is_left_over(void **state)
 {
     const Receiver *r = *state;
     const core_Rule *rule;
-    for (uint32_t i = 0; (rule = core_rule_at(r->core, i)); i++)
+    for (uint32_t i = 0; (rule = rule_at(r->core, i)); i++)
         if (!has_type(rule) || core_find_rule(r->core, rule->channel, rule->message) != rule)
             fail_msg("the row %s is a duplicate or names no type", rule->message);
 }
@@ -253,7 +259,7 @@ static void test_rates(void **state)
     Receiver *r = *state;
     const core_Rule *rule;
     restart(r);
-    for (uint32_t i = 0; (rule = core_rule_at(r->core, i)); i++) {
+    for (uint32_t i = 0; (rule = rule_at(r->core, i)); i++) {
         uint64_t accepted = 0;
         while (accepted <= 3 * rule->per_second &&
                authorize(r, NOW_MS, "voter", rule, 0) == ACCEPTED)
@@ -262,7 +268,7 @@ static void test_rates(void **state)
         if (rule->sender == mesh_channel_Sender_AnyMember)
             expect(rule, "another sender", authorize(r, NOW_MS, "guest", rule, 0), ACCEPTED);
     }
-    for (uint32_t i = 0; (rule = core_rule_at(r->core, i)); i++)
+    for (uint32_t i = 0; (rule = rule_at(r->core, i)); i++)
         expect(rule, "a second later", authorize(r, NOW_MS + 1000, "voter", rule, 0), ACCEPTED);
 }
 
@@ -302,7 +308,7 @@ static int print_table(void)
     const core_Rule *rule;
     if (!core)
         return 2;
-    for (uint32_t i = 0; (rule = core_rule_at(core, i)); i++)
+    for (uint32_t i = 0; (rule = rule_at(core, i)); i++)
         printf("| %s | `%s` | %s | %" PRIu64 " | %" PRIu64 " |\n",
                rule->channel ? rule->channel->name : "link", rule->message,
                classes[rule->sender].description, rule->max_bytes, rule->per_second);

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "frames.h"
 #include "enr/core/authorization.h"
 
 #include <node/node.h>
@@ -101,8 +102,8 @@ static void end(Fixture *f)
 
 static void deliver(Fixture *f, char from, core_ChannelId channel, const void *message)
 {
-    assert_true(core_frame(f->node, NOW,
-                           core_pack_frame(f->core, channel, id_of(from).value, f->me, message)));
+    assert_true(
+        core_frame(f->node, NOW, pack_frame(f->core, channel, id_of(from).value, f->me, message)));
 }
 
 /* ---- ledger requests ---- */

@@ -2,7 +2,6 @@
 import concurrent.futures
 import http.client
 import json
-import os
 import signal
 import time
 
@@ -67,21 +66,16 @@ class Answer:
 
 
 class Gateway(Node):
-    """`enr gateway` in front of stubs, which it closes at the end of the check. Those without a
-    name are p0, p1 and so on. With `keys` or `is_node`, it is the founder of a network instead."""
+    """The only node of a network, with stubs as its providers. It closes them at the end of the
+    check. Those without a name are p0, p1 and so on."""
 
     def __init__(self, lab, *stubs, settings="", files=(), environment=None, port=None, wait=True,
-                 keys=(), is_node=False):
+                 keys=()):
         super().__init__(lab)
         self.api_port, self.keys = port or lab.port(), {}
         self.url = f"http://127.0.0.1:{self.api_port}/v1"
-        if keys or is_node:
-            result = enr("init", *self.options())
-            expect(result.returncode == 0, "enr init: " + result.output)
-        else:
-            self.subcommand = "gateway"
-            os.mkdir(self.directory)
-            self.write("enr.toml", '[node]\nkey_file = "node.key"\nrole = "Leaf"\nregion = 0\n')
+        result = enr("init", *self.options())
+        expect(result.returncode == 0, "enr init: " + result.output)
         text = f'\n[gateway]\naddress = "127.0.0.1:{self.api_port}"\ndiscover_ports = []\n'
         text += ("require_key = true\n" if keys else "") + settings
         for i, stub in enumerate(stubs):

@@ -142,11 +142,9 @@ def a_key_is_required_unless_the_client_is_local(lab):
     key = add_key(node, "anna")
     expect([status_of(node, "none"), ask(node, headers=proxied).status,
             ask(node, headers={**proxied, **bearer(key)}).status] == [200, 401, 200], "a proxy is local")
-    reload(node, 'keys_file = "keys"')
-    expect([ask(node).status, status_of(node, "old-key"), status_of(node, key)] == [401, 401, 200] and
-           "enr key add" in node.log(), "the former setting opens the gateway")
-    node.stop()
-    fails(node.enr("gateway"), "need a node")
+    reload(node, "require_key = true")
+    expect([ask(node).status, status_of(node, "none"), status_of(node, key)] == [401, 401, 200],
+           "require_key has no effect")
 
 
 @check

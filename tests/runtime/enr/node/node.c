@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "../core/frames.h"
 #include "enr/net/datagram.h"
 #include "enr/net/inbox.h"
 #include "enr/storage/posix_disk.h"
@@ -259,8 +260,8 @@ static size_t write_message(uint32_t tag, uint8_t datagram[CORE_FRAME_MAX_BYTES]
     const economy_messages_EconomyMessage economy = {.tag = tag};
     dol_String bytes =
         tag == PING
-            ? core_pack_frame(core, CORE_CHANNEL_mesh, dol_str(name), dol_str(name), &ping)
-            : core_pack_frame(core, CORE_CHANNEL_economy, dol_str(name), dol_str(name), &economy);
+            ? pack_frame(core, CORE_CHANNEL_mesh, dol_str(name), dol_str(name), &ping)
+            : pack_frame(core, CORE_CHANNEL_economy, dol_str(name), dol_str(name), &economy);
     assert_in_range(bytes.len, 1, CORE_FRAME_MAX_BYTES);
     memcpy(datagram, bytes.data, bytes.len);
     core_context_free(core);

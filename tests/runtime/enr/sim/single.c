@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "../core/frames.h"
 #include "enr/core/entry_cache.h"
 #include "enr/core/authorization.h"
 
@@ -28,8 +29,8 @@ static void certify(core_Context *core, core_Node *node, mesh_certificates_Leade
     const mesh_messages_MeshMessage message = {.tag = mesh_messages_MeshMessage_Voters,
                                                .as.Voters.certificates = {&certificate, 1, 0}};
     assert_true(core_frame(node, 1000,
-                           core_pack_frame(core, CORE_CHANNEL_mesh, voters[count - 1],
-                                           core_state(node)->mesh.record.id.value, &message)));
+                           pack_frame(core, CORE_CHANNEL_mesh, voters[count - 1],
+                                      core_state(node)->mesh.record.id.value, &message)));
 }
 
 /* ---- an entry of the log ---- */
@@ -152,8 +153,8 @@ static void test_refused_transfer(void **state)
             .node = bo, .incarnation = 2, .term = 1, .role = enr_types_NodeRole_Nexus}};
     mesh_messages_MeshMessage gossip = {.tag = mesh_messages_MeshMessage_Gossip};
     gossip.as.Gossip.updates = (dol_List_mesh_messages_Update){&leads, 1, 0};
-    assert_true(core_frame(node, 1000,
-                           core_pack_frame(core, CORE_CHANNEL_mesh, bo.value, ada.value, &gossip)));
+    assert_true(
+        core_frame(node, 1000, pack_frame(core, CORE_CHANNEL_mesh, bo.value, ada.value, &gossip)));
     for (uint64_t index = 1; index <= 2; index++) {
         bool backed = index == 2;
         ledger_messages_LedgerRequest order = {
@@ -207,9 +208,8 @@ static void test_invented_claim(void **state)
         if (i)
             message.as.Aggregate.proof = (dol_List_UInt8){proof, CORE_PROOF_BYTES, 0};
         proof[0] = i < 2 ? 'b' : 'a';
-        assert_true(
-            core_frame(node, 1000,
-                       core_pack_frame(core, CORE_CHANNEL_economy, ada.value, bo.value, &message)));
+        assert_true(core_frame(
+            node, 1000, pack_frame(core, CORE_CHANNEL_economy, ada.value, bo.value, &message)));
         assert_int_equal(core_state(node)->economy.gradients.claimed.len, i == 2);
     }
     core_node_free(node);
@@ -286,7 +286,7 @@ static void tell(Single *bo, uint64_t now, const char *from, mesh_messages_MeshM
 {
     assert_true(core_frame(
         bo->node, now,
-        core_pack_frame(bo->core, CORE_CHANNEL_mesh, dol_str(from), dol_str("bo"), &message)));
+        pack_frame(bo->core, CORE_CHANNEL_mesh, dol_str(from), dol_str("bo"), &message)));
 }
 
 static void admit(Single *bo, uint64_t now, const char *name)
@@ -401,7 +401,7 @@ static void test_shared_entry(void **state)
             .command = {.tag = enr_commands_LedgerCommand_Release}};
         assert_true(
             core_frame(bo->node, 1000 + 3 * i,
-                       core_pack_frame(bo->core, CORE_CHANNEL_ledger, cy.value, me.value, &ask)));
+                       pack_frame(bo->core, CORE_CHANNEL_ledger, cy.value, me.value, &ask)));
         assert_int_equal(bo->orders, 1);
     }
     assert_true(core_time(bo->node, 1000 + ledger_batcher_BATCH_DELAY_MS));

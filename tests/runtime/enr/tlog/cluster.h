@@ -69,4 +69,11 @@ tlog_Log *copy_of(const Machine *machine, const Machine *author, tlog_Type type)
 /* Runs a formatted shell command, which must succeed. */
 __attribute__((format(printf, 1, 2))) void shell(const char *format, ...);
 
+/* Signs the machine's later entries with `key`, in a new life, as a restart with that key does. */
+static inline void begin_life(Machine *machine, const node_Identity *key)
+{
+    machine->store->options.me = key;
+    machine->store->life = 0;
+}
+
 #endif

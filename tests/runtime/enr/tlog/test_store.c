@@ -157,7 +157,7 @@ static void test_a_lost_log_or_a_new_key_starts_a_new_life(void **state)
     append(start(cluster, 0), "2");
     uint64_t second = a->store->life;
     assert_true(second > first);
-    tlog_change_key(a->store, &cluster->keys[1]);
+    begin_life(a, &cluster->keys[1]);
     append(a, "3");
     assert_true(a->store->life > second);
     assert_int_equal(tlog_heads(a->store, a->id, NULL, 0), 2);
@@ -234,7 +234,7 @@ static void test_an_export_in_parts_skips_what_the_receiver_has(void **state)
 {
     Machine *a = start(*state, 0), *b = start(*state, 1);
     for (int life = 0; life < 2; life++) {
-        tlog_change_key(a->store, a->me);
+        begin_life(a, a->me);
         append_many(a, TLOG_SHARED, 300, 1000);
     }
     assert_int_equal(present(a, b), 4);
@@ -253,7 +253,7 @@ static void test_each_life_counts_towards_the_limit(void **state)
     tlog_Log *copy = copy_of(b, a, TLOG_SHARED);
     copy->bytes = copy->committed_bytes = logs_policy_SHARED_LIMIT_BYTES - (768 << 10) - 4096;
     for (int life = 0; life < 6; life++) {
-        tlog_change_key(a->store, a->me);
+        begin_life(a, a->me);
         append(a, "2");
     }
     present(a, b);

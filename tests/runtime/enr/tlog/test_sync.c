@@ -449,7 +449,7 @@ static void test_a_full_log_has_space_for_a_key_change(void **state)
     assert_true(tlog_append_reserved(a->store, "note", "3", 1));
     settle(*state);
     assert_int_equal(times_seen(b, "3"), 1);
-    tlog_change_key(a->store, &a->cluster->keys[2]);
+    begin_life(a, &a->cluster->keys[2]);
     append(a, "4");
 }
 

@@ -23,18 +23,18 @@
 core_History core_history(void)
 {
     static const core_Change changes[] = {
-        {7, &mesh_channel_Frame_type, "channel", false, NULL},
-        {8, &mesh_channel_Frame_type, "payload", true, NULL},
-        {9, &mesh_channel_Priority_type, "Background", true, "Market"},
-        {8, &mesh_messages_MemberState_type, "Dead", false, NULL},
-        {7, &enr_types_RegionId_type, "value", false, NULL},
-        {8, &mesh_messages_MeshMessage_type, "Ping.updates", false, NULL},
-        {7, &mesh_messages_Announcement_type, "term", false, NULL},
-        {9, &ledger_messages_LedgerRequest_type, "buyer", false, NULL},
-        {7, &node_config_NodeConfig_type, "history_mb", false, NULL},
-        {8, &scheduler_subsystem_Message_type, NULL, false, NULL},
+        {11, &mesh_channel_Frame_type, "channel", false, NULL},
+        {12, &mesh_channel_Frame_type, "payload", true, NULL},
+        {13, &mesh_channel_Priority_type, "Background", true, "Market"},
+        {12, &mesh_messages_MemberState_type, "Dead", false, NULL},
+        {11, &enr_types_RegionId_type, "value", false, NULL},
+        {12, &mesh_messages_MeshMessage_type, "Ping.updates", false, NULL},
+        {11, &mesh_messages_Announcement_type, "term", false, NULL},
+        {13, &ledger_messages_LedgerRequest_type, "buyer", false, NULL},
+        {11, &node_config_NodeConfig_type, "history_mb", false, NULL},
+        {12, &scheduler_subsystem_Message_type, NULL, false, NULL},
         {0}};
-    return (core_History){9, changes};
+    return (core_History){13, changes};
 }
 
 typedef struct Test {
@@ -67,9 +67,9 @@ static void values_take_the_oldest_format(dol_Context *ctx)
     mesh_channel_Frame frame = plain, read;
     assert_bytes(core_encode(ctx, frame_type, &frame), BYTES("\1a\1b\5\0"));
     frame.channel = 4;
-    assert_bytes(core_encode(ctx, frame_type, &frame), BYTES("\x80\0\7\1a\1b\4\5\0"));
+    assert_bytes(core_encode(ctx, frame_type, &frame), BYTES("\x80\0\13\1a\1b\4\5\0"));
     frame.payload = (dol_List_UInt8)PAYLOAD(3);
-    assert_bytes(core_encode(ctx, frame_type, &frame), BYTES("\x80\0\10\1a\1b\4\5\0\1\3"));
+    assert_bytes(core_encode(ctx, frame_type, &frame), BYTES("\x80\0\14\1a\1b\4\5\0\1\3"));
     core_decode(ctx, frame_type, BYTES("\1a\1b\5\0"), &read);
     assert_true(dol_equal(frame_type, &read, &plain));
 }
@@ -79,11 +79,11 @@ static void old_readers_get_no_optional_additions(dol_Context *ctx)
     mesh_channel_Frame frame = plain;
     frame.payload = (dol_List_UInt8)PAYLOAD(3);
     frame.priority = mesh_channel_Priority_Background;
-    assert_bytes(core_encode_for(ctx, frame_type, &frame, 6), BYTES("\1a\1b\5\1"));
-    assert_bytes(core_encode_for(ctx, frame_type, &frame, 8), BYTES("\x80\0\10\1a\1b\0\5\1\1\3"));
-    assert_bytes(core_encode_for(ctx, frame_type, &frame, 9), BYTES("\x80\0\11\1a\1b\0\5\2\1\3"));
+    assert_bytes(core_encode_for(ctx, frame_type, &frame, 10), BYTES("\1a\1b\5\1"));
+    assert_bytes(core_encode_for(ctx, frame_type, &frame, 12), BYTES("\x80\0\14\1a\1b\0\5\1\1\3"));
+    assert_bytes(core_encode_for(ctx, frame_type, &frame, 13), BYTES("\x80\0\15\1a\1b\0\5\2\1\3"));
     frame.channel = 4;
-    assert_int_equal(core_pack_for(ctx, frame_type, &frame, 6).format, 7);
+    assert_int_equal(core_pack_for(ctx, frame_type, &frame, 10).format, 11);
 }
 
 static void signatures_cover_everything_but_optional_fields(dol_Context *ctx)
@@ -92,7 +92,7 @@ static void signatures_cover_everything_but_optional_fields(dol_Context *ctx)
     frame.payload = (dol_List_UInt8)PAYLOAD(3);
     assert_bytes(core_signed_bytes(ctx, frame_type, &frame), BYTES("\1a\1b\5\0"));
     frame.priority = mesh_channel_Priority_Background;
-    assert_int_equal(core_format_of(core_signed_bytes(ctx, frame_type, &frame)), 9);
+    assert_int_equal(core_format_of(core_signed_bytes(ctx, frame_type, &frame)), 13);
 }
 
 static void a_record_without_old_fields_is_one_byte(dol_Context *ctx)
@@ -146,15 +146,15 @@ static uint8_t read_bytes(const dol_Type *type, dol_String bytes, uint8_t format
 static void invalid_bytes_are_refused(void **state)
 {
     (void)state;
-    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\2"), 8), 8);
-    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\2"), 7), 0);
-    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\3"), 8), 0);
-    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\0"), 5), 0);
-    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\0"), 10), 0);
-    assert_int_equal(read_bytes(&enr_types_RegionId_type, BYTES("\1"), 6), 0);
-    assert_int_equal(read_bytes(frame_type, BYTES("\1a\1b\5\0\0"), 6), 0);
-    assert_int_equal(read_bytes(frame_type, BYTES("\177a"), 6), 0);
-    assert_int_equal(read_bytes(frame_type, (dol_String){NULL, 0}, 6), 0);
+    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\2"), 12), 12);
+    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\2"), 11), 0);
+    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\3"), 12), 0);
+    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\0"), MESH_FORMAT - 1), 0);
+    assert_int_equal(read_bytes(&mesh_messages_MemberState_type, BYTES("\0"), 14), 0);
+    assert_int_equal(read_bytes(&enr_types_RegionId_type, BYTES("\1"), 10), 0);
+    assert_int_equal(read_bytes(frame_type, BYTES("\1a\1b\5\0\0"), 10), 0);
+    assert_int_equal(read_bytes(frame_type, BYTES("\177a"), 10), 0);
+    assert_int_equal(read_bytes(frame_type, (dol_String){NULL, 0}, 10), 0);
 }
 
 /* Each message is also read as if it had an older format, and cut short, which makes it garbage. */
@@ -164,21 +164,21 @@ static void arbitrary_messages_survive(void **state)
     const enr_types_NodeRecord member = {.id = {dol_str("ada")}};
     sim_Generator generator = {
         .random = &random, .members = &member, .member_count = 1, .sender = member.id.value};
-    unsigned by_format[10] = {0};
+    unsigned by_format[14] = {0};
     (void)state;
     for (unsigned i = 0; i < 3000; i++) {
         const core_Channel *channel = &core_channels[i % CORE_CHANNELS];
         const dol_Type *type = channel->message_type;
         uint32_t tag = (uint32_t)sim_below(&random, core_message_types(channel));
         dol_String bytes = sim_arbitrary_message(&generator, channel, tag);
-        uint8_t format = read_bytes(type, bytes, 9);
+        uint8_t format = read_bytes(type, bytes, 13);
         by_format[format]++;
         if (format && channel->id == CORE_CHANNEL_scheduler)
-            assert_true(format >= 8);
-        read_bytes(type, bytes, (uint8_t)(6 + i % 3));
-        read_bytes(type, (dol_String){bytes.data, bytes.len / 2}, 7);
+            assert_true(format >= 12);
+        read_bytes(type, bytes, (uint8_t)(10 + i % 3));
+        read_bytes(type, (dol_String){bytes.data, bytes.len / 2}, 11);
     }
-    for (unsigned format = 6; format <= 9; format++)
+    for (unsigned format = 10; format <= 13; format++)
         assert_true(by_format[format] > 0);
 }
 

@@ -13,7 +13,7 @@ import tarfile
 from lab import Node, check, enr, expect, main, until
 from upgrade.common import FORMATS, RULES, SOURCES, list_types
 
-FIRST, NEWEST = 6, int(list_types("newest"))
+FIRST, NEWEST = 10, int(list_types("newest"))
 ALL = range(FIRST, NEWEST + 1)
 ADVICE = 'See "a change of format" in CONTRIBUTING.md.'
 YEAR_S = 365 * 86400

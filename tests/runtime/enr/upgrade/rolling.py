@@ -222,6 +222,8 @@ def a_migration_resumes_after_a_crash(lab):
     node.stop()
     node.write("format", "seven\n")
     expect_refusal(node, NEXT, "format is damaged")
+    node.write("format", "9\n")
+    expect_refusal(node, NEXT, "has format 9, but the oldest supported format is 10")
 
 
 def unknown_messages_and_log_entries_do_no_damage(lab):

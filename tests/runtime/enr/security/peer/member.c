@@ -193,7 +193,7 @@ static bool start_lives(peer_State *state, const peer_Request *request, node_Byt
 {
     (void)request, (void)response;
     do
-        tlog_change_key(state->node->logs, &state->node->me);
+        state->node->logs->life = 0;
     while (tlog_append_reserved(state->node->logs, "junk", "0", 1));
     return true;
 }

@@ -21,7 +21,7 @@ from lab.models import (DONE, TOKENS, Stub, dies_after, dies_at_once, endless, f
 OFTEN = 'check_interval = "500ms"\n'
 SECOND = "priority = 1"
 PREFILL = "supports_prefill = true\n"
-SIGNED = {"settings": 'decision_log = "decisions"', "files": {"node.key": "7" * 64}}
+LOGGED = 'decision_log = "decisions"'
 
 
 def start(lab, *stubs, settings="", **options):
@@ -319,7 +319,7 @@ def hostile_clients_do_not_affect_others(lab):
 
 @check
 def decisions_are_recorded_and_signed(lab):
-    gateway = start(lab, Stub(), **SIGNED)
+    gateway = start(lab, Stub(), settings=LOGGED)
     gateway.ask(chat())
     path = os.path.join(gateway.directory, "decisions")
     with open(path, encoding="utf-8") as file:
@@ -336,7 +336,7 @@ def decisions_are_recorded_and_signed(lab):
 
 @check
 def a_removed_decision_or_signature_is_reported(lab):
-    gateway = start(lab, Stub(), **SIGNED)
+    gateway = start(lab, Stub(), settings=LOGGED)
     gateway.ask(chat())
     assert gateway.reload()  # reopens the log
     gateway.ask(chat())
@@ -446,7 +446,7 @@ def a_loop_of_gateways_ends(lab):
 def a_node_runs_its_gateway(lab):
     released = threading.Event()
     studio = Stub(lambda call: (released.wait(), fine(call)), "max_concurrency = 1", "studio")
-    gateway = start(lab, studio, is_node=True)
+    gateway = start(lab, studio)
     lab.cleanups.append(released.set)
 
     def await_status(text):
