@@ -16,7 +16,7 @@
 
 /* Generated files record the interface version that they were generated for; see
    docs/dol/reference/c.md, "Versions". */
-#define DOL_INTERFACE 2        /* the interface of this header */
+#define DOL_INTERFACE 3        /* the interface of this header */
 #define DOL_INTERFACE_OLDEST 2 /* the oldest interface version that it supports */
 
 #if defined __FAST_MATH__
@@ -249,6 +249,16 @@ DOL_API void *dol_state(dol_Context *ctx);
    bytes. */
 DOL_API bool dol_invoke(dol_Context *ctx, dol_System *system, const dol_Function *function,
                         void *const *args, void *result);
+/* Calls one function as an outermost call without a system, and catches its traps. Generated
+   headers wrap it as F_try for each function F. As in a direct call inside dol_call, the arguments
+   are neither validated nor copied, so the cost does not depend on their size. `result` may be
+   NULL. After a trap it is unchanged, but a `mut` argument may have been modified. */
+DOL_API bool dol_try(dol_Context *ctx, const dol_Function *function, const void *const *args,
+                     void *result);
+/* Makes a deep copy as an outermost call. The copy shares nothing with the original, and is valid
+   until dol_context_reset. `from` and `to` may be equal. Returns false, and leaves *to unchanged,
+   if memory runs out. Generated headers wrap it as T_clone for each type T. */
+DOL_API bool dol_clone(dol_Context *ctx, const dol_Type *type, const void *from, void *to);
 /* Like dol_invoke, but takes the arguments as a JSON array and returns the result as JSON. */
 DOL_API bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *function,
                              dol_String args, dol_String *result);

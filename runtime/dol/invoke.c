@@ -105,3 +105,34 @@ bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *f
     Invocation v = {system, function, NULL, args, NULL, result};
     return fits(system, function) && dol_call(ctx, system, invoke_json, &v);
 }
+
+static void invoke_unchecked(dol_Context *ctx, void *data)
+{
+    const Invocation *v = data;
+    const dol_Function *f = v->function;
+    f->invoke(ctx, v->given, v->result ? v->result : dol_alloc(ctx, f->result->size));
+}
+
+bool dol_try(dol_Context *ctx, const dol_Function *function, const void *const *args, void *result)
+{
+    Invocation v = {NULL, function, (void *const *)(uintptr_t)args, {"", 0}, result, NULL};
+    return dol_call(ctx, NULL, invoke_unchecked, &v);
+}
+
+typedef struct Cloning {
+    const dol_Type *type;
+    const void *from;
+    void *to;
+} Cloning;
+
+static void clone_value(dol_Context *ctx, void *data)
+{
+    const Cloning *c = data;
+    memcpy(c->to, copy_argument(ctx, c->type, c->from), c->type->size);
+}
+
+bool dol_clone(dol_Context *ctx, const dol_Type *type, const void *from, void *to)
+{
+    Cloning cloning = {type, from, to};
+    return dol_call(ctx, NULL, clone_value, &cloning);
+}

@@ -19,6 +19,7 @@ FUNCTION = re.compile(r"^\s*(?:(?:private|atomic|effect) )*(?:fun|provides|is) (
 DECLARATION = re.compile(r"^(?:private )?(?:gene|const|system) (\w+)", re.M)
 # The table of all functions, through which dol_invoke calls one of them.
 FUNCTION_TABLE = "node_node_functions"
+MODULE = "node_node_module"  # F_try finds F through it
 # A program of its own, which is installed for `dolc run`. What it calls does not count as used.
 DEMONSTRATION = pathlib.Path("specs/demo.dol")
 
@@ -41,6 +42,8 @@ def references(generated):
         if match and FUNCTION_TABLE != match[2]:
             name = match[1] or match[2]
             graph.setdefault(name, set()).update(WORD.findall(text))
+            if MODULE in graph[name]:
+                graph[name] = {name.removesuffix("_try")}
             if FUNCTION_TABLE in graph[name]:
                 graph[name].add(name.removesuffix("_call"))
     return graph

@@ -183,7 +183,6 @@ typedef struct Cg {
     Map words;            /* cached results of c_word, by the address of the name */
     Map local_names;      /* cached C names of local variables; see plain_name in locals.c */
     CWords reserved[128]; /* by first letter */
-    uint64_t derived[128];
     bool failed;
     CText scratch; /* text of the body that is being written */
     CText spare;   /* a buffer that can be reused */
@@ -443,6 +442,9 @@ const char *c_trait_table(Cg *g, const HSystem *s, const HTrait *t);
 HFunc *c_trait_method(Cg *g, const HSystem *s, const char *signature);
 void c_declare_traits(Cg *g, CUnit *u, CText *o);
 void c_emit_traits(Cg *g, CUnit *u, CText *o);
+
+/* ---- entry_points.c: F_try and T_clone ---- */
+void c_define_entry_points(Cg *g, CUnit *u, CText *o);
 
 /* ---- tables.c: functions that can be called by name ---- */
 /* Writes the header declaration of the C function that a host uses to call the system method

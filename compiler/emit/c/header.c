@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { INTERFACE = 2 }; /* version of the runtime's interface: DOL_INTERFACE in dol.h */
+enum { INTERFACE = 3 }; /* version of the runtime's interface: DOL_INTERFACE in dol.h */
 
 static void section(CText *o, const char *title)
 {
@@ -260,6 +260,8 @@ void c_header(Cg *g, CUnit *u, EmitFiles *files)
     functions(g, u, &o);
     maybe_section(g, u, &o, "Traits as tables of functions", c_declare_traits, "");
     descriptors(g, u, &o);
+    maybe_section(g, u, &o, "Calls and deep copies that catch traps: see dol_try and dol_clone",
+                  c_define_entry_points, "\n");
     close_header(&o);
     c_add_file(g, files, arena_printf(g->arena, "%s.h", u->base), &o);
 }

@@ -1,7 +1,7 @@
 # Sources of emit/c/, and what all targets share.
 libdolc_sources += \
     compiler/emit/c/acsl.c compiler/emit/c/automata.c compiler/emit/c/c.h compiler/emit/c/check.c compiler/emit/c/closures.c \
-    compiler/emit/c/consts.c compiler/emit/c/emit.c compiler/emit/c/expr.c \
+    compiler/emit/c/consts.c compiler/emit/c/emit.c compiler/emit/c/entry_points.c compiler/emit/c/expr.c \
     compiler/emit/c/func.c compiler/emit/c/header.c compiler/emit/c/host.c \
     compiler/emit/c/laws.c compiler/emit/c/layout.c compiler/emit/c/locals.c \
     compiler/emit/c/module.c compiler/emit/c/names.c compiler/emit/c/ops.c compiler/emit/c/ops.def \

@@ -204,21 +204,20 @@ static const char *const reserved_prefixes[] = {
 
 /* Suffixes that c_derived appends to a name to form the name of a generated helper. */
 static const char *const derived[] = {
-    "args",   "body",   "cases",  "code",      "conjuncts",  "constraints", "data",
-    "env",    "fields", "call",   "functions", "holds",      "host",        "host_key",
-    "invoke", "laws",   "module", "params",    "reads",      "rows",        "send",
-    "shown",  "tag",    "type",   "valid",     "violations", "case_count",  "public_types",
+    "args",  "body",       "cases",      "code",         "conjuncts", "constraints",
+    "data",  "env",        "fields",     "call",         "functions", "holds",
+    "host",  "host_key",   "invoke",     "laws",         "module",    "params",
+    "reads", "rows",       "send",       "shown",        "tag",       "type",
+    "valid", "violations", "case_count", "public_types", "try",       "clone",
 #define OP(kind, verb) verb,
 #include "emit/c/ops.def"
 #undef OP
 };
 
 enum { DERIVED = sizeof derived / sizeof *derived };
-_Static_assert(DERIVED <= 64, "a bit for each");
 enum { RESERVED = sizeof reserved / sizeof *reserved };
 
-/* Indexes the tables `reserved` and `derived` by first letter, so that most lookups need no string
-   comparison. */
+/* Indexes the table `reserved` by first letter, so that most lookups need no string comparison. */
 void c_index_words(Cg *g)
 {
     for (uint32_t i = 0; i < RESERVED; i++) {
@@ -227,8 +226,6 @@ void c_index_words(Cg *g)
         w->end = (uint16_t)(i + 1);
         w->lengths |= 1u << strlen(reserved[i]);
     }
-    for (uint32_t i = 0; i < DERIVED; i++)
-        g->derived[(unsigned char)*derived[i] & 127] |= UINT64_C(1) << i;
 }
 
 static bool in_family(const char *name)
@@ -405,11 +402,10 @@ const char *c_mangle(Cg *g, const char *dotted)
 
 /* If `rest` is one of the suffixes in `derived`, optionally followed by a number ("data_2"),
    returns that suffix ("data"). Otherwise returns NULL. */
-static const char *derived_suffix(const Cg *g, const char *rest)
+static const char *derived_suffix(const char *rest)
 {
-    uint64_t left = g->derived[(unsigned char)*rest & 127];
-    for (uint32_t i = 0; left; i++, left >>= 1) {
-        if (!(left & 1) || derived[i][1] != rest[1])
+    for (uint32_t i = 0; i < DERIVED; i++) {
+        if (derived[i][0] != rest[0] || derived[i][1] != rest[1])
             continue;
         size_t n = strlen(derived[i]);
         if (strncmp(rest, derived[i], n) != 0)
@@ -427,7 +423,7 @@ static const char *derived_suffix(const Cg *g, const char *rest)
 static void note_derived(Cg *g, const char *cname)
 {
     for (const char *p = strchr(cname, '_'); p; p = strchr(p + 1, '_')) {
-        const char *suffix = derived_suffix(g, p + 1);
+        const char *suffix = derived_suffix(p + 1);
         if (!suffix)
             continue;
         const char *name = arena_printf(g->arena, "%.*s_%s", (int)(p - cname), cname, suffix);

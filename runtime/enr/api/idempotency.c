@@ -45,25 +45,15 @@ bool api_parse_key(http_Request *request, const char *place, const char *text, a
     return true;
 }
 
-typedef struct KeyCall {
-    const node_node_Node *state;
-    dol_Option_enr_core_Credits purchase;
-    enr_idempotency_IdempotencyKey id;
-} KeyCall;
-
-static void new_key(dol_Context *ctx, void *data)
-{
-    KeyCall *call = data;
-    call->id = economy_economy_Economy_new_key(ctx, &call->state->economy, call->purchase,
-                                               &call->state->mesh);
-}
-
 bool api_issue_key(node_Api *api, http_Request *request, uint64_t purchase, api_Key *key)
 {
     uint8_t random[RANDOM_BYTES];
     char hex[2 * RANDOM_BYTES + 1], text[CLIENT_KEY_BYTES];
-    KeyCall call = {.state = core_state(api->node->mesh), .purchase = {purchase > 0, {purchase}}};
-    bool ok = dol_call(api->ctx, NULL, new_key, &call);
+    const node_node_Node *state = core_state(api->node->mesh);
+    const dol_Option_enr_core_Credits amount = {purchase > 0, {purchase}};
+    enr_idempotency_IdempotencyKey id;
+    bool ok =
+        economy_economy_Economy_new_key_try(api->ctx, &state->economy, amount, &state->mesh, &id);
     dol_context_reset(api->ctx);
     if (!ok) {
         http_fail(request, 500, "internal_error", "cannot create an idempotency key");
@@ -71,10 +61,9 @@ bool api_issue_key(node_Api *api, http_Request *request, uint64_t purchase, api_
     }
     randombytes_buf(random, sizeof random);
     sodium_bin2hex(hex, sizeof hex, random, sizeof random);
-    size_t len =
-        (size_t)snprintf(text, sizeof text, ISSUED_PREFIX "%" PRIu64 "-%s", call.id.stamp, hex);
-    if (call.id.region.some)
-        snprintf(text + len, sizeof text - len, "-%" PRIu64, call.id.region.value.value);
+    size_t len = (size_t)snprintf(text, sizeof text, ISSUED_PREFIX "%" PRIu64 "-%s", id.stamp, hex);
+    if (id.region.some)
+        snprintf(text + len, sizeof text - len, "-%" PRIu64, id.region.value.value);
     return api_parse_key(request, "key", text, key);
 }
 

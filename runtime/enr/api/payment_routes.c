@@ -48,30 +48,19 @@ static http_Request *take_request(Deferred *deferred)
     return deferred->request;
 }
 
-typedef struct ResultCall {
-    const economy_calls_PaymentResult *result;
-    node_api_PaymentResponse response;
-} ResultCall;
-
-static void convert_result(dol_Context *ctx, void *data)
-{
-    ResultCall *call = data;
-    call->response = node_api_payment_response(ctx, call->result);
-}
-
 static void on_paid(void *user, const economy_calls_PaymentResult *result)
 {
     const node_Node *node = ((Deferred *)user)->node;
     const api_Key *key = &((Deferred *)user)->key;
     http_Request *request = take_request(user);
-    ResultCall call = {.result = result};
-    if (dol_call(node->api->ctx, NULL, convert_result, &call)) {
+    node_api_PaymentResponse response;
+    if (node_api_payment_response_try(node->api->ctx, result, &response)) {
         /* The ledger may not have recorded the refusal of a fresh key, so a client must not be able
            to retry with that key. */
-        call.response.key.some =
+        response.key.some =
             !key->value.is_fresh || result->tag != economy_calls_PaymentResult_Refused;
-        call.response.key.value = dol_str(key->text);
-        http_respond_json(request, 200, &node_api_PaymentResponse_type, &call.response);
+        response.key.value = dol_str(key->text);
+        http_respond_json(request, 200, &node_api_PaymentResponse_type, &response);
     } else {
         /* An error response would suggest to the client that nothing was paid. */
         http_abort(request);

@@ -10,31 +10,18 @@
 
 /* ---- responses ---- */
 
-typedef struct Conversion {
-    const node_Node *node;
-    const node_reads_DatedReading *dated;
-    dol_Option_node_api_BalancesResponse balances;
-    dol_Option_node_api_MarketResponse market;
-} Conversion;
-
-static void convert(dol_Context *ctx, void *data)
-{
-    Conversion *conversion = data;
-    conversion->balances = node_reads_balances_response(ctx, conversion->dated);
-    conversion->market =
-        node_reads_market_response(ctx, conversion->dated, core_state(conversion->node->mesh));
-}
-
 static void respond(node_Api *api, http_Request *request, const node_reads_DatedReading *dated,
                     bool is_market)
 {
-    Conversion result = {.node = api->node, .dated = dated};
-    if (!dol_call(api->ctx, NULL, convert, &result))
+    dol_Option_node_api_BalancesResponse balances;
+    dol_Option_node_api_MarketResponse market;
+    if (!node_reads_balances_response_try(api->ctx, dated, &balances) ||
+        !node_reads_market_response_try(api->ctx, dated, core_state(api->node->mesh), &market))
         http_fail(request, 500, "internal_error", "cannot build the response; try again");
-    else if (is_market && result.market.some)
-        http_respond_json(request, 200, &node_api_MarketResponse_type, &result.market.value);
-    else if (!is_market && result.balances.some)
-        http_respond_json(request, 200, &node_api_BalancesResponse_type, &result.balances.value);
+    else if (is_market && market.some)
+        http_respond_json(request, 200, &node_api_MarketResponse_type, &market.value);
+    else if (!is_market && balances.some)
+        http_respond_json(request, 200, &node_api_BalancesResponse_type, &balances.value);
     else
         http_fail(request, 503, "unavailable",
                   "the ledger of region %" PRIu64 " does not have the requested data; it may have "

@@ -147,26 +147,16 @@ static void read_linearizably(history_Clients *clients, sim_Node *node, Client *
     sim_call(clients->world, node, CORE_CHANNEL_ledger, &call);
 }
 
-typedef struct StaleRead {
-    const sim_Node *node;
-    uint64_t region;
-    dol_Option_node_reads_DatedReading result;
-} StaleRead;
-
-/* A history does not contain ages, so the arguments that concern time are irrelevant. */
-static void read_locally(dol_Context *ctx, void *data)
-{
-    StaleRead *read = data;
-    read->result = node_reads_read_locally(
-        ctx, core_state(read->node->mesh), 0, (dol_Option_enr_types_RegionId){true, {read->region}},
-        &(ledger_queries_Query){.tag = ledger_queries_Query_Wallets}, (dol_Option_UInt64){0});
-}
-
 static void read_stale(history_Clients *clients, const sim_Node *node, Client *client)
 {
-    StaleRead read = {.node = node, .region = client->operation.region};
-    if (dol_call(clients->ctx, NULL, read_locally, &read) && read.result.some)
-        end_with_reading(clients, client, read.result.value.source, &read.result.value.reading);
+    const dol_Option_enr_types_RegionId region = {true, {client->operation.region}};
+    const ledger_queries_Query query = {.tag = ledger_queries_Query_Wallets};
+    dol_Option_node_reads_DatedReading read = {0};
+    /* A history does not contain ages, so the arguments that concern time are irrelevant. */
+    node_reads_read_locally_try(clients->ctx, core_state(node->mesh), 0, region, &query,
+                                (dol_Option_UInt64){0}, &read);
+    if (read.some)
+        end_with_reading(clients, client, read.value.source, &read.value.reading);
     else
         end_with_status(clients, client, "unavailable");
     dol_context_reset(clients->ctx);

@@ -2,6 +2,7 @@
    be running. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/core/json.h"
 #include "enr/identity/setup.h"
 #include "enr/tlog/inclusion.h"
 #include "enr/tlog/inner.h"
@@ -64,30 +65,19 @@ typedef struct Listing {
 
 /* ---- options ---- */
 
-typedef struct Reading {
-    const dol_Type *type;
-    const char *json;
-    uint64_t *ms;
-} Reading;
-
-static void read_json(dol_Context *ctx, void *data)
-{
-    const Reading *reading = data;
-    union {
-        prelude_Timestamp timestamp;
-        prelude_Duration duration;
-    } value;
-    dol_json_read(ctx, reading->type, dol_str(reading->json), &value);
-    *reading->ms = value.timestamp.ms;
-}
-
 /* Parses the concatenation of `text` and `suffix` as a Timestamp or a Duration. */
 static bool parse_as(const dol_Type *type, const char *text, const char *suffix, uint64_t *ms)
 {
     char json[2 * TIME_BYTES];
     snprintf(json, sizeof json, "\"%.40s%s\"", text, suffix);
-    dol_Context *ctx = dol_context_new(NULL);
-    bool ok = ctx && dol_call(ctx, NULL, read_json, &(Reading){type, json, ms});
+    union {
+        prelude_Timestamp timestamp;
+        prelude_Duration duration;
+    } value;
+    dol_Context *ctx = core_new_memory();
+    bool ok = core_read_json(ctx, type, dol_str(json), &value);
+    if (ok)
+        *ms = value.timestamp.ms;
     dol_context_free(ctx);
     return ok;
 }

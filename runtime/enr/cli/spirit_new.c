@@ -39,13 +39,6 @@ static const char c_source[] =
     "    *output = enr_concat(enr_concat(ENR_STRING(\"Hello, \"), name), ENR_STRING(\"!\\n\"));\n"
     "}\n";
 
-static void check_name(dol_Context *ctx, void *data)
-{
-    const char **name = data;
-    if (!spirits_manifest_is_name(ctx, dol_str(*name)))
-        *name = NULL;
-}
-
 static bool write_text(SpiritCommand *command, const char *name, const char *text)
 {
     return node_write_file(arena_printf(command->arena, "%s/%s", command->target, name), text,
@@ -58,9 +51,9 @@ int spirit_new(SpiritCommand *command)
     bool is_c = command->language && !strcmp(command->language, "c");
     if (command->language && !is_c && strcmp(command->language, "dol") != 0)
         return enr_error("--language must be dol or c, not '%s'", command->language);
-    if (!dol_call(command->memory, NULL, check_name, &name) || !name)
-        return enr_error("'%s': a name has up to 40 lower-case letters, digits, - and _",
-                         fs_name(directory));
+    bool is_name;
+    if (!spirits_manifest_is_name_try(command->memory, dol_str(name), &is_name) || !is_name)
+        return enr_error("'%s': a name has up to 40 lower-case letters, digits, - and _", name);
     const char *source = is_c ? "main.c" : "main.dol";
     if (mkdir(directory, 0777) != 0 || !write_text(command, source, is_c ? c_source : dol_source) ||
         !write_text(

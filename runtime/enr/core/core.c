@@ -588,19 +588,13 @@ uint64_t core_wall_ms(const core_Node *node, uint64_t now)
     return now + clock->wall_ms > clock->read_at ? now + clock->wall_ms - clock->read_at : 0;
 }
 
-static void query_clock(dol_Context *ctx, void *data)
-{
-    Input *in = data;
-    const dol_List_mesh_clocks_ClockReading readings = {
-        (mesh_clocks_ClockReading *)(uintptr_t)in->value, in->count, 0};
-    *(bool *)in->out = mesh_clocks_is_skewed(ctx, &core_state(in->node)->mesh.members, readings);
-}
-
 bool core_clock_is_skewed(core_Node *node, const mesh_clocks_ClockReading *readings, uint32_t count)
 {
-    bool skewed;
-    Input input = {.node = node, .value = readings, .count = count, .out = &skewed};
-    return dol_call(node->core->ctx, NULL, query_clock, &input) && skewed;
+    const dol_List_mesh_clocks_ClockReading list = {(mesh_clocks_ClockReading *)(uintptr_t)readings,
+                                                    count, 0};
+    bool is_skewed = false;
+    mesh_clocks_is_skewed_try(node->core->ctx, &core_state(node)->mesh.members, list, &is_skewed);
+    return is_skewed;
 }
 
 /* Returns the member at this position in the node's view, or NULL past the end. */

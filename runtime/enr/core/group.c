@@ -6,79 +6,61 @@
 
 #include <assert.h>
 
-typedef struct Query {
-    core_Node *node;
-    dol_String bytes;
-    dol_List_enr_types_NodeId voters;
-    ledger_replica_LedgerReplica *replica;
-    core_GroupAccess access;
-    bool result;
-} Query;
-
-/* A query that traps keeps its zeroed result, which denies access. */
-static Query run(void (*body)(dol_Context *, void *), Query query)
+/* Returns the context for a query. A query that traps denies access. */
+static dol_Context *begin_query(core_Node *node)
 {
-    core_Context *core = query.node->core;
-    assert(!core->current && "effects must not call the core");
-    dol_context_reset(core->ctx);
-    dol_call(core->ctx, NULL, body, &query);
-    return query;
-}
-
-static void query_access(dol_Context *ctx, void *data)
-{
-    Query *query = data;
-    const mesh_mesh_Mesh *mesh = &core_state(query->node)->mesh;
-    const enr_types_NodeId id = {query->bytes};
-    if (mesh_authorization_may_join_group(ctx, mesh, id))
-        query->access = mesh_mesh_Mesh_is_certified_in_group(ctx, mesh, id)
-                            ? CORE_GROUP_CERTIFIED
-                            : CORE_GROUP_UNCERTIFIED;
+    assert(!node->core->current && "effects must not call the core");
+    dol_context_reset(node->core->ctx);
+    return node->core->ctx;
 }
 
 core_GroupAccess core_group_access(core_Node *node, dol_String id)
 {
-    return run(query_access, (Query){.node = node, .bytes = id}).access;
-}
-
-static void query_voters(dol_Context *ctx, void *data)
-{
-    Query *query = data;
-    query->result =
-        mesh_authorization_are_certified_voters(ctx, &core_state(query->node)->mesh, query->voters);
+    dol_Context *ctx = begin_query(node);
+    const mesh_mesh_Mesh *mesh = &core_state(node)->mesh;
+    const enr_types_NodeId peer = {id};
+    bool may_join, is_certified;
+    if (!mesh_authorization_may_join_group_try(ctx, mesh, peer, &may_join) || !may_join ||
+        !mesh_mesh_Mesh_is_certified_in_group_try(ctx, mesh, peer, &is_certified))
+        return CORE_GROUP_DENIED;
+    return is_certified ? CORE_GROUP_CERTIFIED : CORE_GROUP_UNCERTIFIED;
 }
 
 bool core_are_certified_voters(core_Node *node, const dol_String *voters, uint32_t count)
 {
     /* A NodeId has the layout of a dol_String. */
     dol_List_enr_types_NodeId list = {(enr_types_NodeId *)(uintptr_t)voters, count, 0};
-    return run(query_voters, (Query){.node = node, .voters = list}).result;
-}
-
-static void list_voters(dol_Context *ctx, void *data)
-{
-    Query *query = data;
-    query->voters = mesh_authorization_certified_voters(ctx, &core_state(query->node)->mesh);
+    bool are_certified = false;
+    mesh_authorization_are_certified_voters_try(begin_query(node), &core_state(node)->mesh, list,
+                                                &are_certified);
+    return are_certified;
 }
 
 dol_List_enr_types_NodeId core_certified_voters(core_Node *node)
 {
-    return run(list_voters, (Query){.node = node}).voters;
+    dol_List_enr_types_NodeId voters = {0};
+    mesh_authorization_certified_voters_try(begin_query(node), &core_state(node)->mesh, &voters);
+    return voters;
 }
+
+typedef struct Unpacking {
+    core_Node *node;
+    dol_String bytes;
+    ledger_replica_LedgerReplica *replica;
+} Unpacking;
 
 static void unpack_snapshot(dol_Context *ctx, void *data)
 {
-    Query *query = data;
-    core_read_snapshot(ctx, query->node, query->bytes, query->replica);
-    query->result = true;
+    const Unpacking *unpacking = data;
+    core_read_snapshot(ctx, unpacking->node, unpacking->bytes, unpacking->replica);
 }
 
 bool core_is_valid_snapshot(core_Node *node, dol_String snapshot, uint64_t index)
 {
     ledger_replica_LedgerReplica replica;
     /* A replica that is ahead of the log would ignore the entries that follow. */
-    if (!run(unpack_snapshot, (Query){.node = node, .bytes = snapshot, .replica = &replica})
-             .result ||
+    if (!dol_call(begin_query(node), NULL, unpack_snapshot,
+                  &(Unpacking){node, snapshot, &replica}) ||
         replica.applied > index)
         return false;
     /* Unlike decoding, dol_system_new checks the laws of the ledger. */

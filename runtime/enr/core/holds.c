@@ -1,6 +1,7 @@
 #include "enr/core/holds.h"
 
 #include "enr/common/bytes.h"
+#include "enr/core/json.h"
 
 #include <node/api.h>
 
@@ -47,12 +48,13 @@ static uint64_t now_of(const core_Holds *holds)
     return holds->driver->now(holds->user);
 }
 
-static bool evaluate(core_Holds *holds, void (*body)(dol_Context *, void *), void *data)
+/* Returns an empty context for calls to the policy. */
+static dol_Context *scratch_of(core_Holds *holds)
 {
-    if (!holds->memory && !(holds->memory = dol_context_new(NULL)))
-        return false;
+    if (!holds->memory)
+        holds->memory = core_new_memory();
     dol_context_reset(holds->memory);
-    return dol_call(holds->memory, NULL, body, data);
+    return holds->memory;
 }
 
 static core_Hold *add_hold(core_Holds *holds, dol_String payee, uint64_t credits)
@@ -111,17 +113,13 @@ void core_hold_close(core_Hold *hold, uint64_t credits)
 
 /* ---- calls to the core ---- */
 
-typedef struct Refusal {
-    core_Hold *hold;
-    const economy_calls_RefusalReason *reason;
-} Refusal;
-
-static void describe_refusal(dol_Context *ctx, void *data)
+static void describe_refusal(core_Hold *hold, const economy_calls_RefusalReason *reason)
 {
-    const Refusal *refusal = data;
-    core_Hold *hold = refusal->hold;
-    node_api_PaymentResponse response = node_api_refusal(ctx, refusal->reason);
-    hold->lacks_credits = node_api_is_short_of_credits(ctx, refusal->reason);
+    dol_Context *ctx = scratch_of(hold->holds);
+    node_api_PaymentResponse response;
+    if (!node_api_refusal_try(ctx, reason, &response) ||
+        !node_api_is_short_of_credits_try(ctx, reason, &hold->lacks_credits))
+        return;
     if (hold->lacks_credits)
         snprintf(hold->refusal, sizeof hold->refusal,
                  "this node has too few credits to reserve %" PRIu64 ", pay the fees and keep the "
@@ -143,7 +141,7 @@ static void on_result(core_Hold *hold, const economy_calls_PaymentResult *result
         hold->reservation = result->as.Reserved.reservation;
     } else if (result->tag == economy_calls_PaymentResult_Refused) {
         hold->state = REFUSED;
-        evaluate(holds, describe_refusal, &(Refusal){hold, &result->as.Refused});
+        describe_refusal(hold, &result->as.Refused);
     }
     holds->driver->wake(holds->user);
 }
@@ -159,17 +157,18 @@ bool core_holds_on_result(core_Holds *holds, uint64_t request,
     return true;
 }
 
-static void issue_key(dol_Context *ctx, void *data)
+static bool issue_key(core_Hold *hold)
 {
-    core_Hold *hold = data;
-    const core_Holds *holds = hold->holds;
+    core_Holds *holds = hold->holds;
     const node_node_Node *state = core_state(holds->node);
     enr_idempotency_IdempotencyKey *id = &hold->key.value.id;
-    *id = economy_economy_Economy_new_key(ctx, &state->economy, (dol_Option_enr_core_Credits){0},
-                                          &state->mesh);
+    if (!economy_economy_Economy_new_key_try(scratch_of(holds), &state->economy,
+                                             (dol_Option_enr_core_Credits){0}, &state->mesh, id))
+        return false;
     id->high = holds->driver->random(holds->user);
     id->low = holds->driver->random(holds->user);
     hold->key.some = true;
+    return true;
 }
 
 static void ask(core_Hold *hold, economy_calls_EconomyCall *call, uint64_t *request)
@@ -184,7 +183,7 @@ static void ask(core_Hold *hold, economy_calls_EconomyCall *call, uint64_t *requ
 static void reserve(core_Hold *hold)
 {
     hold->key.value.is_fresh = !hold->key.some;
-    if (!hold->key.some && !evaluate(hold->holds, issue_key, hold))
+    if (!hold->key.some && !issue_key(hold))
         return;
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Buy,
                                       .as.Buy = {.key = hold->key,
@@ -213,20 +212,17 @@ static void release(core_Hold *hold)
     hold->holds->driver->call(hold->holds->user, CORE_CHANNEL_economy, &call);
 }
 
-static void check_settlement(dol_Context *ctx, void *data)
-{
-    core_Hold *hold = data;
-    if (!economy_settlements_Settlements_is_open(
-            ctx, &core_state(hold->holds->node)->economy.settlements, hold->reservation))
-        hold->state = CLOSED;
-}
-
 static void await_settlement(core_Hold *hold, uint64_t age_ms)
 {
     const gateway_subsystem_Call call = {
         .tag = gateway_subsystem_Call_Settled,
         .as.Settled = {{(char *)hold->model.data, hold->model.len}, hold->price, hold->used}};
-    evaluate(hold->holds, check_settlement, hold);
+    bool is_open = true;
+    economy_settlements_Settlements_is_open_try(scratch_of(hold->holds),
+                                                &core_state(hold->holds->node)->economy.settlements,
+                                                hold->reservation, &is_open);
+    if (!is_open)
+        hold->state = CLOSED;
     if (hold->state == CLOSED && hold->used && hold->model.len &&
         age_ms < economy_payments_RESERVATION_TTL_MS)
         hold->holds->driver->call(hold->holds->user, CORE_CHANNEL_gateway, &call);

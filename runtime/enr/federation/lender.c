@@ -79,30 +79,17 @@ static keys_Credential *authorize_prompt(void *user, const node_Peer *peer, cons
     return credential;
 }
 
-typedef struct Opening {
-    Federation *federation;
-    const char *key;
-    dol_List_String open;
-    bool is_prompt, has_room;
-} Opening;
-
-static void check_room(dol_Context *ctx, void *data)
-{
-    Opening *call = data;
-    call->has_room =
-        federation_registry_Registry_has_room(ctx, federation_registry(call->federation),
-                                              dol_str(call->key), call->open, call->is_prompt);
-}
-
 bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
                      bool is_prompt)
 {
-    Opening call = {federation, peer->id, open, is_prompt, false};
-    federation_call(federation, check_room, &call);
-    if (!call.has_room)
+    bool has_room = false;
+    federation_registry_Registry_has_room_try(federation->scratch, federation_registry(federation),
+                                              dol_str(peer->id), open, is_prompt, &has_room);
+    dol_context_reset(federation->scratch);
+    if (!has_room)
         keys_log_refusal(federation->keys, "partner_share", peer->id,
                          "that partner has no share, or too many requests in progress");
-    return call.has_room && !peer->revoked;
+    return has_room && !peer->revoked;
 }
 
 static bool admits_prompts(void *federation, const node_Peer *peer, dol_List_String open)

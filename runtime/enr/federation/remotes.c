@@ -8,24 +8,13 @@ enum { MAX_LOOKUPS = 32, MIN_DIAL_INTERVAL_MS = 900, MAX_DIAL_INTERVAL_MS = 1500
 
 /* ---- who is admitted ---- */
 
-typedef struct Admission {
-    Federation *federation;
-    const char *key;
-    bool is_admitted;
-} Admission;
-
-static void decide(dol_Context *ctx, void *data)
-{
-    Admission *call = data;
-    call->is_admitted = federation_registry_Registry_admits(
-        ctx, federation_registry(call->federation), dol_str(call->key),
-        node_wall_ms(call->federation->node));
-}
-
 static bool is_admitted(Federation *federation, const char *key)
 {
-    Admission call = {federation, key, false};
-    return federation_call(federation, decide, &call) && call.is_admitted;
+    bool admits = false;
+    federation_registry_Registry_admits_try(federation->scratch, federation_registry(federation),
+                                            dol_str(key), node_wall_ms(federation->node), &admits);
+    dol_context_reset(federation->scratch);
+    return admits;
 }
 
 Remote *remote_for(Federation *federation, dol_String key)

@@ -91,19 +91,15 @@ void files_discard(const char *directory, const blobs_Name *hash)
 
 /* ---- chunks ---- */
 
-static void derive(dol_Context *ctx, void *data)
-{
-    files_Content *content = data;
-    content->key = files_registry_file_key(ctx, dol_str(content->hash.hex));
-    content->chunk_bytes = (uint32_t)files_registry_chunk_bytes(ctx, content->size);
-    content->chunks = (uint32_t)((content->size + content->chunk_bytes - 1) / content->chunk_bytes);
-}
-
 void files_derive(files_Content *content)
 {
     dol_Context *memory = core_new_memory();
-    if (!dol_call(memory, NULL, derive, content))
+    uint64_t chunk_bytes;
+    if (!files_registry_file_key_try(memory, dol_str(content->hash.hex), &content->key) ||
+        !files_registry_chunk_bytes_try(memory, content->size, &chunk_bytes))
         abort(); /* out of memory is fatal, as in node_alloc */
+    content->chunk_bytes = (uint32_t)chunk_bytes;
+    content->chunks = (uint32_t)((content->size + chunk_bytes - 1) / chunk_bytes);
     dol_context_free(memory);
 }
 

@@ -359,26 +359,15 @@ void feedback_ended(Attempt *attempt, Outcome outcome)
 
 /* ---- verdicts ---- */
 
-typedef struct Judgement {
-    unsigned status;
-    char body[1000];
-    gateway_retry_Verdict verdict;
-} Judgement;
-
-static void judge(dol_Context *ctx, void *data)
-{
-    Judgement *judgement = data;
-    judgement->verdict = gateway_retry_judge(ctx, judgement->status, dol_str(judgement->body));
-}
-
 gateway_retry_Verdict feedback_verdict(const Attempt *attempt)
 {
-    Judgement judgement = {.status = attempt->transfer.head.status,
-                           .verdict = gateway_retry_Verdict_Broken};
     const node_Bytes *body = &attempt->response;
+    gateway_retry_Verdict verdict = gateway_retry_Verdict_Broken;
+    char text[1000] = "";
     /* A DOL string must be valid UTF-8. */
-    for (size_t i = 0; i < body->len && i < sizeof judgement.body - 1; i++)
-        judgement.body[i] = body->data[i] && body->data[i] < 0x80 ? (char)body->data[i] : '?';
-    gateway_call(attempt->request->gateway, judge, &judgement);
-    return judgement.verdict;
+    for (size_t i = 0; i < body->len && i < sizeof text - 1; i++)
+        text[i] = body->data[i] && body->data[i] < 0x80 ? (char)body->data[i] : '?';
+    gateway_retry_judge_try(gateway_scratch(attempt->request->gateway),
+                            attempt->transfer.head.status, dol_str(text), &verdict);
+    return verdict;
 }

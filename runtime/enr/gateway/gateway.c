@@ -25,6 +25,12 @@ bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *d
     return ok;
 }
 
+dol_Context *gateway_scratch(const Gateway *gateway)
+{
+    dol_context_reset(gateway->scratch);
+    return gateway->scratch;
+}
+
 http_Server *gateway_server(const Gateway *gateway)
 {
     return gateway->server;

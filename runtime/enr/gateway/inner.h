@@ -675,6 +675,8 @@ void gateway_soon(Gateway *gateway);
 uint64_t gateway_now(const Gateway *gateway);
 /* Like dol_call, with memory that is freed on return. `body` must not call gateway_call. */
 bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data);
+/* Returns an empty context for F_try. Its results are valid until the next use of that context. */
+dol_Context *gateway_scratch(const Gateway *gateway);
 /* Appends a DOL value as JSON. Returns false, and appends nothing, if serialisation fails. */
 bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *type,
                          const void *value);

@@ -165,28 +165,18 @@ typedef struct Report {
     bool lists_loaded; /* otherwise `loaded` is empty, and the list of models has to tell */
 } Report;
 
-typedef struct CloudCheck {
-    const JsonValue *entry;
-    bool is_cloud;
-} CloudCheck;
-
-static void check_cloud(dol_Context *ctx, void *data)
-{
-    CloudCheck *check = data;
-    check->is_cloud = gateway_sharing_is_cloud_model(
-        ctx, dol_str(text_of(check->entry, "owned_by")), dol_str(text_of(check->entry, "id")));
-}
-
 /* A discovered server must not take prompts to the cloud behind the gateway's back. exo lists every
    model that it could download, but serves only those with an instance. */
 static bool is_usable(const Provider *provider, const JsonValue *entry, const Report *report)
 {
-    CloudCheck check = {entry, true};
+    bool is_cloud = true;
     const char *name = text_of(entry, "id");
     if (provider->origin != DISCOVERED)
         return true;
-    gateway_call(provider->gateway, check_cloud, &check);
-    return !check.is_cloud && !*text_of(index_find(&report->tags, name), "remote_host") &&
+    gateway_sharing_is_cloud_model_try(gateway_scratch(provider->gateway),
+                                       dol_str(text_of(entry, "owned_by")), dol_str(name),
+                                       &is_cloud);
+    return !is_cloud && !*text_of(index_find(&report->tags, name), "remote_host") &&
            (!provider->probe.pages[PROBE_STATE] || index_find(&report->loaded, name));
 }
 

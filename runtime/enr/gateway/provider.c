@@ -7,46 +7,23 @@
 
 /* ---- models ---- */
 
-typedef struct Naming {
-    const Gateway *gateway;
-    const char *name;
-    char *public_name;
-} Naming;
-
-static void find_public_name(dol_Context *ctx, void *data)
-{
-    const Naming *naming = data;
-    dol_String name =
-        gateway_sharing_public_name(ctx, naming->gateway->config, dol_str(naming->name));
-    gateway_format(naming->public_name, MODEL_NAME_BYTES, "%.*s", (int)name.len, name.data);
-}
-
 void model_public_name(Gateway *gateway, const char *name, char public_name[MODEL_NAME_BYTES])
 {
-    *public_name = 0;
-    gateway_call(gateway, find_public_name, &(Naming){gateway, name, public_name});
-}
-
-typedef struct Update {
-    const Gateway *gateway;
-    Model *model;
-} Update;
-
-static void name_model(dol_Context *ctx, void *data)
-{
-    const Update *update = data;
-    Model *model = update->model;
-    dol_String original = gateway_sharing_short_name(ctx, dol_str(model->name));
-    if (!*model->original_name)
-        COPY_STRING(model->original_name, original);
-    find_public_name(ctx, &(Naming){update->gateway, model->name, model->public_name});
-    model->is_shared =
-        gateway_sharing_is_shared_model(ctx, update->gateway->config, dol_str(model->public_name));
+    dol_String found = dol_str("");
+    gateway_sharing_public_name_try(gateway_scratch(gateway), gateway->config, dol_str(name),
+                                    &found);
+    gateway_format(public_name, MODEL_NAME_BYTES, "%.*s", (int)found.len, found.data);
 }
 
 static void update_name(Gateway *gateway, Model *model)
 {
-    gateway_call(gateway, name_model, &(Update){gateway, model});
+    dol_String original;
+    if (!*model->original_name &&
+        gateway_sharing_short_name_try(gateway_scratch(gateway), dol_str(model->name), &original))
+        COPY_STRING(model->original_name, original);
+    model_public_name(gateway, model->name, model->public_name);
+    gateway_sharing_is_shared_model_try(gateway_scratch(gateway), gateway->config,
+                                        dol_str(model->public_name), &model->is_shared);
 }
 
 Model *provider_list_model(const Provider *provider, node_Bytes *list, dol_String name)

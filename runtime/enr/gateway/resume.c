@@ -2,33 +2,27 @@
    original request with the partial completion as a prefill. */
 #include "enr/gateway/inner.h"
 
-typedef struct FieldCheck {
-    Span json;
-    bool is_continuable;
-} FieldCheck;
-
-static void check_fields(dol_Context *ctx, void *data)
+static bool has_continuable_fields(const Request *request)
 {
-    FieldCheck *check = data;
     char key[MODEL_NAME_BYTES];
-    for (Span item = {0}; span_next(check->json, &item);) {
-        bool is_named = span_decode(item, key, sizeof key);
-        span_next(check->json, &item);
-        if (!span_is_empty(item) && !(is_named && gateway_retry_is_continuable(ctx, dol_str(key))))
-            return;
+    for (Span item = {0}; span_next(request->body.json, &item);) {
+        bool is_continuable = false;
+        if (span_decode(item, key, sizeof key))
+            gateway_retry_is_continuable_try(gateway_scratch(request->gateway), dol_str(key),
+                                             &is_continuable);
+        span_next(request->body.json, &item);
+        if (!span_is_empty(item) && !is_continuable)
+            return false;
     }
-    check->is_continuable = true;
+    return true;
 }
 
 bool request_is_continuable(const Request *request)
 {
-    FieldCheck check = {request->body.json, false};
-    if (!request->visitor && gateway_is_stream(request->head.type) &&
-        !request->transcript.is_opaque &&
-        !(request->from && request->from->events.transcript.is_opaque) &&
-        body_accepts_prefill(&request->body))
-        gateway_call(request->gateway, check_fields, &check);
-    return check.is_continuable;
+    return !request->visitor && gateway_is_stream(request->head.type) &&
+           !request->transcript.is_opaque &&
+           !(request->from && request->from->events.transcript.is_opaque) &&
+           body_accepts_prefill(&request->body) && has_continuable_fields(request);
 }
 
 static void end_at_limit(Request *request)

@@ -106,13 +106,6 @@ static void decide(dol_Context *ctx, void *data)
     call->record.decision = gateway_balancer_decide(ctx, &call->record.input);
 }
 
-static void explain(dol_Context *ctx, void *data)
-{
-    RoutingCall *call = data;
-    dol_String words = gateway_balancer_in_words(ctx, &call->record.input, &call->record.decision);
-    COPY_STRING(call->words, words);
-}
-
 /* Sets `chosen` and `words`. Returns NULL on success, or an error message for the client. */
 static const char *check_decision(RoutingCall *call, const char *error)
 {
@@ -123,7 +116,10 @@ static const char *check_decision(RoutingCall *call, const char *error)
                   "The routing rule failed: %s", error);
         return "the routing rule failed; see the gateway's log";
     }
-    gateway_call(gateway, explain, call);
+    dol_String words;
+    if (gateway_balancer_in_words_try(gateway_scratch(gateway), &call->record.input,
+                                      &call->record.decision, &words))
+        COPY_STRING(call->words, words);
     dol_Option_UInt64 index = call->record.decision.provider;
     if (index.some && index.value < gateway->providers.count)
         call->chosen = gateway->providers.list[index.value];

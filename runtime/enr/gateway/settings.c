@@ -55,18 +55,14 @@ static bool read_provider(Settings *settings, uint32_t index)
     return ok;
 }
 
-static void read_defaults(dol_Context *ctx, void *config)
-{
-    dol_json_read(ctx, &gateway_config_GatewayConfig_type, dol_str("{}"), config);
-}
-
 static bool read_config(Settings *settings, const char *path)
 {
     node_config_EnrConfig all;
     gateway_config_GatewayConfig defaults;
     char address[100];
     if (!node_read_settings(path, settings->memory, &settings->node, &all) ||
-        !dol_call(settings->memory, NULL, read_defaults, &defaults))
+        !core_read_json(settings->memory, &gateway_config_GatewayConfig_type, dol_str("{}"),
+                        &defaults))
         return false;
     settings->config = all.gateway.some ? all.gateway.value : defaults;
     settings->has_default_address = dol_string_equal(settings->config.address, defaults.address);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 static const char not_listed[] = "this node's certificate is missing from the roster";
+static const char trapped[] = "the input is malformed or too large";
 
 /* The arguments and results of the functions that run inside dol_call. Each uses only some. */
 typedef struct Call {
@@ -28,8 +29,7 @@ static const char *run(node_Roster *roster, void (*body)(dol_Context *, void *),
 {
     call->roster = roster;
     call->me = node_self(roster->peers)->member;
-    return dol_call(roster->scratch, NULL, body, call) ? call->error
-                                                       : "the input is malformed or too large";
+    return dol_call(roster->scratch, NULL, body, call) ? call->error : trapped;
 }
 
 static const char *c_string(dol_Context *ctx, dol_String string)
@@ -252,71 +252,38 @@ const char *node_draft_revocation(node_Roster *roster, const node_RevokeOptions 
     return error;
 }
 
-static void list_revoked_by(dol_Context *ctx, void *data)
-{
-    Call *call = data;
-    call->text =
-        trust_actions_revoked_by(ctx, &call->roster->value,
-                                 node_records_list(call->roster->records), dol_str(call->peer->id));
-}
-
 const char *node_list_revoked_by(node_Roster *roster, const node_Peer *author, dol_String *names)
 {
-    Call call = {.peer = author};
-    const char *error = run(roster, list_revoked_by, &call);
-    *names = call.text;
-    return error;
-}
-
-static void list_also_removed(dol_Context *ctx, void *data)
-{
-    Call *call = data;
-    node_Roster *roster = call->roster;
-    call->text =
-        trust_actions_also_removed(ctx, &roster->value, node_records_list(roster->records),
-                                   dol_str(roster->peers->me->id), dol_str(call->peer->id));
+    bool ok = trust_actions_revoked_by_try(roster->scratch, &roster->value,
+                                           node_records_list(roster->records), dol_str(author->id),
+                                           names);
+    return ok ? NULL : trapped;
 }
 
 const char *node_list_also_removed(node_Roster *roster, const node_Peer *target, dol_String *names)
 {
-    Call call = {.peer = target};
-    const char *error = run(roster, list_also_removed, &call);
-    *names = call.text;
-    return error;
-}
-
-static void list_contestable(dol_Context *ctx, void *data)
-{
-    Call *call = data;
-    node_Roster *roster = call->roster;
-    call->text = trust_actions_contestable(ctx, &roster->value, node_records_list(roster->records),
-                                           dol_str(roster->peers->me->id));
+    bool ok = trust_actions_also_removed_try(
+        roster->scratch, &roster->value, node_records_list(roster->records),
+        dol_str(roster->peers->me->id), dol_str(target->id), names);
+    return ok ? NULL : trapped;
 }
 
 const char *node_list_contestable(node_Roster *roster, dol_String *ids)
 {
-    Call call = {0};
-    const char *error = run(roster, list_contestable, &call);
-    *ids = call.text;
-    return error;
-}
-
-static void list_deciding_authors(dol_Context *ctx, void *data)
-{
-    Call *call = data;
-    if (call->me)
-        call->ids =
-            trust_actions_deciding_authors(ctx, call->me, node_records_list(call->roster->records));
-    else
-        call->error = not_listed;
+    bool ok = trust_actions_contestable_try(roster->scratch, &roster->value,
+                                            node_records_list(roster->records),
+                                            dol_str(roster->peers->me->id), ids);
+    return ok ? NULL : trapped;
 }
 
 const char *node_list_deciding_authors(node_Roster *roster, dol_List_String *ids)
 {
-    Call call = {0};
-    const char *error = run(roster, list_deciding_authors, &call);
-    *ids = call.ids;
-    return error;
+    const trust_roster_Member *me = node_self(roster->peers)->member;
+    if (!me)
+        return not_listed;
+    bool ok = trust_actions_deciding_authors_try(roster->scratch, me,
+                                                 node_records_list(roster->records), ids);
+    return ok ? NULL : trapped;
 }
 
 /* ---- the root ---- */

@@ -40,27 +40,15 @@ void inference_set_chains(inference_Inference *inference, const inference_Chain 
     workers_update(inference);
 }
 
-typedef struct Liveness {
-    const node_Node *node;
-    const node_Peer *peer;
-    gateway_health_Condition condition;
-} Liveness;
-
-static void ask_membership(dol_Context *ctx, void *data)
-{
-    Liveness *query = data;
-    query->condition = gateway_health_condition_of(ctx, &core_state(query->node->mesh)->mesh,
-                                                   (enr_types_NodeId){dol_str(query->peer->id)},
-                                                   node_is_connected(query->peer));
-}
-
 /* What to do about a mere suspicion is up to the fleet's controller. */
 bool peer_is_lost(inference_Inference *inference, const node_Peer *peer)
 {
-    Liveness query = {inference->node, peer, gateway_health_Condition_Healthy};
+    gateway_health_Condition condition = gateway_health_Condition_Healthy;
     dol_context_reset(inference->scratch);
-    dol_call(inference->scratch, NULL, ask_membership, &query);
-    return peer->revoked || query.condition == gateway_health_Condition_Lost;
+    gateway_health_condition_of_try(inference->scratch, &core_state(inference->node->mesh)->mesh,
+                                    (enr_types_NodeId){dol_str(peer->id)}, node_is_connected(peer),
+                                    &condition);
+    return peer->revoked || condition == gateway_health_Condition_Lost;
 }
 
 /* ---- abilities ---- */

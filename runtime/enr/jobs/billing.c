@@ -89,17 +89,6 @@ void jobs_verify(jobs_Jobs *jobs, uint64_t ticket, enr_types_ReservationId reser
     jobs_defer(jobs, CORE_CHANNEL_ledger, &call);
 }
 
-typedef struct Answer {
-    const ledger_queries_ReadResult *result;
-    jobs_subsystem_Call call;
-} Answer;
-
-static void read_cover(dol_Context *ctx, void *data)
-{
-    Answer *answer = data;
-    answer->call.as.Verified.found = jobs_protocol_cover_of(ctx, answer->result);
-}
-
 static void on_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
 {
     jobs_Jobs *jobs = user;
@@ -109,12 +98,13 @@ static void on_read(void *user, uint64_t request, const ledger_queries_ReadResul
     Check *check = *at;
     if (!check)
         return;
-    Answer answer = {result,
-                     {.tag = jobs_subsystem_Call_Verified, .as.Verified.ticket = check->ticket}};
+    jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Verified,
+                                .as.Verified.ticket = check->ticket};
     *at = check->next;
     free(check);
-    if (dol_call(jobs->scratch, NULL, read_cover, &answer))
-        jobs_defer(jobs, CORE_CHANNEL_jobs, &answer.call);
+    if (jobs_protocol_cover_of_try(jobs->scratch, result, &call.as.Verified.found))
+        jobs_defer(jobs, CORE_CHANNEL_jobs, &call);
+    dol_context_reset(jobs->scratch);
 }
 
 void jobs_begin_billing(jobs_Jobs *jobs)

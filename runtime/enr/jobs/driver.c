@@ -4,6 +4,7 @@
 #include <node/node.h>
 #include <node/workload.h>
 
+#include <assert.h>
 #include <unistd.h>
 
 enum { SUPERVISION_INTERVAL_MS = 50 };
@@ -11,7 +12,11 @@ enum { SUPERVISION_INTERVAL_MS = 50 };
 typedef struct jobs_Deferred {
     struct jobs_Deferred *next;
     core_ChannelId channel;
-    node_Bytes json;
+    dol_Context *memory; /* of `call` */
+    union {
+        jobs_subsystem_Call jobs;
+        ledger_queries_LedgerCall ledger;
+    } call;
 } Deferred;
 
 const jobs_subsystem_State *jobs_state(const jobs_Jobs *jobs)
@@ -30,25 +35,17 @@ static Deferred *take_deferred(jobs_Jobs *jobs)
 
 static void free_deferred(Deferred *deferred)
 {
-    node_bytes_free(&deferred->json);
+    dol_context_free(deferred->memory);
     free(deferred);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     jobs_Jobs *jobs = timer->data;
-    union {
-        jobs_subsystem_Call jobs;
-        ledger_queries_LedgerCall ledger;
-    } call;
     jobs_update_members(jobs);
     jobs_supervise(jobs);
-    for (Deferred *next; (next = take_deferred(jobs)); free_deferred(next)) {
-        if (core_read_json(jobs->memory, core_channel(next->channel)->call_type,
-                           (dol_String){(const char *)next->json.data, next->json.len}, &call))
-            node_submit(jobs->node, next->channel, &call);
-        dol_context_reset(jobs->memory);
-    }
+    for (Deferred *next; (next = take_deferred(jobs)); free_deferred(next))
+        node_submit(jobs->node, next->channel, &next->call);
     if (!jobs->runs)
         uv_timer_stop(timer);
 }
@@ -65,8 +62,10 @@ void jobs_defer(jobs_Jobs *jobs, core_ChannelId channel, const void *call)
         end = &(*end)->next;
     *end = node_alloc(1, sizeof **end);
     (*end)->channel = channel;
-    core_append_json(jobs->scratch, core_channel(channel)->call_type, call, &(*end)->json);
-    dol_context_reset(jobs->scratch);
+    (*end)->memory = core_new_memory();
+    assert(channel == CORE_CHANNEL_jobs || channel == CORE_CHANNEL_ledger);
+    if (!dol_clone((*end)->memory, core_channel(channel)->call_type, call, &(*end)->call))
+        abort(); /* out of memory is fatal, as in node_alloc */
     jobs_wake(jobs);
 }
 
@@ -94,39 +93,27 @@ void jobs_update_members(jobs_Jobs *jobs)
 
 /* ---- the budget ---- */
 
-typedef struct Measurement {
-    const jobs_Jobs *jobs;
-    const node_budget_BudgetConfig *budget;
-    scheduler_offer_Capacity result;
-} Measurement;
-
-static void measure_budget(dol_Context *ctx, void *data)
+static bool measure_budget(dol_Context *ctx, const node_budget_BudgetConfig *budget,
+                           scheduler_offer_Capacity *capacity)
 {
-    Measurement *m = data;
     uint64_t memory = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
-    if (m->budget->reserved_for_embeddings)
-        return;
-    m->result.cpu = node_budget_BudgetConfig_millicores_of(ctx, m->budget,
-                                                           (uint64_t)sysconf(_SC_NPROCESSORS_ONLN));
-    m->result.memory = node_budget_BudgetConfig_memory_of(ctx, m->budget, memory >> 20);
-}
-
-static void measure_other_work(dol_Context *ctx, void *data)
-{
-    Measurement *m = data;
-    m->result = node_workload_besides_jobs(ctx, &core_state(m->jobs->node->mesh)->subsystems);
+    uint64_t processors = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
+    return budget->reserved_for_embeddings ||
+           (node_budget_BudgetConfig_millicores_of_try(ctx, budget, processors, &capacity->cpu) &&
+            node_budget_BudgetConfig_memory_of_try(ctx, budget, memory >> 20, &capacity->memory));
 }
 
 static void update_other_work(jobs_Jobs *jobs)
 {
-    Measurement used = {.jobs = jobs};
+    scheduler_offer_Capacity used;
     const scheduler_offer_Capacity *known = &jobs_state(jobs)->worker.other_work;
-    bool ok = dol_call(jobs->scratch, NULL, measure_other_work, &used);
+    bool ok = node_workload_besides_jobs_try(jobs->scratch,
+                                             &core_state(jobs->node->mesh)->subsystems, &used);
     dol_context_reset(jobs->scratch);
-    if (ok && (used.result.cpu != known->cpu || used.result.memory != known->memory))
-        node_submit(jobs->node, CORE_CHANNEL_jobs,
-                    &(jobs_subsystem_Call){.tag = jobs_subsystem_Call_OtherWork,
-                                           .as.OtherWork = used.result});
+    if (ok && (used.cpu != known->cpu || used.memory != known->memory))
+        node_submit(
+            jobs->node, CORE_CHANNEL_jobs,
+            &(jobs_subsystem_Call){.tag = jobs_subsystem_Call_OtherWork, .as.OtherWork = used});
 }
 
 static void every_second(void *state)
@@ -227,14 +214,12 @@ static bool prepare_sandboxes(jobs_Jobs *jobs)
    passed later, because actions are dropped until `start` has returned. */
 static bool configure(jobs_Jobs *jobs, const node_config_EnrConfig *settings)
 {
-    Measurement budget = {.budget = &settings->budget};
     jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Configure,
                                 .as.Configure.configs = jobs->configs};
     randombytes_buf(&call.as.Configure.seed, sizeof call.as.Configure.seed);
     call.as.Configure.seed >>= 1;
-    bool ok = dol_call(jobs->memory, NULL, measure_budget, &budget);
+    bool ok = measure_budget(jobs->memory, &settings->budget, &call.as.Configure.budget);
     jobs->is_loaded = jobs_load(jobs, jobs->memory, &call.as.Configure.stored);
-    call.as.Configure.budget = budget.result;
     ok = ok && node_submit(jobs->node, CORE_CHANNEL_jobs, &call);
     free(call.as.Configure.stored.data);
     dol_context_reset(jobs->memory);

@@ -15,44 +15,35 @@ typedef struct Exchange {
     dol_Option_jobs_status_JobDetails details;
 } Exchange;
 
-static bool evaluate(Exchange *exchange, void (*body)(dol_Context *, void *))
+static bool check_call(const Exchange *exchange, bool has_succeeded)
 {
-    bool ok = dol_call(exchange->jobs->memory, NULL, body, exchange);
-    if (!ok)
+    if (!has_succeeded)
         http_fail(exchange->http, 500, "internal_error", "out of memory");
-    return ok;
+    return has_succeeded;
 }
 
 /* ---- reading ---- */
 
-static void respond_with_list(dol_Context *ctx, void *data)
-{
-    const Exchange *exchange = data;
-    const jobs_subsystem_State *state = jobs_state(exchange->jobs);
-    const char *only = http_query(exchange->http, "state");
-    const jobs_status_JobList list = jobs_status_job_list(
-        ctx, &state->owner, &state->worker, &(dol_Option_String){only, dol_str(only ? only : "")});
-    http_respond_json(exchange->http, 200, &jobs_status_JobList_type, &list);
-}
-
 static void get_list(http_Request *http, void *user)
 {
     jobs_Jobs *jobs = user;
-    evaluate(&(Exchange){.jobs = jobs, .http = http}, respond_with_list);
+    const jobs_subsystem_State *state = jobs_state(jobs);
+    const char *only = http_query(http, "state");
+    const dol_Option_String filter = {only, dol_str(only ? only : "")};
+    jobs_status_JobList list;
+    if (jobs_status_job_list_try(jobs->memory, &state->owner, &state->worker, &filter, &list))
+        http_respond_json(http, 200, &jobs_status_JobList_type, &list);
+    else
+        http_fail(http, 500, "internal_error", "out of memory");
     dol_context_reset(jobs->memory);
-}
-
-static void read_details(dol_Context *ctx, void *data)
-{
-    Exchange *exchange = data;
-    exchange->details =
-        jobs_status_job_details(ctx, &jobs_state(exchange->jobs)->owner, exchange->id);
 }
 
 /* These two functions respond with an error if they return false. */
 static bool look_up(Exchange *exchange)
 {
-    if (!evaluate(exchange, read_details))
+    jobs_Jobs *jobs = exchange->jobs;
+    if (!check_call(exchange, jobs_status_job_details_try(jobs->memory, &jobs_state(jobs)->owner,
+                                                          exchange->id, &exchange->details)))
         return false;
     if (!exchange->details.some)
         http_fail(exchange->http, 404, "unknown_job",
@@ -149,14 +140,6 @@ static bool resolve_nodes(const Exchange *exchange, dol_List_String nodes)
     return true;
 }
 
-static void find_room(dol_Context *ctx, void *data)
-{
-    Exchange *exchange = data;
-    const jobs_owner_Owner *owner = &jobs_state(exchange->jobs)->owner;
-    exchange->id = jobs_owner_Owner_next_id(ctx, owner);
-    exchange->is_full = jobs_owner_Owner_is_full(ctx, owner);
-}
-
 static void add(Exchange *exchange, const jobs_record_Submission *submission)
 {
     jobs_Jobs *jobs = exchange->jobs;
@@ -182,6 +165,14 @@ static void add(Exchange *exchange, const jobs_record_Submission *submission)
         submit(exchange, &call);
 }
 
+static bool find_room(Exchange *exchange)
+{
+    dol_Context *ctx = exchange->jobs->memory;
+    const jobs_owner_Owner *owner = &jobs_state(exchange->jobs)->owner;
+    return check_call(exchange, jobs_owner_Owner_next_id_try(ctx, owner, &exchange->id) &&
+                                    jobs_owner_Owner_is_full_try(ctx, owner, &exchange->is_full));
+}
+
 static void post_run(http_Request *http, void *user)
 {
     Exchange exchange = {.jobs = user, .http = http};
@@ -195,7 +186,7 @@ static void post_run(http_Request *http, void *user)
                   "spaces, and may have %d arguments of %d bytes in all; see /v1/openapi.json",
                   (int)jobs_config_MAX_NAME_BYTES, (int)jobs_protocol_MAX_ARGUMENTS,
                   (int)jobs_protocol_MAX_ARGUMENT_BYTES);
-    else if (resolve_nodes(&exchange, submission.nodes) && evaluate(&exchange, find_room))
+    else if (resolve_nodes(&exchange, submission.nodes) && find_room(&exchange))
         add(&exchange, &submission);
     dol_context_reset(exchange.jobs->memory);
 }

@@ -104,17 +104,11 @@ void keys_set_advisor(keys_Keys *keys, keys_Advisor *advisor, void *user)
 
 /* ---- credentials ---- */
 
-static void copy_capability(dol_Context *ctx, void *capability)
-{
-    dol_copy(ctx, &keys_capability_Capability_type, capability, capability);
-}
-
 keys_Credential *keys_credential_new(keys_Keys *keys, const keys_capability_Capability *capability)
 {
     keys_Credential *credential = node_alloc(1, sizeof *credential);
-    *credential =
-        (keys_Credential){.keys = keys, .memory = core_new_memory(), .capability = *capability};
-    if (!dol_call(credential->memory, NULL, copy_capability, &credential->capability))
+    *credential = (keys_Credential){.keys = keys, .memory = core_new_memory()};
+    if (!keys_capability_Capability_clone(credential->memory, capability, &credential->capability))
         abort(); /* out of memory is fatal, as in node_alloc */
     return credential;
 }
@@ -234,43 +228,24 @@ bool keys_allows(const keys_Credential *credential, keys_caveats_Access access,
 
 /* ---- usage ---- */
 
-typedef struct Metering {
-    const keys_Credential *credential;
-    const keys_capability_Limit *limit;
-    uint64_t tokens, credits, used;
-} Metering;
-
-static void read_usage(dol_Context *ctx, void *data)
-{
-    Metering *call = data;
-    const keys_Keys *keys = call->credential->keys;
-    call->used = keys_usage_Usage_used(ctx, &keys_state(keys)->usage, node_wall_ms(keys->node),
-                                       call->credential->capability.id, call->limit->scope,
-                                       call->limit->measure);
-}
-
 uint64_t keys_used(const keys_Credential *credential, const keys_capability_Limit *limit)
 {
-    Metering call = {.credential = credential, .limit = limit, .used = UINT64_MAX};
-    keys_call(credential->keys, read_usage, &call);
-    return call.used;
-}
-
-static void count_usage(dol_Context *ctx, void *data)
-{
-    const Metering *call = data;
-    const keys_capability_Capability *capability = &call->credential->capability;
-    const keys_usage_Charge charge = {.key = capability->id,
-                                      .scopes = keys_capability_Capability_scopes(ctx, capability),
-                                      .tokens = call->tokens,
-                                      .credits = call->credits};
-    keys_submit(call->credential->keys,
-                (keys_subsystem_Call){.tag = keys_subsystem_Call_Count, .as.Count = charge});
+    const keys_Keys *keys = credential->keys;
+    uint64_t used = UINT64_MAX;
+    keys_usage_Usage_used_try(keys->scratch, &keys_state(keys)->usage, node_wall_ms(keys->node),
+                              credential->capability.id, limit->scope, limit->measure, &used);
+    dol_context_reset(keys->scratch);
+    return used;
 }
 
 void keys_charge(const keys_Credential *credential, uint64_t tokens, uint64_t credits)
 {
-    if (tokens || credits)
-        keys_call(credential->keys, count_usage,
-                  &(Metering){.credential = credential, .tokens = tokens, .credits = credits});
+    keys_Keys *keys = credential->keys;
+    const keys_capability_Capability *capability = &credential->capability;
+    keys_usage_Charge charge = {.key = capability->id, .tokens = tokens, .credits = credits};
+    if ((tokens || credits) &&
+        keys_capability_Capability_scopes_try(keys->scratch, capability, &charge.scopes))
+        keys_submit(keys,
+                    (keys_subsystem_Call){.tag = keys_subsystem_Call_Count, .as.Count = charge});
+    dol_context_reset(keys->scratch);
 }

@@ -1,5 +1,6 @@
 #include "enr/node/audit.h"
 
+#include "enr/core/json.h"
 #include "enr/node/daily_root.h"
 #include "enr/tlog/chain.h"
 #include "enr/tlog/inner.h"
@@ -46,26 +47,14 @@ struct node_Audit {
 
 /* ---- entries ---- */
 
-typedef struct Record {
-    node_Node *node;
-    const char *kind;
-    const dol_Type *type;
-    const void *body;
-} Record;
-
-static void encode(dol_Context *ctx, void *data)
-{
-    const Record *record = data;
-    dol_String json = dol_json_write(ctx, record->type, record->body);
-    tlog_add_entry(record->node->logs, record->kind, json.data, json.len,
-                   &record->node->audit->pending);
-}
-
 void node_audit_entry(node_Node *node, const char *kind, const dol_Type *type, const void *body)
 {
     if (!node->audit || node->audit->pending.len > MAX_PENDING_BYTES)
         return;
-    dol_call(node->logs->policy, NULL, encode, &(Record){node, kind, type, body});
+    node_Bytes json = {0};
+    if (core_append_json(node->logs->policy, type, body, &json))
+        tlog_add_entry(node->logs, kind, (const char *)json.data, json.len, &node->audit->pending);
+    node_bytes_free(&json);
     dol_context_reset(node->logs->policy);
 }
 
@@ -78,26 +67,15 @@ static void copy_ascii(char *to, size_t size, const char *from)
             *to = '?';
 }
 
-typedef struct Query {
-    const char *event;
-    bool is_audited;
-} Query;
-
-static void ask_policy(dol_Context *ctx, void *data)
-{
-    Query *query = data;
-    query->is_audited = logs_audit_is_audited(ctx, dol_str(query->event));
-}
-
 void node_audit_event(node_Node *node, const char *name, const char *message)
 {
     char text[MAX_MESSAGE_BYTES];
-    Query query = {name, false};
+    bool is_audited = false;
     if (!node->audit)
         return;
-    dol_call(node->logs->policy, NULL, ask_policy, &query);
+    logs_audit_is_audited_try(node->logs->policy, dol_str(name), &is_audited);
     dol_context_reset(node->logs->policy);
-    if (!query.is_audited)
+    if (!is_audited)
         return;
     copy_ascii(text, sizeof text, message);
     node_audit_entry(node, name, &logs_audit_LoggedEvent_type,

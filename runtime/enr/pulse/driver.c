@@ -58,39 +58,28 @@ static void on_action(void *state, const void *action)
 
 /* ---- status ---- */
 
-typedef struct Reading {
-    const node_node_Node *core;
-    pulse_health_Pulse pulse;
-} Reading;
-
-static void read_pulse(dol_Context *ctx, void *data)
-{
-    Reading *reading = data;
-    reading->pulse =
-        pulse_subsystem_State_pulse(ctx, &reading->core->subsystems.pulse, &reading->core->mesh);
-}
-
 static void add_status(void *state, dol_Context *ctx, node_api_StatusResponse *response)
 {
     const Pulse *pulse = state;
-    Reading reading = {.core = core_state(pulse->node->mesh)};
-    read_pulse(ctx, &reading);
-    response->pulse = (dol_Option_pulse_health_Pulse){true, reading.pulse};
+    const node_node_Node *core = core_state(pulse->node->mesh);
+    response->pulse.some = true;
+    response->pulse.value = pulse_subsystem_State_pulse(ctx, &core->subsystems.pulse, &core->mesh);
 }
 
 static void write_metrics(void *state, http_Metrics *metrics)
 {
     const Pulse *pulse = state;
-    Reading reading = {.core = core_state(pulse->node->mesh)};
-    dol_call(pulse->scratch, NULL, read_pulse, &reading);
+    const node_node_Node *core = core_state(pulse->node->mesh);
+    pulse_health_Pulse reading = {0};
+    pulse_subsystem_State_pulse_try(pulse->scratch, &core->subsystems.pulse, &core->mesh, &reading);
     dol_context_reset(pulse->scratch);
     http_metric(metrics, HTTP_GAUGE, "enr_pulse_reports",
-                "Reports on which this node's pulse is based.", (double)reading.pulse.reports);
+                "Reports on which this node's pulse is based.", (double)reading.reports);
     http_metric_family(metrics, HTTP_GAUGE, "enr_pulse_ratio",
                        "Medians of the members' reports, from 0 to 1.");
-    if (!reading.pulse.median.some)
+    if (!reading.median.some)
         return;
-    const pulse_health_Medians *median = &reading.pulse.median.value;
+    const pulse_health_Medians *median = &reading.median.value;
     http_metric_sample(metrics, "measure", dol_str("health"), median->health);
     http_metric_sample(metrics, "measure", dol_str("reachable"), median->reachable);
     http_metric_sample(metrics, "measure", dol_str("cpu_free"), median->cpu_free);

@@ -41,22 +41,11 @@ void sandbox_write_package(const node_Identity *author, const spirits_manifest_S
     dol_context_free(ctx);
 }
 
-typedef struct Review {
-    const spirits_manifest_Manifest *manifest;
-    dol_String problem;
-} Review;
-
-static void find_problem(dol_Context *ctx, void *data)
-{
-    Review *review = data;
-    review->problem = spirits_manifest_Manifest_problem(ctx, review->manifest);
-}
-
 dol_String sandbox_manifest_problem(dol_Context *ctx, const spirits_manifest_Manifest *manifest)
 {
-    Review review = {manifest, dol_str("out of memory")};
-    dol_call(ctx, NULL, find_problem, &review);
-    return review.problem;
+    dol_String problem = dol_str("out of memory");
+    spirits_manifest_Manifest_problem_try(ctx, manifest, &problem);
+    return problem;
 }
 
 static void find_grants(dol_Context *ctx, void *data)

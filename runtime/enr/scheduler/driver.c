@@ -191,17 +191,16 @@ static void locate_members(Scheduler *scheduler)
     free(addresses);
 }
 
-static void measure_gpu(dol_Context *ctx, void *data)
+static void measure_gpu(const Scheduler *scheduler)
 {
-    const Scheduler *scheduler = data;
     const node_Gpus *gpus = &scheduler->node->resources.gpus;
-    const scheduler_subsystem_Call call = {
+    scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_MeasuredGpu,
-        .as.MeasuredGpu = {
-            .load = gpus->count ? (uint64_t)((1 - gpus->free_part) * 1e6 + 0.5) : 0,
-            .free_mb = gpus->free_mb,
-            .budget_mb = node_budget_BudgetConfig_vram_of(ctx, scheduler->budget, gpus->total_mb)}};
-    node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
+        .as.MeasuredGpu = {.load = gpus->count ? (uint64_t)((1 - gpus->free_part) * 1e6 + 0.5) : 0,
+                           .free_mb = gpus->free_mb}};
+    if (node_budget_BudgetConfig_vram_of_try(scheduler->scratch, scheduler->budget, gpus->total_mb,
+                                             &call.as.MeasuredGpu.budget_mb))
+        node_submit(scheduler->node, CORE_CHANNEL_scheduler, &call);
 }
 
 static void every_second(void *state)
@@ -212,7 +211,7 @@ static void every_second(void *state)
     locate_members(scheduler);
     scheduler_update_approvals(scheduler);
     if (scheduler->node->resources.follows_gpus)
-        dol_call(scheduler->scratch, NULL, measure_gpu, scheduler);
+        measure_gpu(scheduler);
     dol_context_reset(scheduler->scratch);
     for (uint32_t i = 0; i < scheduler->count; i++)
         scheduler_supervise(&scheduler->services[i]);
@@ -220,24 +219,14 @@ static void every_second(void *state)
 
 /* ---- status and metrics ---- */
 
-typedef struct StatusQuery {
-    const scheduler_subsystem_State *state;
-    scheduler_status_Status status;
-} StatusQuery;
-
-static void query_status(dol_Context *ctx, void *data)
-{
-    StatusQuery *query = data;
-    query->status = scheduler_subsystem_State_status(ctx, query->state);
-}
-
 static void get_services(http_Request *request, void *state)
 {
     const Scheduler *scheduler = state;
-    StatusQuery query = {.state = &core_state(scheduler->node->mesh)->subsystems.scheduler};
+    const node_node_Node *core = core_state(scheduler->node->mesh);
+    scheduler_status_Status status;
     dol_Context *ctx = dol_context_new(NULL);
-    if (ctx && dol_call(ctx, NULL, query_status, &query))
-        http_respond_json(request, 200, &scheduler_status_Status_type, &query.status);
+    if (ctx && scheduler_subsystem_State_status_try(ctx, &core->subsystems.scheduler, &status))
+        http_respond_json(request, 200, &scheduler_status_Status_type, &status);
     else
         http_fail(request, 500, "internal_error", "cannot compute the services' status; try again");
     if (ctx)

@@ -67,17 +67,12 @@ static void look(dol_Context *ctx, void *data)
     l->found = chaos_audit_Auditor_circulating(ctx, auditor);
 }
 
-static void begin(dol_Context *ctx, void *data)
-{
-    *(chaos_audit_Auditor *)data = chaos_audit_Auditor_new(ctx);
-}
-
 static sim_Auditor *auditor_new(void)
 {
     sim_Auditor *auditor = sim_alloc(1, sizeof *auditor);
     chaos_audit_Auditor state;
     auditor->ctx = dol_context_new(NULL);
-    if (auditor->ctx && dol_call(auditor->ctx, NULL, begin, &state))
+    if (auditor->ctx && chaos_audit_Auditor_new_try(auditor->ctx, &state))
         auditor->system = dol_system_new(auditor->ctx, &chaos_audit_Auditor_type, &state);
     return auditor;
 }
@@ -102,25 +97,15 @@ uint64_t sim_circulating(sim_World *world)
     return good ? l.found.amount : UINT64_MAX;
 }
 
-typedef struct Search {
-    const sim_Node *node;
-    dol_Option_enr_core_Credits owned;
-} Search;
-
-static void search(dol_Context *ctx, void *data)
-{
-    Search *s = data;
-    s->owned =
-        chaos_audit_Auditor_owned(ctx, dol_state(ctx), (enr_types_NodeId){dol_str(s->node->name)});
-}
-
 bool sim_owned(sim_World *world, const sim_Node *node, uint64_t *amount)
 {
-    Search s = {.node = node};
-    bool good = world->auditor && world->auditor->system &&
-                dol_call(world->auditor->ctx, world->auditor->system, search, &s);
-    *amount = s.owned.value.amount;
-    return good && s.owned.some;
+    const sim_Auditor *auditor = world->auditor;
+    dol_Option_enr_core_Credits owned = {0};
+    if (auditor && auditor->system)
+        chaos_audit_Auditor_owned_call(auditor->ctx, auditor->system,
+                                       (enr_types_NodeId){dol_str(node->name)}, &owned);
+    *amount = owned.value.amount;
+    return owned.some;
 }
 
 uint64_t sim_supply(const sim_World *world)

@@ -23,10 +23,10 @@ const spirits_subsystem_State *spirits_state(const Spirits *spirits)
     return &core_state(spirits->node->mesh)->subsystems.spirits;
 }
 
-bool spirits_evaluate(Spirits *spirits, void (*body)(dol_Context *, void *), void *data)
+dol_Context *spirits_scratch(const Spirits *spirits)
 {
     dol_context_reset(spirits->scratch);
-    return dol_call(spirits->scratch, NULL, body, data);
+    return spirits->scratch;
 }
 
 bool spirits_save(Spirits *spirits, const char *key, const dol_Type *type, const void *value)

@@ -17,35 +17,27 @@ static node_Peer *find_member(const Spirits *spirits, dol_String name)
     return peer && !other && !peer->revoked ? peer : NULL;
 }
 
-typedef struct Query {
-    const Spirits *spirits;
-    const sandbox_Frame *call;
-    uint64_t run;
-    int64_t result;
-} Query;
-
-static void answer(dol_Context *ctx, void *data)
-{
-    Query *query = data;
-    const node_node_Node *state = core_state(query->spirits->node->mesh);
-    const sandbox_Frame *call = query->call;
-    const node_Peer *target;
-    if (call->numbers[0] == HOST_host_enr_balance)
-        query->result = (int64_t)spirits_subsystem_State_balance(ctx, &state->subsystems.spirits,
-                                                                 query->run, &state->mesh);
-    else if (call->numbers[0] == HOST_host_enr_get_role)
-        query->result = node_senses_role_of(ctx, state);
-    else if (call->numbers[0] == HOST_host_enr_get_gradient)
-        query->result = node_senses_gradient_of(ctx, state, (int32_t)call->numbers[1]);
-    else if ((target = find_member(query->spirits, call->strings[0])))
-        query->result = node_senses_entropy_to(ctx, state, (enr_types_NodeId){dol_str(target->id)});
-}
-
 static int64_t ask_core(Spirits *spirits, const sandbox_Frame *call, uint64_t run)
 {
-    Query query = {spirits, call, run, enr_host_REFUSED};
-    spirits_evaluate(spirits, answer, &query);
-    return query.result;
+    dol_Context *ctx = spirits_scratch(spirits);
+    const node_node_Node *state = core_state(spirits->node->mesh);
+    const node_Peer *target;
+    int64_t result = enr_host_REFUSED;
+    uint64_t balance;
+    int32_t role;
+    if (call->numbers[0] == HOST_host_enr_balance) {
+        if (spirits_subsystem_State_balance_try(ctx, &state->subsystems.spirits, run, &state->mesh,
+                                                &balance))
+            result = (int64_t)balance;
+    } else if (call->numbers[0] == HOST_host_enr_get_role) {
+        if (node_senses_role_of_try(ctx, state, &role))
+            result = role;
+    } else if (call->numbers[0] == HOST_host_enr_get_gradient) {
+        node_senses_gradient_of_try(ctx, state, (int32_t)call->numbers[1], &result);
+    } else if ((target = find_member(spirits, call->strings[0]))) {
+        node_senses_entropy_to_try(ctx, state, (enr_types_NodeId){dol_str(target->id)}, &result);
+    }
+    return result;
 }
 
 bool host_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result)

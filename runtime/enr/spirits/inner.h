@@ -182,7 +182,7 @@ struct Spirits {
     node_Node *node;
     Gateway *gateway;
     const spirits_config_SpiritsConfig *config;
-    dol_Context *scratch; /* see spirits_evaluate */
+    dol_Context *scratch; /* see spirits_scratch */
     dol_Context *memory;  /* for the storages */
     node_LocalStore *store;
     bool has_store_failed;
@@ -208,8 +208,8 @@ void spirits_wake(void *spirits);
 void spirits_on_stream(void *spirits, node_ByteStream *stream); /* calls spirits_wake */
 void spirits_submit(Spirits *spirits, const spirits_subsystem_Call *call);
 const spirits_subsystem_State *spirits_state(const Spirits *spirits);
-/* Like dol_call, with memory that is valid until the next such call. */
-bool spirits_evaluate(Spirits *spirits, void (*body)(dol_Context *, void *), void *data);
+/* Returns an empty context, whose results are valid until this function is called again. */
+dol_Context *spirits_scratch(const Spirits *spirits);
 void spirits_report_machine(Spirits *spirits);
 /* Writes a value to the local store as JSON, or deletes it with NULL. Logs a failure. */
 bool spirits_save(Spirits *spirits, const char *key, const dol_Type *type, const void *value);

@@ -18,20 +18,6 @@ static memory_api_Operation operation_of(const Run *run)
                                                         : memory_api_Operation_Delete;
 }
 
-typedef struct Permission {
-    const Run *run;
-    bool is_granted;
-} Permission;
-
-static void judge(dol_Context *ctx, void *data)
-{
-    Permission *permission = data;
-    const Run *run = permission->run;
-    permission->is_granted = spirits_manifest_Manifest_lists_space(
-        ctx, &run->package->statement.manifest, run->call.strings[0],
-        memory_is_write(operation_of(run)));
-}
-
 static node_Bytes compose_arguments(const Run *run)
 {
     node_Bytes json = {0};
@@ -49,8 +35,11 @@ void spirit_notes_call(Run *run)
 {
     const node_Node *node = run->spirits->node;
     char client[sizeof "spirit:" + LABEL_BYTES];
-    Permission permission = {.run = run};
-    if (!spirits_evaluate(run->spirits, judge, &permission) || !permission.is_granted) {
+    bool is_granted = false;
+    spirits_manifest_Manifest_lists_space_try(
+        spirits_scratch(run->spirits), &run->package->statement.manifest, run->call.strings[0],
+        memory_is_write(operation_of(run)), &is_granted);
+    if (!is_granted) {
         run_reply(run, 0,
                   dol_str("the manifest does not grant this use of the space; add "
                           "\"memory:SPACE\" to its capabilities"));

@@ -11,18 +11,24 @@ enum { MAX_HEADERS = 32, MAX_HEAD_BYTES = 8192 };
 
 /* ---- models ---- */
 
-/* Leaves run->model empty if the manifest allows no such model. */
-static void choose_model(dol_Context *ctx, void *data)
+static bool lists_model(const Run *run, const char *name)
 {
-    Run *run = data;
-    const spirits_manifest_Manifest *manifest = &run->package->statement.manifest;
+    bool is_listed = false;
+    spirits_manifest_Manifest_lists_model_try(spirits_scratch(run->spirits),
+                                              &run->package->statement.manifest, dol_str(name),
+                                              &is_listed);
+    return is_listed;
+}
+
+/* Leaves run->model empty if the manifest allows no such model. */
+static void choose_model(Run *run)
+{
     const char *name = run->call.strings[0].data;
     if (!*name)
         for (size_t i = 0; (name = gateway_nth_model(run->spirits->gateway, i)); i++)
-            if (spirits_manifest_Manifest_lists_model(ctx, manifest, dol_str(name)))
+            if (lists_model(run, name))
                 break;
-    if (name && strlen(name) < sizeof run->model &&
-        spirits_manifest_Manifest_lists_model(ctx, manifest, dol_str(name)))
+    if (name && strlen(name) < sizeof run->model && lists_model(run, name))
         gateway_format(run->model, sizeof run->model, "%s", name);
 }
 
@@ -55,7 +61,7 @@ void outbound_choose_model(Run *run)
 {
     Spirits *spirits = run->spirits;
     *run->model = 0;
-    spirits_evaluate(spirits, choose_model, run);
+    choose_model(run);
     if (*run->model)
         spirits_submit(spirits, CALL(Advance, run->id, highest_cost(run)));
     else
@@ -97,20 +103,22 @@ static void reply_from_model(Run *run, unsigned status, dol_String body)
 typedef struct Target {
     const Run *run;
     char *url, *scheme, *host, *port; /* as libcurl has parsed them, which also sends the request */
-    bool is_listed, may_be_local;
 } Target;
 
-static void judge(dol_Context *ctx, void *data)
+static bool is_listed(const Target *target, dol_List_String patterns)
 {
-    Target *target = data;
+    bool matches = false;
+    spirits_patterns_lists_origin_try(spirits_scratch(target->run->spirits), patterns,
+                                      dol_str(target->scheme), dol_str(target->host),
+                                      dol_str(target->port), &matches);
+    return matches;
+}
+
+static bool may_be_local(const Target *target)
+{
     const Run *run = target->run;
-    dol_String scheme = dol_str(target->scheme), host = dol_str(target->host),
-               port = dol_str(target->port);
-    target->is_listed = spirits_patterns_lists_origin(ctx, run->package->statement.manifest.hosts,
-                                                      scheme, host, port);
-    target->may_be_local =
-        registry_is_own(run->spirits, run->spirit) &&
-        spirits_patterns_lists_origin(ctx, run->spirits->config->local_hosts, scheme, host, port);
+    return registry_is_own(run->spirits, run->spirit) &&
+           is_listed(target, run->spirits->config->local_hosts);
 }
 
 static bool parse_url(dol_String url, Target *target)
@@ -173,7 +181,7 @@ void outbound_fetch(Run *run)
                        "a header is malformed or reserved, or there are too many");
     else if (!parse_url(strings[1], &target))
         gateway_format(error, sizeof error, "the URL is invalid, or has a user name");
-    else if (!spirits_evaluate(run->spirits, judge, &target) || !target.is_listed)
+    else if (!is_listed(&target, run->package->statement.manifest.hosts))
         gateway_format(error, sizeof error, "the manifest does not list %s://%s:%s in \"hosts\"",
                        target.scheme, target.host, target.port);
     if (*error)
@@ -181,7 +189,7 @@ void outbound_fetch(Run *run)
     else
         gateway_fetch(run->spirits->gateway, &run->subrequest,
                       &(gateway_Fetch){strings[0].data, target.url, headers, strings[3],
-                                       target.may_be_local});
+                                       may_be_local(&target)});
     curl_free(target.url);
     curl_free(target.scheme);
     curl_free(target.host);

@@ -62,7 +62,7 @@ static void make_list(dol_Context *ctx, void *data)
 static void get_list(http_Request *http, void *spirits)
 {
     Listing listing = {.spirits = spirits};
-    if (spirits_evaluate(spirits, make_list, &listing))
+    if (dol_call(spirits_scratch(spirits), NULL, make_list, &listing))
         http_respond_json(http, 200, &spirits_status_SpiritList_type, &listing.list);
     else
         http_fail(http, 500, "internal_error", "out of memory");

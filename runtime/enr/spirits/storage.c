@@ -7,9 +7,8 @@ enum { KEY_BYTES = NODE_ID + 1 + NAME_BYTES };
 
 typedef struct Access {
     const Spirit *spirit;
-    uint64_t run, wall_ms;
-    dol_String key, value;
-    const void *argument;
+    uint64_t wall_ms;
+    dol_String value;
     bool result;
 } Access;
 
@@ -22,13 +21,6 @@ static const char *key_of(const Spirit *spirit, char key[KEY_BYTES])
 static const spirits_storage_Storage *state_of(const Spirit *spirit)
 {
     return dol_system_state(spirit->storage);
-}
-
-/* The storage is gone if the Spirit was removed during a run. */
-static bool call(Spirits *spirits, void (*body)(dol_Context *, void *), Access *access)
-{
-    return access->spirit->storage &&
-           dol_call(spirits->memory, access->spirit->storage, body, access);
 }
 
 bool storage_open(Spirits *spirits, Spirit *spirit)
@@ -68,63 +60,45 @@ bool storage_save(Spirits *spirits, Spirit *spirit)
     return !spirit->is_unsaved;
 }
 
-static void get(dol_Context *ctx, void *data)
-{
-    Access *access = data;
-    access->value =
-        spirits_storage_Storage_get(ctx, state_of(access->spirit), access->run, access->key);
-}
-
 dol_String storage_get(Spirits *spirits, const Spirit *spirit, uint64_t run, dol_String key)
 {
-    Access access = {.spirit = spirit, .run = run, .key = key};
-    return spirit->storage && spirits_evaluate(spirits, get, &access) ? access.value : dol_str("");
-}
-
-static void set(dol_Context *ctx, void *data)
-{
-    Access *access = data;
-    access->result =
-        spirits_storage_Storage_set(ctx, dol_state(ctx), access->run, access->key, access->value);
+    dol_String value = dol_str("");
+    if (spirit->storage)
+        spirits_storage_Storage_get_try(spirits_scratch(spirits), state_of(spirit), run, key,
+                                        &value);
+    return value;
 }
 
 bool storage_set(Spirits *spirits, const Spirit *spirit, uint64_t run, dol_String key,
                  dol_String value)
 {
-    Access access = {.spirit = spirit, .run = run, .key = key, .value = value};
-    return call(spirits, set, &access) && access.result;
-}
-
-static void finish(dol_Context *ctx, void *data)
-{
-    Access *access = data;
-    access->result = spirits_storage_Storage_finish(ctx, dol_state(ctx), access->argument);
+    bool is_stored = false;
+    if (spirit->storage)
+        spirits_storage_Storage_set_call(spirits->memory, spirit->storage, run, key, value,
+                                         &is_stored);
+    return is_stored;
 }
 
 bool storage_finish(Spirits *spirits, Spirit *spirit, const spirits_status_RunRecord *record)
 {
-    Access access = {.spirit = spirit, .argument = record};
-    spirit->is_unsaved |= call(spirits, finish, &access);
-    if (!access.result)
+    bool has_changed = false;
+    spirit->is_unsaved |=
+        spirit->storage &&
+        spirits_storage_Storage_finish_call(spirits->memory, spirit->storage, record, &has_changed);
+    if (!has_changed)
         return true;
     spirit->change = ++spirits->changes;
     replication_offer(spirits);
     return storage_save(spirits, spirit);
 }
 
-static void write_shared(dol_Context *ctx, void *data)
-{
-    Access *access = data;
-    spirits_storage_Contents shared = spirits_storage_Storage_shared(ctx, state_of(access->spirit));
-    if (shared.entries.len || shared.runs.len)
-        access->value = dol_json_write(ctx, &spirits_storage_Contents_type, &shared);
-}
-
 void storage_export(Spirits *spirits, const Spirit *spirit, node_Bytes *json)
 {
-    Access access = {.spirit = spirit};
-    if (spirits_evaluate(spirits, write_shared, &access))
-        node_bytes_append(json, access.value.data, access.value.len);
+    dol_Context *ctx = spirits_scratch(spirits);
+    spirits_storage_Contents shared;
+    if (spirits_storage_Storage_shared_try(ctx, state_of(spirit), &shared) &&
+        (shared.entries.len || shared.runs.len))
+        core_append_json(ctx, &spirits_storage_Contents_type, &shared, json);
 }
 
 static void merge(dol_Context *ctx, void *data)
@@ -140,7 +114,8 @@ static void merge(dol_Context *ctx, void *data)
 bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json)
 {
     Access access = {.spirit = spirit, .value = json, .wall_ms = node_wall_ms(spirits->node)};
-    bool ok = call(spirits, merge, &access) && access.result;
+    bool ok = spirit->storage && dol_call(spirits->memory, spirit->storage, merge, &access) &&
+              access.result;
     spirit->is_unsaved |= ok;
     return ok;
 }

@@ -85,23 +85,19 @@ static void execute(Visit *visit, const Spirit *spirit)
     spirits_report_machine(spirits);
 }
 
-typedef struct Slots {
-    const node_node_Node *state;
-    uint64_t free;
-} Slots;
-
-static void count_slots(dol_Context *ctx, void *data)
+static bool has_free_slot(const Spirits *spirits)
 {
-    Slots *slots = data;
-    slots->free = spirits_subsystem_State_slots_for_visits(ctx, &slots->state->subsystems.spirits,
-                                                           &slots->state->mesh);
+    const node_node_Node *state = core_state(spirits->node->mesh);
+    uint64_t slots = 0;
+    spirits_subsystem_State_slots_for_visits_try(spirits_scratch(spirits),
+                                                 &state->subsystems.spirits, &state->mesh, &slots);
+    return slots > 0;
 }
 
 static void admit(Visit *visit)
 {
     Spirits *spirits = visit->spirits;
     const sandbox_Frame *request = &visit->request;
-    Slots slots = {core_state(spirits->node->mesh), 0};
     if (request->kind != SANDBOX_VISIT ||
         (uint64_t)request->numbers[2] >= spirits_protocol_Trigger_case_count) {
         leave(visit, sandbox_message(SANDBOX_REFUSED, "the request is invalid"));
@@ -112,7 +108,7 @@ static void admit(Visit *visit)
         spirit && spirit->package && !strcmp(spirit->package->name.hex, request->strings[2].data);
     if ((uint64_t)request->numbers[1] < spirits->config->price_per_billion_fuel)
         leave(visit, sandbox_message(SANDBOX_REFUSED, "its price has risen"));
-    else if (has_package && spirits_evaluate(spirits, count_slots, &slots) && slots.free &&
+    else if (has_package && has_free_slot(spirits) &&
              (visit->peer->rights ||
               !spirits->executing_visits)) /* a guest gets only the first slot */
         execute(visit, spirit);

@@ -15,12 +15,6 @@ bool tlog_has_id(const tlog_Ids *ids, const char *id)
     return false;
 }
 
-typedef struct Choice {
-    dol_List_String members;
-    dol_String me;
-    tlog_Witnesses *witnesses;
-} Choice;
-
 static void copy_ids(dol_List_String list, tlog_Ids *ids)
 {
     assert(list.len <= TLOG_MAX_WITNESSES);
@@ -28,14 +22,6 @@ static void copy_ids(dol_List_String list, tlog_Ids *ids)
         dol_String id = list.data[ids->count];
         snprintf(ids->ids[ids->count], NODE_ID + 1, "%.*s", (int)id.len, id.data);
     }
-}
-
-static void choose(dol_Context *ctx, void *data)
-{
-    const Choice *choice = data;
-    copy_ids(logs_policy_witnesses_of(ctx, choice->members, choice->me), &choice->witnesses->mine);
-    copy_ids(logs_policy_witnessed_by(ctx, choice->members, choice->me),
-             &choice->witnesses->witnessed);
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -51,8 +37,13 @@ void tlog_choose_witnesses(tlog_Store *store, const char *const *members, size_t
         ids[i] = dol_str(members[i]);
     qsort(ids, count, sizeof *ids, compare_ids);
     /* If memory runs out, the previous witnesses stay. */
-    dol_call(store->policy, NULL, choose,
-             &(Choice){{ids, (uint32_t)count, 0}, dol_str(store->id), witnesses});
+    const dol_List_String list = {ids, (uint32_t)count, 0};
+    dol_List_String mine, witnessed;
+    if (logs_policy_witnesses_of_try(store->policy, list, dol_str(store->id), &mine) &&
+        logs_policy_witnessed_by_try(store->policy, list, dol_str(store->id), &witnessed)) {
+        copy_ids(mine, &witnesses->mine);
+        copy_ids(witnessed, &witnesses->witnessed);
+    }
     dol_context_reset(store->policy);
     free(ids);
 }

@@ -17,7 +17,9 @@ from journal import Journal
 from processes import Interrupted, Processes
 from report import Report
 
-WAITING_PER_JOB = 5  # a test that waits for sanitized nodes uses about a sixth of a core
+# A test that waits for sanitized nodes uses about a quarter of a core. More such tests starve each
+# other, and then take more CPU time in all, because their nodes run for longer.
+WAITING_PER_JOB = 3
 
 EPILOG = """With CI=true in the environment, a test that skips checks or lacks something that it
 needs fails, unless it is marked OPTIONAL. The exit code is 0 if a check has passed and none has

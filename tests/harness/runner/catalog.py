@@ -54,7 +54,7 @@ class Test:
             return ("optimized", "sanitized") if self.build == "both" else (self.build,)
         if "SLOW" in self.flags or "LONG" in self.flags and "WAITS" not in self.flags:
             return ("optimized",)
-        return ("optimized", "sanitized") if self.kind is Kind.GOLDEN else ("sanitized",)
+        return ("sanitized",)
 
     def apply(self, marker, value):
         """Applies one line of the header. Raises ValueError if the line is not valid."""

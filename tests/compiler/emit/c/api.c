@@ -158,6 +158,31 @@ static void test_threads(void)
     check(same, "a context for each thread");
 }
 
+static void test_try(dol_Context *ctx)
+{
+    uint64_t items[] = {1, 2, 3}, result = 0;
+    dol_List_UInt64 list = {items, 3, 0};
+    check(kitchen_fact_try(ctx, 5, &result) && result == 120 &&
+              !kitchen_at_try(ctx, list, 3, &result) && result == 120 &&
+              dol_error(ctx)->kind == DOL_TRAP_INDEX && kitchen_double_all_try(ctx, &list) &&
+              kitchen_sum_try(ctx, list, &result) && result == 12 && items[0] == 1,
+          "F_try returns a result, or catches the trap");
+}
+
+static void test_clone(dol_Context *ctx)
+{
+    dol_Context *other = dol_context_new(NULL);
+    char name[] = "a";
+    kitchen_Ledger ledger, copy;
+    bool good = kitchen_Ledger_new_try(other, &ledger) &&
+                kitchen_Ledger_open_try(other, &ledger, dol_str(name), 7);
+    uint64_t hash = good ? dol_hash(&kitchen_Ledger_type, &ledger) : 0;
+    good = good && kitchen_Ledger_clone(ctx, &ledger, &copy);
+    *name = 'b';
+    dol_context_free(other);
+    check(good && dol_hash(&kitchen_Ledger_type, &copy) == hash, "T_clone outlives the original");
+}
+
 int main(void)
 {
     dol_Context *ctx = dol_context_new(NULL);
@@ -167,6 +192,8 @@ int main(void)
     test_effects(ctx, system);
     test_snapshot(ctx, system);
     test_many(ctx, system);
+    test_try(ctx);
+    test_clone(ctx);
     test_threads();
     test_shared_results();
     dol_system_free(system);

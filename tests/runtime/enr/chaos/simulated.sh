@@ -3,9 +3,10 @@
 # LONG
 # TIMEOUT: 20 minutes
 # NEEDS: python3
-# Runs every scenario of specs/chaos/scenarios.dol with four seeds.
+# Runs every scenario of specs/chaos/scenarios.dol with two seeds, or four in make check-all.
 set -u
-seeds=4
+seeds=2
+[ "$DOLC_TEST_SLOW" = no ] || seeds=4
 if enr chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
 else
