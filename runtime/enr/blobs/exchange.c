@@ -1,9 +1,13 @@
 #include "enr/blobs/exchange.h"
 
+#include "enr/common/clock.h"
+
 #include <errno.h>
 #include <string.h>
 
-enum { MAX_TRANSFERS_PER_PEER = 4, MAX_UPLOADS_PER_SECOND = 8, TIMEOUT_S = 120 };
+enum { MAX_TRANSFERS_PER_PEER = 4, TIMEOUT_S = 120 };
+
+static const node_Rate upload_rate = {.tokens = 8, .period_ms = 1000, .burst = 8};
 
 static const char service[] = "blob";
 
@@ -57,11 +61,13 @@ static void upload(void *user, node_ByteStream *stream)
 static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     blobs_Exchange *exchange = user;
-    Transfer *transfer =
-        exchange->uploads < MAX_UPLOADS_PER_SECOND ? add_transfer(exchange, peer) : NULL;
+    uint64_t now = node_uptime_ms();
+    Transfer *transfer = node_bucket_tokens(&exchange->uploads, upload_rate, now)
+                             ? add_transfer(exchange, peer)
+                             : NULL;
     if (!transfer)
         return false;
-    exchange->uploads++;
+    node_bucket_spend(&exchange->uploads, upload_rate, now, 1);
     node_bytestream_set_handler(transfer->buffered.stream = stream, upload, transfer);
     return true;
 }
@@ -106,7 +112,6 @@ void blobs_fetch(blobs_Exchange *exchange, const blobs_Name *name, node_Peer *fr
 
 void blobs_every_second(blobs_Exchange *exchange)
 {
-    exchange->uploads = 0;
     for (Transfer *transfer = exchange->transfers, *next; transfer; transfer = next) {
         next = transfer->next;
         if (++transfer->age_s > TIMEOUT_S)

@@ -4,6 +4,7 @@
 #define ENR_BLOBS_EXCHANGE_H
 
 #include "enr/blobs/store.h"
+#include "enr/common/rate_limit.h"
 #include "enr/net/buffered.h"
 
 typedef struct blobs_Exchange {
@@ -14,7 +15,7 @@ typedef struct blobs_Exchange {
     void (*on_fetched)(void *user, const blobs_Name *name, int error);
     void *user;
     struct blobs_Transfer *transfers;
-    unsigned uploads; /* in this second */
+    node_Bucket uploads;
 } blobs_Exchange;
 
 void blobs_serve(blobs_Exchange *exchange); /* after the first four fields are set */

@@ -1,6 +1,7 @@
 /* enr operator: its options, and the loop that lists, applies and watches. */
 #include "enr/cli/cli.h"
 #include "enr/cli/operator.h"
+#include "enr/common/backoff.h"
 #include "util/fs.h"
 #include "util/out.h"
 
@@ -102,8 +103,9 @@ static void apply(const Operator *op, Collection *collection, int64_t resync_ms)
     if (error)
         log_write(&op->logger, LOG_LEVEL_WARN, "operator.apply_failed", "Cannot apply the %s: %s",
                   collection->name, error);
-    *retry_ms = !error ? 0 : *retry_ms ? 2 * *retry_ms : FIRST_APPLY_RETRY_MS;
-    *retry_ms = *retry_ms < resync_ms ? *retry_ms : resync_ms;
+    *retry_ms = error ? (int64_t)node_backoff((uint64_t)*retry_ms, FIRST_APPLY_RETRY_MS,
+                                              (uint64_t)resync_ms)
+                      : 0;
     collection->apply_at_ms = client_now_ms() + (error ? *retry_ms : resync_ms);
 }
 

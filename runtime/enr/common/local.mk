@@ -1,5 +1,12 @@
 libsim_a_SOURCES += runtime/enr/common/bytes.c runtime/enr/common/bytes.h \
-    runtime/enr/common/member_id.h
+    runtime/enr/common/backoff.h runtime/enr/common/member_id.h \
+    runtime/enr/common/rate_limit.c runtime/enr/common/rate_limit.h
+
+unit_programs += tests/runtime/enr/common/rate_limit
+tests_runtime_enr_common_rate_limit_SOURCES = tests/runtime/enr/common/rate_limit.c
+tests_runtime_enr_common_rate_limit_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_common_rate_limit_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+
 if NODE
 libnode_a_SOURCES += \
     runtime/enr/common/address.c runtime/enr/common/address.h \

@@ -126,6 +126,16 @@ static uint64_t rate_key(const core_Context *core, const core_Origin *origin)
            (uint64_t)(origin->rule - core->rules);
 }
 
+/* Counts a message against the rate of its type, which allows a burst of two seconds' worth. */
+static bool is_within_rate(core_Node *node, uint64_t now, const core_Origin *origin)
+{
+    const core_Rule *rule = origin->rule;
+    const node_Rate rate = {
+        .tokens = rule->per_second, .period_ms = 1000, .burst = 2 * rule->per_second};
+    return rate.tokens &&
+           node_buckets_take(&node->rates[!rule->channel], rate_key(node->core, origin), rate, now);
+}
+
 bool core_check(dol_Context *ctx, core_Node *node, uint64_t now, const core_Origin *origin,
                 size_t len)
 {
@@ -138,8 +148,7 @@ bool core_check(dol_Context *ctx, core_Node *node, uint64_t now, const core_Orig
         reason = mesh_channel_Refusal_Unauthorized;
     else if (len > rule->max_bytes)
         reason = mesh_channel_Refusal_TooLarge;
-    else if (!core_rate_allows(&node->rates[!rule->channel], rate_key(node->core, origin), now,
-                               rule->per_second))
+    else if (!is_within_rate(node, now, origin))
         reason = mesh_channel_Refusal_TooFrequent;
     else
         return true;

@@ -1,4 +1,5 @@
 /* Runs each input of core.h as one transaction on the node's DOL system. */
+#include "enr/common/backoff.h"
 #include "enr/core/inner.h"
 #include "enr/core/upgrade.h"
 
@@ -196,8 +197,8 @@ void core_node_free(core_Node *node)
         return;
     if (node->system)
         dol_system_free(node->system);
-    core_rates_free(&node->rates[0]);
-    core_rates_free(&node->rates[1]);
+    node_buckets_free(&node->rates[0]);
+    node_buckets_free(&node->rates[1]);
     free(node);
 }
 
@@ -509,9 +510,7 @@ bool core_time(core_Node *node, uint64_t now)
     if (!handle(node, now, run_timers, &(Input){0})) {
         /* The failed timers are still due, so back off to keep the driver from retrying in a busy
            loop. */
-        node->backoff_ms = node->backoff_ms ? node->backoff_ms * 2 : MIN_BACKOFF_MS;
-        if (node->backoff_ms > MAX_BACKOFF_MS)
-            node->backoff_ms = MAX_BACKOFF_MS;
+        node->backoff_ms = node_backoff(node->backoff_ms, MIN_BACKOFF_MS, MAX_BACKOFF_MS);
         node->resume = now + node->backoff_ms;
         return false;
     }

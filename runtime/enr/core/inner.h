@@ -2,9 +2,9 @@
 #ifndef ENR_CORE_INNER_H
 #define ENR_CORE_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/authorization.h"
 #include "enr/core/entry_cache.h"
-#include "enr/core/rate_limit.h"
 
 #include <node/node.h>
 
@@ -52,7 +52,7 @@ struct core_Node {
     uint64_t refusals[mesh_channel_Refusal_case_count];
     /* The rate limits of frames and of the daemon's other messages. They are separate because only
        frames are recorded, and a replay must refuse the same frames. */
-    core_Rates rates[2];
+    node_Buckets rates[2];
 };
 
 /* ---- authorization.c ---- */

@@ -7,7 +7,6 @@ libsim_a_SOURCES += \
     runtime/enr/core/json.c runtime/enr/core/json.h \
     runtime/enr/core/runs.c runtime/enr/core/runs.h \
     runtime/enr/core/gossip.c \
-    runtime/enr/core/rate_limit.c runtime/enr/core/rate_limit.h \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \
     runtime/enr/core/effects.c runtime/enr/core/inner.h runtime/enr/core/signatures.c \
     runtime/enr/core/snapshots.c runtime/enr/core/snapshots.h \

@@ -2,14 +2,10 @@
    sends one Response. In each direction, the end of the stream ends the JSON. */
 #include "enr/federation/inner.h"
 
-enum {
-    MAX_REQUEST_BYTES = 256 << 10,
-    MAX_RESPONSE_BYTES = 8 << 20,
-    INBOUND_TIMEOUT_MS = 60000,
-    /* The rate limit for each node of a partner. */
-    CALL_INTERVAL_MS = 20,
-    CALL_BURST = 200
-};
+enum { MAX_REQUEST_BYTES = 256 << 10, MAX_RESPONSE_BYTES = 8 << 20, INBOUND_TIMEOUT_MS = 60000 };
+
+/* The rate limit for each node of a partner. */
+static const node_Rate call_rate = {.tokens = 50, .period_ms = 1000, .burst = 200};
 
 static const char service[] = "federation";
 
@@ -130,10 +126,9 @@ static bool accept_call(void *user, node_ByteStream *stream, node_Peer *peer)
     Federation *federation = user;
     Remote *remote = (Remote *)peer;
     uint64_t now = node_now(federation->node);
-    if (remote->calls_due_ms > now + CALL_BURST * CALL_INTERVAL_MS || !has_room(federation, peer))
+    if (!node_bucket_tokens(&remote->calls, call_rate, now) || !has_room(federation, peer))
         return false;
-    remote->calls_due_ms =
-        (remote->calls_due_ms > now ? remote->calls_due_ms : now) + CALL_INTERVAL_MS;
+    node_bucket_spend(&remote->calls, call_rate, now, 1);
     Call *call = call_new(remote, INBOUND_TIMEOUT_MS);
     call->io.stream = stream;
     node_bytestream_set_handler(stream, on_inbound, call);

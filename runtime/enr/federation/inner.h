@@ -5,6 +5,7 @@
 #ifndef ENR_FEDERATION_INNER_H
 #define ENR_FEDERATION_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/federation/federation.h"
 #include "enr/gateway/extension.h"
@@ -33,7 +34,7 @@ typedef struct Remote {
     struct Remote *next;
     Federation *federation;
     unsigned lookups;
-    uint64_t calls_due_ms;          /* the rate limit of its calls */
+    node_Bucket calls;              /* the rate limit of its calls */
     char problem[KEYS_ERROR_BYTES]; /* why the latest dial has failed */
     char refusal[KEYS_ERROR_BYTES]; /* why its latest poll was refused, at `refused_ms` */
     uint64_t refused_ms;

@@ -2,6 +2,7 @@
    network's directory lists. */
 #include "enr/federation/inner.h"
 
+#include "enr/common/backoff.h"
 #include "enr/net/interfaces.h"
 
 enum { MAX_LOOKUPS = 32, MIN_DIAL_INTERVAL_MS = 900, MAX_DIAL_INTERVAL_MS = 15000 };
@@ -85,11 +86,8 @@ void remote_connect(Remote *remote, Backoff *backoff, dol_List_String endpoints)
         backoff->interval_ms = 0;
     if (node_is_connected(&remote->peer) || remote->lookups > MAX_LOOKUPS || now < backoff->next_ms)
         return;
-    backoff->interval_ms += backoff->interval_ms / 2;
-    if (backoff->interval_ms < MIN_DIAL_INTERVAL_MS)
-        backoff->interval_ms = MIN_DIAL_INTERVAL_MS;
-    if (backoff->interval_ms > MAX_DIAL_INTERVAL_MS)
-        backoff->interval_ms = MAX_DIAL_INTERVAL_MS;
+    backoff->interval_ms =
+        node_backoff(backoff->interval_ms, MIN_DIAL_INTERVAL_MS, MAX_DIAL_INTERVAL_MS);
     backoff->next_ms = now + backoff->interval_ms;
     remote->lookups += endpoints.len;
     for (uint32_t i = 0; i < endpoints.len; i++)

@@ -6,6 +6,7 @@
 #ifndef ENR_FILES_INNER_H
 #define ENR_FILES_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/files/files.h"
 #include "enr/files/store.h"
@@ -38,10 +39,9 @@ typedef struct files_Job {
     bool is_pending;
 } files_Job;
 
-/* A token bucket. */
 typedef struct files_Limiter {
     uint64_t bytes_per_s; /* 0 for no limit */
-    uint64_t tokens, filled_ns;
+    node_Bucket bucket;
 } files_Limiter;
 
 /* What this node has been asked for, or has failed at. */
@@ -125,7 +125,7 @@ void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner
 /* Returns how many bytes may be transferred now. With fewer than `wanted`, it arranges that all
    transfers are continued soon. The caller subtracts what it has transferred with files_spend. */
 size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted);
-void files_spend(files_Limiter *limiter, size_t bytes);
+void files_spend(const files_Files *files, files_Limiter *limiter, size_t bytes);
 
 /* ---- download.c ---- */
 

@@ -10,8 +10,6 @@ enum {
     MIN_PORTION_BYTES = 2048
 };
 
-#define NS_PER_S UINT64_C(1000000000)
-
 static void start_next(files_Files *files);
 
 static void run_in_thread(uv_work_t *work)
@@ -70,33 +68,29 @@ static void on_pace(uv_timer_t *timer)
     files_continue_downloads(timer->data);
 }
 
-static void refill(files_Limiter *limiter)
+static node_Rate rate_of(const files_Limiter *limiter)
 {
-    uint64_t now_ns = uv_hrtime(), burst = limiter->bytes_per_s / 1000 * BURST_MS + MIN_BURST_BYTES;
-    double earned = (double)(now_ns - limiter->filled_ns) * (double)limiter->bytes_per_s / NS_PER_S;
-    /* Small amounts are left to accumulate, which keeps the rounding error and the messages few. */
-    if (earned < MIN_PORTION_BYTES)
-        return;
-    limiter->filled_ns = now_ns;
-    limiter->tokens =
-        earned < (double)(burst - limiter->tokens) ? limiter->tokens + (uint64_t)earned : burst;
+    return (node_Rate){.tokens = limiter->bytes_per_s,
+                       .period_ms = 1000,
+                       .burst = limiter->bytes_per_s / 1000 * BURST_MS + MIN_BURST_BYTES};
 }
 
 size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted)
 {
     if (!limiter->bytes_per_s)
         return wanted;
-    refill(limiter);
-    if (limiter->tokens >= wanted)
+    uint64_t tokens = node_bucket_tokens(&limiter->bucket, rate_of(limiter), node_now(files->node));
+    if (tokens >= wanted)
         return wanted;
     uint64_t wait_ms = 1 + MIN_PORTION_BYTES * 1000 / limiter->bytes_per_s;
     if (!uv_is_active((uv_handle_t *)&files->pacer) || uv_timer_get_due_in(&files->pacer) > wait_ms)
         uv_timer_start(&files->pacer, on_pace, wait_ms, 0);
-    return (size_t)limiter->tokens;
+    /* Small amounts are left to accumulate, which keeps the messages few. */
+    return tokens < MIN_PORTION_BYTES ? 0 : (size_t)tokens;
 }
 
-void files_spend(files_Limiter *limiter, size_t bytes)
+void files_spend(const files_Files *files, files_Limiter *limiter, size_t bytes)
 {
-    assert(!limiter->bytes_per_s || bytes <= limiter->tokens);
-    limiter->tokens -= limiter->bytes_per_s ? bytes : 0;
+    if (limiter->bytes_per_s)
+        node_bucket_spend(&limiter->bucket, rate_of(limiter), node_now(files->node), bytes);
 }

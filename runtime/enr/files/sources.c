@@ -136,9 +136,9 @@ static bool receive(files_Source *source)
     if (download->is_repair)
         allowed = files_allowance(files, &files->repairing, allowed);
     size_t got = node_bytestream_read(source->stream, data->data + data->len, allowed);
-    files_spend(&files->receiving, got);
+    files_spend(files, &files->receiving, got);
     if (download->is_repair)
-        files_spend(&files->repairing, got);
+        files_spend(files, &files->repairing, got);
     files->received_bytes += got;
     data->len += got;
     if (got)

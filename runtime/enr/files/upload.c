@@ -142,7 +142,7 @@ static bool send_output(Upload *upload)
         rest && room ? files_allowance(files, &files->sending, rest < room ? rest : room) : 0;
     if (len) {
         len = node_bytestream_write(upload->stream, upload->output.data + upload->sent, len);
-        files_spend(&files->sending, len);
+        files_spend(files, &files->sending, len);
         files->sent_bytes += len;
         upload->sent += len;
         upload->active_ms = node_now(files->node);

@@ -65,26 +65,19 @@ static void write_line(dol_Context *ctx, Gateway *gateway, gateway_balancer_Reco
     out_free(&line);
 }
 
-/* The generic cell rate algorithm. */
-static bool may_audit(Decisions *decisions, uint64_t now)
-{
-    uint64_t due_ms = decisions->audit_due_ms > now ? decisions->audit_due_ms : now;
-    if (due_ms - now >= gateway_status_AUDIT_BURST * gateway_status_AUDIT_INTERVAL_MS)
-        return false;
-    decisions->audit_due_ms = due_ms + gateway_status_AUDIT_INTERVAL_MS;
-    return true;
-}
-
 void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer_Record *record,
                       const char *words)
 {
     Gateway *gateway = request->gateway;
     Decisions *decisions = &gateway->decisions;
+    const node_Rate rate = {.tokens = 1,
+                            .period_ms = gateway_status_AUDIT_INTERVAL_MS,
+                            .burst = gateway_status_AUDIT_BURST};
     if (decisions->file)
         write_line(ctx, gateway, *record);
     if (!record->decision.provider.some)
         return;
-    if (!may_audit(decisions, gateway_now(gateway))) {
+    if (!node_bucket_take(&decisions->audited, rate, gateway_now(gateway))) {
         decisions->omitted++;
         return;
     }

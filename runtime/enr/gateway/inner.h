@@ -8,6 +8,7 @@
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/gateway/extension.h"
 #include "enr/gateway/hardware.h"
@@ -536,7 +537,8 @@ void filter_cancel(Request *request);
 typedef struct Decisions {
     FILE *file;
     char previous[GATEWAY_LINE_HASH_BYTES]; /* of the file's last line */
-    uint64_t audit_due_ms, omitted;         /* the rate limit of the audit log */
+    node_Bucket audited;                    /* the rate limit of the audit log */
+    uint64_t omitted;                       /* decisions since the last audited one */
 } Decisions;
 
 /* Opens or reopens the decision log. Returns false after reporting an error. */

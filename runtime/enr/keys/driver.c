@@ -5,7 +5,7 @@
 
 #include <node/api.h>
 
-enum { LOG_BURST = 50, LOG_INTERVAL_MS = 10000 };
+static const node_Rate log_rate = {.tokens = 1, .period_ms = 10000, .burst = 50};
 
 static const char space[] = "api-keys", usage_key[] = "usage";
 
@@ -51,12 +51,10 @@ void keys_submit(keys_Keys *keys, keys_subsystem_Call call)
 
 void keys_log_refusal(keys_Keys *keys, const char *reason, const char *source, const char *why)
 {
-    uint64_t now = node_now(keys->node);
     keys->refusals++;
     node_audit_refusal(keys->node, reason, source);
-    if (keys->log_due_ms > now + LOG_BURST * LOG_INTERVAL_MS)
+    if (!node_bucket_take(&keys->logged, log_rate, node_now(keys->node)))
         return;
-    keys->log_due_ms = (keys->log_due_ms > now ? keys->log_due_ms : now) + LOG_INTERVAL_MS;
     /* Not node_log_event, because any client could flush the events of the status page. */
     log_write(&keys->node->logger, LOG_LEVEL_INFO, "access.refused", "Refused %s (%s): %s", source,
               reason, why);

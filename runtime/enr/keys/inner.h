@@ -2,6 +2,7 @@
 #ifndef ENR_KEYS_INNER_H
 #define ENR_KEYS_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/keys/entries.h"
 #include "enr/keys/keys.h"
@@ -26,7 +27,8 @@ struct keys_Keys {
     bool has_store_failed;
     keys_Advisor *advisor;
     void *advisor_user;
-    uint64_t refusals, log_due_ms; /* `log_due_ms` is the rate limit of keys_log_refusal */
+    uint64_t refusals;
+    node_Bucket logged; /* the rate limit of keys_log_refusal */
 };
 
 /* Returns the current registry, which is valid until this function is next called. */

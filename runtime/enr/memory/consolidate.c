@@ -2,6 +2,8 @@
    no node has to trust another's vectors, and the work needs no lease. */
 #include "enr/memory/inner.h"
 
+#include "enr/common/backoff.h"
+
 #include <memory/search.h>
 
 enum {
@@ -87,9 +89,7 @@ static void back_off(Memory *memory, const char *problem)
                        "memory.embedding_model.",
                        work->model, problem);
     work->batch_size = 1;
-    work->pause_ms = work->pause_ms ? 2 * work->pause_ms : FIRST_PAUSE_MS;
-    if (work->pause_ms > longest)
-        work->pause_ms = longest;
+    work->pause_ms = node_backoff(work->pause_ms, FIRST_PAUSE_MS, longest);
     work->paused_until = now + work->pause_ms;
 }
 

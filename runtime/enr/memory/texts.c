@@ -1,6 +1,7 @@
 /* Copies texts between members, on the byte stream service "memory". A request is a sequence of
    note ids in hexadecimal. For each text that the peer has, the response has the id, a length of
    four bytes, and that many bytes of salt and text. */
+#include "enr/common/rate_limit.h"
 #include "enr/memory/inner.h"
 #include "enr/net/buffered.h"
 #include "enr/node/audit.h"
@@ -16,9 +17,11 @@ enum {
     FIRST_RETRY_MS = 500,
     MAX_RETRY_MS = 60000,
     /* For each peer. A request counts as MIN_UPLOAD_BYTES at least. */
-    UPLOAD_BYTES_PER_SECOND = 8 << 20,
     MIN_UPLOAD_BYTES = 32 << 10
 };
+
+/* The bytes that each peer may download. */
+static const node_Rate upload_rate = {.tokens = 8 << 20, .period_ms = 1000, .burst = 8 << 20};
 
 static const char service[] = "memory";
 
@@ -29,7 +32,7 @@ typedef struct TextPeer {
     node_Buffered download, upload;  /* before it starts, a download's `output` collects the ids */
     uint64_t download_ms, upload_ms; /* when they started */
     bool has_responded;
-    size_t uploaded_bytes; /* in this second */
+    node_Bucket uploaded; /* bytes */
 } TextPeer;
 
 static void on_stream(void *memory, node_ByteStream *stream)
@@ -54,12 +57,12 @@ static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Memory *memory = user;
     TextPeer *state = memory->db && !peer->revoked ? state_of(memory, peer) : NULL;
-    if (!state || state->uploaded_bytes >= UPLOAD_BYTES_PER_SECOND)
+    if (!state || !node_bucket_tokens(&state->uploaded, upload_rate, node_now(memory->node)))
         return false;
     node_buffered_close(&state->upload);
     node_bytestream_set_handler(state->upload.stream = stream, on_stream, memory);
     state->upload_ms = node_now(memory->node);
-    state->uploaded_bytes += MIN_UPLOAD_BYTES;
+    node_bucket_spend(&state->uploaded, upload_rate, state->upload_ms, MIN_UPLOAD_BYTES);
     state->has_responded = false;
     memory_wake(memory);
     return true;
@@ -89,7 +92,8 @@ static void continue_upload(Memory *memory, TextPeer *state)
         for (size_t at = 0; at + ID_DIGITS <= upload->input.len; at += ID_DIGITS)
             append_text(memory, (dol_String){(char *)upload->input.data + at, ID_DIGITS},
                         &upload->output);
-        state->uploaded_bytes += upload->output.len;
+        node_bucket_spend(&state->uploaded, upload_rate, node_now(memory->node),
+                          upload->output.len);
         state->has_responded = true;
         node_buffered_pump(upload, 0);
     }
@@ -249,8 +253,6 @@ void texts_every_second(Memory *memory)
 {
     const node_Peers *peers = &memory->node->peers;
     size_t connected = 0;
-    for (TextPeer *state = memory->peers; state; state = state->next)
-        state->uploaded_bytes = 0;
     for (size_t i = 0; i < peers->count; i++)
         connected += can_serve(peers->list[i]);
     /* A peer that has returned may have what nobody else had. */

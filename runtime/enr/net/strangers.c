@@ -58,10 +58,7 @@ bool node_strangers_may_handshake(node_Strangers *strangers, node_Source source,
         crypto_shorthash_keygen(strangers->hash_key);
     strangers->has_hash_key = true;
     crypto_shorthash(hash, source.bytes, sizeof source.bytes, strangers->hash_key);
-    uint64_t *full_at = &strangers->full_at[hash[0] % NODE_SOURCE_BUCKETS];
-    uint64_t next = (*full_at > now ? *full_at : now) + NODE_HANDSHAKE_INTERVAL_MS;
-    if (next - now > (uint64_t)NODE_HANDSHAKE_BURST * NODE_HANDSHAKE_INTERVAL_MS)
-        return false;
-    *full_at = next;
-    return true;
+    const node_Rate rate = {
+        .tokens = 1, .period_ms = NODE_HANDSHAKE_INTERVAL_MS, .burst = NODE_HANDSHAKE_BURST};
+    return node_bucket_take(&strangers->handshakes[hash[0] % NODE_SOURCE_BUCKETS], rate, now);
 }

@@ -5,6 +5,8 @@
 #ifndef ENR_NET_STRANGERS_H
 #define ENR_NET_STRANGERS_H
 
+#include "enr/common/rate_limit.h"
+
 #include <sodium.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -31,8 +33,7 @@ typedef struct node_Strangers {
         node_Source source;
     } list[NODE_MAX_STRANGERS]; /* oldest first */
     size_t count;
-    /* For each hash of a source, the time in ms at which its token bucket is full again. */
-    uint64_t full_at[NODE_SOURCE_BUCKETS];
+    node_Bucket handshakes[NODE_SOURCE_BUCKETS]; /* by the hash of a source */
     uint8_t hash_key[crypto_shorthash_KEYBYTES];
     bool has_hash_key;
 } node_Strangers;

@@ -1,5 +1,6 @@
 #include "enr/node/audit.h"
 
+#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/node/daily_root.h"
 #include "enr/tlog/chain.h"
@@ -32,7 +33,7 @@ struct node_Audit {
     bool has_failed;    /* the last write failed, and the failure was logged */
     Counter counters[MAX_COUNTERS];
     size_t counter_count, named_count;
-    uint64_t refusal_budget; /* a token bucket of `refusals` entries */
+    node_Bucket refusals; /* the rate limit of `refusals` entries */
     tlog_Chain chain;
     node_DailyRoots roots;
     bool is_chain_unsaved;
@@ -225,14 +226,11 @@ static void on_tick(uv_timer_t *timer)
     node_Node *node = timer->data;
     node_Audit *audit = node->audit;
     uint64_t phase = ++audit->ticks % TICKS_PER_MINUTE;
-    if (!phase) {
+    const node_Rate rate = {.tokens = 1, .period_ms = 60000, .burst = logs_audit_REFUSAL_BURST};
+    if (!phase)
         add_frames(node);
-        audit->refusal_budget += audit->refusal_budget < logs_audit_REFUSAL_BURST;
-    }
-    if (audit->counter_count && audit->refusal_budget) {
-        audit->refusal_budget--;
+    if (audit->counter_count && node_bucket_take(&audit->refusals, rate, node_now(node)))
         add_refusals(node);
-    }
     if (!audit->is_saving && (!(audit->has_failed || audit->has_save_failed) || !phase)) {
         write_pending(node);
         start_saving(node);
@@ -262,7 +260,6 @@ bool node_audit_begin(node_Node *node)
     audit->chain = chain;
     sodium_memzero(&chain, sizeof chain);
     node->logs->saves_audit_later = true;
-    audit->refusal_budget = logs_audit_REFUSAL_BURST;
     uv_timer_init(&node->loop, &audit->timer);
     audit->timer.data = node;
     uv_timer_start(&audit->timer, on_tick, TICK_MS, TICK_MS);

@@ -2,6 +2,7 @@
    logs, the seeds, and DNS. */
 #include "enr/paths/inner.h"
 
+#include "enr/common/backoff.h"
 #include "enr/tlog/store.h"
 #include "util/json.h"
 
@@ -78,11 +79,8 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
 static bool count_lookup(paths_Names *names, uint64_t now)
 {
     uint64_t burst = names->resolved_at ? RESOLVE_BURST / 2 : RESOLVE_BURST;
-    uint64_t debt_ms = names->burst_restored_at > now ? names->burst_restored_at - now : 0;
-    if (debt_ms + RESOLVE_COST_MS > burst * RESOLVE_COST_MS)
-        return false;
-    names->burst_restored_at = now + debt_ms + RESOLVE_COST_MS;
-    return true;
+    const node_Rate rate = {.tokens = 1, .period_ms = RESOLVE_COST_MS, .burst = burst};
+    return node_bucket_take(&names->lookup_limit, rate, now);
 }
 
 /* Resolves the host names of a list on the thread pool, unless that was done within `max_age_ms`.
@@ -239,11 +237,9 @@ static void announce(node_Paths *paths)
         is_announced(&paths_peer(paths, node_self(&node->peers))->names, &endpoints))
         return;
     if (age_ms > 2 * MAX_ANNOUNCE_INTERVAL_MS)
-        paths->announce_interval_ms = MIN_ANNOUNCE_INTERVAL_MS;
-    else if (paths->announce_interval_ms < MAX_ANNOUNCE_INTERVAL_MS / 2)
-        paths->announce_interval_ms *= 2;
-    else
-        paths->announce_interval_ms = MAX_ANNOUNCE_INTERVAL_MS;
+        paths->announce_interval_ms = 0;
+    paths->announce_interval_ms = node_backoff(paths->announce_interval_ms,
+                                               MIN_ANNOUNCE_INTERVAL_MS, MAX_ANNOUNCE_INTERVAL_MS);
     paths->announced_at = now;
     append_announcement(node, &endpoints);
 }

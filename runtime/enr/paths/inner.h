@@ -2,6 +2,7 @@
 #ifndef ENR_PATHS_INNER_H
 #define ENR_PATHS_INNER_H
 
+#include "enr/common/rate_limit.h"
 #include "enr/net/interfaces.h"
 #include "enr/node/paths.h"
 
@@ -28,7 +29,7 @@ typedef struct paths_Names {
     size_t count;
     size_t lookups;       /* number of lookups in progress */
     uint64_t resolved_at; /* when the latest lookups began, or 0 if the list has changed since */
-    uint64_t burst_restored_at; /* when a full burst of lookups is allowed again */
+    node_Bucket lookup_limit;
 } paths_Names;
 
 /* Relay messages, each prefixed with its length. The first one is at the offset `start`. */
@@ -57,8 +58,7 @@ typedef struct paths_Relay {
     paths_Flow *flows;        /* owned; in the order in which they get to forward a message */
     /* These arrays have an element for control traffic (0) and one for bulk traffic (1). */
     size_t incoming_bytes[2]; /* the total size of the messages in the flows' `incoming` queues */
-    int64_t tokens[2];        /* the bytes that the peer may have forwarded now */
-    uint64_t refilled_at;
+    node_Bucket forwarded[2]; /* bytes */
 } paths_Relay;
 
 /* The driver's state for one peer. It lives until the driver is freed. */

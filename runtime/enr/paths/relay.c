@@ -228,18 +228,12 @@ static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 static bool take_tokens(paths_Peer *from, bool is_bulk, size_t len)
 {
     paths_Relay *relay = &from->relay;
-    uint64_t now = node_now(from->paths->node), rate = from->paths->relay_bytes_per_s;
-    uint64_t elapsed_ms = now - relay->refilled_at < 1000 ? now - relay->refilled_at : 1000;
-    relay->refilled_at = now;
-    for (size_t i = 0; i < 2; i++) {
-        relay->tokens[i] += (int64_t)(elapsed_ms * rate / 1000);
-        if (relay->tokens[i] > (int64_t)rate)
-            relay->tokens[i] = (int64_t)rate;
-    }
-    if (relay->tokens[is_bulk] <= 0)
+    uint64_t now = node_now(from->paths->node), bytes_per_s = from->paths->relay_bytes_per_s;
+    const node_Rate rate = {.tokens = bytes_per_s, .period_ms = 1000, .burst = bytes_per_s};
+    if (!node_bucket_tokens(&relay->forwarded[is_bulk], rate, now))
         return false;
     for (size_t i = is_bulk; i < 2; i++)
-        relay->tokens[i] -= (int64_t)len;
+        node_bucket_spend(&relay->forwarded[i], rate, now, len);
     from->paths->relayed_bytes += len;
     return true;
 }

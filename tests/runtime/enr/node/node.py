@@ -24,7 +24,7 @@ INVALID_CONFIGURATIONS = [  # the expected error, a pattern, and its replacement
     ("17: gossip.listen_address: ", "^listen_address.*", 'listen_address = "here"'),
     ("16: credits.min_balance: violates", GOSSIP, "[credits]\nmin_balance = 5000\n"),
     ("16: revival.tax_rate: this setting is network-wide", GOSSIP, "[revival]\ntax_rate = 0.01\n"),
-    ('18: gateway.providers[0].kind: expected one of "', GOSSIP,
+    ('17: gateway.providers[0].kind: expected one of "', GOSSIP,
      '[[gateway.providers]]\nname = "a"\nkind = "Lama"\nurl = "http://a"\n'),
     ("22: services[1].port: violates", GOSSIP, SERVICES + "port = 0\n"),
     ("22: services[1].port: expected", GOSSIP, SERVICES + "port = true\n"),
