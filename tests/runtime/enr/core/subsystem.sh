@@ -35,7 +35,7 @@ rm enr/core/restart.c enr/core/voter.c enr/sim/group.c enr/sim/disk.c
 libraries="$builddir/.libs/libdol.a $(tcc -print-search-dirs | grep libtcc1.a) -lm"
 # shellcheck disable=SC2046,SC2086
 tcc -w -r -o specs.o -Igen -I"$srcdir/runtime" $(find gen -name '*.c') &&
-    $cc -w -c enr/core/*.c "$srcdir/runtime/enr/common/bytes.c" &&
+    $cc -w -c enr/core/*.c "$srcdir"/runtime/enr/common/bytes.c "$srcdir"/runtime/enr/common/rate_limit.c &&
     $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o $libraries &&
     [ "$(./greeter)" = "4 3" ]
 verdict "a node is greeted by its four peers, and forgets the peer that dies" $?

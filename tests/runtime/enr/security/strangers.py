@@ -227,7 +227,7 @@ def the_handshake_refuses_foreign_keys_and_replayed_proofs(lab):
     expect_refusal(stranger, "a stranger's key of zeros", bytes(128))
 
     # The genuine proof is accepted, but a repeated TLS record ends the connection.
-    hello = struct.pack("<BBQQBB24x", 1, 0, 1234, 0, 6, 6)
+    hello = struct.pack("<BBQQBB24x", 1, 0, 1234, 0, FORMAT, FORMAT)
     broadcast = struct.pack("<BQQB", 2, 0, 1, TYPES["NODE_BROADCAST"]) + b"once"
     thief.connect(a, alpn)
     thief.send(thief.proof(), hello)

@@ -55,7 +55,7 @@ static void ignore(void *user, dol_String to, dol_String frame)
     (void)user, (void)to, (void)frame;
 }
 
-enum { MAX_ORDERS = 800 };
+enum { MAX_ORDERS = 3000 };
 
 /* Encodes an entry with many requests, each of which needs a reply from the nexus. */
 static dol_String entry_with_orders(core_Context *core, uint64_t index, uint32_t count)
