@@ -250,14 +250,15 @@ DOL_API void *dol_state(dol_Context *ctx);
 DOL_API bool dol_invoke(dol_Context *ctx, dol_System *system, const dol_Function *function,
                         void *const *args, void *result);
 /* Calls one function as an outermost call without a system, and catches its traps. Generated
-   headers wrap it as F_try for each function F. As in a direct call inside dol_call, the arguments
-   are neither validated nor copied, so the cost does not depend on their size. `result` may be
-   NULL. After a trap it is unchanged, but a `mut` argument may have been modified. */
+   headers wrap it as F_try for each public function F. The arguments are not validated. The result
+   and the `mut` arguments are deep copies, which are valid until dol_context_reset, and a trap
+   leaves them unchanged. Other arguments are not copied, so their size costs nothing. `result` may
+   be NULL. */
 DOL_API bool dol_try(dol_Context *ctx, const dol_Function *function, const void *const *args,
                      void *result);
 /* Makes a deep copy as an outermost call. The copy shares nothing with the original, and is valid
    until dol_context_reset. `from` and `to` may be equal. Returns false, and leaves *to unchanged,
-   if memory runs out. Generated headers wrap it as T_clone for each type T. */
+   if memory runs out. Generated headers wrap it as T_clone for each public type T. */
 DOL_API bool dol_clone(dol_Context *ctx, const dol_Type *type, const void *from, void *to);
 /* Like dol_invoke, but takes the arguments as a JSON array and returns the result as JSON. */
 DOL_API bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *function,

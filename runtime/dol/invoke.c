@@ -106,11 +106,28 @@ bool dol_invoke_json(dol_Context *ctx, dol_System *system, const dol_Function *f
     return fits(system, function) && dol_call(ctx, system, invoke_json, &v);
 }
 
+/* A trap frees the memory of the call, so the function works on copies of its `mut` arguments. Its
+   outputs are copied again, because they can share strings with the arguments. The host's values
+   are written last, when nothing can trap any more. */
 static void invoke_unchecked(dol_Context *ctx, void *data)
 {
     const Invocation *v = data;
     const dol_Function *f = v->function;
-    f->invoke(ctx, v->given, v->result ? v->result : dol_alloc(ctx, f->result->size));
+    void **args = dol_alloc(ctx, (f->count + 1u) * sizeof *args);
+    void *result = dol_alloc(ctx, f->result->size);
+    for (uint32_t i = 0; i < f->count; i++)
+        args[i] =
+            f->params[i].is_mut ? copy_argument(ctx, f->params[i].type, v->given[i]) : v->given[i];
+    f->invoke(ctx, args, result);
+    dol_copy(ctx, f->result, result, result);
+    for (uint32_t i = 0; i < f->count; i++)
+        if (f->params[i].is_mut)
+            dol_copy(ctx, f->params[i].type, args[i], args[i]);
+    for (uint32_t i = 0; i < f->count; i++)
+        if (f->params[i].is_mut)
+            memcpy(v->given[i], args[i], f->params[i].type->size);
+    if (v->result)
+        memcpy(v->result, result, f->result->size);
 }
 
 bool dol_try(dol_Context *ctx, const dol_Function *function, const void *const *args, void *result)

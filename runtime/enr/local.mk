@@ -46,6 +46,7 @@ enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic
 enr_objects = $(libsim_a_OBJECTS) $(libnode_a_OBJECTS) $(enr_OBJECTS)
 
 include runtime/enr/common/local.mk
+include runtime/enr/os/local.mk
 include runtime/enr/config/local.mk
 include runtime/enr/consensus/local.mk
 include runtime/enr/crypto/local.mk
@@ -58,6 +59,7 @@ include runtime/enr/identity/local.mk
 include runtime/enr/storage/local.mk
 include runtime/enr/tlog/local.mk
 include runtime/enr/node/local.mk
+include runtime/enr/host/local.mk
 include runtime/enr/api/local.mk
 include runtime/enr/paths/local.mk
 include runtime/enr/payments/local.mk

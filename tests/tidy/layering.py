@@ -2,10 +2,10 @@
 import graphlib
 import re
 
-from checks import C, check, files, read
+from checks import C, check, code, files, read
 
 # Each directory of runtime/, and the directories that it may include besides itself.
-DAEMON = "util dol common consensus crypto core config identity http net storage tlog"
+DAEMON = "util dol common os consensus crypto core config identity http net storage tlog"
 C_LAYERS = {
     "util": "",
     "dol": "",
@@ -13,34 +13,36 @@ C_LAYERS = {
     "python": "dol",
     "rust": "dol",
     "common": "util dol",
+    "os": "util dol common",
     "consensus": "",
     "crypto": "",
-    "client": "util",
+    "client": "util os",
     "core": "dol common consensus",
-    "sim": "dol common storage consensus core",
-    "http": "util dol common client",
-    "config": "util dol common core identity",
-    "identity": "util dol common crypto core config tlog",
-    "net": "util dol common crypto core config identity",
-    "tlog": "util dol common crypto core identity",
-    "storage": "util dol common core",
-    "blobs": "util dol common net",
-    "sandbox": "util dol common core identity blobs",
-    "worker": "dol sandbox gateway",  # only span.h
-    "keys": DAEMON + " node",
-    "files": DAEMON + " node keys blobs",
+    "sim": "dol common os storage consensus core",
+    "http": "util dol common os client",
+    "config": "util dol common os core identity",
+    "identity": "util dol common os crypto core config tlog",
+    "net": "util dol common os crypto core config identity",
+    "tlog": "util dol common os crypto core identity",
+    "storage": "util dol common os core",
+    "blobs": "util dol common os net",
+    "sandbox": "util dol common os core identity blobs",
+    "worker": "dol common os sandbox",
+    "keys": DAEMON + " node host",
+    "files": DAEMON + " node host blobs",
     "gateway": DAEMON + " node sandbox keys",
-    "federation": DAEMON + " node gateway keys",
-    "inference": DAEMON + " node gateway scheduler",
+    "federation": DAEMON + " node host gateway keys",
+    "inference": DAEMON + " node gateway",
     "memory": DAEMON + " node gateway federation",
     "spirits": DAEMON + " node blobs sandbox gateway memory",
-    "fleet": DAEMON + " node blobs files gateway inference keys",
+    "fleet": DAEMON + " node host blobs files inference keys",
     "node": DAEMON,
+    "host": DAEMON + " node",
     "payments": DAEMON + " node",
     "recovery": DAEMON + " node",
     "paths": DAEMON + " node",
-    "scheduler": DAEMON + " node keys",
-    "jobs": DAEMON + " node scheduler",
+    "scheduler": DAEMON + " node host",
+    "jobs": DAEMON + " node",
     "api": DAEMON + " client node payments",
     # The chaos runner starts its clusters and reports errors through the command line's helpers.
     "chaos": DAEMON + " node sim client cli",
@@ -70,6 +72,22 @@ DOL_ON_TOP = {"node", "chaos", "demo"}
 # The other modules of specs/enr/ are about credits and prices.
 MESH_MAY_IMPORT = {"enr.types", "enr.nexus"}
 INCLUDE = re.compile(r'^ *# *include *"(?:\.\./)*(\w+)/(\w+)', re.M)
+# What macOS or musl lacks, or implements with other guarantees.
+PLATFORM_CALL = re.compile(
+    r"\b(?:prctl|unshare|setns|mount|syscall|pipe2|accept4|dup3|signalfd|eventfd|timerfd_\w+|epoll_\w+"
+    r"|fsync|fdatasync|syncfs|fallocate|sync_file_range|copy_file_range|renameat2|memfd_create|statx"
+    r"|prlimit|posix_fadvise|execvpe|closefrom|memrchr|strchrnul|qsort_r|mallopt|malloc_trim)(?=\()"
+    r"|\b(?:SOCK_CLOEXEC|SOCK_NONBLOCK|SO_PEERCRED|TCP_USER_TIMEOUT|POLLRDHUP|CLOCK_BOOTTIME|O_TMPFILE"
+    r"|O_PATH|TEMP_FAILURE_RETRY|st_[acm]tim|SECCOMP_\w+)\b")
+
+
+@check("only os/ has the calls that are specific to Linux or glibc")
+def platform_calls():
+    # `enr chaos --real` injects its faults through Linux's namespaces.
+    for path in files("runtime/enr", C):
+        if path.split("/")[2] not in ("os", "chaos"):
+            found = PLATFORM_CALL.findall(code(path)) + re.findall(r'"(/proc|/sys)/', read(path))
+            yield from (f"{path} uses {name}" for name in sorted(set(found)))
 
 
 @check("layering of runtime/")

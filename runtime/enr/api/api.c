@@ -3,6 +3,8 @@
    only the read-only routes that browsers and monitoring systems need. */
 #include "enr/api/api_internal.h"
 
+#include "enr/os/files.h"
+
 #include "node/page.h" /* generated */
 
 #include <assert.h>
@@ -113,7 +115,7 @@ void node_api_rotate_token(node_Node *node)
     crypto_generichash(node->api->token_hash, sizeof node->api->token_hash, (uint8_t *)token,
                        TOKEN_CHARS, NULL, 0);
     node_data_path(&node->config, "api.token", path);
-    if (!node_write_file(path, token, TOKEN_CHARS, 0600))
+    if (!os_write_file(path, token, TOKEN_CHARS, 0600))
         fprintf(stderr, "enr: cannot write %s: %s; the status page is unavailable\n", path,
                 strerror(errno));
 }

@@ -1,6 +1,6 @@
 #include "enr/blobs/exchange.h"
 
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 
 #include <errno.h>
 #include <string.h>
@@ -61,7 +61,7 @@ static void upload(void *user, node_ByteStream *stream)
 static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     blobs_Exchange *exchange = user;
-    uint64_t now = node_uptime_ms();
+    uint64_t now = os_uptime_ms();
     Transfer *transfer = node_bucket_tokens(&exchange->uploads, upload_rate, now)
                              ? add_transfer(exchange, peer)
                              : NULL;

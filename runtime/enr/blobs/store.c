@@ -1,5 +1,7 @@
 #include "enr/blobs/store.h"
 
+#include "enr/os/files.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>
@@ -37,15 +39,15 @@ bool blobs_put(const char *directory, const node_Bytes *content)
 {
     char path[PATH_MAX];
     blobs_Name name = blobs_name_of(content);
-    return (mkdir(path_of(directory, NULL, path), 0700) == 0 ? node_sync_directory(path)
+    return (mkdir(path_of(directory, NULL, path), 0700) == 0 ? os_sync_directory(path)
                                                              : errno == EEXIST) &&
-           node_write_file(path_of(directory, &name, path), content->data, content->len, 0600);
+           os_write_file(path_of(directory, &name, path), content->data, content->len, 0600);
 }
 
 bool blobs_get(const char *directory, const blobs_Name *name, node_Bytes *content)
 {
     char path[PATH_MAX];
-    if (!node_read_file(path_of(directory, name, path), BLOBS_MAX_BYTES, content))
+    if (!os_read_file(path_of(directory, name, path), BLOBS_MAX_BYTES, content))
         return false;
     blobs_Name found = blobs_name_of(content);
     if (!strcmp(found.hex, name->hex))

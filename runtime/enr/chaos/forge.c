@@ -1,6 +1,7 @@
 #include "enr/chaos/forge.h"
 
 #include "enr/identity/network.h"
+#include "enr/os/files.h"
 #include "enr/tlog/files.h"
 #include "enr/tlog/store.h"
 
@@ -24,7 +25,7 @@ bool chaos_forge_entry(const char *directory, const char *json)
     node_Network network;
     node_Bytes id = {0};
     bool ok = !node_load_network(directory, &network) &&
-              node_read_file(tlog_path(path, directory, "node.id"), NODE_ID, &id) &&
+              os_read_file(tlog_path(path, directory, "node.id"), NODE_ID, &id) &&
               node_read_key(tlog_path(path, directory, "node.key"), &me);
     if (ok) {
         tlog_Options options = {.directory = directory, .me = &me, .id = (const char *)id.data};

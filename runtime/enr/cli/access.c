@@ -1,6 +1,6 @@
 #include "enr/cli/access.h"
 
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "util/fs.h"
 #include "util/out.h"
 #include "util/utf8.h"
@@ -53,7 +53,7 @@ static void add_caveat(dol_Context *ctx, void *data)
     AccessCommand *command = option->command;
     int kind = option->row->val;
     dol_Option_String text =
-        kind == UNTIL ? keys_caveats_expiry_caveat(ctx, dol_str(optarg), node_system_time_ms())
+        kind == UNTIL ? keys_caveats_expiry_caveat(ctx, dol_str(optarg), os_system_time_ms())
                       : (dol_Option_String){
                             true, dol_str(kind == CAVEAT  ? arena_printf(command->arena, "%s = %s",
                                                                          option->row->name, optarg)

@@ -84,7 +84,7 @@ static bool parse_as(const dol_Type *type, const char *text, const char *suffix,
 
 static bool parse_time(const char *text, uint64_t *ms)
 {
-    uint64_t now = node_system_time_ms();
+    uint64_t now = os_system_time_ms();
     if (parse_as(&prelude_Timestamp_type, text, "", ms) ||
         parse_as(&prelude_Timestamp_type, text, "T00:00:00Z", ms))
         return true;

@@ -3,6 +3,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/private.h"
+#include "enr/os/files.h"
 #include "enr/storage/directory_format.h"
 #include "enr/storage/local_store.h"
 #include "enr/storage/posix_disk.h"
@@ -45,14 +46,14 @@ static bool copy_as(const char *source, const char *to, const char *name, bool r
 {
     char path[NODE_PATH];
     node_Bytes bytes;
-    if (!node_read_file(source, MAX_FILE_BYTES, &bytes)) {
+    if (!os_read_file(source, MAX_FILE_BYTES, &bytes)) {
         if (errno == ENOENT && !required)
             return true;
         enr_error("%s: %s", source, strerror(errno));
         return false;
     }
     snprintf(path, sizeof path, "%s/%s", to, name);
-    bool ok = node_write_file(path, bytes.data, bytes.len, 0600);
+    bool ok = os_write_file(path, bytes.data, bytes.len, 0600);
     if (!ok)
         enr_error("%s: %s", path, strerror(errno));
     node_bytes_free(&bytes);
@@ -214,7 +215,7 @@ static bool write_backup(const char *config_path, const node_Config *config, con
         return false;
     }
     if (copy_node(config_path, config, partial, last)) {
-        if (rename(partial, to) == 0 && node_sync_directory(partial))
+        if (rename(partial, to) == 0 && os_sync_directory(partial))
             return true;
         enr_error("%s: %s", to, strerror(errno));
     }

@@ -1,6 +1,7 @@
 /* enr file: adds, fetches, lists and removes the network's files. */
 #include "enr/cli/file_import.h"
 #include "enr/cli/json_writer.h"
+#include "enr/os/files.h"
 
 #include <files/registry.h>
 
@@ -90,7 +91,7 @@ static int copy_out(const Command *command, const enr_File *file)
     int to = from < 0 ? -1 : open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
     int error = to < 0 ? errno : enr_copy_file(from, to, file->size, command->request.json);
     if (to >= 0) {
-        if (!node_finish_file(temporary, command->output, !error && fsync(to) == 0) && !error)
+        if (!os_finish_file(temporary, command->output, !error && os_sync(to)) && !error)
             error = errno;
         close(to);
     }

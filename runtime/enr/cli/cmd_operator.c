@@ -2,6 +2,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/operator.h"
 #include "enr/common/backoff.h"
+#include "enr/os/process.h"
 #include "util/fs.h"
 #include "util/out.h"
 
@@ -10,7 +11,6 @@
 #include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
-#include <sys/signalfd.h>
 #include <unistd.h>
 
 #define ACCOUNT_DIRECTORY "/var/run/secrets/kubernetes.io/serviceaccount/"
@@ -167,11 +167,10 @@ static int run_until_signal(Operator *op, Arena *arena, int64_t resync_ms)
     sigemptyset(&stops);
     sigaddset(&stops, SIGTERM);
     sigaddset(&stops, SIGINT);
-    sigprocmask(SIG_BLOCK, &stops, NULL);
     signal(SIGPIPE, SIG_IGN);
-    int signals = signalfd(-1, &stops, SFD_CLOEXEC), code = ENR_EXIT_OK;
+    int signals = os_signal_descriptor(&stops), code = ENR_EXIT_OK;
     if (signals < 0)
-        return enr_error("signalfd: %s", strerror(errno));
+        return enr_error("cannot wait for signals: %s", strerror(errno));
     if (sodium_init() < 0 || curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK ||
         !(op->kube.watches = curl_multi_init())) {
         code = enr_error("cannot initialise libsodium or libcurl");

@@ -1,6 +1,7 @@
 /* enr recover and follow: the commands that move a node to the next generation of its network. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
+#include "enr/os/files.h"
 #include "enr/storage/directory_format.h"
 #include "enr/cli/recovery_report.h"
 #include "enr/common/private.h"
@@ -230,8 +231,7 @@ static bool stage_config(const Options *options, const char *staging, uint64_t r
     if (region == options->config.record.region.value)
         return true;
     const char *slash = strrchr(options->path, '/');
-    const char *text =
-        node_read_file(options->path, MAX_CONFIG_BYTES, &old) ? (char *)old.data : "";
+    const char *text = os_read_file(options->path, MAX_CONFIG_BYTES, &old) ? (char *)old.data : "";
     const char *line = find_region_setting(text);
     snprintf(setting, sizeof setting, "region = %" PRIu64, region);
     if (line) {
@@ -241,7 +241,7 @@ static bool stage_config(const Options *options, const char *staging, uint64_t r
         node_bytes_append(&edited, rest, strlen(rest));
         snprintf(path, sizeof path, "%s/%.255s", staging, slash ? slash + 1 : options->path);
     }
-    bool good = line && node_write_file(path, edited.data, edited.len, 0600);
+    bool good = line && os_write_file(path, edited.data, edited.len, 0600);
     if (!good)
         enr_error("cannot edit %s; set '%s' in its table [node], and repeat the command",
                   options->path, setting);

@@ -3,6 +3,7 @@
 #include "enr/common/bytes.h"
 #include "enr/chaos/history.h"
 #include "enr/core/authorization.h"
+#include "enr/os/memory.h"
 #include "enr/sim/household.h"
 
 #include <node/status.h>
@@ -12,11 +13,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
-#ifdef __GLIBC__
-#include <malloc.h>
-#endif
 
 static const char usage[] =
     "usage: enr sim [OPTION]...\n"
@@ -614,30 +611,13 @@ static void simulate(Simulation *run, uint32_t *nodes)
         history_finish(run->clients);
 }
 
-/* Asks the kernel to back the heap with huge pages. Consecutive events touch the memory of
- * different nodes, so TLB misses otherwise cost up to a tenth of the run time. malloc does not
- * request huge pages, so this function allocates a large block, calls madvise on it, and frees it
- * for malloc to reuse. If a step fails, the run is merely slower. */
+/* Consecutive events touch the memory of different nodes, so TLB misses cost up to a tenth of the
+   run time without huge pages. */
 static void prefer_huge_pages(uint64_t nodes)
 {
-#if defined __GLIBC__ && defined MADV_HUGEPAGE
-    enum {
-        NODE_BYTES = 256 << 10,
-        HUGE_PAGE_BYTES = 2 << 20,
-        MIN_NODES = 2 * HUGE_PAGE_BYTES / NODE_BYTES
-    };
-    if (nodes < MIN_NODES || nodes > SIZE_MAX / NODE_BYTES)
-        return;
-    size_t size = (size_t)nodes * NODE_BYTES;
-    void *block;
-    if (mallopt(M_MMAP_MAX, 0) && mallopt(M_TRIM_THRESHOLD, -1) &&
-        posix_memalign(&block, HUGE_PAGE_BYTES, size) == 0) {
-        (void)madvise(block, size, MADV_HUGEPAGE);
-        free(block);
-    }
-#else
-    (void)nodes;
-#endif
+    enum { NODE_BYTES = 256 << 10 };
+    if (nodes <= SIZE_MAX / NODE_BYTES)
+        os_prefer_huge_pages((size_t)nodes * NODE_BYTES);
 }
 
 /* Prints the resources that the simulation has used. `before` is the process's resource usage

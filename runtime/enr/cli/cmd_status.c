@@ -3,6 +3,7 @@
 #include "enr/cli/gateway_report.h"
 #include "enr/cli/node_commands.h"
 #include "enr/common/log.h"
+#include "enr/os/files.h"
 #include "util/out.h"
 
 #include <assert.h>
@@ -364,7 +365,7 @@ void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
     node_Bytes token = {0};
     snprintf(path, sizeof path, "%s/api.token", directory);
     node_show_address(http, address, sizeof address);
-    bool has_token = node_read_file(path, 64, &token);
+    bool has_token = os_read_file(path, 64, &token);
     snprintf(link, ENR_LINK_BYTES, "http://%s/#token=%s", address,
              has_token ? (char *)token.data : "");
     node_bytes_free(&token);

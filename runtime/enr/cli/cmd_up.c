@@ -3,13 +3,13 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/common/log.h"
+#include "enr/os/process.h"
 
 #include <errno.h>
 #include <ftw.h>
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -76,8 +76,7 @@ bool up_fork(up_Process *node)
         return false;
     char journal[220];
     snprintf(journal, sizeof journal, "%s/journal", node->directory);
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (getppid() != parent || !freopen(journal, "a", stderr))
+    if (!os_die_with_parent(parent, SIGTERM) || !freopen(journal, "a", stderr))
         _exit(2);
     setvbuf(stderr, NULL, _IOLBF, 0);
     /* Ignore Ctrl-C, which signals the whole process group. The parent stops the nodes itself. */
@@ -101,7 +100,7 @@ bool up_start(up_Process *node)
         return node->pid > 0;
     if (node->faketime)
         load_faketime(node);
-    execl("/proc/self/exe", "enr", "node", "--config", node->config, (char *)NULL);
+    os_exec_self((const char *[]){"enr", "node", "--config", node->config, NULL});
     _exit(2);
 }
 

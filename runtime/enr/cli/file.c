@@ -1,5 +1,7 @@
 #include "enr/cli/file_import.h"
 
+#include "enr/os/files.h"
+
 #include "util/fs.h"
 
 #include <files/registry.h>
@@ -103,7 +105,7 @@ static bool has_hash(int copy, const enr_File *file, bool is_quiet)
     files_Hasher *hasher = files_hasher_new();
     char *buffer = node_alloc(COPY_STEP_BYTES, 1);
     uint64_t done = 0;
-    for (ssize_t n; (n = TEMP_FAILURE_RETRY(read(copy, buffer, COPY_STEP_BYTES))) > 0;) {
+    for (ssize_t n; (n = os_read(copy, buffer, COPY_STEP_BYTES)) > 0;) {
         files_hasher_add(hasher, buffer, (size_t)n);
         enr_show_progress(&progress, done += (uint64_t)n, file->size);
     }
@@ -178,16 +180,14 @@ static int open_incoming(enr_Import *import)
     return ENR_EXIT_OK;
 }
 
-/* Where the file system can, copy_file_range shares the blocks instead of copying them. */
 static ssize_t copy_step(int from, int to, uint64_t offset, size_t len, char *buffer)
 {
-    off_t in = (off_t)offset, out = in;
-    ssize_t n = copy_file_range(from, &in, to, &out, len, 0);
-    if (n > 0) {
-        sync_file_range(to, (off_t)offset, n, SYNC_FILE_RANGE_WRITE);
-        return n;
+    size_t copied = os_copy_range(from, to, offset, len);
+    if (copied) {
+        os_start_writeback(to, offset, copied);
+        return (ssize_t)copied;
     }
-    n = pread(from, buffer, len, (off_t)offset);
+    ssize_t n = pread(from, buffer, len, (off_t)offset);
     return n <= 0 || files_write_at(to, buffer, (size_t)n, offset) ? n : -1;
 }
 
@@ -275,7 +275,7 @@ static int commit(Addition *addition, enr_File *file)
     int code = addition->chooses_name ? avoid_taken_name(addition) : ENR_EXIT_OK;
     if (code)
         return code;
-    if (is_new && (fchmod(import->incoming, 0444) != 0 || fsync(import->incoming) != 0))
+    if (is_new && (fchmod(import->incoming, 0444) != 0 || !os_sync(import->incoming)))
         return enr_fail_write(import, errno);
     const char *path = arena_printf(
         arena, "/v1/files/add?%s%ssha256=%s&size=%" PRIu64 "&copies=%" PRIu64 "&incoming=%s",
@@ -325,7 +325,7 @@ static int add_from_disk(Addition *addition, int from, const struct stat *before
     if (error)
         return enr_fail_write(import, error);
     if (fstat(from, &after) != 0 || after.st_size != before->st_size ||
-        memcmp(&after.st_mtim, &before->st_mtim, sizeof after.st_mtim) != 0)
+        !os_has_same_mtime(&after, before))
         return enr_error("%s has changed while it was read; try again", import->public_source);
     return commit(addition, file);
 }
@@ -360,12 +360,14 @@ const char *enr_public_source(Arena *arena, const char *source)
     if (!host)
         return source;
     host += strlen("://");
-    const char *at = memrchr(host, '@', strcspn(host, "/?#")), *start = at ? at + 1 : host;
+    const char *start = host + strcspn(host, "/?#");
+    while (start > host && start[-1] != '@') /* skips a user name and a password */
+        start--;
     size_t len = strcspn(start, "?#");
     const blobs_Name id = id_of(source);
-    return !at && !start[len] ? source
-                              : arena_printf(arena, "%.*s%.*s#%.8s", (int)(host - source), source,
-                                             (int)len, start, id.hex);
+    return start == host && !start[len] ? source
+                                        : arena_printf(arena, "%.*s%.*s#%.8s", (int)(host - source),
+                                                       source, (int)len, start, id.hex);
 }
 
 static int check_download(const Addition *addition)

@@ -2,6 +2,8 @@
    sections 13.1.5 and 14). */
 #include "enr/cli/file_import.h"
 
+#include "enr/os/files.h"
+
 #ifdef ENR_GATEWAY
 
 #include <curl/curl.h>
@@ -96,7 +98,7 @@ static int begin_whole_file(Transfer *transfer)
     transfer->room_until = 0;
     if (restart(transfer))
         return ENR_EXIT_ERROR;
-    if (*tag && !node_write_file(transfer->validator_path, tag, strlen(tag), 0644))
+    if (*tag && !os_write_file(transfer->validator_path, tag, strlen(tag), 0644))
         return enr_fail_write(transfer->import, errno);
     transfer->has_body = true;
     return ENR_EXIT_OK;
@@ -188,7 +190,7 @@ static CURLcode attempt(Transfer *transfer)
     Arena *arena = transfer->import->arena;
     struct curl_slist *headers = NULL;
     node_Bytes *validator = &transfer->validator;
-    if (transfer->size && node_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, validator))
+    if (transfer->size && os_read_file(transfer->validator_path, MAX_VALIDATOR_BYTES, validator))
         headers =
             curl_slist_append(NULL, arena_printf(arena, "If-Range: %s", (char *)validator->data));
     curl_easy_setopt(transfer->easy, CURLOPT_HTTPHEADER, headers);

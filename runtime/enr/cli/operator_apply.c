@@ -2,13 +2,13 @@
 #include "enr/cli/apply.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/operator.h"
+#include "enr/os/files.h"
 #include "util/out.h"
 
 #include <assert.h>
 #include <ctype.h>
 #include <errno.h>
 #include <sodium.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #define KEY_ID_ANNOTATION "enr.internal/key-id"
@@ -115,7 +115,7 @@ static const char *call_apply(const Pass *pass, const char *document, node_Bytes
                                       .path = pass->collection->name,
                                       .json = dol_str(document)};
     enr_Request request = {.config = pass->op->config, .json = true};
-    int report = memfd_create("report", MFD_CLOEXEC), saved = dup(STDERR_FILENO);
+    int report = os_anonymous_file(), saved = dup(STDERR_FILENO);
     char *error = arena_alloc(pass->arena, MAX_ERROR_BYTES + 1);
     if (report < 0 || saved < 0 || dup2(report, STDERR_FILENO) < 0) {
         snprintf(error, MAX_ERROR_BYTES, "cannot redirect standard error: %s", strerror(errno));

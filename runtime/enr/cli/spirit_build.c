@@ -1,5 +1,6 @@
 /* enr spirit build: compiles, proves and signs a Spirit. */
 #include "enr/cli/spirit.h"
+#include "enr/os/files.h"
 #include "util/process.h"
 
 #include <spawn.h>
@@ -67,7 +68,7 @@ static bool has_suffix(const char *path, const char *suffix)
 
 static bool read_module(const char *path, node_Bytes *module)
 {
-    return node_read_file(path, SANDBOX_MAX_PACKAGE_BYTES, module) ||
+    return os_read_file(path, SANDBOX_MAX_PACKAGE_BYTES, module) ||
            enr_error("%s: %s", path, strerror(errno)) == ENR_EXIT_OK;
 }
 
@@ -103,8 +104,9 @@ static uint64_t collect(const char *report, bool wants_proved, dol_List_String *
         const char *verdict = memmem(line, (size_t)(end - line), ": ", 2);
         if (!verdict || !strncmp(verdict, ": proved: ", strlen(": proved: ")) != wants_proved)
             continue;
-        const char *slash = memrchr(line, '/', (size_t)(verdict - line)),
-                   *start = slash ? slash + 1 : line;
+        const char *start = verdict;
+        while (start > line && start[-1] != '/')
+            start--;
         count++;
         if (lines->len < MAX_REPORT_LINES && end - start <= MAX_REPORT_LINE_BYTES)
             lines->data[lines->len++] = (dol_String){start, (size_t)(end - start)};
@@ -185,7 +187,7 @@ static bool save(SpiritCommand *command, const sandbox_Package *package)
     const char *path = command->output ? command->output
                                        : arena_printf(command->arena, "%s/%.*s.spirit",
                                                       command->target, (int)name.len, name.data);
-    if (!node_write_file(path, package->bytes.data, package->bytes.len, 0666))
+    if (!os_write_file(path, package->bytes.data, package->bytes.len, 0666))
         return enr_error("cannot write %s: %s", path, strerror(errno)) == ENR_EXIT_OK;
     fprintf(stderr, "Built %s with a module of %zu bytes.\n", path, package->module.len);
     if (proof->some && proof->value.unproved)

@@ -1,6 +1,8 @@
 /* enr spirit new: creates a directory with a manifest and a source file. */
 #include "enr/cli/spirit.h"
 
+#include "enr/os/files.h"
+
 #include <sys/stat.h>
 
 #define MANIFEST                                                          \
@@ -41,8 +43,8 @@ static const char c_source[] =
 
 static bool write_text(SpiritCommand *command, const char *name, const char *text)
 {
-    return node_write_file(arena_printf(command->arena, "%s/%s", command->target, name), text,
-                           strlen(text), 0666);
+    return os_write_file(arena_printf(command->arena, "%s/%s", command->target, name), text,
+                         strlen(text), 0666);
 }
 
 int spirit_new(SpiritCommand *command)

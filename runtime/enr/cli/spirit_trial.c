@@ -2,6 +2,9 @@
 #include "enr/cli/cmd_up.h"
 #include "enr/cli/spirit.h"
 #include "enr/identity/rekey.h"
+#include "enr/os/files.h"
+#include "enr/os/process.h"
+#include "enr/os/sockets.h"
 
 #include <spirits/patterns.h>
 
@@ -79,12 +82,12 @@ static unsigned find_free_ports(void)
 static void remove_at_exit(const up_Network *up)
 {
     int ends[2];
-    if (pipe2(ends, O_CLOEXEC) != 0)
+    if (!os_pipe(ends))
         return;
     if (fork() == 0) {
         setsid();
         dup2(ends[0], STDIN_FILENO);
-        closefrom(STDOUT_FILENO);
+        os_close_from(STDOUT_FILENO);
         if (read(STDIN_FILENO, ends, 1) == 0)
             up_remove_directory(up);
         _exit(0);
@@ -136,7 +139,7 @@ int spirit_run_on_trial(SpiritCommand *command)
     static const char magic[] = "\0asm";
     node_Bytes file = {0};
     Trial trial = {.command = command};
-    trial.is_bare = node_read_file(command->target, SANDBOX_MAX_PACKAGE_BYTES, &file) &&
+    trial.is_bare = os_read_file(command->target, SANDBOX_MAX_PACKAGE_BYTES, &file) &&
                     file.len >= 4 && !memcmp(file.data, magic, 4);
     sandbox_Package *package = trial.is_bare ? NULL : spirit_open(command);
     if (package)

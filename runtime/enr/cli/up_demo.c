@@ -1,8 +1,8 @@
 /* The demo provider of enr up: an OpenAI-compatible server that always gives the same answer. */
 #include "enr/cli/cmd_up.h"
 #include "enr/http/server.h"
+#include "enr/os/process.h"
 
-#include <sys/prctl.h>
 #include <unistd.h>
 
 enum { MAX_BODY_BYTES = 1 << 20, TIMEOUT_S = 60, MAX_CONNECTIONS = 100, MAX_JSON_DEPTH = 100 };
@@ -71,8 +71,7 @@ uint16_t up_start_demo(void)
         return 0;
     fflush(NULL);
     if (fork() == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (getppid() != parent)
+        if (!os_die_with_parent(parent, SIGKILL))
             _exit(2);
         serve(ends[1]);
     }

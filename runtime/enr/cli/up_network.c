@@ -106,9 +106,9 @@ static bool configure_node(const up_Network *up, uint64_t index)
 static bool await(up_Network *up, uint64_t index, bool (*step)(up_Network *, uint64_t),
                   const char *failure)
 {
-    uint64_t deadline_ms = node_uptime_ms() + STEP_TIMEOUT_S * 1000;
+    uint64_t deadline_ms = os_uptime_ms() + STEP_TIMEOUT_S * 1000;
     while (!up_interrupted && !step(up, index)) {
-        if (node_uptime_ms() > deadline_ms || !up_is_running(&up->nodes[index]))
+        if (os_uptime_ms() > deadline_ms || !up_is_running(&up->nodes[index]))
             return enr_error("node%" PRIu64 " %s; see %s/journal", index + 1, failure,
                              up->nodes[index].directory) == ENR_EXIT_OK;
         usleep(POLL_INTERVAL_MS * 1000);

@@ -1,5 +1,7 @@
 #include "enr/client/http.h"
 
+#include "enr/os/sockets.h"
+
 #include "util/num.h"
 
 #include <assert.h>
@@ -32,7 +34,7 @@ bool client_address_open(client_Address *address, const char *directory)
     if ((size_t)snprintf(path, size, "%s/" CLIENT_SOCKET_NAME, directory) < size)
         return true;
     address->directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    snprintf(path, size, "/proc/self/fd/%d/" CLIENT_SOCKET_NAME, address->directory_fd);
+    os_short_socket_path(address->directory_fd, CLIENT_SOCKET_NAME, path, size);
     return address->directory_fd >= 0;
 }
 
@@ -50,7 +52,7 @@ int client_connect(const char *directory, unsigned timeout_s)
     client_Address address;
     if (!client_address_open(&address, directory))
         return -1;
-    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), result = -1;
+    int fd = os_socket(AF_UNIX, SOCK_STREAM, 0), result = -1;
     if (fd >= 0) {
         /* Without a timeout, connect would block for as long as the node's backlog is full. */
         struct timeval timeout = {.tv_sec = (time_t)timeout_s};

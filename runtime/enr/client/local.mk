@@ -1,7 +1,8 @@
 # libenr, the C client of a node's HTTP API. The enr program links the same HTTP client statically.
 noinst_LTLIBRARIES += libenr-http.la
 libenr_http_la_SOURCES = runtime/enr/client/http.c runtime/enr/client/http.h \
-    runtime/enr/client/payment.c runtime/enr/client/payment.h
+    runtime/enr/client/payment.c runtime/enr/client/payment.h \
+    runtime/enr/os/sockets.c runtime/enr/os/sockets.h
 
 # Only the utilities that the JSON parser needs are included, so libenr depends on libc alone.
 lib_LTLIBRARIES += libenr.la

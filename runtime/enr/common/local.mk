@@ -10,7 +10,8 @@ tests_runtime_enr_common_rate_limit_LDADD = $(sim_libs) $(CMOCKA_LIBS)
 if NODE
 libnode_a_SOURCES += \
     runtime/enr/common/address.c runtime/enr/common/address.h \
-    runtime/enr/common/clock.c runtime/enr/common/clock.h \
+    runtime/enr/common/span.c runtime/enr/common/span.h \
+    runtime/enr/common/text.c runtime/enr/common/text.h \
     runtime/enr/common/private.c runtime/enr/common/private.h \
     runtime/enr/common/log.c runtime/enr/common/log.h
 

@@ -1,6 +1,7 @@
 #include "enr/config/config.h"
 
 #include "enr/core/format.h"
+#include "enr/os/files.h"
 #include "util/toml.h"
 
 #include <node/settings.h>
@@ -439,7 +440,7 @@ static bool apply_settings(const Reader *r, node_Config *config)
 static bool decode(Reader *r, dol_Context *ctx)
 {
     JsonError error;
-    if (!r->is_json && !node_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
+    if (!r->is_json && !os_read_file(r->path, MAX_FILE_BYTES, &r->text)) {
         fprintf(stderr, "enr: cannot read %s: %s\n", r->path, strerror(errno));
         return false;
     }
@@ -511,7 +512,7 @@ bool node_read_json(const char *name, dol_String text, dol_Context *ctx, const d
                 .value = value,
                 .is_json = true};
     node_bytes_append(&r.text, text.data, text.len);
-    node_bytes_append(&r.text, "", 1); /* as node_read_file does */
+    node_bytes_append(&r.text, "", 1); /* as os_read_file does */
     r.text.len--;
     bool good = decode(&r, ctx);
     reader_free(&r);

@@ -61,7 +61,7 @@ static void on_polled(void *user, const federation_protocol_Response *response,
     lender->poll = NULL;
     if (federation->is_stopping)
         return;
-    gateway_format(lender->problem, sizeof lender->problem, "%s", response ? "" : error);
+    node_format(lender->problem, sizeof lender->problem, "%s", response ? "" : error);
     if (response) {
         drop_offer(lender);
         lender->is_refused = response->tag != federation_protocol_Response_Offered;

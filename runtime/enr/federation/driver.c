@@ -9,7 +9,7 @@
 
 const federation_registry_Registry *federation_registry(Federation *federation)
 {
-    keys_entries_refresh(&federation->entries);
+    host_registry_refresh(&federation->entries);
     return &federation->registry;
 }
 
@@ -74,7 +74,7 @@ void federation_update_directory(dol_Context *ctx, Federation *federation, dol_S
     if (me->rights & NODE_RIGHT_ADMIN && !me->revoked && one.some &&
         federation_registry_Partnership_accepts_update(ctx, &one.value, dol_str(from->peer.id),
                                                        directory, node_wall_ms(node)) &&
-        keys_entries_append(&federation->entries, &statement, NULL))
+        host_registry_append(&federation->entries, &statement, NULL))
         node_log_event(node, LOG_LEVEL_INFO, "partner.changed",
                        "The partner %.*s now takes part with %u %s.",
                        (int)one.value.agreement.name.len, one.value.agreement.name.data,
@@ -104,7 +104,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
                                  .evaluate = evaluate,
                                  .registry = &federation->registry},
                      .scratch = core_new_memory()};
-    keys_entries_begin(&federation->entries);
+    host_registry_begin(&federation->entries);
     remotes_begin(federation);
     calls_begin(federation);
     lender_begin(federation);
@@ -123,7 +123,7 @@ static void stop(void *state)
     resolve_stop(federation);
     borrower_end(federation);
     remotes_end(federation);
-    keys_entries_end(&federation->entries);
+    host_registry_end(&federation->entries);
     node_bytes_free(&federation->sightings);
     dol_context_free(federation->scratch);
     free(federation);

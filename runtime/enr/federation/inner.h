@@ -9,8 +9,8 @@
 #include "enr/core/json.h"
 #include "enr/federation/federation.h"
 #include "enr/gateway/extension.h"
-#include "enr/gateway/text.h"
-#include "enr/keys/entries.h"
+#include "enr/common/text.h"
+#include "enr/host/registry.h"
 #include "enr/net/buffered.h"
 
 #include <federation/directory.h>
@@ -24,7 +24,7 @@
 typedef federation_registry_Partnership Partnership;
 
 /* Copies a DOL string to an array. */
-#define COPY_STRING(to, from) gateway_format(to, sizeof(to), "%.*s", (int)(from).len, (from).data)
+#define COPY_STRING(to, from) node_format(to, sizeof(to), "%.*s", (int)(from).len, (from).data)
 
 /* ---- remotes.c: the links to the nodes of partners ---- */
 
@@ -161,7 +161,7 @@ struct Federation {
     node_Node *node;
     keys_Keys *keys;
     Gateway *gateway;
-    keys_Entries entries;
+    host_Registry entries;
     federation_registry_Registry registry; /* read it through federation_registry */
     dol_Context *scratch;                  /* see federation_call */
     node_Links *links;

@@ -96,7 +96,7 @@ static void welcome(dol_Context *ctx, void *data)
     const federation_registry_Statement statement = {.tag = federation_registry_Statement_Nodes,
                                                      .as.Nodes = {share->id, redemption.directory}};
     if (!found.as.value.directory.some) {
-        if (!keys_entries_append(&federation->entries, &statement, NULL)) {
+        if (!host_registry_append(&federation->entries, &statement, NULL)) {
             decline(ctx, step, from, dol_str("the lender cannot write its log"));
             return;
         }
@@ -300,6 +300,6 @@ void invitation_on_closed(void *federation, node_Stream *stream)
         return;
     node_stream_end(stream, &why);
     node_show_address(&node_stream_route(stream)->address, address, sizeof address);
-    gateway_format(attempt->failure, sizeof attempt->failure, "%s: %s", address, why);
+    node_format(attempt->failure, sizeof attempt->failure, "%s: %s", address, why);
     release(attempt);
 }

@@ -32,8 +32,8 @@ static void decide(dol_Context *ctx, void *data)
         federation_registry_Registry_find(ctx, registry, call->share).value.agreement.name;
     keys_Credential *credential = call->credential =
         keys_credential_new(federation->keys, &held.as.value);
-    gateway_format(credential->name, sizeof credential->name, "partner:%.*s", (int)name.len,
-                   name.data);
+    node_format(credential->name, sizeof credential->name, "partner:%.*s", (int)name.len,
+                name.data);
     COPY_STRING(credential->fingerprint, call->share);
     snprintf(credential->source, sizeof credential->source, "%s", call->key);
     credential->is_valid = is_share_valid;
@@ -149,7 +149,7 @@ static void follow_end(dol_Context *ctx, void *data)
     if (me->rights & NODE_RIGHT_ADMIN && !me->revoked &&
         federation_registry_Partnership_has_admin(ctx, &share,
                                                   dol_str(poll->call->remote->peer.id)) &&
-        keys_entries_append(&federation->entries, &statement, NULL))
+        host_registry_append(&federation->entries, &statement, NULL))
         node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
                        "The partner %.*s has ended the share.", (int)share.agreement.name.len,
                        share.agreement.name.data);

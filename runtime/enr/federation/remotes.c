@@ -102,7 +102,7 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
     char address[NODE_ADDRESS_BYTES];
     node_show_address(&route->address, address, sizeof address);
     if (peer)
-        gateway_format(((Remote *)peer)->problem, KEYS_ERROR_BYTES, "%s: %s", address, why);
+        node_format(((Remote *)peer)->problem, KEYS_ERROR_BYTES, "%s: %s", address, why);
     if (!dialed && (end == NODE_END_PROTOCOL || end == NODE_END_LIMIT))
         keys_log_refusal(federation->keys, "partner_protocol", peer ? peer->id : address, why);
 }

@@ -80,7 +80,7 @@ static bool set_tier(Federation *federation, dol_String name, dol_String tier, h
 {
     const federation_registry_Statement statement = {.tag = federation_registry_Statement_Tier,
                                                      .as.Tier = {name, tier}};
-    if (!keys_entries_append(&federation->entries, &statement, http))
+    if (!host_registry_append(&federation->entries, &statement, http))
         return false;
     node_log_event(federation->node, LOG_LEVEL_INFO, "partner.tier_set",
                    "%s%.*s is in the tier %.*s.", name.len ? "The partner " : "This network",
@@ -99,7 +99,7 @@ bool federation_begin_partnership(dol_Context *ctx, Federation *federation,
         dol_string_equal(tier, federation_registry_Registry_tier_of(
                                    ctx, federation_registry(federation), agreement->name));
     if ((!has_tier && !set_tier(federation, agreement->name, tier, http)) ||
-        !keys_entries_append(&federation->entries, &statement, http))
+        !host_registry_append(&federation->entries, &statement, http))
         return false;
     node_log_event(federation->node, LOG_LEVEL_INFO, "partner.added", "%s the partner %.*s.",
                    agreement->terms.tag == federation_registry_Terms_Lent
@@ -144,7 +144,7 @@ static void post_share(http_Request *http, void *user)
 {
     Federation *federation = user;
     Exchange exchange = {.federation = federation, .http = http};
-    if (keys_entries_check_admin(&federation->entries, http) &&
+    if (host_registry_check_admin(&federation->entries, http) &&
         keys_read_body(http, federation->scratch, &federation_registry_NewShare_type,
                        &exchange.share))
         handle(share, exchange);
@@ -154,7 +154,7 @@ static void post_share(http_Request *http, void *user)
 static void post_federate(http_Request *http, void *user)
 {
     Federation *federation = user;
-    if (keys_entries_check_admin(&federation->entries, http))
+    if (host_registry_check_admin(&federation->entries, http))
         invitation_accept(federation, http);
 }
 
@@ -190,7 +190,7 @@ static void end(dol_Context *ctx, void *data)
         const Partnership *one = NODE_ITEM(found, i);
         const federation_registry_Statement statement = {.tag = federation_registry_Statement_End,
                                                          .as.End = one->agreement.id};
-        if (!keys_entries_append(&federation->entries, &statement, exchange->http))
+        if (!host_registry_append(&federation->entries, &statement, exchange->http))
             return;
         borrower_announce_end(federation, one->agreement.id);
         node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
@@ -220,7 +220,7 @@ static void label(dol_Context *ctx, void *data)
 static void change(void (*handler)(dol_Context *, void *), http_Request *http,
                    Federation *federation)
 {
-    if (!keys_entries_check_admin(&federation->entries, http))
+    if (!host_registry_check_admin(&federation->entries, http))
         return;
     handle(handler, (Exchange){.federation = federation, .http = http});
     borrower_update(federation);

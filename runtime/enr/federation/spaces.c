@@ -1,7 +1,7 @@
 /* Carries the operations on shared memory spaces. The notes stay in the lender's network. */
 #include "enr/federation/inner.h"
 
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 
 enum { OPERATION_TIMEOUT_MS = 45000 };
 

@@ -10,7 +10,7 @@ enum { SCAN_INTERVAL_S = 5 };
 
 const files_registry_Registry *files_registry(files_Files *files)
 {
-    files->has_new_catalog |= keys_entries_refresh(&files->entries);
+    files->has_new_catalog |= host_registry_refresh(&files->entries);
     return &files->registry;
 }
 
@@ -224,7 +224,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
     uv_timer_init(&node->loop, &files->waker);
     uv_timer_init(&node->loop, &files->pacer);
     files->waker.data = files->pacer.data = files;
-    keys_entries_begin(&files->entries);
+    host_registry_begin(&files->entries);
     if (!files_list(files->directory, &files->listing))
         node_log_event(node, LOG_LEVEL_ERROR, "file.failed", "Cannot read %s/files: %s",
                        files->directory, strerror(errno));
@@ -261,7 +261,7 @@ static void stop(void *state)
     files->is_stopping = true;
     files_follow_plan(files, (dol_List_files_plan_Fetch){0});
     files_expire_uploads(files);
-    keys_entries_end(&files->entries);
+    host_registry_end(&files->entries);
     dol_context_free(files->scratch);
     uv_close((uv_handle_t *)&files->waker, on_closed);
     uv_close((uv_handle_t *)&files->pacer, on_closed);

@@ -10,7 +10,7 @@
 #include "enr/core/json.h"
 #include "enr/files/files.h"
 #include "enr/files/store.h"
-#include "enr/keys/entries.h"
+#include "enr/host/registry.h"
 
 #include <files/status.h>
 #include <files/subsystem.h>
@@ -54,7 +54,7 @@ struct files_Files {
     node_Node *node;
     const char *directory;
     dol_Option_UInt64 budget_mb;
-    keys_Entries entries;
+    host_Registry entries;
     files_registry_Registry registry; /* read it through files_registry */
     dol_Context *scratch;             /* see files_call */
     uv_timer_t waker, pacer;

@@ -1,5 +1,7 @@
 #include "enr/files/partial.h"
 
+#include "enr/os/files.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -23,7 +25,7 @@ bool files_partial_open(files_Partial *partial)
     if (chmod(path_of(partial, FILES_PARTIAL, path), 0644) != 0 && errno == EPERM)
         unlink(path);
     partial->file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (partial->file < 0 || (fallocate(partial->file, 0, 0, size) != 0 && errno != EOPNOTSUPP) ||
+    if (partial->file < 0 || !os_preallocate(partial->file, partial->content.size) ||
         ftruncate(partial->file, size) != 0)
         return false;
     files_load_manifest(partial->directory, &partial->content, &partial->manifest);
@@ -48,8 +50,7 @@ files_Verdict files_partial_put_manifest(files_Partial *partial, const node_Byte
     assert(!partial->manifest.len);
     if (strcmp(found.hex, partial->content.manifest.hex) != 0)
         return FILES_WRONG;
-    if (!node_write_file(path_of(partial, FILES_MANIFEST, path), manifest->data, manifest->len,
-                         0600))
+    if (!os_write_file(path_of(partial, FILES_MANIFEST, path), manifest->data, manifest->len, 0600))
         return FILES_IO_ERROR;
     node_bytes_append(&partial->manifest, manifest->data, manifest->len);
     return FILES_RIGHT;
@@ -106,8 +107,8 @@ files_Verdict files_partial_finish(files_Partial *partial)
     if (strcmp(found.hex, partial->content.hash.hex) != 0)
         return FILES_WRONG;
     bool ok =
-        fchmod(partial->file, 0444) == 0 && fsync(partial->file) == 0 &&
+        fchmod(partial->file, 0444) == 0 && os_sync(partial->file) &&
         rename(path_of(partial, FILES_PARTIAL, from), path_of(partial, FILES_COMPLETE, to)) == 0 &&
-        node_sync_directory(to);
+        os_sync_directory(to);
     return ok ? FILES_RIGHT : FILES_IO_ERROR;
 }

@@ -1,6 +1,8 @@
 /* The status of files, and the routes /v1/files of the node's API. */
 #include "enr/files/inner.h"
 
+#include "enr/os/files.h"
+
 #include "util/utf8.h"
 
 #include <node/node.h>
@@ -199,16 +201,16 @@ static void get(dol_Context *ctx, void *data)
 static bool append(dol_Context *ctx, const Exchange *exchange,
                    const files_registry_Statement *statement)
 {
-    keys_Entries *entries = &exchange->files->entries;
+    host_Registry *entries = &exchange->files->entries;
     files_registry_Registry after;
-    if (!keys_entries_append(entries, statement, exchange->http))
+    if (!host_registry_append(entries, statement, exchange->http))
         return false;
     dol_Context *memory = core_new_memory();
-    keys_entries_evaluate(entries, memory, &after);
+    host_registry_evaluate(entries, memory, &after);
     bool has_effect = files_registry_Registry_reflects(ctx, &after, statement);
     dol_context_free(memory);
     if (!has_effect)
-        keys_entries_fail_overridden(exchange->http);
+        host_registry_fail_overridden(exchange->http);
     return has_effect;
 }
 
@@ -278,10 +280,10 @@ static bool take_incoming(const Exchange *exchange, const files_Content *content
                   "the incoming file or its manifest is missing, or has the wrong size");
         return false;
     }
-    if (!node_write_file(files_path(files->directory, &content->hash, FILES_MANIFEST, to),
-                         manifest->data, manifest->len, 0600) ||
+    if (!os_write_file(files_path(files->directory, &content->hash, FILES_MANIFEST, to),
+                       manifest->data, manifest->len, 0600) ||
         rename(from, files_path(files->directory, &content->hash, FILES_COMPLETE, to)) != 0 ||
-        !node_sync_directory(to)) {
+        !os_sync_directory(to)) {
         http_fail(exchange->http, 507, "no_space", "cannot write %s: %s", to, strerror(errno));
         return false;
     }
@@ -343,7 +345,7 @@ static void handle(void (*handler)(dol_Context *, void *), http_Request *http, f
 static void handle_as_admin(void (*handler)(dol_Context *, void *), http_Request *http,
                             files_Files *files)
 {
-    if (keys_entries_check_admin(&files->entries, http))
+    if (host_registry_check_admin(&files->entries, http))
         handle(handler, http, files);
 }
 

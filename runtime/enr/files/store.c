@@ -1,6 +1,7 @@
 #include "enr/files/store.h"
 
 #include "enr/core/json.h"
+#include "enr/os/files.h"
 
 #include <files/registry.h>
 
@@ -30,7 +31,7 @@ const char *files_path(const char *directory, const blobs_Name *hash, const char
 bool files_create_store(const char *directory)
 {
     char path[NODE_PATH];
-    return mkdir(files_path(directory, NULL, "", path), 0700) == 0 ? node_sync_directory(path)
+    return mkdir(files_path(directory, NULL, "", path), 0700) == 0 ? os_sync_directory(path)
                                                                    : errno == EEXIST;
 }
 
@@ -114,7 +115,7 @@ bool files_load_manifest(const char *directory, const files_Content *content, no
 {
     char path[NODE_PATH];
     size_t len = (size_t)content->chunks * FILES_HASH_BYTES;
-    if (!node_read_file(files_path(directory, &content->hash, FILES_MANIFEST, path), len, manifest))
+    if (!os_read_file(files_path(directory, &content->hash, FILES_MANIFEST, path), len, manifest))
         return false;
     blobs_Name found = blobs_name_of(manifest);
     if (manifest->len == len && !strcmp(found.hex, content->manifest.hex))
@@ -160,6 +161,6 @@ bool files_write_at(int file, const void *data, size_t len, uint64_t offset)
             return false;
         done += n > 0 ? (size_t)n : 0;
     }
-    sync_file_range(file, (off_t)offset, (off_t)len, SYNC_FILE_RANGE_WRITE);
+    os_start_writeback(file, offset, len);
     return true;
 }

@@ -58,7 +58,7 @@ static void declare(dol_Context *ctx, void *data)
 
 void fleet_refresh(Fleet *fleet)
 {
-    if (keys_entries_refresh(&fleet->entries))
+    if (host_registry_refresh(&fleet->entries))
         fleet_call(declare, fleet);
 }
 
@@ -132,7 +132,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
     randombytes_buf(&fleet->seed, sizeof fleet->seed);
     uv_timer_init(&node->loop, &fleet->waker);
     fleet->waker.data = fleet;
-    keys_entries_begin(&fleet->entries);
+    host_registry_begin(&fleet->entries);
     fleet_call(declare, fleet);
     fleet_add_routes(fleet);
     return fleet;
@@ -148,7 +148,7 @@ static void stop(void *state)
     Fleet *fleet = state;
     hardware_cancel(fleet->detection);
     inference_free(fleet->inference);
-    keys_entries_end(&fleet->entries);
+    host_registry_end(&fleet->entries);
     uv_close((uv_handle_t *)&fleet->waker, on_closed);
 }
 

@@ -4,9 +4,9 @@
 
 #include "enr/core/json.h"
 #include "enr/files/files.h"
-#include "enr/gateway/hardware.h"
+#include "enr/os/hardware.h"
 #include "enr/inference/inference.h"
-#include "enr/keys/entries.h"
+#include "enr/host/registry.h"
 
 #include <fleet/status.h>
 #include <fleet/subsystem.h>
@@ -21,7 +21,7 @@ typedef struct Fleet {
     const node_config_EnrConfig *settings;
     files_Files *files;
     inference_Inference *inference;
-    keys_Entries entries;
+    host_Registry entries;
     fleet_desired_Desired desired; /* valid until the next fleet_refresh */
     uv_timer_t waker;
     HardwareJob *detection;

@@ -87,11 +87,11 @@ static bool check_effect(dol_Context *ctx, const Fleet *fleet,
 {
     dol_Context *memory = core_new_memory();
     fleet_desired_Desired after;
-    keys_entries_evaluate(&fleet->entries, memory, &after);
+    host_registry_evaluate(&fleet->entries, memory, &after);
     bool has_effect = fleet_desired_Desired_contains(ctx, &after, wanted);
     dol_context_free(memory);
     if (!has_effect)
-        keys_entries_fail_overridden(http);
+        host_registry_fail_overridden(http);
     return has_effect;
 }
 
@@ -110,7 +110,7 @@ static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declarati
     }
     if (fleet_desired_Desired_contains(ctx, &fleet->desired, wanted))
         return true;
-    if (!keys_entries_append(&fleet->entries, wanted, http) ||
+    if (!host_registry_append(&fleet->entries, wanted, http) ||
         !check_effect(ctx, fleet, wanted, http))
         return false;
     node_log_event(fleet->node, LOG_LEVEL_INFO, "fleet.applied",
@@ -152,7 +152,7 @@ static void post_plan(http_Request *http, void *fleet)
 static void post_apply(http_Request *http, void *user)
 {
     Fleet *fleet = user;
-    if (keys_entries_check_admin(&fleet->entries, http))
+    if (host_registry_check_admin(&fleet->entries, http))
         handle_declaration((Exchange){.fleet = fleet, .http = http, .is_apply = true});
 }
 

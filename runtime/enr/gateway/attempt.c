@@ -117,8 +117,8 @@ static void start_streaming(Attempt *attempt)
         request->streaming = true;
         request->responder->begin(request);
     } else {
-        gateway_format(request->reason, sizeof request->reason, "%s continued the response of %s.",
-                       attempt->provider->name, request->provider);
+        node_format(request->reason, sizeof request->reason, "%s continued the response of %s.",
+                    attempt->provider->name, request->provider);
         snprintf(request->provider, sizeof request->provider, "%s", attempt->provider->name);
     }
     attempt->first_output_us = uv_hrtime() / 1000;
@@ -275,10 +275,10 @@ static void fail(Attempt *attempt, Outcome outcome, const char *why)
     log_write(&request->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
               "A request to provider %s failed: %s", provider->name, why);
     if (was_streaming || !request->streaming)
-        gateway_format(request->error, sizeof request->error, "provider %s%s: %s", provider->name,
-                       was_streaming ? " failed mid-response" : "", why);
+        node_format(request->error, sizeof request->error, "provider %s%s: %s", provider->name,
+                    was_streaming ? " failed mid-response" : "", why);
     if (outcome == FAILED) {
-        gateway_format(provider->request_error, sizeof provider->request_error, "%s", why);
+        node_format(provider->request_error, sizeof provider->request_error, "%s", why);
         provider->probe.is_in_doubt = true;
     }
     release(attempt, outcome);
@@ -467,7 +467,7 @@ static void attempt_unfunded(Attempt *attempt, unsigned status, const char *why)
 {
     Provider *provider = attempt->provider;
     attempt->request->error_status = status;
-    gateway_format(provider->request_error, sizeof provider->request_error, "%s", why);
+    node_format(provider->request_error, sizeof provider->request_error, "%s", why);
     fail(attempt, DROPPED, why);
     requests_retry(provider->gateway, provider);
 }
@@ -479,7 +479,7 @@ void attempt_on_hold(void *owner, core_HoldEvent event, const char *why)
     if (event == CORE_HOLD_RESERVED) {
         attempt_funded(attempt);
     } else if (event == CORE_HOLD_UNAFFORDABLE) {
-        gateway_format(advice, sizeof advice, "%s, or lower max_tokens", why);
+        node_format(advice, sizeof advice, "%s, or lower max_tokens", why);
         attempt_unfunded(attempt, 402, advice);
     } else if (event == CORE_HOLD_FAILED) {
         attempt_unfunded(attempt, 503, why);

@@ -1,6 +1,6 @@
 #include "enr/gateway/body.h"
 
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -353,14 +353,14 @@ static void add_prefill(const Body *body, const BodyChanges *changes, SpanEdits 
     Span text = continued_text(body);
     node_Bytes *addition = span_extend(edits, text.text ? text : body->messages);
     if (!text.text)
-        gateway_appendf(addition, ",{\"role\":\"assistant\",\"content\":\"");
+        node_appendf(addition, ",{\"role\":\"assistant\",\"content\":\"");
     node_bytes_append(addition, changes->prefill.text, changes->prefill.len);
     if (!text.text)
-        gateway_appendf(addition, "\"}");
+        node_appendf(addition, "\"}");
     if (is_chat(body)) {
         /* Without these fields, vLLM and SGLang would start a new message. */
-        gateway_appendf(span_set(edits, body->json, "add_generation_prompt"), "false");
-        gateway_appendf(span_set(edits, body->json, "continue_final_message"), "true");
+        node_appendf(span_set(edits, body->json, "add_generation_prompt"), "false");
+        node_appendf(span_set(edits, body->json, "continue_final_message"), "true");
     }
 }
 
@@ -369,31 +369,31 @@ static void set_limit(const Body *body, uint64_t limit, bool is_forced, SpanEdit
 {
     Field own = body->api == API_RESPONSES ? MAX_OUTPUT_TOKENS : MAX_TOKENS;
     if (span_starts_with(body->options, '{'))
-        gateway_appendf(span_set(edits, body->options, "num_predict"), "%" PRIu64, limit);
+        node_appendf(span_set(edits, body->options, "num_predict"), "%" PRIu64, limit);
     else if (api_is_ollama(body->api))
-        gateway_appendf(span_set(edits, body->json, "options"), "{\"num_predict\":%" PRIu64 "}",
-                        limit);
+        node_appendf(span_set(edits, body->json, "options"), "{\"num_predict\":%" PRIu64 "}",
+                     limit);
     for (Field field = MAX_TOKENS; !api_is_ollama(body->api) && field <= N_PREDICT; field++)
         if ((is_forced && field == own) || span_get(body->json, field_names[field]).text)
-            gateway_appendf(span_set(edits, body->json, field_names[field]), "%" PRIu64, limit);
+            node_appendf(span_set(edits, body->json, field_names[field]), "%" PRIu64, limit);
 }
 
 bool body_rewrite(const Body *body, const BodyChanges *changes, node_Bytes *out)
 {
     SpanEdits edits = {0};
     if (strcmp(changes->model, body->model) != 0)
-        gateway_append_json_string(span_replace(&edits, body->model_field), changes->model);
+        node_append_json_string(span_replace(&edits, body->model_field), changes->model);
     if (changes->asks_for_usage && span_starts_with(body->stream_options, '{'))
-        gateway_appendf(span_set(&edits, body->stream_options, "include_usage"), "true");
+        node_appendf(span_set(&edits, body->stream_options, "include_usage"), "true");
     else if (changes->asks_for_usage)
-        gateway_appendf(span_set(&edits, body->json, "stream_options"), "{\"include_usage\":true}");
+        node_appendf(span_set(&edits, body->json, "stream_options"), "{\"include_usage\":true}");
     if (changes->prefill.len)
         add_prefill(body, changes, &edits);
     assert(!body->max_tokens || changes->prefill_tokens < body->max_tokens);
     if ((changes->prefill.len || changes->forces_limit) && body->max_tokens)
         set_limit(body, body->max_tokens - changes->prefill_tokens, changes->forces_limit, &edits);
     if (changes->forces_limit && !body->choices)
-        gateway_appendf(span_set(&edits, body->json, "n"), "1");
+        node_appendf(span_set(&edits, body->json, "n"), "1");
     if (!edits.count)
         return false;
     span_apply(&edits, body->json, out);

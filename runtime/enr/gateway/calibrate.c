@@ -48,10 +48,10 @@ static void start(const Provider *provider, Model *model)
     static const Responder responder = {ignore, ignore, ignore_data, ignore_end};
     Gateway *gateway = provider->gateway;
     node_Bytes text = {0};
-    gateway_appendf(&text, "{\"max_tokens\":16,\"messages\":[{\"role\":\"user\",\"content\":"
-                           "\"Count from 1 to 20.\"}],\"model\":");
-    gateway_append_json_string(&text, model->name);
-    gateway_appendf(&text, "}");
+    node_appendf(&text, "{\"max_tokens\":16,\"messages\":[{\"role\":\"user\",\"content\":"
+                        "\"Count from 1 to 20.\"}],\"model\":");
+    node_append_json_string(&text, model->name);
+    node_appendf(&text, "}");
     model->is_calibrated = true;
     Request *request = gateway->calibration =
         request_new(gateway, &responder, NULL, endpoint_find("/chat/completions"), &text);

@@ -90,10 +90,10 @@ static bool allows(const Client *client, keys_caveats_Access access, char why[KE
     if (client && client->credential)
         return keys_allows(client->credential, access, why);
     if (access.partner.some && why)
-        gateway_format(why, KEYS_ERROR_BYTES,
-                       "the partner %.*s would read the request, so it needs an API key that "
-                       "allows that; see the option --partners of 'enr key add'",
-                       (int)access.partner.value.len, access.partner.value.data);
+        node_format(why, KEYS_ERROR_BYTES,
+                    "the partner %.*s would read the request, so it needs an API key that "
+                    "allows that; see the option --partners of 'enr key add'",
+                    (int)access.partner.value.len, access.partner.value.data);
     return !access.partner.some;
 }
 

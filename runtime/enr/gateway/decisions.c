@@ -82,8 +82,8 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
         return;
     }
     char reason[3 * MESSAGE_BYTES];
-    gateway_format(reason, sizeof reason, "%s%s%s", words,
-                   *request->error ? " This is a retry; " : "", request->error);
+    node_format(reason, sizeof reason, "%s%s%s", words, *request->error ? " This is a retry; " : "",
+                request->error);
     const gateway_status_AuditedDecision entry = {
         .model = dol_str(request->model),
         .client = dol_str(request->client ? request->client->name : ""),

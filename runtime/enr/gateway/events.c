@@ -1,6 +1,6 @@
 #include "enr/gateway/events.h"
 
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -153,8 +153,8 @@ static void move_usage(const Events *events, Span usage, SpanEdits *edits)
     if (!span_number(prompt_field, &prompt) || !span_number(completion_field, &completion))
         return;
     moved = moved < prompt ? moved : prompt;
-    gateway_appendf(span_replace(edits, prompt_field), "%" PRIu64, prompt - moved);
-    gateway_appendf(span_replace(edits, completion_field), "%" PRIu64, add(completion, moved));
+    node_appendf(span_replace(edits, prompt_field), "%" PRIu64, prompt - moved);
+    node_appendf(span_replace(edits, completion_field), "%" PRIu64, add(completion, moved));
 }
 
 static void forward_continued(Events *events, Span chunk, Span choices)
@@ -167,9 +167,9 @@ static void forward_continued(Events *events, Span chunk, Span choices)
     if (span_next(choices, &choice))
         span_remove(&edits, span_get(choice, "delta"), "role");
     move_usage(events, span_get(chunk, "usage"), &edits);
-    gateway_appendf(&events->out, "data: ");
+    node_appendf(&events->out, "data: ");
     span_apply(&edits, chunk, &events->out);
-    gateway_appendf(&events->out, "\n\n");
+    node_appendf(&events->out, "\n\n");
 }
 
 /* Returns whether the event is to be forwarded unchanged. */
@@ -236,7 +236,7 @@ static bool read_ollama_line(Events *events, Span line)
     keep_field(&edits, line, "model", &events->earlier->model);
     move_usage(events, line, &edits);
     span_apply(&edits, line, &events->out);
-    gateway_appendf(&events->out, "\n");
+    node_appendf(&events->out, "\n");
     return false;
 }
 
@@ -342,20 +342,20 @@ static void append_field(node_Bytes *out, const char *key, const node_Bytes *val
 {
     if (!value->len)
         return;
-    gateway_appendf(out, "\"%s\":", key);
+    node_appendf(out, "\"%s\":", key);
     span_append(out, span_of(value));
-    gateway_appendf(out, ",");
+    node_appendf(out, ",");
 }
 
 static void begin_chunk(Events *events)
 {
     const Transcript *first = events->earlier ? events->earlier : &events->transcript;
-    gateway_appendf(&events->out, "data: {");
+    node_appendf(&events->out, "data: {");
     append_field(&events->out, "id", &first->id);
     append_field(&events->out, "created", &first->created);
     append_field(&events->out, "model", &first->model);
-    gateway_appendf(&events->out, "\"object\":\"%s\",\"choices\":[",
-                    events->request->api == API_CHAT ? "chat.completion.chunk" : "text_completion");
+    node_appendf(&events->out, "\"object\":\"%s\",\"choices\":[",
+                 events->request->api == API_CHAT ? "chat.completion.chunk" : "text_completion");
 }
 
 void events_close(Events *events, Usage estimate)
@@ -364,30 +364,30 @@ void events_close(Events *events, Usage estimate)
         return;
     if (events->request->wants_usage && !events->usage.is_known) {
         begin_chunk(events);
-        gateway_appendf(&events->out,
-                        "],\"usage\":{\"prompt_tokens\":%" PRIu64 ",\"completion_tokens\":%" PRIu64
-                        ",\"total_tokens\":%" PRIu64 "}}\n\n",
-                        estimate.prompt, estimate.completion, estimate.total);
+        node_appendf(&events->out,
+                     "],\"usage\":{\"prompt_tokens\":%" PRIu64 ",\"completion_tokens\":%" PRIu64
+                     ",\"total_tokens\":%" PRIu64 "}}\n\n",
+                     estimate.prompt, estimate.completion, estimate.total);
     }
-    gateway_appendf(&events->out, "data: [DONE]\n\n");
+    node_appendf(&events->out, "data: [DONE]\n\n");
 }
 
 void events_cut_off(Events *events, Usage estimate)
 {
     assert(events->earlier);
     if (events->request->api == API_OLLAMA_CHAT) {
-        gateway_appendf(&events->out, "{");
+        node_appendf(&events->out, "{");
         append_field(&events->out, "model", &events->earlier->model);
-        gateway_appendf(&events->out,
-                        "\"message\":{\"role\":\"assistant\",\"content\":\"\"},\"done\":true,"
-                        "\"done_reason\":\"length\",\"prompt_eval_count\":%" PRIu64
-                        ",\"eval_count\":%" PRIu64 "}\n",
-                        estimate.prompt, estimate.completion);
+        node_appendf(&events->out,
+                     "\"message\":{\"role\":\"assistant\",\"content\":\"\"},\"done\":true,"
+                     "\"done_reason\":\"length\",\"prompt_eval_count\":%" PRIu64
+                     ",\"eval_count\":%" PRIu64 "}\n",
+                     estimate.prompt, estimate.completion);
         return;
     }
     begin_chunk(events);
-    gateway_appendf(&events->out, "{\"index\":0,%s,\"finish_reason\":\"length\"}]}\n\n",
-                    events->request->api == API_CHAT ? "\"delta\":{}" : "\"text\":\"\"");
+    node_appendf(&events->out, "{\"index\":0,%s,\"finish_reason\":\"length\"}]}\n\n",
+                 events->request->api == API_CHAT ? "\"delta\":{}" : "\"text\":\"\"");
     events_close(events, estimate);
 }
 

@@ -1,5 +1,5 @@
 /* Startup, timers, reload and shutdown of the gateway, and helpers shared by its files. */
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/gateway/inner.h"
 
 #include <errno.h>
@@ -15,7 +15,7 @@ enum {
 
 uint64_t gateway_now(const Gateway *gateway)
 {
-    return gateway->base + node_uptime_ms() - gateway->started;
+    return gateway->base + os_uptime_ms() - gateway->started;
 }
 
 bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data)
@@ -180,8 +180,8 @@ Gateway *gateway_new(node_Node *node)
     gateway->node = node;
     gateway->keys = node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys);
     gateway->logger = node->logger;
-    gateway->base = node_system_time_ms();
-    gateway->started = node_uptime_ms();
+    gateway->base = os_system_time_ms();
+    gateway->started = os_uptime_ms();
     gateway->rules = dol_context_new(NULL);
     gateway->scratch = dol_context_new(NULL);
     open_handles(gateway);

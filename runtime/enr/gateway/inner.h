@@ -11,10 +11,10 @@
 #include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/gateway/extension.h"
-#include "enr/gateway/hardware.h"
+#include "enr/os/hardware.h"
 #include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 #include "enr/node/node.h"
 #include "enr/sandbox/pool.h"
 #include "util/json.h"
@@ -684,7 +684,7 @@ bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *typ
                          const void *value);
 
 /* Copies a DOL string to an array. */
-#define COPY_STRING(to, from) gateway_format(to, sizeof(to), "%.*s", (int)(from).len, (from).data)
+#define COPY_STRING(to, from) node_format(to, sizeof(to), "%.*s", (int)(from).len, (from).data)
 
 /* Returns whether a Content-Type denotes server-sent events, or Ollama's lines of JSON. */
 static inline bool gateway_is_stream(const char *type)

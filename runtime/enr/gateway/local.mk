@@ -1,8 +1,5 @@
 if NODE
-libnode_a_SOURCES += \
-    runtime/enr/gateway/hardware.c runtime/enr/gateway/hardware.h \
-    runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h \
-    runtime/enr/gateway/text.c runtime/enr/gateway/text.h
+libnode_a_SOURCES += runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
 if GATEWAY
 libnode_a_SOURCES += \
     runtime/enr/gateway/attempt.c \
@@ -39,8 +36,6 @@ libnode_a_SOURCES += \
     runtime/enr/gateway/rule.c \
     runtime/enr/gateway/server.c \
     runtime/enr/gateway/settings.c \
-    runtime/enr/gateway/span.c \
-    runtime/enr/gateway/span.h \
     runtime/enr/gateway/status.c \
     runtime/enr/gateway/subrequest.c \
     runtime/enr/gateway/transfer.c \
@@ -52,11 +47,6 @@ tests_runtime_enr_gateway_parsers_SOURCES = tests/runtime/enr/gateway/parsers.c
 tests_runtime_enr_gateway_parsers_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_gateway_parsers_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_gateway_parsers_OBJECTS)
-unit_programs += tests/runtime/enr/gateway/hardware
-tests_runtime_enr_gateway_hardware_SOURCES = tests/runtime/enr/gateway/hardware.c
-tests_runtime_enr_gateway_hardware_CPPFLAGS = $(enr_cppflags)
-tests_runtime_enr_gateway_hardware_LDADD = $(node_libs) $(CMOCKA_LIBS)
-enr_objects += $(tests_runtime_enr_gateway_hardware_OBJECTS)
 else
 libnode_a_SOURCES += runtime/enr/gateway/disabled.c
 endif

@@ -98,7 +98,7 @@ static void keep_alive(Request *request, uint64_t now)
         now - request->kept_alive_at < gateway_health_KEEP_ALIVE_MS)
         return;
     request->kept_alive_at = now;
-    gateway_appendf(&comment, ": waiting for the model\n\n");
+    node_appendf(&comment, ": waiting for the model\n\n");
     request->buffered_bytes = request->responder->write(request, &comment);
     node_bytes_free(&comment);
 }

@@ -46,8 +46,8 @@ static Provider *provider_for(Gateway *gateway, node_Peer *peer, dol_String serv
 static void import_server(Provider *provider, const gateway_catalog_SharedServer *server)
 {
     node_Bytes list = {0};
-    gateway_format(provider->name, sizeof provider->name, "%s/%s", provider->peer->name,
-                   provider->server);
+    node_format(provider->name, sizeof provider->name, "%s/%s", provider->peer->name,
+                provider->server);
     provider->is_retired = false;
     provider->kind = server->kind;
     provider->is_up = server->healthy;
@@ -105,7 +105,7 @@ static void set_condition(Provider *provider, gateway_health_Condition condition
         *provider->request_error = 0;
     provider->condition = condition;
     provider->seen.healthy = is_healthy;
-    gateway_format(provider->obstacle, sizeof provider->obstacle, "%s", why);
+    node_format(provider->obstacle, sizeof provider->obstacle, "%s", why);
 }
 
 static void assess_server(Provider *provider)

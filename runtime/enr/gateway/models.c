@@ -90,7 +90,7 @@ void models_handle_list(http_Request *http, void *user)
 void models_handle_one(http_Request *http, void *user)
 {
     char name[MODEL_NAME_BYTES], public_name[MODEL_NAME_BYTES];
-    gateway_format(name, sizeof name, "%s", http_path(http) + strlen("/models/"));
+    node_format(name, sizeof name, "%s", http_path(http) + strlen("/models/"));
     model_public_name(user, name, public_name);
     Client *client;
     if (!client_of(user, http, &client))
@@ -165,8 +165,8 @@ static void write_description(dol_Context *ctx, void *data)
     Span object = {json.data, json.len};
     SpanEdits edits = {0};
     /* A DOL map cannot have both numbers and strings. */
-    gateway_appendf(span_set(&edits, span_get(object, "model_info"), "general.architecture"),
-                    "\"unknown\"");
+    node_appendf(span_set(&edits, span_get(object, "model_info"), "general.architecture"),
+                 "\"unknown\"");
     span_apply(&edits, object, &request->response);
 }
 

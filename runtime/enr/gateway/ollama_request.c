@@ -1,6 +1,6 @@
 #include "enr/gateway/ollama.h"
 
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include <assert.h>
 #include <string.h>
@@ -10,14 +10,14 @@ static void put(node_Bytes *out, const char *key, Span value)
 {
     if (!value.text || span_is(value, "null"))
         return;
-    gateway_appendf(out, ",\"%s\":", key);
+    node_appendf(out, ",\"%s\":", key);
     span_append(out, value);
 }
 
 static void put_comma(node_Bytes *out)
 {
     if (out->data[out->len - 1] != '[')
-        gateway_appendf(out, ",");
+        node_appendf(out, ",");
 }
 
 static Span or_empty(Span string)
@@ -40,18 +40,18 @@ static void put_content(node_Bytes *out, Span text, Span images)
         put(out, "content", or_empty(text));
         return;
     }
-    gateway_appendf(out, ",\"content\":[{\"type\":\"text\"");
+    node_appendf(out, ",\"content\":[{\"type\":\"text\"");
     put(out, "text", or_empty(text));
     for (Span image = {0}; span_next(images, &image);) {
         if (!span_unquoted(image).len)
             continue;
-        gateway_appendf(out,
-                        "},{\"type\":\"image_url\",\"image_url\":{\"url\":\"data:image/%s;base64,",
-                        image_type(span_unquoted(image)));
+        node_appendf(out,
+                     "},{\"type\":\"image_url\",\"image_url\":{\"url\":\"data:image/%s;base64,",
+                     image_type(span_unquoted(image)));
         span_append(out, span_unquoted(image));
-        gateway_appendf(out, "\"}");
+        node_appendf(out, "\"}");
     }
-    gateway_appendf(out, "}]");
+    node_appendf(out, "}]");
 }
 
 enum { MAX_OPEN_CALLS = 64, MAX_TOOL_NAME_BYTES = 200 };
@@ -86,7 +86,7 @@ static void put_tool_calls(node_Bytes *out, Span calls, CallIds *ids)
     if (!span_starts_with(calls, '[') || span_is_empty(calls))
         return;
     *ids = (CallIds){.first = ids->next, .next = ids->next};
-    gateway_appendf(out, ",\"tool_calls\":[");
+    node_appendf(out, ",\"tool_calls\":[");
     for (Span call = {0}; span_next(calls, &call);) {
         Span function = span_get(call, "function"), arguments = span_get(function, "arguments");
         if (!function.text)
@@ -94,21 +94,20 @@ static void put_tool_calls(node_Bytes *out, Span calls, CallIds *ids)
         if (ids->next - ids->first < MAX_OPEN_CALLS)
             ids->names[ids->next - ids->first] = span_get(function, "name");
         put_comma(out);
-        gateway_appendf(
-            out,
-            "{\"id\":\"call%05u\",\"type\":\"function\",\"function\":{\"arguments\":", ids->next++);
+        node_appendf(out, "{\"id\":\"call%05u\",\"type\":\"function\",\"function\":{\"arguments\":",
+                     ids->next++);
         arguments = span_is_empty(arguments) ? (Span){"{}", 2} : arguments;
-        gateway_append_json_bytes(out, arguments.text, arguments.len);
+        node_append_json_bytes(out, arguments.text, arguments.len);
         put(out, "name", span_get(function, "name"));
-        gateway_appendf(out, "}}");
+        node_appendf(out, "}}");
     }
-    gateway_appendf(out, "]");
+    node_appendf(out, "]");
 }
 
 static void put_messages(node_Bytes *out, Span messages)
 {
     CallIds ids = {0};
-    gateway_appendf(out, ",\"messages\":[");
+    node_appendf(out, ",\"messages\":[");
     for (Span message = {0}; span_starts_with(messages, '[') && span_next(messages, &message);) {
         Span role = span_get(message, "role");
         put_comma(out);
@@ -116,30 +115,30 @@ static void put_messages(node_Bytes *out, Span messages)
             span_append(out, message); /* the provider reports the mistake */
             continue;
         }
-        gateway_appendf(out, "{\"role\":");
+        node_appendf(out, "{\"role\":");
         span_append(out, role);
         put_content(out, span_get(message, "content"), span_get(message, "images"));
         put(out, "reasoning_content", span_get(message, "thinking"));
         put_tool_calls(out, span_get(message, "tool_calls"), &ids);
         if (span_is(role, "\"tool\""))
-            gateway_appendf(out, ",\"tool_call_id\":\"call%05u\"",
-                            take_call(&ids, span_get(message, "tool_name")));
-        gateway_appendf(out, "}");
+            node_appendf(out, ",\"tool_call_id\":\"call%05u\"",
+                         take_call(&ids, span_get(message, "tool_name")));
+        node_appendf(out, "}");
     }
-    gateway_appendf(out, "]");
+    node_appendf(out, "]");
 }
 
 static void put_prompt_as_chat(node_Bytes *out, Span json)
 {
-    gateway_appendf(out, ",\"messages\":[");
+    node_appendf(out, ",\"messages\":[");
     if (!span_is_empty(span_get(json, "system"))) {
-        gateway_appendf(out, "{\"role\":\"system\"");
+        node_appendf(out, "{\"role\":\"system\"");
         put(out, "content", span_get(json, "system"));
-        gateway_appendf(out, "},");
+        node_appendf(out, "},");
     }
-    gateway_appendf(out, "{\"role\":\"user\"");
+    node_appendf(out, "{\"role\":\"user\"");
     put_content(out, span_get(json, "prompt"), span_get(json, "images"));
-    gateway_appendf(out, "}]");
+    node_appendf(out, "}]");
 }
 
 /* Options such as num_ctx concern how Ollama loads a model, and have no counterpart. */
@@ -165,18 +164,18 @@ static void put_output_form(node_Bytes *out, Span json)
 {
     Span format = span_get(json, "format"), think = span_get(json, "think");
     if (!span_is_empty(format)) {
-        gateway_appendf(out, ",\"response_format\":{\"type\":\"json_schema\","
-                             "\"json_schema\":{\"name\":\"response\"");
+        node_appendf(out, ",\"response_format\":{\"type\":\"json_schema\","
+                          "\"json_schema\":{\"name\":\"response\"");
         static const char any_object[] = "{\"type\":\"object\"}";
         put(out, "schema",
             span_is(format, "\"json\"") ? (Span){any_object, strlen(any_object)} : format);
-        gateway_appendf(out, "}}");
+        node_appendf(out, "}}");
     }
     if (span_starts_with(think, '"'))
         put(out, "reasoning_effort", think);
     else if (span_is(think, "true") || span_is(think, "false"))
-        gateway_appendf(out, ",\"chat_template_kwargs\":{\"enable_thinking\":%.*s}", (int)think.len,
-                        think.text);
+        node_appendf(out, ",\"chat_template_kwargs\":{\"enable_thinking\":%.*s}", (int)think.len,
+                     think.text);
     if (!span_is_empty(span_get(json, "tools")))
         put(out, "tools", span_get(json, "tools"));
     put(out, "add_generation_prompt", span_get(json, "add_generation_prompt"));
@@ -194,8 +193,7 @@ static const char *put_generation(node_Bytes *out, Api api, Span json)
 {
     Span suffix = span_get(json, "suffix");
     if (ollama_only_loads(api, json)) {
-        gateway_appendf(out,
-                        ",\"messages\":[{\"role\":\"user\",\"content\":\".\"}],\"max_tokens\":1");
+        node_appendf(out, ",\"messages\":[{\"role\":\"user\",\"content\":\".\"}],\"max_tokens\":1");
         return "/chat/completions";
     }
     put_sampling(out, span_get(json, "options"));
@@ -203,9 +201,9 @@ static const char *put_generation(node_Bytes *out, Api api, Span json)
     if (api == API_OLLAMA_CHAT) {
         put_messages(out, span_get(json, "messages"));
     } else if (span_is(span_get(json, "raw"), "true") || !span_is_empty(suffix)) {
-        gateway_appendf(out, ",\"prompt\":\""); /* a list would be a batch */
+        node_appendf(out, ",\"prompt\":\""); /* a list would be a batch */
         span_append(out, span_unquoted(span_get(json, "prompt")));
-        gateway_appendf(out, "\"");
+        node_appendf(out, "\"");
         put(out, "suffix", span_is_empty(suffix) ? (Span){0} : suffix);
         return "/completions";
     } else {
@@ -218,7 +216,7 @@ const Endpoint *ollama_translate_request(Api api, Span json, bool stream, node_B
 {
     const char *path = "/embeddings";
     assert(api_is_ollama(api) && api_runs_model(api));
-    gateway_appendf(out, "{\"model\":");
+    node_appendf(out, "{\"model\":");
     span_append(out, span_get(json, "model"));
     if (api_generates(api)) {
         path = put_generation(out, api, json);
@@ -227,7 +225,7 @@ const Endpoint *ollama_translate_request(Api api, Span json, bool stream, node_B
         put(out, "dimensions", span_get(json, "dimensions"));
     }
     if (stream)
-        gateway_appendf(out, ",\"stream\":true,\"stream_options\":{\"include_usage\":true}");
-    gateway_appendf(out, "}");
+        node_appendf(out, ",\"stream\":true,\"stream_options\":{\"include_usage\":true}");
+    node_appendf(out, "}");
     return endpoint_find(path);
 }

@@ -1,6 +1,6 @@
 #include "enr/gateway/ollama.h"
 
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -47,9 +47,9 @@ static bool put_arguments(node_Bytes *out, const node_Bytes *escaped)
 {
     JsonError error;
     node_Bytes string = {0};
-    gateway_appendf(&string, "\"%s", escaped->len ? "" : "{}");
+    node_appendf(&string, "\"%s", escaped->len ? "" : "{}");
     span_append(&string, span_of(escaped));
-    gateway_appendf(&string, "\"");
+    node_appendf(&string, "\"");
     char *text = node_alloc(string.len, 1);
     size_t len = 0;
     for (span_decode(span_of(&string), text, string.len); text[len]; len++)
@@ -70,16 +70,16 @@ static bool put_tool_calls(Translator *translator)
     for (ToolCall *call = translator->calls; call < translator->calls + MAX_TOOL_CALLS; call++) {
         if (!call->name.len)
             continue;
-        gateway_appendf(out, "%s{\"function\":{\"index\":%u,\"name\":\"",
-                        count ? "," : ",\"tool_calls\":[", count);
+        node_appendf(out, "%s{\"function\":{\"index\":%u,\"name\":\"",
+                     count ? "," : ",\"tool_calls\":[", count);
         count++;
         span_append(out, span_of(&call->name));
-        gateway_appendf(out, "\",\"arguments\":");
+        node_appendf(out, "\",\"arguments\":");
         if (!put_arguments(out, &call->arguments))
             return false;
-        gateway_appendf(out, "}}");
+        node_appendf(out, "}}");
     }
-    gateway_appendf(out, "%s", count ? "]" : "");
+    node_appendf(out, "%s", count ? "]" : "");
     return true;
 }
 
@@ -87,7 +87,7 @@ static bool put_tool_calls(Translator *translator)
 
 static void put_model(Translator *translator)
 {
-    gateway_appendf(&translator->out, "{\"model\":");
+    node_appendf(&translator->out, "{\"model\":");
     span_append(&translator->out, translator->request->model_field);
 }
 
@@ -99,16 +99,16 @@ static void put_output(Translator *translator, Span text, Span thinking, bool ha
     char created[32];
     strftime(created, sizeof created, "%FT%TZ", gmtime_r(&(time_t){time(NULL)}, &(struct tm){0}));
     put_model(translator);
-    gateway_appendf(out, ",\"created_at\":\"%s\",%s\"", created,
-                    is_chat ? "\"message\":{\"role\":\"assistant\",\"content\":" : "\"response\":");
+    node_appendf(out, ",\"created_at\":\"%s\",%s\"", created,
+                 is_chat ? "\"message\":{\"role\":\"assistant\",\"content\":" : "\"response\":");
     span_append(out, text);
-    gateway_appendf(out, "%s", thinking.len ? "\",\"thinking\":\"" : "");
+    node_appendf(out, "%s", thinking.len ? "\",\"thinking\":\"" : "");
     span_append(out, thinking);
-    gateway_appendf(out, "\"");
+    node_appendf(out, "\"");
     size_t without_calls = out->len;
     if (has_calls && !put_tool_calls(translator))
         out->len = without_calls; /* Ollama too drops a call that it cannot parse */
-    gateway_appendf(out, "%s", is_chat ? "}" : "");
+    node_appendf(out, "%s", is_chat ? "}" : "");
 }
 
 static void put_usage(Translator *translator, const Usage *usage)
@@ -117,23 +117,23 @@ static void put_usage(Translator *translator, const Usage *usage)
     uint64_t first = translator->first_output_ns ? translator->first_output_ns : start + 1;
     bool generates = api_generates(translator->request->api);
     node_Bytes *out = &translator->out;
-    gateway_appendf(out, ",\"total_duration\":%" PRIu64 ",\"load_duration\":0", now - start);
+    node_appendf(out, ",\"total_duration\":%" PRIu64 ",\"load_duration\":0", now - start);
     if (usage->is_known)
-        gateway_appendf(out, ",\"prompt_eval_count\":%" PRIu64, usage->prompt);
+        node_appendf(out, ",\"prompt_eval_count\":%" PRIu64, usage->prompt);
     if (usage->is_known && generates)
-        gateway_appendf(out,
-                        ",\"prompt_eval_duration\":%" PRIu64 ",\"eval_count\":%" PRIu64
-                        ",\"eval_duration\":%" PRIu64,
-                        first - start, usage->completion, now - first);
-    gateway_appendf(out, "}\n");
+        node_appendf(out,
+                     ",\"prompt_eval_duration\":%" PRIu64 ",\"eval_count\":%" PRIu64
+                     ",\"eval_duration\":%" PRIu64,
+                     first - start, usage->completion, now - first);
+    node_appendf(out, "}\n");
 }
 
 static void put_done(Translator *translator, const Usage *usage)
 {
-    gateway_appendf(&translator->out, ",\"done\":true,\"done_reason\":\"%s\"",
-                    translator->only_loads    ? "load"
-                    : translator->is_at_limit ? "length"
-                                              : "stop");
+    node_appendf(&translator->out, ",\"done\":true,\"done_reason\":\"%s\"",
+                 translator->only_loads    ? "load"
+                 : translator->is_at_limit ? "length"
+                                           : "stop");
     put_usage(translator, usage);
 }
 
@@ -142,12 +142,12 @@ static void put_error(Translator *translator, Span response)
     Span error = span_get(response, "error");
     Span message =
         span_starts_with(error, '"') ? error : span_get(error.text ? error : response, "message");
-    gateway_appendf(&translator->out, "{\"error\":");
+    node_appendf(&translator->out, "{\"error\":");
     if (span_unquoted(message).len)
         span_append(&translator->out, message);
     else
-        gateway_appendf(&translator->out, "\"the provider sent an unexpected response\"");
-    gateway_appendf(&translator->out, "}\n");
+        node_appendf(&translator->out, "\"the provider sent an unexpected response\"");
+    node_appendf(&translator->out, "}\n");
 }
 
 /* Reads a choice of a chunk or of a whole response, whose output is in the member `key`. */
@@ -178,7 +178,7 @@ static void on_choice(void *user, Span choice)
     if (!translator->first_output_ns)
         translator->first_output_ns = uv_hrtime();
     put_output(translator, text, thinking, false);
-    gateway_appendf(&translator->out, ",\"done\":false}\n");
+    node_appendf(&translator->out, ",\"done\":false}\n");
 }
 
 static void pass_on(Translator *translator, Events *to)
@@ -202,7 +202,7 @@ void translator_end_stream(Translator *translator, Events *to)
     if (events_end(&translator->events)) {
         if (translator->events.transcript.is_opaque) {
             put_output(translator, (Span){0}, (Span){0}, true);
-            gateway_appendf(&translator->out, ",\"done\":false}\n");
+            node_appendf(&translator->out, ",\"done\":false}\n");
         }
         put_output(translator, (Span){0}, (Span){0}, false);
         put_done(translator, &translator->events.usage);
@@ -218,16 +218,16 @@ static void put_embeddings(Translator *translator, Span list)
     Span item = {0};
     put_model(translator);
     if (is_single && span_next(list, &item)) {
-        gateway_appendf(&translator->out, ",\"embedding\":");
+        node_appendf(&translator->out, ",\"embedding\":");
         span_append(&translator->out, span_get(item, "embedding"));
         return;
     }
-    gateway_appendf(&translator->out, ",\"embedding%s\":[", is_single ? "" : "s");
+    node_appendf(&translator->out, ",\"embedding%s\":[", is_single ? "" : "s");
     for (size_t count = 0; span_next(list, &item); count++) {
         node_bytes_append(&translator->out, ",", count != 0);
         span_append(&translator->out, span_get(item, "embedding"));
     }
-    gateway_appendf(&translator->out, "]");
+    node_appendf(&translator->out, "]");
 }
 
 void translator_convert(Translator *translator, node_Bytes *response)

@@ -221,11 +221,11 @@ static void describe_model(const Provider *provider, Model *model, const Report 
     if (!tag)
         return;
     model->size_bytes = number_of(tag, "size");
-    gateway_format(model->digest, LABEL_BYTES, "%s", text_of(tag, "digest"));
-    gateway_format(model->family, LABEL_BYTES, "%s", text_of(details, "family"));
-    gateway_format(model->parameter_size, LABEL_BYTES, "%s", text_of(details, "parameter_size"));
-    gateway_format(model->quantization_level, LABEL_BYTES, "%s",
-                   text_of(details, "quantization_level"));
+    node_format(model->digest, LABEL_BYTES, "%s", text_of(tag, "digest"));
+    node_format(model->family, LABEL_BYTES, "%s", text_of(details, "family"));
+    node_format(model->parameter_size, LABEL_BYTES, "%s", text_of(details, "parameter_size"));
+    node_format(model->quantization_level, LABEL_BYTES, "%s",
+                text_of(details, "quantization_level"));
 }
 
 void pages_apply(Provider *provider)

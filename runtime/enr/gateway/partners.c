@@ -19,8 +19,8 @@ static Provider *provider_for(Gateway *gateway, const gateway_Lender *lender)
     provider->known = true;
     provider->seen.rank = gateway_sharing_PARTNER_PRIORITY;
     provider->seen.slots = gateway_catalog_MAX_SHARED_SLOTS;
-    gateway_format(provider->server, sizeof provider->server, "%s", lender->share);
-    gateway_format(provider->partner, sizeof provider->partner, "%s", lender->partner);
+    node_format(provider->server, sizeof provider->server, "%s", lender->share);
+    node_format(provider->partner, sizeof provider->partner, "%s", lender->partner);
     return provider;
 }
 
@@ -28,11 +28,10 @@ static void import_lender(Gateway *gateway, const gateway_Lender *lender)
 {
     Provider *provider = provider_for(gateway, lender);
     node_Bytes list = {0};
-    gateway_format(provider->name, sizeof provider->name, "partner:%s/%u", lender->partner,
-                   lender->number);
-    gateway_format(provider->foreign_tier, sizeof provider->foreign_tier, "%s",
-                   lender->foreign_tier);
-    gateway_format(provider->check_error, sizeof provider->check_error, "%s", lender->problem);
+    node_format(provider->name, sizeof provider->name, "partner:%s/%u", lender->partner,
+                lender->number);
+    node_format(provider->foreign_tier, sizeof provider->foreign_tier, "%s", lender->foreign_tier);
+    node_format(provider->check_error, sizeof provider->check_error, "%s", lender->problem);
     provider->is_retired = false;
     provider->is_up = !*lender->problem;
     for (uint32_t i = 0; i < lender->models.len; i++) {

@@ -41,11 +41,11 @@ static void fail(Provider *provider, unsigned status, const char *error)
 {
     char *why = provider->check_error;
     if (error)
-        gateway_format(why, MESSAGE_BYTES, "%s: %s", provider->root, error);
+        node_format(why, MESSAGE_BYTES, "%s: %s", provider->root, error);
     else if (status != 200)
-        gateway_format(why, MESSAGE_BYTES, "%s/models returned status %u", provider->url, status);
+        node_format(why, MESSAGE_BYTES, "%s/models returned status %u", provider->url, status);
     else
-        gateway_format(why, MESSAGE_BYTES, "%s/models returned no list of models", provider->url);
+        node_format(why, MESSAGE_BYTES, "%s/models returned no list of models", provider->url);
     /* llama.cpp returns 503 while it loads its model. */
     provider->probe.is_other_software = !error && status != 503;
     /* Some servers lack GET /models. If their models are configured, any response will do. */

@@ -12,7 +12,7 @@ void model_public_name(Gateway *gateway, const char *name, char public_name[MODE
     dol_String found = dol_str("");
     gateway_sharing_public_name_try(gateway_scratch(gateway), gateway->config, dol_str(name),
                                     &found);
-    gateway_format(public_name, MODEL_NAME_BYTES, "%.*s", (int)found.len, found.data);
+    node_format(public_name, MODEL_NAME_BYTES, "%.*s", (int)found.len, found.data);
 }
 
 static void update_name(Gateway *gateway, Model *model)
@@ -195,8 +195,8 @@ static void set_url(Provider *provider, dol_String url)
     url.len -= has_version ? 3 : 0;
     COPY_STRING(provider->root, url);
     const char *host = strstr(provider->root, "://");
-    gateway_format(provider->url, sizeof provider->url, "%s%s", provider->root,
-                   has_version || !host || !strchr(host + 3, '/') ? "/v1" : "");
+    node_format(provider->url, sizeof provider->url, "%s%s", provider->root,
+                has_version || !host || !strchr(host + 3, '/') ? "/v1" : "");
     provider->loopback_port = transfer_loopback_port(provider->url);
 }
 
@@ -207,9 +207,9 @@ void provider_configure(Provider *provider, const gateway_config_ProviderConfig 
     COPY_STRING(provider->server, config->name);
     COPY_STRING(provider->fallback_model, config->fallback_model);
     COPY_STRING(provider->node, config->node);
-    gateway_format(provider->name, sizeof provider->name, "%s%s%s",
-                   has_prefix ? node_self(&gateway->node->peers)->name : "", has_prefix ? "/" : "",
-                   provider->server);
+    node_format(provider->name, sizeof provider->name, "%s%s%s",
+                has_prefix ? node_self(&gateway->node->peers)->name : "", has_prefix ? "/" : "",
+                provider->server);
     set_url(provider, config->url);
     provider->kind = config->kind;
     if (provider->base_price != config->price_per_1k_tokens || !gateway->config->dynamic_pricing)
@@ -233,7 +233,7 @@ static void apply_discovered(dol_Context *ctx, void *data)
 void provider_identify(Provider *provider, const char *owner)
 {
     assert(provider->origin == DISCOVERED);
-    gateway_format(provider->probe.owner, sizeof provider->probe.owner, "%s", owner);
+    node_format(provider->probe.owner, sizeof provider->probe.owner, "%s", owner);
     gateway_call(provider->gateway, apply_discovered, provider);
 }
 

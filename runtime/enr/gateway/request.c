@@ -120,14 +120,13 @@ static void break_stream(Request *request, unsigned status, const char *type)
     bool has_events = gateway_is_stream(request->head.type);
     assert(request->streaming);
     if (!is_ollama) /* Anthropic's clients ignore an event without a name */
-        gateway_appendf(&event,
-                        "%sdata: ", request->body.api == API_MESSAGES ? "event: error\n" : "");
+        node_appendf(&event, "%sdata: ", request->body.api == API_MESSAGES ? "event: error\n" : "");
     if (request->response.len) /* the provider's own error */
         node_bytes_append(&event, request->response.data, request->response.len);
     else
         request_append_error(request->gateway, is_ollama, status, type,
                              hides_cause(request, status) ? unavailable : request->error, &event);
-    gateway_appendf(&event, "\n%s", is_ollama ? "" : "\n");
+    node_appendf(&event, "\n%s", is_ollama ? "" : "\n");
     if (has_events)
         request->responder->write(request, &event);
     node_bytes_free(&event);
@@ -147,9 +146,9 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     va_start(args, format);
     vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    gateway_format(why, sizeof why, "%s", hides_cause(request, status) ? unavailable : raw);
+    node_format(why, sizeof why, "%s", hides_cause(request, status) ? unavailable : raw);
     if (!request->streaming || !*request->error)
-        gateway_format(request->error, sizeof request->error, "%s", why);
+        node_format(request->error, sizeof request->error, "%s", why);
     if (request->streaming) {
         if (status == 401 || status == 403)
             break_stream(request, status, type);
@@ -162,7 +161,7 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     head_set(&request->head, status, "application/json", request->head.retry_after_s);
     request_append_error(request->gateway, api_is_ollama(request->endpoint->api), status, type, why,
                          &request->response);
-    gateway_appendf(&request->response, "\n");
+    node_appendf(&request->response, "\n");
     request_end(request);
 }
 

@@ -144,11 +144,11 @@ static void name_models(const Request *request, node_Bytes *text)
     uint32_t count;
     Listing *models = models_list(request->gateway, request->client, &count);
     for (uint32_t i = 0; i < count && i < MAX_NAMED; i++)
-        gateway_appendf(text, "%s%s", i ? ", " : " Known models: ", models[i].model->public_name);
-    gateway_appendf(text, "%s",
-                    !count              ? " No model server with a model was found."
-                    : count > MAX_NAMED ? " and more; see GET /v1/models."
-                                        : ".");
+        node_appendf(text, "%s%s", i ? ", " : " Known models: ", models[i].model->public_name);
+    node_appendf(text, "%s",
+                 !count              ? " No model server with a model was found."
+                 : count > MAX_NAMED ? " and more; see GET /v1/models."
+                                     : ".");
     free(models);
 }
 
@@ -158,7 +158,7 @@ static void name_obstacles(const Request *request, node_Bytes *text)
     for (size_t i = 0, named = 0; i < table->count && named < MAX_NAMED; i++) {
         const Provider *provider = table->list[i];
         if (!provider->seen.healthy && may_offer(provider, request)) {
-            gateway_appendf(text, " %s: %s.", provider->name, provider->obstacle);
+            node_appendf(text, " %s: %s.", provider->name, provider->obstacle);
             named++;
         }
     }
@@ -219,7 +219,7 @@ static void refuse(Request *request, const RoutingCall *call)
         return;
     }
     if (*request->error) {
-        gateway_appendf(&details, " Last error: %s.", request->error);
+        node_appendf(&details, " Last error: %s.", request->error);
     } else if (reason == gateway_balancer_Reason_ContextTooLong) {
         status = 400;
     } else if (reason != gateway_balancer_Reason_UnknownModel) {
@@ -228,8 +228,7 @@ static void refuse(Request *request, const RoutingCall *call)
         client_forbid(request, why);
         return;
     } else if (managed_is_expected(request)) {
-        gateway_appendf(&details,
-                        " The fleet has placed it, but it is not ready; see 'enr fleet'.");
+        node_appendf(&details, " The fleet has placed it, but it is not ready; see 'enr fleet'.");
     } else {
         status = 404;
         name_models(request, &details);
@@ -396,8 +395,8 @@ static void route_visit(Request *request)
                running_visits(gateway) >= gateway->config->share_concurrency) {
         wait_in_queue(request, RETRY_MS);
     } else {
-        gateway_format(request->reason, sizeof request->reason, "%s chose %s.",
-                       request->visitor->name, provider->name);
+        node_format(request->reason, sizeof request->reason, "%s chose %s.", request->visitor->name,
+                    provider->name);
         attempt_start(request, provider);
     }
 }

@@ -25,7 +25,7 @@ static void send_error(http_Request *http, unsigned status, const char *code, co
     gateway->errors++;
     request_append_error(gateway, !strncmp(http_path(http), "/api/", 5), status,
                          status >= 500 ? "server_error" : "invalid_request_error", message, &body);
-    gateway_appendf(&body, "\n");
+    node_appendf(&body, "\n");
     http_respond(http, status, "application/json", body.data, body.len);
     node_bytes_free(&body);
 }
@@ -195,8 +195,8 @@ static void handle_inference(http_Request *http, void *user)
         request_new(user, &responder, http, endpoint_find(http_path(http)), http_body(http));
     request->client = client;
     request->forwarded = http_header(http, HOPS_HEADER) != NULL;
-    if (beta && gateway_is_printable(beta))
-        gateway_format(request->beta, sizeof request->beta, "%s", beta);
+    if (beta && node_is_printable(beta))
+        node_format(request->beta, sizeof request->beta, "%s", beta);
     http_on_close(http, on_close, request);
     request_begin(request);
 }

@@ -1,6 +1,8 @@
 /* Reads everything that can fail before any of it is applied, so that a reload is atomic. */
 #include "enr/gateway/inner.h"
 
+#include "enr/os/files.h"
+
 #include <errno.h>
 
 enum { MAX_FILE_BYTES = 1 << 16 };
@@ -23,7 +25,7 @@ static bool read_named_file(const Settings *settings, const char *key, dol_Strin
     settings_path(settings, name, path);
     if (!name.len)
         return true;
-    bool is_read = node_read_file(path, MAX_FILE_BYTES, text);
+    bool is_read = os_read_file(path, MAX_FILE_BYTES, text);
     if (!is_read || !text->len)
         fprintf(stderr, "enr: %s: %s: %s\n", key, path,
                 is_read ? "the file is empty" : strerror(errno));

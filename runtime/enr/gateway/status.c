@@ -1,5 +1,5 @@
 /* The gateway's health, status and Prometheus metrics. */
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/gateway/inner.h"
 #include "enr/http/metrics.h"
 
@@ -44,7 +44,7 @@ void status_remember(const Request *request)
              : *request->error             ? request->error
                                            : "The provider refused the request.");
     recent->entry = (gateway_status_RecentRequest){
-        .at = node_system_time_ms(),
+        .at = os_system_time_ms(),
         .model = dol_str(recent->model),
         .client = dol_str(recent->client),
         .provider = dol_str(recent->provider),

@@ -27,7 +27,7 @@ static void finish(gateway_Subrequest *subrequest, unsigned status, const char *
         return;
     if (error) {
         subrequest->body.len = 0;
-        gateway_appendf(&subrequest->body, "%s", error);
+        node_appendf(&subrequest->body, "%s", error);
     }
     subrequest->status = error ? 0 : status;
     subrequest->is_done = true;
@@ -142,7 +142,7 @@ void gateway_ask_model(Gateway *gateway, gateway_Subrequest *subrequest,
                              .is_filter = caller->is_filter,
                              .is_private = caller->is_private,
                              .budget = caller->budget};
-    gateway_format(state->client.name, sizeof state->client.name, "%s", caller->name);
+    node_format(state->client.name, sizeof state->client.name, "%s", caller->name);
     state->request = request_new(gateway, &responder, subrequest, endpoint_find(path), body);
     state->request->client = &state->client;
     state->request->hedged = true; /* a second attempt could exceed the budget */

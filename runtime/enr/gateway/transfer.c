@@ -1,6 +1,8 @@
 /* libcurl in the event loop of libuv, as described in https://curl.se/libcurl/c/multi-uv.html. */
 #include "enr/gateway/inner.h"
 
+#include "enr/os/sockets.h"
+
 #include <stdlib.h>
 #include <strings.h>
 
@@ -20,7 +22,7 @@ void head_set(Head *head, uint64_t status, const char *type, uint64_t retry_afte
     enum { MAX_RETRY_AFTER_S = 24 * 60 * 60 };
     head->status = status >= 200 && status <= 999 ? (unsigned)status : 502;
     snprintf(head->type, sizeof head->type, "%s",
-             type && *type && gateway_is_printable(type) ? type : "application/json");
+             type && *type && node_is_printable(type) ? type : "application/json");
     head->retry_after_s = retry_after_s < MAX_RETRY_AFTER_S ? retry_after_s : MAX_RETRY_AFTER_S;
 }
 
@@ -30,8 +32,8 @@ void head_add_field(Head *head, const char *name, const char *value)
     static const char limits[] = "x-ratelimit-";
     bool is_forwarded = !strcasecmp(name, "X-Request-Id") || !strcasecmp(name, "Request-Id") ||
                         !strncasecmp(name, limits, strlen(limits));
-    if (!is_forwarded || !gateway_is_printable(name) || strpbrk(name, " :") || !*value ||
-        !gateway_is_printable(value) ||
+    if (!is_forwarded || !node_is_printable(name) || strpbrk(name, " :") || !*value ||
+        !node_is_printable(value) ||
         head->fields.len + strlen(name) + strlen(value) > MAX_FIELDS_BYTES)
         return;
     node_bytes_append(&head->fields, name, strlen(name) + 1);
@@ -159,7 +161,7 @@ static curl_socket_t open_socket(void *user, curlsocktype purpose, struct curl_s
         transfer->has_refused_address = true;
         return CURL_SOCKET_BAD;
     }
-    return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+    return os_socket(address->family, address->socktype, address->protocol);
 }
 
 /* If a reused connection closes without a response, libcurl sends the request again on each of its

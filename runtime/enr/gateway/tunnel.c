@@ -103,13 +103,13 @@ void tunnel_start(Attempt *attempt, const node_Bytes *body)
     const Request *request = attempt->request;
     const Provider *provider = attempt->provider;
     Tunnel *tunnel = attempt->transfer.tunnel = node_alloc(1, sizeof *tunnel);
-    gateway_appendf(&tunnel->line,
-                    "{\"path\":\"%s\",\"price\":%" PRIu64 ",\"server\":", request->endpoint->path,
-                    attempt->price);
-    gateway_append_json_string(&tunnel->line, provider->server);
-    gateway_appendf(&tunnel->line, ",\"beta\":");
-    gateway_append_json_string(&tunnel->line, request->beta);
-    gateway_appendf(&tunnel->line, "}\n");
+    node_appendf(&tunnel->line,
+                 "{\"path\":\"%s\",\"price\":%" PRIu64 ",\"server\":", request->endpoint->path,
+                 attempt->price);
+    node_append_json_string(&tunnel->line, provider->server);
+    node_appendf(&tunnel->line, ",\"beta\":");
+    node_append_json_string(&tunnel->line, request->beta);
+    node_appendf(&tunnel->line, "}\n");
     tunnel->body = body;
     const Gateway *gateway = request->gateway;
     tunnel->stream = node_bytestream_open(

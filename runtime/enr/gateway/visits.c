@@ -58,15 +58,15 @@ static void begin(Request *request)
     node_Bytes *output = &visit->output;
     const Head *head = &request->head;
     visit->active_ms = gateway_now(visit->gateway);
-    gateway_appendf(output, "{\"status\":%u,\"retry_after\":%" PRIu64 ",\"type\":", head->status,
-                    head->retry_after_s);
-    gateway_append_json_string(output, head->type);
-    gateway_appendf(output, ",\"fields\":[");
+    node_appendf(output, "{\"status\":%u,\"retry_after\":%" PRIu64 ",\"type\":", head->status,
+                 head->retry_after_s);
+    node_append_json_string(output, head->type);
+    node_appendf(output, ",\"fields\":[");
     for (size_t at = 0; at < head->fields.len; at += strlen((char *)head->fields.data + at) + 1) {
-        gateway_appendf(output, "%s", at ? "," : "");
-        gateway_append_json_string(output, (char *)head->fields.data + at);
+        node_appendf(output, "%s", at ? "," : "");
+        node_append_json_string(output, (char *)head->fields.data + at);
     }
-    gateway_appendf(output, "]}\n");
+    node_appendf(output, "]}\n");
 }
 
 static size_t write_body(Request *request, const node_Bytes *data)
@@ -145,7 +145,7 @@ static void start_request(Visit *visit)
     Span line = tunnel_first_line(&visit->input, &size);
     if (!span_decode(span_get(line, "path"), path, sizeof path) || !endpoint_find(path) ||
         !span_decode(span_get(line, "server"), server, sizeof server) ||
-        !span_decode(span_get(line, "beta"), beta, sizeof beta) || !gateway_is_printable(beta) ||
+        !span_decode(span_get(line, "beta"), beta, sizeof beta) || !node_is_printable(beta) ||
         !span_number(span_get(line, "price"), &price)) {
         refuse(visit);
         return;

@@ -1,6 +1,7 @@
 /* The listening sockets of the HTTP server. */
 #include "enr/client/http.h"
 #include "enr/http/server_internal.h"
+#include "enr/os/sockets.h"
 
 #include <errno.h>
 #include <string.h>
@@ -8,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { SOCKET_TYPE = SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, PROBE_TIMEOUT_S = 1 };
+enum { PROBE_TIMEOUT_S = 1 };
 
 /* Returns `fd`, which may be -1, once it is listening. On failure, closes it and returns -1. */
 static int bind_and_listen(int fd, const void *address, socklen_t len)
@@ -26,7 +27,7 @@ static int listen_tcp(const struct sockaddr_in6 *address)
 {
     struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = address->sin6_port};
     bool is_v4 = IN6_IS_ADDR_V4MAPPED(&address->sin6_addr);
-    int fd = socket(is_v4 ? AF_INET : AF_INET6, SOCKET_TYPE, 0);
+    int fd = os_nonblocking_socket(is_v4 ? AF_INET : AF_INET6, SOCK_STREAM);
     if (fd < 0)
         return -1;
     /* SO_REUSEADDR allows a restart while old connections are in TIME_WAIT. Unlike SO_REUSEPORT, it
@@ -61,7 +62,7 @@ static int listen_unix(const char *directory)
     http_unlink_socket(directory); /* a process that crashed leaves its socket behind */
     if (!client_address_open(&address, directory))
         return -1;
-    int fd = socket(AF_UNIX, SOCKET_TYPE, 0);
+    int fd = os_nonblocking_socket(AF_UNIX, SOCK_STREAM);
     /* Linux creates the file with the mode of the unbound socket, so it is private from the start.
      */
     if (fd >= 0)

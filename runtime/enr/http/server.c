@@ -1,9 +1,10 @@
 /* Connections, and the integration of libmicrohttpd with the event loop. */
 #include "enr/http/server_internal.h"
 
+#include "enr/os/sockets.h"
+
 #include <assert.h>
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -216,8 +217,7 @@ void http_resume(http_Request *request)
 
 static bool is_disconnected(const http_Request *request)
 {
-    struct pollfd client = {.fd = socket_of(request->mhd), .events = POLLRDHUP};
-    return poll(&client, 1, 0) > 0;
+    return os_has_peer_closed(socket_of(request->mhd));
 }
 
 /* Periodic timer. It is needed because libmicrohttpd does not watch suspended connections, and

@@ -311,7 +311,7 @@ const char *node_draft_promotion(node_Roster *roster, const node_Peer *target,
 static void sign_as_root(dol_Context *ctx, void *data)
 {
     Call *call = data;
-    trust_statements_RootStatement statement = {node_system_time_ms(), call->statement};
+    trust_statements_RootStatement statement = {os_system_time_ms(), call->statement};
     /* A statement must supersede the earlier ones even if this machine's clock is behind. */
     dol_List_trust_statements_Record records = node_records_list(call->roster->records);
     for (uint32_t i = 0; i < records.len; i++)
@@ -459,7 +459,7 @@ static void find_renewal(dol_Context *ctx, void *data)
         return;
     dol_Option_trust_statements_Statement due = trust_actions_due_renewal(
         ctx, &call->roster->value, call->me, node_records_list(call->roster->records), call->ids,
-        node_system_time_ms());
+        os_system_time_ms());
     if (due.some)
         call->statement = due.value;
 }

@@ -1,5 +1,7 @@
 #include "enr/identity/generation.h"
 
+#include "enr/os/files.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -35,7 +37,7 @@ static bool rename_durably(const node_Config *config, const char *name, const ch
     char from[NODE_PATH], to[NODE_PATH];
     node_data_path(config, name, from);
     node_data_path(config, new_name, to);
-    return (rename(from, to) == 0 && node_sync_directory(to)) || failed(from);
+    return (rename(from, to) == 0 && os_sync_directory(to)) || failed(from);
 }
 
 /* ---- staging ---- */
@@ -50,7 +52,7 @@ static int sync_entry(const char *path, const struct stat *info, int type, struc
 {
     (void)info, (void)type, (void)walk;
     int fd = open(path, O_RDONLY | O_CLOEXEC);
-    int result = fd < 0 ? -1 : fsync(fd);
+    int result = fd >= 0 && os_sync(fd) ? 0 : -1;
     if (fd >= 0)
         close(fd);
     return result;
@@ -113,7 +115,7 @@ static bool move_entries(const node_Config *config, const char *from_name, const
     bool good = count >= 0;
     for (int i = 0; i < count && good; i++)
         good = renameat(from, entries[i]->d_name, to, entries[i]->d_name) == 0;
-    good = (good && fsync(to) == 0 && fsync(from) == 0) || failed(from_path);
+    good = (good && os_sync(to) && os_sync(from)) || failed(from_path);
     for (int i = 0; i < count; i++)
         free(entries[i]);
     free(entries);
@@ -162,7 +164,7 @@ bool node_finish_switch(const node_Config *config, char archive[NODE_PATH])
     return (!exists(config, ARCHIVING) || archive_old_files(config)) &&
            move_entries(config, INSTALLING, ".", is_file) &&
            (!exists(config, ARCHIVE) || name_archive(config, archive)) &&
-           ((rmdir(path) == 0 && node_sync_directory(path)) || failed(path));
+           ((rmdir(path) == 0 && os_sync_directory(path)) || failed(path));
 }
 
 bool node_switch_generation(const node_Config *config, char archive[NODE_PATH])

@@ -1,7 +1,8 @@
 #include "enr/identity/invitations.h"
 
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/config/config.h"
+#include "enr/os/files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -12,22 +13,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { INVITATION_TTL_MS = 3600000, MAX_FILE_BYTES = 200, BOOT_ID_BYTES = 36 };
+enum { INVITATION_TTL_MS = 3600000, MAX_FILE_BYTES = 200 };
 
 /* A moment on both of the machine's clocks. */
 typedef struct Moment {
     uint64_t wall_ms, uptime_ms;
-    char boot_id[BOOT_ID_BYTES + 1]; /* "-" if unknown */
+    char boot_id[OS_BOOT_ID_BYTES]; /* "-" if unknown */
 } Moment;
 
 static Moment current_moment(void)
 {
-    Moment now = {node_system_time_ms(), node_uptime_ms(), "-"};
-    FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
-    if (file && fscanf(file, "%36s", now.boot_id) != 1)
-        snprintf(now.boot_id, sizeof now.boot_id, "%s", "-");
-    if (file)
-        fclose(file);
+    Moment now = {os_system_time_ms(), os_uptime_ms(), "-"};
+    os_boot_id(now.boot_id);
     return now;
 }
 
@@ -68,7 +65,7 @@ char *node_invite(const char *directory, const node_Peers *peers, node_Invitatio
     int len = snprintf(text, sizeof text, "%u %" PRIu64 " %" PRIu64 " %s %" PRIu64 "\n",
                        (unsigned)invitation.kind, now.wall_ms, now.uptime_ms, now.boot_id,
                        invitation.credits);
-    if (node_write_file(path, text, (size_t)len, 0600))
+    if (os_write_file(path, text, (size_t)len, 0600))
         return hex;
     free(hex);
     return NULL;
@@ -83,7 +80,7 @@ const char *node_find_invitation(const char *directory, dol_String secret,
     unsigned number;
     uint64_t credits;
     path_of(directory, secret, path);
-    if (!node_read_file(path, MAX_FILE_BYTES, &text))
+    if (!os_read_file(path, MAX_FILE_BYTES, &text))
         return errno == EACCES ? "the node cannot read the invitation; run 'enr invite' as the "
                                  "user that runs the node"
                                : "the token is invalid or was used already";
@@ -103,7 +100,7 @@ bool node_use_invitation(const char *directory, dol_String secret)
 {
     char path[NODE_PATH];
     path_of(directory, secret, path);
-    return unlink(path) == 0 && node_sync_directory(path);
+    return unlink(path) == 0 && os_sync_directory(path);
 }
 
 void node_delete_invitations(const char *directory)

@@ -1,6 +1,7 @@
 #include "enr/identity/keys.h"
 
 #include "enr/common/private.h"
+#include "enr/os/files.h"
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -107,10 +108,10 @@ bool node_new_key(const char *path, node_Identity *identity)
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0)
         return false;
-    bool good = write(file, text, SEED_DIGITS + 1) == SEED_DIGITS + 1 && fsync(file) == 0;
+    bool good = write(file, text, SEED_DIGITS + 1) == SEED_DIGITS + 1 && os_sync(file);
     close(file);
     sodium_memzero(text, sizeof text);
-    good = good && node_sync_directory(path);
+    good = good && os_sync_directory(path);
     if (good)
         node_identity_begin(identity, seed);
     sodium_memzero(seed, sizeof seed);
@@ -135,7 +136,7 @@ bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Ide
         errno = EPERM;
         return false;
     }
-    if (!node_read_file(path, SEED_DIGITS + 1, &text)) {
+    if (!os_read_file(path, SEED_DIGITS + 1, &text)) {
         errno = errno == EFBIG ? EINVAL : errno;
         return false;
     }

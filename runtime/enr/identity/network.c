@@ -1,6 +1,7 @@
 #include "enr/identity/network.h"
 
 #include "enr/config/config.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -211,7 +212,7 @@ const char *node_load_network(const char *directory, node_Network *network)
     char path[NODE_PATH];
     node_Bytes text;
     snprintf(path, sizeof path, "%s/network", directory);
-    if (!node_read_file(path, MAX_FILE_BYTES, &text))
+    if (!os_read_file(path, MAX_FILE_BYTES, &text))
         return strerror(errno);
     const char *error = node_read_network((char *)text.data, network);
     node_bytes_free(&text);

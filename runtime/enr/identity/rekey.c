@@ -2,6 +2,7 @@
 
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@ bool node_own_id(const char *directory, char id[NODE_ID + 1])
     char path[NODE_PATH];
     node_Bytes text;
     snprintf(path, sizeof path, "%s/node.id", directory);
-    if (!node_read_file(path, NODE_ID + 1, &text))
+    if (!os_read_file(path, NODE_ID + 1, &text))
         return false;
     bool good = strspn((char *)text.data, "0123456789abcdef") == NODE_ID;
     if (good)
@@ -31,7 +32,7 @@ static node_KeyCache read_key_cache(const node_Config *config)
     node_KeyCache cache = {0};
     node_Bytes bytes;
     node_data_path(config, "key.cache", path);
-    if (node_read_file(path, sizeof cache, &bytes)) {
+    if (os_read_file(path, sizeof cache, &bytes)) {
         memcpy(&cache, bytes.data, bytes.len);
         node_bytes_free(&bytes);
     }
@@ -44,7 +45,7 @@ void node_update_key_cache(const node_Config *config, const node_PublicKey *key)
     node_KeyCache stored = read_key_cache(config), current = node_key_cache(key);
     node_data_path(config, "key.cache", path);
     if (memcmp(&stored, &current, sizeof current) != 0)
-        node_write_file(path, &current, sizeof current, 0600);
+        os_write_file(path, &current, sizeof current, 0600);
 }
 
 bool node_own_key(const node_Config *config, node_Identity *identity)
@@ -64,7 +65,7 @@ const char *node_commit_new_key(const node_Config *config, node_Roster *roster)
     if (memcmp(&node_self(peers)->key, &peers->me->key, sizeof peers->me->key) != 0)
         return "the key has already been replaced";
     node_data_path(config, "node.id", path);
-    if (!node_write_file(path, peers->me->id, NODE_ID, 0600))
+    if (!os_write_file(path, peers->me->id, NODE_ID, 0600))
         return strerror(errno);
     snprintf(path, sizeof path, "%s.new", config->key_file);
     /* A key from an earlier attempt is reused, because that attempt may have reached the log. */
@@ -90,5 +91,5 @@ bool node_install_new_key(const node_Config *config, const node_PublicKey *expec
         return false;
     node_delete_invitations(config->directory);
     node_update_key_cache(config, expected);
-    return rename(path, config->key_file) == 0 && node_sync_directory(path);
+    return rename(path, config->key_file) == 0 && os_sync_directory(path);
 }

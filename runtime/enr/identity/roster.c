@@ -94,7 +94,7 @@ static void run_rules(dol_Context *ctx, void *data)
                                                     .founds_region = true},
                                         .at = network->created_ms};
     call->result = trust_roster_evaluate(ctx, &genesis, node_records_list(call->roster->records),
-                                         node_system_time_ms());
+                                         os_system_time_ms());
 }
 
 /* The rules trap only if memory runs out. The previous roster then stays in force, and the next

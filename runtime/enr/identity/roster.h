@@ -3,7 +3,7 @@
 #ifndef ENR_IDENTITY_ROSTER_H
 #define ENR_IDENTITY_ROSTER_H
 
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/identity/carriers.h"
 #include "enr/identity/peers.h"
 #include "enr/identity/records.h"

@@ -4,6 +4,7 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/identity/rekey.h"
+#include "enr/os/files.h"
 #include "enr/tlog/backup.h"
 
 #include <ctype.h>
@@ -41,7 +42,7 @@ static bool write_file(const char *directory, const char *file, const void *data
 {
     char path[NODE_PATH];
     snprintf(path, sizeof path, "%s/%s", directory, file);
-    return node_write_file(path, data, len, 0600) || failed(directory, file, strerror(errno));
+    return os_write_file(path, data, len, 0600) || failed(directory, file, strerror(errno));
 }
 
 /* Reads a key, or generates it if the file does not exist. */
@@ -145,7 +146,7 @@ bool node_found_network(const node_Setup *setup, uint64_t balance, uint64_t rese
 {
     node_Identity me = {0}, root = {0};
     node_Network network = {.region = setup->region,
-                            .created_ms = node_system_time_ms(),
+                            .created_ms = os_system_time_ms(),
                             .balance = balance,
                             .reserve = reserve,
                             .sizes = setup->sizes};

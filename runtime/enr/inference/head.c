@@ -2,6 +2,8 @@
    leases its workers, starts llama-server with a tunnel to each, and offers it to the gateway. */
 #include "enr/inference/inner.h"
 
+#include "enr/os/sockets.h"
+
 #include <inference/commands.h>
 #include <inference/supervision.h>
 
@@ -79,7 +81,7 @@ __attribute__((format(printf, 2, 3))) static void fail(Head *head, const char *f
     va_end(args);
     stop(head);
     status->state = INFERENCE_FAILED;
-    gateway_format(status->message, sizeof status->message, "%s", why);
+    node_format(status->message, sizeof status->message, "%s", why);
     head->delay_s =
         inference_supervision_restart_delay_s(head->inference->scratch, ++status->failures);
     node_log_event(head->inference->node, LOG_LEVEL_WARN, "inference.failed",
@@ -90,7 +92,7 @@ __attribute__((format(printf, 2, 3))) static void fail(Head *head, const char *f
 static void report_wait(Head *head, const char *what, const char *name)
 {
     if (head->status.state == INFERENCE_STARTING)
-        gateway_format(head->status.message, sizeof head->status.message, "%s%s", what, name);
+        node_format(head->status.message, sizeof head->status.message, "%s%s", what, name);
 }
 
 /* ---- llama-server ---- */
@@ -99,7 +101,7 @@ static void on_connection(void *user)
 {
     Remote *remote = user;
     node_Node *node = remote->head->inference->node;
-    int fd = accept4(remote->listener->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = os_accept(remote->listener->fd);
     if (fd >= 0)
         relay_start(&remote->relays, &node->loop, fd,
                     node_bytestream_open(node->bytestreams, remote->peer, RPC_SERVICE, NULL, NULL),
@@ -143,7 +145,7 @@ static dol_List_String command_of(dol_Context *ctx, const void *user)
 static void load(Head *head)
 {
     inference_Inference *inference = head->inference;
-    char error[SCHEDULER_ERROR_BYTES];
+    char error[OS_ERROR_BYTES];
     if (!open_ports(head)) {
         fail(head, "cannot listen on the loopback interface: %s", strerror(errno));
         return;

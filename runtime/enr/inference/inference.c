@@ -70,7 +70,7 @@ static void report_unusable(inference_Inference *inference, const char *setting,
 static void start_trial(inference_Inference *inference, Program *trial, const char *setting,
                         const dol_String *program)
 {
-    char error[SCHEDULER_ERROR_BYTES];
+    char error[OS_ERROR_BYTES];
     if (program->len && !program_start(trial, inference, help_command, program, -1, error))
         report_unusable(inference, setting, error);
 }
@@ -107,12 +107,13 @@ void inference_every_second(inference_Inference *inference)
 static bool prepare_sandbox(inference_Inference *inference)
 {
     const inference_config_InferenceConfig *config = inference->config;
-    const scheduler_config_ServiceConfig like_a_service = {
-        .port = UINT16_MAX, .isolate = config->isolate, .user = config->user};
-    char error[SCHEDULER_ERROR_BYTES];
+    const os_SandboxOptions options = {.user = config->user,
+                                       .isolate = config->isolate,
+                                       .data_directory = inference->node->config.directory,
+                                       .key_file = inference->node->config.key_file};
+    char error[OS_ERROR_BYTES];
     if ((!config->server.len && !config->worker.len) ||
-        scheduler_sandbox_init(&inference->sandbox, &inference->node->config, &like_a_service,
-                               error))
+        os_sandbox_init(&inference->sandbox, &options, error))
         return true;
     node_log_event(inference->node, LOG_LEVEL_ERROR, "node.start_failed", "[inference]: %s.",
                    error);
@@ -146,7 +147,7 @@ void inference_free(inference_Inference *inference)
     inference_set_chains(inference, NULL, 0);
     program_stop(&inference->server_help);
     program_stop(&inference->worker_help);
-    scheduler_terminate((pid_t *)inference->killed.data, inference->killed.len / sizeof(pid_t), 0);
+    os_terminate((pid_t *)inference->killed.data, inference->killed.len / sizeof(pid_t), 0);
     node_bytes_free(&inference->killed);
     free(inference->chains);
     dol_context_free(inference->scratch);

@@ -9,9 +9,9 @@
 #define ENR_INFERENCE_INNER_H
 
 #include "enr/gateway/extension.h"
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 #include "enr/inference/inference.h"
-#include "enr/scheduler/process.h"
+#include "enr/os/process.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -87,7 +87,7 @@ typedef struct Program {
    stores the cause in `error`. */
 typedef dol_List_String ProgramCommand(dol_Context *ctx, const void *user);
 bool program_start(Program *program, inference_Inference *inference, ProgramCommand *command,
-                   const void *user, int input_fd, char error[SCHEDULER_ERROR_BYTES]);
+                   const void *user, int input_fd, char error[OS_ERROR_BYTES]);
 /* If the process has exited, describes the exit and returns true. */
 bool program_has_exited(Program *program, char how[INFERENCE_MESSAGE_BYTES]);
 /* Whether the process has computed since the previous call, which was a second ago. */
@@ -122,7 +122,7 @@ struct inference_Inference {
     Gateway *gateway;
     const inference_config_InferenceConfig *config;
     dol_Option_UInt64 millicores;
-    scheduler_Sandbox sandbox;
+    os_Sandbox sandbox;
     dol_Context *scratch;
     inference_Abilities abilities;
     Program server_help, worker_help; /* show whether the programs can be run */

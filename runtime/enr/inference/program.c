@@ -1,6 +1,8 @@
 /* Runs a program of llama.cpp. Its output goes to the debug log, and explains an exit. */
 #include "enr/inference/inner.h"
 
+#include "enr/os/sockets.h"
+
 #include <inference/commands.h>
 #include <inference/supervision.h>
 
@@ -24,7 +26,7 @@ static void end_line(Program *program)
     program->mentions_rpc |= strstr(line, "--rpc") != NULL;
     if (program->has_error)
         return;
-    gateway_format(program->cause, sizeof program->cause, "%s", line);
+    node_format(program->cause, sizeof program->cause, "%s", line);
     program->has_error = strstr(line, "error") || strstr(line, "crashed");
 }
 
@@ -82,7 +84,7 @@ static void build_arguments(dol_Context *ctx, void *data)
 
 /* rpc-server would die of SIGPIPE when it answers a connection that its caller has given up. */
 bool program_start(Program *program, inference_Inference *inference, ProgramCommand *command,
-                   const void *user, int input_fd, char error[SCHEDULER_ERROR_BYTES])
+                   const void *user, int input_fd, char error[OS_ERROR_BYTES])
 {
     Arguments arguments = {.command = command, .user = user};
     int ends[2];
@@ -90,15 +92,15 @@ bool program_start(Program *program, inference_Inference *inference, ProgramComm
     *program = (Program){.inference = inference};
     dol_context_reset(inference->scratch);
     bool has_arguments = dol_call(inference->scratch, NULL, build_arguments, &arguments);
-    if (!has_arguments || pipe2(ends, O_CLOEXEC) != 0) {
-        gateway_format(error, SCHEDULER_ERROR_BYTES, "cannot start a process: %s",
-                       has_arguments ? strerror(errno) : "its arguments are invalid");
+    if (!has_arguments || !os_pipe(ends)) {
+        node_format(error, OS_ERROR_BYTES, "cannot start a process: %s",
+                    has_arguments ? strerror(errno) : "its arguments are invalid");
         return false;
     }
-    const scheduler_Inheritance inheritance = {.environment = arguments.environment,
-                                               .streams = {input_fd, ends[1], ends[1]},
-                                               .ignores_sigpipe = true};
-    program->pid = scheduler_spawn_with(arguments.argv, &inference->sandbox, &inheritance, error);
+    const os_Inheritance inheritance = {.environment = arguments.environment,
+                                        .streams = {input_fd, ends[1], ends[1]},
+                                        .ignores_sigpipe = true};
+    program->pid = os_spawn(arguments.argv, &inference->sandbox, &inheritance, error);
     close(ends[1]);
     if (program->pid)
         program->output = watch_new(&inference->node->loop, ends[0], read_output, program);
@@ -116,24 +118,23 @@ static void forget(Program *program)
 
 bool program_has_exited(Program *program, char how[INFERENCE_MESSAGE_BYTES])
 {
-    if (!program->pid || !scheduler_reap(program->pid, &program->status))
+    if (!program->pid || !os_reap(program->pid, &program->status))
         return false;
     read_output(program);
     end_line(program);
     forget(program);
     bool is_exit = WIFEXITED(program->status);
     bool has_cause = *program->cause && (is_exit || program->has_error);
-    gateway_format(how, INFERENCE_MESSAGE_BYTES, "exited (%s %d)%s%s",
-                   is_exit ? "status" : "signal",
-                   is_exit ? WEXITSTATUS(program->status) : WTERMSIG(program->status),
-                   has_cause ? ": " : "", has_cause ? program->cause : "");
+    node_format(how, INFERENCE_MESSAGE_BYTES, "exited (%s %d)%s%s", is_exit ? "status" : "signal",
+                is_exit ? WEXITSTATUS(program->status) : WTERMSIG(program->status),
+                has_cause ? ": " : "", has_cause ? program->cause : "");
     return true;
 }
 
 bool program_is_busy(Program *program)
 {
     uint64_t before = program->cpu_ms;
-    program->cpu_ms = scheduler_cpu_time_ms(program->pid);
+    program->cpu_ms = os_cpu_time_ms(program->pid);
     return program->cpu_ms >= before + inference_supervision_BUSY_MS_PER_S;
 }
 

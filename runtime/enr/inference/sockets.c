@@ -1,6 +1,8 @@
 /* Descriptors on the event loop, and TCP sockets on the loopback interface. */
 #include "enr/inference/inner.h"
 
+#include "enr/os/sockets.h"
+
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -65,7 +67,7 @@ int loopback_listen(uint16_t *port)
 {
     struct sockaddr_in address = loopback(0);
     socklen_t size = sizeof address;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int fd = os_nonblocking_socket(AF_INET, SOCK_STREAM);
     bool is_good = fd >= 0 && bind(fd, (struct sockaddr *)&address, size) == 0 &&
                    listen(fd, BACKLOG) == 0 &&
                    getsockname(fd, (struct sockaddr *)&address, &size) == 0;
@@ -76,7 +78,7 @@ int loopback_listen(uint16_t *port)
 int loopback_connect(uint16_t port)
 {
     struct sockaddr_in address = loopback(port);
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int fd = os_nonblocking_socket(AF_INET, SOCK_STREAM);
     return keep_if(fd >= 0 && (connect(fd, (struct sockaddr *)&address, sizeof address) == 0 ||
                                errno == EINPROGRESS),
                    fd);

@@ -101,7 +101,7 @@ static Worker *find_worker(const inference_Inference *inference, uint64_t chain)
 static void start(const Caller *caller, const inference_Chain *chain, const inference_Shard *shard)
 {
     inference_Inference *inference = caller->inference;
-    char error[SCHEDULER_ERROR_BYTES] = "no loopback port is free";
+    char error[OS_ERROR_BYTES] = "no loopback port is free";
     Worker *worker = find_worker(inference, chain->id);
     if (worker)
         stop(worker);

@@ -198,10 +198,12 @@ static bool prepare_sandboxes(jobs_Jobs *jobs)
 {
     for (uint32_t i = 0; i < jobs->configs.len; i++) {
         const jobs_config_JobConfig *config = &jobs->configs.data[i];
-        const scheduler_config_ServiceConfig as_service = {
-            .isolate = config->isolate, .user = config->user, .port = UINT16_MAX};
-        char error[SCHEDULER_ERROR_BYTES];
-        if (!scheduler_sandbox_init(&jobs->sandboxes[i], &jobs->node->config, &as_service, error)) {
+        const os_SandboxOptions options = {.user = config->user,
+                                           .isolate = config->isolate,
+                                           .data_directory = jobs->node->config.directory,
+                                           .key_file = jobs->node->config.key_file};
+        char error[OS_ERROR_BYTES];
+        if (!os_sandbox_init(&jobs->sandboxes[i], &options, error)) {
             node_log_event(jobs->node, LOG_LEVEL_ERROR, "node.start_failed", "Job %.*s: %s.",
                            STRING(config->name), error);
             return false;

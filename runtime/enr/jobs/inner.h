@@ -4,7 +4,7 @@
 
 #include "enr/core/json.h"
 #include "enr/node/node.h"
-#include "enr/scheduler/process.h"
+#include "enr/os/process.h"
 #include "enr/storage/local_store.h"
 
 #include <jobs/subsystem.h>
@@ -18,9 +18,9 @@
 typedef struct jobs_Jobs {
     node_Node *node;
     dol_List_jobs_config_JobConfig configs;
-    scheduler_Sandbox *sandboxes; /* parallel to `configs` */
-    dol_Context *scratch;         /* for actions */
-    dol_Context *memory;          /* for the callers of node_submit, which causes actions */
+    os_Sandbox *sandboxes; /* parallel to `configs` */
+    dol_Context *scratch;  /* for actions */
+    dol_Context *memory;   /* for the callers of node_submit, which causes actions */
     node_LocalStore *store;
     bool is_loaded; /* if not, a new job could overwrite a stored one */
     bool has_store_failed;

@@ -1,13 +1,15 @@
 /* The processes of the jobs that this node runs, and their standard streams. */
 #include "enr/jobs/inner.h"
 
+#include "enr/os/files.h"
+#include "enr/os/sockets.h"
+
 #include "util/utf8.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -31,7 +33,7 @@ typedef struct jobs_Run {
     uint64_t ticket;
     pid_t pid;
     uint64_t kill_at; /* 0 unless the process has been told to stop */
-    scheduler_Watchdog watchdog;
+    os_Watchdog watchdog;
     Capture *out, *err;
 } Run;
 
@@ -41,7 +43,7 @@ typedef struct jobs_Run {
 static bool read_once(Capture *capture)
 {
     char buffer[READ_BYTES];
-    ssize_t len = TEMP_FAILURE_RETRY(read(capture->fd, buffer, sizeof buffer));
+    ssize_t len = os_read(capture->fd, buffer, sizeof buffer);
     if (len == 0 || (len < 0 && errno != EAGAIN))
         uv_poll_stop(&capture->poll);
     if (len <= 0)
@@ -66,7 +68,7 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 static Capture *open_capture(uv_loop_t *loop, int *write_end)
 {
     int ends[2];
-    if (pipe2(ends, O_CLOEXEC) != 0)
+    if (!os_pipe(ends))
         return NULL;
     Capture *capture = node_alloc(1, sizeof *capture);
     int error = uv_poll_init(loop, &capture->poll, ends[0]); /* makes the descriptor non-blocking */
@@ -106,7 +108,7 @@ static void on_capture_closed(uv_handle_t *poll)
 
 static void free_run(Run *run)
 {
-    scheduler_watchdog_stop(&run->watchdog);
+    os_watchdog_stop(&run->watchdog);
     if (run->out)
         uv_close((uv_handle_t *)&run->out->poll, on_capture_closed);
     if (run->err)
@@ -119,7 +121,7 @@ static void free_run(Run *run)
 /* A file, unlike a pipe, takes all of the input at once. Returns -1 and sets errno on failure. */
 static int open_input(dol_String text)
 {
-    int fd = memfd_create("stdin", MFD_CLOEXEC);
+    int fd = os_anonymous_file();
     if (fd >= 0 && text.len && pwrite(fd, text.data, text.len, 0) != (ssize_t)text.len) {
         close(fd);
         errno = ENOMEM;
@@ -154,39 +156,38 @@ static char **new_environment(char *id, char *attempt, bool is_isolated)
 }
 
 static void spawn(jobs_Jobs *jobs, Run *run, uint32_t index, dol_String owner,
-                  const jobs_protocol_Order *order, char error[SCHEDULER_ERROR_BYTES])
+                  const jobs_protocol_Order *order, char error[OS_ERROR_BYTES])
 {
     const jobs_config_JobConfig *config = &jobs->configs.data[index];
-    uint64_t deadline_ms = node_uptime_ms() + config->timeout.ms + STOP_GRACE_MS;
-    if (!scheduler_watchdog_start(&run->watchdog, deadline_ms)) {
-        snprintf(error, SCHEDULER_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
+    uint64_t deadline_ms = os_uptime_ms() + config->timeout.ms + STOP_GRACE_MS;
+    if (!os_watchdog_start(&run->watchdog, deadline_ms)) {
+        snprintf(error, OS_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
         return;
     }
     char id[100], attempt[40];
     snprintf(id, sizeof id, "ENR_JOB_ID=%.*s-%" PRIu64, STRING(owner), order->job);
     snprintf(attempt, sizeof attempt, "ENR_JOB_ATTEMPT=%" PRIu32, order->attempt);
-    char **argv = scheduler_argv_new(config->command, order->arguments);
+    char **argv = os_argv_new(config->command, order->arguments);
     char **environment = new_environment(id, attempt, config->isolate);
-    scheduler_Inheritance child = {.streams = {open_input(order->input), -1, -1},
-                                   .environment = environment,
-                                   .watchdog = &run->watchdog};
+    os_Inheritance child = {.streams = {open_input(order->input), -1, -1},
+                            .environment = environment,
+                            .watchdog = &run->watchdog};
     if (child.streams[STDIN_FILENO] >= 0 &&
         (run->out = open_capture(&jobs->node->loop, &child.streams[STDOUT_FILENO])) &&
         (run->err = open_capture(&jobs->node->loop, &child.streams[STDERR_FILENO])))
-        run->pid = scheduler_spawn_with(argv, &jobs->sandboxes[index], &child, error);
+        run->pid = os_spawn(argv, &jobs->sandboxes[index], &child, error);
     else
-        snprintf(error, SCHEDULER_ERROR_BYTES, "cannot create the standard streams (%s)",
-                 strerror(errno));
+        snprintf(error, OS_ERROR_BYTES, "cannot create the standard streams (%s)", strerror(errno));
     for (size_t i = 0; i < DOL_COUNT(child.streams); i++)
         if (child.streams[i] >= 0)
             close(child.streams[i]);
     free(environment);
-    scheduler_argv_free(argv);
+    os_argv_free(argv);
 }
 
 static void report_failure(jobs_Jobs *jobs, uint64_t ticket, dol_String name, char *error)
 {
-    char line[SCHEDULER_ERROR_BYTES + 1];
+    char line[OS_ERROR_BYTES + 1];
     utf8_replace_invalid(error, strlen(error));
     snprintf(line, sizeof line, "%s\n", error);
     node_log_event(jobs->node, LOG_LEVEL_ERROR, "job.start_failed", "Cannot start job %.*s: %s.",
@@ -202,7 +203,7 @@ static void report_failure(jobs_Jobs *jobs, uint64_t ticket, dol_String name, ch
 void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
                     const jobs_protocol_Order *order)
 {
-    char error[SCHEDULER_ERROR_BYTES];
+    char error[OS_ERROR_BYTES];
     uint32_t index = 0;
     while (index < jobs->configs.len && !dol_string_equal(jobs->configs.data[index].name, name))
         index++;
@@ -254,7 +255,7 @@ void jobs_supervise(jobs_Jobs *jobs)
 {
     for (Run **at = &jobs->runs, *run; (run = *at);) {
         int status = 0;
-        if (scheduler_reap(run->pid, &status)) {
+        if (os_reap(run->pid, &status)) {
             *at = run->next;
             report_exit(jobs, run, status);
             free_run(run);
@@ -274,7 +275,7 @@ void jobs_end_runs(jobs_Jobs *jobs)
     pid_t *pids = node_alloc(count + 1, sizeof *pids), *end = pids;
     for (const Run *run = jobs->runs; run; run = run->next)
         *end++ = run->pid;
-    scheduler_terminate(pids, count, STOP_GRACE_MS);
+    os_terminate(pids, count, STOP_GRACE_MS);
     free(pids);
     for (Run *run; (run = jobs->runs); free_run(run))
         jobs->runs = run->next;

@@ -13,7 +13,7 @@ static const char space[] = "api-keys", usage_key[] = "usage";
 
 const keys_registry_Registry *keys_registry(keys_Keys *keys)
 {
-    keys_entries_refresh(&keys->entries);
+    host_registry_refresh(&keys->entries);
     return &keys->registry;
 }
 
@@ -150,7 +150,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
                         .roles_version = UINT64_MAX};
     uv_timer_init(&node->loop, &keys->waker);
     keys->waker.data = keys;
-    keys_entries_begin(&keys->entries);
+    host_registry_begin(&keys->entries);
     load_usage(keys);
     keys_update_roles(keys);
     keys_add_routes(keys);
@@ -167,7 +167,7 @@ static void stop(void *state)
     keys_Keys *keys = state;
     save_usage(keys);
     node_local_close(keys->store);
-    keys_entries_end(&keys->entries);
+    host_registry_end(&keys->entries);
     dol_context_free(keys->scratch);
     uv_close((uv_handle_t *)&keys->waker, on_closed);
 }

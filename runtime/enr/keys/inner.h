@@ -4,7 +4,7 @@
 
 #include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
-#include "enr/keys/entries.h"
+#include "enr/host/registry.h"
 #include "enr/keys/keys.h"
 #include "enr/keys/macaroon.h"
 #include "enr/storage/local_store.h"
@@ -18,7 +18,7 @@
 
 struct keys_Keys {
     node_Node *node;
-    keys_Entries entries;
+    host_Registry entries;
     keys_registry_Registry registry; /* read it through keys_registry */
     dol_Context *scratch;            /* see keys_call */
     uv_timer_t waker;

@@ -2,8 +2,6 @@ if NODE
 libnode_a_SOURCES += \
     runtime/enr/keys/credential.c \
     runtime/enr/keys/driver.c \
-    runtime/enr/keys/entries.c \
-    runtime/enr/keys/entries.h \
     runtime/enr/keys/inner.h \
     runtime/enr/keys/keys.h \
     runtime/enr/keys/macaroon.c \

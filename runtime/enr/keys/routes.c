@@ -79,7 +79,7 @@ static void add(dol_Context *ctx, void *data)
     const keys_registry_Statement statement = {
         .tag = keys_registry_Statement_Add,
         .as.Add = {dol_str(id), name, dol_str(root_text), caveats.as.value}};
-    if (!keys_entries_append(&keys->entries, &statement, exchange->http))
+    if (!host_registry_append(&keys->entries, &statement, exchange->http))
         return;
     node_log_event(keys->node, LOG_LEVEL_INFO, "api_key.added", "Added the API key %.*s (%s).",
                    (int)name.len, name.data, id);
@@ -91,7 +91,7 @@ static void post_add(http_Request *http, void *user)
 {
     keys_Keys *keys = user;
     Exchange exchange = {.keys = keys, .http = http};
-    if (keys_entries_check_admin(&keys->entries, http) &&
+    if (host_registry_check_admin(&keys->entries, http) &&
         keys_read_body(http, keys->scratch, &keys_status_NewKey_type, &exchange.new_key))
         handle(add, exchange);
     dol_context_reset(keys->scratch);
@@ -182,7 +182,7 @@ static void withdraw(dol_Context *ctx, Exchange *exchange, bool is_removal)
                                                .as.Block = {alert.id, alert.subject}};
         const keys_registry_Statement removal = {.tag = keys_registry_Statement_Remove,
                                                  .as.Remove = alert.subject};
-        if (!keys_entries_append(&keys->entries, is_removal ? &removal : &block, exchange->http))
+        if (!host_registry_append(&keys->entries, is_removal ? &removal : &block, exchange->http))
             return;
         raise_alert(ctx, keys, &alert);
     }
@@ -214,7 +214,7 @@ static void unblock(dol_Context *ctx, void *data)
     if (subjects.len && !statement.as.Unblock.len)
         http_fail(exchange->http, 409, "not_blocked", "this network has not blocked %s",
                   http_query(exchange->http, "client"));
-    else if (subjects.len && keys_entries_append(&keys->entries, &statement, exchange->http))
+    else if (subjects.len && host_registry_append(&keys->entries, &statement, exchange->http))
         finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.unblocked", "Unblocked");
 }
 
@@ -243,7 +243,7 @@ static void report(dol_Context *ctx, void *data)
 static void handle_as_admin(void (*handler)(dol_Context *, void *), http_Request *http,
                             keys_Keys *keys)
 {
-    if (keys_entries_check_admin(&keys->entries, http))
+    if (host_registry_check_admin(&keys->entries, http))
         handle(handler, (Exchange){.keys = keys, .http = http});
 }
 

@@ -9,7 +9,7 @@ memory_Call *memory_call(Memory *memory, const memory_Request *request)
     *call = (memory_Call){.memory = memory, .request = *request};
     node_bytes_append(&call->space, request->space.data, request->space.len);
     node_bytes_append(&call->json, request->arguments.data, request->arguments.len);
-    gateway_format(call->client, sizeof call->client, "%s", request->client);
+    node_format(call->client, sizeof call->client, "%s", request->client);
     call->request.space = string_of(&call->space);
     call->request.arguments = string_of(&call->json);
     call->request.client = call->client;
@@ -49,9 +49,9 @@ static void finish(memory_Call *call, unsigned status, dol_String json)
 
 void memory_append_error(node_Bytes *json, const char *code, const char *message)
 {
-    gateway_appendf(json, "{\"error\":{\"code\":\"%s\",\"message\":", code);
-    gateway_append_json_string(json, message);
-    gateway_appendf(json, "}}");
+    node_appendf(json, "{\"error\":{\"code\":\"%s\",\"message\":", code);
+    node_append_json_string(json, message);
+    node_appendf(json, "}}");
 }
 
 void call_fail(memory_Call *call, unsigned status, const char *code, const char *format, ...)
@@ -62,7 +62,7 @@ void call_fail(memory_Call *call, unsigned status, const char *code, const char 
     va_start(args, format);
     vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    gateway_format(message, sizeof message, "%s", raw);
+    node_format(message, sizeof message, "%s", raw);
     memory_append_error(&json, code, message);
     finish(call, status, string_of(&json));
     node_bytes_free(&json);

@@ -30,7 +30,7 @@ static bool check_change(memory_Call *call, const memory_notes_Change *change)
         call_fail(
             call, 403, "not_member",
             "this node is no longer a member, so its changes would be void; use another node");
-    else if (!gateway_is_printable(call->client))
+    else if (!node_is_printable(call->client))
         call_fail(call, 400, "invalid_argument", "the client's name has a control character");
     else if (refusal.some)
         refuse(call, refusal.value);
@@ -115,7 +115,7 @@ void changes_delete(memory_Call *call)
     sqlite3_stmt *row =
         database_query(memory->db, "SELECT author FROM notes WHERE note = ?", "i", note);
     if (database_next(memory->db, row))
-        gateway_format(owner, sizeof owner, "%s", (const char *)sqlite3_column_text(row, 0));
+        node_format(owner, sizeof owner, "%s", (const char *)sqlite3_column_text(row, 0));
     const memory_notes_Change change = {.tag = memory_notes_Change_Delete,
                                         .as.Delete = {id, dol_str(owner), dol_str(call->client)}};
     if (!*owner)

@@ -1,5 +1,7 @@
 #include "enr/memory/database.h"
 
+#include "enr/os/files.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <limits.h>
@@ -103,7 +105,7 @@ Database *database_open(const char *directory)
     char path[PATH_MAX];
     Database *db = node_alloc(1, sizeof *db);
     /* SQLite would create the file readable by all users. */
-    if (!database_exists(directory) && !node_write_file(path_in(directory, path), "", 0, 0600))
+    if (!database_exists(directory) && !os_write_file(path_in(directory, path), "", 0, 0600))
         snprintf(db->error, sizeof db->error, "%s", strerror(errno));
     else if (check(db, sqlite3_open(path_in(directory, path), &db->sqlite)))
         check(db, sqlite3_exec(db->sqlite, schema, NULL, NULL, NULL));

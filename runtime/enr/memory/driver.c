@@ -40,10 +40,10 @@ static void commit(Memory *memory)
         return;
     }
     bool is_new = !*memory->problem;
-    gateway_format(memory->problem, sizeof memory->problem,
-                   "Cannot use memory.db: %s. If it is damaged, stop the node and remove it; the "
-                   "node then fetches the notes from its peers.",
-                   error);
+    node_format(memory->problem, sizeof memory->problem,
+                "Cannot use memory.db: %s. If it is damaged, stop the node and remove it; the "
+                "node then fetches the notes from its peers.",
+                error);
     if (is_new)
         node_log_event(memory->node, LOG_LEVEL_ERROR, "memory.store_failed", "%s", memory->problem);
     close_database(memory);

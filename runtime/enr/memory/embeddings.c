@@ -27,7 +27,7 @@ void embeddings_load(Memory *memory)
                                        " GROUP BY model ORDER BY count(*) DESC LIMIT 1",
                                        "");
     dol_String model = database_next(memory->db, row) ? database_column(row, 0) : dol_str("");
-    gateway_format(memory->model, sizeof memory->model, "%.*s", (int)model.len, model.data);
+    node_format(memory->model, sizeof memory->model, "%.*s", (int)model.len, model.data);
     list_unembedded(memory);
     embeddings_choose_model(memory);
 }
@@ -58,8 +58,8 @@ void embeddings_choose_model(Memory *memory)
     memory->has_model = memory_evaluate(memory, choose, &choice) && choice.model.len;
     if (!memory->has_model || dol_string_equal(choice.model, dol_str(memory->model)))
         return;
-    gateway_format(memory->model, sizeof memory->model, "%.*s", (int)choice.model.len,
-                   choice.model.data);
+    node_format(memory->model, sizeof memory->model, "%.*s", (int)choice.model.len,
+                choice.model.data);
     list_unembedded(memory);
 }
 
@@ -70,17 +70,17 @@ void embeddings_ask(Memory *memory, gateway_Subrequest *subrequest, const dol_St
 {
     static const gateway_Caller caller = {.name = "memory", .is_private = true};
     node_Bytes body = {0};
-    gateway_appendf(&body, "{\"model\":");
-    gateway_append_json_string(&body, memory->model);
+    node_appendf(&body, "{\"model\":");
+    node_append_json_string(&body, memory->model);
     for (size_t i = 0; i < count; i++) {
         size_t len = texts[i].len;
         if (len > memory_search_EMBEDDED_BYTES)
             for (len = memory_search_EMBEDDED_BYTES; (texts[i].data[len] & 0xC0) == 0x80;)
                 len--;
-        gateway_appendf(&body, "%s", i ? "," : ",\"input\":[");
-        gateway_append_json_bytes(&body, texts[i].data, len);
+        node_appendf(&body, "%s", i ? "," : ",\"input\":[");
+        node_append_json_bytes(&body, texts[i].data, len);
     }
-    gateway_appendf(&body, "]}");
+    node_appendf(&body, "]}");
     *subrequest = (gateway_Subrequest){.wake = memory_wake, .user = memory};
     memory->subrequests++;
     gateway_ask_model(memory->gateway, subrequest, &caller, "/embeddings", &body);
@@ -151,10 +151,10 @@ bool embeddings_read(const gateway_Subrequest *subrequest, size_t count, node_By
     arena_free(arena);
     /* A server's message may quote the text, which must not reach the node's log. */
     if (!ok && subrequest->status == 200)
-        gateway_format(problem, PROBLEM_BYTES, "the response has no valid embeddings");
+        node_format(problem, PROBLEM_BYTES, "the response has no valid embeddings");
     else if (!ok)
-        gateway_format(problem, PROBLEM_BYTES, "the gateway has responded with status %u",
-                       subrequest->status ? subrequest->status : 502);
+        node_format(problem, PROBLEM_BYTES, "the gateway has responded with status %u",
+                    subrequest->status ? subrequest->status : 502);
     return ok;
 }
 

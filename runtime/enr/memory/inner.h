@@ -8,8 +8,8 @@
 #include "enr/core/json.h"
 #include "enr/federation/federation.h"
 #include "enr/gateway/extension.h"
-#include "enr/gateway/span.h"
-#include "enr/gateway/text.h"
+#include "enr/common/span.h"
+#include "enr/common/text.h"
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"
 

@@ -57,11 +57,11 @@ static void respond(http_Request *http, unsigned status, const char *member, nod
 {
     node_Bytes json = {0};
     Span id = span_get(message_of(http), "id");
-    gateway_appendf(&json, "{\"jsonrpc\":\"2.0\",\"id\":%s", id.len ? "" : "null");
+    node_appendf(&json, "{\"jsonrpc\":\"2.0\",\"id\":%s", id.len ? "" : "null");
     span_append(&json, id);
-    gateway_appendf(&json, ",\"%s\":", member);
+    node_appendf(&json, ",\"%s\":", member);
     span_append(&json, span_of(value));
-    gateway_appendf(&json, "}\n");
+    node_appendf(&json, "}\n");
     http_respond(http, status, "application/json", json.data, json.len);
     node_bytes_free(&json);
     node_bytes_free(value);
@@ -70,7 +70,7 @@ static void respond(http_Request *http, unsigned status, const char *member, nod
 static void fail(http_Request *http, unsigned status, int code, const char *message)
 {
     node_Bytes error = {0};
-    gateway_appendf(&error, "{\"code\":%d,\"message\":\"%s\"}", code, message);
+    node_appendf(&error, "{\"code\":%d,\"message\":\"%s\"}", code, message);
     respond(http, status, "error", &error);
 }
 
@@ -91,55 +91,55 @@ static void initialize(Span params, node_Bytes *result)
     const char *version = span_decode(span_get(params, "protocolVersion"), asked, sizeof asked)
                               ? find_version(asked)
                               : NULL;
-    gateway_appendf(result,
-                    "{\"protocolVersion\":\"%s\",\"capabilities\":{\"tools\":{}},"
-                    "\"serverInfo\":{\"name\":\"enr\",\"version\":\"" ENR_VERSION "\"}}",
-                    version ? version : versions[0]);
+    node_appendf(result,
+                 "{\"protocolVersion\":\"%s\",\"capabilities\":{\"tools\":{}},"
+                 "\"serverInfo\":{\"name\":\"enr\",\"version\":\"" ENR_VERSION "\"}}",
+                 version ? version : versions[0]);
 }
 
 static void list_tools(node_Bytes *result)
 {
     for (const Tool *tool = tools; tool < tools + DOL_COUNT(tools); tool++) {
-        gateway_appendf(result, "%s{\"name\":\"%s\",\"description\":\"%s\",",
-                        tool == tools ? "{\"tools\":[" : ",", tool->name, tool->description);
-        gateway_appendf(result,
-                        "\"inputSchema\":{\"type\":\"object\",\"properties\":{%s},"
-                        "\"required\":[%s],\"additionalProperties\":false},",
-                        tool->properties, tool->required);
-        gateway_appendf(result, "\"annotations\":{\"readOnlyHint\":%s,\"destructiveHint\":%s}}",
-                        memory_is_write(tool->operation) ? "false" : "true",
-                        tool->operation == OPERATION(Delete) ? "true" : "false");
+        node_appendf(result, "%s{\"name\":\"%s\",\"description\":\"%s\",",
+                     tool == tools ? "{\"tools\":[" : ",", tool->name, tool->description);
+        node_appendf(result,
+                     "\"inputSchema\":{\"type\":\"object\",\"properties\":{%s},"
+                     "\"required\":[%s],\"additionalProperties\":false},",
+                     tool->properties, tool->required);
+        node_appendf(result, "\"annotations\":{\"readOnlyHint\":%s,\"destructiveHint\":%s}}",
+                     memory_is_write(tool->operation) ? "false" : "true",
+                     tool->operation == OPERATION(Delete) ? "true" : "false");
     }
-    gateway_appendf(result, "]}");
+    node_appendf(result, "]}");
 }
 
 /* A failed operation is a result, so that the model sees the message and can correct its call. */
 static void respond_to_call(http_Request *http, unsigned status, dol_String json)
 {
     node_Bytes result = {0};
-    gateway_appendf(&result, "{\"isError\":%s,\"content\":[{\"type\":\"text\",\"text\":",
-                    status == 200 ? "false" : "true");
-    gateway_append_json_bytes(&result, json.data, json.len);
-    gateway_appendf(&result, "}],\"structuredContent\":");
+    node_appendf(&result, "{\"isError\":%s,\"content\":[{\"type\":\"text\",\"text\":",
+                 status == 200 ? "false" : "true");
+    node_append_json_bytes(&result, json.data, json.len);
+    node_appendf(&result, "}],\"structuredContent\":");
     node_bytes_append(&result, json.data, json.len);
-    gateway_appendf(&result, "}");
+    node_appendf(&result, "}");
     respond(http, 200, "result", &result);
 }
 
 /* Copies the arguments except `space`, and except null, which models give for an omitted one. */
 static void copy_arguments(Span arguments, node_Bytes *json)
 {
-    gateway_appendf(json, "{");
+    node_appendf(json, "{");
     for (Span item = {0}; span_next(arguments, &item);) {
         Span key = item;
         if (!span_next(arguments, &item) || span_is(key, "\"space\"") || span_is(item, "null"))
             continue;
-        gateway_appendf(json, "%s", json->len > 1 ? "," : "");
+        node_appendf(json, "%s", json->len > 1 ? "," : "");
         span_append(json, key);
-        gateway_appendf(json, ":");
+        node_appendf(json, ":");
         span_append(json, item);
     }
-    gateway_appendf(json, "}");
+    node_appendf(json, "}");
 }
 
 static const Tool *find_tool(Span quoted)
@@ -185,7 +185,7 @@ static void dispatch(const Listener *listener, http_Request *http, const char *m
     else if (!strcmp(method, "tools/list"))
         list_tools(&result);
     else if (!strcmp(method, "ping"))
-        gateway_appendf(&result, "{}");
+        node_appendf(&result, "{}");
     else
         fail(http, 200, METHOD_NOT_FOUND, "this server has only tools; see tools/list");
     if (result.len)

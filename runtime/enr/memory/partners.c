@@ -26,8 +26,8 @@ static void *start(void *memory, federation_Call *call, const keys_Credential *s
                               .arguments = asked->arguments,
                               .on_done = on_done,
                               .user = call};
-    gateway_format(client, sizeof client, "%s/%.*s", share->name, (int)asked->client.len,
-                   asked->client.data);
+    node_format(client, sizeof client, "%s/%.*s", share->name, (int)asked->client.len,
+                asked->client.data);
     snprintf(why, KEYS_ERROR_BYTES, "the operation is not supported");
     return find_operation(asked->operation, &request.operation) &&
                    keys_allows(share, memory_access(request.operation, asked->space), why)

@@ -66,9 +66,9 @@ static void on_remote_result(void *user, const federation_Result *result)
 {
     char message[PROBLEM_BYTES];
     node_Bytes json = {0};
-    gateway_format(message, sizeof message, "the partner %s: %.*s",
-                   result->status == 403 ? "has refused" : "has failed", (int)result->body.len,
-                   result->body.data);
+    node_format(message, sizeof message, "the partner %s: %.*s",
+                result->status == 403 ? "has refused" : "has failed", (int)result->body.len,
+                result->body.data);
     memory_append_error(&json, result->status == 403 ? "forbidden_space" : "partner_unreachable",
                         message);
     on_done(user, result->status, result->is_json ? result->body : string_of(&json));
@@ -157,11 +157,11 @@ static void add_argument(node_Bytes *json, const char *name, const char *value, 
     uint64_t number;
     if (!value)
         return;
-    gateway_appendf(json, "%s\"%s\":", json->len > 1 ? "," : "", name);
+    node_appendf(json, "%s\"%s\":", json->len > 1 ? "," : "", name);
     if (is_number && span_number((Span){value, strlen(value)}, &number))
-        gateway_appendf(json, "%" PRIu64, number);
+        node_appendf(json, "%" PRIu64, number);
     else
-        gateway_append_json_string(json, value);
+        node_append_json_string(json, value);
 }
 
 static memory_api_Operation operation_of(const http_Request *http, bool has_space, bool has_id)
@@ -188,13 +188,13 @@ static void handle(http_Request *http, void *listener)
                   "a note cannot be changed; POST to /v1/memory/SPACE, and delete the old note");
         return;
     }
-    gateway_appendf(&json, "{");
+    node_appendf(&json, "{");
     add_argument(&json, "id", slash ? slash + 1 : NULL, false);
     add_argument(&json, "query", http_query(http, "q"), false);
     add_argument(&json, "mode", http_query(http, "mode"), false);
     add_argument(&json, "limit", http_query(http, "limit"), true);
     add_argument(&json, "offset", http_query(http, "offset"), true);
-    gateway_appendf(&json, "}");
+    node_appendf(&json, "}");
     request.arguments = string_of(request.operation == OPERATION(Add) ? http_body(http) : &json);
     memory_routes_call(listener, http, request, respond_with_json);
     node_bytes_free(&json);

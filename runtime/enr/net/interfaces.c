@@ -1,5 +1,7 @@
 #include "enr/net/interfaces.h"
 
+#include "enr/os/sockets.h"
+
 #include <arpa/inet.h>
 #include <assert.h>
 #include <ifaddrs.h>
@@ -32,7 +34,7 @@ static void add_source_address(node_Addresses *addresses, const char *destinatio
     socklen_t from_len = sizeof from;
     node_read_address(destination, &parsed);
     socklen_t len = node_socket_address(&parsed, &to);
-    int fd = socket(to.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    int fd = os_socket(to.ss_family, SOCK_DGRAM, 0);
     if (fd < 0)
         return;
     if (connect(fd, (struct sockaddr *)&to, len) == 0 &&

@@ -2,6 +2,7 @@
 
 #include "enr/common/address.h"
 #include "enr/core/core.h"
+#include "enr/os/sockets.h"
 
 #include <assert.h>
 #include <netinet/tcp.h>
@@ -596,11 +597,10 @@ static void on_alloc(uv_handle_t *handle, size_t size, uv_buf_t *buffer)
 static void start_reading(node_Stream *stream)
 {
     int file;
-    unsigned timeout_ms = TCP_TIMEOUT_MS;
     uv_tcp_nodelay(&stream->tcp, 1);
     uv_tcp_keepalive(&stream->tcp, 1, 5);
     if (uv_fileno((uv_handle_t *)&stream->tcp, &file) == 0)
-        setsockopt(file, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
+        os_set_tcp_timeout(file, TCP_TIMEOUT_MS);
     int code = uv_read_start((uv_stream_t *)&stream->tcp, on_alloc, on_read);
     if (code < 0)
         fail_later(stream, NODE_END_LOST, uv_strerror(code));

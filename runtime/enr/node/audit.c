@@ -3,6 +3,7 @@
 #include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/node/daily_root.h"
+#include "enr/os/files.h"
 #include "enr/tlog/chain.h"
 #include "enr/tlog/inner.h"
 
@@ -243,7 +244,7 @@ static void mark_as_started(node_Node *node)
 {
     char path[NODE_PATH];
     node_data_path(&node->config, "started", path);
-    if (!node_write_file(path, "", 0, 0600))
+    if (!os_write_file(path, "", 0, 0600))
         node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
                        strerror(errno));
 }

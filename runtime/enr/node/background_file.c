@@ -1,5 +1,7 @@
 #include "enr/node/background_file.h"
 
+#include "enr/os/files.h"
+
 #include <errno.h>
 
 static void begin_write(node_BackgroundFile *file);
@@ -8,7 +10,7 @@ static void write_in_thread(uv_work_t *work)
 {
     node_BackgroundFile *file = work->data;
     file->error =
-        node_write_file(file->path, file->writing.data, file->writing.len, 0600) ? 0 : errno;
+        os_write_file(file->path, file->writing.data, file->writing.len, 0600) ? 0 : errno;
 }
 
 static void on_written(uv_work_t *work, int status)

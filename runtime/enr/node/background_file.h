@@ -14,7 +14,7 @@ typedef struct node_BackgroundFile {
     int error;
 } node_BackgroundFile;
 
-/* Replaces the file `name` in the data directory, like node_write_file. Contents that are still
+/* Replaces the file `name` in the data directory, like os_write_file. Contents that are still
    waiting for an earlier write are dropped. A failure is logged and not retried. */
 void node_write_in_background(node_Node *node, node_BackgroundFile *file, const char *name,
                               const void *data, size_t len);

@@ -14,7 +14,7 @@ enum {
 
 uint64_t node_now(const node_Node *node)
 {
-    return node->base + node_uptime_ms() - node->started;
+    return node->base + os_uptime_ms() - node->started;
 }
 
 uint64_t node_wall_ms(const node_Node *node)
@@ -25,10 +25,10 @@ uint64_t node_wall_ms(const node_Node *node)
 /* Any origin would do if it is large, because timers use the time 0 for "long ago". */
 void node_start_clock(node_Node *node)
 {
-    uint64_t wall_ms = node_system_time_ms(), min_ms = mesh_wall_clock_MIN_VALID_WALL_MS;
+    uint64_t wall_ms = os_system_time_ms(), min_ms = mesh_wall_clock_MIN_VALID_WALL_MS;
     node->base = wall_ms > min_ms ? wall_ms : min_ms;
-    node->started = node_uptime_ms();
-    node->suspended_ms = node_suspended_ms();
+    node->started = os_uptime_ms();
+    node->suspended_ms = os_suspended_ms();
 }
 
 static uint64_t distance(uint64_t a, uint64_t b)
@@ -38,7 +38,7 @@ static uint64_t distance(uint64_t a, uint64_t b)
 
 static void follow_wall_clock(node_Node *node)
 {
-    uint64_t expected_ms = node_wall_ms(node), wall_ms = node_system_time_ms();
+    uint64_t expected_ms = node_wall_ms(node), wall_ms = os_system_time_ms();
     uint64_t jump_ms = distance(wall_ms, expected_ms);
     mesh_messages_MeshCall call = {.tag = mesh_messages_MeshCall_SetClock,
                                    .as.SetClock.wall_ms = wall_ms};
@@ -57,7 +57,7 @@ static void follow_wall_clock(node_Node *node)
 
 static void notice_suspend(node_Node *node)
 {
-    uint64_t suspended_ms = node_suspended_ms();
+    uint64_t suspended_ms = os_suspended_ms();
     if (suspended_ms < node->suspended_ms + MIN_SUSPEND_MS)
         return;
     node_log_event(node, LOG_LEVEL_INFO, "clock.resumed",

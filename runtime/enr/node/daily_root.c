@@ -35,7 +35,7 @@ static void *sign_in_thread(void *data)
 static void start_signing(node_DailyRoots *roots)
 {
     node_Node *node = roots->node;
-    uint64_t wall_ms = node_system_time_ms();
+    uint64_t wall_ms = os_system_time_ms();
     /* A root with a wrong date would take the place of the real root of that day. */
     if (node->wrong_clock || wall_ms < mesh_wall_clock_MIN_VALID_WALL_MS)
         return;

@@ -1,5 +1,7 @@
 #include "enr/node/grants.h"
 
+#include "enr/os/files.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -23,8 +25,8 @@ bool node_add_grant(node_Node *node, const char *id, uint64_t credits)
     int len = snprintf(text, sizeof text, "%" PRIu64 "\n", credits);
     node_data_path(&node->config, "grants", path);
     node->has_no_grants = false;
-    return (mkdir(path, 0700) == 0 ? node_sync_directory(path) : errno == EEXIST) &&
-           node_write_file(path_of(node, id, path), text, (size_t)len, 0600);
+    return (mkdir(path, 0700) == 0 ? os_sync_directory(path) : errno == EEXIST) &&
+           os_write_file(path_of(node, id, path), text, (size_t)len, 0600);
 }
 
 static void on_result(void *user, const economy_calls_PaymentResult *result)
@@ -52,7 +54,7 @@ static void pay(node_Node *node, const node_Peer *peer)
     char path[NODE_PATH];
     uint8_t id[NODE_ID / 2];
     node_Bytes text;
-    if (!node_read_file(path_of(node, peer->id, path), AMOUNT_BYTES, &text))
+    if (!os_read_file(path_of(node, peer->id, path), AMOUNT_BYTES, &text))
         return;
     enr_accounts_Payment payment = {.to = {dol_str(peer->id)},
                                     .amount = {strtoull((char *)text.data, NULL, 10)}};

@@ -23,8 +23,7 @@ libnode_a_SOURCES += \
     runtime/enr/node/signatures.c runtime/enr/node/signatures.h \
     runtime/enr/node/upgrade.c runtime/enr/node/upgrade.h \
     runtime/enr/node/sockets.c runtime/enr/node/sockets.h \
-    runtime/enr/node/subsystem.c runtime/enr/node/subsystem.h \
-    runtime/enr/node/resources.c runtime/enr/node/resources.h
+    runtime/enr/node/subsystem.c runtime/enr/node/subsystem.h
 
 unit_programs += tests/runtime/enr/node/byzantine
 tests_runtime_enr_node_byzantine_SOURCES = tests/runtime/enr/node/byzantine.c
@@ -80,9 +79,4 @@ if NATS
 libnode_a_SOURCES += \
     runtime/enr/node/nats_transport.c
 endif
-unit_programs += tests/runtime/enr/node/resources
-tests_runtime_enr_node_resources_SOURCES = tests/runtime/enr/node/resources.c
-tests_runtime_enr_node_resources_CPPFLAGS = $(enr_cppflags)
-tests_runtime_enr_node_resources_LDADD = $(node_libs) $(CMOCKA_LIBS)
-enr_objects += $(tests_runtime_enr_node_resources_OBJECTS)
 endif

@@ -46,7 +46,7 @@ void node_log_event(node_Node *node, log_Level level, const char *name, const ch
     node_audit_event(node, name, message);
 
     node_Event *event = &node->events[node->event_count++ % NODE_EVENTS];
-    *event = (node_Event){.at = node_system_time_ms(), .level = level, .name = name};
+    *event = (node_Event){.at = os_system_time_ms(), .level = level, .name = name};
     memcpy(event->text, message, strnlen(message, sizeof event->text - 1));
 }
 
@@ -179,7 +179,7 @@ static void measure(node_Node *node)
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
     if (node->seconds++ % MEASURE_INTERVAL_S)
         return;
-    call.as.Measured.gradient = node_measure(&node->resources, &node->loop, node->config.directory);
+    call.as.Measured.gradient = os_measure(&node->resources, &node->loop, node->config.directory);
     if (node_submit(node, CORE_CHANNEL_economy, &call))
         node_probe_bandwidth(node);
 }

@@ -14,7 +14,7 @@
 #include "enr/storage/wal.h"
 #include "enr/storage/recorder.h"
 #include "enr/net/bytestream.h"
-#include "enr/node/resources.h"
+#include "enr/os/resources.h"
 #include "enr/node/subsystem.h"
 #include "enr/storage/sql_export.h"
 #include "enr/tlog/store.h"
@@ -122,8 +122,8 @@ typedef struct node_Node {
     bool tcp_is_closed; /* after a failure to accept, until node_resume_listening succeeds */
     uv_timer_t waker, second;
     uv_signal_t signals[2];
-    uint64_t base, started; /* node_now and node_uptime_ms when the node started */
-    uint64_t suspended_ms;  /* the latest result of node_suspended_ms */
+    uint64_t base, started; /* node_now and os_uptime_ms when the node started */
+    uint64_t suspended_ms;  /* the latest result of os_suspended_ms */
     core_Context *core;
     core_Node *mesh;
     FILE *record;             /* recording of the core's inputs, or NULL */
@@ -152,7 +152,7 @@ typedef struct node_Node {
         void *user;
     } reader;
     node_Counts counts;
-    node_Resources resources;
+    os_Resources resources;
     node_Event events[NODE_EVENTS];
     uint64_t event_count;
     node_Broadcast broadcasts[NODE_BROADCAST_HISTORY];

@@ -4,6 +4,7 @@
 #include "enr/core/voter.h"
 #include "enr/node/background_file.h"
 #include "enr/node/node.h"
+#include "enr/os/files.h"
 #include "enr/storage/log_store.h"
 #include "enr/storage/posix_disk.h"
 
@@ -67,7 +68,7 @@ static void end_founding(node_Node *node)
 {
     char path[NODE_PATH];
     node_data_path(&node->config, "founding", path);
-    if ((unlink(path) != 0 && errno != ENOENT) || !node_sync_directory(path))
+    if ((unlink(path) != 0 && errno != ENOENT) || !os_sync_directory(path))
         node_log_event(node, LOG_LEVEL_ERROR, "storage.remove_failed", "Cannot remove %s: %s", path,
                        strerror(errno));
     node->raft->founding = false;
@@ -570,7 +571,7 @@ static void restore_voters(node_Node *node)
     char path[NODE_PATH];
     node_Bytes file;
     node_data_path(&node->config, VOTERS_FILE, path);
-    if (node_read_file(path, MAX_VOTERS_FILE_BYTES, &file)) {
+    if (os_read_file(path, MAX_VOTERS_FILE_BYTES, &file)) {
         node_input(node, NODE_IN_CALL, CORE_CHANNEL_mesh,
                    (dol_String){(const char *)file.data, file.len});
         node_bytes_free(&file);

@@ -1,5 +1,6 @@
 /* The daemon's driver for specs/recovery/subsystem.dol: it stores the signed snapshots. */
 #include "enr/node/node.h"
+#include "enr/os/files.h"
 #include "enr/recovery/snapshots.h"
 
 #include <node/node.h>
@@ -65,7 +66,7 @@ static void write_file(uv_work_t *work)
 {
     Driver *driver = work->data;
     driver->error =
-        node_write_file(driver->path, driver->bytes.data, driver->bytes.len, 0600) ? 0 : errno;
+        os_write_file(driver->path, driver->bytes.data, driver->bytes.len, 0600) ? 0 : errno;
 }
 
 static void check_write(Driver *driver)

@@ -164,7 +164,7 @@ bool recovery_make_plan(const node_Config *config, recovery_Plan *plan)
     node_Network *next = &plan->next;
     *next = plan->old.network;
     next->recoveries++;
-    next->created_ms = node_system_time_ms();
+    next->created_ms = os_system_time_ms();
     next->region = me->region;
     next->founder = me->key;
     memcpy(next->founder_id, me->id, sizeof next->founder_id);

@@ -3,6 +3,7 @@
 #include "enr/config/config.h"
 #include "enr/identity/roster.h"
 #include "enr/node/signatures.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -72,7 +73,7 @@ const char *recovery_read_snapshots(dol_Context *ctx, const char *directory,
     *stored = (recovery_subsystem_Call){0};
     *rejected = 0;
     snprintf(path, sizeof path, "%s/%s", directory, RECOVERY_SNAPSHOTS_FILE);
-    if (!node_read_file(path, MAX_FILE_BYTES, &file))
+    if (!os_read_file(path, MAX_FILE_BYTES, &file))
         return errno == ENOENT ? NULL : strerror(errno);
     Reading reading = {.bytes = {(const char *)file.data, file.len}, .peers = peers};
     bool is_decoded = dol_call(ctx, NULL, decode, &reading);
@@ -100,7 +101,7 @@ recovery_Voters recovery_read_voters(dol_Context *ctx, const char *directory)
     char path[NODE_PATH];
     node_Bytes file;
     snprintf(path, sizeof path, "%s/voters", directory);
-    if (!node_read_file(path, MAX_FILE_BYTES, &file))
+    if (!os_read_file(path, MAX_FILE_BYTES, &file))
         return (recovery_Voters){0};
     VotersReading reading = {.bytes = {(const char *)file.data, file.len}};
     bool good = dol_call(ctx, NULL, decode_voters, &reading) &&

@@ -1,6 +1,7 @@
 #include "enr/sandbox/package.h"
 
 #include "enr/core/json.h"
+#include "enr/os/files.h"
 #include "enr/sandbox/frame.h"
 
 #include <assert.h>
@@ -100,7 +101,7 @@ sandbox_Package *sandbox_open_package(node_Bytes *bytes, char error[SANDBOX_ERRO
 sandbox_Package *sandbox_read_package(const char *path, char error[SANDBOX_ERROR_BYTES])
 {
     node_Bytes bytes;
-    if (node_read_file(path, SANDBOX_MAX_PACKAGE_BYTES, &bytes))
+    if (os_read_file(path, SANDBOX_MAX_PACKAGE_BYTES, &bytes))
         return sandbox_open_package(&bytes, error);
     snprintf(error, SANDBOX_ERROR_BYTES, "%s", strerror(errno));
     return NULL;

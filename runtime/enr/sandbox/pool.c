@@ -1,5 +1,7 @@
 #include "enr/sandbox/pool.h"
 
+#include "enr/os/sockets.h"
+
 #include <errno.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -160,7 +162,7 @@ static sandbox_Worker *start(sandbox_Pool *pool, const sandbox_Package *package)
     sandbox_Worker *worker = node_alloc(1, sizeof *worker);
     *worker = (sandbox_Worker){
         .pool = pool, .package = package->name, .fd = -1, .started_ms = uv_now(pool->loop)};
-    int ends[2], error = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) ? errno : 0;
+    int ends[2], error = os_socket_pair(ends) ? 0 : errno;
     if (!error) {
         error = spawn(ends[1], &worker->pid);
         close(ends[1]);

@@ -22,18 +22,18 @@ static void submit(const scheduler_Scheduler *scheduler)
 
 void scheduler_begin_approvals(scheduler_Scheduler *scheduler)
 {
-    scheduler->decisions = (keys_Entries){.node = scheduler->node,
-                                          .kind = "change-request",
-                                          .type = &scheduler_approvals_Decision_type,
-                                          .evaluate = evaluate,
-                                          .registry = &scheduler->approvals};
-    keys_entries_begin(&scheduler->decisions);
+    scheduler->decisions = (host_Registry){.node = scheduler->node,
+                                           .kind = "change-request",
+                                           .type = &scheduler_approvals_Decision_type,
+                                           .evaluate = evaluate,
+                                           .registry = &scheduler->approvals};
+    host_registry_begin(&scheduler->decisions);
     submit(scheduler);
 }
 
 void scheduler_update_approvals(scheduler_Scheduler *scheduler)
 {
-    if (keys_entries_refresh(&scheduler->decisions))
+    if (host_registry_refresh(&scheduler->decisions))
         submit(scheduler);
 }
 
@@ -42,7 +42,7 @@ static bool record(scheduler_Scheduler *scheduler, http_Request *request,
                    const scheduler_approvals_Decision *decision,
                    const scheduler_approvals_Approval *approval)
 {
-    if (!keys_entries_append(&scheduler->decisions, decision, request))
+    if (!host_registry_append(&scheduler->decisions, decision, request))
         return false;
     http_respond_json(request, 200, &scheduler_approvals_Approval_type, approval);
     return true;
@@ -54,7 +54,7 @@ void scheduler_post_approve(http_Request *request, void *state)
     scheduler_approvals_Decision decision = {.tag = scheduler_approvals_Decision_Approve};
     const scheduler_approvals_Approval *approval = &decision.as.Approve;
     const node_Bytes *body = http_body(request);
-    if (!keys_entries_check_admin(&scheduler->decisions, request))
+    if (!host_registry_check_admin(&scheduler->decisions, request))
         return;
     if (!core_read_json(scheduler->scratch, &scheduler_approvals_Approval_type,
                         (dol_String){(const char *)body->data, body->len}, &decision.as.Approve))
@@ -81,7 +81,7 @@ static const scheduler_approvals_Approval *find(scheduler_Scheduler *scheduler, 
 void scheduler_post_withdraw(http_Request *request, void *state)
 {
     scheduler_Scheduler *scheduler = state;
-    if (!keys_entries_check_admin(&scheduler->decisions, request))
+    if (!host_registry_check_admin(&scheduler->decisions, request))
         return;
     const scheduler_approvals_Approval *approval = find(scheduler, http_query(request, "service"));
     if (!approval) {

@@ -193,7 +193,7 @@ static void locate_members(Scheduler *scheduler)
 
 static void measure_gpu(const Scheduler *scheduler)
 {
-    const node_Gpus *gpus = &scheduler->node->resources.gpus;
+    const os_Gpus *gpus = &scheduler->node->resources.gpus;
     scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_MeasuredGpu,
         .as.MeasuredGpu = {.load = gpus->count ? (uint64_t)((1 - gpus->free_part) * 1e6 + 0.5) : 0,
@@ -285,10 +285,16 @@ static bool prepare_services(Scheduler *scheduler, const node_config_EnrConfig *
     node_Node *node = scheduler->node;
     for (uint32_t i = 0; i < scheduler->count; i++) {
         Service *service = &scheduler->services[i];
-        char error[SCHEDULER_ERROR_BYTES];
+        char error[OS_ERROR_BYTES];
         service->scheduler = scheduler;
         service->config = &settings->services.data[i];
-        if (!scheduler_sandbox_init(&service->sandbox, &node->config, service->config, error)) {
+        const os_SandboxOptions options = {.user = service->config->user,
+                                           .isolate = service->config->isolate,
+                                           .binds_low_port =
+                                               service->config->port < IPPORT_RESERVED,
+                                           .data_directory = node->config.directory,
+                                           .key_file = node->config.key_file};
+        if (!os_sandbox_init(&service->sandbox, &options, error)) {
             node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Service %.*s: %s.",
                            STRING(service->config->name), error);
             return false;
@@ -328,7 +334,7 @@ static void stop(void *state)
     for (uint32_t i = 0; i < scheduler->count; i++)
         node_forget_payments(scheduler->node, &scheduler->services[i]);
     scheduler_end_services(scheduler);
-    keys_entries_end(&scheduler->decisions);
+    host_registry_end(&scheduler->decisions);
     uv_close((uv_handle_t *)&scheduler->waker, on_closed);
 }
 

@@ -2,8 +2,8 @@
 #ifndef ENR_SCHEDULER_INNER_H
 #define ENR_SCHEDULER_INNER_H
 
-#include "enr/keys/entries.h"
-#include "enr/scheduler/process.h"
+#include "enr/host/registry.h"
+#include "enr/os/process.h"
 
 #include <scheduler/approvals.h>
 
@@ -22,12 +22,12 @@ typedef struct scheduler_Exchange {
 typedef struct scheduler_Service {
     struct scheduler_Scheduler *scheduler;
     const scheduler_config_ServiceConfig *config;
-    scheduler_Sandbox sandbox;
-    pid_t pid;         /* 0 if the service does not run on this node */
-    bool spawn_failed; /* the program could not be run, and the core has not been notified yet */
-    uint64_t cpu_ms;   /* the CPU time of `pid` at the previous measurement */
-    uint64_t stop_by;  /* when `pid` is killed, once it has been asked to exit; otherwise 0 */
-    scheduler_Watchdog watchdog; /* of a primary */
+    os_Sandbox sandbox;
+    pid_t pid;            /* 0 if the service does not run on this node */
+    bool spawn_failed;    /* the program could not be run, and the core has not been notified yet */
+    uint64_t cpu_ms;      /* the CPU time of `pid` at the previous measurement */
+    uint64_t stop_by;     /* when `pid` is killed, once it has been asked to exit; otherwise 0 */
+    os_Watchdog watchdog; /* of a primary */
     scheduler_Exchange exchange;
     pid_t hook;         /* the running `on_change` command, or 0 */
     char **next_hook;   /* the `on_change` command to run once `hook` has exited, or NULL */
@@ -39,7 +39,7 @@ typedef struct scheduler_Scheduler {
     const node_budget_BudgetConfig *budget;
     dol_Context *scratch;
     uv_timer_t waker;
-    keys_Entries decisions;
+    host_Registry decisions;
     dol_List_scheduler_approvals_Approval approvals; /* computed from `decisions` */
     uint64_t hosts_hash;                             /* of the latest Located call */
     uint32_t count;
@@ -62,7 +62,7 @@ void scheduler_end_services(scheduler_Scheduler *scheduler);
 
 /* ---- approvals.c ---- */
 
-/* Reads the approved change requests from the signed logs. End with keys_entries_end. */
+/* Reads the approved change requests from the signed logs. End with host_registry_end. */
 void scheduler_begin_approvals(scheduler_Scheduler *scheduler);
 /* Passes the approvals to the core if they may have changed. */
 void scheduler_update_approvals(scheduler_Scheduler *scheduler);

@@ -1,6 +1,8 @@
 /* Starts, measures and stops the process of a service, and publishes the service's addresses. */
 #include "enr/scheduler/inner.h"
 
+#include "enr/os/files.h"
+
 #include "util/out.h"
 
 #include <scheduler/subsystem.h>
@@ -32,7 +34,7 @@ static bool is_reserved(const char *variable)
 
 /* Runs a command with the node's environment and the NULL-terminated `variables`. */
 static pid_t spawn(const scheduler_Service *service, char *const *argv, char *const *variables,
-                   const scheduler_Watchdog *watchdog, char error[SCHEDULER_ERROR_BYTES])
+                   const os_Watchdog *watchdog, char error[OS_ERROR_BYTES])
 {
     node_Bytes list = {0};
     for (char *const *one = environ; *one; one++)
@@ -41,29 +43,29 @@ static pid_t spawn(const scheduler_Service *service, char *const *argv, char *co
     do
         node_bytes_append(&list, variables, sizeof *variables);
     while (*variables++);
-    const scheduler_Inheritance inheritance = {
+    const os_Inheritance inheritance = {
         .streams = {-1, -1, -1}, .environment = (char **)list.data, .watchdog = watchdog};
-    pid_t pid = scheduler_spawn_with(argv, &service->sandbox, &inheritance, error);
+    pid_t pid = os_spawn(argv, &service->sandbox, &inheritance, error);
     node_bytes_free(&list);
     return pid;
 }
 
 /* ---- the service's process ---- */
 
-/* Converts a value of node_now to one of node_uptime_ms. */
+/* Converts a value of node_now to one of os_uptime_ms. */
 static uint64_t uptime_at(const node_Node *node, uint64_t time)
 {
     return time - node->base + node->started;
 }
 
 static pid_t spawn_primary(scheduler_Service *service, char *const *argv, uint64_t token,
-                           uint64_t kill_at, char error[SCHEDULER_ERROR_BYTES])
+                           uint64_t kill_at, char error[OS_ERROR_BYTES])
 {
     char role[] = "ENR_ROLE=primary", fence[48];
     snprintf(fence, sizeof fence, "ENR_FENCING_TOKEN=%" PRIu64, token);
-    if (scheduler_watchdog_start(&service->watchdog, uptime_at(service->scheduler->node, kill_at)))
+    if (os_watchdog_start(&service->watchdog, uptime_at(service->scheduler->node, kill_at)))
         return spawn(service, argv, (char *[]){role, fence, NULL}, &service->watchdog, error);
-    snprintf(error, SCHEDULER_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
+    snprintf(error, OS_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
     return 0;
 }
 
@@ -72,8 +74,8 @@ void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_
     assert(!service->pid);
     node_Node *node = service->scheduler->node;
     dol_String name = service->config->name;
-    char **argv = scheduler_argv_new(service->config->command, (dol_List_String){0});
-    char error[SCHEDULER_ERROR_BYTES], role[] = "ENR_ROLE=replica";
+    char **argv = os_argv_new(service->config->command, (dol_List_String){0});
+    char error[OS_ERROR_BYTES], role[] = "ENR_ROLE=replica";
     service->cpu_ms = 0;
     service->pid = token ? spawn_primary(service, argv, token, kill_at, error)
                          : spawn(service, argv, (char *[]){role, NULL}, NULL, error);
@@ -88,13 +90,13 @@ void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_
     else
         node_log_event(node, LOG_LEVEL_INFO, "service.started", "Started service %.*s (pid %d).",
                        STRING(name), (int)service->pid);
-    scheduler_argv_free(argv);
+    os_argv_free(argv);
 }
 
 void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at)
 {
     node_Node *node = service->scheduler->node;
-    if (!service->pid || scheduler_watchdog_extend(&service->watchdog, uptime_at(node, kill_at)))
+    if (!service->pid || os_watchdog_extend(&service->watchdog, uptime_at(node, kill_at)))
         return;
     node_log_event(node, LOG_LEVEL_WARN, "service.killed",
                    "Sent SIGKILL to service %.*s, because its watchdog is gone.",
@@ -120,7 +122,7 @@ void scheduler_check_exit(scheduler_Service *service)
     int status = 0;
     if (service->stop_by && node_now(node) >= service->stop_by)
         kill(-service->pid, SIGKILL);
-    if (service->pid && scheduler_reap(service->pid, &status))
+    if (service->pid && os_reap(service->pid, &status))
         node_log_event(node, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
                        STRING(name), WIFSIGNALED(status) ? "signal" : "status",
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
@@ -129,7 +131,7 @@ void scheduler_check_exit(scheduler_Service *service)
     service->pid = 0;
     service->stop_by = 0;
     service->spawn_failed = false;
-    scheduler_watchdog_stop(&service->watchdog);
+    os_watchdog_stop(&service->watchdog);
     const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Exited,
                                            .as.Exited = {name}};
     node_submit(node, CORE_CHANNEL_scheduler, &call);
@@ -153,13 +155,13 @@ static uint64_t read_position(dol_String file)
 static void measure(scheduler_Service *service)
 {
     uint64_t before = service->cpu_ms;
-    service->cpu_ms = scheduler_cpu_time_ms(service->pid);
+    service->cpu_ms = os_cpu_time_ms(service->pid);
     const scheduler_subsystem_Call call = {
         .tag = scheduler_subsystem_Call_Measured,
         .as.Measured = {.service = service->config->name,
                         .millicores =
                             before && service->cpu_ms > before ? service->cpu_ms - before : 0,
-                        .memory_mb = scheduler_resident_mb(service->pid),
+                        .memory_mb = os_resident_mb(service->pid),
                         .position = read_position(service->config->position_file)}};
     node_submit(service->scheduler->node, CORE_CHANNEL_scheduler, &call);
 }
@@ -168,7 +170,7 @@ static void measure(scheduler_Service *service)
 
 static void drop_next_hook(scheduler_Service *service)
 {
-    scheduler_argv_free(service->next_hook);
+    os_argv_free(service->next_hook);
     free(service->next_primary);
     service->next_hook = NULL;
     service->next_primary = NULL;
@@ -190,7 +192,7 @@ static void run_next_hook(scheduler_Service *service)
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     if (service->hook || !service->next_hook)
         return;
-    char error[SCHEDULER_ERROR_BYTES];
+    char error[OS_ERROR_BYTES];
     service->hook =
         spawn(service, service->next_hook, (char *[]){service->next_primary, NULL}, NULL, error);
     if (!service->hook)
@@ -215,7 +217,7 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
 {
     char file[NODE_FILE], path[NODE_PATH];
     node_Node *node = service->scheduler->node;
-    char **argv = scheduler_argv_new(service->config->on_change, addresses);
+    char **argv = os_argv_new(service->config->on_change, addresses);
     node_Bytes lines = {0};
     for (char **address = argv + service->config->on_change.len; *address; address++) {
         char *original = *address;
@@ -226,12 +228,12 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
     }
     snprintf(file, sizeof file, "%.*s.addresses", STRING(service->config->name));
     node_data_path(&node->config, file, path);
-    if (!node_write_file(path, lines.data, lines.len, 0600))
+    if (!os_write_file(path, lines.data, lines.len, 0600))
         node_log_event(node, LOG_LEVEL_ERROR, "service.write_failed", "Cannot write %s: %s.", path,
                        strerror(errno));
     node_bytes_free(&lines);
     if (!service->config->on_change.len) {
-        scheduler_argv_free(argv);
+        os_argv_free(argv);
         return;
     }
     drop_next_hook(service);
@@ -258,12 +260,12 @@ void scheduler_end_services(scheduler_Scheduler *scheduler)
         pids[2 * i + 1] = scheduler->services[i].hook;
         drop_next_hook(&scheduler->services[i]);
     }
-    size_t killed = scheduler_terminate(pids, 2 * scheduler->count, SCHEDULER_STOP_GRACE_MS);
+    size_t killed = os_terminate(pids, 2 * scheduler->count, SCHEDULER_STOP_GRACE_MS);
     if (killed)
         node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.killed",
                        "Sent SIGKILL to %zu process%s that ignored SIGTERM for %d s.", killed,
                        killed == 1 ? "" : "es", SCHEDULER_STOP_GRACE_MS / 1000);
     for (uint32_t i = 0; i < scheduler->count; i++)
-        scheduler_watchdog_stop(&scheduler->services[i].watchdog);
+        os_watchdog_stop(&scheduler->services[i].watchdog);
     free(pids);
 }

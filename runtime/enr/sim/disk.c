@@ -189,17 +189,17 @@ static bool sync_directory(node_Disk *base)
     return true;
 }
 
-static bool stamp_file(node_Disk *disk, const char *name, node_FileStamp *stamp)
+static bool stamp_file(node_Disk *disk, const char *name, os_FileStamp *stamp)
 {
     const sim_File *file = find(disk, name);
     if (file)
-        *stamp = (node_FileStamp){.identity = file->inode};
+        *stamp = (os_FileStamp){.identity = file->inode};
     return file != NULL;
 }
 
-static bool touch_file(node_Disk *disk, int number, node_FileStamp *stamp)
+static bool touch_file(node_Disk *disk, int number, os_FileStamp *stamp)
 {
-    *stamp = (node_FileStamp){.identity = file_at(disk, number)->inode};
+    *stamp = (os_FileStamp){.identity = file_at(disk, number)->inode};
     return true;
 }
 

@@ -1,6 +1,6 @@
 /* Runs the gateway's request filters, one after the other: those of gateway.filters, and then those
    that this node has deployed. A filter that is missing or fails makes the request fail. */
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 #include "enr/spirits/inner.h"
 
 typedef struct Chain {
@@ -26,8 +26,8 @@ static void fail(Chain *chain, unsigned status, dol_String name, dol_String why)
 {
     chain->status = status;
     chain->text.len = 0;
-    gateway_appendf(&chain->text, "the filter %.*s has stopped the request: %.*s", (int)name.len,
-                    name.data, (int)why.len, why.data);
+    node_appendf(&chain->text, "the filter %.*s has stopped the request: %.*s", (int)name.len,
+                 name.data, (int)why.len, why.data);
 }
 
 static void collect(Chain *chain, dol_List_String required, bool for_cloud)

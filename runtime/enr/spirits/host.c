@@ -83,14 +83,14 @@ static const char *header_of(const http_Request *http, const char *name)
 static void set_response(Run *run, int64_t status, dol_String type)
 {
     if (status < 200 || status > 599 || type.len >= sizeof run->type ||
-        !gateway_is_printable(type.data)) {
+        !node_is_printable(type.data)) {
         run_end(run, ENDING(Failed),
                 "set_response needs a status from 200 to 599, and a short type on one line");
         return;
     }
     run->status = (unsigned)status;
     if (*type.data)
-        gateway_format(run->type, sizeof run->type, "%s", type.data);
+        node_format(run->type, sizeof run->type, "%s", type.data);
     reply_number(run, 0);
 }
 

@@ -9,7 +9,7 @@
 #include "enr/core/json.h"
 #include "enr/core/runs.h"
 #include "enr/gateway/extension.h"
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 #include "enr/memory/memory.h"
 #include "enr/sandbox/pool.h"
 #include "enr/storage/local_store.h"

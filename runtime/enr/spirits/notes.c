@@ -22,12 +22,12 @@ static node_Bytes compose_arguments(const Run *run)
 {
     node_Bytes json = {0};
     if (operation_of(run) == memory_api_Operation_Search)
-        gateway_appendf(&json, "{\"limit\":%" PRId64 ",\"query\":", run->call.numbers[1]);
+        node_appendf(&json, "{\"limit\":%" PRId64 ",\"query\":", run->call.numbers[1]);
     else
-        gateway_appendf(&json,
-                        "{\"%s\":", operation_of(run) == memory_api_Operation_Add ? "text" : "id");
-    gateway_append_json_bytes(&json, run->call.strings[1].data, run->call.strings[1].len);
-    gateway_appendf(&json, "}");
+        node_appendf(&json,
+                     "{\"%s\":", operation_of(run) == memory_api_Operation_Add ? "text" : "id");
+    node_append_json_bytes(&json, run->call.strings[1].data, run->call.strings[1].len);
+    node_appendf(&json, "}");
     return json;
 }
 
@@ -47,8 +47,8 @@ void spirit_notes_call(Run *run)
     }
     /* The coordinating node is the author, so the name says whose Spirit has asked. */
     bool is_own = registry_is_own(run->spirits, run->spirit);
-    gateway_format(client, sizeof client, "spirit:%s%s%s", run->spirit->name, is_own ? "" : "@",
-                   is_own ? "" : node_name_of(&node->peers, run->spirit->owner));
+    node_format(client, sizeof client, "spirit:%s%s%s", run->spirit->name, is_own ? "" : "@",
+                is_own ? "" : node_name_of(&node->peers, run->spirit->owner));
     node_Bytes json = compose_arguments(run);
     run->memory_call =
         memory_call(memory_of(node), &(memory_Request){.operation = operation_of(run),

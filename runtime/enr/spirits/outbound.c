@@ -1,5 +1,5 @@
 /* The host functions that leave the node: requests to models and to hosts. */
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 #include "enr/spirits/inner.h"
 
 #include <spirits/patterns.h>
@@ -29,21 +29,21 @@ static void choose_model(Run *run)
             if (lists_model(run, name))
                 break;
     if (name && strlen(name) < sizeof run->model && lists_model(run, name))
-        gateway_format(run->model, sizeof run->model, "%s", name);
+        node_format(run->model, sizeof run->model, "%s", name);
 }
 
 static node_Bytes compose(const Run *run)
 {
     node_Bytes body = {0};
     bool is_chat = run->call.numbers[0] == HOST_chat;
-    gateway_appendf(&body, "{\"model\":");
-    gateway_append_json_string(&body, run->model);
+    node_appendf(&body, "{\"model\":");
+    node_append_json_string(&body, run->model);
     if (is_chat && run->call.numbers[1] > 0)
-        gateway_appendf(&body, ",\"max_tokens\":%" PRId64, run->call.numbers[1]);
-    gateway_appendf(&body, "%s",
-                    is_chat ? ",\"messages\":[{\"role\":\"user\",\"content\":" : ",\"input\":");
-    gateway_append_json_bytes(&body, run->call.strings[1].data, run->call.strings[1].len);
-    gateway_appendf(&body, "%s", is_chat ? "}]}" : "}");
+        node_appendf(&body, ",\"max_tokens\":%" PRId64, run->call.numbers[1]);
+    node_appendf(&body, "%s",
+                 is_chat ? ",\"messages\":[{\"role\":\"user\",\"content\":" : ",\"input\":");
+    node_append_json_bytes(&body, run->call.strings[1].data, run->call.strings[1].len);
+    node_appendf(&body, "%s", is_chat ? "}]}" : "}");
     return body;
 }
 
@@ -80,7 +80,7 @@ void outbound_ask_model(Run *run, uint64_t advance)
                                    .budget = advance,
                                    .is_foreign = !registry_is_own(run->spirits, run->spirit),
                                    .is_filter = run->trigger == TRIGGER(Filter)};
-    gateway_format(name, sizeof name, "spirit:%s", run->spirit->name);
+    node_format(name, sizeof name, "spirit:%s", run->spirit->name);
     gateway_ask_model(run->spirits->gateway, &run->subrequest, &caller,
                       is_chat ? "/chat/completions" : "/embeddings", &body);
 }
@@ -151,7 +151,7 @@ static bool is_header(const char *line)
     for (size_t i = 0; i < DOL_COUNT(reserved); i++)
         if (!strncasecmp(line, reserved[i], len + 1))
             return false;
-    return len && line[len] == ':' && gateway_is_printable(line);
+    return len && line[len] == ':' && node_is_printable(line);
 }
 
 static bool split_headers(dol_String text, char buffer[MAX_HEAD_BYTES],
@@ -174,16 +174,16 @@ void outbound_fetch(Run *run)
     const char *headers[MAX_HEADERS + 1];
     Target target = {.run = run};
     if (!is_method(strings[0].data))
-        gateway_format(error, sizeof error,
-                       "the method must be GET, HEAD, POST, PUT, PATCH or DELETE");
+        node_format(error, sizeof error,
+                    "the method must be GET, HEAD, POST, PUT, PATCH or DELETE");
     else if (!split_headers(strings[2], buffer, headers))
-        gateway_format(error, sizeof error,
-                       "a header is malformed or reserved, or there are too many");
+        node_format(error, sizeof error,
+                    "a header is malformed or reserved, or there are too many");
     else if (!parse_url(strings[1], &target))
-        gateway_format(error, sizeof error, "the URL is invalid, or has a user name");
+        node_format(error, sizeof error, "the URL is invalid, or has a user name");
     else if (!is_listed(&target, run->package->statement.manifest.hosts))
-        gateway_format(error, sizeof error, "the manifest does not list %s://%s:%s in \"hosts\"",
-                       target.scheme, target.host, target.port);
+        node_format(error, sizeof error, "the manifest does not list %s://%s:%s in \"hosts\"",
+                    target.scheme, target.host, target.port);
     if (*error)
         run_reply(run, 0, dol_str(error));
     else

@@ -52,8 +52,8 @@ Spirit *registry_find(const Spirits *spirits, dol_String label, bool may_be_fore
     char text[LABEL_BYTES + 1], *node = text;
     Spirit *found = NULL;
     unsigned count = 0;
-    gateway_format(text, sizeof text, "%.*s", (int)label.len, label.data);
-    gateway_format(error, ERROR_BYTES, "no Spirit \"%s\" is deployed; see 'enr spirit list'", text);
+    node_format(text, sizeof text, "%.*s", (int)label.len, label.data);
+    node_format(error, ERROR_BYTES, "no Spirit \"%s\" is deployed; see 'enr spirit list'", text);
     const char *name = strsep(&node, "@");
     for (Spirit *spirit = spirits->list; spirit; spirit = spirit->next) {
         if (!has_label(spirits, spirit, name, node))
@@ -66,9 +66,9 @@ Spirit *registry_find(const Spirits *spirits, dol_String label, bool may_be_fore
     if (count == 1 && may_be_foreign)
         return found;
     if (count)
-        gateway_format(error, ERROR_BYTES, "%s deployed \"%s\"; name the node, as in %s@%s",
-                       count > 1 ? "several nodes have" : "another node has", name, name,
-                       owner_of(spirits, found)->name);
+        node_format(error, ERROR_BYTES, "%s deployed \"%s\"; name the node, as in %s@%s",
+                    count > 1 ? "several nodes have" : "another node has", name, name,
+                    owner_of(spirits, found)->name);
     return NULL;
 }
 
@@ -160,16 +160,16 @@ bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *
         package ? package->statement.manifest.triggers.filter : dol_str("")};
     *error = 0;
     if (!has_room(spirits, name))
-        gateway_format(
+        node_format(
             error, ERROR_BYTES,
             "a node can have %d Spirits, and use %d names in all; remove one, or reuse a name",
             MAX_SPIRITS, MAX_NAMES);
     else if (package && !blobs_put(node->config.directory, &package->bytes))
-        gateway_format(error, ERROR_BYTES, "cannot store the package: %s", strerror(errno));
+        node_format(error, ERROR_BYTES, "cannot store the package: %s", strerror(errno));
     else if (!core_append_json(spirits->scratch, &spirits_manifest_Deployment_type, &deployment,
                                &json) ||
              !tlog_append(node->logs, entry_kind, (char *)json.data, json.len))
-        gateway_format(error, ERROR_BYTES, "cannot write the log: %s", tlog_error(node->logs));
+        node_format(error, ERROR_BYTES, "cannot write the log: %s", tlog_error(node->logs));
     node_bytes_free(&json);
     registry_update(spirits);
     return !*error;
@@ -182,7 +182,7 @@ static void unload(Spirit *spirit, const char *problem)
     sandbox_release_package(spirit->package);
     spirit->package = NULL;
     spirit->is_missing = false;
-    gateway_format(spirit->problem, sizeof spirit->problem, "%s", problem);
+    node_format(spirit->problem, sizeof spirit->problem, "%s", problem);
 }
 
 static void load(Spirits *spirits, Spirit *spirit)
@@ -223,8 +223,8 @@ static void on_fetched(void *user, const blobs_Name *name, int error)
             continue;
         spirit->is_examined = error != 0;
         if (error)
-            gateway_format(spirit->problem, ERROR_BYTES, "cannot store its package: %s",
-                           strerror(error));
+            node_format(spirit->problem, ERROR_BYTES, "cannot store its package: %s",
+                        strerror(error));
     }
     spirits->has_new_entries |= !error;
     spirits_wake(spirits);

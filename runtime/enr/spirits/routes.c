@@ -1,5 +1,5 @@
 /* The routes /v1/spirits of the node's API. */
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 

@@ -21,7 +21,7 @@ static Run *add_run(Spirits *spirits, Spirit *spirit, const spirits_protocol_Ord
                  .type = "text/plain; charset=utf-8",
                  .subrequest = {.wake = spirits_wake, .user = spirits}};
     if (run->package->statement.manifest.json)
-        gateway_format(run->type, sizeof run->type, "application/json");
+        node_format(run->type, sizeof run->type, "application/json");
     return spirits->runs = run;
 }
 
@@ -88,7 +88,7 @@ void run_end(Run *run, spirits_protocol_Ending ending, const char *format, ...)
     va_start(args, format);
     vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    gateway_format(why, sizeof why, "%s", raw);
+    node_format(why, sizeof why, "%s", raw);
     run->has_ended = true;
     outbound_stop(run);
     spirit_notes_stop(run);
@@ -228,7 +228,7 @@ static void execute(Spirits *spirits, const spirits_subsystem_Action *action)
     Run *run = find_run(spirits, order->run);
     if (!run && spirit->package) {
         run = add_run(spirits, spirit, order);
-        gateway_appendf(&run->input, "%" PRIu64, action->as.Execute.slot);
+        node_appendf(&run->input, "%" PRIu64, action->as.Execute.slot);
     }
     if (run)
         connect_to(run, action->as.Execute.executor.value, action->as.Execute.price);

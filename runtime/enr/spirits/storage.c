@@ -14,7 +14,7 @@ typedef struct Access {
 
 static const char *key_of(const Spirit *spirit, char key[KEY_BYTES])
 {
-    gateway_format(key, KEY_BYTES, "%s/%s", spirit->owner, spirit->name);
+    node_format(key, KEY_BYTES, "%s/%s", spirit->owner, spirit->name);
     return key;
 }
 

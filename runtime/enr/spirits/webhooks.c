@@ -35,11 +35,11 @@ static bool check_key(Spirits *spirits, http_Request *http, const Spirit *spirit
 {
     char names[2][LABEL_BYTES + 1];
     http_Refusal refusal;
-    gateway_format(names[0], sizeof names[0], "%.*s", (int)label.len, label.data);
+    node_format(names[0], sizeof names[0], "%.*s", (int)label.len, label.data);
     if (spirit) {
-        gateway_format(names[0], sizeof names[0], "%s", spirit->name);
-        gateway_format(names[1], sizeof names[1], "%s@%s", spirit->name,
-                       node_name_of(&spirits->node->peers, spirit->owner));
+        node_format(names[0], sizeof names[0], "%s", spirit->name);
+        node_format(names[1], sizeof names[1], "%s@%s", spirit->name,
+                    node_name_of(&spirits->node->peers, spirit->owner));
     }
     const keys_caveats_Access access = {
         .operation = {true, keys_caveats_Operation_RunSpirit},

@@ -2,6 +2,7 @@
 
 #include "enr/common/bytes.h"
 #include "enr/core/format.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -20,7 +21,7 @@ static bool write_state(const char *directory, uint8_t format, bool is_migrating
     char path[PATH_BYTES], text[32];
     int len = snprintf(text, sizeof text, "%d%s\n", format, is_migrating ? " migrating" : "");
     snprintf(path, sizeof path, "%s/" NODE_FORMAT_FILE, directory);
-    if (node_write_file(path, text, (size_t)len, 0600))
+    if (os_write_file(path, text, (size_t)len, 0600))
         return true;
     snprintf(error, NODE_FORMAT_ERROR_BYTES, "Cannot write %s: %s", path, strerror(errno));
     return false;
@@ -32,7 +33,7 @@ static bool read_state(const char *directory, State *state, char *error)
     node_Bytes file;
     *state = (State){.format = MESH_FORMAT};
     snprintf(path, sizeof path, "%s/" NODE_FORMAT_FILE, directory);
-    if (!node_read_file(path, MAX_FILE_BYTES, &file)) {
+    if (!os_read_file(path, MAX_FILE_BYTES, &file)) {
         bool is_missing = errno == ENOENT;
         snprintf(error, NODE_FORMAT_ERROR_BYTES, "Cannot read %s: %s", path, strerror(errno));
         return is_missing;

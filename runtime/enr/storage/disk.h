@@ -7,18 +7,13 @@
 #define ENR_STORAGE_DISK_H
 
 #include "enr/common/bytes.h"
+#include "enr/os/files.h"
 
 enum { NODE_CHECK = 32 /* bytes of a checksum */, NODE_FILE_NAME_BYTES = 80 };
 
-/* The metadata of a file that a program cannot preserve when it copies the file. */
-typedef struct node_FileStamp {
-    uint64_t identity;   /* a hash of the inode number and the creation time */
-    uint64_t changed_ms; /* the time of the last change (ctime), by the file system's clock */
-} node_FileStamp;
-
 typedef struct node_Disk node_Disk;
 struct node_Disk {
-    /* Reads a whole file into a new buffer, like node_read_file. */
+    /* Reads a whole file into a new buffer, like os_read_file. */
     bool (*read)(node_Disk *disk, const char *name, size_t max_bytes, node_Bytes *bytes);
     /* Opens a file for writing, creating it if necessary, and returns its descriptor. */
     int (*open)(node_Disk *disk, const char *name);
@@ -30,9 +25,9 @@ struct node_Disk {
     bool (*remove)(node_Disk *disk, const char *name);
     /* Makes all creations, renames and removals durable. */
     bool (*sync_directory)(node_Disk *disk);
-    bool (*stamp)(node_Disk *disk, const char *name, node_FileStamp *stamp);
+    bool (*stamp)(node_Disk *disk, const char *name, os_FileStamp *stamp);
     /* Sets an open file's change time to the current time, and returns its new stamp. */
-    bool (*touch)(node_Disk *disk, int file, node_FileStamp *stamp);
+    bool (*touch)(node_Disk *disk, int file, os_FileStamp *stamp);
     /* Hashes `head` followed by `data`. The daemon uses BLAKE2b, and the simulator a faster hash
        that is not cryptographic. */
     void (*checksum)(const void *head, size_t head_len, const void *data, size_t len,

@@ -1,5 +1,7 @@
 #include "enr/storage/local_store.h"
 
+#include "enr/os/files.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -52,7 +54,7 @@ static bool is_missing(const node_LocalStore *store)
 static bool open_database(node_LocalStore *store)
 {
     /* SQLite would create the file readable by all users. */
-    if (is_missing(store) && !node_write_file(store->path, "", 0, 0600))
+    if (is_missing(store) && !os_write_file(store->path, "", 0, 0600))
         return fail(store, strerror(errno));
     if (sqlite3_open(store->path, &store->db) == SQLITE_OK &&
         sqlite3_exec(store->db, schema, NULL, NULL, NULL) == SQLITE_OK)

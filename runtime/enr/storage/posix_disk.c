@@ -1,5 +1,6 @@
 #include "enr/storage/posix_disk.h"
 
+#include "enr/os/files.h"
 #include "enr/storage/wal.h"
 
 #include <dirent.h>
@@ -23,7 +24,7 @@ static const char *path_of(const node_Disk *disk, const char *name, char path[PA
 static bool read_file(node_Disk *disk, const char *name, size_t max_bytes, node_Bytes *bytes)
 {
     char path[PATH_BYTES];
-    return node_read_file(path_of(disk, name, path), max_bytes, bytes);
+    return os_read_file(path_of(disk, name, path), max_bytes, bytes);
 }
 
 static int open_file(node_Disk *disk, const char *name)
@@ -57,7 +58,7 @@ static bool truncate_file(node_Disk *disk, int file, uint64_t size)
 static bool sync_file(node_Disk *disk, int file)
 {
     (void)disk;
-    return fdatasync(file) == 0;
+    return os_sync_data(file);
 }
 
 static void close_file(node_Disk *disk, int file)
@@ -83,33 +84,19 @@ static bool remove_file(node_Disk *disk, const char *name)
 static bool sync_directory(node_Disk *disk)
 {
     char path[PATH_BYTES];
-    return node_sync_directory(path_of(disk, "", path));
+    return os_sync_directory(path_of(disk, "", path));
 }
 
-/* The device number is left out, because it can change at a reboot. */
-static bool stamp_at(int directory, const char *path, int flags, node_FileStamp *stamp)
-{
-    struct statx info;
-    if (statx(directory, path, flags, STATX_INO | STATX_BTIME | STATX_CTIME, &info) != 0)
-        return false;
-    uint64_t born = info.stx_mask & STATX_BTIME
-                        ? (uint64_t)info.stx_btime.tv_sec * 1000000000 + info.stx_btime.tv_nsec
-                        : 0;
-    stamp->identity = info.stx_ino * UINT64_C(0x9e3779b97f4a7c15) ^ born;
-    stamp->changed_ms = (uint64_t)info.stx_ctime.tv_sec * 1000 + info.stx_ctime.tv_nsec / 1000000;
-    return true;
-}
-
-static bool stamp_file(node_Disk *disk, const char *name, node_FileStamp *stamp)
+static bool stamp_file(node_Disk *disk, const char *name, os_FileStamp *stamp)
 {
     char path[PATH_BYTES];
-    return stamp_at(AT_FDCWD, path_of(disk, name, path), 0, stamp);
+    return os_stamp_of_path(path_of(disk, name, path), stamp);
 }
 
-static bool touch_file(node_Disk *disk, int file, node_FileStamp *stamp)
+static bool touch_file(node_Disk *disk, int file, os_FileStamp *stamp)
 {
     (void)disk;
-    return futimens(file, NULL) == 0 && stamp_at(file, "", AT_EMPTY_PATH, stamp);
+    return futimens(file, NULL) == 0 && os_stamp_of_file(file, stamp);
 }
 
 static void checksum(const void *head, size_t head_len, const void *data, size_t len,

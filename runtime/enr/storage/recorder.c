@@ -2,6 +2,7 @@
 
 #include "enr/common/bytes.h"
 #include "enr/core/upgrade.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -152,7 +153,7 @@ int node_replay(const char *path)
     Replay replay = {.core = core_context_new(&effects, NULL)};
     uint64_t inputs = 0, refused = 0;
     size_t len, at = 0;
-    if (!node_read_file(path, SIZE_MAX >> 1, &file)) {
+    if (!os_read_file(path, SIZE_MAX >> 1, &file)) {
         fprintf(stderr, "enr: %s: %s\n", path, strerror(errno));
         return 2;
     }

@@ -1,6 +1,7 @@
 #include "enr/storage/wal.h"
 
 #include "enr/core/core.h"
+#include "enr/os/files.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -31,7 +32,7 @@ static const uint8_t magic[MAGIC_BYTES] = {'E', 'N', 'L', MESH_FORMAT};
 typedef struct DurableIndex {
     uint64_t number, member, time, region;
     bool is_copy;
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     uint8_t check[NODE_CHECK];
 } DurableIndex;
 
@@ -148,7 +149,7 @@ static void read_records(node_Disk *disk, const node_Bytes *file, const DurableI
    whether the index is valid. */
 static bool find_log(node_Disk *disk, node_LogReport *report, DurableIndex *mark)
 {
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     snprintf(report->name, sizeof report->name, "ledger-%" PRIu64 ".wal", report->region);
     snprintf(report->index_name, sizeof report->index_name, "ledger-%" PRIu64 ".durable",
              report->region);
@@ -177,7 +178,7 @@ bool node_log_first_region(node_Disk *disk, uint64_t *region)
    index, a crash may have interrupted a write of the index, which explains a later change time. */
 static bool is_copy(node_Disk *disk, const node_LogReport *report, const DurableIndex *mark)
 {
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     return mark->is_copy || !disk->stamp(disk, report->index_name, &stamp) ||
            stamp.identity != mark->stamp.identity ||
            (report->last == mark->number &&
@@ -229,7 +230,7 @@ void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, no
    succeed, but a restart would not find them. */
 static bool is_linked(node_Disk *disk, const char *name, uint64_t identity)
 {
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     if (!disk->stamp(disk, name, &stamp))
         return false;
     if (stamp.identity != identity)
@@ -240,7 +241,7 @@ static bool is_linked(node_Disk *disk, const char *name, uint64_t identity)
 /* Makes `file`, which must be open under the log's name, the file that the log appends to. */
 static bool use_file(node_Log *log, int file)
 {
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     log->file = file;
     if (file < 0 || !log->disk->stamp(log->disk, log->name, &stamp))
         return false;
@@ -253,7 +254,7 @@ static bool write_durable_index(node_Log *log, uint64_t number, const uint8_t ch
 {
     node_Disk *disk = log->disk;
     uint8_t mark[INDEX_BYTES] = {'E', 'N', 'D', MESH_FORMAT, log->is_copy};
-    node_FileStamp stamp;
+    os_FileStamp stamp;
     if (!disk->touch(disk, log->mark, &stamp))
         return false;
     node_store_le(mark + 8, number, 8);

@@ -11,7 +11,7 @@
                checksum of the fields so far and the payload (32) · payload
        index:  two slots 512 bytes apart, for even and odd numbers:
                "END" · MESH_FORMAT (1) · is_copy (4) · number (8) · member (8) · time (8) ·
-               region (8) · the index file's node_FileStamp (16) · checksum of the record (32) ·
+               region (8) · the index file's os_FileStamp (16) · checksum of the record (32) ·
                checksum (32)
 
    The log of a node's first region is ledger.wal, with the index ledger.durable. If the node moves
@@ -56,7 +56,7 @@ typedef struct node_Log {
     int file, mark;
     uint64_t size, number, member, region;
     uint64_t allocated; /* file size, including the preallocated zeros */
-    uint64_t identity;  /* node_FileStamp.identity of `file` */
+    uint64_t identity;  /* os_FileStamp.identity of `file` */
     bool is_copy;       /* stored in the durable index by each write */
     uint8_t check[NODE_CHECK];
     char name[NODE_FILE_NAME_BYTES], index_name[NODE_FILE_NAME_BYTES];

@@ -1,5 +1,6 @@
 #include "enr/tlog/backup.h"
 
+#include "enr/os/files.h"
 #include "enr/tlog/witness.h"
 
 #include <errno.h>
@@ -27,7 +28,7 @@ static bool copy(tlog_Store *store, const char *from, const char *to, const char
         TLOG_EACH_NAME(child, contents)
         ok = ok && copy(store, source, target, child);
     } else {
-        ok = (node_read_file(source, MAX_FILE_BYTES, &contents) ||
+        ok = (os_read_file(source, MAX_FILE_BYTES, &contents) ||
               tlog_fail_io(store, "read", source)) &&
              (tlog_write(target, contents.data, contents.len, false) ||
               tlog_fail_io(store, "write", target));
@@ -103,7 +104,7 @@ bool tlog_backup(tlog_Store *store, const char *directory)
         !copy(store, store->directory, logs, "evidence"))
         return false;
     int file = open(directory, O_RDONLY | O_CLOEXEC);
-    bool ok = (file >= 0 && syncfs(file) == 0) || tlog_fail_io(store, "sync", directory);
+    bool ok = (file >= 0 && os_sync_file_system(file)) || tlog_fail_io(store, "sync", directory);
     if (file >= 0)
         close(file);
     return ok;

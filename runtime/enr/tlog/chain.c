@@ -1,5 +1,6 @@
 #include "enr/tlog/chain.h"
 
+#include "enr/os/files.h"
 #include "enr/tlog/inner.h"
 
 #include <errno.h>
@@ -51,7 +52,7 @@ static bool first_key(tlog_Store *store, const char *path, tlog_Hash *key)
 {
     char text[KEY_DIGITS + 1];
     node_Bytes file;
-    if (node_read_file(path, sizeof text, &file)) {
+    if (os_read_file(path, sizeof text, &file)) {
         bool ok = file.len >= KEY_DIGITS &&
                   node_from_hex((char *)file.data, KEY_DIGITS, key->bytes, TLOG_HASH_BYTES);
         erase(&file);
@@ -72,7 +73,7 @@ bool tlog_chain_load(tlog_Store *store, const char *data_directory, tlog_Chain *
     char path[TLOG_PATH_BYTES];
     node_Bytes file;
     *chain = (tlog_Chain){0};
-    if (!node_read_file(tlog_path(path, store->directory, "chain"), STATE_BYTES, &file) &&
+    if (!os_read_file(tlog_path(path, store->directory, "chain"), STATE_BYTES, &file) &&
         errno != ENOENT && errno != EFBIG)
         return tlog_fail_io(store, "read", path);
     bool is_valid = file.len == STATE_BYTES;

@@ -1,5 +1,7 @@
 #include "enr/tlog/daily.h"
 
+#include "enr/os/files.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -182,9 +184,9 @@ bool tlog_daily_verify(tlog_Store *store, const char *date)
     node_Bytes parts[PARTS] = {{0}}, expected = {0};
     bool ok = true;
     for (Part part = 0; ok && part < PARTS; part++)
-        ok = node_read_file(root_path(path, store, date, files[part]), MAX_FILE_BYTES,
-                            &parts[part]) ||
-             tlog_fail_io(store, "read", path);
+        ok =
+            os_read_file(root_path(path, store, date, files[part]), MAX_FILE_BYTES, &parts[part]) ||
+            tlog_fail_io(store, "read", path);
     if (ok && !is_signed_by_node(store, parts))
         ok = tlog_fail(store, "the SLH-DSA signature is invalid, or is not this node's");
     if (ok && !(format_root(store->id, date, &parts[CHECKPOINTS], &expected) &&

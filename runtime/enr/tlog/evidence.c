@@ -4,6 +4,7 @@
 
    The proof shows that the larger checkpoint's tree has `root` at the size of the smaller
    checkpoint, which states another root. One piece of evidence is kept per author and key. */
+#include "enr/os/files.h"
 #include "enr/tlog/inner.h"
 #include "enr/tlog/wire.h"
 
@@ -61,7 +62,7 @@ bool tlog_load_evidence(tlog_Store *store)
     TLOG_EACH_NAME(name, names)
     {
         tlog_Evidence evidence = {0};
-        if (node_read_file(tlog_path(path, directory, name), MAX_EVIDENCE_BYTES, &file) &&
+        if (os_read_file(tlog_path(path, directory, name), MAX_EVIDENCE_BYTES, &file) &&
             verify(store, file.data, file.len, &evidence)) {
             insert(store, &evidence, file.data, file.len);
         } else {

@@ -1,5 +1,7 @@
 #include "enr/tlog/files.h"
 
+#include "enr/os/files.h"
+
 #include <assert.h>
 #include <dirent.h>
 #include <errno.h>
@@ -49,9 +51,9 @@ static bool write_durably(const char *path, const void *data, size_t len, unsign
 {
     char directory[TLOG_PATH_BYTES];
     snprintf(directory, sizeof directory, "%s", path);
-    bool ok = node_write_file(path, data, len, 0600);
+    bool ok = os_write_file(path, data, len, 0600);
     for (; ok && created && to_parent(directory); created--)
-        ok = node_sync_directory(directory);
+        ok = os_sync_directory(directory);
     return ok;
 }
 
@@ -68,7 +70,7 @@ bool tlog_write(const char *path, const void *data, size_t len, bool is_durable)
     if (!file)
         return false;
     bool ok = fwrite(data, 1, len, file) == len;
-    return node_finish_file(temporary, path, fclose(file) == 0 && ok);
+    return os_finish_file(temporary, path, fclose(file) == 0 && ok);
 }
 
 static int is_listed(const struct dirent *entry)

@@ -2,7 +2,7 @@
 #ifndef ENR_TLOG_INNER_H
 #define ENR_TLOG_INNER_H
 
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/core/core.h"
 #include "enr/tlog/tiles.h"
 

@@ -1,6 +1,8 @@
 /* Writes the node's own logs, and starts a new life whenever continuing could fork them. */
 #include "enr/tlog/inner.h"
 
+#include "enr/os/files.h"
+
 #include <logs/policy.h>
 
 #include <assert.h>
@@ -17,8 +19,7 @@ static bool read_published(const tlog_Log *log, uint64_t *number)
 {
     char path[TLOG_PATH_BYTES];
     node_Bytes file;
-    bool ok =
-        node_read_file(tlog_path(path, log->directory, "published"), 8, &file) && file.len == 8;
+    bool ok = os_read_file(tlog_path(path, log->directory, "published"), 8, &file) && file.len == 8;
     if (ok)
         *number = node_load_le(file.data, 8);
     node_bytes_free(&file);
@@ -64,7 +65,7 @@ static uint64_t latest_start_s(const tlog_Store *store, uint64_t max_s)
    key can take the last possible start. The life then gets the first unused start from now on. */
 static uint64_t choose_life(const tlog_Store *store)
 {
-    uint64_t start_s = (uint32_t)(node_system_time_ms() / 1000),
+    uint64_t start_s = (uint32_t)(os_system_time_ms() / 1000),
              latest_s = latest_start_s(store, UINT32_MAX);
     /* If the clock is behind, two runs from one disk image would otherwise choose the same life. */
     if (start_s <= latest_s && latest_s < UINT32_MAX - MAX_START_JITTER_S)
@@ -84,7 +85,7 @@ static void end_life(tlog_Store *store)
         tlog_Name name = own_name(store, store->life, type);
         const tlog_Log *log = tlog_find(store, &name);
         if (log && unlink(tlog_path(path, log->directory, "published")) == 0)
-            node_sync_directory(path);
+            os_sync_directory(path);
     }
     store->life = 0;
 }
@@ -115,7 +116,7 @@ static bool sign(tlog_Store *store, const tlog_Log *log, uint64_t size, node_Byt
     tlog_Checkpoint checkpoint = log->checkpoint;
     checkpoint.size = size;
     checkpoint.root = tlog_tree_root(&log->tree, size);
-    if (tlog_sign_note(&checkpoint, store->options.me, NULL, node_system_time_ms() / 1000, note))
+    if (tlog_sign_note(&checkpoint, store->options.me, NULL, os_system_time_ms() / 1000, note))
         return true;
     errno = ENOMEM;
     return false;
@@ -136,9 +137,9 @@ static bool create_files(const tlog_Log *log)
 /* Identifies the file `lock` by its inode number and creation time, which no copy preserves. */
 static uint64_t origin_of(const tlog_Store *store)
 {
-    struct statx info = {0};
-    statx(store->lock, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &info);
-    return info.stx_ino << 32 ^ (uint64_t)info.stx_btime.tv_sec << 20 ^ info.stx_btime.tv_nsec;
+    os_FileStamp stamp = {0};
+    os_stamp_of_file(store->lock, &stamp);
+    return stamp.identity;
 }
 
 /* The file `life` names the current life, the types of its logs that exist, and origin_of. It is
@@ -199,7 +200,7 @@ bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_
     tlog_Entry parsed;
     node_Bytes entry = {0};
     store->clock = logs_policy_time_of_entry(store->policy, &store->clock,
-                                             &(prelude_Timestamp){node_system_time_ms()});
+                                             &(prelude_Timestamp){os_system_time_ms()});
     tlog_printf(&entry, TLOG_ENTRY_PREFIX, store->clock.wall.ms, (uint64_t)store->clock.counter,
                 kind);
     node_bytes_append(&entry, json, json_len);
@@ -282,7 +283,7 @@ static bool move_unpublished(tlog_Store *store, tlog_Log *log)
             log->delivered = log->checkpoint.size;
     }
     if (ok && unlink(tlog_path(path, log->directory, "published")) == 0)
-        node_sync_directory(path);
+        os_sync_directory(path);
     node_bytes_free(&bundle);
     node_bytes_free(&note);
     return ok;
@@ -344,7 +345,7 @@ bool tlog_resume_life(tlog_Store *store)
 {
     char path[TLOG_PATH_BYTES];
     node_Bytes file;
-    if (!node_read_file(tlog_path(path, store->directory, "life"), 64, &file) && errno != ENOENT)
+    if (!os_read_file(tlog_path(path, store->directory, "life"), 64, &file) && errno != ENOENT)
         return tlog_fail_io(store, "read", path);
     store->life = can_resume(store, &file) ? store->saved_life : 0;
     node_bytes_free(&file);

@@ -2,6 +2,8 @@
    logs/incoming, so a root that matches no branch cannot destroy the copy. */
 #include "enr/tlog/inner.h"
 
+#include "enr/os/files.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <stdio.h>
@@ -35,7 +37,7 @@ static bool move_to_replaced(const tlog_Store *store, const tlog_Log *log)
     tlog_label(&log->checkpoint.name, label);
     mkdir(tlog_path(parent, store->directory, "replaced"), 0700);
     if (rename(log->directory, tlog_path(path, parent, label)) == 0)
-        return node_sync_directory(path);
+        return os_sync_directory(path);
     if (errno != ENOTEMPTY && errno != EEXIST)
         return errno == ENOENT;
     tlog_remove_tree(log->directory);
@@ -48,7 +50,7 @@ bool tlog_install_replacement(tlog_Store *store, tlog_Log *log)
     assert(replacement && replacement->checkpoint.size);
     if (!move_to_replaced(store, log) || rename(replacement->directory, log->directory) != 0)
         return tlog_fail_io(store, "replace", log->directory);
-    node_sync_directory(log->directory);
+    os_sync_directory(log->directory);
     if (tlog_is_own(store, &log->checkpoint.name))
         store->life = 0;
     /* Other code points to `log`, so the two exchange their contents but not their directories. */

@@ -1,5 +1,7 @@
 #include "enr/tlog/segment.h"
 
+#include "enr/os/files.h"
+
 #include <logs/policy.h>
 
 #include <assert.h>
@@ -312,7 +314,7 @@ static bool import(tlog_Store *store, const uint8_t *data, size_t len)
         input = (tlog_Reader){pending.data, pending.len, false};
     }
     node_bytes_free(&pending);
-    if (store->skips_fsync && syncfs(store->lock) != 0)
+    if (store->skips_fsync && !os_sync_file_system(store->lock))
         ok = tlog_fail_io(store, "sync", store->directory);
     store->skips_fsync = false;
     return ok;

@@ -1,4 +1,5 @@
 /* Opens the store, finds its logs, and delivers their entries to the handlers. */
+#include "enr/os/files.h"
 #include "enr/tlog/inner.h"
 #include "util/json.h"
 
@@ -156,7 +157,7 @@ void tlog_discard(tlog_Store *store, tlog_Log *log)
     log->is_unsaved = false;
     if (store->options.me) {
         unlink(tlog_path(path, log->directory, "checkpoint"));
-        node_sync_directory(path);
+        os_sync_directory(path);
         tlog_remove_tree(log->directory);
     }
     if (tlog_is_own(store, &log->checkpoint.name))
@@ -221,7 +222,7 @@ void tlog_observe_clock(tlog_Store *store, const tlog_Entry *entry)
 {
     hybrid_clock_HybridTime time = {{entry->time_ms}, (uint32_t)entry->counter};
     store->clock = logs_policy_after_entry(store->policy, &store->clock, &time,
-                                           &(prelude_Timestamp){node_system_time_ms()},
+                                           &(prelude_Timestamp){os_system_time_ms()},
                                            !strcmp(entry->author, store->id));
 }
 
@@ -324,7 +325,7 @@ static bool set_aside(tlog_Store *store, const tlog_Log *log)
     char path[TLOG_PATH_BYTES];
     snprintf(path, sizeof path, "%s.damaged", log->directory);
     tlog_remove_tree(path);
-    return (rename(log->directory, path) == 0 && node_sync_directory(path)) ||
+    return (rename(log->directory, path) == 0 && os_sync_directory(path)) ||
            tlog_fail_io(store, "rename", log->directory);
 }
 
@@ -350,8 +351,7 @@ static bool load_log(tlog_Store *store, const char *label)
 static bool lock(tlog_Store *store)
 {
     char path[TLOG_PATH_BYTES];
-    if (mkdir(store->directory, 0700) == 0 ? !node_sync_directory(store->directory)
-                                           : errno != EEXIST)
+    if (mkdir(store->directory, 0700) == 0 ? !os_sync_directory(store->directory) : errno != EEXIST)
         return tlog_fail_io(store, "create", store->directory);
     store->lock =
         open(tlog_path(path, store->directory, "lock"), O_RDWR | O_CREAT | O_CLOEXEC, 0600);

@@ -1,5 +1,7 @@
 #include "enr/tlog/tiles.h"
 
+#include "enr/os/files.h"
+
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -119,7 +121,7 @@ static bool read_tile(const tlog_Log *log, int level, uint64_t index, unsigned w
 {
     char path[TLOG_PATH_BYTES];
     unsigned found = width;
-    while (!node_read_file(tile_path(path, log, level, index, found), MAX_TILE_BYTES, tile)) {
+    while (!os_read_file(tile_path(path, log, level, index, found), MAX_TILE_BYTES, tile)) {
         if (errno != ENOENT && errno != EFBIG)
             return false;
         if (found++ == TLOG_TILE_WIDTH)
@@ -196,10 +198,10 @@ bool tlog_log_load_checkpoint(tlog_Log *log)
     char path[TLOG_PATH_BYTES];
     node_Bytes key;
     tlog_Checkpoint read;
-    if (!node_read_file(tlog_path(path, log->directory, "checkpoint"), TLOG_MAX_NOTE_BYTES,
-                        &log->note))
+    if (!os_read_file(tlog_path(path, log->directory, "checkpoint"), TLOG_MAX_NOTE_BYTES,
+                      &log->note))
         return errno == ENOENT || (errno == EFBIG && damaged());
-    if (!node_read_file(tlog_path(path, log->directory, "key"), sizeof log->key, &key))
+    if (!os_read_file(tlog_path(path, log->directory, "key"), sizeof log->key, &key))
         return (errno == ENOENT || errno == EFBIG) && damaged();
     memcpy(&log->key, key.data, key.len);
     node_bytes_free(&key);
@@ -401,12 +403,12 @@ static bool sync_tile(const char *tile)
 {
     char path[TLOG_PATH_BYTES];
     int file = open(tile, O_RDONLY | O_CLOEXEC);
-    bool ok = file >= 0 && fsync(file) == 0;
+    bool ok = file >= 0 && os_sync(file);
     if (file >= 0)
         close(file);
     snprintf(path, sizeof path, "%s", tile);
     for (; ok && strcmp(strrchr(path, '/'), "/entries") != 0; *strrchr(path, '/') = '\0')
-        ok = node_sync_directory(path);
+        ok = os_sync_directory(path);
     return ok;
 }
 

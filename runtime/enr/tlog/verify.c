@@ -1,5 +1,6 @@
 #include "enr/tlog/verify.h"
 
+#include "enr/os/files.h"
 #include "enr/tlog/daily.h"
 
 #include <errno.h>
@@ -84,8 +85,8 @@ static bool open_cosignature(const char *directory, const char *witness, node_Pu
     char path[TLOG_PATH_BYTES], key_file[NODE_ID + sizeof ".key"];
     node_Bytes note = {0}, stored_key = {0};
     snprintf(key_file, sizeof key_file, "%.32s.key", witness);
-    bool ok = node_read_file(tlog_path(path, directory, witness), TLOG_MAX_NOTE_BYTES, &note) &&
-              node_read_file(tlog_path(path, directory, key_file), sizeof *key, &stored_key) &&
+    bool ok = os_read_file(tlog_path(path, directory, witness), TLOG_MAX_NOTE_BYTES, &note) &&
+              os_read_file(tlog_path(path, directory, key_file), sizeof *key, &stored_key) &&
               stored_key.len == sizeof *key &&
               tlog_open_note(note.data, note.len, memcpy(key, stored_key.data, sizeof *key),
                              witness, cosigned);

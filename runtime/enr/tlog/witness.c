@@ -1,5 +1,7 @@
 #include "enr/tlog/witness.h"
 
+#include "enr/os/files.h"
+
 #include <logs/policy.h>
 
 #include <assert.h>
@@ -51,7 +53,7 @@ void tlog_choose_witnesses(tlog_Store *store, const char *const *members, size_t
 bool tlog_cosign(const tlog_Store *store, const tlog_Log *log, node_Bytes *note)
 {
     return tlog_sign_note(&log->checkpoint, store->options.me, store->id,
-                          node_system_time_ms() / 1000, note);
+                          os_system_time_ms() / 1000, note);
 }
 
 static char *cosignature_path(char path[TLOG_PATH_BYTES], const tlog_Log *log, const char *witness,
@@ -67,9 +69,8 @@ uint64_t tlog_cosigned_size(const tlog_Log *log, const char *witness)
     char path[TLOG_PATH_BYTES];
     node_Bytes file;
     tlog_Checkpoint checkpoint;
-    bool ok =
-        node_read_file(cosignature_path(path, log, witness, ""), TLOG_MAX_NOTE_BYTES, &file) &&
-        tlog_parse_checkpoint(file.data, file.len, &checkpoint);
+    bool ok = os_read_file(cosignature_path(path, log, witness, ""), TLOG_MAX_NOTE_BYTES, &file) &&
+              tlog_parse_checkpoint(file.data, file.len, &checkpoint);
     node_bytes_free(&file);
     return ok ? checkpoint.size : 0;
 }
@@ -90,7 +91,7 @@ tlog_Outcome tlog_accept_cosignature(tlog_Store *store, const char *witness,
         return TLOG_NOTHING_NEW;
     node_Bytes known;
     bool has_key =
-        node_read_file(cosignature_path(path, log, witness, ".key"), sizeof *key, &known) &&
+        os_read_file(cosignature_path(path, log, witness, ".key"), sizeof *key, &known) &&
         known.len == sizeof *key && !memcmp(known.data, key, sizeof *key);
     node_bytes_free(&known);
     /* A note that stayed beside a new key would look forged. */

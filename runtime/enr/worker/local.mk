@@ -12,9 +12,9 @@ enr_worker_SOURCES = \
     runtime/enr/common/bytes.c \
     runtime/util/arena.c runtime/util/json.c runtime/util/num.c runtime/util/pages.c \
     runtime/util/utf8.c runtime/util/vec.c \
-    runtime/enr/gateway/span.c \
+    runtime/enr/common/span.c \
     runtime/enr/sandbox/frame.c \
-    runtime/enr/worker/confine.c runtime/enr/worker/confine.h \
+    runtime/enr/os/confine.c runtime/enr/os/confine.h \
     runtime/enr/worker/engine.h \
     runtime/enr/worker/inner.h \
     runtime/enr/worker/load.c \
@@ -28,7 +28,7 @@ EXTRA_enr_DEPENDENCIES = enr-worker$(EXEEXT)
 
 test_helpers += tests/runtime/enr/spirits/escape
 tests_runtime_enr_spirits_escape_SOURCES = tests/runtime/enr/spirits/escape.c \
-    runtime/enr/worker/confine.c
+    runtime/enr/os/confine.c
 tests_runtime_enr_spirits_escape_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_spirits_escape_CFLAGS = $(confined_cflags)
 tests_runtime_enr_spirits_escape_LDFLAGS = $(confined_ldflags)

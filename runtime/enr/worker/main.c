@@ -1,4 +1,4 @@
-#include "enr/worker/confine.h"
+#include "enr/os/confine.h"
 #include "enr/worker/inner.h"
 
 #include <errno.h>
@@ -45,7 +45,7 @@ sandbox_Frame worker_receive(Worker *worker, sandbox_Kind expected)
 /* The process is confined before it reads the first byte of the module. */
 static bool start(Worker *worker)
 {
-    if (!worker_confine())
+    if (!os_confine())
         return worker_fail(worker, "cannot install the sandbox, which needs seccomp: %s",
                            strerror(errno));
     sandbox_Frame load = worker_receive(worker, SANDBOX_LOAD);

@@ -1,6 +1,6 @@
 /* One run: its fuel, its host calls, and the strings that cross the module's boundary. Every
    address from the module is checked against its memory. */
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 #include "enr/worker/inner.h"
 
 #include <errno.h>

@@ -177,8 +177,12 @@ static void test_clone(dol_Context *ctx)
     bool good = kitchen_Ledger_new_try(other, &ledger) &&
                 kitchen_Ledger_open_try(other, &ledger, dol_str(name), 7);
     uint64_t hash = good ? dol_hash(&kitchen_Ledger_type, &ledger) : 0;
-    good = good && kitchen_Ledger_clone(ctx, &ledger, &copy);
     *name = 'b';
+    check(good && !kitchen_Ledger_open_try(other, &ledger, dol_str("c"), UINT64_MAX) &&
+              kitchen_words_try(other, dol_str("this call reuses the memory"), NULL) &&
+              dol_hash(&kitchen_Ledger_type, &ledger) == hash,
+          "a mut argument borrows nothing, and survives a trap");
+    good = good && kitchen_Ledger_clone(ctx, &ledger, &copy);
     dol_context_free(other);
     check(good && dol_hash(&kitchen_Ledger_type, &copy) == hash, "T_clone outlives the original");
 }

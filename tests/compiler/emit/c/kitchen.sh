@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 30
+# CHECKS: 32
 # SLOW-CHECKS: 4
 # LONG
 # Compiles every construct of HIR to C, from its text form. There must be no warning, the calls

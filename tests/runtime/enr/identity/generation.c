@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "enr/identity/generation.h"
+#include "enr/os/files.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -45,7 +46,7 @@ static void put(const char *directory, const char *name, const char *text)
 {
     char path[2 * NODE_PATH];
     snprintf(path, sizeof path, "%s/%s", directory, name);
-    assert_true(node_write_file(path, text, strlen(text), 0600));
+    assert_true(os_write_file(path, text, strlen(text), 0600));
 }
 
 /* `text` is NULL if the file must not exist. */
@@ -57,7 +58,7 @@ static void expect(const node_Config *config, const char *name, const char *text
     assert_int_equal(access(path, F_OK) == 0, text != NULL);
     if (!text)
         return;
-    assert_true(node_read_file(path, 100, &file));
+    assert_true(os_read_file(path, 100, &file));
     assert_string_equal((char *)file.data, text);
     node_bytes_free(&file);
     assert_int_equal(unlink(path), 0);

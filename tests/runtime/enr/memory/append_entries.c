@@ -2,8 +2,9 @@
 
    Appends each line to the shared log of a stopped node, as the body of a `memory` entry.
    AHEAD_MS, which is less than an hour, is added to the time of the entries. */
-#include "enr/common/clock.h"
+#include "enr/os/clock.h"
 #include "enr/identity/network.h"
+#include "enr/os/files.h"
 #include "enr/tlog/files.h"
 #include "enr/tlog/inner.h"
 
@@ -16,7 +17,7 @@ static bool append_lines(tlog_Store *store, uint64_t ahead_ms)
     char *line = NULL;
     size_t size = 0;
     bool ok = true;
-    store->clock.wall.ms = node_system_time_ms() + ahead_ms;
+    store->clock.wall.ms = os_system_time_ms() + ahead_ms;
     while (ok && getline(&line, &size, stdin) > 0)
         ok = tlog_add_entry(store, "memory", line, strcspn(line, "\n"), &bundle);
     ok = ok && tlog_append_bundle(store, TLOG_SHARED, &bundle);
@@ -32,7 +33,7 @@ int main(int argc, char **argv)
     node_Network network;
     node_Bytes id;
     if (argc != 3 || sodium_init() < 0 || node_load_network(argv[1], &network) ||
-        !node_read_file(tlog_path(path, argv[1], "node.id"), NODE_ID, &id) ||
+        !os_read_file(tlog_path(path, argv[1], "node.id"), NODE_ID, &id) ||
         !node_read_key(tlog_path(path, argv[1], "node.key"), &me))
         return 2;
     tlog_Options options = {.directory = argv[1], .me = &me, .id = (const char *)id.data};

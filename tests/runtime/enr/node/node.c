@@ -10,6 +10,7 @@
 #include "../core/frames.h"
 #include "enr/net/datagram.h"
 #include "enr/net/inbox.h"
+#include "enr/os/files.h"
 #include "enr/storage/posix_disk.h"
 #include "enr/storage/wal.h"
 
@@ -62,11 +63,11 @@ static void make_log(Place *place)
     assert_int_equal(report.state, NODE_LOG_NEW);
     assert_true(node_log_open(&log, place->disk, &report, 7));
     write_records(&log, place, 0, 4);
-    assert_true(node_read_file(place->mark, 4096, &place->first_marks));
+    assert_true(os_read_file(place->mark, 4096, &place->first_marks));
     write_records(&log, place, 4, RECORDS);
     node_log_close(&log);
-    assert_true(node_read_file(place->mark, 4096, &place->last_marks));
-    assert_true(node_read_file(place->log, 4096, &place->file));
+    assert_true(os_read_file(place->mark, 4096, &place->last_marks));
+    assert_true(os_read_file(place->log, 4096, &place->file));
 }
 
 static void remove_log(Place *place)

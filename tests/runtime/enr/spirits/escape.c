@@ -1,5 +1,5 @@
 /* usage: escape CALL. Acts like a worker whose engine has been taken over. */
-#include "enr/worker/confine.h"
+#include "enr/os/confine.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -10,7 +10,7 @@
 
 int main(int argc, char **argv)
 {
-    if (argc != 2 || !worker_confine())
+    if (argc != 2 || !os_confine())
         return 2;
     if (!strcmp(argv[1], "open"))
         _exit(open("/dev/null", O_RDONLY) < 0);

@@ -6,6 +6,7 @@
    Its definitions of core_history and node_migrations keep the linker from using those of the
    libraries. */
 #include "enr/node/node.h"
+#include "enr/os/files.h"
 #include "enr/storage/directory_format.h"
 
 #include <signal.h>
@@ -35,7 +36,7 @@ static bool create(const char *directory, const char *name)
 {
     char path[NODE_PATH];
     snprintf(path, sizeof path, "%s/%s", directory, name);
-    return node_write_file(path, "", 0, 0600);
+    return os_write_file(path, "", 0, 0600);
 }
 
 static bool migrate(const char *directory)

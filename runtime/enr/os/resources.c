@@ -1,4 +1,4 @@
-#include "enr/node/resources.h"
+#include "enr/os/resources.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -44,7 +44,7 @@ static double read_attribute(const char *directory, const char *device, const ch
 /* ---- GPUs ---- */
 
 /* A GPU with unified memory reports no size. */
-static void add_gpu(node_Gpus *gpus, double busy_percent, double used_mb, double total_mb)
+static void add_gpu(os_Gpus *gpus, double busy_percent, double used_mb, double total_mb)
 {
     double free_mb = total_mb - used_mb;
     gpus->count++;
@@ -54,7 +54,7 @@ static void add_gpu(node_Gpus *gpus, double busy_percent, double used_mb, double
     gpus->total_mb = (uint64_t)fmax((double)gpus->total_mb, total_mb);
 }
 
-void node_read_gpus(node_Gpus *gpus, const char *directory)
+void os_read_gpus(os_Gpus *gpus, const char *directory)
 {
     DIR *cards = opendir(directory);
     for (const struct dirent *card; cards && (card = readdir(cards));) {
@@ -69,7 +69,7 @@ void node_read_gpus(node_Gpus *gpus, const char *directory)
         closedir(cards);
 }
 
-void node_read_nvidia_gpus(node_Gpus *gpus, FILE *output)
+void os_read_nvidia_gpus(os_Gpus *gpus, FILE *output)
 {
     for (char line[200]; fgets(line, sizeof line, output);) {
         unsigned busy, used = 0, total = 0;
@@ -80,34 +80,34 @@ void node_read_nvidia_gpus(node_Gpus *gpus, FILE *output)
 
 static void query_nvidia(uv_work_t *work)
 {
-    node_Resources *resources = work->data;
+    os_Resources *resources = work->data;
     FILE *output =
         popen("timeout 5 nvidia-smi --query-gpu=utilization.gpu,memory.used,memory.total "
               "--format=csv,noheader,nounits 2>/dev/null",
               "re");
-    resources->queried = (node_Gpus){0};
+    resources->queried = (os_Gpus){0};
     if (output) {
-        node_read_nvidia_gpus(&resources->queried, output);
+        os_read_nvidia_gpus(&resources->queried, output);
         pclose(output);
     }
 }
 
-static void collect_gpus(node_Resources *resources)
+static void collect_gpus(os_Resources *resources)
 {
     resources->gpus = resources->nvidia;
-    node_read_gpus(&resources->gpus, "/sys/class/drm");
+    os_read_gpus(&resources->gpus, "/sys/class/drm");
 }
 
 static void on_queried(uv_work_t *work, int status)
 {
-    node_Resources *resources = work->data;
+    os_Resources *resources = work->data;
     (void)status;
     resources->nvidia = resources->queried;
     resources->is_querying = false;
     collect_gpus(resources);
 }
 
-static double free_gpu(node_Resources *resources, uv_loop_t *loop)
+static double free_gpu(os_Resources *resources, uv_loop_t *loop)
 {
     bool is_due = uv_now(loop) >= resources->next_query_ms && access("/dev/nvidiactl", F_OK) == 0;
     if (!resources->is_querying && (is_due || resources->follows_gpus)) {
@@ -121,7 +121,7 @@ static double free_gpu(node_Resources *resources, uv_loop_t *loop)
 
 /* ---- bandwidth ---- */
 
-static double free_of_interface(node_Traffic *traffic, const char *directory, const char *name,
+static double free_of_interface(os_Traffic *traffic, const char *directory, const char *name,
                                 uint64_t elapsed_ms)
 {
     static const char *const counters[] = {"statistics/rx_bytes", "statistics/tx_bytes"};
@@ -137,13 +137,13 @@ static double free_of_interface(node_Traffic *traffic, const char *directory, co
     return least;
 }
 
-double node_free_bandwidth(node_Resources *resources, const char *directory, uint64_t now_ms)
+double os_free_bandwidth(os_Resources *resources, const char *directory, uint64_t now_ms)
 {
     double least = 1;
     size_t count = 0;
     DIR *interfaces = opendir(directory);
     for (const struct dirent *one;
-         interfaces && count < NODE_MAX_METERED_INTERFACES && (one = readdir(interfaces));) {
+         interfaces && count < OS_MAX_METERED_INTERFACES && (one = readdir(interfaces));) {
         char device[PATH_MAX];
         snprintf(device, sizeof device, "%s/%s/device", directory, one->d_name);
         if (access(device, F_OK) == 0)
@@ -163,7 +163,7 @@ static uint64_t nanoseconds(uv_timeval_t time)
     return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_usec * 1000;
 }
 
-static void measure_process(node_Resources *resources, uint64_t now_ms)
+static void measure_process(os_Resources *resources, uint64_t now_ms)
 {
     uv_rusage_t used;
     size_t resident;
@@ -189,12 +189,12 @@ static void measure_process(node_Resources *resources, uint64_t now_ms)
     resources->process.resident_bytes = resident;
 }
 
-enr_core_ResourceGradient node_measure(node_Resources *resources, uv_loop_t *loop,
-                                       const char *directory)
+enr_core_ResourceGradient os_measure(os_Resources *resources, uv_loop_t *loop,
+                                     const char *directory)
 {
     enr_core_ResourceGradient gradient = {
         .gpu_available = free_gpu(resources, loop),
-        .bandwidth_available = node_free_bandwidth(resources, "/sys/class/net", uv_now(loop))};
+        .bandwidth_available = os_free_bandwidth(resources, "/sys/class/net", uv_now(loop))};
     double load, processors = (double)sysconf(_SC_NPROCESSORS_ONLN);
     struct statvfs disk;
     if (getloadavg(&load, 1) == 1)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/gateway/hardware.h"
+#include "enr/os/hardware.h"
 #include "enr/tlog/files.h"
 
 #include <stdlib.h>

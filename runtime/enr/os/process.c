@@ -1,4 +1,4 @@
-#include "enr/scheduler/process.h"
+#include "enr/os/process.h"
 
 #include "enr/common/bytes.h"
 
@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -32,7 +33,7 @@ static char *string_at(dol_List_String list, uint32_t i)
     return memcpy(node_alloc(item->len + 1, 1), item->data, item->len);
 }
 
-char **scheduler_argv_new(dol_List_String command, dol_List_String arguments)
+char **os_argv_new(dol_List_String command, dol_List_String arguments)
 {
     char **argv = node_alloc(command.len + arguments.len + 1, sizeof *argv);
     for (uint32_t i = 0; i < command.len; i++)
@@ -42,7 +43,7 @@ char **scheduler_argv_new(dol_List_String command, dol_List_String arguments)
     return argv;
 }
 
-void scheduler_argv_free(char **argv)
+void os_argv_free(char **argv)
 {
     for (char **at = argv; at && *at; at++)
         free(*at);
@@ -62,15 +63,15 @@ static void close_descriptors_on_exec(void)
 }
 
 /* Runs in the child, and returns only on failure. */
-static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox,
-                          const scheduler_Inheritance *inheritance, pid_t parent)
+static Failure exec_child(char *const *command, const os_Sandbox *sandbox,
+                          const os_Inheritance *inheritance, pid_t parent)
 {
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
     signal(SIGPIPE, inheritance->ignores_sigpipe ? SIG_IGN : SIG_DFL);
     setsid(); /* without a controlling terminal, the child cannot type into the user's shell */
-    if (inheritance->watchdog && !scheduler_watchdog_attach(inheritance->watchdog))
+    if (inheritance->watchdog && !os_watchdog_attach(inheritance->watchdog))
         return (Failure){NULL, errno};
     umask(022);
     int null = open("/dev/null", O_RDONLY);
@@ -80,7 +81,7 @@ static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox
         if (inheritance->streams[fd] >= 0 && dup2(inheritance->streams[fd], fd) < 0)
             return (Failure){"redirect the standard streams", errno};
     close_descriptors_on_exec();
-    const char *step = scheduler_sandbox_enter(sandbox);
+    const char *step = os_sandbox_enter(sandbox);
     if (step)
         return (Failure){step, errno};
     prctl(PR_SET_PDEATHSIG, SIGTERM); /* after the sandbox, because changing the user clears it */
@@ -92,20 +93,19 @@ static Failure exec_child(char *const *command, const scheduler_Sandbox *sandbox
 static void describe(Failure failure, const char *program, char *error)
 {
     if (failure.sandbox_step)
-        snprintf(error, SCHEDULER_ERROR_BYTES,
+        snprintf(error, OS_ERROR_BYTES,
                  "cannot %s (%s); see \"Service isolation\" in the operations guide, or set "
                  "`isolate = false` to trust the service with the node's key",
                  failure.sandbox_step, strerror(failure.error));
     else if (failure.error == EACCES && !strchr(program, '/'))
         /* A search also ends so if the program is missing and a directory is not accessible. */
         snprintf(
-            error, SCHEDULER_ERROR_BYTES,
+            error, OS_ERROR_BYTES,
             "cannot run %.200s (not in PATH, or permission denied); check the command in enr.toml",
             program);
     else
-        snprintf(error, SCHEDULER_ERROR_BYTES,
-                 "cannot run %.200s (%s); check the command in enr.toml", program,
-                 strerror(failure.error));
+        snprintf(error, OS_ERROR_BYTES, "cannot run %.200s (%s); check the command in enr.toml",
+                 program, strerror(failure.error));
 }
 
 static bool is_stopped(pid_t pid)
@@ -125,9 +125,8 @@ static bool read_failure(pid_t pid, int fd, Failure *failure)
 }
 
 /* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
-pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbox,
-                           const scheduler_Inheritance *inheritance,
-                           char error[SCHEDULER_ERROR_BYTES])
+pid_t os_spawn(char *const *command, const os_Sandbox *sandbox, const os_Inheritance *inheritance,
+               char error[OS_ERROR_BYTES])
 {
     assert(command[0]);
     Failure failure;
@@ -157,7 +156,7 @@ pid_t scheduler_spawn_with(char *const *command, const scheduler_Sandbox *sandbo
 }
 
 /* Reads utime and stime, fields 14 and 15 of /proc/PID/stat; see proc(5). */
-uint64_t scheduler_cpu_time_ms(pid_t pid)
+uint64_t os_cpu_time_ms(pid_t pid)
 {
     char path[40], line[1000];
     uint64_t user, system;
@@ -174,7 +173,7 @@ uint64_t scheduler_cpu_time_ms(pid_t pid)
     return (user + system) * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
 }
 
-uint64_t scheduler_resident_mb(pid_t pid)
+uint64_t os_resident_mb(pid_t pid)
 {
     char path[40];
     uint64_t pages;
@@ -207,7 +206,7 @@ static void signal_groups(const pid_t *pids, size_t count, int number)
             kill(-pids[i], number); /* a session leader cannot leave its process group */
 }
 
-bool scheduler_reap(pid_t pid, int *status)
+bool os_reap(pid_t pid, int *status)
 {
     assert(pid > 0);
     if (count_running(&pid, 1))
@@ -217,7 +216,7 @@ bool scheduler_reap(pid_t pid, int *status)
     return true;
 }
 
-size_t scheduler_terminate(const pid_t *pids, size_t count, unsigned grace_ms)
+size_t os_terminate(const pid_t *pids, size_t count, unsigned grace_ms)
 {
     signal_groups(pids, count, SIGTERM);
     for (unsigned ms = 0; ms < grace_ms && count_running(pids, count); ms += POLL_INTERVAL_MS)
@@ -228,4 +227,27 @@ size_t scheduler_terminate(const pid_t *pids, size_t count, unsigned grace_ms)
         if (pids[i])
             waitpid(pids[i], NULL, 0);
     return killed;
+}
+
+/* ---- the calling process ---- */
+
+bool os_die_with_parent(pid_t parent, int number)
+{
+    return prctl(PR_SET_PDEATHSIG, number) == 0 && getppid() == parent;
+}
+
+void os_exec_self(const char *const *argv)
+{
+    execv("/proc/self/exe", (char *const *)(uintptr_t)argv);
+}
+
+void os_close_from(int lowest)
+{
+    closefrom(lowest);
+}
+
+int os_signal_descriptor(const sigset_t *signals)
+{
+    sigprocmask(SIG_BLOCK, signals, NULL);
+    return signalfd(-1, signals, SFD_CLOEXEC);
 }

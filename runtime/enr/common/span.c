@@ -1,4 +1,4 @@
-#include "enr/gateway/span.h"
+#include "enr/common/span.h"
 
 #include "util/num.h"
 

@@ -1,4 +1,4 @@
-#include "enr/scheduler/watchdog.h"
+#include "enr/os/watchdog.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -75,7 +75,7 @@ static _Noreturn void run(int socket, int timer)
     _exit(0);
 }
 
-bool scheduler_watchdog_start(scheduler_Watchdog *watchdog, uint64_t deadline_ms)
+bool os_watchdog_start(os_Watchdog *watchdog, uint64_t deadline_ms)
 {
     assert(!watchdog->pid && deadline_ms);
     int ends[2] = {-1, -1}, timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
@@ -88,36 +88,36 @@ bool scheduler_watchdog_start(scheduler_Watchdog *watchdog, uint64_t deadline_ms
     close(timer);
     close(ends[0]);
     if (pid > 0)
-        *watchdog = (scheduler_Watchdog){pid, ends[1]};
+        *watchdog = (os_Watchdog){pid, ends[1]};
     else
         close(ends[1]);
     errno = error;
     return pid > 0;
 }
 
-static bool send_order(const scheduler_Watchdog *watchdog, Order order)
+static bool send_order(const os_Watchdog *watchdog, Order order)
 {
     assert(watchdog->pid);
     return send(watchdog->socket, &order, sizeof order, MSG_DONTWAIT | MSG_NOSIGNAL) ==
            sizeof order;
 }
 
-bool scheduler_watchdog_attach(const scheduler_Watchdog *watchdog)
+bool os_watchdog_attach(const os_Watchdog *watchdog)
 {
     return send_order(watchdog, (Order){(uint64_t)getpgrp(), 0});
 }
 
-bool scheduler_watchdog_extend(const scheduler_Watchdog *watchdog, uint64_t deadline_ms)
+bool os_watchdog_extend(const os_Watchdog *watchdog, uint64_t deadline_ms)
 {
     return send_order(watchdog, (Order){0, deadline_ms});
 }
 
-void scheduler_watchdog_stop(scheduler_Watchdog *watchdog)
+void os_watchdog_stop(os_Watchdog *watchdog)
 {
     if (!watchdog->pid)
         return;
     kill(watchdog->pid, SIGKILL);
     waitpid(watchdog->pid, NULL, 0);
     close(watchdog->socket);
-    *watchdog = (scheduler_Watchdog){0, 0};
+    *watchdog = (os_Watchdog){0, 0};
 }

@@ -1,6 +1,6 @@
 /* The hardware profile that a node announces with its models. */
-#ifndef ENR_GATEWAY_HARDWARE_H
-#define ENR_GATEWAY_HARDWARE_H
+#ifndef ENR_OS_HARDWARE_H
+#define ENR_OS_HARDWARE_H
 
 #include <gateway/catalog.h>
 

@@ -1,6 +1,6 @@
 /* The worker has the node's user, so only this filter keeps an exploited engine from the node's
    key. See seccomp(2). */
-#include "enr/worker/confine.h"
+#include "enr/os/confine.h"
 
 #include <errno.h>
 #include <linux/audit.h>
@@ -45,7 +45,7 @@ static bool limit(unsigned resource, rlim_t most)
     return setrlimit(resource, &(struct rlimit){most, most}) == 0;
 }
 
-bool worker_confine(void)
+bool os_confine(void)
 {
     struct sock_filter rules[] = {
         LOAD(arch),      REQUIRE(ARCHITECTURE), LOAD(nr),      ALLOW(read),       ALLOW(write),

@@ -1,4 +1,4 @@
-#include "enr/keys/entries.h"
+#include "enr/host/registry.h"
 
 #include "enr/core/json.h"
 #include "enr/node/membership.h"
@@ -21,7 +21,7 @@ static bool is_admin(const node_Peer *peer)
     return peer->rights & NODE_RIGHT_ADMIN;
 }
 
-static size_t count_of(const keys_Entries *entries, const node_Peer *author)
+static size_t count_of(const host_Registry *entries, const node_Peer *author)
 {
     const Entry *list = (const Entry *)entries->list.data;
     size_t count = 0;
@@ -32,7 +32,7 @@ static size_t count_of(const keys_Entries *entries, const node_Peer *author)
 
 static void on_entry(void *user, const tlog_Entry *from)
 {
-    keys_Entries *entries = user;
+    host_Registry *entries = user;
     const node_Peer *author = node_peer_by_id(&entries->node->peers, from->author, NODE_ID);
     if (!author || (!is_admin(author) && count_of(entries, author) >= MAX_ENTRIES_WITHOUT_RIGHT))
         return;
@@ -43,7 +43,7 @@ static void on_entry(void *user, const tlog_Entry *from)
 }
 
 typedef struct Evaluation {
-    const keys_Entries *entries;
+    const host_Registry *entries;
     void *registry;
     node_Bytes origins, statements;
 } Evaluation;
@@ -51,7 +51,7 @@ typedef struct Evaluation {
 /* An entry that this version cannot parse is ignored, as one of an unknown kind would be. */
 static void add_entry(Evaluation *evaluation, dol_Context *memory, const Entry *entry)
 {
-    const keys_Entries *entries = evaluation->entries;
+    const host_Registry *entries = evaluation->entries;
     const node_Peer *author = entry->author;
     const keys_authority_Origin origin = {
         .author = dol_str(author->id),
@@ -74,14 +74,14 @@ static void add_entry(Evaluation *evaluation, dol_Context *memory, const Entry *
 static void evaluate(dol_Context *ctx, void *data)
 {
     const Evaluation *evaluation = data;
-    const keys_Entries *entries = evaluation->entries;
+    const host_Registry *entries = evaluation->entries;
     uint32_t count = (uint32_t)(evaluation->statements.len / entries->type->size);
     entries->evaluate(ctx,
                       (dol_List_keys_authority_Origin){(void *)evaluation->origins.data, count, 0},
                       (dol_List){evaluation->statements.data, count, 0}, evaluation->registry);
 }
 
-void keys_entries_evaluate(const keys_Entries *entries, dol_Context *memory, void *registry)
+void host_registry_evaluate(const host_Registry *entries, dol_Context *memory, void *registry)
 {
     const Entry *list = (const Entry *)entries->list.data;
     Evaluation evaluation = {.entries = entries, .registry = registry};
@@ -93,26 +93,26 @@ void keys_entries_evaluate(const keys_Entries *entries, dol_Context *memory, voi
     node_bytes_free(&evaluation.statements);
 }
 
-bool keys_entries_refresh(keys_Entries *entries)
+bool host_registry_refresh(host_Registry *entries)
 {
     if (!entries->is_stale && entries->roster_version == entries->node->roster.version)
         return false;
     entries->is_stale = false;
     entries->roster_version = entries->node->roster.version;
     dol_context_reset(entries->memory);
-    keys_entries_evaluate(entries, entries->memory, entries->registry);
+    host_registry_evaluate(entries, entries->memory, entries->registry);
     return true;
 }
 
-void keys_entries_begin(keys_Entries *entries)
+void host_registry_begin(host_Registry *entries)
 {
     entries->memory = core_new_memory();
     entries->is_stale = true;
     tlog_subscribe(entries->node->logs, entries->kind, on_entry, entries);
-    keys_entries_refresh(entries);
+    host_registry_refresh(entries);
 }
 
-void keys_entries_end(keys_Entries *entries)
+void host_registry_end(host_Registry *entries)
 {
     Entry *list = (Entry *)entries->list.data;
     for (size_t i = 0; i < entries->list.len / sizeof *list; i++)
@@ -121,7 +121,7 @@ void keys_entries_end(keys_Entries *entries)
     dol_context_free(entries->memory);
 }
 
-bool keys_entries_check_admin(const keys_Entries *entries, http_Request *http)
+bool host_registry_check_admin(const host_Registry *entries, http_Request *http)
 {
     const node_Node *node = entries->node;
     const node_Peer *me = node_self(&node->peers);
@@ -135,7 +135,7 @@ bool keys_entries_check_admin(const keys_Entries *entries, http_Request *http)
     return false;
 }
 
-bool keys_entries_append(keys_Entries *entries, const void *statement, http_Request *http)
+bool host_registry_append(host_Registry *entries, const void *statement, http_Request *http)
 {
     dol_Context *memory = core_new_memory();
     node_Bytes json = {0};
@@ -149,7 +149,7 @@ bool keys_entries_append(keys_Entries *entries, const void *statement, http_Requ
     return ok;
 }
 
-void keys_entries_fail_overridden(http_Request *http)
+void host_registry_fail_overridden(http_Request *http)
 {
     http_fail(http, 409, "overridden",
               "the change has no effect, because an admin has dated an entry for this name in the "

@@ -1,8 +1,8 @@
 /* Locates and replaces values in a JSON text without building a tree, so that the cost of a large
    body is one pass and no memory. The structure is validated as in RFC 8259. The contents of
    strings are not: the gateway forwards them byte for byte, and the receiver decodes them. */
-#ifndef ENR_GATEWAY_SPAN_H
-#define ENR_GATEWAY_SPAN_H
+#ifndef ENR_COMMON_SPAN_H
+#define ENR_COMMON_SPAN_H
 
 #include "enr/common/bytes.h"
 #include "util/json.h"

@@ -1,4 +1,4 @@
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include "util/out.h"
 #include "util/utf8.h"
@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-void gateway_appendf(node_Bytes *text, const char *format, ...)
+void node_appendf(node_Bytes *text, const char *format, ...)
 {
     char room[1000];
     va_list args;
@@ -17,12 +17,12 @@ void gateway_appendf(node_Bytes *text, const char *format, ...)
     node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
 }
 
-void gateway_append_json_string(node_Bytes *text, const char *value)
+void node_append_json_string(node_Bytes *text, const char *value)
 {
-    gateway_append_json_bytes(text, value, strlen(value));
+    node_append_json_bytes(text, value, strlen(value));
 }
 
-void gateway_append_json_bytes(node_Bytes *text, const char *value, size_t len)
+void node_append_json_bytes(node_Bytes *text, const char *value, size_t len)
 {
     Out json = {0};
     out_json_string(&json, value, len);
@@ -30,7 +30,7 @@ void gateway_append_json_bytes(node_Bytes *text, const char *value, size_t len)
     out_free(&json);
 }
 
-void gateway_format(char *to, size_t size, const char *format, ...)
+void node_format(char *to, size_t size, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
@@ -39,7 +39,7 @@ void gateway_format(char *to, size_t size, const char *format, ...)
     utf8_replace_invalid(to, strlen(to));
 }
 
-bool gateway_is_printable(const char *text)
+bool node_is_printable(const char *text)
 {
     while ((unsigned char)*text >= ' ' && *text != 0x7f)
         text++;

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/node/resources.h"
+#include "enr/os/resources.h"
 
 #include <stdlib.h>
 
@@ -17,26 +17,26 @@ static void shell(const char *directory, const char *script)
     assert_int_equal(system(command), 0);
 }
 
-static node_Gpus of_nvidia(const char *sample)
+static os_Gpus of_nvidia(const char *sample)
 {
     FILE *output = fmemopen((char *)sample, strlen(sample), "r");
-    node_Gpus gpus = {0};
-    node_read_nvidia_gpus(&gpus, output);
+    os_Gpus gpus = {0};
+    os_read_nvidia_gpus(&gpus, output);
     fclose(output);
     return gpus;
 }
 
 static double free_part_in(const char *directory)
 {
-    node_Gpus gpus = {0};
-    node_read_gpus(&gpus, directory);
+    os_Gpus gpus = {0};
+    os_read_gpus(&gpus, directory);
     return gpus.free_part;
 }
 
 static void test_nvidia(void **state)
 {
     (void)state;
-    const node_Gpus two = of_nvidia("97, 100, 24576\n0, 6144, 8192\n");
+    const os_Gpus two = of_nvidia("97, 100, 24576\n0, 6144, 8192\n");
     assert_true(two.free_part == 0.25 && two.free_mb == 24476 && two.total_mb == 24576);
     assert_true(of_nvidia("50, [N/A], [N/A]\n").free_part == 0.5);
     assert_true(of_nvidia("NVIDIA-SMI has failed\n").free_part == 0);
@@ -45,15 +45,15 @@ static void test_nvidia(void **state)
 static void test_sysfs(void **state)
 {
     char directory[] = "/tmp/enr-sysfs-XXXXXX";
-    node_Resources resources = {0};
+    os_Resources resources = {0};
     (void)state;
     assert_non_null(mkdtemp(directory));
     shell(directory,
           "mkdir -p eth0/device eth0/statistics lo/statistics && echo 1000 >eth0/speed && "
           "echo 7 | tee lo/statistics/tx_bytes >eth0/statistics/tx_bytes");
-    assert_true(node_free_bandwidth(&resources, directory, 1000) == 1);
+    assert_true(os_free_bandwidth(&resources, directory, 1000) == 1);
     shell(directory, "echo 62500007 | tee lo/statistics/tx_bytes >eth0/statistics/tx_bytes");
-    assert_true(node_free_bandwidth(&resources, directory, 3000) == 0.75);
+    assert_true(os_free_bandwidth(&resources, directory, 3000) == 0.75);
     assert_true(free_part_in(directory) == 0);
     shell(directory, "mkdir -p card0/device && cd card0/device && echo 50 >gpu_busy_percent && "
                      "echo 1 >mem_info_vram_used && echo 8 >mem_info_vram_total");

@@ -1,6 +1,6 @@
-#include "enr/gateway/hardware.h"
+#include "enr/os/hardware.h"
 
-#include "enr/gateway/text.h"
+#include "enr/common/text.h"
 
 #include <glob.h>
 #include <limits.h>
@@ -15,8 +15,7 @@ static void add_gpu(Hardware *hardware, const char *name, uint64_t vram_bytes)
 {
     if (hardware->gpu_count == HARDWARE_MAX_GPUS)
         return;
-    gateway_format(hardware->gpus[hardware->gpu_count].name, sizeof hardware->gpus->name, "%s",
-                   name);
+    node_format(hardware->gpus[hardware->gpu_count].name, sizeof hardware->gpus->name, "%s", name);
     hardware->gpus[hardware->gpu_count++].vram_bytes = vram_bytes;
 }
 

@@ -1,4 +1,4 @@
-#include "enr/scheduler/sandbox.h"
+#include "enr/os/sandbox.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -16,11 +16,11 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { FIRST_UNPRIVILEGED_PORT = 1024, PASSWD_ENTRY_BYTES = 4096, USER_NAME_BYTES = 100 };
+enum { PASSWD_ENTRY_BYTES = 4096, USER_NAME_BYTES = 100 };
 
 /* ---- in the node ---- */
 
-static bool find_user(scheduler_Sandbox *sandbox, const char *name, char *error)
+static bool find_user(os_Sandbox *sandbox, const char *name, char *error)
 {
     char buffer[PASSWD_ENTRY_BYTES];
     struct passwd entry, *found = NULL;
@@ -33,12 +33,12 @@ static bool find_user(scheduler_Sandbox *sandbox, const char *name, char *error)
     else if (sandbox->isolate && entry.pw_uid == 0)
         problem = "can always read the node's key; choose another `user`, or set `isolate = false`";
     if (problem) {
-        snprintf(error, SCHEDULER_ERROR_BYTES, "the user \"%s\" %s", name, problem);
+        snprintf(error, OS_ERROR_BYTES, "the user \"%s\" %s", name, problem);
         return false;
     }
-    int count = SCHEDULER_MAX_GROUPS;
+    int count = OS_MAX_GROUPS;
     if (getgrouplist(name, entry.pw_gid, sandbox->groups, &count) < 0)
-        count = SCHEDULER_MAX_GROUPS;
+        count = OS_MAX_GROUPS;
     sandbox->group_count = (size_t)count;
     sandbox->changes_user = entry.pw_uid != geteuid();
     sandbox->uid = entry.pw_uid;
@@ -46,24 +46,22 @@ static bool find_user(scheduler_Sandbox *sandbox, const char *name, char *error)
     return true;
 }
 
-bool scheduler_sandbox_init(scheduler_Sandbox *sandbox, const node_Config *node,
-                            const scheduler_config_ServiceConfig *service,
-                            char error[SCHEDULER_ERROR_BYTES])
+bool os_sandbox_init(os_Sandbox *sandbox, const os_SandboxOptions *options,
+                     char error[OS_ERROR_BYTES])
 {
     char user[USER_NAME_BYTES] = "";
-    *sandbox = (scheduler_Sandbox){.isolate = service->isolate,
-                                   .binds_low_port = service->port < FIRST_UNPRIVILEGED_PORT};
-    if (service->user.len)
-        snprintf(user, sizeof user, "%.*s", (int)service->user.len, service->user.data);
-    else if (service->isolate && geteuid() == 0)
+    *sandbox = (os_Sandbox){.isolate = options->isolate, .binds_low_port = options->binds_low_port};
+    if (options->user.len)
+        snprintf(user, sizeof user, "%.*s", (int)options->user.len, options->user.data);
+    else if (options->isolate && geteuid() == 0)
         snprintf(user, sizeof user, "%s", "nobody");
     if (*user && !find_user(sandbox, user, error))
         return false;
-    if (!service->isolate)
+    if (!options->isolate)
         return true;
-    if (!realpath(node->directory, sandbox->data_directory) ||
-        !realpath(node->key_file, sandbox->key_file)) {
-        snprintf(error, SCHEDULER_ERROR_BYTES, "cannot resolve the path of the node's key: %s",
+    if (!realpath(options->data_directory, sandbox->data_directory) ||
+        !realpath(options->key_file, sandbox->key_file)) {
+        snprintf(error, OS_ERROR_BYTES, "cannot resolve the path of the node's key: %s",
                  strerror(errno));
         return false;
     }
@@ -79,7 +77,7 @@ bool scheduler_sandbox_init(scheduler_Sandbox *sandbox, const node_Config *node,
 
 /* ---- in the child ---- */
 
-static const char *change_user(const scheduler_Sandbox *sandbox)
+static const char *change_user(const os_Sandbox *sandbox)
 {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
     struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{0}};
@@ -123,7 +121,7 @@ static bool hide(const char *directory)
 }
 
 /* The process loses its capabilities in the namespace at exec, so the service cannot unmount. */
-static const char *hide_directories(const scheduler_Sandbox *sandbox)
+static const char *hide_directories(const os_Sandbox *sandbox)
 {
     uid_t uid = geteuid();
     gid_t gid = getegid();
@@ -145,7 +143,7 @@ static bool is_reachable(const char *path)
     return stat(path, &info) == 0 && (info.st_uid == geteuid() || access(path, R_OK) == 0);
 }
 
-const char *scheduler_sandbox_enter(const scheduler_Sandbox *sandbox)
+const char *os_sandbox_enter(const os_Sandbox *sandbox)
 {
     char cwd[PATH_MAX];
     if (!sandbox->isolate)
