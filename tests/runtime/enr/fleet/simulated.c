@@ -1,5 +1,5 @@
 /* Runs the fleet's subsystem in the simulator. This file takes the place of the driver: a chain is
-   ready as soon as its head has admitted it. */
+   ready as soon as all of its nodes have admitted it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -91,6 +91,25 @@ static fleet_machine_Machine machine_with(uint64_t memory_mb, uint64_t vram_mb)
                                    .can_work = true};
 }
 
+static bool runs_chain(const Fleet *fleet, uint32_t index, uint64_t id)
+{
+    dol_List_fleet_chain_Chain chains = state_of(fleet, index)->chains;
+    for (uint32_t i = 0; i < chains.len; i++)
+        if (((const fleet_chain_Chain *)ITEM(chains, i))->id == id)
+            return true;
+    return false;
+}
+
+static bool is_admitted_by_all(const Fleet *fleet, const fleet_chain_Chain *chain)
+{
+    for (uint32_t i = 0; i < chain->shards.len; i++) {
+        uint32_t index = index_of(fleet, ((const fleet_chain_Shard *)ITEM(chain->shards, i))->node);
+        if (!is_alive(fleet, index) || !runs_chain(fleet, index, chain->id))
+            return false;
+    }
+    return true;
+}
+
 static void observe(const Fleet *fleet, uint32_t index)
 {
     sim_Node *node = sim_node(fleet->world, index);
@@ -108,7 +127,7 @@ static void observe(const Fleet *fleet, uint32_t index)
     for (uint32_t i = 0; i < chains.len; i++) {
         const fleet_chain_Chain *chain = ITEM(chains, i);
         const fleet_chain_Shard *head = ITEM(chain->shards, 0);
-        if (index_of(fleet, head->node) == index)
+        if (index_of(fleet, head->node) == index && is_admitted_by_all(fleet, chain))
             heads[call.as.Observe.heads.len++] = (fleet_subsystem_HeadState){
                 chain->id, {.phase = fleet_chain_Phase_Ready, .message = dol_str("")}};
     }
@@ -289,6 +308,43 @@ static void a_change_of_controller_moves_nothing(void **unused)
     sim_free(fleet.world);
 }
 
+/* Node 0 has the lowest id, so it remains the controller when it returns. The last two nodes run a
+   split model, which is placed before or while node 0 is away. */
+static void return_after(uint64_t seed, unsigned away_s, bool is_placed_before)
+{
+    const uint32_t idle = 0;
+    Fleet fleet = fleet_new(seed, 0);
+    fleet.memory_mb[NODES - 2] = fleet.memory_mb[NODES - 1] = 200;
+    fleet.memory_mb[idle] = seed % 2 ? 0 : 190; /* enough for a shard, but the third choice */
+    fleet.replicas[0] = is_placed_before;
+    run(&fleet, 10);
+    uint32_t partition =
+        sim_inject_fault(fleet.world, chaos_scenarios_ChaosAction_action_type_PartitionNetwork,
+                         &idle, 1, SIM_BOTH_WAYS, 0, SIM_NEVER);
+    fleet.replicas[0] = 1;
+    run(&fleet, away_s);
+    assert_int_equal(state_of(&fleet, NODES - 1)->chains.len, 1);
+    uint64_t id = ((const fleet_chain_Chain *)ITEM(state_of(&fleet, NODES - 1)->chains, 0))->id;
+    sim_heal(fleet.world, partition);
+    for (int step = 0; step < 250; step++) {
+        for (uint32_t i = 0; i < NODES; i++)
+            observe(&fleet, i);
+        sim_run(fleet.world, sim_now(fleet.world) + 100 * SIM_MS);
+        assert_true(runs_chain(&fleet, NODES - 2, id) && runs_chain(&fleet, NODES - 1, id));
+    }
+    assert_int_equal(agreement_of(&fleet).ids[0], id);
+    sim_free(fleet.world);
+}
+
+static void a_returning_node_does_not_restart_a_model(void **seeds)
+{
+    for (uint64_t seed = 1; seed <= *(uint64_t *)*seeds; seed++)
+        for (unsigned away_s = 12; away_s <= 45; away_s += 33) {
+            return_after(seed, away_s, true);
+            return_after(seed, away_s, false);
+        }
+}
+
 static void a_lying_controller_cannot_exceed_a_budget(void **unused)
 {
     Fleet fleet = fleet_new(1, WHOLE_MB - 1);
@@ -302,10 +358,15 @@ static void a_lying_controller_cannot_exceed_a_budget(void **unused)
                                .file = dol_str(file),
                                .context = 1024,
                                .shards = {&shard, 1, 0}};
-    const fleet_subsystem_Message listing = {.tag = fleet_subsystem_Message_Listing,
-                                             .as.Listing.report = {.machine = machine_with(0, 0),
-                                                                   .is_controller = true,
-                                                                   .chains = {&chain, 1, 0}}};
+    dol_String nodes[NODES];
+    for (uint32_t i = 0; i < NODES; i++)
+        nodes[i] = dol_str(sim_node(fleet.world, i)->name);
+    const fleet_subsystem_Message listing = {
+        .tag = fleet_subsystem_Message_Listing,
+        .as.Listing.report = {.machine = machine_with(0, 0),
+                              .is_controller = true,
+                              .chains = {&chain, 1, 0},
+                              .planned_nodes = {nodes, NODES, 0}}};
     sim_send_now(fleet.world, sim_node(fleet.world, liar), node, CORE_CHANNEL_fleet, &listing);
     sim_kill(fleet.world, sim_node(fleet.world, liar)); /* or its beacons would undo the lie */
     run(&fleet, 1);
@@ -323,6 +384,7 @@ int main(int argc, char **argv)
         cmocka_unit_test_prestate(converges_after_any_history_and_then_does_nothing, &seeds),
         cmocka_unit_test(replaces_a_dead_worker_within_ten_seconds),
         cmocka_unit_test(a_change_of_controller_moves_nothing),
+        cmocka_unit_test_prestate(a_returning_node_does_not_restart_a_model, &seeds),
         cmocka_unit_test(a_lying_controller_cannot_exceed_a_budget)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
