@@ -67,9 +67,14 @@ def a_member_cannot_choose_the_address_of_a_service(lab):
     for address in ("192.0.2.1:53\nany text", "192.0.2.1:53"):
         member.append("addresses", {"addresses": [address]})
     instances = [{"service": "dns", "runs": True, "overloaded": False}]
-    member.send_frame(a, "scheduler",
-                      {"Sync": {"version": 2**62, "instances": instances, "failures": []}})
-    expect(until(lambda: len(replicas(a)) > 1), "the inventory of the test peer is not accepted")
+
+    def is_accepted():
+        """The peer's genuine inventory may still be on its way, and would replace this one."""
+        member.send_frame(a, "scheduler",
+                          {"Sync": {"version": 2**62, "instances": instances, "failures": []}})
+        a.let_run(1)
+        return len(replicas(a)) > 1
+    expect(until(is_accepted), "the inventory of the test peer is not accepted")
     a.let_run(2)
     expect(replicas(a) == ["127.0.0.1:5353"] * 2, f"dns.addresses has {replicas(a)}")
 
