@@ -172,10 +172,11 @@ static uint32_t width_to(const Line *l, uint32_t end)
     return width;
 }
 
-static bool has_comma(const Line *l, uint32_t open)
+/* Whether a pair of brackets contains a token of this kind, outside any nested brackets. */
+static bool contains(const Line *l, uint32_t open, unsigned kind)
 {
     for (uint32_t i = open + 1; i < l->data[open].match; i++) {
-        if (l->data[i].kind == T_COMMA)
+        if (l->data[i].kind == kind)
             return true;
         if (is_opener(&l->data[i]))
             i = l->data[i].match;
@@ -197,9 +198,11 @@ static uint32_t innermost_last(const Line *l, uint32_t open)
             return open;
         if (last == inner + 1 || l->p->nl[inner + 1] || width_to(l, inner) > FMT_WIDTH)
             return open;
-        if (has_comma(l, open) &&
+        if (contains(l, open, T_COMMA) &&
             (l->data[inner].kind == T_LPAREN || l->data[inner].kind == T_LBRACKET))
             return open;
+        if (contains(l, open, T_ELSE) && l->data[inner].pkind == T_LB_BLOCK)
+            return open; /* the last branch of an `if` must not be expanded alone */
         open = inner;
     }
 }
