@@ -1,4 +1,4 @@
-/* Exponential backoff. The specifications use mesh.deadlines.doubled in the same way. */
+/* Exponential backoff. The specifications use mesh.deadlines.next_backoff in the same way. */
 #ifndef ENR_COMMON_BACKOFF_H
 #define ENR_COMMON_BACKOFF_H
 

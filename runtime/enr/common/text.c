@@ -3,18 +3,25 @@
 #include "util/out.h"
 #include "util/utf8.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 void node_appendf(node_Bytes *text, const char *format, ...)
 {
-    char room[1000];
-    va_list args;
+    va_list args, again;
     va_start(args, format);
-    int len = vsnprintf(room, sizeof room, format, args);
+    va_copy(again, args);
+    int len = vsnprintf(NULL, 0, format, args);
+    assert(len >= 0);
+    char *formatted = node_alloc((size_t)len + 1, 1);
+    vsnprintf(formatted, (size_t)len + 1, format, again);
+    va_end(again);
     va_end(args);
-    node_bytes_append(text, room, len < (int)sizeof room ? (size_t)len : sizeof room - 1);
+    node_bytes_append(text, formatted, (size_t)len);
+    free(formatted);
 }
 
 void node_append_json_string(node_Bytes *text, const char *value)

@@ -4,7 +4,7 @@
 
 #include "enr/common/bytes.h"
 
-/* The formatted text is truncated to 999 bytes. */
+/* Appends what printf would print, without a terminating NUL. */
 __attribute__((format(printf, 2, 3))) void node_appendf(node_Bytes *text, const char *format, ...);
 /* Appends a string in quotes, with the escapes that JSON requires. */
 void node_append_json_string(node_Bytes *text, const char *value);

@@ -2,10 +2,11 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "enr/common/text.h"
 
 #define EM_DASH "\xe2\x80\x94" /* starts a signature line */
 
@@ -28,17 +29,6 @@ typedef struct Line {
     Algorithm algorithm;
     char signer[TLOG_ORIGIN_BYTES];
 } Line;
-
-void tlog_printf(node_Bytes *text, const char *format, ...)
-{
-    char buffer[512];
-    va_list args;
-    va_start(args, format);
-    int len = vsnprintf(buffer, sizeof buffer, format, args);
-    va_end(args);
-    assert(len >= 0 && (size_t)len < sizeof buffer);
-    node_bytes_append(text, buffer, (size_t)len);
-}
 
 void tlog_append_base64(node_Bytes *text, const void *data, size_t len)
 {
@@ -125,9 +115,9 @@ void tlog_checkpoint_body(const tlog_Checkpoint *checkpoint, node_Bytes *text)
 {
     char origin[TLOG_ORIGIN_BYTES];
     signer_name(checkpoint, NULL, origin);
-    tlog_printf(text, "%s\n%" PRIu64 "\n", origin, checkpoint->size);
+    node_appendf(text, "%s\n%" PRIu64 "\n", origin, checkpoint->size);
     tlog_append_base64(text, &checkpoint->root, sizeof checkpoint->root);
-    tlog_printf(text, "\n");
+    node_appendf(text, "\n");
 }
 
 size_t tlog_parse_checkpoint(const uint8_t *text, size_t len, tlog_Checkpoint *checkpoint)
@@ -178,7 +168,7 @@ static tlog_Hash key_hash(const Line *line)
 {
     tlog_Hash hash;
     node_Bytes named = {0};
-    tlog_printf(&named, "%s\n", line->signer);
+    node_appendf(&named, "%s\n", line->signer);
     append_typed_key(line, &named);
     crypto_hash_sha256(hash.bytes, named.data, named.len);
     node_bytes_free(&named);
@@ -195,7 +185,7 @@ static node_Bytes signed_message(const Line *line, uint64_t time_s)
 {
     node_Bytes message = {0};
     if (line->algorithm == ED25519_COSIGNATURE)
-        tlog_printf(&message, "cosignature/v1\ntime %" PRIu64 "\n", time_s);
+        node_appendf(&message, "cosignature/v1\ntime %" PRIu64 "\n", time_s);
     if (line->algorithm != MLDSA_COSIGNATURE) {
         tlog_checkpoint_body(line->checkpoint, &message);
         return message;
@@ -204,9 +194,9 @@ static node_Bytes signed_message(const Line *line, uint64_t time_s)
     char origin[TLOG_ORIGIN_BYTES];
     signer_name(line->checkpoint, NULL, origin);
     node_bytes_append(&message, label, sizeof label);
-    tlog_printf(&message, "%c%s", (int)strlen(line->signer), line->signer);
+    node_appendf(&message, "%c%s", (int)strlen(line->signer), line->signer);
     append_big_endian(&message, time_s);
-    tlog_printf(&message, "%c%s", (int)strlen(origin), origin);
+    node_appendf(&message, "%c%s", (int)strlen(origin), origin);
     append_big_endian(&message, 0); /* the start of the subtree */
     append_big_endian(&message, line->checkpoint->size);
     node_bytes_append(&message, &line->checkpoint->root, TLOG_HASH_BYTES);
@@ -232,9 +222,9 @@ static bool sign_line(const Line *line, const node_Identity *signer, uint64_t ti
     if (line->algorithm != ED25519)
         append_big_endian(&blob, time_s);
     node_bytes_append(&blob, signature, signature_bytes(line));
-    tlog_printf(note, EM_DASH " %s ", line->signer);
+    node_appendf(note, EM_DASH " %s ", line->signer);
     tlog_append_base64(note, blob.data, blob.len);
-    tlog_printf(note, "\n");
+    node_appendf(note, "\n");
     node_bytes_free(&message);
     node_bytes_free(&blob);
     return ok;
@@ -271,7 +261,7 @@ bool tlog_sign_note(const tlog_Checkpoint *checkpoint, const node_Identity *sign
     Line lines[2];
     lines_of(checkpoint, &signer->key, witness, lines);
     tlog_checkpoint_body(checkpoint, note);
-    tlog_printf(note, "\n");
+    node_appendf(note, "\n");
     return sign_line(&lines[0], signer, time_s, note) && sign_line(&lines[1], signer, time_s, note);
 }
 
@@ -305,9 +295,9 @@ void tlog_verifier_keys(const tlog_Checkpoint *checkpoint, const node_PublicKey 
         tlog_Hash hash = key_hash(&lines[i]);
         sodium_bin2hex(id, sizeof id, hash.bytes, KEY_ID_BYTES);
         append_typed_key(&lines[i], &typed);
-        tlog_printf(text, "%s+%s+", lines[i].signer, id);
+        node_appendf(text, "%s+%s+", lines[i].signer, id);
         tlog_append_base64(text, typed.data, typed.len);
-        tlog_printf(text, "\n");
+        node_appendf(text, "\n");
         node_bytes_free(&typed);
     }
 }

@@ -56,7 +56,5 @@ void tlog_verifier_keys(const tlog_Checkpoint *checkpoint, const node_PublicKey 
                         node_Bytes *text);
 
 void tlog_append_base64(node_Bytes *text, const void *data, size_t len);
-/* Appends a formatted string of less than 512 bytes. */
-__attribute__((format(printf, 2, 3))) void tlog_printf(node_Bytes *text, const char *format, ...);
 
 #endif

@@ -1,5 +1,6 @@
 #include "enr/tlog/daily.h"
 
+#include "enr/common/text.h"
 #include "enr/os/files.h"
 
 #include <errno.h>
@@ -40,9 +41,9 @@ static bool format_root(const char *id, const char *date, const node_Bytes *chec
         tlog_tree_append(&tree, tlog_leaf_hash(checkpoints->data + at, len));
     }
     tlog_Hash hash = tlog_tree_root(&tree, tree.size);
-    tlog_printf(text, "enr daily root/v1\n%s\n%.16s\n%" PRIu64 "\n", id, date, tree.size);
+    node_appendf(text, "enr daily root/v1\n%s\n%.16s\n%" PRIu64 "\n", id, date, tree.size);
     tlog_append_base64(text, &hash, sizeof hash);
-    tlog_printf(text, "\n");
+    node_appendf(text, "\n");
     tlog_tree_free(&tree);
     return at == checkpoints->len;
 }
@@ -58,11 +59,11 @@ static node_Bytes format_pem(const uint8_t key[CRYPTO_SLHDSA_KEY])
     node_Bytes pem = {0};
     memcpy(der, prefix, sizeof prefix);
     memcpy(der + sizeof prefix, key, CRYPTO_SLHDSA_KEY);
-    tlog_printf(&pem, "-----BEGIN PUBLIC KEY-----\n");
+    node_appendf(&pem, "-----BEGIN PUBLIC KEY-----\n");
     tlog_append_base64(&pem, der, BYTES_PER_LINE);
-    tlog_printf(&pem, "\n");
+    node_appendf(&pem, "\n");
     tlog_append_base64(&pem, der + BYTES_PER_LINE, sizeof der - BYTES_PER_LINE);
-    tlog_printf(&pem, "\n-----END PUBLIC KEY-----\n");
+    node_appendf(&pem, "\n-----END PUBLIC KEY-----\n");
     return pem;
 }
 

@@ -5,6 +5,7 @@
    The proof shows that the larger checkpoint's tree has `root` at the size of the smaller
    checkpoint, which states another root. One piece of evidence is kept per author and key. */
 #include "enr/os/files.h"
+#include "enr/common/text.h"
 #include "enr/tlog/inner.h"
 #include "enr/tlog/wire.h"
 
@@ -66,7 +67,7 @@ bool tlog_load_evidence(tlog_Store *store)
             verify(store, file.data, file.len, &evidence)) {
             insert(store, &evidence, file.data, file.len);
         } else {
-            tlog_printf(&store->damaged, "evidence/%.255s", name);
+            node_appendf(&store->damaged, "evidence/%.255s", name);
             node_bytes_append(&store->damaged, "", 1);
         }
         node_bytes_free(&file);

@@ -5,11 +5,13 @@
 
 #include <inttypes.h>
 
+#include "enr/common/text.h"
+
 static void put_base64(node_Bytes *line, const char *name, const void *data, size_t len)
 {
-    tlog_printf(line, ",\"%s\":\"", name);
+    node_appendf(line, ",\"%s\":\"", name);
     tlog_append_base64(line, data, len);
-    tlog_printf(line, "\"");
+    node_appendf(line, "\"");
 }
 
 void tlog_write_inclusion(const tlog_Log *log, dol_String inviter, uint64_t index,
@@ -17,13 +19,13 @@ void tlog_write_inclusion(const tlog_Log *log, dol_String inviter, uint64_t inde
 {
     tlog_Proof proof;
     tlog_prove_inclusion(&log->tree, index, log->checkpoint.size, &proof);
-    tlog_printf(line, "{\"index\":%" PRIu64 ",\"inviter\":\"%.*s\"", index, (int)inviter.len,
-                inviter.data);
+    node_appendf(line, "{\"index\":%" PRIu64 ",\"inviter\":\"%.*s\"", index, (int)inviter.len,
+                 inviter.data);
     put_base64(line, "entry", entry, len);
     put_base64(line, "path", proof.hashes, proof.count * sizeof *proof.hashes);
     put_base64(line, "checkpoint", log->note.data, log->note.len);
     put_base64(line, "key", &log->key, sizeof log->key);
-    tlog_printf(line, "}\n");
+    node_appendf(line, "}\n");
 }
 
 static bool get_base64(const JsonValue *object, const char *name, void *to, size_t size,

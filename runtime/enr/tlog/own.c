@@ -1,6 +1,7 @@
 /* Writes the node's own logs, and starts a new life whenever continuing could fork them. */
 #include "enr/tlog/inner.h"
 
+#include "enr/common/text.h"
 #include "enr/os/files.h"
 
 #include <logs/policy.h>
@@ -201,8 +202,8 @@ bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_
     node_Bytes entry = {0};
     store->clock = logs_policy_time_of_entry(store->policy, &store->clock,
                                              &(prelude_Timestamp){os_system_time_ms()});
-    tlog_printf(&entry, TLOG_ENTRY_PREFIX, store->clock.wall.ms, (uint64_t)store->clock.counter,
-                kind);
+    node_appendf(&entry, TLOG_ENTRY_PREFIX, store->clock.wall.ms, (uint64_t)store->clock.counter,
+                 kind);
     node_bytes_append(&entry, json, json_len);
     node_bytes_append(&entry, "}", 1);
     bool ok = false;

@@ -1,5 +1,6 @@
 #include "enr/tlog/tiles.h"
 
+#include "enr/common/text.h"
 #include "enr/os/files.h"
 
 #include <assert.h>
@@ -97,17 +98,17 @@ static char *tile_path(char path[TLOG_PATH_BYTES], const tlog_Log *log, int leve
     node_Bytes name = {0};
     uint64_t scale = 1;
     if (level == TLOG_ENTRIES)
-        tlog_printf(&name, "tile/entries");
+        node_appendf(&name, "tile/entries");
     else
-        tlog_printf(&name, "tile/%d", level);
+        node_appendf(&name, "tile/%d", level);
     while (index / scale >= 1000)
         scale *= 1000;
     for (; scale; scale /= 1000)
-        tlog_printf(&name, "/%s%03" PRIu64, scale > 1 ? "x" : "", index / scale % 1000);
+        node_appendf(&name, "/%s%03" PRIu64, scale > 1 ? "x" : "", index / scale % 1000);
     if (width < TLOG_TILE_WIDTH)
-        tlog_printf(&name, ".p");
+        node_appendf(&name, ".p");
     if (width && width < TLOG_TILE_WIDTH)
-        tlog_printf(&name, "/%u", width);
+        node_appendf(&name, "/%u", width);
     node_bytes_append(&name, "", 1);
     tlog_path(path, log->directory, (char *)name.data);
     node_bytes_free(&name);

@@ -1,6 +1,7 @@
 /* Tests one store: trees, checkpoints, files, crashes, lives, export and verification. */
 #include "cluster.h"
 #include "enr/tlog/backup.h"
+#include "enr/common/text.h"
 #include "enr/tlog/chain.h"
 #include "enr/tlog/verify.h"
 
@@ -278,7 +279,7 @@ static bool any_key(void *user, const char *id, const node_PublicKey *key)
 
 static void collect_problem(void *text, const char *place, const char *message)
 {
-    tlog_printf(text, "%s: %s\n", place, message);
+    node_appendf(text, "%s: %s\n", place, message);
 }
 
 /* Verifies a directory. `expected` is a part of the report, or NULL if it must be empty. */
