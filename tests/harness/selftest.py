@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 45
+# CHECKS: 48
 # BUILD: optimized
 """Tests the runner on small tests that pass, fail, hang and cheat, in a tree of their own."""
 import os
@@ -32,6 +32,8 @@ CASES = [
     ("a timeout", TWO + "# TIMEOUT: 0.005 minutes\nsleep 100", (0, 1, 2), "timeout"),
     ("a failure is no skip", TWO + "echo ok a; echo 'not ok b # SKIP'", (1, 1, 0), ""),
     ("a failure before a skip", TWO + "echo not ok a; exit 77", (0, 1, 1), ""),
+    ("a failure after an unfinished line", TWO + "echo ok a; have no-such; printf x; echo not ok b",
+     (1, 1, 1), "t.sh: b"),
     ("a missing program", TWO + "# NEEDS: no-such\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "no-such"),
     ("a missing part", TWO + "# NEEDS: enr:node\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "enr:node"),
     ("exit code 77", TWO + "echo ok a; echo why; exit 77", [(1, 0, 1), (1, 1, 0)], "why"),
@@ -48,7 +50,8 @@ CASES = [
     ("a wrong exit code", "# RUN: true\n# EXIT: 1", (0, 1, 0), "instead of exit code 1"),
 ]
 WRONG_HEADERS = [TWO + "# NEDS: jq", TWO + "# NEEDS jq", TWO + "# NEEDS: enr:nod", "#RUN",
-                 "# CHECKS: 2", "true\n" + TWO, "# RUN: true\n# CHECKS: 2"]
+                 "# CHECKS: 2", "true\n" + TWO, "# RUN: true\n# CHECKS: 2", "# run",
+                 TWO + "# Needs: jq"]
 
 
 def write(**tests):

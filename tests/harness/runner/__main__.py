@@ -21,8 +21,8 @@ from report import Report
 # other, and then take more CPU time in all, because their nodes run for longer.
 WAITING_PER_JOB = 3
 
-EPILOG = """With CI=true in the environment, a test that skips checks or lacks something that it
-needs fails, unless it is marked OPTIONAL. The exit code is 0 if a check has passed and none has
+EPILOG = """With CI=true in the environment, a test fails if something in its NEEDS is missing, or
+if it skips checks and is not marked OPTIONAL. The exit code is 0 if a check has passed and none has
 failed, 1 otherwise, 2 if the runner cannot do its work, and 130 after an interruption.
 docs/internals/testing.md describes how to write a test."""
 

@@ -9,7 +9,8 @@ SUFFIXES = (".c", ".dol", ".py", ".sh")
 FLAGS = ("DOWNLOADS", "LONG", "SLOW", "WAITS")
 MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
 # A line that was probably meant as a marker, wherever it is and however it is spelled.
-ATTEMPT = re.compile(r"\ufeff?(?://|#) *(RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b")
+ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b"
+                     r"|(?i:run$|needs: |checks: \d+$))")
 # The optional parts of the build that a test can need, with their Automake conditionals.
 PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NATS",
          "enr:node": "NODE", "enr:spirits": "SPIRITS"}

@@ -56,6 +56,8 @@ def count_checks(test, output):
             result.failures.append(text)
         else:
             result.passed += 1
+    # Output without a final newline must not hide the failure that is printed after it.
+    result.failures += re.findall(r"\wnot ok (.*)$", output, re.M)
     return result
 
 
@@ -102,6 +104,7 @@ def declare_checks(test, count, is_slow):
         new = re.sub(r"^# RUN$", f"# RUN\n# {marker}: {count}", old, 1, re.M)
     if new != old:
         test.path.write_text(new)
+        print(f"{test.name}: {marker} is now {count}; check that the script ran to its end")
 
 
 def visible(data):
