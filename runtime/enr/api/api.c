@@ -115,7 +115,7 @@ void node_api_rotate_token(node_Node *node)
     crypto_generichash(node->api->token_hash, sizeof node->api->token_hash, (uint8_t *)token,
                        TOKEN_CHARS, NULL, 0);
     node_data_path(&node->config, "api.token", path);
-    if (!os_write_file(path, token, TOKEN_CHARS, 0600))
+    if (!os_replace_file(path, token, TOKEN_CHARS, 0600))
         fprintf(stderr, "enr: cannot write %s: %s; the status page is unavailable\n", path,
                 strerror(errno));
 }

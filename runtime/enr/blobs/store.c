@@ -28,8 +28,7 @@ bool blobs_parse_name(const void *text, size_t len, blobs_Name *name)
     return strspn(name->hex, "0123456789abcdef") == BLOBS_NAME_DIGITS;
 }
 
-/* Without a name, returns the store's own path. */
-static const char *path_of(const char *directory, const blobs_Name *name, char path[PATH_MAX])
+const char *blobs_path(const char *directory, const blobs_Name *name, char path[PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s/blobs%s%s", directory, name ? "/" : "", name ? name->hex : "");
     return path;
@@ -38,16 +37,26 @@ static const char *path_of(const char *directory, const blobs_Name *name, char p
 bool blobs_put(const char *directory, const node_Bytes *content)
 {
     char path[PATH_MAX];
+    node_Bytes stored;
     blobs_Name name = blobs_name_of(content);
-    return (mkdir(path_of(directory, NULL, path), 0700) == 0 ? os_sync_directory(path)
-                                                             : errno == EEXIST) &&
-           os_write_file(path_of(directory, &name, path), content->data, content->len, 0600);
+    bool exists = blobs_get(directory, &name, &stored); /* and may be durable, so it must stay */
+    node_bytes_free(&stored);
+    return exists ||
+           ((mkdir(blobs_path(directory, NULL, path), 0700) == 0 || errno == EEXIST) &&
+            os_replace_file(blobs_path(directory, &name, path), content->data, content->len, 0600));
+}
+
+static bool put_durably(const char *directory, const blobs_Name *name, const node_Bytes *content)
+{
+    char path[PATH_MAX];
+    return blobs_put(directory, content) && os_sync_path(blobs_path(directory, name, path)) &&
+           os_sync_directory(path) && os_sync_path(directory);
 }
 
 bool blobs_get(const char *directory, const blobs_Name *name, node_Bytes *content)
 {
     char path[PATH_MAX];
-    if (!os_read_file(path_of(directory, name, path), BLOBS_MAX_BYTES, content))
+    if (!os_read_file(blobs_path(directory, name, path), BLOBS_MAX_BYTES, content))
         return false;
     blobs_Name found = blobs_name_of(content);
     if (!strcmp(found.hex, name->hex))
@@ -62,13 +71,13 @@ bool blobs_copy(const char *from, const char *to)
     char path[PATH_MAX];
     blobs_Name name;
     bool ok = true;
-    DIR *listing = opendir(path_of(from, NULL, path));
+    DIR *listing = opendir(blobs_path(from, NULL, path));
     if (!listing)
         return errno == ENOENT;
     for (const struct dirent *entry; ok && (entry = readdir(listing));) {
         node_Bytes content = {0};
         if (blobs_parse_name(entry->d_name, strlen(entry->d_name), &name))
-            ok = blobs_get(from, &name, &content) ? blobs_put(to, &content)
+            ok = blobs_get(from, &name, &content) ? put_durably(to, &name, &content)
                                                   : errno == ENOENT || errno == EBADMSG;
         node_bytes_free(&content);
     }
@@ -81,7 +90,7 @@ void blobs_collect(const char *directory, bool (*is_used)(void *user, const blob
 {
     char path[PATH_MAX];
     blobs_Name name;
-    DIR *listing = opendir(path_of(directory, NULL, path));
+    DIR *listing = opendir(blobs_path(directory, NULL, path));
     if (!listing)
         return;
     for (const struct dirent *entry; (entry = readdir(listing));)

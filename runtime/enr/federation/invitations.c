@@ -4,6 +4,7 @@
 #include "enr/federation/inner.h"
 
 #include "enr/net/interfaces.h"
+#include "enr/node/durable.h"
 
 enum { BASE64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING };
 
@@ -62,6 +63,8 @@ typedef struct Step {
 
 /* ---- the lender ---- */
 
+static const char cannot_write[] = "the lender cannot write its log";
+
 static void decline(dol_Context *ctx, const Step *step, const char *from, dol_String why)
 {
     char text[KEYS_ERROR_BYTES];
@@ -70,6 +73,44 @@ static void decline(dol_Context *ctx, const Step *step, const char *from, dol_St
     send_json(ctx, step->stream, &federation_protocol_Welcome_type,
               &(federation_protocol_Welcome){.tag = federation_protocol_Welcome_Declined,
                                              .as.Declined = why});
+}
+
+/* The response to a redemption, which waits until the partnership is durable. */
+typedef struct Welcome {
+    node_Waiter waiter;
+    node_Stream *stream;
+    node_Bytes accepted, declined; /* JSON */
+} Welcome;
+
+static void send_welcome(void *user, const char *error)
+{
+    const Welcome *waiting = user;
+    const node_Bytes *json = error ? &waiting->declined : &waiting->accepted;
+    node_stream_send(waiting->stream, json->data, json->len);
+    node_stream_finish(waiting->stream);
+}
+
+static void accept_when_durable(dol_Context *ctx, const Step *step,
+                                const federation_protocol_Welcome *accepted)
+{
+    const federation_protocol_Welcome declined = {.tag = federation_protocol_Welcome_Declined,
+                                                  .as.Declined = dol_str(cannot_write)};
+    dol_String yes = dol_json_write(ctx, &federation_protocol_Welcome_type, accepted),
+               no = dol_json_write(ctx, &federation_protocol_Welcome_type, &declined);
+    Welcome *waiting = node_alloc(1, sizeof *waiting);
+    *waiting = (Welcome){{.on_done = send_welcome, .user = waiting}, .stream = step->stream};
+    node_bytes_append(&waiting->accepted, yes.data, yes.len);
+    node_bytes_append(&waiting->declined, no.data, no.len);
+    node_stream_set_user(step->stream, waiting);
+    node_await_durable(step->federation->node, &waiting->waiter);
+}
+
+static void free_welcome(Federation *federation, Welcome *waiting)
+{
+    node_cancel_waiter(federation->node, &waiting->waiter);
+    node_bytes_free(&waiting->accepted);
+    node_bytes_free(&waiting->declined);
+    free(waiting);
 }
 
 static void welcome(dol_Context *ctx, void *data)
@@ -97,7 +138,7 @@ static void welcome(dol_Context *ctx, void *data)
                                                      .as.Nodes = {share->id, redemption.directory}};
     if (!found.as.value.directory.some) {
         if (!host_registry_append(&federation->entries, &statement, NULL)) {
-            decline(ctx, step, from, dol_str("the lender cannot write its log"));
+            decline(ctx, step, from, dol_str(cannot_write));
             return;
         }
         node_log_event(node, LOG_LEVEL_INFO, "partner.joined",
@@ -110,7 +151,7 @@ static void welcome(dol_Context *ctx, void *data)
         .as.Accepted = {share->id,
                         federation_directory_lender_directory(
                             ctx, own.network, federation_members(ctx, federation), own.node)}};
-    send_json(ctx, step->stream, &federation_protocol_Welcome_type, &response);
+    accept_when_durable(ctx, step, &response);
 }
 
 /* ---- the borrower ---- */
@@ -262,7 +303,8 @@ void invitation_accept(Federation *federation, http_Request *http)
     release(attempt);
 }
 
-/* ---- the streams. Only an outbound stream has an Attempt. ---- */
+/* ---- the streams. An outbound stream has an Attempt, and an inbound one may have a Welcome. ----
+ */
 
 bool invitation_on_ready(void *federation, node_Stream *stream)
 {
@@ -279,15 +321,17 @@ bool invitation_on_ready(void *federation, node_Stream *stream)
 
 void invitation_on_message(void *federation, node_Stream *stream, const uint8_t *data, size_t len)
 {
-    Attempt *attempt = node_stream_user(stream);
-    federation_call(federation, attempt ? begin_borrowing : welcome,
-                    &(Step){federation, stream, {(const char *)data, len}});
-    if (attempt) {
-        fail(attempt, 502, "partner_unreachable", "",
+    Step step = {federation, stream, {(const char *)data, len}};
+    if (node_stream_is_initiator(stream)) {
+        federation_call(federation, begin_borrowing, &step);
+        fail(node_stream_user(stream), 502, "partner_unreachable", "",
              dol_str("the lender's response is malformed"));
         borrower_update(federation);
+    } else if (!node_stream_user(stream)) {
+        federation_call(federation, welcome, &step);
     }
-    node_stream_finish(stream);
+    if (node_stream_is_initiator(stream) || !node_stream_user(stream))
+        node_stream_finish(stream);
 }
 
 void invitation_on_closed(void *federation, node_Stream *stream)
@@ -295,8 +339,9 @@ void invitation_on_closed(void *federation, node_Stream *stream)
     Attempt *attempt = node_stream_user(stream);
     char address[NODE_ADDRESS_BYTES];
     const char *why;
-    (void)federation;
-    if (!attempt)
+    if (!node_stream_is_initiator(stream) && node_stream_user(stream))
+        free_welcome(federation, node_stream_user(stream));
+    if (!node_stream_is_initiator(stream) || !attempt)
         return;
     node_stream_end(stream, &why);
     node_show_address(&node_stream_route(stream)->address, address, sizeof address);

@@ -1,7 +1,9 @@
 /* The status of files, and the routes /v1/files of the node's API. */
 #include "enr/files/inner.h"
 
+#include "enr/node/durable.h"
 #include "enr/os/files.h"
+#include "enr/tlog/save.h"
 
 #include "util/utf8.h"
 
@@ -269,7 +271,7 @@ static bool take_incoming(const Exchange *exchange, const files_Content *content
     files_Files *files = exchange->files;
     const node_Bytes *manifest = http_body(exchange->http);
     dol_String id = text_parameter(exchange, "incoming");
-    char from[NODE_PATH], to[NODE_PATH];
+    char from[NODE_PATH], to[NODE_PATH], manifest_path[NODE_PATH];
     blobs_Name incoming;
     struct stat info;
     if (manifest->len != (size_t)content->chunks * FILES_HASH_BYTES ||
@@ -280,13 +282,15 @@ static bool take_incoming(const Exchange *exchange, const files_Content *content
                   "the incoming file or its manifest is missing, or has the wrong size");
         return false;
     }
-    if (!os_write_file(files_path(files->directory, &content->hash, FILES_MANIFEST, to),
-                       manifest->data, manifest->len, 0600) ||
-        rename(from, files_path(files->directory, &content->hash, FILES_COMPLETE, to)) != 0 ||
-        !os_sync_directory(to)) {
+    files_path(files->directory, &content->hash, FILES_MANIFEST, manifest_path);
+    files_path(files->directory, &content->hash, FILES_COMPLETE, to);
+    if (!os_replace_file(manifest_path, manifest->data, manifest->len, 0600) ||
+        rename(from, to) != 0) {
         http_fail(exchange->http, 507, "no_space", "cannot write %s: %s", to, strerror(errno));
         return false;
     }
+    tlog_add_to_save(files->node->logs, manifest_path); /* its directory also has the file */
+    node_respond_when_durable(files->node, exchange->http);
     files_note_stored(files, content, true);
     return true;
 }

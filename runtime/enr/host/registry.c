@@ -1,6 +1,7 @@
 #include "enr/host/registry.h"
 
 #include "enr/core/json.h"
+#include "enr/node/durable.h"
 #include "enr/node/membership.h"
 
 #include <stdlib.h>
@@ -123,8 +124,10 @@ void host_registry_end(host_Registry *entries)
 
 bool host_registry_check_admin(const host_Registry *entries, http_Request *http)
 {
-    const node_Node *node = entries->node;
+    node_Node *node = entries->node;
     const node_Peer *me = node_self(&node->peers);
+    /* A repeated request may append nothing, although the first one's entry is not durable yet. */
+    node_respond_when_durable(node, http);
     if (me->revoked || node_is_refused(node))
         http_fail(http, 403, "not_permitted", "this node is no longer a member of the network");
     else if (!is_admin(me))
@@ -144,6 +147,8 @@ bool host_registry_append(host_Registry *entries, const void *statement, http_Re
     if (!ok && http)
         http_fail(http, 507, "not_recorded", "cannot write the log: %s",
                   tlog_error(entries->node->logs));
+    else if (http)
+        node_respond_when_durable(entries->node, http);
     node_bytes_free(&json);
     dol_context_free(memory);
     return ok;

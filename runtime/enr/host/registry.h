@@ -32,8 +32,9 @@ bool host_registry_refresh(host_Registry *entries);
 
 /* Whether this node may append. If not, responds to the request with an error. */
 bool host_registry_check_admin(const host_Registry *entries, http_Request *http);
-/* Appends a statement durably. On failure, returns false, and responds to the request with an error
-   unless `http` is NULL. The registry stays valid until it is refreshed. */
+/* Appends a statement. The caller's response to `http`, which may be NULL, is sent once the
+   statement is durable. On failure, returns false, and responds with an error. The registry stays
+   valid until it is refreshed. */
 bool host_registry_append(host_Registry *entries, const void *statement, http_Request *http);
 
 /* Computes the current registry in `memory`, and leaves entries->registry valid. The latest entry

@@ -87,6 +87,29 @@ void http_fail(http_Request *request, unsigned status, const char *code, const c
     free(message);
 }
 
+void http_hold_response(http_Request **request)
+{
+    assert(!(*request)->holder);
+    (*request)->holder = request;
+}
+
+void http_release_response(http_Request *request)
+{
+    assert(request->holder);
+    request->holder = NULL;
+    http_resume(request);
+}
+
+bool http_retract_success(http_Request *request)
+{
+    assert(request->holder);
+    if (request->state != HTTP_BUFFERED || request->status >= 400)
+        return false;
+    request->state = HTTP_PENDING;
+    request->headers.len = request->output.len = 0;
+    return true;
+}
+
 void http_stream_begin(http_Request *request, unsigned status, const char *content_type,
                        void (*on_sent)(void *data, size_t buffered_bytes), void *data)
 {

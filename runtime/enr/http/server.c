@@ -135,11 +135,12 @@ static enum MHD_Result on_request(void *user, struct MHD_Connection *mhd, const 
         request->body.len--;
         http_dispatch(request);
     }
-    if (request->state != HTTP_PENDING)
+    if (request->state != HTTP_PENDING && !request->holder)
         return http_queue_response(request);
     if (request->aborted)
         return MHD_NO;
-    assert(request->on_close && "a handler that defers its response must call http_on_close");
+    assert((request->on_close || request->holder) &&
+           "a handler that defers its response must call http_on_close");
     http_suspend(request);
     return MHD_YES;
 }
@@ -156,6 +157,8 @@ static void on_completed(void *user, struct MHD_Connection *mhd, void **slot,
     server->total_body_bytes -= request->counted_bytes;
     move_connection(connection, &server->idle);
     request->suspended = false;
+    if (request->holder)
+        *request->holder = NULL;
     if (request->on_close)
         request->on_close(request->close_data,
                           code == MHD_REQUEST_TERMINATED_COMPLETED_OK && !request->aborted);
@@ -329,7 +332,8 @@ void http_stop(http_Server *server)
     uv_close((uv_handle_t *)&server->tick, on_handle_closed);
     /* MHD_stop_daemon requires that no connection is suspended. */
     for (http_Connection *c = server->active.first; c; c = c->next)
-        if (c->request->state == HTTP_PENDING || c->request->state == HTTP_STREAMING)
+        if (c->request->state == HTTP_PENDING || c->request->state == HTTP_STREAMING ||
+            c->request->holder)
             http_abort(c->request);
     MHD_run(server->daemon);
     MHD_stop_daemon(server->daemon);

@@ -116,6 +116,14 @@ void http_respond_json(http_Request *request, unsigned status, const dol_Type *t
 __attribute__((format(printf, 4, 5))) void http_fail(http_Request *request, unsigned status,
                                                      const char *code, const char *format, ...);
 
+/* Keeps the response to `*request` from being sent until http_release_response. If the request is
+   freed first, `*request` becomes NULL. */
+void http_hold_response(http_Request **request);
+void http_release_response(http_Request *request);
+/* If the held response is complete and reports a success, drops it and returns true. The caller
+   must then respond again. */
+bool http_retract_success(http_Request *request);
+
 /* Starts a chunked response. `on_sent` may be NULL. It is called after each write to the socket,
    and receives the number of bytes that are still buffered. To apply backpressure, pause the
    producer when http_stream_write reports too many buffered bytes, and resume it in `on_sent`. */

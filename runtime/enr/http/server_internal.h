@@ -62,6 +62,7 @@ struct http_Request {
     bool body_too_large, is_overloaded, lacks_token, dispatched, suspended, aborted;
     void (*on_close)(void *data, bool completed);
     void *close_data;
+    http_Request **holder; /* see http_hold_response */
 
     http_ResponseState state;
     unsigned status;

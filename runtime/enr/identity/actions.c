@@ -344,11 +344,10 @@ static void verify_root_statement(dol_Context *ctx, void *data)
 
 /* ---- appending ---- */
 
-static const char *append(node_Roster *roster, const char *kind, dol_String json, bool uses_reserve)
+static const char *append(node_Roster *roster, const char *kind, dol_String json,
+                          bool (*function)(tlog_Store *, const char *, const char *, size_t))
 {
-    bool ok = uses_reserve ? tlog_append_reserved(roster->logs, kind, json.data, json.len)
-                           : tlog_append(roster->logs, kind, json.data, json.len);
-    return ok ? NULL : tlog_error(roster->logs);
+    return function(roster->logs, kind, json.data, json.len) ? NULL : tlog_error(roster->logs);
 }
 
 const char *node_append_root_statement(node_Roster *roster, dol_String json, node_Peer *subject)
@@ -362,7 +361,7 @@ const char *node_append_root_statement(node_Roster *roster, dol_String json, nod
                         : call.statement.as.Promote.id;
     if (!node_unlisted_peer(id.data, id.len, subject))
         return "the statement names an invalid id";
-    error = append(roster, NODE_ROOT_KIND, json, true);
+    error = append(roster, NODE_ROOT_KIND, json, tlog_append_reserved);
     const node_Peer *listed = node_peer_by_id(roster->peers, id.data, id.len);
     if (listed)
         *subject = *listed;
@@ -380,9 +379,15 @@ const char *node_append_statement(node_Roster *roster, const trust_statements_St
 {
     Call call = {.statement = *statement, .key = key, .possession = possession};
     const char *error = run(roster, encode, &call);
-    bool uses_reserve = statement->tag == trust_statements_Statement_Rekey ||
-                        statement->tag == trust_statements_Statement_Revoke;
-    return error ? error : append(roster, node_statement_kind(statement), call.text, uses_reserve);
+    bool is_revocation = statement->tag == trust_statements_Statement_Revoke;
+    bool is_last = is_revocation
+                       ? dol_string_equal(statement->as.Revoke.id, dol_str(roster->peers->me->id))
+                       : statement->tag == trust_statements_Statement_Rekey;
+    return error ? error
+                 : append(roster, node_statement_kind(statement), call.text,
+                          is_last         ? tlog_append_last
+                          : is_revocation ? tlog_append_reserved
+                                          : tlog_append);
 }
 
 /* Drafts a key change if call->identity is set, and otherwise the node's own revocation. */

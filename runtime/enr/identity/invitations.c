@@ -96,11 +96,12 @@ const char *node_find_invitation(const char *directory, dol_String secret,
     return NULL;
 }
 
-bool node_use_invitation(const char *directory, dol_String secret)
+bool node_use_invitation(const char *directory, dol_String secret, tlog_Store *logs)
 {
     char path[NODE_PATH];
     path_of(directory, secret, path);
-    return unlink(path) == 0 && os_sync_directory(path);
+    tlog_add_to_save(logs, path);
+    return unlink(path) == 0;
 }
 
 void node_delete_invitations(const char *directory)

@@ -5,6 +5,7 @@
 
 #include "enr/identity/peers.h"
 #include "enr/core/core.h"
+#include "enr/tlog/save.h"
 
 #include <trust/actions.h>
 
@@ -28,8 +29,9 @@ char *node_invite(const char *directory, const node_Peers *peers, node_Invitatio
    otherwise a static message. */
 const char *node_find_invitation(const char *directory, dol_String secret,
                                  node_Invitation *invitation);
-/* Deletes an invitation durably. On failure, returns false and sets errno. */
-bool node_use_invitation(const char *directory, dol_String secret);
+/* Deletes an invitation. That is durable no later than the next shared entry of `logs`. On failure,
+   returns false and sets errno. */
+bool node_use_invitation(const char *directory, dol_String secret, tlog_Store *logs);
 void node_delete_invitations(const char *directory);
 
 #endif

@@ -188,7 +188,10 @@ static void begin(memory_Call *call)
     switch (call->request.operation) {
     case OPERATION(Add): changes_add(call); break;
     case OPERATION(Delete): changes_delete(call); break;
-    case OPERATION(Search): search_begin(call); break;
+    case OPERATION(Search):
+        call->resume = search_continue;
+        search_begin(call);
+        break;
     case OPERATION(List): call_respond(call, write_list, NULL); break;
     case OPERATION(Spaces): call_respond(call, write_spaces, NULL); break;
     case OPERATION(Get):
@@ -198,31 +201,30 @@ static void begin(memory_Call *call)
     }
 }
 
-/* Returns whether the call has written to the disk, which takes milliseconds. */
-static bool advance(memory_Call *call)
+static void advance(memory_Call *call)
 {
     const Memory *memory = call->memory;
-    if (!memory->db || !memory->replica) {
+    void (*resume)(memory_Call *) = call->context ? call->resume : begin;
+    if (memory_is_write(call->request.operation))
+        call->resume = NULL; /* a step of a change names the next one */
+    if (memory->db && memory->replica)
+        resume(call);
+    else
         call_fail(call, 503, "memory_unavailable", "%s",
                   *memory->problem ? memory->problem : "the node is out of memory");
-    } else if (call->context) {
-        search_continue(call);
-    } else {
-        begin(call);
-        return memory_is_write(call->request.operation);
-    }
-    return false;
 }
 
 void calls_work(Memory *memory)
 {
-    bool has_written = false;
     for (memory_Call **at = &memory->calls, *call; (call = *at);) {
-        if (has_written && memory_is_write(call->request.operation))
-            memory_wake(memory);
-        else if (!call->has_ended)
-            has_written |= advance(call);
-        if (call->has_ended) {
+        bool is_write = memory_is_write(call->request.operation);
+        if (is_write && !call->has_ended && !memory->writer)
+            memory->writer = call;
+        if (is_write ? call == memory->writer : !call->has_ended)
+            advance(call);
+        if (call == memory->writer && !call->resume)
+            memory->writer = NULL;
+        if (call->has_ended && call != memory->writer) {
             *at = call->next;
             free_call(call);
         } else {
@@ -237,4 +239,5 @@ void calls_end(Memory *memory)
         call_fail(call, 503, "memory_unavailable", "the node is stopping");
         memory->calls = call->next;
     }
+    memory->writer = NULL;
 }

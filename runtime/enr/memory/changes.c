@@ -1,6 +1,7 @@
 /* The operations that add and delete a note. */
 #include "enr/memory/inner.h"
 #include "enr/node/audit.h"
+#include "enr/tlog/save.h"
 
 static void refuse(memory_Call *call, memory_replica_Refusal refusal)
 {
@@ -32,24 +33,56 @@ static bool check_change(memory_Call *call, const memory_notes_Change *change)
             "this node is no longer a member, so its changes would be void; use another node");
     else if (!node_is_printable(call->client))
         call_fail(call, 400, "invalid_argument", "the client's name has a control character");
+    else if (!memory_is_saved(call->memory))
+        call_fail(call, 507, "not_stored", "an earlier change is not saved yet: %s",
+                  call->memory->save_error);
     else if (refusal.some)
         refuse(call, refusal.value);
     return !call->has_ended;
 }
 
+/* ---- the entry ---- */
+
+static void on_saved(void *user, const char *error)
+{
+    Memory *memory = user;
+    node_format(memory->save_error, sizeof memory->save_error, "%s", error ? error : "");
+    memory_wake(memory);
+}
+
 static bool append(memory_Call *call, const memory_notes_Change *change, dol_String id)
 {
-    node_Node *node = call->memory->node;
+    Memory *memory = call->memory;
+    node_Node *node = memory->node;
     const memory_api_AuditedChange entry = {id, call->request.space, dol_str(call->client)};
-    if (!replica_append(call->memory, change)) {
+    if (!replica_append(memory, change)) {
         call_fail(call, 507, "not_stored", "cannot write the log: %s", tlog_error(node->logs));
         return false;
     }
     node_audit_entry(node,
                      change->tag == memory_notes_Change_Add ? "memory.added" : "memory.deleted",
                      &memory_api_AuditedChange_type, &entry);
-    database_commit(call->memory->db, false);
+    memory->latest_change = tlog_latest_change(node->logs);
+    *memory->save_error = 0;
+    memory->waiter.on_done = on_saved;
+    memory->waiter.user = memory;
+    node_await_durable(node, &memory->waiter);
     return true;
+}
+
+/* Returns whether the call's entry is durable. Otherwise `step` runs again, or the call fails. */
+static bool await_entry(memory_Call *call, void (*step)(memory_Call *))
+{
+    const Memory *memory = call->memory;
+    if (memory_is_saved(memory))
+        return true;
+    if (*memory->save_error)
+        call_fail(call, 507, "not_stored",
+                  "%s. The change takes effect if a retry of the node succeeds; check its disk",
+                  memory->save_error);
+    else
+        call->resume = step;
+    return false;
 }
 
 /* An entry follows the earlier entries of its log, which wait if memory.db has lost their texts. */
@@ -59,32 +92,60 @@ static void report_delay(memory_Call *call)
               "the change is in the log, but has not taken effect yet; do not repeat it");
 }
 
-static void add_salted(memory_Call *call, dol_String salted)
+/* ---- adding: the text is on the disk before its entry, so that no crash leaves an entry without
+   its text ---- */
+
+static memory_notes_Change addition_of(const memory_Call *call)
 {
-    Memory *memory = call->memory;
-    const node_Node *node = memory->node;
-    char digest[DIGEST_DIGITS + 1], id[ID_DIGITS + 1];
-    notes_digest_of(salted, digest);
-    const memory_notes_Change change = {.tag = memory_notes_Change_Add,
-                                        .as.Add = {call->request.space, dol_str(call->client),
-                                                   dol_str(digest), call->arguments.text.len}};
-    if (!check_change(call, &change))
+    return (memory_notes_Change){.tag = memory_notes_Change_Add,
+                                 .as.Add = {call->request.space, dol_str(call->client),
+                                            dol_str(call->digest), call->arguments.text.len}};
+}
+
+static void finish_adding(memory_Call *call)
+{
+    if (!await_entry(call, finish_adding))
         return;
-    /* The text is on the disk before its entry, so that no crash leaves an entry without it. */
-    replica_id_of(node->me.id, &change.as.Add, id);
-    notes_store(memory, dol_str(id), dol_str(node->me.id), node_wall_ms(node), &change.as.Add);
-    notes_set_text(memory, dol_str(id), salted);
-    database_commit(memory->db, true);
-    int64_t note = notes_find(memory, dol_str(id));
-    if (!note)
-        call_fail(call, 507, "not_stored", "cannot write memory.db: %s",
-                  database_error(memory->db));
-    else if (!append(call, &change, dol_str(id)))
-        notes_erase(memory, note);
-    else if (database_run(memory->db, "SELECT is_visible FROM notes WHERE note = ?", "i", note))
+    int64_t note = database_run(
+        call->memory->db, "SELECT note FROM notes WHERE id = ? AND is_visible", "t", call->id);
+    if (note)
         call_respond_with_note(call, note);
     else
         report_delay(call);
+}
+
+static void append_addition(memory_Call *call)
+{
+    const memory_notes_Change change = addition_of(call);
+    int64_t note = notes_find(call->memory, dol_str(call->id));
+    if (!note)
+        changes_add(call); /* the replica was built again, which erases a text without an entry */
+    else if (check_change(call, &change) && append(call, &change, dol_str(call->id)))
+        call->resume = finish_adding;
+    else
+        notes_erase(call->memory, note);
+}
+
+static void store_text(memory_Call *call, dol_String salted)
+{
+    Memory *memory = call->memory;
+    const node_Node *node = memory->node;
+    notes_digest_of(salted, call->digest);
+    const memory_notes_Change change = addition_of(call);
+    if (!check_change(call, &change))
+        return;
+    replica_id_of(node->me.id, &change.as.Add, call->id);
+    notes_store(memory, dol_str(call->id), dol_str(node->me.id), node_wall_ms(node),
+                &change.as.Add);
+    notes_set_text(memory, dol_str(call->id), salted);
+    database_commit(memory->db);
+    if (database_error(memory->db)) {
+        call_fail(call, 507, "not_stored", "cannot write memory.db: %s",
+                  database_error(memory->db));
+        return;
+    }
+    memory->wants_checkpoint = true;
+    call->resume = append_addition;
 }
 
 void changes_add(memory_Call *call)
@@ -94,14 +155,34 @@ void changes_add(memory_Call *call)
     randombytes_buf(salt, sizeof salt);
     node_bytes_append(&salted, salt, sizeof salt);
     node_bytes_append(&salted, call->arguments.text.data, call->arguments.text.len);
-    add_salted(call, string_of(&salted));
+    store_text(call, string_of(&salted));
     node_bytes_free(&salted);
 }
+
+/* ---- deleting: the response follows the checkpoint that removes the text from the files ---- */
 
 static dol_String write_deleted(dol_Context *ctx, memory_Call *call, void *unused)
 {
     (void)unused;
     return dol_json_write(ctx, &memory_api_Deleted_type, &(memory_api_Deleted){call->arguments.id});
+}
+
+static void confirm_deletion(memory_Call *call)
+{
+    call_respond(call, write_deleted, NULL);
+}
+
+static void await_erasure(memory_Call *call)
+{
+    Memory *memory = call->memory;
+    if (!await_entry(call, await_erasure))
+        return;
+    if (notes_find(memory, call->arguments.id) || database_error(memory->db)) {
+        report_delay(call);
+        return;
+    }
+    memory->wants_checkpoint = true;
+    call->resume = confirm_deletion;
 }
 
 void changes_delete(memory_Call *call)
@@ -120,10 +201,6 @@ void changes_delete(memory_Call *call)
                                         .as.Delete = {id, dol_str(owner), dol_str(call->client)}};
     if (!*owner)
         call_fail(call, 503, "memory_unavailable", "cannot read memory.db; see the node's log");
-    else if (!check_change(call, &change) || !append(call, &change, id))
-        return;
-    else if (notes_find(memory, id) || database_error(memory->db))
-        report_delay(call);
-    else
-        call_respond(call, write_deleted, NULL);
+    else if (check_change(call, &change) && append(call, &change, id))
+        call->resume = await_erasure;
 }

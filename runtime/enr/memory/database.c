@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { MAX_STATEMENTS = 80, MIN_CELL_BYTES = 64 };
+enum { MAX_STATEMENTS = 80, MIN_CELL_BYTES = 64, MAX_WAL_PAGES = 1000 };
 
 struct Database {
     sqlite3 *sqlite;
@@ -19,7 +19,7 @@ struct Database {
         const char *sql;
         sqlite3_stmt *prepared;
     } statements[MAX_STATEMENTS];
-    bool has_erased; /* since the last checkpoint */
+    bool needs_checkpoint;
     char error[200];
 };
 
@@ -100,6 +100,15 @@ bool database_exists(const char *directory)
     return access(path_in(directory, path), F_OK) == 0 || errno != ENOENT;
 }
 
+/* Replaces SQLite's automatic checkpoints, which would run on the event loop. */
+static int on_commit(void *user, sqlite3 *sqlite, const char *name, int wal_pages)
+{
+    Database *db = user;
+    (void)sqlite, (void)name;
+    db->needs_checkpoint |= wal_pages >= MAX_WAL_PAGES;
+    return SQLITE_OK;
+}
+
 Database *database_open(const char *directory)
 {
     char path[PATH_MAX];
@@ -109,7 +118,9 @@ Database *database_open(const char *directory)
         snprintf(db->error, sizeof db->error, "%s", strerror(errno));
     else if (check(db, sqlite3_open(path_in(directory, path), &db->sqlite)))
         check(db, sqlite3_exec(db->sqlite, schema, NULL, NULL, NULL));
-    db->has_erased = true; /* the node may have crashed between a commit and its checkpoint */
+    if (!*db->error)
+        sqlite3_wal_hook(db->sqlite, on_commit, db);
+    database_checkpoint(db); /* the node may have crashed between an erasure and its checkpoint */
     return db;
 }
 
@@ -196,17 +207,29 @@ void database_begin(Database *db)
         database_run(db, "BEGIN", "");
 }
 
-void database_commit(Database *db, bool is_durable)
+void database_commit(Database *db)
 {
     for (size_t i = 0; db->statements[i].sql; i++)
         sqlite3_reset(db->statements[i].prepared);
     if (!*db->error && !sqlite3_get_autocommit(db->sqlite))
         database_run(db, "COMMIT", "");
+}
+
+void database_checkpoint(Database *db)
+{
     /* A checkpoint syncs both files. The WAL keeps old pages until it is truncated. */
-    if (!*db->error && (is_durable || db->has_erased))
+    if (!*db->error)
         check(db, sqlite3_wal_checkpoint_v2(db->sqlite, "main", SQLITE_CHECKPOINT_TRUNCATE, NULL,
                                             NULL));
-    db->has_erased = false;
+    /* The first commit to an empty WAL syncs its header, so that commit is made here. */
+    if (!*db->error)
+        check(db, sqlite3_exec(db->sqlite, "PRAGMA user_version = 0", NULL, NULL, NULL));
+    db->needs_checkpoint = false;
+}
+
+bool database_needs_checkpoint(const Database *db)
+{
+    return db->needs_checkpoint;
 }
 
 /* ---- cells ---- */
@@ -258,5 +281,5 @@ void database_erase_cell(Database *db, int64_t cell)
     database_begin(db);
     int64_t size = write_cell(db, cell, NULL, 0);
     database_run(db, "INSERT INTO free_cells VALUES (?, ?)", "ii", size, cell);
-    db->has_erased = true;
+    db->needs_checkpoint = true;
 }

@@ -31,9 +31,15 @@ dol_String database_column(sqlite3_stmt *query, int column);
 
 /* Begins a transaction unless one is open. */
 void database_begin(Database *db);
-/* Ends all queries and commits. A commit survives a crash of the process. With `is_durable`, or if
-   a cell was erased, it also survives a power cut, and no file has the erased contents any more. */
-void database_commit(Database *db, bool is_durable);
+/* Ends all queries and commits, without waiting for the disk. A commit survives a crash of the
+   process. */
+void database_commit(Database *db);
+/* Makes the commits survive a power cut, and removes the contents of erased cells from all files.
+   It blocks on the disk, as opening and closing do. These three functions may run on another
+   thread, while nothing else uses the database. */
+void database_checkpoint(Database *db);
+/* Whether a cell was erased since the last checkpoint, or the write-ahead log has become long. */
+bool database_needs_checkpoint(const Database *db);
 
 /* A cell is a row of the table `cells`, whose column `data` is padded with zeros. Returns the
    number of a cell with these contents. */

@@ -12,6 +12,7 @@
 #include "enr/common/text.h"
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"
+#include "enr/node/durable.h"
 
 #include <memory/replica.h>
 
@@ -48,7 +49,7 @@ void replica_id_of(const char *author, const memory_notes_Addition *addition,
                    char id[ID_DIGITS + 1]);
 dol_Option_memory_replica_Refusal replica_refusal(Memory *memory,
                                                   const memory_notes_Change *change);
-/* Appends a change to this node's log, and applies it. See tlog_error after a failure. */
+/* Appends a change to this node's log. See tlog_error after a failure. */
 bool replica_append(Memory *memory, const memory_notes_Change *change);
 
 /* ---- notes.c: the rows of the notes; `note` is the number of a row, and 0 means none ---- */
@@ -105,6 +106,8 @@ struct memory_Call {
     dol_Context *context; /* owns `arguments`; NULL until the call has begun */
     memory_api_Arguments arguments;
     bool has_ended;
+    void (*resume)(memory_Call *call);                 /* the next step of a call that has begun */
+    char id[ID_DIGITS + 1], digest[DIGEST_DIGITS + 1]; /* of the note that is being added */
 
     /* A search by meaning: */
     char model[MODEL_BYTES];
@@ -126,6 +129,8 @@ __attribute__((format(printf, 4, 5))) void call_fail(memory_Call *call, unsigned
 /* Returns the visible note of the argument `id` in the call's space. Otherwise fails the call. */
 int64_t call_find_note(memory_Call *call);
 
+/* A change takes several passes, because it waits for the disk. One call at a time makes a change,
+   and is memory->writer. It goes on if it is cancelled. */
 void changes_add(memory_Call *call);
 void changes_delete(memory_Call *call);
 
@@ -183,12 +188,18 @@ struct Memory {
     dol_Context *entries; /* for parsing an entry, and for calls on `replica` */
     uv_idle_t soon;
     uv_timer_t later;
-    unsigned open_handles;
+    unsigned references; /* the open handles, and `disk_work` */
     Listener socket, clients;
     bool is_draining;
 
-    bool is_used;                /* there is an entry, a call or a database */
-    Database *db;                /* NULL until it is used, and after a failure */
+    bool is_used;          /* there is an entry, a call or a database */
+    Database *db;          /* NULL until it is used, and after a failure */
+    bool wants_checkpoint; /* before the next pass */
+    bool is_blocked;       /* a worker thread is using the database, so nothing else may */
+    Database *opened;      /* the result of that thread, if `db` is NULL */
+    uv_work_t disk_work;
+    memory_api_MemoryStatus status; /* while `is_blocked` is set */
+    dol_Context *status_memory;
     char problem[PROBLEM_BYTES]; /* the latest failure, until the database works again */
     uint64_t next_open_ms;
     dol_System *replica; /* NULL if it has to be built from the logs */
@@ -198,7 +209,10 @@ struct Memory {
     bool has_model;          /* it is available */
     uint64_t subrequests;
 
-    memory_Call *calls;
+    memory_Call *calls, *writer;
+    uint64_t latest_change;         /* the tlog_latest_change of the memory's latest entry */
+    node_Waiter waiter;             /* for that entry */
+    char save_error[PROBLEM_BYTES]; /* why it is not durable, or "" */
     struct TextPeer *peers;
     size_t connected_peers;
     Consolidation consolidation;
@@ -206,6 +220,9 @@ struct Memory {
 };
 
 void memory_wake(void *memory);
+/* Whether the node's latest change is durable. Until then it is not applied, so that a crash cannot
+   leave a note whose text is erased. */
+bool memory_is_saved(const Memory *memory);
 void memory_wake_later(Memory *memory); /* after some milliseconds */
 /* Like dol_call, with memory that is valid until the next such call. */
 bool memory_evaluate(Memory *memory, void (*body)(dol_Context *, void *), void *data);

@@ -235,6 +235,5 @@ bool replica_append(Memory *memory, const memory_notes_Change *change)
         ok = tlog_append(memory->node->logs, entry_kind, json, len);
     }
     node_bytes_free(&proposal.bodies);
-    replica_advance(memory);
     return ok;
 }

@@ -3,6 +3,7 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/node/audit.h"
+#include "enr/node/durable.h"
 #include "enr/node/grants.h"
 #include "enr/node/generation.h"
 #include "enr/node/links.h"
@@ -69,6 +70,10 @@ typedef struct Author {
 
 /* An export that is sent in parts. It is the user pointer of the stream that sends it. */
 typedef struct Transfer {
+    node_Node *node;
+    node_Stream *stream;
+    node_Waiter waiter; /* of a join, until the certificate is durable */
+    bool is_waiting;
     tlog_Cursor cursor; /* in the logs of authors[next] */
     size_t next, count;
     Author authors[];
@@ -142,6 +147,8 @@ static Transfer *transfer_of(const node_Node *node, const node_Stream *stream)
 static void begin_transfer(node_Node *node, node_Stream *stream)
 {
     Transfer *transfer = node_alloc(1, sizeof *transfer + node->peers.count * sizeof(Author));
+    transfer->node = node;
+    transfer->stream = stream;
     /* All groups use the same list, because `authors` has room for each peer only once. */
     dol_List_String deciding;
     if (node_list_deciding_authors(&node->roster, &deciding))
@@ -178,7 +185,7 @@ static bool send_part(node_Node *node, node_Stream *stream, const uint8_t *recei
     bool is_join = !node_stream_is_initiator(stream);
     const node_Peer *peer = peer_of(node, stream);
     /* A receiver that requests parts without reading them would otherwise fill the memory. */
-    if (transfer->next == transfer->count || len > MAX_RECEIPT_BYTES ||
+    if (transfer->is_waiting || transfer->next == transfer->count || len > MAX_RECEIPT_BYTES ||
         node_stream_backlog(stream) > PART_TARGET_BYTES || (is_join && peer && peer->revoked))
         return false;
     node_Bytes part = {0}, body = {0};
@@ -224,10 +231,21 @@ static const char *admit(node_Node *node, const node_PublicKey *key, dol_String 
     if (error)
         return error;
     node_certified_id(&node->network, node->me.id, key, id);
-    if (!node_use_invitation(node->config.directory, request.secret) ||
+    if (!node_use_invitation(node->config.directory, request.secret, node->logs) ||
         (invitation.credits && !node_add_grant(node, id, invitation.credits)))
         return "the inviter cannot write to its data directory";
     return node_append_statement(&node->roster, &certificate, key, request.possession.data);
+}
+
+static void on_certificate_saved(void *user, const char *error)
+{
+    Transfer *transfer = user;
+    node_Stream *stream = transfer->stream;
+    transfer->is_waiting = false;
+    if (error)
+        refuse(transfer->node, stream, "join", "the inviter cannot write to its data directory");
+    if (error || !send_part(transfer->node, stream, NULL, 0))
+        node_stream_finish(stream);
 }
 
 /* Returns whether the stream stays open. */
@@ -238,12 +256,18 @@ static bool handle_join(node_Node *node, node_Stream *stream, dol_String json)
     /* A member is repeating a join whose response was lost. */
     const char *error =
         peer && !peer->revoked ? NULL : admit(node, node_stream_peer_key(stream), json);
-    if (error)
+    if (error) {
         refuse(node, stream, "join", error);
-    else
-        begin_transfer(node, stream);
-    dol_context_reset(node->roster.scratch);
-    return !error && send_part(node, stream, NULL, 0);
+        dol_context_reset(node->roster.scratch);
+        return false;
+    }
+    begin_transfer(node, stream);
+    Transfer *transfer = transfer_of(node, stream);
+    transfer->is_waiting = true;
+    transfer->waiter = (node_Waiter){.on_done = on_certificate_saved, .user = transfer};
+    node_stream_allow(stream, FRAMING_BYTES, WELCOME_TIMEOUT_MS);
+    node_await_durable(node, &transfer->waiter);
+    return true;
 }
 
 /* ---- receiving a presentation ---- */
@@ -446,7 +470,10 @@ void node_on_stranger_closed(void *user, node_Stream *stream)
 {
     node_Node *node = user;
     size_t kept = 0;
-    free(transfer_of(node, stream));
+    Transfer *transfer = transfer_of(node, stream);
+    if (transfer)
+        node_cancel_waiter(node, &transfer->waiter);
+    free(transfer);
     node_stream_set_user(stream, NULL);
     for (size_t i = 0; i < node->presentation_count; i++)
         if (node->presentations[i] != stream)

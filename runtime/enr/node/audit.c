@@ -37,14 +37,6 @@ struct node_Audit {
     node_Bucket refusals; /* the rate limit of `refusals` entries */
     tlog_Chain chain;
     node_DailyRoots roots;
-    bool is_chain_unsaved;
-    /* While `is_saving` is set, a worker thread writes the logs in `saves` and, if
-       `saves_chain` is set, `saved_chain`. */
-    bool is_saving, saves_chain, has_save_failed;
-    uv_work_t save_work;
-    node_Bytes saves; /* an array of pointers to tlog_Save */
-    tlog_Chain saved_chain;
-    int chain_error;
 };
 
 /* ---- entries ---- */
@@ -151,7 +143,7 @@ static void add_frames(node_Node *node)
     node_audit_entry(node, "frames", &logs_audit_Frames_type,
                      &(logs_audit_Frames){chain->step, chain->count, dol_str(value)});
     tlog_chain_advance(chain);
-    node->audit->is_chain_unsaved = true;
+    tlog_chain_save(node->logs, chain);
 }
 
 static void write_pending(node_Node *node)
@@ -167,59 +159,6 @@ static void write_pending(node_Node *node)
         log_failure(node);
 }
 
-/* ---- saving: a slow disk must not block the event loop ---- */
-
-static void save_in_thread(uv_work_t *work)
-{
-    const node_Node *node = work->data;
-    node_Audit *audit = node->audit;
-    tlog_Save **saves = (tlog_Save **)audit->saves.data;
-    audit->chain_error =
-        !audit->saves_chain || tlog_chain_write(node->logs, &audit->saved_chain) ? 0 : errno;
-    for (size_t i = 0; i < audit->saves.len / sizeof *saves; i++)
-        tlog_save_write(saves[i]);
-}
-
-static void on_saved(uv_work_t *work, int status)
-{
-    node_Node *node = work->data;
-    node_Audit *audit = node->audit;
-    tlog_Save **saves = (tlog_Save **)audit->saves.data;
-    int error = audit->chain_error;
-    (void)status;
-    for (size_t i = 0; i < audit->saves.len / sizeof *saves; i++)
-        error = tlog_save_finish(saves[i]) ? error : errno;
-    node_bytes_free(&audit->saves);
-    sodium_memzero(&audit->saved_chain, sizeof audit->saved_chain);
-    audit->is_chain_unsaved |= audit->chain_error != 0;
-    audit->is_saving = false;
-    if (error && !audit->has_save_failed) {
-        errno = error;
-        tlog_fail_io(node->logs, "write to", node->logs->directory);
-        log_failure(node);
-    }
-    audit->has_save_failed = error != 0;
-    tlog_changed(node->logs);
-}
-
-static void start_saving(node_Node *node)
-{
-    node_Audit *audit = node->audit;
-    for (size_t i = 0; i < node->logs->count; i++) {
-        tlog_Save *save = tlog_log_begin_save(node->logs->logs[i]);
-        if (save)
-            node_bytes_append(&audit->saves, &save, sizeof save);
-    }
-    if (!audit->saves.len && !audit->is_chain_unsaved)
-        return;
-    audit->saves_chain = audit->is_chain_unsaved;
-    audit->saved_chain = audit->chain;
-    audit->is_chain_unsaved = false;
-    audit->is_saving = true;
-    audit->save_work.data = node;
-    uv_queue_work(&node->loop, &audit->save_work, save_in_thread, on_saved);
-}
-
 /* ---- the timer ---- */
 
 static void on_tick(uv_timer_t *timer)
@@ -232,10 +171,8 @@ static void on_tick(uv_timer_t *timer)
         add_frames(node);
     if (audit->counter_count && node_bucket_take(&audit->refusals, rate, node_now(node)))
         add_refusals(node);
-    if (!audit->is_saving && (!(audit->has_failed || audit->has_save_failed) || !phase)) {
+    if (!(audit->has_failed || node->logs->has_save_failed[TLOG_AUDIT]) || !phase)
         write_pending(node);
-        start_saving(node);
-    }
     node_daily_roots_tick(node, &audit->roots, audit->ticks * TICK_MS);
 }
 
@@ -260,7 +197,6 @@ bool node_audit_begin(node_Node *node)
     node_Audit *audit = node->audit = node_alloc(1, sizeof *audit);
     audit->chain = chain;
     sodium_memzero(&chain, sizeof chain);
-    node->logs->saves_audit_later = true;
     uv_timer_init(&node->loop, &audit->timer);
     audit->timer.data = node;
     uv_timer_start(&audit->timer, on_tick, TICK_MS, TICK_MS);
@@ -279,8 +215,6 @@ void node_audit_end(node_Node *node)
     node_daily_roots_end(&node->audit->roots);
     add_refusals(node);
     add_frames(node);
-    if (node->audit->is_chain_unsaved && !tlog_chain_save(node->logs, &node->audit->chain))
-        log_failure(node);
     write_pending(node);
     node_bytes_free(&node->audit->pending);
     sodium_memzero(node->audit, sizeof *node->audit);

@@ -1,6 +1,7 @@
 #include "enr/node/grants.h"
 
 #include "enr/os/files.h"
+#include "enr/tlog/save.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -25,8 +26,11 @@ bool node_add_grant(node_Node *node, const char *id, uint64_t credits)
     int len = snprintf(text, sizeof text, "%" PRIu64 "\n", credits);
     node_data_path(&node->config, "grants", path);
     node->has_no_grants = false;
-    return (mkdir(path, 0700) == 0 ? os_sync_directory(path) : errno == EEXIST) &&
-           os_write_file(path_of(node, id, path), text, (size_t)len, 0600);
+    if (mkdir(path, 0700) != 0 && errno != EEXIST)
+        return false;
+    tlog_add_to_save(node->logs, path);
+    tlog_add_to_save(node->logs, path_of(node, id, path));
+    return os_replace_file(path, text, (size_t)len, 0600);
 }
 
 static void on_result(void *user, const economy_calls_PaymentResult *result)

@@ -11,6 +11,7 @@ libnode_a_SOURCES += \
     runtime/enr/node/clock.c \
     runtime/enr/node/daily_root.c runtime/enr/node/daily_root.h \
     runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \
+    runtime/enr/node/durable.c runtime/enr/node/durable.h \
     runtime/enr/node/events.c \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \
     runtime/enr/node/grants.c runtime/enr/node/grants.h \

@@ -1,5 +1,6 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
 #include "enr/common/private.h"
+#include "enr/node/durable.h"
 #include "enr/node/node.h"
 #include "enr/node/bandwidth.h"
 #include "enr/node/authorize.h"
@@ -270,7 +271,8 @@ static void leave(node_Node *node)
     node_raft_status(node, &status);
     bool awaits_successor = node->is_handing_over && status.leads &&
                             node_now(node) - node->leaving <= TRANSFER_TIMEOUT_MS;
-    if (node_subsystems_drain(&node->subsystems) && !awaits_successor)
+    if (node_subsystems_drain(&node->subsystems) && !awaits_successor &&
+        !node_saver_has_waiters(node))
         uv_stop(&node->loop);
 }
 
@@ -379,6 +381,7 @@ static bool begin(node_Node *node, const char *path)
         return false;
     if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
+    node_saver_begin(node);
     node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!start_core(node) || !node_open_sockets(node) || !open_bus(node) || !node_api_begin(node) ||
@@ -420,6 +423,7 @@ static void end(node_Node *node)
     node_sql_export_close(node->view);
     node_replication_end(node);
     node_audit_end(node);
+    node_saver_end(node);
     node_roster_close(&node->roster);
     if (node->record && node->mesh)
         node_write_end(node->record, node->mesh);

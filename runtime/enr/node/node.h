@@ -79,6 +79,7 @@ typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
 typedef struct node_Audit node_Audit;
 typedef struct node_Replication node_Replication;
+typedef struct node_Saver node_Saver;
 
 /* The most recently logged state of a peer, used to log only changes. */
 typedef struct node_ReportedState {
@@ -132,6 +133,7 @@ typedef struct node_Node {
     node_Api *api;
     tlog_Store *logs;
     node_Replication *replication;
+    node_Saver *saver;
     node_Audit *audit;
     int lock; /* the descriptor from node_lock_directory, or -1 */
     const node_Plugin *companion;

@@ -22,6 +22,15 @@ bool os_sync_data(int fd)
     return fdatasync(fd) == 0;
 }
 
+bool os_sync_path(const char *path)
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool good = file >= 0 && os_sync(file);
+    if (file >= 0)
+        close(file);
+    return good;
+}
+
 bool os_sync_file_system(int fd)
 {
     return syncfs(fd) == 0;
@@ -67,11 +76,7 @@ bool os_sync_directory(const char *path)
     const char *slash = strrchr(path, '/');
     snprintf(directory, sizeof directory, "%.*s", slash ? (int)(slash - path + 1) : 1,
              slash ? path : ".");
-    int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool good = file >= 0 && os_sync(file);
-    if (file >= 0)
-        close(file);
-    return good;
+    return os_sync_path(directory);
 }
 
 bool os_finish_file(const char *temporary, const char *path, bool is_complete)
@@ -84,7 +89,7 @@ bool os_finish_file(const char *temporary, const char *path, bool is_complete)
     return false;
 }
 
-bool os_write_file(const char *path, const void *data, size_t len, unsigned mode)
+static bool replace_file(const char *path, const void *data, size_t len, unsigned mode, bool syncs)
 {
     char temporary[PATH_BYTES];
     const char *from = data;
@@ -103,11 +108,21 @@ bool os_write_file(const char *path, const void *data, size_t len, unsigned mode
         from += n > 0 ? n : 0;
         len -= n > 0 ? (size_t)n : 0;
     }
-    good = good && os_sync(file);
+    good = good && (!syncs || os_sync(file));
     int saved_errno = errno;
     close(file);
     errno = saved_errno;
-    return os_finish_file(temporary, path, good) && os_sync_directory(path);
+    return os_finish_file(temporary, path, good);
+}
+
+bool os_replace_file(const char *path, const void *data, size_t len, unsigned mode)
+{
+    return replace_file(path, data, len, mode, false);
+}
+
+bool os_write_file(const char *path, const void *data, size_t len, unsigned mode)
+{
+    return replace_file(path, data, len, mode, true) && os_sync_directory(path);
 }
 
 /* ---- large files ---- */

@@ -11,8 +11,9 @@
 /* ---- durability: when these functions return true, the data survives a power cut ---- */
 
 bool os_sync(int fd);
-bool os_sync_data(int fd);        /* without metadata that reading the data does not need */
-bool os_sync_file_system(int fd); /* every file on the file system that contains `fd` */
+bool os_sync_data(int fd);           /* without metadata that reading the data does not need */
+bool os_sync_path(const char *path); /* of a file or a directory */
+bool os_sync_file_system(int fd);    /* every file on the file system that contains `fd` */
 
 /* ---- whole files ---- */
 
@@ -22,6 +23,8 @@ bool os_read_file(const char *path, size_t max_bytes, node_Bytes *bytes);
 /* Replaces a file atomically and durably: after a crash it has either its old or its new contents.
    On failure, returns false and sets errno. */
 bool os_write_file(const char *path, const void *data, size_t len, unsigned mode);
+/* Like os_write_file, but does not wait for the disk. After a power cut the file may be empty. */
+bool os_replace_file(const char *path, const void *data, size_t len, unsigned mode);
 /* Renames a complete temporary file to `path`, and returns true. If the file is incomplete or the
    rename fails, removes the file and returns false; errno still describes the original failure. */
 bool os_finish_file(const char *temporary, const char *path, bool is_complete);

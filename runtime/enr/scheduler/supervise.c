@@ -228,7 +228,7 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
     }
     snprintf(file, sizeof file, "%.*s.addresses", STRING(service->config->name));
     node_data_path(&node->config, file, path);
-    if (!os_write_file(path, lines.data, lines.len, 0600))
+    if (!os_replace_file(path, lines.data, lines.len, 0600))
         node_log_event(node, LOG_LEVEL_ERROR, "service.write_failed", "Cannot write %s: %s.", path,
                        strerror(errno));
     node_bytes_free(&lines);

@@ -1,6 +1,7 @@
 /* Follows the `spirit` entries of the signed logs, and fetches their packages. Each member has its
    own names, so the result does not depend on the order in which the logs arrive. */
 #include "enr/spirits/inner.h"
+#include "enr/tlog/save.h"
 
 #include <errno.h>
 
@@ -148,6 +149,15 @@ static bool has_room(const Spirits *spirits, dol_String name)
            (usage.deployed < MAX_SPIRITS && (known || usage.names < MAX_NAMES));
 }
 
+/* The package becomes durable before the entry that names it. */
+static bool store_package(node_Node *node, const sandbox_Package *package)
+{
+    char path[PATH_MAX];
+    tlog_add_to_save(node->logs, blobs_path(node->config.directory, NULL, path));
+    tlog_add_to_save(node->logs, blobs_path(node->config.directory, &package->name, path));
+    return blobs_put(node->config.directory, &package->bytes);
+}
+
 bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *package,
                       char error[ERROR_BYTES])
 {
@@ -164,7 +174,7 @@ bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *
             error, ERROR_BYTES,
             "a node can have %d Spirits, and use %d names in all; remove one, or reuse a name",
             MAX_SPIRITS, MAX_NAMES);
-    else if (package && !blobs_put(node->config.directory, &package->bytes))
+    else if (package && !store_package(node, package))
         node_format(error, ERROR_BYTES, "cannot store the package: %s", strerror(errno));
     else if (!core_append_json(spirits->scratch, &spirits_manifest_Deployment_type, &deployment,
                                &json) ||

@@ -1,5 +1,6 @@
 /* The routes /v1/spirits of the node's API. */
 #include "enr/common/span.h"
+#include "enr/node/durable.h"
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 
@@ -119,6 +120,7 @@ static void publish(Spirits *spirits, http_Request *http, dol_String name,
     }
     node_log_event(spirits->node, LOG_LEVEL_INFO, "spirit.changed", "%s the Spirit %.*s.",
                    package ? "Deployed" : "Removed", (int)name.len, name.data);
+    node_respond_when_durable(spirits->node, http);
     get_list(http, spirits);
 }
 

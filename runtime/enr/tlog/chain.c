@@ -38,7 +38,12 @@ bool tlog_chain_write(const tlog_Store *store, const tlog_Chain *chain)
 
 bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain)
 {
-    return tlog_chain_write(store, chain) || tlog_fail_io(store, "write to", store->directory);
+    if (!store->saves_later)
+        return tlog_chain_write(store, chain) || tlog_fail_io(store, "write to", store->directory);
+    store->chain = *chain;
+    store->is_chain_unsaved = true;
+    tlog_changed(store);
+    return true;
 }
 
 static void erase(node_Bytes *secret)

@@ -22,8 +22,9 @@ void tlog_chain_advance(tlog_Chain *chain); /* starts the next period */
    the first key in `data_directory`/audit.key, which is generated unless it exists. These functions
    set the store's error on failure. */
 bool tlog_chain_load(tlog_Store *store, const char *data_directory, tlog_Chain *chain);
+/* In a running node, it cannot fail: the next save of the audit logs writes the key. */
 bool tlog_chain_save(tlog_Store *store, const tlog_Chain *chain);
-/* Like tlog_chain_save, but only sets errno on failure, so it can run on another thread. */
+/* Writes the key at once. It only sets errno on failure, so it can run on another thread. */
 bool tlog_chain_write(const tlog_Store *store, const tlog_Chain *chain);
 
 #endif

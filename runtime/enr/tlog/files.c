@@ -59,18 +59,11 @@ static bool write_durably(const char *path, const void *data, size_t len, unsign
 
 bool tlog_write(const char *path, const void *data, size_t len, bool is_durable)
 {
-    char temporary[TLOG_PATH_BYTES + 4];
     unsigned created = 0;
     if (!make_parents(path, &created))
         return false;
-    if (is_durable)
-        return write_durably(path, data, len, created);
-    snprintf(temporary, sizeof temporary, "%s.new", path);
-    FILE *file = fopen(temporary, "wbe");
-    if (!file)
-        return false;
-    bool ok = fwrite(data, 1, len, file) == len;
-    return os_finish_file(temporary, path, fclose(file) == 0 && ok);
+    return is_durable ? write_durably(path, data, len, created)
+                      : os_replace_file(path, data, len, 0600);
 }
 
 static int is_listed(const struct dirent *entry)

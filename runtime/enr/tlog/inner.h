@@ -4,6 +4,8 @@
 
 #include "enr/os/clock.h"
 #include "enr/core/core.h"
+#include "enr/tlog/chain.h"
+#include "enr/tlog/save.h"
 #include "enr/tlog/tiles.h"
 
 #include <hybrid_clock.h>
@@ -52,11 +54,20 @@ struct tlog_Store {
     bool is_delivering, must_notify;
     bool has_read_error;               /* entries could not be delivered; `error` says why */
     bool skips_fsync;                  /* during a large import */
-    bool saves_audit_later;            /* the owner saves the audit logs; see tlog_log_begin_save */
     bool skips_quotas;                 /* during tlog_import */
     void (*on_change)(void *observer); /* called after `version` has changed; may be NULL */
     void *observer;
     char error[TLOG_ERROR_BYTES];
+
+    /* See save.h. */
+    bool saves_later;
+    tlog_Save *save;      /* in progress, or NULL */
+    tlog_Type saved_type; /* of the latest result of tlog_begin_save */
+    bool has_save_failed[TLOG_TYPES];
+    uint64_t latest_change, saved_change;
+    node_Bytes unsaved_paths; /* each followed by a NUL */
+    bool is_chain_unsaved;
+    tlog_Chain chain; /* if `is_chain_unsaved` is set */
 };
 
 /* Sets the store's error message, and returns false. */
@@ -74,6 +85,10 @@ size_t tlog_logs_of(const tlog_Store *store, const char *author, size_t *end);
 tlog_Limit tlog_limit_of(const tlog_Store *store, const tlog_Name *name, const node_PublicKey *key);
 /* Returns the number of committed entries within the log's limit. */
 uint64_t tlog_valid_size(const tlog_Log *log);
+/* Returns the size of the checkpoint that peers may see. The node's own checkpoint must not leave
+   it before it is durable. After a power cut, its peers would otherwise have entries that it lacks.
+ */
+uint64_t tlog_public_size(const tlog_Store *store, const tlog_Log *log);
 /* Whether the tree reaches the log's cut-off with another root than the limit names. */
 bool tlog_is_wrong_branch(const tlog_Log *log);
 /* Empties a copy, on disk and in memory. */
@@ -113,9 +128,13 @@ bool tlog_is_own(const tlog_Store *store, const tlog_Name *name); /* in the curr
 /* Formats an entry with the next time of the clock, and adds it to a bundle. */
 bool tlog_add_entry(tlog_Store *store, const char *kind, const char *json, size_t json_len,
                     node_Bytes *bundle);
-/* Appends entries durably, under one new checkpoint. Does not deliver them. */
+/* Appends entries under one new checkpoint. Does not deliver them. */
 bool tlog_append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle);
-/* Records that the log's checkpoint is about to leave this node. */
+/* Encodes the file `life` as it must be once `saving` is saved. `saving` may be NULL. */
+void tlog_encode_life(tlog_Store *store, const tlog_Log *saving, node_Bytes *bytes);
+/* Only sets errno on failure, so it can run on another thread. */
+bool tlog_write_life(const tlog_Store *store, const node_Bytes *bytes);
+/* Records that the log's public checkpoint is about to leave this node. */
 void tlog_publish(tlog_Store *store, tlog_Log *log);
 /* Stops writing the current logs, and moves their unpublished entries to a new life. */
 bool tlog_abandon_life(tlog_Store *store);

@@ -12,6 +12,7 @@ libnode_a_SOURCES += \
     runtime/enr/tlog/own.c \
     runtime/enr/tlog/quota.c \
     runtime/enr/tlog/replacement.c \
+    runtime/enr/tlog/save.c runtime/enr/tlog/save.h \
     runtime/enr/tlog/segment.c runtime/enr/tlog/segment.h \
     runtime/enr/tlog/store.c runtime/enr/tlog/store.h \
     runtime/enr/tlog/sync.c runtime/enr/tlog/sync.h \
@@ -33,6 +34,13 @@ tests_runtime_enr_tlog_test_sync_SOURCES = tests/runtime/enr/tlog/test_sync.c \
 tests_runtime_enr_tlog_test_sync_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_tlog_test_sync_LDADD = $(node_libs) $(CMOCKA_LIBS)
 enr_objects += $(tests_runtime_enr_tlog_test_sync_OBJECTS)
+
+unit_programs += tests/runtime/enr/tlog/test_save
+tests_runtime_enr_tlog_test_save_SOURCES = tests/runtime/enr/tlog/test_save.c \
+    tests/runtime/enr/tlog/cluster.c tests/runtime/enr/tlog/cluster.h
+tests_runtime_enr_tlog_test_save_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_tlog_test_save_LDADD = $(node_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_tlog_test_save_OBJECTS)
 
 test_helpers += tests/runtime/enr/tlog/write_example
 tests_runtime_enr_tlog_write_example_SOURCES = tests/runtime/enr/tlog/write_example.c

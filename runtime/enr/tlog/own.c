@@ -78,6 +78,17 @@ static uint64_t choose_life(const tlog_Store *store)
     return start_s << 32 | tlog_key_tag(&store->options.me->key);
 }
 
+/* Makes the creation or the removal of a file durable, no later than the next shared entry. */
+static void sync_file(tlog_Store *store, const char *path)
+{
+    if (store->saves_later) {
+        tlog_add_to_save(store, path);
+    } else {
+        os_sync_path(path);
+        os_sync_directory(path);
+    }
+}
+
 /* Ends the current life. Its entries stay in its logs, even those that are still unpublished. */
 static void end_life(tlog_Store *store)
 {
@@ -86,7 +97,7 @@ static void end_life(tlog_Store *store)
         tlog_Name name = own_name(store, store->life, type);
         const tlog_Log *log = tlog_find(store, &name);
         if (log && unlink(tlog_path(path, log->directory, "published")) == 0)
-            os_sync_directory(path);
+            sync_file(store, path);
     }
     store->life = 0;
 }
@@ -124,13 +135,16 @@ static bool sign(tlog_Store *store, const tlog_Log *log, uint64_t size, node_Byt
 }
 
 /* Writes the files that an own log needs before its first commit. */
-static bool create_files(const tlog_Log *log)
+static bool create_files(tlog_Store *store, const tlog_Log *log)
 {
     char path[TLOG_PATH_BYTES];
     node_Bytes keys = {0};
     tlog_verifier_keys(&log->checkpoint, &log->key, &keys);
-    bool ok = tlog_write(tlog_path(path, log->directory, "vkeys"), keys.data, keys.len, true) &&
+    bool ok = tlog_write(tlog_path(path, log->directory, "vkeys"), keys.data, keys.len,
+                         !store->saves_later) &&
               write_published(log);
+    if (ok && store->saves_later)
+        tlog_add_to_save(store, path);
     node_bytes_free(&keys);
     return ok;
 }
@@ -146,9 +160,8 @@ static uint64_t origin_of(const tlog_Store *store)
 /* The file `life` names the current life, the types of its logs that exist, and origin_of. It is
    written after a log's first commit and before that log is published, so a log that it names but
    that is missing was lost. */
-static bool save_life(tlog_Store *store)
+void tlog_encode_life(tlog_Store *store, const tlog_Log *saving, node_Bytes *life)
 {
-    char path[TLOG_PATH_BYTES];
     uint8_t bytes[LIFE_FILE_BYTES];
     bool is_suspect = store->is_copy && store->life == store->suspect_life;
     node_store_le(bytes + 8 + TLOG_TYPES, is_suspect ? 0 : origin_of(store), 8);
@@ -156,10 +169,25 @@ static bool save_life(tlog_Store *store)
     for (tlog_Type type = 0; type < TLOG_TYPES; type++) {
         tlog_Name name = own_name(store, store->life, type);
         const tlog_Log *log = tlog_find(store, &name);
-        bytes[8 + type] = log && log->checkpoint.size;
+        bytes[8 + type] = log && (log->saved_size || log == saving);
     }
     store->saved_life = store->life;
-    return tlog_write(tlog_path(path, store->directory, "life"), bytes, sizeof bytes, true);
+    node_bytes_append(life, bytes, sizeof bytes);
+}
+
+bool tlog_write_life(const tlog_Store *store, const node_Bytes *bytes)
+{
+    char path[TLOG_PATH_BYTES];
+    return tlog_write(tlog_path(path, store->directory, "life"), bytes->data, bytes->len, true);
+}
+
+static bool save_life(tlog_Store *store)
+{
+    node_Bytes bytes = {0};
+    tlog_encode_life(store, NULL, &bytes);
+    bool ok = tlog_write_life(store, &bytes);
+    node_bytes_free(&bytes);
+    return ok;
 }
 
 static bool append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *bundle,
@@ -170,14 +198,16 @@ static bool append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *b
     node_Bytes note = {0};
     if (!tlog_may_append(store, log, bundle, uses_reserve))
         return tlog_fail(store, "this node's shared log has reached its quota; use another node");
-    log->saves_later = store->saves_audit_later && type == TLOG_AUDIT;
+    log->saves_later = store->saves_later;
     tlog_log_extend(log, bundle->data, bundle->len);
-    bool is_signed = (first || create_files(log)) &&
+    bool is_signed = (first || create_files(store, log)) &&
                      tlog_log_stage(log, first, bundle->data, bundle->len) &&
                      sign(store, log, log->tree.size, &note);
-    bool ok = is_signed && tlog_log_commit(log, note.data, note.len) && (first || save_life(store));
+    bool ok = is_signed && tlog_log_commit(log, note.data, note.len) &&
+              (first || log->saves_later || save_life(store));
     node_bytes_free(&note);
     if (ok) {
+        store->latest_change += log->saves_later && type == TLOG_SHARED;
         tlog_changed(store);
         return true;
     }
@@ -242,11 +272,22 @@ bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json,
     return append(store, kind, json, json_len, true);
 }
 
+bool tlog_append_last(tlog_Store *store, const char *kind, const char *json, size_t json_len)
+{
+    bool saves_later = store->saves_later;
+    if (!tlog_save_now(store))
+        return false;
+    store->saves_later = false;
+    bool ok = append(store, kind, json, json_len, true);
+    store->saves_later = saves_later;
+    return ok;
+}
+
 void tlog_publish(tlog_Store *store, tlog_Log *log)
 {
-    if (!tlog_is_own(store, &log->checkpoint.name) || log->published == log->checkpoint.size)
+    if (!tlog_is_own(store, &log->checkpoint.name) || log->published == log->saved_size)
         return;
-    log->published = log->checkpoint.size;
+    log->published = log->saved_size;
     write_published(log);
 }
 
@@ -271,9 +312,7 @@ static bool move_unpublished(tlog_Store *store, tlog_Log *log)
     if (published < size) {
         ok = (tlog_log_read(log, published, size, collect, &bundle) ||
               tlog_fail_io(store, "read", log->directory)) &&
-             tlog_append_bundle(store, log->checkpoint.name.type, &bundle) &&
-             (tlog_log_save_now(own_log(store, log->checkpoint.name.type)) ||
-              tlog_fail_io(store, "write", store->directory));
+             tlog_append_bundle(store, log->checkpoint.name.type, &bundle) && tlog_save_now(store);
         if (ok && !published)
             tlog_discard(store, log);
         else if (ok)
@@ -310,6 +349,7 @@ static bool close_former_lives(tlog_Store *store)
 
 bool tlog_abandon_life(tlog_Store *store)
 {
+    tlog_save_now(store); /* so that no save writes the file `life` later */
     store->life = 0;
     own_log(store, TLOG_SHARED);
     return (save_life(store) || tlog_fail_io(store, "write to", store->directory)) &&

@@ -48,6 +48,7 @@ bool tlog_install_replacement(tlog_Store *store, tlog_Log *log)
 {
     tlog_Log *replacement = log->replacement;
     assert(replacement && replacement->checkpoint.size);
+    tlog_save_now(store); /* so that no save writes to the directory later */
     if (!move_to_replaced(store, log) || rename(replacement->directory, log->directory) != 0)
         return tlog_fail_io(store, "replace", log->directory);
     os_sync_directory(log->directory);

@@ -32,7 +32,8 @@ static bool add_to_batch(void *user, uint64_t index, const uint8_t *entry, size_
 bool tlog_encode_segment(tlog_Store *store, tlog_Log *log, uint64_t first, node_Bytes *bytes,
                          uint64_t *end)
 {
-    uint64_t size = log->checkpoint.size;
+    uint64_t size = tlog_public_size(store, log);
+    const node_Bytes *note = size < log->checkpoint.size ? &log->saved_note : &log->note;
     assert(size && first <= size);
     Batch batch = {.end = first};
     tlog_Proof proof;
@@ -42,7 +43,7 @@ bool tlog_encode_segment(tlog_Store *store, tlog_Log *log, uint64_t first, node_
         tlog_publish(store, log);
         tlog_prove_consistency(&log->tree, batch.end, size, &proof);
         node_bytes_append(bytes, &log->key, sizeof log->key);
-        tlog_put_block(bytes, log->note.data, log->note.len);
+        tlog_put_block(bytes, note->data, note->len);
         tlog_put_number(bytes, first, 8);
         tlog_put_block(bytes, batch.bundle.data, batch.bundle.len);
         tlog_put_proof(bytes, &proof);
@@ -105,7 +106,8 @@ static tlog_Outcome extend(tlog_Store *store, tlog_Log *log, const tlog_Segment 
         tlog_log_drop_staged(log);
         return TLOG_UNCONNECTED;
     }
-    log->saves_later = store->saves_audit_later && checkpoint->name.type == TLOG_AUDIT;
+    /* A replacement is not among the store's logs, so no save would cover it. */
+    log->saves_later = store->saves_later && log == tlog_find(store, &checkpoint->name);
     log->skips_fsync = store->skips_fsync && !log->checkpoint.size;
     bool ok =
         tlog_log_stage(log, first, entries.data, entries.len) &&
@@ -260,7 +262,7 @@ bool tlog_export(tlog_Store *store, const char *author, tlog_Cursor *cursor,
         uint64_t received = received_size(receipt, name);
         if (name->life > cursor->life || cursor->index < received)
             *cursor = (tlog_Cursor){.life = name->life, .index = received};
-        while (cursor->index < log->checkpoint.size) {
+        while (cursor->index < tlog_public_size(store, log)) {
             node_Bytes segment = {0};
             if (bytes->len >= target_bytes)
                 return true;
@@ -303,7 +305,7 @@ static bool import(tlog_Store *store, const uint8_t *data, size_t len)
     node_Bytes pending = {0};
     tlog_Reader input = {data, len, false};
     bool ok = true;
-    store->skips_fsync = len > MAX_SMALL_IMPORT_BYTES;
+    store->skips_fsync = !store->saves_later && len > MAX_SMALL_IMPORT_BYTES;
     for (bool has_progressed = true; ok && has_progressed && input.len;) {
         node_Bytes rest = {0};
         ok = import_pass(store, input, &rest);

@@ -142,6 +142,11 @@ uint64_t tlog_valid_size(const tlog_Log *log)
     return log->checkpoint.size < log->limit.size ? log->checkpoint.size : log->limit.size;
 }
 
+uint64_t tlog_public_size(const tlog_Store *store, const tlog_Log *log)
+{
+    return strcmp(log->checkpoint.name.author, store->id) ? log->checkpoint.size : log->saved_size;
+}
+
 bool tlog_is_wrong_branch(const tlog_Log *log)
 {
     const tlog_Limit *limit = &log->limit;
@@ -153,8 +158,9 @@ bool tlog_is_wrong_branch(const tlog_Log *log)
 void tlog_discard(tlog_Store *store, tlog_Log *log)
 {
     char path[TLOG_PATH_BYTES];
-    tlog_log_save_now(log); /* so that no save writes to the directory later */
-    log->is_unsaved = false;
+    tlog_save_now(store); /* so that no save writes to the directory later */
+    node_bytes_free(&log->saved_note);
+    log->saved_size = log->tidy_size = 0;
     if (store->options.me) {
         unlink(tlog_path(path, log->directory, "checkpoint"));
         os_sync_directory(path);
@@ -401,10 +407,9 @@ void tlog_close(tlog_Store *store)
 {
     if (!store)
         return;
-    for (size_t i = 0; i < store->count; i++) {
-        tlog_log_save_now(store->logs[i]);
+    tlog_save_now(store);
+    for (size_t i = 0; i < store->count; i++)
         tlog_log_free(store->logs[i]);
-    }
     while (store->evidence) {
         tlog_Evidence *next = store->evidence->next;
         node_bytes_free(&store->evidence->encoded);
@@ -415,6 +420,8 @@ void tlog_close(tlog_Store *store)
         close(store->lock);
     dol_context_free(store->policy);
     node_bytes_free(&store->damaged);
+    node_bytes_free(&store->unsaved_paths);
+    sodium_memzero(&store->chain, sizeof store->chain);
     free(store->logs);
     free(store);
 }

@@ -91,12 +91,16 @@ void tlog_replay(tlog_Store *store, const char *kind, tlog_Handler *handler, voi
    changed for another reason than a delivered entry. */
 void tlog_refresh(tlog_Store *store);
 
-/* Appends an entry to the node's shared log, signs it and delivers it to the handlers. The entry is
-   durable when the function returns true. `kind` consists of a-z, 0-9, '.', '_' and '-'. Fails if
-   the entry is too large, the node's quota is exhausted, or a write fails. */
+/* Appends an entry to the node's shared log, signs it and delivers it to the handlers. In a running
+   node, the entry becomes durable later (see save.h), and elsewhere before the function returns.
+   `kind` consists of a-z, 0-9, '.', '_' and '-'. Fails without an effect if the entry is too large,
+   the node's quota is exhausted, or a write fails. */
 bool tlog_append(tlog_Store *store, const char *kind, const char *json, size_t json_len);
 /* Like tlog_append, but may use the space that is reserved for key changes and revocations. */
 bool tlog_append_reserved(tlog_Store *store, const char *kind, const char *json, size_t json_len);
+/* Like tlog_append_reserved, for the last entry of a key. It is durable before it takes effect,
+   because the key cannot sign again. */
+bool tlog_append_last(tlog_Store *store, const char *kind, const char *json, size_t json_len);
 /* Makes the node's next shared entry start a new life, because the data directory may have been
    restored from a disk image, and a peer may have other entries at the next positions. After
    MAX_PRECAUTIONARY_LIVES of specs/logs/policy.dol, it does so only if the files are a copy. */

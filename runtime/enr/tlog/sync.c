@@ -106,11 +106,11 @@ static bool may_accept(const tlog_Sync *sync, const tlog_Name *name, const Peer 
            (!strcmp(name->author, peer->id) && is_kept_by(sync, name, me));
 }
 
-/* The node's own checkpoint must not leave it before it is durable. After a power cut, its peers
-   would otherwise have entries that it lacks. */
-static bool is_withheld(const tlog_Sync *sync, const tlog_Log *log)
+/* Returns the size that the node announces for a log. */
+static uint64_t head_size(const tlog_Store *store, const tlog_Log *log)
 {
-    return log->is_unsaved && !strcmp(log->checkpoint.name.author, sync->store->id);
+    uint64_t size = tlog_public_size(store, log);
+    return size < log->limit.size ? size : log->limit.size;
 }
 
 /* ---- digests ---- */
@@ -133,10 +133,10 @@ static void update_digest(tlog_Sync *sync)
     for (size_t i = 0; i < store->count; i++) {
         const tlog_Log *log = store->logs[i];
         const tlog_Name *name = &log->checkpoint.name;
-        if (name->type != TLOG_SHARED || !tlog_valid_size(log))
+        if (name->type != TLOG_SHARED || !head_size(store, log))
             continue;
         tlog_Position head =
-            position_at(log, tlog_is_exposed(store, name->author) ? 0 : tlog_valid_size(log));
+            position_at(log, tlog_is_exposed(store, name->author) ? 0 : head_size(store, log));
         tlog_put_position(&contents[bucket_of(name->author)], &head);
     }
     for (const tlog_Evidence *evidence = store->evidence; evidence; evidence = evidence->next)
@@ -189,9 +189,9 @@ static void send_heads(Heads *heads)
 
 static void add_head(Heads *heads, const tlog_Log *log)
 {
-    if (!tlog_valid_size(log) || is_withheld(heads->sync, log))
+    tlog_Position head = position_at(log, head_size(heads->sync->store, log));
+    if (!head.size)
         return;
-    tlog_Position head = position_at(log, tlog_valid_size(log));
     tlog_put_position(&heads->bytes, &head);
     if (++heads->count == MAX_HEADS)
         send_heads(heads);
@@ -390,8 +390,8 @@ static bool on_heads(tlog_Sync *sync, Peer *peer, tlog_Reader reader)
 static void send_segment(tlog_Sync *sync, Peer *peer, tlog_Log *log, uint64_t first)
 {
     node_Bytes bytes = {0};
-    uint64_t end;
-    if (is_withheld(sync, log))
+    uint64_t end, size = tlog_public_size(sync->store, log);
+    if (!size || size < first)
         return;
     if (tlog_encode_segment(sync->store, log, first, &bytes, &end))
         send_message(sync, peer, SEGMENT, bytes.data, bytes.len);
@@ -407,7 +407,7 @@ static void compare_checkpoints(tlog_Sync *sync, Peer *peer, tlog_Log *log)
 {
     const tlog_Name *name = &log->checkpoint.name;
     if (!tlog_is_own(sync->store, name))
-        send_segment(sync, peer, log, log->checkpoint.size);
+        send_segment(sync, peer, log, tlog_public_size(sync->store, log));
     else
         send_fetch(sync, peer, name);
 }
@@ -522,7 +522,7 @@ static void announce(tlog_Sync *sync, tlog_Log *log)
 {
     const tlog_Name *name = &log->checkpoint.name;
     bool is_mine = !strcmp(name->author, sync->store->id);
-    tlog_Position head = position_at(log, tlog_valid_size(log));
+    tlog_Position head = position_at(log, head_size(sync->store, log));
     node_Bytes bytes = {0};
     tlog_put_position(&bytes, &head);
     if (name->type == TLOG_SHARED)
@@ -541,11 +541,9 @@ void tlog_sync_flush(tlog_Sync *sync)
     tlog_refresh(store);
     for (size_t i = 0; i < store->count; i++) {
         tlog_Log *log = store->logs[i];
-        if (is_withheld(sync, log))
-            continue;
-        if (log->announced < tlog_valid_size(log))
+        if (log->announced < head_size(store, log))
             announce(sync, log);
-        log->announced = tlog_valid_size(log);
+        log->announced = head_size(store, log);
     }
     for (tlog_Evidence *evidence = store->evidence; evidence; evidence = evidence->next) {
         if (!evidence->is_active || evidence->is_announced)

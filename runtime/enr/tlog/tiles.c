@@ -6,8 +6,6 @@
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <fcntl.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -40,6 +38,7 @@ void tlog_log_free(tlog_Log *log)
     tlog_log_free(log->replacement);
     free(log->directory);
     node_bytes_free(&log->note);
+    node_bytes_free(&log->saved_note);
     tlog_tree_free(&log->tree);
     free(log);
 }
@@ -141,9 +140,9 @@ bool tlog_log_read_tile(const tlog_Log *log, int level, uint64_t index, node_Byt
     return read_tile(log, level, index, tile_width(level, index, log->checkpoint.size), tile);
 }
 
-static bool defers_syncs(const tlog_Log *log)
+static bool syncs_at_once(const tlog_Log *log)
 {
-    return log->saves_later && log->checkpoint.size;
+    return !log->saves_later && !log->skips_fsync;
 }
 
 static bool write_tile(const tlog_Log *log, int level, uint64_t index, const void *data, size_t len)
@@ -151,8 +150,7 @@ static bool write_tile(const tlog_Log *log, int level, uint64_t index, const voi
     char path[TLOG_PATH_BYTES];
     tile_path(path, log, level, index, tile_width(level, index, log->tree.size));
     /* Hash tiles need not be durable, because tlog_log_repair derives them from the entries. */
-    return tlog_write(path, data, len,
-                      level == TLOG_ENTRIES && !log->skips_fsync && !defers_syncs(log));
+    return tlog_write(path, data, len, level == TLOG_ENTRIES && syncs_at_once(log));
 }
 
 /* Writes the hash tiles that differ between a tree of `old_size` leaves and the current tree. */
@@ -211,6 +209,7 @@ bool tlog_log_load_checkpoint(tlog_Log *log)
         memcmp(read.network, log->checkpoint.network, sizeof read.network) != 0)
         return damaged();
     log->checkpoint = read;
+    log->saved_size = log->tidy_size = read.size;
     return true;
 }
 
@@ -319,27 +318,25 @@ bool tlog_log_stage(tlog_Log *log, uint64_t first, const uint8_t *bundle, size_t
 static bool write_file(const tlog_Log *log, const char *name, const void *data, size_t len)
 {
     char path[TLOG_PATH_BYTES];
-    return tlog_write(tlog_path(path, log->directory, name), data, len, !log->skips_fsync);
+    return tlog_write(tlog_path(path, log->directory, name), data, len, syncs_at_once(log));
 }
 
 bool tlog_log_commit(tlog_Log *log, const uint8_t *note, size_t len)
 {
     uint64_t old_size = log->checkpoint.size;
-    bool is_deferred = defers_syncs(log);
     if (!write_hash_tiles(log, old_size) ||
         (!old_size && !write_file(log, "key", &log->key, sizeof log->key)) ||
-        (!is_deferred && !write_file(log, "checkpoint", note, len)))
+        (!log->saves_later && !write_file(log, "checkpoint", note, len)))
         return false;
-    if (is_deferred && !log->is_unsaved)
-        log->saved_size = log->tidy_size = old_size;
-    log->is_unsaved = is_deferred;
+    if (log->saves_later && old_size && log->saved_size == old_size)
+        node_bytes_append(&log->saved_note, log->note.data, log->note.len);
     log->checkpoint.size = log->tree.size;
     log->checkpoint.root = tlog_tree_root(&log->tree, log->tree.size);
     log->committed_bytes = log->bytes;
     log->note.len = 0;
     node_bytes_append(&log->note, note, len);
-    if (!is_deferred)
-        remove_partial_tiles(log, old_size);
+    if (!log->saves_later)
+        tlog_log_mark_saved(log, log->checkpoint.size, &log->note);
     return true;
 }
 
@@ -351,11 +348,10 @@ void tlog_log_drop_staged(tlog_Log *log)
 
 bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t len)
 {
-    assert(0 < size && size <= log->checkpoint.size);
+    assert(0 < size && size <= log->checkpoint.size && log->saved_size == log->checkpoint.size);
     node_Bytes tile;
     uint64_t index = (size - 1) / TLOG_TILE_WIDTH;
-    if (!tlog_log_save_now(log) ||
-        !read_tile(log, TLOG_ENTRIES, index, tile_width(TLOG_ENTRIES, index, size), &tile))
+    if (!read_tile(log, TLOG_ENTRIES, index, tile_width(TLOG_ENTRIES, index, size), &tile))
         return false;
     log->saves_later = false;
     tlog_Tree whole = log->tree;
@@ -368,92 +364,70 @@ bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t
     return ok;
 }
 
-/* ---- saving in the background ---- */
+/* ---- saving later ---- */
 
-struct tlog_Save {
-    tlog_Log *log;
-    pthread_mutex_t lock; /* held while writing, so that a cancellation waits for the write */
-    bool is_cancelled;
-    uint64_t size;
-    node_Bytes tiles; /* the paths of the new entry bundles, each followed by a NUL */
-    node_Bytes note;
-    char path[TLOG_PATH_BYTES]; /* of the checkpoint */
-    int error;
-};
-
-tlog_Save *tlog_log_begin_save(tlog_Log *log)
+static void add_path(node_Bytes *paths, const char *path)
 {
-    char path[TLOG_PATH_BYTES];
-    if (!log->is_unsaved || log->save)
-        return NULL;
-    tlog_Save *save = log->save = node_alloc(1, sizeof *save);
-    save->log = log;
-    save->size = log->checkpoint.size;
-    pthread_mutex_init(&save->lock, NULL);
-    for (uint64_t i = log->saved_size / TLOG_TILE_WIDTH; i * TLOG_TILE_WIDTH < save->size; i++) {
-        tile_path(path, log, TLOG_ENTRIES, i, tile_width(TLOG_ENTRIES, i, save->size));
-        node_bytes_append(&save->tiles, path, strlen(path) + 1);
-    }
-    node_bytes_append(&save->note, log->note.data, log->note.len);
-    tlog_path(save->path, log->directory, "checkpoint");
-    return save;
+    node_bytes_append(paths, path, strlen(path) + 1);
 }
 
-/* Syncs a tile and the directories above it that may be new. */
-static bool sync_tile(const char *tile)
+/* Cuts the last component off a path, and adds the rest. */
+static void add_parent(node_Bytes *paths, char *path)
+{
+    *strrchr(path, '/') = '\0';
+    add_path(paths, path);
+}
+
+void tlog_log_list_unsaved(const tlog_Log *log, node_Bytes *paths)
 {
     char path[TLOG_PATH_BYTES];
-    int file = open(tile, O_RDONLY | O_CLOEXEC);
-    bool ok = file >= 0 && os_sync(file);
-    if (file >= 0)
-        close(file);
-    snprintf(path, sizeof path, "%s", tile);
-    for (; ok && strcmp(strrchr(path, '/'), "/entries") != 0; *strrchr(path, '/') = '\0')
-        ok = os_sync_directory(path);
+    uint64_t size = log->checkpoint.size;
+    for (uint64_t i = log->saved_size / TLOG_TILE_WIDTH; i * TLOG_TILE_WIDTH < size; i++) {
+        add_path(paths, tile_path(path, log, TLOG_ENTRIES, i, tile_width(TLOG_ENTRIES, i, size)));
+        add_parent(paths, path);
+        /* The directories further up may be new, unless a part of the tile is saved. */
+        while (log->saved_size <= i * TLOG_TILE_WIDTH &&
+               strcmp(strrchr(path, '/'), "/entries") != 0)
+            add_parent(paths, path);
+    }
+    if (log->saved_size)
+        return;
+    add_path(paths, tlog_path(path, log->directory, "tile"));
+    add_path(paths, tlog_path(path, log->directory, "key"));
+    add_parent(paths, path);
+    add_parent(paths, path);
+}
+
+static bool visit_all(void *user, uint64_t index, const uint8_t *entry, size_t len)
+{
+    (void)user, (void)index, (void)entry, (void)len;
+    return true;
+}
+
+bool tlog_log_rewrite_unsaved(const tlog_Log *log)
+{
+    char path[TLOG_PATH_BYTES];
+    uint64_t size = log->checkpoint.size, first = log->saved_size / TLOG_TILE_WIDTH;
+    bool ok = tlog_log_read(log, first * TLOG_TILE_WIDTH, size, visit_all, NULL) &&
+              (log->saved_size || write_file(log, "key", &log->key, sizeof log->key));
+    for (uint64_t i = first; ok && i * TLOG_TILE_WIDTH < size; i++) {
+        node_Bytes tile = {0};
+        tile_path(path, log, TLOG_ENTRIES, i, tile_width(TLOG_ENTRIES, i, size));
+        ok = tlog_log_read_tile(log, TLOG_ENTRIES, i, &tile) &&
+             tlog_write(path, tile.data, tile.len, false);
+        node_bytes_free(&tile);
+    }
     return ok;
 }
 
-void tlog_save_write(tlog_Save *save)
+void tlog_log_mark_saved(tlog_Log *log, uint64_t size, const node_Bytes *note)
 {
-    pthread_mutex_lock(&save->lock);
-    bool ok = !save->is_cancelled;
-    TLOG_EACH_NAME(tile, save->tiles)
-    ok = ok && sync_tile(tile);
-    ok = ok && tlog_write(save->path, save->note.data, save->note.len, true);
-    save->error = ok ? 0 : errno;
-    pthread_mutex_unlock(&save->lock);
-}
-
-bool tlog_save_finish(tlog_Save *save)
-{
-    tlog_Log *log = save->log;
-    int error = save->is_cancelled ? 0 : save->error;
-    if (!save->is_cancelled)
-        log->save = NULL;
-    if (!save->is_cancelled && !error) {
-        log->saved_size = save->size;
-        log->is_unsaved = save->size < log->checkpoint.size;
-        if (save->size == log->tree.size)
-            remove_partial_tiles(log, log->tidy_size);
-    }
-    pthread_mutex_destroy(&save->lock);
-    node_bytes_free(&save->tiles);
-    node_bytes_free(&save->note);
-    free(save);
-    errno = error;
-    return !error;
-}
-
-bool tlog_log_save_now(tlog_Log *log)
-{
-    if (log->save) {
-        pthread_mutex_lock(&log->save->lock);
-        log->save->is_cancelled = true;
-        pthread_mutex_unlock(&log->save->lock);
-        log->save = NULL;
-    }
-    tlog_Save *save = tlog_log_begin_save(log);
-    if (save)
-        tlog_save_write(save);
-    return !save || tlog_save_finish(save);
+    log->saved_size = size;
+    node_bytes_free(&log->saved_note);
+    if (size < log->checkpoint.size)
+        node_bytes_append(&log->saved_note, note->data, note->len);
+    if (size != log->tree.size)
+        return; /* both the saved and the newest partial tile are needed */
+    remove_partial_tiles(log, log->tidy_size);
+    log->tidy_size = size;
 }

@@ -11,8 +11,6 @@
 
 enum { TLOG_TILE_HEIGHT = 8, TLOG_TILE_WIDTH = 1 << TLOG_TILE_HEIGHT };
 
-typedef struct tlog_Save tlog_Save;
-
 typedef struct tlog_Log {
     char *directory;
     node_PublicKey key;
@@ -21,13 +19,11 @@ typedef struct tlog_Log {
     tlog_Tree tree;             /* of the committed and the staged entries */
     uint64_t bytes;             /* total size of the entries in `tree` */
     uint64_t committed_bytes;
-    bool skips_fsync; /* the caller syncs the file system afterwards */
-    /* Commits after the first become durable only through tlog_log_begin_save. */
-    bool saves_later;
-    uint64_t saved_size; /* the size in the file `checkpoint`, while `is_unsaved` is set */
-    uint64_t tidy_size;  /* the size from which partial tiles are still to be removed */
-    bool is_unsaved;
-    tlog_Save *save; /* in progress, or NULL */
+    bool skips_fsync;      /* the caller syncs the file system afterwards */
+    bool saves_later;      /* commits become durable only through a save; see save.h */
+    uint64_t saved_size;   /* the size in the file `checkpoint` */
+    node_Bytes saved_note; /* that file's contents; empty unless it differs from `note` */
+    uint64_t tidy_size;    /* the size from which partial tiles are still to be removed */
 
     /* The remaining fields belong to the store. */
     tlog_Limit limit;
@@ -69,19 +65,17 @@ bool tlog_log_stage(tlog_Log *log, uint64_t first, const uint8_t *bundle, size_t
 /* Commits the staged entries. `note` must be the signed checkpoint of the whole tree. */
 bool tlog_log_commit(tlog_Log *log, const uint8_t *note, size_t len);
 void tlog_log_drop_staged(tlog_Log *log);
-/* Removes the entries from index `size` on. `note` must be the signed checkpoint of that size. */
+/* Removes the entries of a saved log from index `size` on. `note` must be the signed checkpoint of
+   that size. */
 bool tlog_log_truncate(tlog_Log *log, uint64_t size, const uint8_t *note, size_t len);
 
-/* Makes the commits of a log with `saves_later` durable, in three steps. tlog_log_begin_save
-   returns NULL if there is nothing to save or a save is in progress. tlog_save_write blocks on the
-   disk, and may run in another thread while the log is in use. tlog_save_finish frees the save. The
-   log must outlive it. */
-tlog_Save *tlog_log_begin_save(tlog_Log *log);
-void tlog_save_write(tlog_Save *save);
-bool tlog_save_finish(tlog_Save *save);
-/* Saves the log at once, and cancels the save in progress. Call it before the log's files are
-   changed by other means than a commit. */
-bool tlog_log_save_now(tlog_Log *log);
+/* Appends the paths that must be synced before the file `checkpoint` gets the committed size. Each
+   is followed by a NUL. */
+void tlog_log_list_unsaved(const tlog_Log *log, node_Bytes *paths);
+/* Verifies the entries that are not saved, and writes their files again. */
+bool tlog_log_rewrite_unsaved(const tlog_Log *log);
+/* Records that the file `checkpoint` now durably contains `note`, for `size` entries. */
+void tlog_log_mark_saved(tlog_Log *log, uint64_t size, const node_Bytes *note);
 
 /* Calls `visit` for the committed entries from `first` up to `end`, until it returns false. Each
    entry is checked against the tree. `visit` may append to the log. */

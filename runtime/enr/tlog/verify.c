@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 typedef struct Check {
@@ -95,17 +96,26 @@ static bool open_cosignature(const char *directory, const char *witness, node_Pu
     return ok;
 }
 
+/* The files of a cosignature are not synced, so a power cut can leave either one empty. */
+static bool is_incomplete(const char *directory, const char *witness, const char *suffix)
+{
+    char path[TLOG_PATH_BYTES], name[NODE_ID + sizeof ".key"];
+    struct stat info;
+    snprintf(name, sizeof name, "%.32s%.4s", witness, suffix);
+    return stat(tlog_path(path, directory, name), &info) == 0 ? !info.st_size : errno == ENOENT;
+}
+
 static void verify_cosignature(Check check, const tlog_Log *log, const char *directory,
                                const char *witness)
 {
     tlog_Verification *result = check.result;
     node_PublicKey key;
     tlog_Checkpoint cosigned;
-    char path[TLOG_PATH_BYTES];
     bool is_open = open_cosignature(directory, witness, &key, &cosigned);
     /* After a witness has changed its key, a running node removes the note and writes both files.
        It may have done so between the two reads. */
-    if (!is_open && access(tlog_path(path, directory, witness), F_OK) != 0 && errno == ENOENT)
+    if (!is_open &&
+        (is_incomplete(directory, witness, "") || is_incomplete(directory, witness, ".key")))
         return;
     is_open = is_open || open_cosignature(directory, witness, &key, &cosigned);
     if (!is_open || tlog_name_compare(&cosigned.name, &log->checkpoint.name) != 0 ||

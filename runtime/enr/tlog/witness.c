@@ -85,7 +85,7 @@ tlog_Outcome tlog_accept_cosignature(tlog_Store *store, const char *witness,
         strcmp(checkpoint.name.author, store->id) != 0)
         return TLOG_FORGED;
     const tlog_Log *log = tlog_find(store, &checkpoint.name);
-    if (!log || checkpoint.size > log->checkpoint.size ||
+    if (!log || checkpoint.size > log->saved_size ||
         checkpoint.size <= tlog_cosigned_size(log, witness) ||
         !tlog_hash_equal(tlog_tree_root(&log->tree, checkpoint.size), checkpoint.root))
         return TLOG_NOTHING_NEW;
@@ -97,9 +97,9 @@ tlog_Outcome tlog_accept_cosignature(tlog_Store *store, const char *witness,
     /* A note that stayed beside a new key would look forged. */
     if (!has_key)
         unlink(cosignature_path(path, log, witness, ""));
-    /* The note need not be durable: the author asks again for a cosignature that it lacks. */
+    /* The files need not be durable: the author asks again for a cosignature that it lacks. */
     if ((has_key ||
-         tlog_write(cosignature_path(path, log, witness, ".key"), key, sizeof *key, true)) &&
+         tlog_write(cosignature_path(path, log, witness, ".key"), key, sizeof *key, false)) &&
         tlog_write(cosignature_path(path, log, witness, ""), note, len, false))
         return TLOG_STORED;
     tlog_fail_io(store, "write", path);

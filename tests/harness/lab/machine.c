@@ -7,6 +7,8 @@
      eio      if not 0, fsync and fdatasync fail with EIO
      slow     milliseconds that fsync and fdatasync take
 
+   A sync on the main thread of a process also adds a byte to the file $MACHINE.blocked.
+
    AddressSanitizer reads the clock while it holds its allocator's lock, so this file uses system
    calls and loops in place of the library functions that the sanitizer intercepts. */
 #ifndef _GNU_SOURCE
@@ -92,8 +94,22 @@ time_t time(time_t *out)
     return now.tv_sec;
 }
 
+static void count_blocking_sync(void)
+{
+    char path[PATH_BYTES];
+    const char *machine = getenv("MACHINE");
+    if (!machine || syscall(SYS_gettid) != syscall(SYS_getpid))
+        return;
+    append(path, append(path, 0, machine), ".blocked");
+    long file =
+        syscall(SYS_openat, AT_FDCWD, path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+    syscall(SYS_write, file, "x", 1);
+    syscall(SYS_close, file);
+}
+
 static int sync_file(long call, int file)
 {
+    count_blocking_sync();
     long long delay_ms = fault(".slow");
     if (delay_ms > 0)
         nanosleep(&(struct timespec){delay_ms / 1000, delay_ms % 1000 * 1000000}, NULL);

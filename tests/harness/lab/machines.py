@@ -158,5 +158,12 @@ class Machine:
         new.write_text(str(int(value)))
         new.replace(self.home.with_suffix("." + kind))
 
+    def take_blocking_syncs(self):
+        """Returns how often the node has synced on its event loop since the previous call."""
+        path = self.home.with_suffix(".blocked")
+        count = path.stat().st_size if path.exists() else 0
+        path.unlink(missing_ok=True)
+        return count
+
     def repair(self, kind):
         self.fault(kind, 0)
