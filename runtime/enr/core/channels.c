@@ -3,6 +3,7 @@
 #include "enr/core/channels.h"
 
 #include <node/node.h>
+#include <node/workload.h>
 
 static node_node_Node *node_of(dol_Context *ctx)
 {
@@ -43,34 +44,42 @@ static void economy_on_call(dol_Context *ctx, uint64_t now, const void *call)
 
 /* ---- subsystems: each gets its own state and a read-only pointer to the mesh ---- */
 
-#define STATE(name) (&node_of(ctx)->subsystems.name)
 #define MESH ((const mesh_mesh_Mesh *)&node_of(ctx)->mesh)
-#define SUBSYSTEM(name, channel)                                                         \
-    static mesh_channel_Priority name##_priority(dol_Context *ctx, const void *message)  \
-    {                                                                                    \
-        return name##_subsystem_priority_of(ctx, message);                               \
-    }                                                                                    \
-    static void name##_on_message(dol_Context *ctx, uint64_t now, enr_types_NodeId from, \
-                                  const void *message)                                   \
-    {                                                                                    \
-        name##_subsystem_State_on_message(ctx, STATE(name), now, from, message, MESH);   \
-    }                                                                                    \
-    static void name##_on_call(dol_Context *ctx, uint64_t now, const void *call)         \
-    {                                                                                    \
-        name##_subsystem_State_on_call(ctx, STATE(name), now, call, MESH);               \
-    }                                                                                    \
-    static void name##_on_member_event(dol_Context *ctx, uint64_t now,                   \
-                                       const mesh_membership_MemberEvent *event)         \
-    {                                                                                    \
-        name##_subsystem_State_on_member_event(ctx, STATE(name), now, event, MESH);      \
-    }                                                                                    \
-    static void name##_on_time(dol_Context *ctx, uint64_t now)                           \
-    {                                                                                    \
-        name##_subsystem_State_on_time(ctx, STATE(name), now, MESH);                     \
-    }                                                                                    \
-    static dol_Option_UInt64 name##_next_deadline(dol_Context *ctx)                      \
-    {                                                                                    \
-        return name##_subsystem_State_next_deadline(ctx, STATE(name));                   \
+
+/* Returns the subsystems' states, ready for an input. */
+static node_subsystems_Subsystems *subsystems_at(dol_Context *ctx, uint64_t now)
+{
+    node_workload_share_budget(ctx, &node_of(ctx)->subsystems, now, MESH);
+    return &node_of(ctx)->subsystems;
+}
+
+#define STATE(name) (&subsystems_at(ctx, now)->name)
+#define SUBSYSTEM(name, channel)                                                          \
+    static mesh_channel_Priority name##_priority(dol_Context *ctx, const void *message)   \
+    {                                                                                     \
+        return name##_subsystem_priority_of(ctx, message);                                \
+    }                                                                                     \
+    static void name##_on_message(dol_Context *ctx, uint64_t now, enr_types_NodeId from,  \
+                                  const void *message)                                    \
+    {                                                                                     \
+        name##_subsystem_State_on_message(ctx, STATE(name), now, from, message, MESH);    \
+    }                                                                                     \
+    static void name##_on_call(dol_Context *ctx, uint64_t now, const void *call)          \
+    {                                                                                     \
+        name##_subsystem_State_on_call(ctx, STATE(name), now, call, MESH);                \
+    }                                                                                     \
+    static void name##_on_member_event(dol_Context *ctx, uint64_t now,                    \
+                                       const mesh_membership_MemberEvent *event)          \
+    {                                                                                     \
+        name##_subsystem_State_on_member_event(ctx, STATE(name), now, event, MESH);       \
+    }                                                                                     \
+    static void name##_on_time(dol_Context *ctx, uint64_t now)                            \
+    {                                                                                     \
+        name##_subsystem_State_on_time(ctx, STATE(name), now, MESH);                      \
+    }                                                                                     \
+    static dol_Option_UInt64 name##_next_deadline(dol_Context *ctx)                       \
+    {                                                                                     \
+        return name##_subsystem_State_next_deadline(ctx, &node_of(ctx)->subsystems.name); \
     }
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM

@@ -2,7 +2,6 @@
 #include "enr/jobs/inner.h"
 
 #include <node/node.h>
-#include <node/workload.h>
 
 #include <assert.h>
 #include <unistd.h>
@@ -103,25 +102,9 @@ static bool measure_budget(dol_Context *ctx, const node_budget_BudgetConfig *bud
             node_budget_BudgetConfig_memory_of_try(ctx, budget, memory >> 20, &capacity->memory));
 }
 
-static void update_other_work(jobs_Jobs *jobs)
-{
-    scheduler_offer_Capacity used;
-    const scheduler_offer_Capacity *known = &jobs_state(jobs)->worker.other_work;
-    bool ok = node_workload_besides_jobs_try(jobs->scratch,
-                                             &core_state(jobs->node->mesh)->subsystems, &used);
-    dol_context_reset(jobs->scratch);
-    if (ok && (used.cpu != known->cpu || used.memory != known->memory))
-        node_submit(
-            jobs->node, CORE_CHANNEL_jobs,
-            &(jobs_subsystem_Call){.tag = jobs_subsystem_Call_OtherWork, .as.OtherWork = used});
-}
-
 static void every_second(void *state)
 {
-    jobs_Jobs *jobs = state;
-    jobs_update_members(jobs);
-    if (jobs->configs.len)
-        update_other_work(jobs);
+    jobs_update_members(state);
 }
 
 /* ---- actions ---- */

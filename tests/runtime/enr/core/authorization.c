@@ -280,8 +280,8 @@ typedef struct Unpacking {
 static void unpack_inventory(dol_Context *ctx, void *data)
 {
     const Unpacking *unpacking = data;
-    scheduler_subsystem_Inventory inventory;
-    dol_unpack_within(ctx, &scheduler_subsystem_Inventory_type, unpacking->bytes, unpacking->budget,
+    scheduler_inventory_Inventory inventory;
+    dol_unpack_within(ctx, &scheduler_inventory_Inventory_type, unpacking->bytes, unpacking->budget,
                       &inventory);
 }
 
@@ -290,9 +290,9 @@ static void test_memory_budget(void **state)
 {
     enum { INSTANCES = 100 };
     Receiver *r = *state;
-    scheduler_subsystem_Instance instances[INSTANCES] = {{.token = 1}}; /* the newest format */
-    const scheduler_subsystem_Inventory inventory = {.instances = {instances, INSTANCES, 0}};
-    dol_String bytes = core_pack(r->core, &scheduler_subsystem_Inventory_type, &inventory);
+    scheduler_inventory_Instance instances[INSTANCES] = {{.token = 1}}; /* the newest format */
+    const scheduler_inventory_Inventory inventory = {.instances = {instances, INSTANCES, 0}};
+    dol_String bytes = core_pack(r->core, &scheduler_inventory_Inventory_type, &inventory);
     dol_Context *ctx = dol_context_new(NULL);
     Unpacking unpacking = {core_packed_of(bytes).bytes, sizeof instances};
     assert_true(dol_call(ctx, NULL, unpack_inventory, &unpacking));

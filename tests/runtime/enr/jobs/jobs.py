@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 2
+# CHECKS: 3
 # WAITS
 # LONG
 # NEEDS: enr:node
@@ -204,6 +204,22 @@ def jobs_are_paid_for_and_survive_the_death_of_a_node(lab):
     expect("lost" in history[0]["outcome"] and history[0]["node"] != history[1]["node"],
            str(history))
     equal(lines(traces / "moved"), ["1", "2"])
+
+
+@check
+def a_service_waits_for_the_memory_of_a_job(lab):
+    traces = shared_directory(lab)
+    service = ('\n[[services]]\nname = "db"\ncommand = ["sleep", "600"]\nport = 9000\nmemory_mb = 80\n'
+               'replication = "GpuSingleton"\n')
+    node = lab.found("\n[budget]\nmemory_mb = 100\n" + service + job(
+        "big", f"until [ -e {traces}/go ]; do sleep 0.1; done", "cpu_millicores = 100\nmemory_mb = 80"))
+    running, queued = submit(node, "big"), submit(node, "big")
+    await_state(node, running, "running")
+    expect(node.enr("service", "approve", "db", "r").succeeds(), "no approval")
+    expect(until(lambda: "[budget]" in node.log()), "the service does not wait for the job")
+    (traces / "go").touch()
+    expect(until(lambda: node.has_logged("service.promoted")), "the service does not start")
+    equal(details(node, queued)["job"]["state"], "queued")
 
 
 if os.geteuid() != 0 and subprocess.run(["unshare", "-Um", "true"]).returncode != 0:
