@@ -60,4 +60,4 @@ prepare_meson() { meson setup build; }
 have autoreconf && try autotools shop make
 have cmake && try cmake build/shop cmake --build build
 have meson && have ninja && try meson build/shop meson compile -C build
-exit 0
+true # a missing program is no failure

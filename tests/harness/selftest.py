@@ -1,5 +1,6 @@
 # RUN
-# CHECKS: 48
+# CHECKS: 68
+# NEEDS: gcc
 # BUILD: optimized
 """Tests the runner on small tests that pass, fail, hang and cheat, in a tree of their own."""
 import os
@@ -16,8 +17,11 @@ TESTS, BUILD = SCRATCH / "tests", SCRATCH / "build"
 RUNNER = ["python3", TESTS / "harness/runner"]
 ENVIRONMENT = {name: value for name, value in os.environ.items() if name != "CI"}
 TWO = "# RUN\n# CHECKS: 2\n"
+OPTIONAL = TWO + "# OPTIONAL\n"
 BOTH = "echo ok a; echo ok b"
 SANITIZER = 'echo use-after-free >"${ASAN_OPTIONS##*log_path=}.7"; ' + BOTH
+OVERFLOW = "int main(int n, char **v) { volatile int x = 2147483647; x += n; return 0; }"
+GROUP = "cmocka_run_group_tests(tests, 0, 0);"
 
 # The name of a case, the test, the counts of passed, failed and skipped checks, and a text that the
 # output must have. A pair has the counts without and with CI=true.
@@ -34,6 +38,12 @@ CASES = [
     ("a failure before a skip", TWO + "echo not ok a; exit 77", (0, 1, 1), ""),
     ("a failure after an unfinished line", TWO + "echo ok a; have no-such; printf x; echo not ok b",
      (1, 1, 1), "t.sh: b"),
+    ("a failure after unfinished progress",
+     TWO + "echo ok a; have no-such; printf '1... '; echo not ok b", (1, 1, 1), "t.sh: b"),
+    ("checks after unfinished lines on stderr",
+     TWO + "printf x >&2; echo ok a; printf . >&2; echo not ok b", (1, 1, 0), "t.sh: b"),
+    ("a test bails out", TWO + BOTH + "; echo 'Bail out! why'", (2, 1, 0), "why"),
+    ("an early exit after have", TWO + "echo ok a; have no-such; exit 0", (1, 1, 1), "last line"),
     ("a missing program", TWO + "# NEEDS: no-such\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "no-such"),
     ("a missing part", TWO + "# NEEDS: enr:node\n" + BOTH, [(0, 0, 2), (0, 1, 1)], "enr:node"),
     ("exit code 77", TWO + "echo ok a; echo why; exit 77", [(1, 0, 1), (1, 1, 0)], "why"),
@@ -41,17 +51,23 @@ CASES = [
     ("a skip in lower case", TWO + "echo ok a; echo 'ok b # skip'", (1, 0, 1), ""),
     ("have", TWO + "have no-such && echo ok a; echo ok b", [(1, 0, 1), (1, 1, 0)], "no-such"),
     ("an optional program", TWO + "# OPTIONAL: no-such\n" + BOTH, [(0, 0, 2)] * 2, "no-such"),
+    ("an optional check", OPTIONAL + "echo ok a; echo why; exit 77", [(1, 0, 1)] * 2, "why"),
+    ("have in an optional test", OPTIONAL + "have no-such && echo ok a; echo ok b",
+     [(1, 0, 1), (1, 1, 0)], "no-such"),
+    ("have ends an optional test", OPTIONAL + "echo ok a; have no-such || exit 77",
+     [(1, 0, 1), (1, 1, 0)], "no-such"),
     ("a SLOW test", TWO + "# SLOW\n" + BOTH, [(0, 0, 2)] * 2, "check-all"),
     ("SLOW checks", TWO + "# SLOW-CHECKS: 3\n" + BOTH, [(2, 0, 3)] * 2, "check-all"),
     ("a sanitizer's report", TWO + SANITIZER, (2, 1, 0), "use-after-free"),
     ("a report on stderr", TWO + "echo 'a.c:1:2: runtime error: x'; " + BOTH, (2, 1, 0), ""),
     ("a golden test passes", "# RUN: true", (1, 0, 0), ""),
+    ("a golden test skips", "# RUN: have no-such || true", [(0, 0, 1), (0, 1, 0)], "no-such"),
     ("output without a golden", "# RUN: echo surprise", (0, 1, 0), "+surprise"),
     ("a wrong exit code", "# RUN: true\n# EXIT: 1", (0, 1, 0), "instead of exit code 1"),
 ]
 WRONG_HEADERS = [TWO + "# NEDS: jq", TWO + "# NEEDS jq", TWO + "# NEEDS: enr:nod", "#RUN",
                  "# CHECKS: 2", "true\n" + TWO, "# RUN: true\n# CHECKS: 2", "# run",
-                 TWO + "# Needs: jq"]
+                 TWO + "# Needs: jq", TWO + "# OPTIONAL: jq"]
 
 
 def write(**tests):
@@ -92,9 +108,53 @@ def interruption():
     print("ok" if runs.read_text() == "\n" else "not ok", "a test that has passed runs once")
 
 
+def interruption_after_a_failure():
+    blocker = SCRATCH / "has-failed"
+    write(t_sh=f"{TWO}echo not ok a; touch {blocker}; sleep 100")
+    runner = start()
+    until(blocker.exists)
+    runner.send_signal(signal.SIGINT)
+    verdict("an interruption keeps a failure", runner, (0, 1, 1), "t.sh: a", 130)
+
+
+def changes_before_resuming():
+    write(a_sh=TWO + BOTH, b_sh="# RUN: true", c_sh=TWO + BOTH)
+    options = ["--journal", "journal", "--resume"]
+    start(*options[:2]).communicate()
+    (TESTS / "case/a.sh").write_text(TWO + "echo ok a; echo not ok b")
+    (TESTS / "case/b.out").write_text("new")
+    verdict("changed tests run again", start(*options), (3, 2, 0), "1, of which 0 ran with other")
+    (BUILD / "dolc").touch(0o755)
+    verdict("results of other programs are counted", start(*options), (3, 2, 0), "of which 1 ran")
+
+
+def unit_tests():
+    write(t_c=GROUP)
+    verdict("a unit test that is not built", start(CI="true"), (0, 1, 0), "not built")
+    program = BUILD / "tests/case/t"
+    program.parent.mkdir(parents=True)
+    program.touch(0o755)
+    program.write_text("#!/bin/sh\necho 1..1; echo ok a; echo 1..1; echo ok b")
+    verdict("groups in a loop need CHECKS", start(), (2, 1, 0), "declares 1")
+    program.write_text("#!/bin/sh\necho 1..1; echo ok a")
+    write(t_c=GROUP + GROUP)
+    verdict("two groups need CHECKS", start(), None, "CHECKS", 2)
+    write(t_c="/* CHECKS: 2 */\n" + GROUP + GROUP)
+    verdict("an early exit between two groups", start(), (1, 1, 1), "declares 2")
+
+
+def report_of_gcc():
+    subprocess.run(["gcc", "-fsanitize=address,undefined", "-xc", "-", "-o", BUILD / "overflow"],
+                   input=OVERFLOW, text=True, check=True)
+    write(t_sh=TWO + "overflow 2>/dev/null; " + BOTH)
+    verdict("a hidden report of gcc's UBSan", start(), (2, 1, 0), "UndefinedBehaviorSanitizer")
+
+
 def main():
     for part in "runner", "bin":
         shutil.copytree(HARNESS / part, TESTS / "harness" / part)
+    (SCRATCH / ".ci").mkdir()
+    (SCRATCH / ".ci/packages").write_text("jq\n")
     BUILD.mkdir()
     (BUILD / "config.status").write_text('S["DOLC_CFLAGS"]="-fsanitize=address"\nS["CC"]="cc"\n'
                                          'S["DOLC_LDFLAGS"]=""\nS["NODE_TRUE"]="#"\n')
@@ -103,12 +163,14 @@ def main():
         if isinstance(counts, list):
             verdict(name + " in CI", start(CI="true"), counts[1], text)
         verdict(name, start(), counts[0] if isinstance(counts, list) else counts, text)
-    write(t_c="int main(void) { return cmocka_run_" + "group_tests(0, 0, 0); }")
-    verdict("a unit test that is not built", start(CI="true"), (0, 1, 0), "not built")
     for header in WRONG_HEADERS:
         write(t_sh=header + "\n" + BOTH, other_sh=TWO + BOTH)
         verdict(f"the header {header!r} is refused".replace("#", ""), start(), None, "t.sh", 2)
+    unit_tests()
+    report_of_gcc()
     interruption()
+    interruption_after_a_failure()
+    changes_before_resuming()
 
 
 main()

@@ -110,7 +110,7 @@ grep -q 'compared: 8999994 with 3000000' "$scratch/out" && grep -q '1 passed, 1 
     echo "ok tests" || { cat "$scratch/out"; echo "not ok tests"; }
 
 # Only machine code can finish these within the limit of 10^8 steps.
-[ -z "$(native_missing)" ] || exit 0
+[ -z "$(native_missing)" ] || exit 77
 expect "more rounds than the evaluator has steps" 179999994 long.rounds --args '[60000000]'
 sed 's/3_000_000/60_000_000/; s/8_999_994/179_999_994/' "$scratch/long.dol" >"$scratch/longer.dol"
 dolc test --written --filter passes "$scratch/longer.dol" >"$scratch/out" 2>&1 && echo "ok a long test" ||

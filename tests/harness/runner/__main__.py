@@ -13,8 +13,8 @@ import results
 from build import Build
 from catalog import Kind, UsageError
 from execute import Executor
-from journal import Journal
-from processes import Interrupted, Processes
+from journal import Journal, stamps
+from processes import Processes
 from report import Report
 
 # A test that waits for sanitized nodes uses about a quarter of a core. More such tests starve each
@@ -22,8 +22,8 @@ from report import Report
 WAITING_PER_JOB = 3
 
 EPILOG = """With CI=true in the environment, a test fails if something in its NEEDS is missing, or
-if it skips checks and is not marked OPTIONAL. The exit code is 0 if a check has passed and none has
-failed, 1 otherwise, 2 if the runner cannot do its work, and 130 after an interruption.
+if it skips checks that OPTIONAL does not excuse. The exit code is 0 if a check has passed and none
+has failed, 1 otherwise, 2 if the runner cannot do its work, and 130 after an interruption.
 docs/internals/testing.md describes how to write a test."""
 
 
@@ -75,8 +75,6 @@ def run_all(tests, executor, jobs, report, journal):
         running[test.name] = True
         try:
             return executor.run(test)
-        except Interrupted:
-            return results.skipped(test, "the run was interrupted")
         except Exception as error:
             return results.Result(test.name, failures=[f"the runner has failed: {error}"],
                                   output=traceback.format_exc())
@@ -100,15 +98,11 @@ def run_all(tests, executor, jobs, report, journal):
             raise
 
 
-def remark(processes, journal, earlier, build):
+def remark(processes, journal):
     if processes.is_stopping:
         return "INTERRUPTED" + ("; to continue, repeat the command with RESUME=1 or --resume"
                                 if journal else "")
-    if earlier:
-        changed = journal.changed_file(build)
-        return (f"tests that passed before the run was resumed, and were not repeated: "
-                f"{len(earlier)}" + (f"; {changed} has changed since" if changed else ""))
-    return None
+    return journal.remark() if journal and journal.earlier else None
 
 
 def main():
@@ -120,11 +114,11 @@ def main():
         raise UsageError("standard output is closed")
     sys.stdout.reconfigure(errors="backslashreplace")
     tests = select(options, build)
-    journal = options.journal and Journal(options.journal, options)
+    journal = options.journal and Journal(options.journal, options, stamps(tests, build))
     report = Report(build.directory, len(tests))
-    earlier = {test.name for test in tests if journal and test.name in journal.earlier}
-    for name in earlier:
-        report.add(journal.earlier[name])
+    earlier = journal.earlier if journal else {}
+    for result in earlier.values():
+        report.add(result)
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGQUIT, signal.SIGHUP:
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup
             signal.signal(number, lambda *_: processes.stop())
@@ -133,7 +127,7 @@ def main():
         executor = Executor(build, processes, pathlib.Path(work), options)
         run_all([test for test in tests if test.name not in earlier], executor, options.jobs,
                 report, journal)
-    passed, failed = report.finish(options.slowest, remark(processes, journal, earlier, build))
+    passed, failed = report.finish(options.slowest, remark(processes, journal))
     return 130 if processes.is_stopping else int(failed > 0 or passed == 0)
 
 

@@ -16,6 +16,12 @@ PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NA
          "enr:node": "NODE", "enr:spirits": "SPIRITS"}
 
 
+def ci_packages():
+    """Returns the names of the packages that CI installs. A release has no such list."""
+    lists = (ROOT.parent / ".ci" / name for name in ("packages", "packages-slow"))
+    return {line for path in lists if path.exists() for line in path.read_text().splitlines()}
+
+
 class UsageError(Exception):
     """A mistake in the command line or in the header of a test."""
 
@@ -71,7 +77,7 @@ class Test:
             self.slow_checks = int(value)
         elif marker == "NEEDS" and value and set(re.findall(r"\S*:\S*", value)) <= set(PARTS):
             self.needs += value.split()
-        elif marker == "OPTIONAL":
+        elif marker == "OPTIONAL" and ci_packages().isdisjoint(value.split()):
             self.optional = (self.optional or []) + value.split()
         elif marker == "BUILD" and value in ("optimized", "sanitized", "both"):
             self.build = value
@@ -123,6 +129,9 @@ def read(path):
         raise UsageError(f"{path}: RUN needs a command")
     if kind is Kind.GOLDEN and test.checks is not None:
         raise UsageError(f"{path}: a script with CHECKS must have a RUN without a command")
+    # cmocka announces a group only when it starts, so nothing else would miss a later one.
+    if kind is Kind.UNIT and text.count("cmocka_run_group_tests") > 1 and test.checks is None:
+        raise UsageError(f"{path}: a unit test with several groups needs CHECKS")
     if test.slow_checks and test.checks is None:
         raise UsageError(f"{path}: SLOW-CHECKS needs CHECKS")
     return test

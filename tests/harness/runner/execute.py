@@ -12,11 +12,12 @@ import time
 
 import results
 from catalog import ROOT, Kind
+from processes import Interrupted
 
 # Blocks of 100 ports, for tests without their own network. They lie below the ephemeral ports,
 # because a client could otherwise connect to itself, and above 11434, where nodes look for Ollama.
 PORT_BLOCKS = range(12000, 32000, 100)
-# gcc's UBSan ignores log_path, and so does a program that has lost its environment.
+# A program that has lost its environment reports on stderr.
 SANITIZER_REPORT = re.compile(r"SUMMARY: \w+Sanitizer|:\d+: runtime error: ")
 OMITTED_SLOW = "SLOW; make check-all runs them"
 
@@ -36,7 +37,7 @@ class Executor:
         }
 
     def run(self, test):
-        """Returns the test's result. Raises processes.Interrupted if the run is stopped."""
+        """Returns the test's result, also if the run is stopped."""
         if reason := self.reason_to_omit(test):
             return results.skipped(test, reason)
         if reason := self.first_lack(test.needs) or self.missing_program(test):
@@ -46,12 +47,7 @@ class Executor:
             return result
         if reason := self.first_lack(test.optional or []):
             return results.skipped(test, reason)
-        result = self.execute(test)
-        if self.options.is_ci and test.optional is None and not result.failures:
-            result.forbid_skips()
-        if test.slow_checks and not self.is_slow(test):
-            result.skips.append((test.slow_checks, OMITTED_SLOW))
-        return result
+        return self.execute(test)
 
     def is_slow(self, test):
         return self.options.slow or "SLOW" in test.flags
@@ -75,16 +71,29 @@ class Executor:
         return None
 
     def execute(self, test):
-        started = time.monotonic()
         with self.private_resources(test) as (private, environment):
-            run = self.run_golden if test.kind is Kind.GOLDEN else self.run_checks
-            result, ended = run(test, private, environment)
+            try:
+                result = self.run_to_end(test, private, environment)
+            except Interrupted:
+                result = results.interrupted(test, output_in(private))
             # A test may not notice that a node has died, or may even expect it.
             reports = [path.read_text(errors="replace") for path in private.glob("sanitizer.*")]
             if reports or self.build.is_sanitized and SANITIZER_REPORT.search(result.output):
                 result.failures.append("a sanitizer has reported an error")
                 result.output = "".join(reports) + result.output
+        return result
+
+    def run_to_end(self, test, private, environment):
+        started = time.monotonic()
+        run = self.run_golden if test.kind is Kind.GOLDEN else self.run_checks
+        result, ended = run(test, private, environment)
         result.wall_s, result.cpu_s = time.monotonic() - started, ended.cpu_s
+        # `have` and `skipping` report what CI provides, so OPTIONAL does not excuse them.
+        may_skip = test.optional is not None and not omissions(private)
+        if self.options.is_ci and not may_skip and not result.failures:
+            result.forbid_skips()
+        if test.slow_checks and not self.is_slow(test):
+            result.skips.append((test.slow_checks, OMITTED_SLOW))
         return result
 
     @contextlib.contextmanager
@@ -102,8 +111,10 @@ class Executor:
             "DOLC_TEST_SKIPS": str(private / "skips"),
             "DOLC_TEST_SLOW": "yes" if self.is_slow(test) else "no"}
         if self.build.is_sanitized:
+            # Beside ASan, gcc's UBSan writes only its summary to the log, and by default has none.
+            options = f"print_summary=1:log_path={private}/sanitizer"
             for name in "ASAN_OPTIONS", "UBSAN_OPTIONS":
-                environment[name] = f"{environment.get(name, '')}:log_path={private}/sanitizer"
+                environment[name] = f"{environment.get(name, '')}:{options}"
         try:
             yield private, environment
         finally:
@@ -111,11 +122,14 @@ class Executor:
             for directory in private, scratch:
                 shutil.rmtree(directory, ignore_errors=True)
 
-    def spawn(self, test, command, environment, **options):
+    def spawn(self, test, command, directory, private, environment):
         # Real nodes have timers, so they get the processors before the tests that only compute.
         priority = [] if "WAITS" in test.flags else ["nice", "-n", "5"]
-        return self.processes.run([*priority, *self.build.isolation(test), *command],
-                                  test.timeout_s, env=environment, **options)
+        # In a shared file, an unfinished line of one stream would hide a check in the other.
+        with open(private / "stdout", "ab") as out, open(private / "stderr", "ab") as err:
+            return self.processes.run([*priority, *self.build.isolation(test), *command],
+                                      test.timeout_s, cwd=directory, env=environment,
+                                      stdout=out, stderr=err)
 
     def run_golden(self, test, private, environment):
         directory, path = location(test)
@@ -123,19 +137,17 @@ class Executor:
         values = {"%s": path, "%b": path.rpartition(".")[0], "%t": scratch}
         script = re.sub("%[sbt]", lambda found: shlex.quote(values[found[0]]),
                         "\n".join(test.commands))
-        with open(private / "stdout", "w+b") as out, open(private / "stderr", "w+b") as err:
-            ended = self.spawn(test, ["sh", "-uc", script], environment, cwd=directory,
-                               stdout=out, stderr=err)
-            streams = {suffix: contents(file).replace(scratch.encode(), b"%t")
-                       for suffix, file in ((".out", out), (".err", err))}
-        result = results.judge_golden(test, streams, ended.code, self.options.bless)
-        if omission := omissions(private):
-            result.skips.append((1, omission))
+        ended = self.spawn(test, ["sh", "-uc", script], directory, private, environment)
+        streams = {suffix: (private / name).read_bytes().replace(scratch.encode(), b"%t")
+                   for suffix, name in ((".out", "stdout"), (".err", "stderr"))}
+        result = results.judge_golden(test, streams, ended.code, omissions(private),
+                                      self.options.bless)
         return result, ended
 
     def run_checks(self, test, private, environment):
         directory, path = location(test)
         pathlib.Path(environment["scratch"]).mkdir()
+        unfinished = private / "unfinished"  # exists until a shell script has run its last line
         if test.kind is Kind.UNIT:
             directory, command = self.build.directory, [self.build.program(test)]
             environment["CMOCKA_MESSAGE_OUTPUT"] = "TAP"
@@ -143,17 +155,20 @@ class Executor:
             command = ["python3", "-u", path]
             environment["PYTHONPATH"] = f"{ROOT}/harness:{ROOT}/runtime/enr"
         else:
-            command = ["sh", path]
-        with open(private / "output", "a+b") as file:
-            ended = self.spawn(test, command, environment, cwd=directory, stdout=file,
-                               stderr=subprocess.STDOUT)
-            output = contents(file).decode(errors="surrogateescape")
-        omission, is_slow = omissions(private), self.is_slow(test)
+            # An `exit` in the sourced script also skips the commands after it.
+            unfinished.touch()
+            finish = f"command -p rm {shlex.quote(str(unfinished))}"
+            command = ["sh", "-c", f'. "./$0"; set -- $?; {finish}; exit "$1"', path]
+        ended = self.spawn(test, command, directory, private, environment)
+        output, omission, is_slow = output_in(private), omissions(private), self.is_slow(test)
+        if ended.code == results.SKIP_CODE:  # the reason is the last line of stdout
+            output = output_in(private, ("stderr", "stdout"))
         if self.options.bless and test.kind is Kind.SCRIPT and ended.code == 0 and not omission:
             counted = results.count_checks(test, output)
             if counted.passed and not counted.failures:
                 results.declare_checks(test, counted.checks, is_slow)
-        return results.judge_checks(test, output, ended.code, omission, is_slow), ended
+        return results.judge_checks(test, output, ended.code, omission, unfinished.exists(),
+                                    is_slow), ended
 
 
 def location(test):
@@ -168,6 +183,7 @@ def omissions(private):
     return "; ".join(sorted(set(path.read_text().splitlines()))) if path.exists() else ""
 
 
-def contents(file):
-    file.seek(0)
-    return file.read()
+def output_in(private, streams=("stdout", "stderr")):
+    """Returns what a test has printed, one stream after the other."""
+    texts = [(private / name).read_bytes().decode(errors="surrogateescape") for name in streams]
+    return "".join(text.removesuffix("\n") + "\n" for text in texts if text)

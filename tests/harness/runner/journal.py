@@ -1,5 +1,6 @@
 """Records the tests that have passed, so that an interrupted run can be resumed."""
 import dataclasses
+import hashlib
 import json
 import os
 
@@ -7,12 +8,28 @@ from catalog import ROOT, UsageError
 from results import Result
 
 
+def stamp(files):
+    """Returns a value that changes if one of the files is written, added or removed."""
+    times = [(file.name, file.stat().st_mtime_ns) for file in sorted(files) if file.is_file()]
+    return hashlib.sha256(repr(times).encode()).hexdigest()[:16]
+
+
+def stamps(tests, build):
+    """Returns, for each test, the stamps of its own files and of the programs that it may run."""
+    shared = stamp(file for file in build.directory.iterdir()
+                   if os.access(file, os.X_OK) or file.suffix in (".a", ".la"))
+    return {test.name: {"files": stamp(map(test.path.with_suffix,
+                                           (test.path.suffix, ".out", ".err"))),
+                        "programs": shared + stamp([build.program(test)])} for test in tests}
+
+
 class Journal:
     """A file of JSON Lines. The first line has the options of the run; each further line has a
     result. Only --resume reads the file, and any other run with a journal replaces it."""
 
-    def __init__(self, path, options):
-        self.earlier, self.started = {}, None
+    def __init__(self, path, options, stamps):
+        self.earlier, self.started, self.stamps = {}, None, stamps
+        self.has_other_programs = {}  # for each earlier result
         header = {"tests": options.tests, "long": options.long, "slow": options.slow,
                   "gate": options.gate, "is_ci": options.is_ci}
         if options.resume:
@@ -37,17 +54,25 @@ class Journal:
                                  f"{found.get(name)} instead of {value}")
         for line in lines:
             try:
-                result = Result(**json.loads(line))
-            except (ValueError, TypeError):
+                entry = json.loads(line)
+                then, result = entry["stamps"], Result(**entry["result"])
+                now = self.stamps[result.name]
+            except (KeyError, ValueError, TypeError):
                 continue
-            self.earlier[result.name] = result
+            if then["files"] == now["files"]:
+                self.earlier[result.name] = result
+                self.has_other_programs[result.name] = then["programs"] != now["programs"]
 
     def add(self, result):
         if result.passed and not result.failures:
-            print(json.dumps(dataclasses.asdict(result) | {"output": ""}), file=self.file)
+            print(json.dumps({"result": dataclasses.asdict(result) | {"output": ""},
+                              "stamps": self.stamps[result.name]}), file=self.file)
 
-    def changed_file(self, build):
-        """Returns a program or a test file that is newer than the first part of the run."""
-        files = [build.directory / "dolc", build.directory / "enr", *ROOT.rglob("*")]
-        return next((file for file in files
-                     if file.is_file() and file.stat().st_mtime > self.started), None)
+    def remark(self):
+        """Says how far the earlier results can be trusted."""
+        # The runner does not know which tests read a file that is not their own.
+        changed = next((file for file in ROOT.rglob("*")
+                        if file.is_file() and file.stat().st_mtime > self.started), None)
+        return ("tests that passed before the run was resumed, and were not repeated: "
+                f"{len(self.earlier)}, of which {sum(self.has_other_programs.values())} ran with "
+                "other programs" + (f"; {changed} has changed since" if changed else ""))

@@ -28,7 +28,7 @@ class Result:
 
     def forbid_skips(self):
         """Turns one check of each skip into a failure."""
-        self.failures += [f"{reason} (with CI=true, only an OPTIONAL test may skip checks)"
+        self.failures += [f"{reason} (with CI=true, this skip is a failure)"
                           for _, reason in self.skips]
         self.skips = [(count - 1, reason) for count, reason in self.skips if count > 1]
 
@@ -36,6 +36,15 @@ class Result:
 def skipped(test, reason):
     """Returns the result of a test that does not start."""
     return Result(test.name, skips=[((test.checks or 1) + test.slow_checks, reason)])
+
+
+def interrupted(test, output):
+    """Returns the result of a test that was stopped. Only its failures count, because a test that
+    has passed some checks may still fail as a whole."""
+    failures = [] if test.kind is Kind.GOLDEN else count_checks(test, output).failures
+    rest = (test.checks or 1) + test.slow_checks - len(failures)
+    skips = [(rest, "the run was interrupted")] if rest > 0 else []
+    return Result(test.name, failures=failures, skips=skips, output=output)
 
 
 def describe_exit(test, code):
@@ -58,27 +67,42 @@ def count_checks(test, output):
             result.passed += 1
     # Output without a final newline must not hide the failure that is printed after it.
     result.failures += re.findall(r"\wnot ok (.*)$", output, re.M)
+    result.failures += re.findall(r"^Bail out!.*$", output, re.M)
     return result
 
 
 def expected_checks(test, output, is_slow):
     if test.checks is not None:
         return test.checks + (test.slow_checks if is_slow else 0)
-    plans = re.findall(r"^1\.\.(\d+)$", output, re.M) if test.kind is Kind.UNIT else []
-    return sum(map(int, plans))
+    plan = test.kind is Kind.UNIT and re.search(r"^1\.\.(\d+)$", output, re.M)
+    return int(plan[1]) if plan else 0
 
 
-def judge_checks(test, output, code, omission, is_slow):
+def reason_to_skip(output, omission):
+    """Returns why a test has exited with SKIP_CODE."""
+    last = output.rstrip().rpartition("\n")[2]
+    if last in omission or last.startswith(("ok ", "not ok ")):
+        last = ""
+    return "; ".join(filter(None, [omission, last])) or "no reason"
+
+
+def judge_checks(test, output, code, omission, has_left_early, is_slow):
     """Returns the result of a script or a unit test. `code` is None after a timeout. `omission`
     is the test's reason for leaving out checks, if it has given one."""
     result = count_checks(test, output)
     expected = expected_checks(test, output, is_slow)
+    if result.checks < expected and not result.failures:
+        # A missing check may be a failure in the middle of a line, which must not become a skip.
+        result.failures += re.findall(r".not ok (.*)$", output, re.M)
     missing = expected - result.checks
     if code == SKIP_CODE:
-        result.skips.append((max(missing, 1), output.rstrip().rpartition("\n")[2] or "no reason"))
+        result.skips.append((max(missing, 1), reason_to_skip(output, omission)))
         return result
     if code is None or code != 0 and not result.failures:
         result.failures.append(describe_exit(test, code))
+    elif omission and missing > 0 and has_left_early and not result.failures:
+        result.failures.append("it has left out checks and exited before its last line; "
+                               f"to skip the remaining checks, exit with {SKIP_CODE}")
     elif omission and missing >= 0 and expected:
         result.skips.append((max(missing, 1), omission))
         return result
@@ -122,8 +146,9 @@ def difference(golden, actual):
     return "".join(lines) or "they differ in how a byte is escaped\n"
 
 
-def judge_golden(test, streams, code, bless):
-    """Returns the result of a golden test. `streams` maps the goldens' suffixes to the output."""
+def judge_golden(test, streams, code, omission, bless):
+    """Returns the result of a golden test. `streams` maps the goldens' suffixes to the output.
+    The test is one check, so it has not passed if it has left out a part."""
     problems, output = [], ""
     if code != test.exit_code:
         problems.append(f"{describe_exit(test, code)} instead of exit code {test.exit_code}")
@@ -137,4 +162,4 @@ def judge_golden(test, streams, code, bless):
             output += diff
     if problems:
         return Result(test.name, failures=["; ".join(problems)], output=output)
-    return Result(test.name, passed=1)
+    return skipped(test, omission) if omission else Result(test.name, passed=1)

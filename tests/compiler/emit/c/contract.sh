@@ -64,4 +64,3 @@ if [ "${DOLC_TEST_SLOW:-no}" = yes ] && have clang; then
         echo "not ok ThreadSanitizer"
     }
 fi
-exit 0

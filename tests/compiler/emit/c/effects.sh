@@ -9,7 +9,7 @@ ${CC:-cc} -std=c11 -g -O1 -I"$scratch/c" -I"$srcdir/runtime" "$here/effects.c" "
 "$scratch/effects" || exit 1
 
 . "$srcdir/tests/harness/native.sh"
-[ -z "$(native_missing)" ] || exit 0
+[ -z "$(native_missing)" ] || exit 77
 dolc compile "$here/effects.dol" --target native -o "$scratch/effects.o" || exit 1
 ${CC:-cc} -std=c11 -g -O1 -I"$scratch/c" -I"$srcdir/runtime" "$here/effects.c" "$scratch/effects.o" \
     "$builddir/.libs/libdol.a" -lm -o "$scratch/effects" && "$scratch/effects"

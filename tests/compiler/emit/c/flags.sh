@@ -37,7 +37,7 @@ for cc in $compilers; do
     grep -E 'vfn?m(add|sub)' "$scratch/flags.s" && verdict="not ok"
     echo "$verdict products are rounded before they are added: $cc"
     grep -qw fma /proc/cpuinfo && grep -qw avx2 /proc/cpuinfo ||
-        { skipping "this processor has no FMA"; continue; }
+        { echo "ok the same bits from $cc # SKIP this processor has no FMA"; continue; }
     $cc -O2 -march=haswell -I"$scratch/flags" -I"$srcdir/runtime" "$scratch"/flags/*.c \
         "$builddir/.libs/libdol.a" -lm -o "$scratch/program" || exit 1
     got=$("$scratch/program" flags.left '[0.1, 10]' flags.left_in_list '[[0.1], [10]]' \

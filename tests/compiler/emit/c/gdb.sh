@@ -50,7 +50,7 @@ gcc -std=c11 -g -O0 -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/program" \
 debug C
 expect "shows a parameter" '^\$1 = 20'
 
-[ -z "$(native_missing)" ] || exit 0
+[ -z "$(native_missing)" ] || exit 77
 dolc compile "$scratch/steps.dol" --target native -g -O0 --with-main -o "$scratch/steps.o" || exit 1
 gcc -o "$scratch/program" "$scratch/steps.o" "$builddir/.libs/libdol.a" -lm || exit 1
 debug native

@@ -78,7 +78,7 @@ ${CC:-cc} -std=c11 -Wall -Wextra -Werror -I"$scratch/c" -I"$srcdir/runtime" -o "
 
 echo "ok traits in C"
 . "$srcdir/tests/harness/native.sh"
-[ -z "$(native_missing)" ] || exit 0
+[ -z "$(native_missing)" ] || exit 77
 dolc compile "$scratch/tally.dol" --target native -o "$scratch/tally.o" || exit 1
 ${CC:-cc} -std=c11 -I"$scratch/c" -I"$srcdir/runtime" -o "$scratch/use" "$scratch/use.c" \
     "$scratch/tally.o" "$builddir/.libs/libdol.a" -lm || exit 1
