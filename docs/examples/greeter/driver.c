@@ -1,28 +1,28 @@
 /* The daemon's driver for the example subsystem: it sets the greeting and serves the status. */
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
 #include <node/node.h>
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+typedef struct Greeter {
+    Host *host;
+} Greeter;
+
+static bool start(void *state, Host *host)
 {
-    (void)settings;
+    Greeter *greeter = state;
     const greeter_subsystem_Call call = {.greeting = dol_str("hello")};
-    return node_submit(node, CORE_CHANNEL_greeter, &call) ? node : NULL;
+    greeter->host = host;
+    return host_submit(host, CORE_CHANNEL_greeter, &call);
 }
 
-static void stop(void *state)
+static void get_greetings(void *state, const host_Request *request)
 {
-    (void)state;
+    const Greeter *greeter = state;
+    http_respond_json(request->http, 200, &greeter_subsystem_Status_type,
+                      &core_state(greeter->host->core)->subsystems.greeter.status);
 }
 
-static void get_greetings(http_Request *request, void *state)
-{
-    const node_Node *node = state;
-    http_respond_json(request, 200, &greeter_subsystem_Status_type,
-                      &core_state(node->mesh)->subsystems.greeter.status);
-}
+static const host_Route routes[] = {{"GET", "/v1/greetings", .handle = get_greetings}, {0}};
 
-static const http_Route routes[] = {{"GET", "/v1/greetings", false, get_greetings}};
-
-const node_Driver greeter_driver = {
-    .start = start, .stop = stop, .routes = routes, .route_count = DOL_COUNT(routes)};
+const host_Driver greeter_driver = {
+    .state_size = sizeof(Greeter), .start = start, .routes = routes};

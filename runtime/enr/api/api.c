@@ -120,18 +120,6 @@ void node_api_rotate_token(node_Node *node)
                 strerror(errno));
 }
 
-http_Server *node_api_server(const node_Node *node)
-{
-    assert(node->api && node->api->server);
-    return node->api->server;
-}
-
-void node_api_add_page_route(node_Node *node, const http_Route *route, void *user)
-{
-    assert(node->api && node->api->web && route->needs_token && !strcmp(route->method, "GET"));
-    http_add_routes(node->api->web, route, 1, user);
-}
-
 static bool start_socket_server(node_Api *api)
 {
     const char *directory = api->node->config.directory;
@@ -152,6 +140,7 @@ static bool start_socket_server(node_Api *api)
     api_add_path_routes(api);
     api_add_admin_routes(api);
     api_add_identity_routes(api);
+    api->node->host.api = api->server;
     return true;
 }
 
@@ -173,6 +162,7 @@ static bool start_web_server(node_Api *api)
         return false;
     }
     http_add_routes(api->web, web_routes, DOL_COUNT(web_routes), api);
+    api->node->host.page = api->web;
     /* An open page sends its token to whichever process listens on the port while the node is down,
        so a token must not outlive the node's process. */
     node_api_rotate_token(api->node);

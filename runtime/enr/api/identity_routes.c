@@ -2,7 +2,7 @@
 #include "enr/api/api_internal.h"
 #include "enr/identity/actions.h"
 #include "enr/identity/rekey.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 #include "enr/node/membership.h"
 
 #include <string.h>
@@ -29,7 +29,7 @@ static void finish(http_Request *request, node_Node *node, const node_Peer *peer
     else
         respond_with_member(request, node, peer);
     if (!error)
-        node_respond_when_durable(node, request);
+        host_respond_when_durable(&node->host, request);
     dol_context_reset(node->roster.scratch);
     for (size_t i = 0; i < node->peers.count; i++)
         node->peers.list[i]->next_presentation_ms = 0;

@@ -97,7 +97,7 @@ static void write_readings(http_Metrics *metrics, const node_Api *api)
 
 void api_get_metrics(http_Request *request, void *user)
 {
-    const node_Node *node = ((const node_Api *)user)->node;
+    node_Node *node = ((const node_Api *)user)->node;
     const node_Counts *counts = &node->counts;
     http_Metrics metrics = {0};
     node_RaftStatus raft;
@@ -136,6 +136,6 @@ void api_get_metrics(http_Request *request, void *user)
     write_drops(&metrics, node);
     write_refusals(&metrics, node);
     write_connections(&metrics, node);
-    node_subsystems_write_metrics(&node->subsystems, &metrics);
+    host_write_metrics(&node->host, &metrics);
     http_respond_metrics(request, &metrics);
 }

@@ -31,7 +31,7 @@ static void build_health(dol_Context *ctx, void *data)
     PathsCall *call = data;
     call->health =
         node_api_health_response(ctx, api_findings(ctx, call->node), api_matrix(ctx, call->node));
-    node_subsystems_add_health(&call->node->subsystems, ctx, &call->health);
+    host_add_health(&call->node->host, ctx, &call->health);
 }
 
 void api_get_health(http_Request *request, void *user)

@@ -160,7 +160,7 @@ static void respond_check(node_Api *api, http_Request *request,
 /* A resource may run on a node that does not have the service in its settings. */
 static enr_types_RegionId lease_region(const node_Node *node, dol_String service)
 {
-    dol_List_scheduler_config_ServiceConfig services = node->subsystems.settings.services;
+    dol_List_scheduler_config_ServiceConfig services = node->host.settings->services;
     for (uint32_t i = 0; i < services.len; i++)
         if (dol_string_equal(services.data[i].name, service))
             return services.data[i].lease_region;

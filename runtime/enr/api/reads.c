@@ -35,7 +35,7 @@ static void on_close(void *data, bool completed)
 void api_read(node_Api *api, http_Request *request, dol_Option_enr_types_RegionId region,
               const ledger_queries_Query *query, api_ReadResponder *respond)
 {
-    uint64_t id = ++api->node->requests;
+    uint64_t id = ++api->node->host.requests;
     const ledger_queries_LedgerCall call = {
         .tag = ledger_queries_LedgerCall_Read,
         .as.Read = {.request = id, .region = region, .query = *query}};
@@ -49,7 +49,7 @@ void api_read(node_Api *api, http_Request *request, dol_Option_enr_types_RegionI
 
 void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
 {
-    const node_Node *node = user;
+    node_Node *node = user;
     node_Api *api = node->api;
     const api_Read *read = api ? take_read(api, request) : NULL;
     if (read && result->tag == ledger_queries_ReadResult_Read)
@@ -59,8 +59,8 @@ void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult
                   "cannot read the ledger of region %" PRIu64
                   ": its leader or a majority of its voters is unreachable; try again later",
                   result->as.Unavailable.value);
-    else if (node->reader.on_result)
-        node->reader.on_result(node->reader.user, request, result);
+    else
+        host_on_read(&node->host, request, result);
 }
 
 void api_abandon_reads(node_Api *api)

@@ -5,8 +5,6 @@
 #include "enr/node/generation.h"
 #include "enr/node/membership.h"
 
-#include "enr/node/paths.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -55,7 +53,7 @@ static dol_List_node_api_Peer list_peers(dol_Context *ctx, const node_Node *node
         char *address = dol_alloc(ctx, NODE_ADDRESS_BYTES);
         struct sockaddr_in6 known;
         *address = 0;
-        if (node_peer_address(node, peer, &known))
+        if (node->host.router.address_of(node->host.router.user, peer, &known))
             node_show_address(&known, address, NODE_ADDRESS_BYTES);
         peers[i] = (node_api_Peer){
             .id = id.value,
@@ -120,9 +118,9 @@ dol_List_paths_doctor_Finding api_findings(dol_Context *ctx, const node_Node *no
     const dol_Option_String voter = name_of(node_recovered_peer(node, true)),
                             guest = name_of(node_recovered_peer(node, false));
     return node_api_node_findings(
-        ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(node),
+        ctx, dol_str(node_membership_of(node_self(&node->peers))), node_is_refused(&node->peers),
         mesh_mesh_Mesh_has_quorum(ctx, &core_state(node->mesh)->mesh),
-        core_state(node->mesh)->mesh.leadership.nexus.some, &voter, &guest, node->wrong_clock,
+        core_state(node->mesh)->mesh.leadership.nexus.some, &voter, &guest, node->host.wrong_clock,
         core_missing_format(node->mesh) != 0, skewed);
 }
 
@@ -162,7 +160,7 @@ static void build_response(dol_Context *ctx, void *data)
     response->reachability = api_matrix(ctx, node);
     response->events = list_events(ctx, node);
     response->broadcasts = list_broadcasts(ctx, node);
-    node_subsystems_add_status(&node->subsystems, ctx, response);
+    host_add_status(&node->host, ctx, response);
 }
 
 void api_get_status(http_Request *request, void *user)

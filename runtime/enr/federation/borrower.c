@@ -70,7 +70,7 @@ static void on_polled(void *user, const federation_protocol_Response *response,
             lender->memory = *memory;
             *memory = NULL;
         }
-        federation_call(federation, take_response, &(Outcome){lender, response});
+        host_call(federation->host, take_response, &(Outcome){lender, response});
     }
     publish(federation);
 }
@@ -80,7 +80,7 @@ static void poll(dol_Context *ctx, Lender *lender)
     const Federation *federation = lender->remote->federation;
     federation_protocol_Request request = {
         .share = dol_str(lender->share),
-        .directory.some = node_self(&federation->node->peers)->rights & NODE_RIGHT_ADMIN};
+        .directory.some = node_self(federation->host->peers)->rights & NODE_RIGHT_ADMIN};
     if (!node_is_connected(&lender->remote->peer) && !lender->is_refused)
         snprintf(lender->problem, sizeof lender->problem, "%s", lender->remote->problem);
     if (lender->poll || !node_is_connected(&lender->remote->peer))
@@ -170,9 +170,9 @@ static void drop_unlisted(Federation *federation)
 
 void borrower_update(Federation *federation)
 {
-    const node_Peer *me = node_self(&federation->node->peers);
+    const node_Peer *me = node_self(federation->host->peers);
     if (me->rights && !me->revoked) /* no directory lists a guest */
-        federation_call(federation, follow_all, federation);
+        host_call(federation->host, follow_all, federation);
     drop_unlisted(federation);
     publish(federation);
 }

@@ -15,7 +15,7 @@ static Call *call_new(Remote *remote, uint64_t timeout_ms)
     Call *call = node_alloc(1, sizeof *call);
     *call = (Call){.next = federation->calls,
                    .remote = remote,
-                   .deadline_ms = node_now(federation->node) + timeout_ms};
+                   .deadline_ms = host_now(federation->host) + timeout_ms};
     return federation->calls = call;
 }
 
@@ -125,7 +125,7 @@ static bool accept_call(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Federation *federation = user;
     Remote *remote = (Remote *)peer;
-    uint64_t now = node_now(federation->node);
+    uint64_t now = host_now(federation->host);
     if (!node_bucket_tokens(&remote->calls, call_rate, now) || !has_room(federation, peer))
         return false;
     node_bucket_spend(&remote->calls, call_rate, now, 1);

@@ -1,15 +1,4 @@
 /* The driver of federation in a build without the gateway. */
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
-{
-    (void)settings;
-    return node;
-}
-
-static void stop(void *state)
-{
-    (void)state;
-}
-
-const node_Driver federation_driver = {.start = start, .stop = stop};
+const host_Driver federation_driver = {0};

@@ -1,8 +1,6 @@
 /* Federation as a subsystem of the node: the registry, the directories and the status. */
 #include "enr/federation/inner.h"
 
-#include "enr/node/paths.h"
-
 #include <node/api.h>
 
 /* ---- shared helpers ---- */
@@ -13,28 +11,22 @@ const federation_registry_Registry *federation_registry(Federation *federation)
     return &federation->registry;
 }
 
-bool federation_call(Federation *federation, void (*body)(dol_Context *, void *), void *data)
-{
-    bool ok = dol_call(federation->scratch, NULL, body, data);
-    dol_context_reset(federation->scratch);
-    return ok;
-}
-
 /* ---- directories ---- */
 
 dol_String federation_network_id(dol_Context *ctx, const Federation *federation)
 {
     enum { HEX_BYTES = 2 * NODE_NETWORK + 1 };
     return dol_str(sodium_bin2hex(dol_alloc(ctx, HEX_BYTES), HEX_BYTES,
-                                  federation->node->network.id, NODE_NETWORK));
+                                  federation->host->network->id, NODE_NETWORK));
 }
 
-static federation_protocol_Contact contact_of(dol_Context *ctx, const node_Peer *peer)
+static federation_protocol_Contact contact_of(dol_Context *ctx, const Host *host,
+                                              const node_Peer *peer)
 {
     char *key = dol_alloc(ctx, NODE_ID + 1);
     node_Endpoints announced;
     node_id_of(&peer->key, key);
-    node_announced_endpoints(peer, &announced);
+    host->router.endpoints_of(host->router.user, peer, &announced);
     dol_List_String endpoints = {.data = dol_alloc(ctx, NODE_MAX_ADDRESSES * sizeof(dol_String))};
     for (; endpoints.len < announced.count; endpoints.len++) {
         dol_String endpoint = dol_str(announced.list[endpoints.len]);
@@ -47,14 +39,14 @@ static federation_protocol_Contact contact_of(dol_Context *ctx, const node_Peer 
 dol_List_federation_directory_Member federation_members(dol_Context *ctx,
                                                         const Federation *federation)
 {
-    const node_Peers *peers = &federation->node->peers;
+    const node_Peers *peers = federation->host->peers;
     dol_List_federation_directory_Member members = {
         .data = dol_alloc(ctx, peers->count * sizeof *members.data)};
     for (; members.len < peers->count; members.len++) {
         const node_Peer *peer = peers->list[members.len];
         members.data[members.len] = (federation_directory_Member){
             .id = dol_str(peer->id),
-            .contact = contact_of(ctx, peer),
+            .contact = contact_of(ctx, federation->host, peer),
             .is_guest = !peer->rights,
             .is_former = peer->revoked,
             .key_changes = peer->old_keys.len / sizeof(node_PublicKey)};
@@ -65,17 +57,17 @@ dol_List_federation_directory_Member federation_members(dol_Context *ctx,
 void federation_update_directory(dol_Context *ctx, Federation *federation, dol_String id,
                                  const Remote *from, const federation_protocol_Directory *directory)
 {
-    node_Node *node = federation->node;
-    const node_Peer *me = node_self(&node->peers);
+    Host *host = federation->host;
+    const node_Peer *me = node_self(host->peers);
     const federation_registry_Statement statement = {.tag = federation_registry_Statement_Nodes,
                                                      .as.Nodes = {id, *directory}};
     dol_Option_federation_registry_Partnership one =
         federation_registry_Registry_find(ctx, federation_registry(federation), id);
     if (me->rights & NODE_RIGHT_ADMIN && !me->revoked && one.some &&
         federation_registry_Partnership_accepts_update(ctx, &one.value, dol_str(from->peer.id),
-                                                       directory, node_wall_ms(node)) &&
+                                                       directory, host_wall_ms(host)) &&
         host_registry_append(&federation->entries, &statement, NULL))
-        node_log_event(node, LOG_LEVEL_INFO, "partner.changed",
+        host_log_event(host, LOG_LEVEL_INFO, "partner.changed",
                        "The partner %.*s now takes part with %u %s.",
                        (int)one.value.agreement.name.len, one.value.agreement.name.data,
                        (unsigned)directory->nodes.len, NODE_PLURAL(directory->nodes.len, "node"));
@@ -90,27 +82,24 @@ static void evaluate(dol_Context *ctx, dol_List_keys_authority_Origin origins, d
         ctx, origins, (dol_List_federation_registry_Statement){statements.data, statements.len, 0});
 }
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+static bool start(void *state, Host *host)
 {
-    Federation *federation = node_alloc(1, sizeof *federation);
-    (void)settings;
-    *federation =
-        (Federation){.node = node,
-                     .keys = node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys),
-                     .gateway = node_subsystem_state(&node->subsystems, CORE_CHANNEL_gateway),
-                     .entries = {.node = node,
-                                 .kind = "partner",
-                                 .type = &federation_registry_Statement_type,
-                                 .evaluate = evaluate,
-                                 .registry = &federation->registry},
-                     .scratch = core_new_memory()};
+    Federation *federation = state;
+    *federation = (Federation){.host = host,
+                               .keys = host_state_of(host, &keys_driver),
+                               .gateway = host_state_of(host, &gateway_driver),
+                               .entries = {.host = host,
+                                           .kind = "partner",
+                                           .type = &federation_registry_Statement_type,
+                                           .evaluate = evaluate,
+                                           .registry = &federation->registry},
+                               .scratch = core_new_memory()};
     host_registry_begin(&federation->entries);
     remotes_begin(federation);
     calls_begin(federation);
     lender_begin(federation);
-    federation_add_routes(federation);
     keys_set_advisor(federation->keys, borrower_advise, federation);
-    return federation;
+    return true;
 }
 
 static void stop(void *state)
@@ -126,7 +115,6 @@ static void stop(void *state)
     host_registry_end(&federation->entries);
     node_bytes_free(&federation->sightings);
     dol_context_free(federation->scratch);
-    free(federation);
 }
 
 static void report_reached(Federation *federation)
@@ -139,39 +127,29 @@ static void report_reached(Federation *federation)
     const federation_subsystem_Call call = {
         {(dol_String *)ids.data, (uint32_t)(ids.len / sizeof(dol_String)), 0}};
     if (ids.len || federation->has_reported)
-        node_submit(federation->node, CORE_CHANNEL_federation, &call);
+        host_submit(federation->host, CORE_CHANNEL_federation, &call);
     federation->has_reported = ids.len != 0;
     node_bytes_free(&ids);
 }
 
-static void every_second(void *state)
+static void every_second(void *state, dol_Context *ctx)
 {
     Federation *federation = state;
+    (void)ctx;
     remotes_recheck(federation);
-    calls_expire(federation, node_now(federation->node));
+    calls_expire(federation, host_now(federation->host));
     borrower_update(federation);
     report_reached(federation);
 }
 
-typedef struct Metering {
-    Federation *federation;
-    http_Metrics *metrics;
-} Metering;
-
-static void write_partners(dol_Context *ctx, void *data)
+static void write_metrics(void *federation, dol_Context *ctx, http_Metrics *metrics)
 {
-    const Metering *call = data;
-    const federation_status_PartnerList list = federation_list(ctx, call->federation);
-    http_metric(call->metrics, HTTP_GAUGE, "enr_partners", "Partnerships with other networks.",
+    const federation_status_PartnerList list = federation_list(ctx, federation);
+    http_metric(metrics, HTTP_GAUGE, "enr_partners", "Partnerships with other networks.",
                 list.partners.len);
-    http_metric(call->metrics, HTTP_GAUGE, "enr_partners_connected",
+    http_metric(metrics, HTTP_GAUGE, "enr_partners_connected",
                 "Partnerships in the state connected.",
                 (double)federation_status_count_connected(ctx, &list));
-}
-
-static void write_metrics(void *federation, http_Metrics *metrics)
-{
-    federation_call(federation, write_partners, &(Metering){federation, metrics});
 }
 
 static void add_status(void *federation, dol_Context *ctx, node_api_StatusResponse *response)
@@ -185,7 +163,9 @@ static void add_health(void *federation, dol_Context *ctx, node_api_HealthRespon
     response->partners = federation_status_health_of(ctx, &list);
 }
 
-const node_Driver federation_driver = {.start = start,
+const host_Driver federation_driver = {.state_size = sizeof(Federation),
+                                       .start = start,
+                                       .routes = federation_routes,
                                        .stop = stop,
                                        .every_second = every_second,
                                        .write_metrics = write_metrics,

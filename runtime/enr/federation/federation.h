@@ -3,8 +3,11 @@
 #define ENR_FEDERATION_FEDERATION_H
 
 #include "enr/keys/keys.h"
+#include "enr/host/driver.h"
 
 #include <federation/protocol.h>
+
+extern const host_Driver federation_driver;
 
 typedef struct Federation Federation; /* the state of the driver of CORE_CHANNEL_federation */
 typedef struct Call federation_Call;

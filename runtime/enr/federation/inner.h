@@ -129,7 +129,7 @@ keys_Advisor borrower_advise;
 /* Returns the text of an invitation that this node accepts. Must be called inside dol_call. */
 dol_String invitation_write(dol_Context *ctx, const Federation *federation, const char *secret);
 /* Redeems an invitation at its lender, and responds to the request. */
-void invitation_accept(Federation *federation, http_Request *http);
+void invitation_accept(void *federation, const host_Request *request);
 bool invitation_on_ready(void *federation, node_Stream *stream);
 void invitation_on_message(void *federation, node_Stream *stream, const uint8_t *data, size_t len);
 void invitation_on_closed(void *federation, node_Stream *stream);
@@ -142,7 +142,7 @@ bool spaces_serve(Call *call, const keys_Credential *credential,
 
 /* ---- routes.c ---- */
 
-void federation_add_routes(Federation *federation);
+extern const host_Route federation_routes[];
 /* The following functions must be called inside dol_call. */
 federation_status_PartnerList federation_list(dol_Context *ctx, Federation *federation);
 /* Records a new partnership and its tier. On failure, responds to the request unless it is NULL. */
@@ -158,12 +158,12 @@ typedef struct Sighting {
 } Sighting;
 
 struct Federation {
-    node_Node *node;
+    Host *host;
     keys_Keys *keys;
     Gateway *gateway;
     host_Registry entries;
     federation_registry_Registry registry; /* read it through federation_registry */
-    dol_Context *scratch;                  /* see federation_call */
+    dol_Context *scratch;                  /* for F_try; reset after each use */
     node_Links *links;
     node_ByteStreams *streams;
     Remote *remotes;
@@ -179,8 +179,6 @@ struct Federation {
 /* Returns the current registry, which is valid until this function is called after an append or
    after a return to the event loop. */
 const federation_registry_Registry *federation_registry(Federation *federation);
-/* Like dol_call, with memory that is freed on return. `body` must not call federation_call. */
-bool federation_call(Federation *federation, void (*body)(dol_Context *, void *), void *data);
 
 /* The following functions must be called inside dol_call. */
 dol_String federation_network_id(dol_Context *ctx, const Federation *federation);

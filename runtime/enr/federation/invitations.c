@@ -4,7 +4,7 @@
 #include "enr/federation/inner.h"
 
 #include "enr/net/interfaces.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 
 enum { BASE64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING };
 
@@ -14,16 +14,16 @@ static const char prefix[] = "enr-share-";
 
 dol_String invitation_write(dol_Context *ctx, const Federation *federation, const char *secret)
 {
-    const node_Node *node = federation->node;
+    const Host *host = federation->host;
     char key[NODE_ID + 1], list[NODE_INVITE_BYTES];
     dol_String endpoints[NODE_MAX_ADDRESSES];
     uint32_t count = 0;
-    node_id_of(&node->me.key, key);
-    node_invite_endpoints(&node->config, list);
+    node_id_of(&host->me->key, key);
+    node_invite_endpoints(host->config, list);
     for (char *rest = list; rest && count < NODE_MAX_ADDRESSES;)
         endpoints[count++] = dol_str(strsep(&rest, ","));
     const federation_protocol_Invitation invitation = {
-        .name = dol_str(node_self(&node->peers)->name),
+        .name = dol_str(node_self(host->peers)->name),
         .network = federation_network_id(ctx, federation),
         .key = dol_str(key),
         .endpoints = {endpoints, count, 0},
@@ -77,7 +77,7 @@ static void decline(dol_Context *ctx, const Step *step, const char *from, dol_St
 
 /* The response to a redemption, which waits until the partnership is durable. */
 typedef struct Welcome {
-    node_Waiter waiter;
+    host_Waiter waiter;
     node_Stream *stream;
     node_Bytes accepted, declined; /* JSON */
 } Welcome;
@@ -102,12 +102,12 @@ static void accept_when_durable(dol_Context *ctx, const Step *step,
     node_bytes_append(&waiting->accepted, yes.data, yes.len);
     node_bytes_append(&waiting->declined, no.data, no.len);
     node_stream_set_user(step->stream, waiting);
-    node_await_durable(step->federation->node, &waiting->waiter);
+    host_await_durable(step->federation->host, &waiting->waiter);
 }
 
 static void free_welcome(Federation *federation, Welcome *waiting)
 {
-    node_cancel_waiter(federation->node, &waiting->waiter);
+    host_cancel_waiter(federation->host, &waiting->waiter);
     node_bytes_free(&waiting->accepted);
     node_bytes_free(&waiting->declined);
     free(waiting);
@@ -117,7 +117,7 @@ static void welcome(dol_Context *ctx, void *data)
 {
     const Step *step = data;
     Federation *federation = step->federation;
-    node_Node *node = federation->node;
+    Host *host = federation->host;
     federation_protocol_Redemption redemption;
     char from[NODE_ID + 1], hash[NODE_ID + 1];
     node_id_of(node_stream_peer_key(step->stream), from);
@@ -126,7 +126,7 @@ static void welcome(dol_Context *ctx, void *data)
         return;
     keys_id_of(redemption.secret, hash);
     const federation_registry_Own own = {
-        dol_str(node->me.id), federation_network_id(ctx, federation), node_wall_ms(node)};
+        dol_str(host->me->id), federation_network_id(ctx, federation), host_wall_ms(host)};
     dol_Result_federation_registry_Partnership_String found = federation_registry_Registry_redeem(
         ctx, federation_registry(federation), dol_str(hash), dol_str(from), &redemption, &own);
     if (!found.ok) {
@@ -141,7 +141,7 @@ static void welcome(dol_Context *ctx, void *data)
             decline(ctx, step, from, dol_str(cannot_write));
             return;
         }
-        node_log_event(node, LOG_LEVEL_INFO, "partner.joined",
+        host_log_event(host, LOG_LEVEL_INFO, "partner.joined",
                        "The partner %.*s has accepted its invitation, as the network %.*s.",
                        (int)share->name.len, share->name.data, NODE_ID,
                        redemption.directory.network.data);
@@ -267,33 +267,33 @@ static void dial(void *user, const node_Addresses *addresses)
     release(attempt);
 }
 
-static void prepare(dol_Context *ctx, void *data)
+/* Fills in the fields that `memory` owns. */
+static bool read_acceptance(Attempt *attempt, const federation_status_Acceptance *acceptance)
 {
-    Attempt *attempt = data;
-    attempt->name = attempt->acceptance.name.some
-                        ? attempt->acceptance.name.value
-                        : federation_protocol_Invitation_suggested_name(ctx, &attempt->invitation);
-    check_name(ctx, attempt);
+    dol_Context *memory = attempt->memory;
+    if (!dol_clone(memory, &federation_status_Acceptance_type, acceptance, &attempt->acceptance) ||
+        !read_invitation(memory, acceptance->invitation, &attempt->invitation))
+        return false;
+    attempt->name = attempt->acceptance.name.value;
+    return acceptance->name.some || federation_protocol_Invitation_suggested_name_try(
+                                        memory, &attempt->invitation, &attempt->name);
 }
 
-void invitation_accept(Federation *federation, http_Request *http)
+void invitation_accept(void *state, const host_Request *request)
 {
+    Federation *federation = state;
     Attempt *attempt = node_alloc(1, sizeof *attempt);
     *attempt = (Attempt){.federation = federation,
+                         .http = request->http,
                          .memory = core_new_memory(),
                          .references = 1,
                          .failure = "its host name does not resolve"};
-    if (keys_read_body(http, attempt->memory, &federation_status_Acceptance_type,
-                       &attempt->acceptance)) {
-        attempt->http = http;
-        http_on_close(http, on_http_closed, attempt);
-        if (!read_invitation(attempt->memory, attempt->acceptance.invitation, &attempt->invitation))
-            fail(attempt, 400, "invalid_invitation", "",
-                 dol_str(
-                     "the invitation is damaged; copy all of it from the output of 'enr share'"));
-        else if (!dol_call(attempt->memory, NULL, prepare, attempt))
-            fail(attempt, 500, "internal_error", "", dol_str("out of memory"));
-    }
+    http_on_close(request->http, on_http_closed, attempt);
+    if (!read_acceptance(attempt, request->body))
+        fail(attempt, 400, "invalid_invitation", "",
+             dol_str("the invitation is damaged; copy all of it from the output of 'enr share'"));
+    else
+        check_name(request->ctx, attempt);
     for (uint32_t i = 0; attempt->http && i < attempt->invitation.endpoints.len; i++) {
         attempt->references++;
         resolve_endpoint(federation,
@@ -316,19 +316,20 @@ bool invitation_on_ready(void *federation, node_Stream *stream)
     if (attempt->is_sent || !dol_string_equal(dol_str(key), attempt->invitation.key))
         return false;
     attempt->is_sent = true;
-    return federation_call(federation, redeem, &(Step){federation, stream, {0}});
+    return host_call(((Federation *)federation)->host, redeem, &(Step){federation, stream, {0}});
 }
 
-void invitation_on_message(void *federation, node_Stream *stream, const uint8_t *data, size_t len)
+void invitation_on_message(void *user, node_Stream *stream, const uint8_t *data, size_t len)
 {
+    Federation *federation = user;
     Step step = {federation, stream, {(const char *)data, len}};
     if (node_stream_is_initiator(stream)) {
-        federation_call(federation, begin_borrowing, &step);
+        host_call(federation->host, begin_borrowing, &step);
         fail(node_stream_user(stream), 502, "partner_unreachable", "",
              dol_str("the lender's response is malformed"));
         borrower_update(federation);
     } else if (!node_stream_user(stream)) {
-        federation_call(federation, welcome, &step);
+        host_call(federation->host, welcome, &step);
     }
     if (node_stream_is_initiator(stream) || !node_stream_user(stream))
         node_stream_finish(stream);

@@ -22,7 +22,7 @@ static void decide(dol_Context *ctx, void *data)
     Federation *federation = call->federation;
     const federation_registry_Registry *registry = federation_registry(federation);
     dol_Result_keys_capability_Capability_String held = federation_registry_Registry_capability_of(
-        ctx, registry, call->share, dol_str(call->key), node_wall_ms(federation->node));
+        ctx, registry, call->share, dol_str(call->key), host_wall_ms(federation->host));
     call->is_granted = held.ok;
     if (!held.ok)
         keys_copy_message(call->why, held.as.error);
@@ -43,7 +43,7 @@ static void decide(dol_Context *ctx, void *data)
 static Authorization authorize_share(Authorization call)
 {
     snprintf(call.why, KEYS_ERROR_BYTES, "the lender is out of memory");
-    federation_call(call.federation, decide, &call);
+    host_call(call.federation->host, decide, &call);
     return call;
 }
 
@@ -109,7 +109,7 @@ void lender_begin(Federation *federation)
 static void note_sighting(Federation *federation, dol_String share)
 {
     Sighting *list = (Sighting *)federation->sightings.data;
-    Sighting sighting = {.at_ms = node_now(federation->node)};
+    Sighting sighting = {.at_ms = host_now(federation->host)};
     COPY_STRING(sighting.share, share);
     for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
         if (!strcmp(list[i].share, sighting.share)) {
@@ -123,7 +123,7 @@ void lender_list_reached(const Federation *federation, node_Bytes *ids)
 {
     const Sighting *list = (const Sighting *)federation->sightings.data;
     for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
-        if (node_now(federation->node) < list[i].at_ms + SIGHTING_TTL_MS)
+        if (host_now(federation->host) < list[i].at_ms + SIGHTING_TTL_MS)
             node_bytes_append(ids, &(dol_String){list[i].share, NODE_ID}, sizeof(dol_String));
 }
 
@@ -140,7 +140,7 @@ static void follow_end(dol_Context *ctx, void *data)
 {
     const Poll *poll = data;
     Federation *federation = poll->call->remote->federation;
-    const node_Peer *me = node_self(&federation->node->peers);
+    const node_Peer *me = node_self(federation->host->peers);
     const Partnership share = federation_registry_Registry_find(
                                   ctx, federation_registry(federation), poll->request->share)
                                   .value;
@@ -150,7 +150,7 @@ static void follow_end(dol_Context *ctx, void *data)
         federation_registry_Partnership_has_admin(ctx, &share,
                                                   dol_str(poll->call->remote->peer.id)) &&
         host_registry_append(&federation->entries, &statement, NULL))
-        node_log_event(federation->node, LOG_LEVEL_INFO, "partner.ended",
+        host_log_event(federation->host, LOG_LEVEL_INFO, "partner.ended",
                        "The partner %.*s has ended the share.", (int)share.agreement.name.len,
                        share.agreement.name.data);
 }
@@ -185,7 +185,7 @@ static void refuse(Call *call, const char *why)
 /* A borrower repeats its poll every second, so only the first of several refusals is logged. */
 static void log_refusal(Remote *remote, const char *why, bool is_poll)
 {
-    uint64_t now = node_now(remote->federation->node);
+    uint64_t now = host_now(remote->federation->host);
     if (!is_poll || strcmp(remote->refusal, why) != 0 || now > remote->refused_ms + SIGHTING_TTL_MS)
         keys_log_refusal(remote->federation->keys, "partner_share", remote->peer.id, why);
     if (is_poll) {
@@ -211,10 +211,10 @@ void lender_serve(Call *call, dol_String json)
         log_refusal(call->remote, why, is_read && !request.memory.some);
         refuse(call, why);
     } else if (!request.memory.some && request.is_last) {
-        federation_call(federation, follow_end, &(Poll){call, &request, credential});
+        host_call(federation->host, follow_end, &(Poll){call, &request, credential});
         refuse(call, "the share has ended");
     } else if (!request.memory.some &&
-               !federation_call(federation, offer, &(Poll){call, &request, credential})) {
+               !host_call(federation->host, offer, &(Poll){call, &request, credential})) {
         refuse(call, "the lender is out of memory");
     }
     keys_credential_free(credential);

@@ -13,7 +13,7 @@ static bool is_admitted(Federation *federation, const char *key)
 {
     bool admits = false;
     federation_registry_Registry_admits_try(federation->scratch, federation_registry(federation),
-                                            dol_str(key), node_wall_ms(federation->node), &admits);
+                                            dol_str(key), host_wall_ms(federation->host), &admits);
     dol_context_reset(federation->scratch);
     return admits;
 }
@@ -75,13 +75,13 @@ static void dial(void *user, const node_Addresses *addresses)
     for (const struct sockaddr_in6 *at = addresses->list; at < addresses->list + addresses->count;
          at++)
         if (node_is_unicast(at) &&
-            (!node_is_loopback(at) || node_uses_loopback(&federation->node->config)))
+            (!node_is_loopback(at) || node_uses_loopback(federation->host->config)))
             node_link_dial(federation->links, &remote->peer, &(node_Route){.address = *at});
 }
 
 void remote_connect(Remote *remote, Backoff *backoff, dol_List_String endpoints)
 {
-    uint64_t now = node_now(remote->federation->node);
+    uint64_t now = host_now(remote->federation->host);
     if (node_is_connected(&remote->peer))
         backoff->interval_ms = 0;
     if (node_is_connected(&remote->peer) || remote->lookups > MAX_LOOKUPS || now < backoff->next_ms)
@@ -140,9 +140,9 @@ static void ignore_demand(void *user, node_Peer *peer)
 
 void remotes_begin(Federation *federation)
 {
-    node_Node *node = federation->node;
+    Host *host = federation->host;
     const node_LinkHandler handler = {.user = federation,
-                                      .format = node->config.format,
+                                      .format = host->config->format,
                                       .introduce = introduce,
                                       .find_member = find_peer,
                                       .dial = ignore_demand,
@@ -153,15 +153,15 @@ void remotes_begin(Federation *federation)
                                       .stranger_ready = invitation_on_ready,
                                       .stranger_message = invitation_on_message,
                                       .stranger_closed = invitation_on_closed};
-    federation->links = node_links_new(&node->loop, &node->me, node->network.id, &handler);
-    federation->streams = node_bytestreams_new(&node->loop, federation->links);
+    federation->links = node_links_new(host->loop, host->me, host->network->id, &handler);
+    federation->streams = node_bytestreams_new(host->loop, federation->links);
     node_links_listener(federation->links)->is_for_partners = true;
-    node_links_listener(node->links)->partners = node_links_listener(federation->links);
+    node_links_listener(host->links)->partners = node_links_listener(federation->links);
 }
 
 void remotes_end(Federation *federation)
 {
-    node_links_listener(federation->node->links)->partners = NULL;
+    node_links_listener(federation->host->links)->partners = NULL;
     node_bytestreams_close(federation->streams);
     node_links_close(federation->links);
     for (Remote *remote; (remote = federation->remotes); free(remote))

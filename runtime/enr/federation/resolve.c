@@ -47,7 +47,7 @@ void resolve_endpoint(Federation *federation, dol_String endpoint, ResolveHandle
     COPY_STRING(text, endpoint);
     found.count = node_read_numeric_endpoint(text, &found.list[0]);
     if (!found.count && node_split_endpoint(text, host, &lookup->port) &&
-        !uv_getaddrinfo(&federation->node->loop, &lookup->request, on_resolved, host, NULL,
+        !uv_getaddrinfo(federation->host->loop, &lookup->request, on_resolved, host, NULL,
                         &hints)) {
         federation->lookups = lookup;
         return;

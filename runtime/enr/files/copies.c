@@ -59,7 +59,7 @@ void files_note_damage(files_Files *files, const files_Content *content)
     const files_Stored *copy = files_stored(files, &content->hash);
     if (!copy || !copy->is_complete)
         return;
-    node_log_event(files->node, LOG_LEVEL_WARN, "file.damaged",
+    host_log_event(files->host, LOG_LEVEL_WARN, "file.damaged",
                    "This node's copy of %.12s is damaged or missing, and no longer counts. Check "
                    "the disk.",
                    content->hash.hex);

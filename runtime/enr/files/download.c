@@ -49,9 +49,9 @@ static void fail(Download *download)
         snprintf(text, sizeof text, "cannot write to %.120s/files: %s%s", files->directory,
                  strerror(error),
                  error == ENOSPC || error == EDQUOT ? "; free some space, or remove a file" : "");
-    node_log_event(files->node, LOG_LEVEL_ERROR, "file.failed", "Cannot fetch %.12s: %s",
+    host_log_event(files->host, LOG_LEVEL_ERROR, "file.failed", "Cannot fetch %.12s: %s",
                    download->content.hash.hex, text);
-    files_set_note(&files->failures, download->content.key, node_now(files->node) + FAILURE_MS,
+    files_set_note(&files->failures, download->content.key, host_now(files->host) + FAILURE_MS,
                    text);
     if (!files_is_complete(files, &download->content))
         files_delete(files, &download->content.hash);
@@ -184,7 +184,7 @@ static void on_finished(void *owner)
         fail(download);
         return;
     }
-    node_log_event(download->files->node, LOG_LEVEL_INFO, "file.fetched",
+    host_log_event(download->files->host, LOG_LEVEL_INFO, "file.fetched",
                    "Fetched %.12s (%" PRIu64 " bytes).", download->content.hash.hex,
                    download->content.size);
     files_note_stored(download->files, &download->content, true);

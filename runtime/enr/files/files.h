@@ -1,12 +1,15 @@
 /* The network's files, for other drivers. See docs/enr/design/files.md.
 
-   The state is node_subsystem_state(&node->subsystems, CORE_CHANNEL_files). No function waits for
+   The state is host_state_of(host, &files_driver). No function waits for
    the disk or the network, and none calls the core. */
 #ifndef ENR_FILES_FILES_H
 #define ENR_FILES_FILES_H
 
 #include "enr/blobs/store.h"
 #include "enr/config/config.h"
+#include "enr/host/driver.h"
+
+extern const host_Driver files_driver;
 
 enum { FILES_ERROR_BYTES = 256 };
 
@@ -23,7 +26,7 @@ typedef struct files_Info {
 } files_Info;
 
 /* Looks a file up by its name or by "sha256:HEX". Returns false if the network has no such file. */
-bool files_find(files_Files *files, const char *reference, files_Info *info);
+bool files_find(dol_Context *ctx, files_Files *files, const char *reference, files_Info *info);
 
 /* Replaces the set of files that the fleet needs on this node. The node fetches them, retries after
    every error, and keeps them for as long as they are in the set. The set is not stored, and may

@@ -31,7 +31,7 @@ enum {
 
 /* Blocking work. `run` is called on a worker thread, and then `done` on the event loop. */
 typedef struct files_Job {
-    uv_work_t work;
+    host_Work work;
     struct files_Job *next;
     files_Files *files;
     void (*run)(void *owner), (*done)(void *owner);
@@ -51,20 +51,16 @@ typedef struct files_Note {
 } files_Note;
 
 struct files_Files {
-    node_Node *node;
+    Host *host;
     const char *directory;
     dol_Option_UInt64 budget_mb;
     host_Registry entries;
     files_registry_Registry registry; /* read it through files_registry */
-    dol_Context *scratch;             /* see files_call */
-    uv_timer_t waker, pacer;
-    unsigned references; /* the driver, its timers and its jobs */
-    bool is_stopping;
+    host_Timer waker, pacer;
 
     /* What the core has yet to hear. */
     bool has_new_catalog;
-    node_Bytes complaints; /* of files_subsystem_Call */
-    node_Bytes reported;   /* the latest Measured call, packed */
+    node_Bytes reported; /* the latest Measured call, packed */
 
     files_Listing listing, scanned;
     files_Job scan;
@@ -88,16 +84,13 @@ struct files_Files {
 /* Returns the current registry, which is valid until this function is next called. */
 const files_registry_Registry *files_registry(files_Files *files);
 const files_subsystem_State *files_state(const files_Files *files);
-/* Calls `body` as dol_call does, with memory that is freed on return. It must not be nested. */
-void files_call(files_Files *files, void (*body)(dol_Context *, void *), void *data);
 files_Content files_content_of(const files_registry_File *file);
 /* Returns the file with this key, which is valid as the registry is, or NULL. */
 const files_registry_File *files_by_key(files_Files *files, uint64_t key);
 /* Makes the event loop report to the core and carry out its plan. */
 void files_wake(files_Files *files);
-void files_release(files_Files *files); /* drops a reference */
-/* Reports to the core at once. Must not be called from an effect or from files_call. */
-void files_report(files_Files *files);
+/* Reports to the core at once. Must not be called from an effect. */
+void files_report(dol_Context *ctx, files_Files *files);
 
 /* ---- copies.c: the local copies ---- */
 
@@ -119,6 +112,7 @@ void files_expire_notes(node_Bytes *notes, uint64_t now_ms);
 
 /* ---- jobs.c ---- */
 
+void files_pace(void *files, dol_Context *ctx); /* fires `pacer` */
 /* `done` is always called, and `run` unless the node stops first. */
 void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner),
                      void (*done)(void *owner), void *owner);
@@ -145,6 +139,6 @@ void files_expire_uploads(files_Files *files);
 
 /* ---- routes.c ---- */
 
-void files_add_routes(files_Files *files);
+extern const host_Route files_routes[];
 
 #endif

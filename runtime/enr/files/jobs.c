@@ -12,9 +12,9 @@ enum {
 
 static void start_next(files_Files *files);
 
-static void run_in_thread(uv_work_t *work)
+static void run_in_thread(void *user)
 {
-    const files_Job *job = work->data;
+    const files_Job *job = user;
     job->run(job->owner);
 }
 
@@ -24,15 +24,13 @@ static void finish(files_Job *job)
     job->done(job->owner);
 }
 
-static void on_done(uv_work_t *work, int status)
+static void on_done(void *user)
 {
-    files_Job *job = work->data;
+    files_Job *job = user;
     files_Files *files = job->files;
-    (void)status;
     files->running_jobs--;
     finish(job);
     start_next(files);
-    files_release(files);
 }
 
 static void start_next(files_Files *files)
@@ -40,21 +38,20 @@ static void start_next(files_Files *files)
     while (files->first_job && files->running_jobs < MAX_RUNNING_JOBS) {
         files_Job *job = files->first_job;
         files->first_job = job->next;
-        if (files->is_stopping) {
+        if (files->host->is_stopped) {
             finish(job);
             continue;
         }
         files->running_jobs++;
-        files->references++;
-        job->work.data = job;
-        uv_queue_work(&files->node->loop, &job->work, run_in_thread, on_done);
+        job->work = (host_Work){.run = run_in_thread, .done = on_done, .user = job};
+        host_run_blocking(files->host, &job->work);
     }
 }
 
 void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner),
                      void (*done)(void *owner), void *owner)
 {
-    assert(!job->is_pending && !files->is_stopping);
+    assert(!job->is_pending && !files->host->is_stopped);
     *job =
         (files_Job){.files = files, .run = run, .done = done, .owner = owner, .is_pending = true};
     *(files->first_job ? &files->last_job->next : &files->first_job) = job;
@@ -62,10 +59,11 @@ void files_start_job(files_Files *files, files_Job *job, void (*run)(void *owner
     start_next(files);
 }
 
-static void on_pace(uv_timer_t *timer)
+void files_pace(void *files, dol_Context *ctx)
 {
-    files_continue_uploads(timer->data);
-    files_continue_downloads(timer->data);
+    (void)ctx;
+    files_continue_uploads(files);
+    files_continue_downloads(files);
 }
 
 static node_Rate rate_of(const files_Limiter *limiter)
@@ -79,12 +77,10 @@ size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted
 {
     if (!limiter->bytes_per_s)
         return wanted;
-    uint64_t tokens = node_bucket_tokens(&limiter->bucket, rate_of(limiter), node_now(files->node));
+    uint64_t tokens = node_bucket_tokens(&limiter->bucket, rate_of(limiter), host_now(files->host));
     if (tokens >= wanted)
         return wanted;
-    uint64_t wait_ms = 1 + MIN_PORTION_BYTES * 1000 / limiter->bytes_per_s;
-    if (!uv_is_active((uv_handle_t *)&files->pacer) || uv_timer_get_due_in(&files->pacer) > wait_ms)
-        uv_timer_start(&files->pacer, on_pace, wait_ms, 0);
+    host_timer_start(&files->pacer, 1 + MIN_PORTION_BYTES * 1000 / limiter->bytes_per_s);
     /* Small amounts are left to accumulate, which keeps the messages few. */
     return tokens < MIN_PORTION_BYTES ? 0 : (size_t)tokens;
 }
@@ -92,5 +88,5 @@ size_t files_allowance(files_Files *files, files_Limiter *limiter, size_t wanted
 void files_spend(const files_Files *files, files_Limiter *limiter, size_t bytes)
 {
     if (limiter->bytes_per_s)
-        node_bucket_spend(&limiter->bucket, rate_of(limiter), node_now(files->node), bytes);
+        node_bucket_spend(&limiter->bucket, rate_of(limiter), host_now(files->host), bytes);
 }

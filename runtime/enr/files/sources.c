@@ -5,8 +5,6 @@
    endgame mode, so that a slow one delays nothing. */
 #include "enr/files/download.h"
 
-#include "enr/node/audit.h"
-
 enum {
     STALL_TIMEOUT_MS = 15000,
     RETRY_DELAY_MS = 2000,
@@ -22,7 +20,7 @@ static void disconnect(files_Source *source)
     node_bytes_free(&source->data);
     *source = (files_Source){.download = source->download,
                              .peer = source->peer,
-                             .active_ms = node_now(source->download->files->node)};
+                             .active_ms = host_now(source->download->files->host)};
 }
 
 /* ---- requests ---- */
@@ -92,7 +90,7 @@ static void send_requests(files_Source *source)
     for (uint32_t request; source->is_greeted && (request = choose_request(source)) != NO_REQUEST &&
                            send_request(source, request);) {
         if (!source->request_count)
-            source->active_ms = node_now(source->download->files->node);
+            source->active_ms = host_now(source->download->files->host);
         source->requests[source->request_count++] = request;
     }
 }
@@ -142,7 +140,7 @@ static bool receive(files_Source *source)
     files->received_bytes += got;
     data->len += got;
     if (got)
-        source->active_ms = node_now(files->node);
+        source->active_ms = host_now(files->host);
     return data->len == len;
 }
 
@@ -195,7 +193,7 @@ static bool is_listed(dol_List_enr_types_NodeId nodes, const node_Peer *peer)
 
 static void add_sources(files_Download *download, dol_List_enr_types_NodeId nodes)
 {
-    const node_Peers *peers = &download->files->node->peers;
+    const node_Peers *peers = download->files->host->peers;
     for (uint32_t i = 0; i < nodes.len; i++) {
         dol_String id = nodes.data[(download->attempts + i) % nodes.len].value;
         node_Peer *peer = node_peer_by_id(peers, id.data, id.len);
@@ -207,8 +205,8 @@ static void add_sources(files_Download *download, dol_List_enr_types_NodeId node
 
 void files_set_sources(files_Download *download, dol_List_enr_types_NodeId nodes)
 {
-    node_Node *node = download->files->node;
-    uint64_t now = node_now(node);
+    Host *host = download->files->host;
+    uint64_t now = host_now(host);
     for (files_Source *one = download->sources; one < download->sources + FILES_MAX_SOURCES;
          one++) {
         if (!one->peer)
@@ -227,7 +225,7 @@ void files_set_sources(files_Download *download, dol_List_enr_types_NodeId nodes
     for (files_Source *one = download->sources; one < download->sources + FILES_MAX_SOURCES; one++)
         if (one->peer && !one->active_ms) {
             one->stream =
-                node_bytestream_open(node->bytestreams, one->peer, FILES_SERVICE, on_stream, one);
+                node_bytestream_open(host->bytestreams, one->peer, FILES_SERVICE, on_stream, one);
             one->active_ms = now;
         }
 }
@@ -240,13 +238,12 @@ void files_drop_liar(files_Download *download, const files_Piece *piece)
         .tag = files_subsystem_Call_WrongChunk,
         .as.WrongChunk = {{dol_str(piece->from->id)}, download->content.key}};
     files->wrong_chunks++;
-    node_bytes_append(&files->complaints, &call, sizeof call);
-    files_wake(files);
+    host_defer(files->host, CORE_CHANNEL_files, &call);
     if (!source || !source->stream)
         return;
-    node_audit_refusal(files->node, "file_chunk", piece->from->id);
-    node_log_event(
-        files->node, LOG_LEVEL_WARN, "file.wrong_chunk",
+    host_audit_refusal(files->host, "file_chunk", piece->from->id);
+    host_log_event(
+        files->host, LOG_LEVEL_WARN, "file.wrong_chunk",
         "Node %s has sent a wrong part of %.12s, and is not used for it for ten minutes.",
         piece->from->name, download->content.hash.hex);
     if (piece->request != FILES_REQUEST_MANIFEST)

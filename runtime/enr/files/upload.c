@@ -101,7 +101,7 @@ static void on_read(void *owner)
 {
     Upload *upload = owner;
     int error = upload->error;
-    if (!upload->files->is_stopping &&
+    if (!upload->files->host->is_stopped &&
         (error == EBADMSG || error == ENOENT || error == EIO || error == EFBIG))
         files_note_damage(upload->files, &upload->content);
     if (!upload->stream || error || upload->request & FILES_REQUEST_COMPLAINT)
@@ -145,7 +145,7 @@ static bool send_output(Upload *upload)
         files_spend(files, &files->sending, len);
         files->sent_bytes += len;
         upload->sent += len;
-        upload->active_ms = node_now(files->node);
+        upload->active_ms = host_now(files->host);
     }
     return len == rest;
 }
@@ -194,7 +194,7 @@ static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
         same += other->peer == peer;
         without_vote += !(other->peer->rights & NODE_RIGHT_VOTE);
     }
-    if (files->is_stopping || all >= MAX_UPLOADS || same >= MAX_UPLOADS_PER_PEER ||
+    if (files->host->is_stopped || all >= MAX_UPLOADS || same >= MAX_UPLOADS_PER_PEER ||
         (!(peer->rights & NODE_RIGHT_VOTE) && without_vote >= MAX_UPLOADS_WITHOUT_VOTE))
         return false;
     Upload *upload = node_alloc(1, sizeof *upload);
@@ -202,7 +202,7 @@ static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
                        .files = files,
                        .peer = peer,
                        .stream = stream,
-                       .active_ms = node_now(files->node)};
+                       .active_ms = host_now(files->host)};
     files->uploads = upload;
     node_bytestream_set_handler(stream, on_stream, upload);
     return true;
@@ -210,7 +210,7 @@ static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 
 void files_serve(files_Files *files)
 {
-    node_bytestreams_serve(files->node->bytestreams, FILES_SERVICE, accept_upload, files);
+    node_bytestreams_serve(files->host->bytestreams, FILES_SERVICE, accept_upload, files);
 }
 
 void files_continue_uploads(files_Files *files)
@@ -234,7 +234,7 @@ void files_expire_uploads(files_Files *files)
 {
     for (Upload *upload = files->uploads, *next; upload; upload = next) {
         next = upload->next;
-        if (files->is_stopping || node_now(files->node) - upload->active_ms > IDLE_TIMEOUT_MS)
+        if (files->host->is_stopped || host_now(files->host) - upload->active_ms > IDLE_TIMEOUT_MS)
             end(upload);
     }
 }

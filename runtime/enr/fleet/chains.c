@@ -3,11 +3,11 @@
 
 #include <assert.h>
 
-bool fleet_find_file(const Fleet *fleet, dol_String hash, files_Info *info)
+bool fleet_find_file(dol_Context *ctx, const Fleet *fleet, dol_String hash, files_Info *info)
 {
     char reference[sizeof "sha256:" + BLOBS_NAME_DIGITS];
     snprintf(reference, sizeof reference, "sha256:%.*s", FLEET_STRING(hash));
-    return files_find(fleet->files, reference, info);
+    return files_find(ctx, fleet->files, reference, info);
 }
 
 static void convert(const fleet_chain_Chain *from, inference_Chain *to)
@@ -28,7 +28,7 @@ static void convert(const fleet_chain_Chain *from, inference_Chain *to)
     memcpy(to->head, to->shards[0].node, sizeof to->head);
 }
 
-void fleet_run_chains(Fleet *fleet)
+void fleet_run_chains(dol_Context *ctx, Fleet *fleet)
 {
     dol_List_fleet_chain_Chain admitted = fleet_state(fleet)->chains;
     inference_Chain *chains = node_alloc(admitted.len + 1, sizeof *chains);
@@ -38,10 +38,10 @@ void fleet_run_chains(Fleet *fleet)
         const fleet_chain_Chain *chain = NODE_ITEM(admitted, i);
         files_Info file;
         convert(chain, &chains[i]);
-        if (strcmp(chains[i].head, fleet->node->me.id) != 0)
+        if (strcmp(chains[i].head, fleet->host->me->id) != 0)
             continue;
         pin_count += blobs_parse_name(chain->file.data, chain->file.len, &pins[pin_count]);
-        if (fleet_find_file(fleet, chain->file, &file))
+        if (fleet_find_file(ctx, fleet, chain->file, &file))
             memcpy(chains[i].path, file.path, sizeof file.path);
     }
     files_set_pins(fleet->files, pins, pin_count);

@@ -17,33 +17,31 @@
 #define FLEET_STRING(s) (int)(s).len, (s).data
 
 typedef struct Fleet {
-    node_Node *node;
-    const node_config_EnrConfig *settings;
+    Host *host;
     files_Files *files;
     inference_Inference *inference;
     host_Registry entries;
     fleet_desired_Desired desired; /* valid until the next fleet_refresh */
-    uv_timer_t waker;
+    bool has_declared;             /* the core has been told a desired state */
+    host_Timer waker;
     HardwareJob *detection;
     Hardware hardware;
     uint64_t seed;
 } Fleet;
 
 const fleet_subsystem_State *fleet_state(const Fleet *fleet);
-/* Like dol_call, with memory that is freed on return. */
-bool fleet_call(void (*body)(dol_Context *, void *), void *data);
 /* Computes the desired state again if necessary, and passes it to the core. */
-void fleet_refresh(Fleet *fleet);
+void fleet_refresh(dol_Context *ctx, Fleet *fleet);
 
 /* Makes the processes and the pinned files match the chains that the core has admitted. */
-void fleet_run_chains(Fleet *fleet);
+void fleet_run_chains(dol_Context *ctx, Fleet *fleet);
 /* Returns false unless the network has the file with this hash. */
-bool fleet_find_file(const Fleet *fleet, dol_String hash, files_Info *info);
+bool fleet_find_file(dol_Context *ctx, const Fleet *fleet, dol_String hash, files_Info *info);
 
 /* Tells the core about this machine and its heads, if the node may run models. */
-void fleet_observe(Fleet *fleet);
+void fleet_observe(dol_Context *ctx, Fleet *fleet);
 
-void fleet_add_routes(Fleet *fleet);
+extern const host_Route fleet_routes[];
 /* Returns the members' ids and names, in an otherwise empty world. Call it inside dol_call. */
 fleet_status_World fleet_members(dol_Context *ctx, const Fleet *fleet);
 

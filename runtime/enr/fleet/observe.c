@@ -10,21 +10,18 @@ enum { MEGABYTE_BITS = 20 };
 
 static fleet_machine_Profile profile_of(const Hardware *hardware)
 {
-    fleet_machine_Profile profile = {.ram_bytes = hardware->ram_bytes,
+    fleet_machine_Profile profile = {.ram_bytes = os_usable_memory_bytes(),
                                      .processors = hardware->processors,
                                      .gpus = hardware->gpu_count};
-    uint64_t limit = uv_get_constrained_memory(); /* of a container, or 0 */
-    if (limit && limit < profile.ram_bytes)
-        profile.ram_bytes = limit;
     for (uint32_t i = 0; i < hardware->gpu_count; i++)
         if (hardware->gpus[i].vram_bytes > profile.vram_bytes)
             profile.vram_bytes = hardware->gpus[i].vram_bytes;
     return profile;
 }
 
-static uint64_t pressure_of(const node_Node *node)
+static uint64_t pressure_of(const Host *host)
 {
-    const enr_core_ResourceGradient *own = &core_state(node->mesh)->economy.gradients.own;
+    const enr_core_ResourceGradient *own = &core_state(host->core)->economy.gradients.own;
     double spare =
         own->cpu_available < own->memory_available ? own->cpu_available : own->memory_available;
     return (uint64_t)((1 - spare) * (double)fleet_machine_FULL_PRESSURE);
@@ -37,7 +34,7 @@ static dol_List_String complete_files(dol_Context *ctx, const Fleet *fleet)
     for (uint32_t i = 0; i < models.len && files.len < fleet_chain_MAX_CHAINS; i++) {
         const fleet_model_DeclaredModel *model = NODE_ITEM(models, i);
         files_Info file;
-        if (fleet_find_file(fleet, model->file, &file) && *file.path)
+        if (fleet_find_file(ctx, fleet, model->file, &file) && *file.path)
             files.data[files.len++] = model->file;
     }
     return files;
@@ -45,7 +42,7 @@ static dol_List_String complete_files(dol_Context *ctx, const Fleet *fleet)
 
 static fleet_machine_Machine describe_machine(dol_Context *ctx, const Fleet *fleet)
 {
-    const node_budget_BudgetConfig *budget = &fleet->settings->budget;
+    const node_budget_BudgetConfig *budget = &fleet->host->settings->budget;
     inference_Abilities abilities = inference_abilities(fleet->inference);
     fleet_machine_Profile profile = profile_of(&fleet->hardware);
     return (fleet_machine_Machine){
@@ -59,19 +56,19 @@ static fleet_machine_Machine describe_machine(dol_Context *ctx, const Fleet *fle
         .can_serve = abilities.can_serve,
         .can_split = abilities.can_split,
         .can_work = abilities.can_work,
-        .pressure = pressure_of(fleet->node),
+        .pressure = pressure_of(fleet->host),
         .files = complete_files(ctx, fleet)};
 }
 
-static dol_List_fleet_subsystem_RoundTrip round_trips(dol_Context *ctx, const node_Node *node)
+static dol_List_fleet_subsystem_RoundTrip round_trips(dol_Context *ctx, const Host *host)
 {
-    const node_Peers *peers = &node->peers;
+    const node_Peers *peers = host->peers;
     dol_List_fleet_subsystem_RoundTrip trips = {
         .data = dol_alloc(ctx, peers->count * sizeof *trips.data)};
     for (size_t i = 0; i < peers->count; i++) {
         enr_types_NodeId id = {dol_str(peers->list[i]->id)};
         uint64_t us =
-            paths_subsystem_State_round_trip_us(ctx, &core_state(node->mesh)->subsystems.paths, id);
+            paths_subsystem_State_round_trip_us(ctx, &core_state(host->core)->subsystems.paths, id);
         if (us)
             trips.data[trips.len++] = (fleet_subsystem_RoundTrip){id, (us + 999) / 1000};
     }
@@ -80,10 +77,11 @@ static dol_List_fleet_subsystem_RoundTrip round_trips(dol_Context *ctx, const no
 
 /* Replaces the message during a download. Progress is rounded, because each change is sent to all.
  */
-static void describe_download(const Fleet *fleet, dol_String hash, inference_Status *status)
+static void describe_download(dol_Context *ctx, const Fleet *fleet, dol_String hash,
+                              inference_Status *status)
 {
     files_Info file;
-    if (!fleet_find_file(fleet, hash, &file))
+    if (!fleet_find_file(ctx, fleet, hash, &file))
         snprintf(status->message, sizeof status->message,
                  "the network does not have the model's file; apply the model again");
     else if (!*file.path && *file.error)
@@ -120,7 +118,7 @@ static dol_List_fleet_subsystem_HeadState head_states(dol_Context *ctx, const Fl
         if (!inference_status(fleet->inference, chain->id, &status))
             continue;
         if (status.state == INFERENCE_STARTING)
-            describe_download(fleet, chain->file, &status);
+            describe_download(ctx, fleet, chain->file, &status);
         heads.data[heads.len++] = (fleet_subsystem_HeadState){
             chain->id,
             {phases[status.state], status.failures, printable_copy(ctx, status.message)}};
@@ -128,14 +126,13 @@ static dol_List_fleet_subsystem_HeadState head_states(dol_Context *ctx, const Fl
     return heads;
 }
 
-static void submit(dol_Context *ctx, void *data)
+static void submit(dol_Context *ctx, Fleet *fleet)
 {
-    Fleet *fleet = data;
     const fleet_subsystem_Call call = {.tag = fleet_subsystem_Call_Observe,
                                        .as.Observe = {describe_machine(ctx, fleet),
-                                                      round_trips(ctx, fleet->node),
+                                                      round_trips(ctx, fleet->host),
                                                       head_states(ctx, fleet), fleet->seed}};
-    node_submit(fleet->node, CORE_CHANNEL_fleet, &call);
+    host_submit(fleet->host, CORE_CHANNEL_fleet, &call);
 }
 
 static void on_hardware(void *user, const Hardware *hardware)
@@ -145,12 +142,12 @@ static void on_hardware(void *user, const Hardware *hardware)
     fleet->hardware = *hardware;
 }
 
-void fleet_observe(Fleet *fleet)
+void fleet_observe(dol_Context *ctx, Fleet *fleet)
 {
     inference_Abilities abilities = inference_abilities(fleet->inference);
     if (fleet->hardware.processors)
-        fleet_call(submit, fleet);
+        submit(ctx, fleet);
     else if (!fleet->detection && (abilities.can_serve || abilities.can_work))
         fleet->detection =
-            hardware_detect(&fleet->node->loop, fleet->node->config.directory, on_hardware, fleet);
+            hardware_detect(fleet->host->loop, fleet->host->config->directory, on_hardware, fleet);
 }

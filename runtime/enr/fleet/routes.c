@@ -1,33 +1,15 @@
 /* The routes /v1/fleet of the node's API. */
 #include "enr/fleet/inner.h"
 
-#include "enr/keys/keys.h"
-
 #include <fleet/changes.h>
 #include <node/api.h>
 
 /* An entry of the logs also has a kind and a clock. */
 enum { MAX_DECLARATION_BYTES = TLOG_MAX_ENTRY_BYTES - 1000 };
 
-/* A handler runs inside a call, so that it can use any DOL function. */
-typedef struct Exchange {
-    Fleet *fleet;
-    http_Request *http;
-    bool is_apply;
-    fleet_desired_Declaration wanted;
-} Exchange;
-
-static void handle(void (*handler)(dol_Context *, void *), Exchange *exchange)
-{
-    fleet_refresh(exchange->fleet);
-    if (!fleet_call(handler, exchange))
-        http_fail(exchange->http, 500, "internal_error", "out of memory");
-    fleet_refresh(exchange->fleet);
-}
-
 fleet_status_World fleet_members(dol_Context *ctx, const Fleet *fleet)
 {
-    const node_Peers *peers = &fleet->node->peers;
+    const node_Peers *peers = fleet->host->peers;
     fleet_status_World world = {.ids.data = dol_alloc(ctx, peers->count * sizeof(dol_String)),
                                 .names.data = dol_alloc(ctx, peers->count * sizeof(dol_String))};
     for (size_t i = 0; i < peers->count; i++) {
@@ -39,13 +21,13 @@ fleet_status_World fleet_members(dol_Context *ctx, const Fleet *fleet)
 
 static fleet_status_World observe_world(dol_Context *ctx, const Fleet *fleet)
 {
-    const node_Node *node = fleet->node;
-    const node_node_Node *core = core_state(node->mesh);
+    const Host *host = fleet->host;
+    const node_node_Node *core = core_state(host->core);
     const fleet_subsystem_State *state = fleet_state(fleet);
     node_api_StatusResponse others = {0};
-    node_subsystems_add_status(&node->subsystems, ctx, &others);
+    host_add_status(host, ctx, &others);
     fleet_status_World world = fleet_members(ctx, fleet);
-    world.observed = fleet_subsystem_State_observed(ctx, state, node_now(node), &core->mesh);
+    world.observed = fleet_subsystem_State_observed(ctx, state, host_now(host), &core->mesh);
     world.chains = state->plan.chains;
     world.controller = state->controller;
     world.services = scheduler_subsystem_State_status(ctx, &core->subsystems.scheduler).services;
@@ -55,18 +37,14 @@ static fleet_status_World observe_world(dol_Context *ctx, const Fleet *fleet)
     return world;
 }
 
-static void respond_with_status(dol_Context *ctx, void *data)
+static void get_status(void *state, const host_Request *request)
 {
-    const Exchange *exchange = data;
-    const fleet_status_World world = observe_world(ctx, exchange->fleet);
+    Fleet *fleet = state;
+    fleet_refresh(request->ctx, fleet);
+    const fleet_status_World world = observe_world(request->ctx, fleet);
     const fleet_status_FleetStatus status =
-        fleet_status_fleet_status(ctx, &exchange->fleet->desired, &world);
-    http_respond_json(exchange->http, 200, &fleet_status_FleetStatus_type, &status);
-}
-
-static void get_status(http_Request *http, void *fleet)
-{
-    handle(respond_with_status, &(Exchange){.fleet = fleet, .http = http});
+        fleet_status_fleet_status(request->ctx, &fleet->desired, &world);
+    http_respond_json(request->http, 200, &fleet_status_FleetStatus_type, &status);
 }
 
 /* The functions below respond with an error if they return false. */
@@ -101,7 +79,7 @@ static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declarati
     for (uint32_t i = 0; i < wanted->models.len; i++) {
         const fleet_model_DeclaredModel *model = NODE_ITEM(wanted->models, i);
         files_Info file;
-        if (!fleet_find_file(fleet, model->file, &file)) {
+        if (!fleet_find_file(ctx, fleet, model->file, &file)) {
             http_fail(http, 400, "invalid_declaration",
                       "the network does not have the file of the model %.*s; see 'enr file add'",
                       FLEET_STRING(model->name));
@@ -113,54 +91,43 @@ static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declarati
     if (!host_registry_append(&fleet->entries, wanted, http) ||
         !check_effect(ctx, fleet, wanted, http))
         return false;
-    node_log_event(fleet->node, LOG_LEVEL_INFO, "fleet.applied",
+    host_log_event(fleet->host, LOG_LEVEL_INFO, "fleet.applied",
                    "The manager %.*s has changed the desired state.",
                    FLEET_STRING(wanted->manager));
     return true;
 }
 
-static void change(dol_Context *ctx, void *data)
+static void change(Fleet *fleet, const host_Request *request, bool is_apply)
 {
-    const Exchange *exchange = data;
-    Fleet *fleet = exchange->fleet;
+    dol_Context *ctx = request->ctx;
+    fleet_refresh(ctx, fleet);
     const fleet_status_World world = observe_world(ctx, fleet);
     const fleet_desired_Declaration wanted =
-        fleet_desired_Desired_resolved(ctx, &fleet->desired, &exchange->wanted);
+        fleet_desired_Desired_resolved(ctx, &fleet->desired, request->body);
     const dol_Result_fleet_changes_FleetChanges_String changes =
-        fleet_changes_preview(ctx, node_wall_ms(fleet->node), &fleet->desired, &world, &wanted);
+        fleet_changes_preview(ctx, host_wall_ms(fleet->host), &fleet->desired, &world, &wanted);
     if (!changes.ok)
-        http_fail(exchange->http, 400, "invalid_declaration", "%.*s",
+        http_fail(request->http, 400, "invalid_declaration", "%.*s",
                   FLEET_STRING(changes.as.error));
-    else if (check_size(ctx, &wanted, exchange->http) &&
-             (!exchange->is_apply || record(ctx, fleet, &wanted, exchange->http)))
-        http_respond_json(exchange->http, 200, &fleet_changes_FleetChanges_type, &changes.as.value);
+    else if (check_size(ctx, &wanted, request->http) &&
+             (!is_apply || record(ctx, fleet, &wanted, request->http)))
+        http_respond_json(request->http, 200, &fleet_changes_FleetChanges_type, &changes.as.value);
+    fleet_refresh(ctx, fleet);
 }
 
-static void handle_declaration(Exchange exchange)
+static void post_plan(void *fleet, const host_Request *request)
 {
-    dol_Context *memory = core_new_memory();
-    if (keys_read_body(exchange.http, memory, &fleet_desired_Declaration_type, &exchange.wanted))
-        handle(change, &exchange);
-    dol_context_free(memory);
+    change(fleet, request, false);
 }
 
-static void post_plan(http_Request *http, void *fleet)
+static void post_apply(void *fleet, const host_Request *request)
 {
-    handle_declaration((Exchange){.fleet = fleet, .http = http});
+    change(fleet, request, true);
 }
 
-static void post_apply(http_Request *http, void *user)
-{
-    Fleet *fleet = user;
-    if (host_registry_check_admin(&fleet->entries, http))
-        handle_declaration((Exchange){.fleet = fleet, .http = http, .is_apply = true});
-}
-
-void fleet_add_routes(Fleet *fleet)
-{
-    static const http_Route routes[] = {{"GET", "/v1/fleet", true, get_status},
-                                        {"POST", "/v1/fleet/plan", true, post_plan},
-                                        {"POST", "/v1/fleet/apply", true, post_apply}};
-    http_add_routes(node_api_server(fleet->node), routes, DOL_COUNT(routes), fleet);
-    node_api_add_page_route(fleet->node, &routes[0], fleet);
-}
+const host_Route fleet_routes[] = {
+    {"GET", "/v1/fleet", .handle = get_status, .is_on_page = true},
+    {"POST", "/v1/fleet/plan", .handle = post_plan, .body_type = &fleet_desired_Declaration_type},
+    {"POST", "/v1/fleet/apply", .handle = post_apply, .needs_admin = true,
+     .body_type = &fleet_desired_Declaration_type},
+    {0}};

@@ -150,7 +150,7 @@ static bool on_data(void *user, const char *data, size_t len)
 {
     Attempt *attempt = user;
     Request *request = attempt->request;
-    attempt->last_data_ms = gateway_now(request->gateway);
+    attempt->last_data_ms = host_now(request->gateway->host);
     if (attempt->lost)
         return true;
     if (request->from == attempt && request->buffered_bytes > MAX_STREAM_BUFFER_BYTES) {
@@ -272,7 +272,7 @@ static void fail(Attempt *attempt, Outcome outcome, const char *why)
     Request *request = attempt->request;
     Provider *provider = attempt->provider;
     bool was_streaming = request->from == attempt;
-    log_write(&request->gateway->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
+    log_write(request->gateway->host->logger, LOG_LEVEL_WARN, "gateway.attempt_failed",
               "A request to provider %s failed: %s", provider->name, why);
     if (was_streaming || !request->streaming)
         node_format(request->error, sizeof request->error, "provider %s%s: %s", provider->name,
@@ -384,7 +384,7 @@ void attempts_tick(Request *request)
         Attempt *attempt = &request->attempts[i];
         if (!attempt->provider || attempt->lost || !attempt->sent_us)
             continue;
-        uint64_t now = gateway_now(request->gateway);
+        uint64_t now = host_now(request->gateway->host);
         if (attempt->paused)
             attempt->last_data_ms = now;
         if (attempt->events.failure) /* the provider has not closed the stream after its error */
@@ -456,7 +456,7 @@ static void attempt_funded(Attempt *attempt)
     if (attempt->sent_us)
         return;
     attempt->sent_us = uv_hrtime() / 1000;
-    attempt->last_data_ms = gateway_now(request->gateway);
+    attempt->last_data_ms = host_now(request->gateway->host);
     if (provider_is_tunneled(attempt->provider))
         tunnel_start(attempt, body);
     else if (!send_over_http(attempt, body))
@@ -507,7 +507,7 @@ void attempt_start(Request *request, Provider *provider)
                          .price = api_runs_model(request->body.api) ? provider->price : 0,
                          .transfer = {.user = attempt, .on_data = on_data, .on_end = on_end}};
     request_set_stage(request, DISPATCHED);
-    request->dispatched_at = gateway_now(request->gateway);
+    request->dispatched_at = host_now(request->gateway->host);
     request->error_status = 0;
     node_bytes_append(&request->trials, &(Trial){provider->serial, false}, sizeof(Trial));
     feedback_sent(attempt);

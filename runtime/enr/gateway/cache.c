@@ -63,7 +63,7 @@ const Cached *cache_get(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES])
     Cache *cache = &gateway->cache;
     assert(cache->buckets);
     Cached *one = find(cache, key);
-    if (one && one->until < gateway_now(gateway)) {
+    if (one && one->until < host_now(gateway->host)) {
         drop(cache, one);
         one = NULL;
     }
@@ -89,7 +89,7 @@ void cache_put(Gateway *gateway, const uint8_t key[CACHE_KEY_BYTES], const char 
     memcpy(one->key, key, CACHE_KEY_BYTES);
     snprintf(one->type, sizeof one->type, "%s", type);
     node_bytes_append(&one->response, response->data, response->len);
-    one->until = gateway_now(gateway) + gateway->config->cache_ttl.ms;
+    one->until = host_now(gateway->host) + gateway->config->cache_ttl.ms;
     one->next = *bucket_of(cache, key);
     *bucket_of(cache, key) = one;
     make_newest(cache, one);

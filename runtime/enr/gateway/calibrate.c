@@ -55,7 +55,7 @@ static void start(const Provider *provider, Model *model)
     model->is_calibrated = true;
     Request *request = gateway->calibration =
         request_new(gateway, &responder, NULL, endpoint_find("/chat/completions"), &text);
-    request->visitor = node_self(&gateway->node->peers);
+    request->visitor = node_self(gateway->host->peers);
     request->pinned = provider->serial;
     request_begin(request);
 }

@@ -1,7 +1,6 @@
 /* Records routing decisions: a summary in the node's audit log, and optionally the whole input in
    the decision log, whose lines are signed and form a hash chain. */
 #include "enr/gateway/inner.h"
-#include "enr/node/audit.h"
 #include "util/out.h"
 
 #include <errno.h>
@@ -56,7 +55,7 @@ static void write_line(dol_Context *ctx, Gateway *gateway, gateway_balancer_Reco
     gateway_Digits digits;
     Out line = {0};
     record.previous = dol_str(decisions->previous);
-    gateway_seal(ctx, &gateway->node->me, &digits, &record);
+    gateway_seal(ctx, gateway->host->me, &digits, &record);
     dol_String json = dol_json_write(ctx, &gateway_balancer_Record_type, &record);
     out_escaped(&line, json.data, json.len, OUT_ESCAPE_JSON);
     fprintf(decisions->file, "%s\n", line.data);
@@ -77,7 +76,7 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
         write_line(ctx, gateway, *record);
     if (!record->decision.provider.some)
         return;
-    if (!node_bucket_take(&decisions->audited, rate, gateway_now(gateway))) {
+    if (!node_bucket_take(&decisions->audited, rate, host_now(gateway->host))) {
         decisions->omitted++;
         return;
     }
@@ -91,6 +90,6 @@ void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer
         .reason = dol_str(reason),
         .record = dol_str(decisions->previous),
         .omitted = decisions->omitted};
-    node_audit_entry(gateway->node, "routing", &gateway_status_AuditedDecision_type, &entry);
+    host_audit_entry(gateway->host, "routing", &gateway_status_AuditedDecision_type, &entry);
     decisions->omitted = 0;
 }

@@ -1,19 +1,15 @@
 /* The gateway's driver in a build without libcurl. */
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
-{
-    if (!settings->gateway.some)
-        return node;
-    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                   "enr.toml has a [gateway] section, but the gateway is not in this build; "
-                   "configure lists the missing libraries.");
-    return NULL;
-}
-
-static void stop(void *state)
+static bool start(void *state, Host *host)
 {
     (void)state;
+    if (!host->settings->gateway.some)
+        return true;
+    host_log_event(host, LOG_LEVEL_ERROR, "node.start_failed",
+                   "enr.toml has a [gateway] section, but the gateway is not in this build; "
+                   "configure lists the missing libraries.");
+    return false;
 }
 
-const node_Driver gateway_driver = {.start = start, .stop = stop};
+const host_Driver gateway_driver = {.start = start};

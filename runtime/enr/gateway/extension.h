@@ -3,8 +3,11 @@
 #define ENR_GATEWAY_EXTENSION_H
 
 #include "enr/keys/keys.h"
+#include "enr/host/driver.h"
 
 #include <federation/protocol.h>
+
+extern const host_Driver gateway_driver;
 
 typedef struct Gateway Gateway;
 typedef struct Request Request;

@@ -139,8 +139,8 @@ static void hold_open(Attempt *attempt, uint64_t credits)
     const Request *request = attempt->request;
     assert(attempt->provider->peer && !attempt->hold);
     attempt->hold =
-        core_hold_open(&request->gateway->node->holds, dol_str(attempt->provider->peer->id),
-                       credits, attempt_on_hold, attempt);
+        core_hold_open(request->gateway->host->holds, dol_str(attempt->provider->peer->id), credits,
+                       attempt_on_hold, attempt);
     const Model *model = provider_match(attempt->provider, request);
     if (model)
         core_hold_set_price(attempt->hold, model->original_name, attempt->price);
@@ -213,7 +213,7 @@ static void apply_feedback(dol_Context *ctx, void *data)
     const Feedback *feedback = data;
     gateway_balancer_Provider *seen = &feedback->provider->seen;
     gateway_breaker_Breaker *breaker = &seen->breaker;
-    const prelude_Timestamp now = {gateway_now(feedback->provider->gateway)};
+    const prelude_Timestamp now = {host_now(feedback->provider->gateway->host)};
     switch (feedback->outcome) {
     case SENT: *breaker = gateway_breaker_Breaker_sent(ctx, breaker); break;
     case FAILED: *breaker = gateway_breaker_Breaker_failed(ctx, breaker, &now); break;
@@ -232,7 +232,7 @@ static void apply_feedback(dol_Context *ctx, void *data)
 
 static void give_feedback(Feedback feedback)
 {
-    gateway_call(feedback.provider->gateway, apply_feedback, &feedback);
+    host_call(feedback.provider->gateway->host, apply_feedback, &feedback);
 }
 
 static void blame_suspects(const Attempt *served)
@@ -307,7 +307,7 @@ static void measure(const Attempt *attempt, uint64_t taken_us, bool is_complete)
 /* The wait for a provider that has gone silent or is down says nothing about its speed. */
 static void measure_aborted(const Attempt *attempt, uint64_t taken_us)
 {
-    uint64_t silent_us = (gateway_now(attempt->request->gateway) - attempt->last_data_ms) * 1000;
+    uint64_t silent_us = (host_now(attempt->request->gateway->host) - attempt->last_data_ms) * 1000;
     if (attempt->first_output_us && silent_us < taken_us)
         measure(attempt, taken_us - silent_us, false);
     else if (!attempt->first_output_us && attempt->provider->seen.healthy)

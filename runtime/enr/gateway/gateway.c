@@ -1,6 +1,7 @@
-/* Startup, timers, reload and shutdown of the gateway, and helpers shared by its files. */
-#include "enr/os/clock.h"
+/* The gateway's driver: startup, timers, reload and shutdown, and helpers shared by its files. */
 #include "enr/gateway/inner.h"
+
+#include <node/api.h>
 
 #include <errno.h>
 #include <signal.h>
@@ -12,18 +13,6 @@ enum {
 };
 
 /* ---- shared helpers ---- */
-
-uint64_t gateway_now(const Gateway *gateway)
-{
-    return gateway->base + os_uptime_ms() - gateway->started;
-}
-
-bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data)
-{
-    bool ok = dol_call(gateway->scratch, NULL, body, data);
-    dol_context_reset(gateway->scratch);
-    return ok;
-}
 
 dol_Context *gateway_scratch(const Gateway *gateway)
 {
@@ -46,11 +35,11 @@ bool gateway_append_json(Gateway *gateway, node_Bytes *text, const dol_Type *typ
 
 /* ---- the event loop ---- */
 
-static void on_soon(uv_idle_t *idle)
+static void on_soon(void *user, dol_Context *ctx)
 {
-    Gateway *gateway = idle->data;
+    Gateway *gateway = user;
     node_Bytes changed = gateway->changed_peers;
-    uv_idle_stop(idle);
+    (void)ctx;
     gateway->changed_peers = (node_Bytes){0};
     for (size_t i = 0; i < changed.len / sizeof(node_Peer *); i++)
         members_import(gateway, ((node_Peer **)changed.data)[i]);
@@ -62,12 +51,14 @@ static void on_soon(uv_idle_t *idle)
 
 void gateway_soon(Gateway *gateway)
 {
-    uv_idle_start(&gateway->soon, on_soon);
+    host_timer_start(&gateway->soon, 0);
 }
 
-static void on_tick(uv_timer_t *timer)
+static void on_tick(void *user, dol_Context *ctx)
 {
-    Gateway *gateway = timer->data;
+    Gateway *gateway = user;
+    (void)ctx;
+    host_timer_start(&gateway->ticker, TICK_MS);
     for (size_t i = 0; i < gateway->providers.count; i++)
         provider_assess(gateway->providers.list[i]);
     requests_tick(gateway);
@@ -113,11 +104,11 @@ static const char *find_fixed_setting(const Settings *old, const Settings *new)
 static void on_hangup(uv_signal_t *signal, int number)
 {
     Gateway *gateway = signal->data;
-    Settings *settings = settings_load(gateway->node->subsystems.config_path);
+    Settings *settings = settings_load(gateway->host->config_path);
     const char *fixed = settings ? find_fixed_setting(gateway->settings, settings) : NULL;
     (void)number;
     if (!settings || fixed) {
-        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.reload_failed",
+        log_write(gateway->host->logger, LOG_LEVEL_ERROR, "gateway.reload_failed",
                   "%s %s. The gateway keeps all of its previous settings.",
                   fixed ? fixed : "The configuration",
                   fixed ? "has changed, which needs a restart" : "is invalid");
@@ -126,7 +117,7 @@ static void on_hangup(uv_signal_t *signal, int number)
     }
     apply_settings(gateway, settings);
     decisions_open(gateway);
-    log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.reloaded",
+    log_write(gateway->host->logger, LOG_LEVEL_INFO, "gateway.reloaded",
               "The gateway has read its settings again. Other tables need a restart.");
 }
 
@@ -143,10 +134,10 @@ static bool listen_for_clients(Gateway *gateway)
     if (server_begin(gateway)) {
         snprintf(gateway->url, sizeof gateway->url, "http%s://%s/v1",
                  settings->tls_key.len ? "s" : "", address);
-        log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.listening",
+        log_write(gateway->host->logger, LOG_LEVEL_INFO, "gateway.listening",
                   "The gateway is listening on %s", gateway->url);
     } else if (settings->has_default_address && errno == EADDRINUSE) {
-        log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.not_listening",
+        log_write(gateway->host->logger, LOG_LEVEL_INFO, "gateway.not_listening",
                   "Another process has %s, so this node serves no clients; see gateway.address.",
                   address);
     } else {
@@ -157,43 +148,31 @@ static bool listen_for_clients(Gateway *gateway)
     return true;
 }
 
-static void open_handles(Gateway *gateway)
+/* The gateway has its own copy of the settings, which SIGHUP replaces. */
+static bool start(void *state, Host *host)
 {
-    uv_timer_init(gateway->loop, &gateway->ticker);
-    uv_timer_init(gateway->loop, &gateway->curl_timer);
-    uv_idle_init(gateway->loop, &gateway->soon);
-    uv_signal_init(gateway->loop, &gateway->hangup);
-    gateway->ticker.data = gateway->curl_timer.data = gateway;
-    gateway->soon.data = gateway->hangup.data = gateway;
-    gateway->open_handles = 4;
-    uv_timer_start(&gateway->ticker, on_tick, 0, TICK_MS);
-    uv_signal_start(&gateway->hangup, on_hangup, SIGHUP);
-}
-
-Gateway *gateway_new(node_Node *node)
-{
-    Settings *settings = settings_load(node->subsystems.config_path);
+    Gateway *gateway = state;
+    Settings *settings = settings_load(host->config_path);
     if (!settings)
-        return NULL;
-    Gateway *gateway = node_alloc(1, sizeof *gateway);
-    gateway->loop = &node->loop;
-    gateway->node = node;
-    gateway->keys = node_subsystem_state(&node->subsystems, CORE_CHANNEL_keys);
-    gateway->logger = node->logger;
-    gateway->base = os_system_time_ms();
-    gateway->started = os_uptime_ms();
-    gateway->rules = dol_context_new(NULL);
-    gateway->scratch = dol_context_new(NULL);
-    open_handles(gateway);
-    if (!gateway->rules || !gateway->scratch || !transfers_begin(gateway))
+        return false;
+    gateway->host = host;
+    gateway->started_ms = host_now(host);
+    gateway->keys = host_state_of(host, &keys_driver);
+    gateway->rules = core_new_memory();
+    gateway->scratch = core_new_memory();
+    gateway->ticker = (host_Timer){.host = host, .fire = on_tick, .user = gateway};
+    gateway->soon = (host_Timer){.host = host, .fire = on_soon, .user = gateway};
+    host_timer_start(&gateway->ticker, 0);
+    uv_signal_init(host->loop, &gateway->hangup);
+    gateway->hangup.data = gateway;
+    uv_signal_start(&gateway->hangup, on_hangup, SIGHUP);
+    if (!transfers_begin(gateway))
         abort(); /* out of memory is fatal, as in node_alloc */
     /* Several gateways must not all start their round robin at the same provider. */
     gateway->turns = randombytes_random();
     apply_settings(gateway, settings);
-    if (rule_load(gateway) && decisions_open(gateway) && listen_for_clients(gateway))
-        return gateway;
-    gateway_free(gateway);
-    return NULL;
+    node_bytestreams_serve(host->bytestreams, GATEWAY_SERVICE, visits_accept, gateway);
+    return rule_load(gateway) && decisions_open(gateway) && listen_for_clients(gateway);
 }
 
 void gateway_fail_requests(Gateway *gateway)
@@ -204,9 +183,10 @@ void gateway_fail_requests(Gateway *gateway)
             request_fail(request, 503, "server_error", "the gateway is shutting down");
 }
 
-bool gateway_drain(Gateway *gateway)
+static bool drain(void *state)
 {
-    uint64_t now = gateway_now(gateway);
+    Gateway *gateway = state;
+    uint64_t now = host_now(gateway->host);
     if (!gateway->shutdown_ms) {
         gateway->shutdown_ms = now;
         gateway->has_new_catalog = true;
@@ -218,19 +198,15 @@ bool gateway_drain(Gateway *gateway)
     gateway_fail_requests(gateway);
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
-    return (!gateway->first && !gateway->node->holds.first) ||
+    return (!gateway->first && !gateway->host->holds->first) ||
            now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
 }
 
-static void on_closed(uv_handle_t *handle)
+static void stop(void *state)
 {
-    Gateway *gateway = handle->data;
-    if (!--gateway->open_handles)
-        free(gateway);
-}
-
-void gateway_free(Gateway *gateway)
-{
+    Gateway *gateway = state;
+    if (!gateway->settings)
+        return;
     /* Otherwise, aborting one request would pass its provider on to a queued request. */
     for (Request *request = gateway->first; request; request = request->next)
         request_set_stage(request, ENDED);
@@ -250,8 +226,36 @@ void gateway_free(Gateway *gateway)
     settings_free(gateway->settings);
     dol_context_free(gateway->rules);
     dol_context_free(gateway->scratch);
-    uv_close((uv_handle_t *)&gateway->ticker, on_closed);
-    uv_close((uv_handle_t *)&gateway->curl_timer, on_closed);
-    uv_close((uv_handle_t *)&gateway->soon, on_closed);
-    uv_close((uv_handle_t *)&gateway->hangup, on_closed);
+    uv_close((uv_handle_t *)&gateway->hangup, NULL);
 }
+
+static void on_action(void *state, dol_Context *ctx, const void *value)
+{
+    Gateway *gateway = state;
+    (void)ctx;
+    dol_String id = ((const gateway_subsystem_Action *)value)->node.value;
+    node_Peer *peer = node_peer_by_id(gateway->host->peers, id.data, id.len);
+    if (peer)
+        node_bytes_append(&gateway->changed_peers, &peer, sizeof peer);
+    gateway_soon(gateway);
+}
+
+static void every_second(void *gateway, dol_Context *ctx)
+{
+    (void)ctx;
+    publish_load(gateway);
+}
+
+static void add_status(void *gateway, dol_Context *ctx, node_api_StatusResponse *response)
+{
+    response->gateway.some = true;
+    response->gateway.value = status_of(ctx, gateway);
+}
+
+const host_Driver gateway_driver = {.state_size = sizeof(Gateway),
+                                    .start = start,
+                                    .stop = stop,
+                                    .drain = drain,
+                                    .on_action = on_action,
+                                    .every_second = every_second,
+                                    .add_status = add_status};

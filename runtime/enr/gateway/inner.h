@@ -15,7 +15,7 @@
 #include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
 #include "enr/common/text.h"
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 #include "enr/sandbox/pool.h"
 #include "util/json.h"
 
@@ -619,22 +619,18 @@ void settings_path(const Settings *settings, dol_String name, char path[NODE_PAT
 enum { CONVERSATIONS = 4096 };
 
 struct Gateway {
-    node_Node *node;
+    Host *host;
     keys_Keys *keys;
     gateway_Partners partners;
-    uv_loop_t *loop;
     Settings *settings;
     const gateway_config_GatewayConfig *config; /* of `settings`; a reload replaces both */
     dol_Context *rules;                         /* for routing, the catalogs and the status */
-    dol_Context *scratch;                       /* see gateway_call */
-    log_Logger logger;
+    dol_Context *scratch;                       /* see gateway_scratch */
     Rule rule;
     gateway_Filters filters;
-    uv_timer_t ticker, curl_timer;
-    uv_idle_t soon;
+    host_Timer ticker, soon, curl_timer;
     uv_signal_t hangup;
-    unsigned open_handles;
-    uint64_t base, started;        /* Unix time and uptime at startup, in ms */
+    uint64_t started_ms;
     uint64_t shutdown_ms, idle_ms; /* when the shutdown began and the last request ended; or 0 */
 
     CURLM *multi;
@@ -665,18 +661,8 @@ struct Gateway {
     uint64_t recent_count;
 };
 
-/* Returns NULL after reporting an error. */
-Gateway *gateway_new(node_Node *node);
-/* Stops accepting requests. Returns whether the gateway is ready for gateway_free. */
-bool gateway_drain(Gateway *gateway);
-/* Aborts all requests. The memory is freed in the next iteration of the loop. */
-void gateway_free(Gateway *gateway);
 /* Schedules the work that callbacks of libcurl, of the HTTP server or of the core must not do. */
 void gateway_soon(Gateway *gateway);
-/* Returns elapsed time in ms, including suspend. Its origin is the Unix time at startup. */
-uint64_t gateway_now(const Gateway *gateway);
-/* Like dol_call, with memory that is freed on return. `body` must not call gateway_call. */
-bool gateway_call(Gateway *gateway, void (*body)(dol_Context *, void *), void *data);
 /* Returns an empty context for F_try. Its results are valid until the next use of that context. */
 dol_Context *gateway_scratch(const Gateway *gateway);
 /* Appends a DOL value as JSON. Returns false, and appends nothing, if serialisation fails. */

@@ -63,7 +63,7 @@ static void refuse(Request *request, const keys_capability_Limit *limit)
     /* A partner's gateway would open its circuit breaker, and report an outage instead. */
     if (!request->client->is_partner)
         request->head.retry_after_s =
-            keys_usage_seconds_until_reset(gateway->rules, node_wall_ms(gateway->node));
+            keys_usage_seconds_until_reset(gateway->rules, host_wall_ms(gateway->host));
     request_fail(request, 429, "insufficient_quota", "%s", why);
 }
 

@@ -9,7 +9,6 @@ libnode_a_SOURCES += \
     runtime/enr/gateway/calibrate.c \
     runtime/enr/gateway/clients.c \
     runtime/enr/gateway/decisions.c \
-    runtime/enr/gateway/driver.c \
     runtime/enr/gateway/endpoints.def \
     runtime/enr/gateway/events.c \
     runtime/enr/gateway/events.h \

@@ -18,7 +18,7 @@ static void configure(dol_Context *ctx, void *data)
 void managed_configure(Provider *provider)
 {
     assert(provider->origin == MANAGED);
-    gateway_call(provider->gateway, configure, provider);
+    host_call(provider->gateway->host, configure, provider);
     provider->gateway->has_new_catalog = true;
 }
 
@@ -106,7 +106,7 @@ static void keep_alive(Request *request, uint64_t now)
 bool managed_hold(Request *request)
 {
     const Gateway *gateway = request->gateway;
-    uint64_t now = gateway_now(gateway);
+    uint64_t now = host_now(gateway->host);
     if (gateway->shutdown_ms || request->error_status || !request->was_placed)
         return false;
     gateway_health_Outage outage = {.waited_ms = now - request->dispatched_at,

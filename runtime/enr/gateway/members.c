@@ -69,7 +69,7 @@ static void import_catalog(dol_Context *ctx, void *data)
 {
     const Import *import = data;
     gateway_catalog_Catalog catalog = gateway_subsystem_State_catalog_of(
-        ctx, &core_state(import->gateway->node->mesh)->subsystems.gateway,
+        ctx, &core_state(import->gateway->host->core)->subsystems.gateway,
         (enr_types_NodeId){dol_str(import->peer->id)});
     for (uint32_t i = 0; i < catalog.servers.len; i++) {
         const gateway_catalog_SharedServer *server = NODE_ITEM(catalog.servers, i);
@@ -128,15 +128,15 @@ static void assess_partner(Provider *provider)
 
 static void measure_distance(dol_Context *ctx, Provider *provider, enr_types_NodeId id)
 {
-    const node_Node *node = provider->gateway->node;
-    const node_node_Node *state = core_state(node->mesh);
+    const Host *host = provider->gateway->host;
+    const node_node_Node *state = core_state(host->core);
     gateway_balancer_Outlook *outlook = &provider->seen.outlook;
     outlook->delay_us = paths_subsystem_State_round_trip_us(ctx, &state->subsystems.paths, id);
     if (!economy_gates_Gates_lets_through(ctx, &state->economy.gates, id))
         outlook->delay_us += 1000 * gateway_health_GATE_PENALTY_MS;
     if (provider->origin == ANNOUNCED)
         outlook->foreign = gateway_subsystem_State_load_of(
-            ctx, &state->subsystems.gateway, node_now(node), id, provider->catalog_index);
+            ctx, &state->subsystems.gateway, host_now(host), id, provider->catalog_index);
 }
 
 static void assess_member(dol_Context *ctx, void *data)
@@ -144,7 +144,7 @@ static void assess_member(dol_Context *ctx, void *data)
     Provider *provider = data;
     const node_Peer *peer = provider->peer;
     const Gateway *gateway = provider->gateway;
-    const mesh_mesh_Mesh *mesh = &core_state(gateway->node->mesh)->mesh;
+    const mesh_mesh_Mesh *mesh = &core_state(gateway->host->core)->mesh;
     const enr_types_NodeId id = {dol_str(peer->id)};
     gateway_health_Condition node =
         gateway_health_condition_of(ctx, mesh, id, node_is_connected(peer));
@@ -176,7 +176,7 @@ static bool resolve_node(Provider *provider)
     provider->peer = NULL;
     if (!*provider->node)
         return true;
-    const node_Peers *peers = &provider->gateway->node->peers;
+    const node_Peers *peers = provider->gateway->host->peers;
     node_Peer *peer = node_peer_find(peers, provider->node, &other);
     if (!other && peer != node_self(peers))
         provider->peer = peer;
@@ -191,7 +191,7 @@ void provider_assess(Provider *provider)
         set_condition(provider, gateway_health_Condition_Withdrawn,
                       "its setting 'node' names no member, or several");
     else if (provider->peer)
-        gateway_call(provider->gateway, assess_member, provider);
+        host_call(provider->gateway->host, assess_member, provider);
     else
         assess_server(provider);
 }

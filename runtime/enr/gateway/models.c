@@ -148,7 +148,7 @@ void models_handle_ollama(http_Request *http, void *user)
 {
     TagsCall call = {.http = http};
     call.all = list_for(user, http, &call.count);
-    if (call.all && !gateway_call(user, respond_with_tags, &call))
+    if (call.all && !host_call(((Gateway *)user)->host, respond_with_tags, &call))
         http_fail(http, 500, "internal_error", "cannot list the models");
     free(call.all);
 }
@@ -174,7 +174,7 @@ bool models_show(Request *request)
 {
     if (request->body.api != API_OLLAMA_SHOW || request->visitor ||
         request_has_alternative(request) ||
-        !gateway_call(request->gateway, write_description, request) || !request->response.len)
+        !host_call(request->gateway->host, write_description, request) || !request->response.len)
         return false;
     head_set(&request->head, 200, "application/json", 0);
     request_end(request);

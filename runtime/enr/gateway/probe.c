@@ -8,7 +8,7 @@ enum { PROBE_TIMEOUT_MS = 5000, MAX_RESPONSE_BYTES = 8 << 20 };
 
 static void report_found(const Provider *provider)
 {
-    log_write(&provider->gateway->logger, LOG_LEVEL_INFO, "gateway.provider_found",
+    log_write(provider->gateway->host->logger, LOG_LEVEL_INFO, "gateway.provider_found",
               "Found %s at %s, with %zu %s.%s", provider->server, provider->root,
               provider->model_count, NODE_PLURAL(provider->model_count, "model"),
               provider->is_shared ? " The other members can use it; see gateway.share." : "");
@@ -26,10 +26,10 @@ static void conclude(Provider *provider, bool is_up)
     if (provider_promote(provider))
         report_found(provider);
     else if (has_changed && is_up)
-        log_write(&gateway->logger, LOG_LEVEL_INFO, "gateway.provider_up",
+        log_write(gateway->host->logger, LOG_LEVEL_INFO, "gateway.provider_up",
                   "Provider %s is healthy.", provider->name);
     else if (has_changed)
-        log_write(&gateway->logger, LOG_LEVEL_WARN, "gateway.provider_down",
+        log_write(gateway->host->logger, LOG_LEVEL_WARN, "gateway.provider_down",
                   "Provider %s failed its health check: %s", provider->name, provider->check_error);
     gateway->has_new_catalog = true;
     provider_assess(provider);
@@ -131,7 +131,7 @@ static void probe_if_due(Provider *provider, bool is_local, bool is_in_doubt)
 {
     const Gateway *gateway = provider->gateway;
     Probe *probe = &provider->probe;
-    uint64_t now = gateway_now(gateway);
+    uint64_t now = host_now(gateway->host);
     if (provider_is_tunneled(provider) || provider->is_retired || probe->arena ||
         (probe->started_ms &&
          now - probe->started_ms <

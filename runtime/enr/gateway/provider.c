@@ -208,7 +208,7 @@ void provider_configure(Provider *provider, const gateway_config_ProviderConfig 
     COPY_STRING(provider->fallback_model, config->fallback_model);
     COPY_STRING(provider->node, config->node);
     node_format(provider->name, sizeof provider->name, "%s%s%s",
-                has_prefix ? node_self(&gateway->node->peers)->name : "", has_prefix ? "/" : "",
+                has_prefix ? node_self(gateway->host->peers)->name : "", has_prefix ? "/" : "",
                 provider->server);
     set_url(provider, config->url);
     provider->kind = config->kind;
@@ -234,7 +234,7 @@ void provider_identify(Provider *provider, const char *owner)
 {
     assert(provider->origin == DISCOVERED);
     node_format(provider->probe.owner, sizeof provider->probe.owner, "%s", owner);
-    gateway_call(provider->gateway, apply_discovered, provider);
+    host_call(provider->gateway->host, apply_discovered, provider);
 }
 
 static void apply_configured(Gateway *gateway, uint32_t index)
@@ -282,7 +282,7 @@ static void apply_port(Gateway *gateway, uint16_t port)
         provider = provider_new(gateway, &gateway->scouts, DISCOVERED);
     provider->is_retired = false;
     provider->loopback_port = port;
-    gateway_call(gateway, apply_discovered, provider);
+    host_call(gateway->host, apply_discovered, provider);
 }
 
 void providers_apply_settings(Gateway *gateway)

@@ -6,7 +6,7 @@
 
 static const gateway_subsystem_State *state_of(const Gateway *gateway)
 {
-    return &core_state(gateway->node->mesh)->subsystems.gateway;
+    return &core_state(gateway->host->core)->subsystems.gateway;
 }
 
 /* ---- the catalog ---- */
@@ -92,15 +92,15 @@ void publish_catalog(Gateway *gateway)
     gateway_subsystem_Call *call = &publication.call;
     gateway->has_new_catalog = false;
     if (!gateway->hardware.processors && !gateway->hardware_job && has_local_server(gateway))
-        gateway->hardware_job =
-            hardware_detect(gateway->loop, gateway->node->config.directory, on_hardware, gateway);
+        gateway->hardware_job = hardware_detect(
+            gateway->host->loop, gateway->host->config->directory, on_hardware, gateway);
     dol_context_reset(gateway->rules);
     if (!dol_call(gateway->rules, NULL, build_catalog, &publication) ||
         dol_equal(&gateway_catalog_Catalog_type, &call->as.Publish.catalog,
                   &state_of(gateway)->catalog))
         return;
     randombytes_buf(&call->as.Publish.version, sizeof call->as.Publish.version);
-    node_submit(gateway->node, CORE_CHANNEL_gateway, call);
+    host_submit(gateway->host, CORE_CHANNEL_gateway, call);
 }
 
 /* ---- the load ---- */
@@ -143,13 +143,13 @@ static void add_demands(Provider *provider, uint64_t index, node_Bytes *demands)
         if (!occupies(request, provider))
             continue;
         const gateway_subsystem_Demand demand = {
-            {dol_str(request->visitor ? request->visitor->id : gateway->node->me.id)}, index};
+            {dol_str(request->visitor ? request->visitor->id : gateway->host->me->id)}, index};
         node_bytes_append(demands, &demand, sizeof demand);
         count++;
     }
     provider->demand = gateway_billing_demand_after(gateway->rules, provider->demand, count);
     if (gateway->config->dynamic_pricing)
-        gateway_call(gateway, update_price, provider);
+        host_call(gateway->host, update_price, provider);
 }
 
 void publish_load(Gateway *gateway)
@@ -169,6 +169,6 @@ void publish_load(Gateway *gateway)
         .as.Load = {(gateway_subsystem_Demand *)demands.data,
                     (uint32_t)(demands.len / sizeof(gateway_subsystem_Demand)), 0}};
     if (demands.len || state->demands.len)
-        node_submit(gateway->node, CORE_CHANNEL_gateway, &call);
+        host_submit(gateway->host, CORE_CHANNEL_gateway, &call);
     node_bytes_free(&demands);
 }

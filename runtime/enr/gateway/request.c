@@ -16,7 +16,7 @@ Request *request_new(Gateway *gateway, const Responder *responder, void *connect
     request->endpoint = endpoint;
     request->text = *text;
     *text = (node_Bytes){0};
-    request->arrived = gateway_now(gateway);
+    request->arrived = host_now(gateway->host);
     request->turn = gateway->turns++;
     request->previous = gateway->last;
     *(gateway->last ? &gateway->last->next : &gateway->first) = request;

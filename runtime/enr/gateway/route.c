@@ -73,7 +73,7 @@ gateway_balancer_RoutingInput route_input(dol_Context *ctx, const Request *reque
 {
     const Gateway *gateway = request->gateway;
     uint32_t count = (uint32_t)gateway->providers.count;
-    uint64_t now = gateway_now(gateway), draw;
+    uint64_t now = host_now(gateway->host), draw;
     gateway_balancer_Provider *providers = dol_alloc(ctx, (count + 1) * sizeof *providers);
     randombytes_buf(&draw, sizeof draw);
     for (uint32_t i = 0; i < count; i++)
@@ -112,7 +112,7 @@ static const char *check_decision(RoutingCall *call, const char *error)
     const Request *request = call->request;
     Gateway *gateway = request->gateway;
     if (error) {
-        log_write(&gateway->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
+        log_write(gateway->host->logger, LOG_LEVEL_ERROR, "gateway.routing_failed",
                   "The routing rule failed: %s", error);
         return "the routing rule failed; see the gateway's log";
     }
@@ -247,7 +247,7 @@ static void refuse(Request *request, const RoutingCall *call)
 static void wait_in_queue(Request *request, uint64_t retry_ms)
 {
     const Gateway *gateway = request->gateway;
-    request->retry_at = gateway_now(gateway) + retry_ms;
+    request->retry_at = host_now(gateway->host) + retry_ms;
     if (request->stage == RECEIVED && gateway->queued >= gateway->config->max_queue)
         request_fail(request, 429, "rate_limit_error",
                      "all providers are busy and the queue is full (max_queue = %" PRIu32
@@ -281,10 +281,10 @@ static bool all_known(const Providers *table)
 static bool expects_provider(const Request *request)
 {
     const Gateway *gateway = request->gateway;
-    uint64_t now = gateway_now(gateway);
-    bool has_peers = gateway->node->peers.count > 1;
+    uint64_t now = host_now(gateway->host);
+    bool has_peers = gateway->host->peers->count > 1;
     if (!all_known(&gateway->providers) || !all_known(&gateway->scouts) ||
-        (has_peers && now - gateway->base < gateway_health_GRACE_MS))
+        (has_peers && now - gateway->started_ms < gateway_health_GRACE_MS))
         return true;
     for (size_t i = 0; i < gateway->providers.count; i++) {
         const Provider *provider = gateway->providers.list[i];
@@ -316,7 +316,7 @@ static void hedge(RoutingCall *call)
     if (!call->chosen || exceeds_quota(call->request, call->chosen) ||
         needs_filter(call->chosen, call->request))
         return;
-    gateway_call(call->request->gateway, record, call);
+    host_call(call->request->gateway->host, record, call);
     dispatch(call);
 }
 
@@ -342,7 +342,7 @@ void route_on_decision(Request *request, const gateway_balancer_Record *decided,
     } else if (call.chosen && needs_filter(call.chosen, request)) {
         filter_start(request, true);
     } else {
-        gateway_call(request->gateway, record, &call);
+        host_call(request->gateway->host, record, &call);
         if (call.chosen)
             dispatch(&call);
         else
@@ -387,7 +387,7 @@ static void route_visit(Request *request)
                          request->error);
     } else if (!provider || !provider_model(provider, request)) {
         request_fail(request, 404, "invalid_request_error", "node %s does not share the model %s",
-                     node_self(&gateway->node->peers)->name, request->body.model);
+                     node_self(gateway->host->peers)->name, request->body.model);
     } else if (provider->seen.context && usage_context_tokens(request) > provider->seen.context) {
         request_fail(request, 400, "invalid_request_error",
                      "the request exceeds the maximum context length of %s", provider->name);
@@ -404,7 +404,7 @@ static void route_visit(Request *request)
 void request_route(Request *request)
 {
     const Gateway *gateway = request->gateway;
-    uint64_t now = gateway_now(gateway), timeout_ms = gateway->config->request_timeout.ms;
+    uint64_t now = host_now(gateway->host), timeout_ms = gateway->config->request_timeout.ms;
     assert(request->stage != ENDED);
     if (!client_recheck(request))
         return;
@@ -440,7 +440,7 @@ void requests_retry(Gateway *gateway, const Provider *provider)
 
 void requests_tick(Gateway *gateway)
 {
-    uint64_t now = gateway_now(gateway), delay = gateway->config->hedge_delay.ms;
+    uint64_t now = host_now(gateway->host), delay = gateway->config->hedge_delay.ms;
     for (Request *request = gateway->first; request; request = request->next) {
         if (request->stage == ENDED || !client_recheck(request))
             continue;

@@ -11,7 +11,7 @@ bool rule_load(Gateway *gateway)
 {
     char path[NODE_PATH], error[SANDBOX_ERROR_BYTES] = "its manifest needs json = true";
     Rule *rule = &gateway->rule;
-    rule->pool = (sandbox_Pool){.loop = gateway->loop, .wake = wake, .user = gateway};
+    rule->pool = (sandbox_Pool){.loop = gateway->host->loop, .wake = wake, .user = gateway};
     if (!gateway->config->rule_file.len)
         return true;
     settings_path(gateway->settings, gateway->config->rule_file, path);
@@ -59,7 +59,7 @@ static void start_next(Gateway *gateway)
         node_bytes_append(&rule->serials, &gateway->providers.list[i]->serial, sizeof(uint64_t));
     dol_context_reset(gateway->rules);
     dol_call(gateway->rules, NULL, write_input, rule);
-    rule->deadline = gateway_now(gateway) + rule->package->statement.manifest.limits.timeout.ms;
+    rule->deadline = host_now(gateway->host) + rule->package->statement.manifest.limits.timeout.ms;
     rule->worker = sandbox_run(&rule->pool, rule->package, sandbox_string(&rule->input));
 }
 
@@ -100,7 +100,7 @@ void rule_work(Gateway *gateway)
         if (frame.kind != SANDBOX_LOADED && frame.kind != SANDBOX_PROGRESS)
             finish(gateway, &frame);
     frame = sandbox_message(SANDBOX_FAILED, "it has exceeded limits.timeout");
-    if (rule->worker && gateway_now(gateway) >= rule->deadline)
+    if (rule->worker && host_now(gateway->host) >= rule->deadline)
         finish(gateway, &frame);
     if (rule->package && !rule->worker)
         start_next(gateway);

@@ -280,7 +280,7 @@ bool server_begin(Gateway *gateway)
                                   .admit = admit,
                                   .send_error = send_error,
                                   .user = gateway};
-    if (!(gateway->server = http_start(gateway->loop, &options)))
+    if (!(gateway->server = http_start(gateway->host->loop, &options)))
         return false;
     http_add_routes(gateway->server, routes, DOL_COUNT(routes), gateway);
     return true;

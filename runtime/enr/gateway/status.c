@@ -50,7 +50,7 @@ void status_remember(const Request *request)
         .provider = dol_str(recent->provider),
         .status = request->is_cancelled ? STATUS_DISCONNECTED : request->head.status,
         .tokens = request->charged_tokens,
-        .duration_ms = gateway_now(gateway) - request->arrived,
+        .duration_ms = host_now(gateway->host) - request->arrived,
         .detail = dol_str(recent->detail)};
 }
 
@@ -115,16 +115,16 @@ static void raise_speed(dol_Context *ctx, dol_Option_UInt64 *highest, const Mode
 static void add_machine(dol_Context *ctx, const Provider *provider,
                         gateway_status_ProviderStatus *status)
 {
-    const node_Node *node = provider->gateway->node;
+    const Host *host = provider->gateway->host;
     status->machine = dol_str("");
     if (provider->peer && provider->origin != PARTNER) {
         const enr_types_NodeId id = {dol_str(provider->peer->id)};
         status->machine = dol_str(provider->peer->name);
         status->hardware.value =
-            gateway_subsystem_State_catalog_of(ctx, &core_state(node->mesh)->subsystems.gateway, id)
+            gateway_subsystem_State_catalog_of(ctx, &core_state(host->core)->subsystems.gateway, id)
                 .hardware;
     } else if (provider->loopback_port) {
-        status->machine = dol_str(node_self(&node->peers)->name);
+        status->machine = dol_str(node_self(host->peers)->name);
         status->hardware.value = hardware_describe(ctx, &provider->gateway->hardware);
     }
     status->hardware.some = status->hardware.value.processors != 0;
@@ -224,7 +224,7 @@ static dol_List_gateway_status_QueuedRequest queued_requests(dol_Context *ctx,
                  (expected_wait(gateway, request, position) + 999) / 1000);
         queued[count++] =
             (gateway_status_QueuedRequest){.model = dol_str(request->body.model),
-                                           .waited_ms = gateway_now(gateway) - request->arrived,
+                                           .waited_ms = host_now(gateway->host) - request->arrived,
                                            .queue_position = position,
                                            .reason = dol_str(reason)};
     }

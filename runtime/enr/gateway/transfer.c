@@ -92,10 +92,11 @@ static void on_socket(uv_poll_t *poll, int status, int events)
     end_transfers(gateway);
 }
 
-static void on_time(uv_timer_t *timer)
+static void on_time(void *user, dol_Context *ctx)
 {
-    Gateway *gateway = timer->data;
+    Gateway *gateway = user;
     int running;
+    (void)ctx;
     curl_multi_socket_action(gateway->multi, CURL_SOCKET_TIMEOUT, 0, &running);
     end_transfers(gateway);
 }
@@ -104,10 +105,9 @@ static int set_time(CURLM *multi, long ms, void *user)
 {
     Gateway *gateway = user;
     (void)multi;
-    if (ms < 0)
-        uv_timer_stop(&gateway->curl_timer);
-    else
-        uv_timer_start(&gateway->curl_timer, on_time, (uint64_t)ms, 0);
+    host_timer_stop(&gateway->curl_timer);
+    if (ms >= 0)
+        host_timer_start(&gateway->curl_timer, (uint64_t)ms);
     return 0;
 }
 
@@ -133,7 +133,7 @@ static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void
         socket = node_alloc(1, sizeof *socket);
         socket->fd = fd;
         socket->gateway = gateway;
-        uv_poll_init_socket(gateway->loop, &socket->poll, fd);
+        uv_poll_init_socket(gateway->host->loop, &socket->poll, fd);
         socket->poll.data = socket;
         curl_multi_assign(gateway->multi, fd, socket);
     }
@@ -270,6 +270,7 @@ void transfer_stop(Gateway *gateway, Transfer *transfer)
 
 bool transfers_begin(Gateway *gateway)
 {
+    gateway->curl_timer = (host_Timer){.host = gateway->host, .fire = on_time, .user = gateway};
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK || !(gateway->multi = curl_multi_init()))
         return false;
     curl_multi_setopt(gateway->multi, CURLMOPT_SOCKETFUNCTION, set_socket);

@@ -113,7 +113,7 @@ void tunnel_start(Attempt *attempt, const node_Bytes *body)
     tunnel->body = body;
     const Gateway *gateway = request->gateway;
     tunnel->stream = node_bytestream_open(
-        provider->origin == PARTNER ? gateway->partners.streams : gateway->node->bytestreams,
+        provider->origin == PARTNER ? gateway->partners.streams : gateway->host->bytestreams,
         provider->peer, GATEWAY_SERVICE, on_stream, &attempt->transfer);
     send_request(&attempt->transfer);
 }

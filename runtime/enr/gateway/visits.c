@@ -2,7 +2,6 @@
    that is pinned to one shared provider, so it can never reach the cloud or a third node. The
    request of a partner network is routed like that of a foreign client instead. */
 #include "enr/gateway/inner.h"
-#include "enr/node/audit.h"
 
 enum {
     CHUNK_BYTES = 32 << 10,
@@ -40,7 +39,7 @@ static size_t flush(Visit *visit)
                              : 0;
     visit->sent += len;
     if (len)
-        visit->active_ms = gateway_now(visit->gateway);
+        visit->active_ms = host_now(visit->gateway->host);
     if (len && visit->sent >= output->len / 2) {
         node_bytes_consume(output, visit->sent);
         visit->sent = 0;
@@ -57,7 +56,7 @@ static void begin(Request *request)
     Visit *visit = request->connection;
     node_Bytes *output = &visit->output;
     const Head *head = &request->head;
-    visit->active_ms = gateway_now(visit->gateway);
+    visit->active_ms = host_now(visit->gateway->host);
     node_appendf(output, "{\"status\":%u,\"retry_after\":%" PRIu64 ",\"type\":", head->status,
                  head->retry_after_s);
     node_append_json_string(output, head->type);
@@ -73,7 +72,7 @@ static size_t write_body(Request *request, const node_Bytes *data)
 {
     Visit *visit = request->connection;
     if (!visit->output.len)
-        visit->active_ms = gateway_now(visit->gateway);
+        visit->active_ms = host_now(visit->gateway->host);
     if (data->len)
         node_bytes_append(&visit->output, data->data, data->len);
     return flush(visit);
@@ -99,7 +98,7 @@ static const Responder responder = {respond, begin, write_body, end};
 
 static void refuse(Visit *visit)
 {
-    node_audit_refusal(visit->gateway->node, "gateway_request", visit->peer->id);
+    host_audit_refusal(visit->gateway->host, "gateway_request", visit->peer->id);
     finish(visit);
 }
 
@@ -179,7 +178,7 @@ static void receive_request(Visit *visit)
     for (size_t len; (len = node_bytestream_read(visit->stream, chunk, sizeof chunk));) {
         node_bytes_append(&visit->input, chunk, len);
         visit->received += len;
-        visit->active_ms = gateway_now(visit->gateway);
+        visit->active_ms = host_now(visit->gateway->host);
     }
     if (!is_within_limits(visit))
         refuse(visit);
@@ -206,7 +205,7 @@ static void add_visit(Gateway *gateway, node_ByteStream *stream, node_Peer *peer
                      .peer = peer,
                      .is_partner = is_partner,
                      .stream = stream,
-                     .active_ms = gateway_now(gateway)};
+                     .active_ms = host_now(gateway->host)};
     gateway->visits = visit;
     node_bytestream_set_handler(stream, on_stream, visit);
 }
@@ -237,7 +236,7 @@ bool visits_accept_partner(void *user, node_ByteStream *stream, node_Peer *peer)
 
 void visits_sweep(Gateway *gateway)
 {
-    uint64_t now = gateway_now(gateway);
+    uint64_t now = host_now(gateway->host);
     for (Visit **at = &gateway->visits, *visit; (visit = *at);) {
         bool awaits_member = !visit->request || visit->output.len;
         if (!visit->is_over && !(awaits_member && now > visit->active_ms + STALL_TIMEOUT_MS)) {

@@ -1,8 +1,7 @@
 #include "enr/host/registry.h"
 
 #include "enr/core/json.h"
-#include "enr/node/durable.h"
-#include "enr/node/membership.h"
+#include "enr/host/durable.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,8 +33,9 @@ static size_t count_of(const host_Registry *entries, const node_Peer *author)
 static void on_entry(void *user, const tlog_Entry *from)
 {
     host_Registry *entries = user;
-    const node_Peer *author = node_peer_by_id(&entries->node->peers, from->author, NODE_ID);
-    if (!author || (!is_admin(author) && count_of(entries, author) >= MAX_ENTRIES_WITHOUT_RIGHT))
+    const node_Peer *author = node_peer_by_id(entries->host->peers, from->author, NODE_ID);
+    if (entries->host->is_stopped || !author ||
+        (!is_admin(author) && count_of(entries, author) >= MAX_ENTRIES_WITHOUT_RIGHT))
         return;
     Entry entry = {author, from->life, from->index, from->time_ms, from->counter, from->hash, {0}};
     node_bytes_append(&entry.json, from->json, from->json_len);
@@ -62,7 +62,7 @@ static void add_entry(Evaluation *evaluation, dol_Context *memory, const Entry *
         .membership = dol_str(node_membership_of(author))};
     void *statement = node_alloc(1, entries->type->size);
     if (origin.is_admin &&
-        tlog_has_valid_entry(entries->node->logs, author->id, entry->life, entry->index,
+        tlog_has_valid_entry(entries->host->logs, author->id, entry->life, entry->index,
                              entry->hash) &&
         core_read_json(memory, entries->type,
                        (dol_String){(const char *)entry->json.data, entry->json.len}, statement)) {
@@ -96,10 +96,10 @@ void host_registry_evaluate(const host_Registry *entries, dol_Context *memory, v
 
 bool host_registry_refresh(host_Registry *entries)
 {
-    if (!entries->is_stale && entries->roster_version == entries->node->roster.version)
+    if (!entries->is_stale && entries->roster_version == entries->host->roster->version)
         return false;
     entries->is_stale = false;
-    entries->roster_version = entries->node->roster.version;
+    entries->roster_version = entries->host->roster->version;
     dol_context_reset(entries->memory);
     host_registry_evaluate(entries, entries->memory, entries->registry);
     return true;
@@ -109,7 +109,7 @@ void host_registry_begin(host_Registry *entries)
 {
     entries->memory = core_new_memory();
     entries->is_stale = true;
-    tlog_subscribe(entries->node->logs, entries->kind, on_entry, entries);
+    tlog_subscribe(entries->host->logs, entries->kind, on_entry, entries);
     host_registry_refresh(entries);
 }
 
@@ -122,33 +122,17 @@ void host_registry_end(host_Registry *entries)
     dol_context_free(entries->memory);
 }
 
-bool host_registry_check_admin(const host_Registry *entries, http_Request *http)
-{
-    node_Node *node = entries->node;
-    const node_Peer *me = node_self(&node->peers);
-    /* A repeated request may append nothing, although the first one's entry is not durable yet. */
-    node_respond_when_durable(node, http);
-    if (me->revoked || node_is_refused(node))
-        http_fail(http, 403, "not_permitted", "this node is no longer a member of the network");
-    else if (!is_admin(me))
-        http_fail(http, 403, "not_permitted",
-                  "only an admin can do that; 'enr members' shows which nodes are admins");
-    else
-        return true;
-    return false;
-}
-
 bool host_registry_append(host_Registry *entries, const void *statement, http_Request *http)
 {
     dol_Context *memory = core_new_memory();
     node_Bytes json = {0};
     bool ok = core_append_json(memory, entries->type, statement, &json) &&
-              tlog_append(entries->node->logs, entries->kind, (const char *)json.data, json.len);
+              tlog_append(entries->host->logs, entries->kind, (const char *)json.data, json.len);
     if (!ok && http)
         http_fail(http, 507, "not_recorded", "cannot write the log: %s",
-                  tlog_error(entries->node->logs));
+                  tlog_error(entries->host->logs));
     else if (http)
-        node_respond_when_durable(entries->node, http);
+        host_respond_when_durable(entries->host, http);
     node_bytes_free(&json);
     dol_context_free(memory);
     return ok;

@@ -3,12 +3,12 @@
 #ifndef ENR_HOST_REGISTRY_H
 #define ENR_HOST_REGISTRY_H
 
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
 #include <files/registry.h>
 
 typedef struct host_Registry {
-    node_Node *node;
+    Host *host;
     const char *kind;
     const dol_Type *type; /* of the statements */
     /* Computes the registry. `statements` is a list of `type` that is parallel to `origins`. */
@@ -30,11 +30,9 @@ void host_registry_end(host_Registry *entries);
  */
 bool host_registry_refresh(host_Registry *entries);
 
-/* Whether this node may append. If not, responds to the request with an error. */
-bool host_registry_check_admin(const host_Registry *entries, http_Request *http);
-/* Appends a statement. The caller's response to `http`, which may be NULL, is sent once the
-   statement is durable. On failure, returns false, and responds with an error. The registry stays
-   valid until it is refreshed. */
+/* Appends a statement, which counts only if this node is an admin. The caller's response to `http`,
+   which may be NULL, is sent once the statement is durable. On failure, returns false, and responds
+   with an error. The registry stays valid until it is refreshed. */
 bool host_registry_append(host_Registry *entries, const void *statement, http_Request *http);
 
 /* Computes the current registry in `memory`, and leaves entries->registry valid. The latest entry

@@ -11,6 +11,11 @@
 
 enum { STREAM_BLOCK_BYTES = 16384 };
 
+bool http_has_response(const http_Request *request)
+{
+    return request->state != HTTP_PENDING || request->aborted;
+}
+
 void http_set_header(http_Request *request, const char *name, const char *value)
 {
     assert(request->state == HTTP_PENDING);

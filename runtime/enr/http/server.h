@@ -103,6 +103,7 @@ void http_cancel_on_close(http_Request *request);
 
 /* ---- responses: each request gets one ---- */
 
+bool http_has_response(const http_Request *request);
 /* Adds a header to the response. Call it before responding. Both strings are copied. */
 void http_set_header(http_Request *request, const char *name, const char *value);
 /* Responds with a copy of `data`. */

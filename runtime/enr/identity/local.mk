@@ -2,6 +2,7 @@ if NODE
 libnode_a_SOURCES += \
     runtime/enr/identity/actions.c runtime/enr/identity/actions.h \
     runtime/enr/identity/carriers.c runtime/enr/identity/carriers.h \
+    runtime/enr/identity/core_signatures.c runtime/enr/identity/core_signatures.h \
     runtime/enr/identity/generation.c runtime/enr/identity/generation.h \
     runtime/enr/identity/invitations.c runtime/enr/identity/invitations.h \
     runtime/enr/identity/network.c runtime/enr/identity/network.h \

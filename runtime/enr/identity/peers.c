@@ -200,3 +200,17 @@ bool node_is_member(const char *id, uint64_t member)
 {
     return node_member(id, 0) >> NODE_GENERATION_BITS == member >> NODE_GENERATION_BITS;
 }
+
+const char *node_membership_of(const node_Peer *peer)
+{
+    if (!peer->member)
+        return "revoked";
+    switch (peer->member->status) {
+    case trust_roster_MemberStatus_Active: return peer->revoked ? "exposed" : "active";
+    case trust_roster_MemberStatus_Left: return "left";
+    case trust_roster_MemberStatus_Expired: return "expired";
+    case trust_roster_MemberStatus_Displaced: return "displaced";
+    case trust_roster_MemberStatus_Revoked: break;
+    }
+    return "revoked";
+}

@@ -102,4 +102,7 @@ bool node_peer_signed(const node_Peer *peer, bool any_key, const char *purpose, 
 uint64_t node_member(const char *id, uint32_t generation);
 bool node_is_member(const char *id, uint64_t member); /* in any generation */
 
+/* Returns a peer's membership as one word, such as "active" or "expired". */
+const char *node_membership_of(const node_Peer *peer);
+
 #endif

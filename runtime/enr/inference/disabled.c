@@ -1,11 +1,12 @@
 /* Inference in a build without the gateway, in which no model could get a request. */
 #include "enr/inference/inference.h"
 
-inference_Inference *inference_new(node_Node *node, const node_config_EnrConfig *settings)
+inference_Inference *inference_new(Host *host)
 {
+    const node_config_EnrConfig *settings = host->settings;
     if (!settings->inference.server.len && !settings->inference.worker.len)
-        return (inference_Inference *)node;
-    node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+        return (inference_Inference *)host;
+    host_log_event(host, LOG_LEVEL_ERROR, "node.start_failed",
                    "enr.toml has an [inference] section, but the gateway is not in this build; "
                    "configure lists the missing libraries.");
     return NULL;

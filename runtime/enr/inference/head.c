@@ -84,7 +84,7 @@ __attribute__((format(printf, 2, 3))) static void fail(Head *head, const char *f
     node_format(status->message, sizeof status->message, "%s", why);
     head->delay_s =
         inference_supervision_restart_delay_s(head->inference->scratch, ++status->failures);
-    node_log_event(head->inference->node, LOG_LEVEL_WARN, "inference.failed",
+    host_log_event(head->inference->host, LOG_LEVEL_WARN, "inference.failed",
                    "Model %s has failed: %s.", head->chain.model, status->message);
 }
 
@@ -100,11 +100,11 @@ static void report_wait(Head *head, const char *what, const char *name)
 static void on_connection(void *user)
 {
     Remote *remote = user;
-    node_Node *node = remote->head->inference->node;
+    Host *host = remote->head->inference->host;
     int fd = os_accept(remote->listener->fd);
     if (fd >= 0)
-        relay_start(&remote->relays, &node->loop, fd,
-                    node_bytestream_open(node->bytestreams, remote->peer, RPC_SERVICE, NULL, NULL),
+        relay_start(&remote->relays, host->loop, fd,
+                    node_bytestream_open(host->bytestreams, remote->peer, RPC_SERVICE, NULL, NULL),
                     &remote->head->chain.id);
     else if (errno == EMFILE || errno == ENFILE)
         fail(remote->head, "cannot accept a connection: %s", strerror(errno));
@@ -116,7 +116,7 @@ static bool open_ports(Head *head)
         int fd = loopback_listen(&remote->port);
         if (fd < 0)
             return false;
-        remote->listener = watch_new(&head->inference->node->loop, fd, on_connection, remote);
+        remote->listener = watch_new(head->inference->host->loop, fd, on_connection, remote);
     }
     return (head->port = loopback_free_port()) != 0;
 }
@@ -166,7 +166,7 @@ static void load(Head *head)
     head->provider = gateway_add_server(inference->gateway, head->port);
     gateway_set_standby(inference->gateway, head->provider, head->chain.standby);
     report_wait(head, "loading the model", "");
-    node_log_event(inference->node, LOG_LEVEL_INFO, "inference.head_started",
+    host_log_event(inference->host, LOG_LEVEL_INFO, "inference.head_started",
                    "Started llama-server (pid %d) for %s, with %zu %s.", (int)head->program.pid,
                    head->chain.model, head->remote_count,
                    NODE_PLURAL(head->remote_count, "worker"));
@@ -188,7 +188,7 @@ static void become_ready(Head *head)
     }
     head->phase = SERVING;
     head->status = (inference_Status){.state = INFERENCE_READY};
-    node_log_event(head->inference->node, LOG_LEVEL_INFO, "inference.ready", "Model %s is ready.",
+    host_log_event(head->inference->host, LOG_LEVEL_INFO, "inference.ready", "Model %s is ready.",
                    head->chain.model);
 }
 
@@ -254,7 +254,7 @@ static void lease_workers(Head *head)
     report_wait(head, "waiting for the worker on node ", missing->peer->name);
     EACH_REMOTE (remote, head)
         if (!remote->lease) {
-            remote->lease = node_bytestream_open(head->inference->node->bytestreams, remote->peer,
+            remote->lease = node_bytestream_open(head->inference->host->bytestreams, remote->peer,
                                                  LEASE_SERVICE, on_lease, remote);
             on_lease(remote, remote->lease);
         }
@@ -275,7 +275,7 @@ static void start(Head *head)
     for (const inference_Shard *at = chain->shards; at < chain->shards + chain->shard_count; at++) {
         if (chain_worker(chain, at->node) != at)
             continue;
-        node_Peer *peer = node_peer_by_id(&inference->node->peers, at->node, strlen(at->node));
+        node_Peer *peer = node_peer_by_id(inference->host->peers, at->node, strlen(at->node));
         if (!peer) {
             fail(head, "node %s is not a member", at->node);
             return;
@@ -395,7 +395,7 @@ void heads_update(inference_Inference *inference)
     }
     for (size_t i = 0; i < inference->chain_count; i++) {
         const inference_Chain *chain = &inference->chains[i];
-        if (strcmp(chain->head, inference->node->me.id) || find_head(inference, chain->id))
+        if (strcmp(chain->head, inference->host->me->id) || find_head(inference, chain->id))
             continue;
         Head *head = node_alloc(1, sizeof *head);
         head->next = inference->heads;

@@ -45,7 +45,7 @@ bool peer_is_lost(inference_Inference *inference, const node_Peer *peer)
 {
     gateway_health_Condition condition = gateway_health_Condition_Healthy;
     dol_context_reset(inference->scratch);
-    gateway_health_condition_of_try(inference->scratch, &core_state(inference->node->mesh)->mesh,
+    gateway_health_condition_of_try(inference->scratch, &core_state(inference->host->core)->mesh,
                                     (enr_types_NodeId){dol_str(peer->id)}, node_is_connected(peer),
                                     &condition);
     return peer->revoked || condition == gateway_health_Condition_Lost;
@@ -63,7 +63,7 @@ static dol_List_String help_command(dol_Context *ctx, const void *program)
 
 static void report_unusable(inference_Inference *inference, const char *setting, const char *why)
 {
-    node_log_event(inference->node, LOG_LEVEL_ERROR, "inference.unusable",
+    host_log_event(inference->host, LOG_LEVEL_ERROR, "inference.unusable",
                    "The fleet cannot use inference.%s: %s.", setting, why);
 }
 
@@ -109,22 +109,23 @@ static bool prepare_sandbox(inference_Inference *inference)
     const inference_config_InferenceConfig *config = inference->config;
     const os_SandboxOptions options = {.user = config->user,
                                        .isolate = config->isolate,
-                                       .data_directory = inference->node->config.directory,
-                                       .key_file = inference->node->config.key_file};
+                                       .data_directory = inference->host->config->directory,
+                                       .key_file = inference->host->config->key_file};
     char error[OS_ERROR_BYTES];
     if ((!config->server.len && !config->worker.len) ||
         os_sandbox_init(&inference->sandbox, &options, error))
         return true;
-    node_log_event(inference->node, LOG_LEVEL_ERROR, "node.start_failed", "[inference]: %s.",
+    host_log_event(inference->host, LOG_LEVEL_ERROR, "node.start_failed", "[inference]: %s.",
                    error);
     return false;
 }
 
-inference_Inference *inference_new(node_Node *node, const node_config_EnrConfig *settings)
+inference_Inference *inference_new(Host *host)
 {
+    const node_config_EnrConfig *settings = host->settings;
     inference_Inference *inference = node_alloc(1, sizeof *inference);
-    inference->node = node;
-    inference->gateway = node_subsystem_state(&node->subsystems, CORE_CHANNEL_gateway);
+    inference->host = host;
+    inference->gateway = host_state_of(host, &gateway_driver);
     inference->config = &settings->inference;
     inference->millicores = settings->budget.cpu_millicores;
     assert(inference->gateway);

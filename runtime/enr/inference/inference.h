@@ -6,7 +6,7 @@
 #ifndef ENR_INFERENCE_INFERENCE_H
 #define ENR_INFERENCE_INFERENCE_H
 
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
 enum { INFERENCE_NAME_BYTES = 200, INFERENCE_MAX_SHARDS = 16, INFERENCE_MESSAGE_BYTES = 400 };
 
@@ -53,7 +53,7 @@ typedef struct inference_Abilities {
 
 /* Call it after the gateway has started. `settings` must outlive the result. Returns NULL after
    logging an error. */
-inference_Inference *inference_new(node_Node *node, const node_config_EnrConfig *settings);
+inference_Inference *inference_new(Host *host);
 /* Stops all processes. Call it before the gateway stops. Accepts NULL. */
 void inference_free(inference_Inference *inference);
 /* Supervises the processes. Call it once a second. */

@@ -118,7 +118,7 @@ void workers_every_second(inference_Inference *inference);
 /* ---- inference.c ---- */
 
 struct inference_Inference {
-    node_Node *node;
+    Host *host;
     Gateway *gateway;
     const inference_config_InferenceConfig *config;
     dol_Option_UInt64 millicores;

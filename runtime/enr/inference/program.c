@@ -21,7 +21,7 @@ static void end_line(Program *program)
     program->line_len = 0;
     if (!*line)
         return;
-    log_write(&program->inference->node->logger, LOG_LEVEL_DEBUG, "inference.output", "%d: %s",
+    log_write(program->inference->host->logger, LOG_LEVEL_DEBUG, "inference.output", "%d: %s",
               (int)program->pid, line);
     program->mentions_rpc |= strstr(line, "--rpc") != NULL;
     if (program->has_error)
@@ -103,7 +103,7 @@ bool program_start(Program *program, inference_Inference *inference, ProgramComm
     program->pid = os_spawn(arguments.argv, &inference->sandbox, &inheritance, error);
     close(ends[1]);
     if (program->pid)
-        program->output = watch_new(&inference->node->loop, ends[0], read_output, program);
+        program->output = watch_new(inference->host->loop, ends[0], read_output, program);
     else
         close(ends[0]);
     return program->pid != 0;

@@ -36,7 +36,7 @@ static const inference_Shard *shard_for(const inference_Inference *inference,
 {
     return chain && inference->config->worker.len && !peer->revoked &&
                    !strcmp(chain->head, peer->id)
-               ? chain_worker(chain, inference->node->me.id)
+               ? chain_worker(chain, inference->host->me->id)
                : NULL;
 }
 
@@ -69,7 +69,7 @@ static void stop(Worker *worker)
 
 static void fail(Worker *worker, const char *why)
 {
-    node_log_event(worker->inference->node, LOG_LEVEL_WARN, "inference.worker_failed",
+    host_log_event(worker->inference->host, LOG_LEVEL_WARN, "inference.worker_failed",
                    "The worker for node %s has failed: %s.", worker->head->name, why);
     notify(worker, NOTICE_FAILED);
     node_bytestream_write(worker->lease, why, strlen(why));
@@ -118,7 +118,7 @@ static void start(const Caller *caller, const inference_Chain *chain, const infe
     if (!worker->port || !program_start(&worker->program, inference, command_of, worker, -1, error))
         fail(worker, error);
     else
-        node_log_event(inference->node, LOG_LEVEL_INFO, "inference.worker_started",
+        host_log_event(inference->host, LOG_LEVEL_INFO, "inference.worker_started",
                        "Started a worker (pid %d) of chain %" PRIu64 " for node %s, with %" PRIu32
                        " %s of %s.",
                        (int)worker->program.pid, chain->id, worker->head->name, shard->layers,
@@ -179,7 +179,7 @@ static bool admit(const Caller *caller)
     Worker *worker = find_worker(inference, chain->id);
     int fd = worker && worker->is_listening ? loopback_connect(worker->port) : -1;
     if (fd >= 0)
-        relay_start(&worker->relays, &inference->node->loop, fd, caller->stream, NULL);
+        relay_start(&worker->relays, inference->host->loop, fd, caller->stream, NULL);
     return fd >= 0;
 }
 
@@ -225,8 +225,8 @@ static bool accept_rpc(void *inference, node_ByteStream *stream, node_Peer *peer
 
 void workers_serve(inference_Inference *inference)
 {
-    node_bytestreams_serve(inference->node->bytestreams, LEASE_SERVICE, accept_lease, inference);
-    node_bytestreams_serve(inference->node->bytestreams, RPC_SERVICE, accept_rpc, inference);
+    node_bytestreams_serve(inference->host->bytestreams, LEASE_SERVICE, accept_lease, inference);
+    node_bytestreams_serve(inference->host->bytestreams, RPC_SERVICE, accept_rpc, inference);
 }
 
 void workers_update(inference_Inference *inference)

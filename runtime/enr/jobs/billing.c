@@ -9,18 +9,13 @@ typedef struct jobs_Payment {
     core_Hold *hold; /* NULL if it has failed */
 } Payment;
 
-typedef struct jobs_Check {
-    struct jobs_Check *next;
-    uint64_t request, ticket;
-} Check;
-
 /* ---- the owner ---- */
 
 static void on_hold_event(void *owner, core_HoldEvent event, const char *why);
 
 static void open_hold(Payment *payment)
 {
-    payment->hold = core_hold_open(&payment->jobs->node->holds, dol_str(payment->payee),
+    payment->hold = core_hold_open(payment->jobs->host->holds, dol_str(payment->payee),
                                    payment->credits, on_hold_event, payment);
 }
 
@@ -41,7 +36,7 @@ static void on_hold_event(void *owner, core_HoldEvent event, const char *why)
     if (event == CORE_HOLD_EXPIRING)
         open_hold(payment);
     else
-        node_submit(payment->jobs->node, CORE_CHANNEL_jobs, &call);
+        host_submit(payment->jobs->host, CORE_CHANNEL_jobs, &call);
 }
 
 void jobs_reserve(jobs_Jobs *jobs, uint64_t job, dol_String payee, uint64_t credits)
@@ -71,55 +66,31 @@ void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
     if (*at)
         close_payment(at, credits);
     else if (cover.some)
-        core_holds_settle_orphan(&jobs->node->holds, payee.value, cover.value, credits);
+        core_holds_settle_orphan(jobs->host->holds, payee.value, cover.value, credits);
 }
 
 /* ---- the worker ---- */
 
+static void on_read(void *user, dol_Context *ctx, uint64_t ticket,
+                    const ledger_queries_ReadResult *result)
+{
+    const jobs_Jobs *jobs = user;
+    const jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Verified,
+                                      .as.Verified = {ticket, jobs_protocol_cover_of(ctx, result)}};
+    host_defer(jobs->host, CORE_CHANNEL_jobs, &call);
+}
+
 void jobs_verify(jobs_Jobs *jobs, uint64_t ticket, enr_types_ReservationId reservation)
 {
-    Check *check = node_alloc(1, sizeof *check);
-    *check = (Check){jobs->checks, ++jobs->node->requests, ticket};
-    jobs->checks = check;
-    const ledger_queries_LedgerCall call = {
-        .tag = ledger_queries_LedgerCall_Read,
-        .as.Read = {
-            .request = check->request,
-            .query = {.tag = ledger_queries_Query_Reservation, .as.Reservation = reservation}}};
-    jobs_defer(jobs, CORE_CHANNEL_ledger, &call);
-}
-
-static void on_read(void *user, uint64_t request, const ledger_queries_ReadResult *result)
-{
-    jobs_Jobs *jobs = user;
-    Check **at = &jobs->checks;
-    while (*at && (*at)->request != request)
-        at = &(*at)->next;
-    Check *check = *at;
-    if (!check)
-        return;
-    jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Verified,
-                                .as.Verified.ticket = check->ticket};
-    *at = check->next;
-    free(check);
-    if (jobs_protocol_cover_of_try(jobs->scratch, result, &call.as.Verified.found))
-        jobs_defer(jobs, CORE_CHANNEL_jobs, &call);
-    dol_context_reset(jobs->scratch);
-}
-
-void jobs_begin_billing(jobs_Jobs *jobs)
-{
-    jobs->node->reader.on_result = on_read;
-    jobs->node->reader.user = jobs;
+    const ledger_queries_Query query = {.tag = ledger_queries_Query_Reservation,
+                                        .as.Reservation = reservation};
+    host_read_ledger(jobs->host, &query, on_read, jobs, ticket);
 }
 
 /* The reservations stay open, so that the node can pay after a restart. The holds are not run
    again once the drivers stop. */
 void jobs_end_billing(jobs_Jobs *jobs)
 {
-    jobs->node->reader.on_result = NULL;
     for (Payment *payment; (payment = jobs->payments); free(payment))
         jobs->payments = payment->next;
-    for (Check *check; (check = jobs->checks); free(check))
-        jobs->checks = check->next;
 }

@@ -3,7 +3,7 @@
 #define ENR_JOBS_INNER_H
 
 #include "enr/core/json.h"
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 #include "enr/os/process.h"
 #include "enr/storage/local_store.h"
 
@@ -16,19 +16,16 @@
 #define STRING(s) (int)(s).len, (s).data
 
 typedef struct jobs_Jobs {
-    node_Node *node;
+    Host *host;
     dol_List_jobs_config_JobConfig configs;
     os_Sandbox *sandboxes; /* parallel to `configs` */
-    dol_Context *scratch;  /* for actions */
-    dol_Context *memory;   /* for the callers of node_submit, which causes actions */
+    dol_Context *scratch;  /* of store.c */
     node_LocalStore *store;
     bool is_loaded; /* if not, a new job could overwrite a stored one */
     bool has_store_failed;
-    struct jobs_Deferred *deferred;
     struct jobs_Run *runs;
     struct jobs_Payment *payments;
-    struct jobs_Check *checks;
-    uv_timer_t timer;
+    host_Timer supervisor;    /* calls jobs_supervise */
     uint64_t members_version; /* of the roster */
     uint64_t started, sunk;
 } jobs_Jobs;
@@ -36,9 +33,6 @@ typedef struct jobs_Jobs {
 /* ---- driver.c ---- */
 
 const jobs_subsystem_State *jobs_state(const jobs_Jobs *jobs);
-/* Makes a copy of a call from the event loop, because an effect must not call the core. */
-void jobs_defer(jobs_Jobs *jobs, core_ChannelId channel, const void *call);
-void jobs_wake(jobs_Jobs *jobs); /* asks for a call of jobs_supervise */
 void jobs_update_members(jobs_Jobs *jobs);
 
 /* ---- store.c: each function logs its failure ---- */
@@ -54,12 +48,11 @@ void jobs_delete(jobs_Jobs *jobs, uint64_t id);
 void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
                     const jobs_protocol_Order *order);
 void jobs_stop_run(jobs_Jobs *jobs, uint64_t ticket);
-void jobs_supervise(jobs_Jobs *jobs); /* reports the processes that have exited */
+void jobs_supervise(void *jobs, dol_Context *ctx); /* reports the processes that have exited */
 void jobs_end_runs(jobs_Jobs *jobs);
 
 /* ---- billing.c ---- */
 
-void jobs_begin_billing(jobs_Jobs *jobs);
 void jobs_reserve(jobs_Jobs *jobs, uint64_t job, dol_String payee, uint64_t credits);
 void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
                  dol_Option_enr_types_ReservationId cover, uint64_t credits);
@@ -68,6 +61,6 @@ void jobs_end_billing(jobs_Jobs *jobs);
 
 /* ---- routes.c ---- */
 
-void jobs_add_routes(jobs_Jobs *jobs);
+extern const host_Route jobs_routes[];
 
 #endif

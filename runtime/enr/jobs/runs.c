@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 enum {
+    SUPERVISION_INTERVAL_MS = 50,
     STOP_GRACE_MS = 5000, /* between SIGTERM and SIGKILL */
     READ_BYTES = 1 << 16,
     MAX_FINAL_READS = 16 /* enough for the largest pipe that an unprivileged process can make */
@@ -173,8 +174,8 @@ static void spawn(jobs_Jobs *jobs, Run *run, uint32_t index, dol_String owner,
                             .environment = environment,
                             .watchdog = &run->watchdog};
     if (child.streams[STDIN_FILENO] >= 0 &&
-        (run->out = open_capture(&jobs->node->loop, &child.streams[STDOUT_FILENO])) &&
-        (run->err = open_capture(&jobs->node->loop, &child.streams[STDERR_FILENO])))
+        (run->out = open_capture(jobs->host->loop, &child.streams[STDOUT_FILENO])) &&
+        (run->err = open_capture(jobs->host->loop, &child.streams[STDERR_FILENO])))
         run->pid = os_spawn(argv, &jobs->sandboxes[index], &child, error);
     else
         snprintf(error, OS_ERROR_BYTES, "cannot create the standard streams (%s)", strerror(errno));
@@ -190,14 +191,14 @@ static void report_failure(jobs_Jobs *jobs, uint64_t ticket, dol_String name, ch
     char line[OS_ERROR_BYTES + 1];
     utf8_replace_invalid(error, strlen(error));
     snprintf(line, sizeof line, "%s\n", error);
-    node_log_event(jobs->node, LOG_LEVEL_ERROR, "job.start_failed", "Cannot start job %.*s: %s.",
+    host_log_event(jobs->host, LOG_LEVEL_ERROR, "job.start_failed", "Cannot start job %.*s: %s.",
                    STRING(name), error);
     const jobs_subsystem_Call call = {
         .tag = jobs_subsystem_Call_Exited,
         .as.Exited = {.ticket = ticket,
                       .ending = {.tag = jobs_protocol_Ending_NotStarted},
                       .output = {dol_str(""), dol_str(line), 0}}};
-    jobs_defer(jobs, CORE_CHANNEL_jobs, &call);
+    host_defer(jobs->host, CORE_CHANNEL_jobs, &call);
 }
 
 void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
@@ -216,13 +217,13 @@ void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
         free_run(run);
         return;
     }
-    const node_Peer *peer = node_peer_by_id(&jobs->node->peers, owner.data, owner.len);
-    node_log_event(jobs->node, LOG_LEVEL_INFO, "job.started",
+    const node_Peer *peer = node_peer_by_id(jobs->host->peers, owner.data, owner.len);
+    host_log_event(jobs->host, LOG_LEVEL_INFO, "job.started",
                    "Started %.*s (pid %d) as job %" PRIu64 " of %s.", STRING(name), (int)run->pid,
                    order->job, peer ? peer->name : "a former member");
     jobs->runs = run;
     jobs->started++;
-    jobs_wake(jobs);
+    host_timer_start(&jobs->supervisor, SUPERVISION_INTERVAL_MS);
 }
 
 /* ---- ending ---- */
@@ -232,7 +233,7 @@ void jobs_stop_run(jobs_Jobs *jobs, uint64_t ticket)
     for (Run *run = jobs->runs; run; run = run->next)
         if (run->ticket == ticket) {
             kill(-run->pid, SIGTERM);
-            run->kill_at = node_now(jobs->node) + STOP_GRACE_MS;
+            run->kill_at = host_now(jobs->host) + STOP_GRACE_MS;
         }
 }
 
@@ -248,11 +249,13 @@ static void report_exit(jobs_Jobs *jobs, Run *run, int status)
     output->out = captured_text(run->out);
     output->err = captured_text(run->err);
     output->omitted_bytes = run->out->omitted + run->err->omitted;
-    jobs_defer(jobs, CORE_CHANNEL_jobs, &call);
+    host_defer(jobs->host, CORE_CHANNEL_jobs, &call);
 }
 
-void jobs_supervise(jobs_Jobs *jobs)
+void jobs_supervise(void *user, dol_Context *ctx)
 {
+    jobs_Jobs *jobs = user;
+    (void)ctx;
     for (Run **at = &jobs->runs, *run; (run = *at);) {
         int status = 0;
         if (os_reap(run->pid, &status)) {
@@ -261,8 +264,9 @@ void jobs_supervise(jobs_Jobs *jobs)
             free_run(run);
             continue;
         }
-        if (run->kill_at && node_now(jobs->node) >= run->kill_at)
+        if (run->kill_at && host_now(jobs->host) >= run->kill_at)
             kill(-run->pid, SIGKILL);
+        host_timer_start(&jobs->supervisor, SUPERVISION_INTERVAL_MS);
         at = &run->next;
     }
 }

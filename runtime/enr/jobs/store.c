@@ -9,7 +9,7 @@ static const char space[] = "jobs", index_key[] = "ids";
 static bool check(jobs_Jobs *jobs, bool ok)
 {
     if (!ok && !jobs->has_store_failed)
-        node_log_event(jobs->node, LOG_LEVEL_ERROR, "storage.jobs_failed",
+        host_log_event(jobs->host, LOG_LEVEL_ERROR, "storage.jobs_failed",
                        "Cannot read or write the list of jobs: %s", node_local_error(jobs->store));
     jobs->has_store_failed = !ok;
     return ok;
@@ -74,7 +74,7 @@ static bool load_record(jobs_Jobs *jobs, dol_Context *ctx, uint64_t id,
                        &records->data[records->len]))
         records->len++;
     else if (ok)
-        node_log_event(jobs->node, LOG_LEVEL_ERROR, "storage.jobs_failed",
+        host_log_event(jobs->host, LOG_LEVEL_ERROR, "storage.jobs_failed",
                        "Ignoring job %s, whose record in local.db is damaged.", key);
     node_bytes_free(&json);
     return ok;

@@ -54,7 +54,7 @@ static void decide(Check *check, dol_Option_String refusal)
 
 static bool ask(void (*question)(dol_Context *, void *), Check check)
 {
-    if (!keys_call(check.keys, question, &check) && check.why)
+    if (!host_call(check.keys->host, question, &check) && check.why)
         snprintf(check.why, KEYS_ERROR_BYTES, "the node is out of memory");
     return check.is_allowed;
 }
@@ -126,7 +126,7 @@ static void check_validity(dol_Context *ctx, void *data)
     keys_Keys *keys = check->keys;
     decide(check, keys_registry_Registry_invalidity(
                       ctx, keys_registry(keys), &check->credential->capability,
-                      node_wall_ms(keys->node), keys_alerts(ctx, keys)));
+                      host_wall_ms(keys->host), keys_alerts(ctx, keys)));
 }
 
 static bool is_key_valid(const keys_Credential *credential, char why[KEYS_ERROR_BYTES])
@@ -190,7 +190,7 @@ keys_Credential *keys_authenticate(keys_Keys *keys, const char *token, const cha
     const char *defect = macaroon_read(&call.macaroon, token);
     snprintf(why, KEYS_ERROR_BYTES, "the API key is not valid: %s",
              defect ? defect : "it was removed or altered, or belongs to another network");
-    if (defect || !keys_call(keys, verify, &call) || !call.credential)
+    if (defect || !host_call(keys->host, verify, &call) || !call.credential)
         return NULL;
     snprintf(call.credential->source, sizeof call.credential->source, "%s", source);
     call.credential->is_valid = is_key_valid;
@@ -220,7 +220,7 @@ static void check_access(dol_Context *ctx, void *data)
 bool keys_allows(const keys_Credential *credential, keys_caveats_Access access,
                  char why[KEYS_ERROR_BYTES])
 {
-    access.now = node_wall_ms(credential->keys->node);
+    access.now = host_wall_ms(credential->keys->host);
     return ask(
         check_access,
         (Check){.keys = credential->keys, .credential = credential, .access = &access, .why = why});
@@ -232,7 +232,7 @@ uint64_t keys_used(const keys_Credential *credential, const keys_capability_Limi
 {
     const keys_Keys *keys = credential->keys;
     uint64_t used = UINT64_MAX;
-    keys_usage_Usage_used_try(keys->scratch, &keys_state(keys)->usage, node_wall_ms(keys->node),
+    keys_usage_Usage_used_try(keys->scratch, &keys_state(keys)->usage, host_wall_ms(keys->host),
                               credential->capability.id, limit->scope, limit->measure, &used);
     dol_context_reset(keys->scratch);
     return used;
@@ -245,7 +245,7 @@ void keys_charge(const keys_Credential *credential, uint64_t tokens, uint64_t cr
     keys_usage_Charge charge = {.key = capability->id, .tokens = tokens, .credits = credits};
     if ((tokens || credits) &&
         keys_capability_Capability_scopes_try(keys->scratch, capability, &charge.scopes))
-        keys_submit(keys,
-                    (keys_subsystem_Call){.tag = keys_subsystem_Call_Count, .as.Count = charge});
+        host_submit(keys->host, CORE_CHANNEL_keys,
+                    &(keys_subsystem_Call){.tag = keys_subsystem_Call_Count, .as.Count = charge});
     dol_context_reset(keys->scratch);
 }

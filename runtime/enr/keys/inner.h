@@ -17,11 +17,10 @@
 #include <string.h>
 
 struct keys_Keys {
-    node_Node *node;
+    Host *host;
     host_Registry entries;
     keys_registry_Registry registry; /* read it through keys_registry */
-    dol_Context *scratch;            /* see keys_call */
-    uv_timer_t waker;
+    dol_Context *scratch;            /* for F_try; reset after each use */
     node_LocalStore *store;
     uint64_t saved_revision, roles_version;
     bool has_store_failed;
@@ -36,16 +35,12 @@ const keys_registry_Registry *keys_registry(keys_Keys *keys);
 const keys_subsystem_State *keys_state(const keys_Keys *keys);
 /* Must be called inside dol_call. */
 dol_List_keys_alerts_Alert keys_alerts(dol_Context *ctx, const keys_Keys *keys);
-/* Like dol_call, with memory that is freed on return. `body` must not call keys_call. */
-bool keys_call(keys_Keys *keys, void (*body)(dol_Context *, void *), void *data);
-/* Passes a call to the core, whose further work is left to the event loop. */
-void keys_submit(keys_Keys *keys, keys_subsystem_Call call);
 /* Tells the core about the admins and guests, if the roster has changed. */
 void keys_update_roles(keys_Keys *keys);
 
 /* ---- routes.c ---- */
 
-void keys_add_routes(keys_Keys *keys);
+extern const host_Route keys_routes[];
 /* Must be called inside dol_call. */
 keys_status_KeyList keys_list(dol_Context *ctx, keys_Keys *keys);
 

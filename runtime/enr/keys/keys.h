@@ -5,9 +5,11 @@
 #ifndef ENR_KEYS_KEYS_H
 #define ENR_KEYS_KEYS_H
 
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
 #include <keys/registry.h>
+
+extern const host_Driver keys_driver;
 
 enum { KEYS_ERROR_BYTES = 400, KEYS_NAME_BYTES = 64 };
 
@@ -67,7 +69,5 @@ void keys_random_id(char id[NODE_ID + 1]);
 void keys_id_of(dol_String secret, char id[NODE_ID + 1]);
 /* Copies a message, and truncates it between two characters. */
 void keys_copy_message(char why[KEYS_ERROR_BYTES], dol_String message);
-/* Parses the JSON body of a request into `ctx`. On failure, responds with an error. */
-bool keys_read_body(http_Request *http, dol_Context *ctx, const dol_Type *type, void *value);
 
 #endif

@@ -1,68 +1,39 @@
 /* The routes /v1/api-keys of the node's API. */
 #include "enr/keys/inner.h"
+#include "enr/identity/core_signatures.h"
 
-#include "enr/node/signatures.h"
 #include "util/utf8.h"
 
 #include <node/node.h>
 
 #include <arpa/inet.h>
 
-/* A handler runs inside a call, so that it can use any DOL function. */
-typedef struct Exchange {
-    keys_Keys *keys;
-    http_Request *http;
-    keys_status_NewKey new_key;
-} Exchange;
-
-static void handle(void (*handler)(dol_Context *, void *), Exchange exchange)
-{
-    keys_update_roles(exchange.keys);
-    if (!keys_call(exchange.keys, handler, &exchange))
-        http_fail(exchange.http, 500, "internal_error", "out of memory");
-}
-
-bool keys_read_body(http_Request *http, dol_Context *ctx, const dol_Type *type, void *value)
-{
-    const node_Bytes *body = http_body(http);
-    bool ok = core_read_json(ctx, type, (dol_String){(const char *)body->data, body->len}, value);
-    if (!ok)
-        http_fail(http, 400, "invalid_body", "the body is not a valid %s; see /v1/openapi.json",
-                  type->name);
-    return ok;
-}
-
 /* ---- the list ---- */
 
 keys_status_KeyList keys_list(dol_Context *ctx, keys_Keys *keys)
 {
     return keys_status_key_list(ctx, keys_registry(keys), keys_alerts(ctx, keys),
-                                &keys_state(keys)->usage, node_wall_ms(keys->node));
+                                &keys_state(keys)->usage, host_wall_ms(keys->host));
 }
 
-static void respond_with_list(dol_Context *ctx, void *data)
+static void respond_with_list(void *state, const host_Request *request)
 {
-    const Exchange *exchange = data;
-    const keys_status_KeyList list = keys_list(ctx, exchange->keys);
-    http_respond_json(exchange->http, 200, &keys_status_KeyList_type, &list);
-}
-
-static void get_list(http_Request *http, void *keys)
-{
-    handle(respond_with_list, (Exchange){.keys = keys, .http = http});
+    keys_Keys *keys = state;
+    const keys_status_KeyList list = keys_list(request->ctx, keys);
+    http_respond_json(request->http, 200, &keys_status_KeyList_type, &list);
 }
 
 /* ---- new keys ---- */
 
-static void add(dol_Context *ctx, void *data)
+static void add(void *state, const host_Request *request)
 {
-    const Exchange *exchange = data;
-    keys_Keys *keys = exchange->keys;
-    dol_String name = exchange->new_key.name;
+    keys_Keys *keys = state;
+    const keys_status_NewKey *wanted = request->body;
+    dol_String name = wanted->name;
     dol_Result_List_String_String caveats = keys_registry_Registry_draft(
-        ctx, keys_registry(keys), name, exchange->new_key.caveats, node_wall_ms(keys->node));
+        request->ctx, keys_registry(keys), name, wanted->caveats, host_wall_ms(keys->host));
     if (!caveats.ok) {
-        http_fail(exchange->http, 400, "invalid_key", "%.*s", (int)caveats.as.error.len,
+        http_fail(request->http, 400, "invalid_key", "%.*s", (int)caveats.as.error.len,
                   caveats.as.error.data);
         return;
     }
@@ -79,22 +50,12 @@ static void add(dol_Context *ctx, void *data)
     const keys_registry_Statement statement = {
         .tag = keys_registry_Statement_Add,
         .as.Add = {dol_str(id), name, dol_str(root_text), caveats.as.value}};
-    if (!host_registry_append(&keys->entries, &statement, exchange->http))
+    if (!host_registry_append(&keys->entries, &statement, request->http))
         return;
-    node_log_event(keys->node, LOG_LEVEL_INFO, "api_key.added", "Added the API key %.*s (%s).",
+    host_log_event(keys->host, LOG_LEVEL_INFO, "api_key.added", "Added the API key %.*s (%s).",
                    (int)name.len, name.data, id);
-    http_respond_json(exchange->http, 200, &keys_status_AddedKey_type,
+    http_respond_json(request->http, 200, &keys_status_AddedKey_type,
                       &(keys_status_AddedKey){name, dol_str(text), caveats.as.value});
-}
-
-static void post_add(http_Request *http, void *user)
-{
-    keys_Keys *keys = user;
-    Exchange exchange = {.keys = keys, .http = http};
-    if (host_registry_check_admin(&keys->entries, http) &&
-        keys_read_body(http, keys->scratch, &keys_status_NewKey_type, &exchange.new_key))
-        handle(add, exchange);
-    dol_context_reset(keys->scratch);
 }
 
 /* ---- blocks ---- */
@@ -117,118 +78,126 @@ static bool read_address(const char *text, char subject[NODE_ADDRESS_BYTES])
 
 /* Returns copies of the subjects that the parameter `client` names. If there is none, responds
    with an error. */
-static dol_List_String find_subjects(dol_Context *ctx, const Exchange *exchange, bool keys_only)
+static dol_List_String find_subjects(keys_Keys *keys, const host_Request *request, bool keys_only)
 {
-    const char *client = http_query(exchange->http, "client");
+    dol_Context *ctx = request->ctx;
+    const char *client = http_query(request->http, "client");
     char *address = dol_alloc(ctx, NODE_ADDRESS_BYTES);
     dol_List_String found = {0};
     if (!client || !utf8_is_valid(client, strlen(client))) {
-        http_fail(exchange->http, 400, "missing_parameter",
+        http_fail(request->http, 400, "missing_parameter",
                   "parameter client: expected the name of a key, or an address");
     } else if (keys_only || !read_address(client, address)) {
-        found =
-            keys_registry_Registry_ids_named(ctx, keys_registry(exchange->keys), dol_str(client));
+        found = keys_registry_Registry_ids_named(ctx, keys_registry(keys), dol_str(client));
         for (uint32_t i = 0; i < found.len; i++)
             found.data[i].data = dol_capture(ctx, found.data[i].data, found.data[i].len);
         if (!found.len)
-            http_fail(exchange->http, 404, "unknown_key",
+            http_fail(request->http, 404, "unknown_key",
                       "there is no key \"%.40s\"; give a name from 'enr key list'%s", client,
                       keys_only ? "" : ", or one IP address");
     } else if (keys_registry_is_blockable_address(ctx, dol_str(address))) {
         found = (dol_List_String){dol_alloc(ctx, sizeof *found.data), 1, 0};
         found.data[0] = dol_str(address);
     } else {
-        http_fail(exchange->http, 400, "invalid_parameter",
+        http_fail(request->http, 400, "invalid_parameter",
                   "a machine's own address cannot be blocked; set gateway.require_key instead");
     }
     return found;
 }
 
-static keys_alerts_Alert new_alert(dol_Context *ctx, const node_Node *node, dol_String subject,
+static keys_alerts_Alert new_alert(dol_Context *ctx, const Host *host, dol_String subject,
                                    bool is_report)
 {
     char *id = dol_alloc(ctx, NODE_ID + 1);
     keys_random_id(id);
     return (keys_alerts_Alert){
-        dol_str(id), {dol_str(node->me.id)}, subject, is_report, node_wall_ms(node)};
+        dol_str(id), {dol_str(host->me->id)}, subject, is_report, host_wall_ms(host)};
 }
 
 static void raise_alert(dol_Context *ctx, keys_Keys *keys, const keys_alerts_Alert *alert)
 {
     uint8_t proof[CORE_PROOF_BYTES];
-    node_core_sign(keys->node, CORE_PURPOSE_ALERT,
-                   core_signed_bytes(ctx, &keys_alerts_Alert_type, alert), proof);
-    keys_submit(keys, (keys_subsystem_Call){.tag = keys_subsystem_Call_Raise,
-                                            .as.Raise = {*alert, {proof, sizeof proof, 0}}});
+    node_sign_for_core(keys->host->network, keys->host->me, CORE_PURPOSE_ALERT,
+                       core_signed_bytes(ctx, &keys_alerts_Alert_type, alert), proof);
+    host_submit(keys->host, CORE_CHANNEL_keys,
+                &(keys_subsystem_Call){.tag = keys_subsystem_Call_Raise,
+                                       .as.Raise = {*alert, {proof, sizeof proof, 0}}});
 }
 
 /* Logs what has been done to the client, and responds with the list. */
-static void finish(dol_Context *ctx, Exchange *exchange, log_Level level, const char *event,
+static void finish(keys_Keys *keys, const host_Request *request, log_Level level, const char *event,
                    const char *verb)
 {
-    node_log_event(exchange->keys->node, level, event, "%s the client %s.", verb,
-                   http_query(exchange->http, "client"));
-    respond_with_list(ctx, exchange);
+    host_log_event(keys->host, level, event, "%s the client %s.", verb,
+                   http_query(request->http, "client"));
+    respond_with_list(keys, request);
 }
 
 /* Blocks or removes. The alert has the effect of a block until the entry arrives. */
-static void withdraw(dol_Context *ctx, Exchange *exchange, bool is_removal)
+static void withdraw(keys_Keys *keys, const host_Request *request, bool is_removal)
 {
-    keys_Keys *keys = exchange->keys;
-    dol_List_String subjects = find_subjects(ctx, exchange, is_removal);
+    keys_update_roles(keys);
+    dol_List_String subjects = find_subjects(keys, request, is_removal);
     for (uint32_t i = 0; i < subjects.len; i++) {
-        const keys_alerts_Alert alert = new_alert(ctx, keys->node, subjects.data[i], false);
+        const keys_alerts_Alert alert =
+            new_alert(request->ctx, keys->host, subjects.data[i], false);
         const keys_registry_Statement block = {.tag = keys_registry_Statement_Block,
                                                .as.Block = {alert.id, alert.subject}};
         const keys_registry_Statement removal = {.tag = keys_registry_Statement_Remove,
                                                  .as.Remove = alert.subject};
-        if (!host_registry_append(&keys->entries, is_removal ? &removal : &block, exchange->http))
+        if (!host_registry_append(&keys->entries, is_removal ? &removal : &block, request->http))
             return;
-        raise_alert(ctx, keys, &alert);
+        raise_alert(request->ctx, keys, &alert);
     }
     if (subjects.len && is_removal)
-        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.removed", "Removed");
+        finish(keys, request, LOG_LEVEL_INFO, "api_key.removed", "Removed");
     else if (subjects.len)
-        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.blocked", "Blocked");
+        finish(keys, request, LOG_LEVEL_INFO, "api_key.blocked", "Blocked");
 }
 
-static void block(dol_Context *ctx, void *exchange)
+static void block(void *keys, const host_Request *request)
 {
-    withdraw(ctx, exchange, false);
+    withdraw(keys, request, false);
 }
 
-static void remove_key(dol_Context *ctx, void *exchange)
+static void remove_key(void *keys, const host_Request *request)
 {
-    withdraw(ctx, exchange, true);
+    withdraw(keys, request, true);
 }
 
-static void unblock(dol_Context *ctx, void *data)
+static void unblock(void *state, const host_Request *request)
 {
-    Exchange *exchange = data;
-    keys_Keys *keys = exchange->keys;
-    dol_List_String subjects = find_subjects(ctx, exchange, false);
+    keys_Keys *keys = state;
+    dol_List_String subjects = find_subjects(keys, request, false);
     const keys_registry_Statement statement = {
         .tag = keys_registry_Statement_Unblock,
-        .as.Unblock = keys_registry_Registry_block_ids(ctx, keys_registry(keys), subjects,
-                                                       keys_alerts(ctx, keys))};
+        .as.Unblock = keys_registry_Registry_block_ids(request->ctx, keys_registry(keys), subjects,
+                                                       keys_alerts(request->ctx, keys))};
     if (subjects.len && !statement.as.Unblock.len)
-        http_fail(exchange->http, 409, "not_blocked", "this network has not blocked %s",
-                  http_query(exchange->http, "client"));
-    else if (subjects.len && host_registry_append(&keys->entries, &statement, exchange->http))
-        finish(ctx, exchange, LOG_LEVEL_INFO, "api_key.unblocked", "Unblocked");
+        http_fail(request->http, 409, "not_blocked", "this network has not blocked %s",
+                  http_query(request->http, "client"));
+    else if (subjects.len && host_registry_append(&keys->entries, &statement, request->http))
+        finish(keys, request, LOG_LEVEL_INFO, "api_key.unblocked", "Unblocked");
 }
 
-static void report(dol_Context *ctx, void *data)
+static void report(void *state, const host_Request *request)
 {
-    Exchange *exchange = data;
-    keys_Keys *keys = exchange->keys;
-    const node_Node *node = keys->node;
-    dol_List_String subjects = find_subjects(ctx, exchange, false);
+    keys_Keys *keys = state;
+    dol_Context *ctx = request->ctx;
+    const Host *host = keys->host;
+    const node_Peer *me = node_self(host->peers);
+    if (me->revoked || !me->rights) {
+        http_fail(request->http, 403, "not_permitted",
+                  "a guest or a former member cannot report a client");
+        return;
+    }
+    keys_update_roles(keys);
+    dol_List_String subjects = find_subjects(keys, request, false);
     for (uint32_t i = 0; i < subjects.len; i++) {
-        const keys_alerts_Alert alert = new_alert(ctx, node, subjects.data[i], true);
-        if (!keys_subsystem_State_would_accept(ctx, keys_state(keys), node_now(node), &alert,
-                                               &core_state(node->mesh)->mesh)) {
-            http_fail(exchange->http, 429, "too_many_reports",
+        const keys_alerts_Alert alert = new_alert(ctx, host, subjects.data[i], true);
+        if (!keys_subsystem_State_would_accept(ctx, keys_state(keys), host_now(host), &alert,
+                                               &core_state(host->core)->mesh)) {
+            http_fail(request->http, 429, "too_many_reports",
                       "a node can report %d clients in ten minutes; wait, or run 'enr key block' "
                       "on an admin",
                       (int)keys_alerts_MAX_REPORTS);
@@ -237,48 +206,15 @@ static void report(dol_Context *ctx, void *data)
         raise_alert(ctx, keys, &alert);
     }
     if (subjects.len)
-        finish(ctx, exchange, LOG_LEVEL_WARN, "api_key.reported", "Reported");
+        finish(keys, request, LOG_LEVEL_WARN, "api_key.reported", "Reported");
 }
 
-static void handle_as_admin(void (*handler)(dol_Context *, void *), http_Request *http,
-                            keys_Keys *keys)
-{
-    if (host_registry_check_admin(&keys->entries, http))
-        handle(handler, (Exchange){.keys = keys, .http = http});
-}
-
-static void post_block(http_Request *http, void *keys)
-{
-    handle_as_admin(block, http, keys);
-}
-
-static void post_unblock(http_Request *http, void *keys)
-{
-    handle_as_admin(unblock, http, keys);
-}
-
-static void post_remove(http_Request *http, void *keys)
-{
-    handle_as_admin(remove_key, http, keys);
-}
-
-static void post_report(http_Request *http, void *user)
-{
-    keys_Keys *keys = user;
-    const node_Peer *me = node_self(&keys->node->peers);
-    if (me->revoked || !me->rights)
-        http_fail(http, 403, "not_permitted", "a guest or a former member cannot report a client");
-    else
-        handle(report, (Exchange){.keys = keys, .http = http});
-}
-
-void keys_add_routes(keys_Keys *keys)
-{
-    static const http_Route routes[] = {{"GET", "/v1/api-keys", true, get_list},
-                                        {"POST", "/v1/api-keys/add", true, post_add},
-                                        {"POST", "/v1/api-keys/block", true, post_block},
-                                        {"POST", "/v1/api-keys/unblock", true, post_unblock},
-                                        {"POST", "/v1/api-keys/remove", true, post_remove},
-                                        {"POST", "/v1/api-keys/report", true, post_report}};
-    http_add_routes(node_api_server(keys->node), routes, DOL_COUNT(routes), keys);
-}
+const host_Route keys_routes[] = {
+    {"GET", "/v1/api-keys", .handle = respond_with_list},
+    {"POST", "/v1/api-keys/add", .handle = add, .needs_admin = true,
+     .body_type = &keys_status_NewKey_type},
+    {"POST", "/v1/api-keys/block", .handle = block, .needs_admin = true},
+    {"POST", "/v1/api-keys/unblock", .handle = unblock, .needs_admin = true},
+    {"POST", "/v1/api-keys/remove", .handle = remove_key, .needs_admin = true},
+    {"POST", "/v1/api-keys/report", .handle = report},
+    {0}};

@@ -1,6 +1,5 @@
 /* The operations that add and delete a note. */
 #include "enr/memory/inner.h"
-#include "enr/node/audit.h"
 #include "enr/tlog/save.h"
 
 static void refuse(memory_Call *call, memory_replica_Refusal refusal)
@@ -8,7 +7,7 @@ static void refuse(memory_Call *call, memory_replica_Refusal refusal)
     bool is_of_client = refusal == memory_replica_Refusal_ClientQuota;
     const memory_notes_Usage *quota =
         is_of_client ? &memory_notes_CLIENT_QUOTA : &memory_notes_NODE_QUOTA;
-    node_audit_refusal(call->memory->node, "memory_change", call->client);
+    host_audit_refusal(call->memory->host, "memory_change", call->client);
     if (refusal == memory_replica_Refusal_NotOwner)
         call_fail(call, 403, "not_owner",
                   "this node is a guest, so it can delete only its own notes; use another node");
@@ -25,7 +24,7 @@ static void refuse(memory_Call *call, memory_replica_Refusal refusal)
 
 static bool check_change(memory_Call *call, const memory_notes_Change *change)
 {
-    const node_Peer *self = node_self(&call->memory->node->peers);
+    const node_Peer *self = node_self(call->memory->host->peers);
     dol_Option_memory_replica_Refusal refusal = replica_refusal(call->memory, change);
     if (self->revoked)
         call_fail(
@@ -53,20 +52,20 @@ static void on_saved(void *user, const char *error)
 static bool append(memory_Call *call, const memory_notes_Change *change, dol_String id)
 {
     Memory *memory = call->memory;
-    node_Node *node = memory->node;
+    Host *host = memory->host;
     const memory_api_AuditedChange entry = {id, call->request.space, dol_str(call->client)};
     if (!replica_append(memory, change)) {
-        call_fail(call, 507, "not_stored", "cannot write the log: %s", tlog_error(node->logs));
+        call_fail(call, 507, "not_stored", "cannot write the log: %s", tlog_error(host->logs));
         return false;
     }
-    node_audit_entry(node,
+    host_audit_entry(host,
                      change->tag == memory_notes_Change_Add ? "memory.added" : "memory.deleted",
                      &memory_api_AuditedChange_type, &entry);
-    memory->latest_change = tlog_latest_change(node->logs);
+    memory->latest_change = tlog_latest_change(host->logs);
     *memory->save_error = 0;
     memory->waiter.on_done = on_saved;
     memory->waiter.user = memory;
-    node_await_durable(node, &memory->waiter);
+    host_await_durable(host, &memory->waiter);
     return true;
 }
 
@@ -129,13 +128,13 @@ static void append_addition(memory_Call *call)
 static void store_text(memory_Call *call, dol_String salted)
 {
     Memory *memory = call->memory;
-    const node_Node *node = memory->node;
+    const Host *host = memory->host;
     notes_digest_of(salted, call->digest);
     const memory_notes_Change change = addition_of(call);
     if (!check_change(call, &change))
         return;
-    replica_id_of(node->me.id, &change.as.Add, call->id);
-    notes_store(memory, dol_str(call->id), dol_str(node->me.id), node_wall_ms(node),
+    replica_id_of(host->me->id, &change.as.Add, call->id);
+    notes_store(memory, dol_str(call->id), dol_str(host->me->id), host_wall_ms(host),
                 &change.as.Add);
     notes_set_text(memory, dol_str(call->id), salted);
     database_commit(memory->db);

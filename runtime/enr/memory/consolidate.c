@@ -46,7 +46,7 @@ static void start_batch(Memory *memory)
         memory->db,
         "SELECT note, text FROM unembedded CROSS JOIN full_notes USING (note)"
         " WHERE due <= ? ORDER BY due LIMIT ?",
-        "ii", (int64_t)node_now(memory->node), (int64_t)(work->batch_size ? work->batch_size : 1));
+        "ii", (int64_t)host_now(memory->host), (int64_t)(work->batch_size ? work->batch_size : 1));
     for (; count < MAX_BATCH && database_next(memory->db, row); count++) {
         int64_t note = sqlite3_column_int64(row, 0);
         dol_String text = database_column(row, 1);
@@ -79,12 +79,12 @@ static void store_vector(Memory *memory, int64_t note, const uint8_t *vector, si
 static void back_off(Memory *memory, const char *problem)
 {
     Consolidation *work = &memory->consolidation;
-    uint64_t now = node_now(memory->node), longest = memory_search_RETRY_EMBEDDING_MS;
+    uint64_t now = host_now(memory->host), longest = memory_search_RETRY_EMBEDDING_MS;
     if (batch_count(work) == 1)
         database_run(memory->db, "UPDATE unembedded SET due = ? WHERE note = ?", "ii",
                      (int64_t)(now + longest), *(const int64_t *)work->notes.data);
     if (work->pause_ms == 4 * FIRST_PAUSE_MS)
-        node_log_event(memory->node, LOG_LEVEL_WARN, "memory.embedding_failed",
+        host_log_event(memory->host, LOG_LEVEL_WARN, "memory.embedding_failed",
                        "Cannot embed notes with %s: %s. See 'enr models', or set "
                        "memory.embedding_model.",
                        work->model, problem);
@@ -181,7 +181,7 @@ static void examine(dol_Context *ctx, void *data)
 
 static void examine_some(Memory *memory)
 {
-    uint64_t started = node_now(memory->node);
+    uint64_t started = host_now(memory->host);
     for (int i = 0; i < EXAMINED_PER_PASS; i++) {
         Examination examination = {
             memory,
@@ -196,7 +196,7 @@ static void examine_some(Memory *memory)
         database_run(memory->db, "UPDATE notes SET is_examined = 1 WHERE note = ?", "i",
                      examination.note);
         memory_wake_later(memory);
-        if (node_now(memory->node) - started > EXAMINATION_INTERVAL_MS / 4)
+        if (host_now(memory->host) - started > EXAMINATION_INTERVAL_MS / 4)
             return;
     }
 }
@@ -206,7 +206,7 @@ static void examine_some(Memory *memory)
 void consolidate_work(Memory *memory)
 {
     Consolidation *work = &memory->consolidation;
-    uint64_t now = node_now(memory->node);
+    uint64_t now = host_now(memory->host);
     if (work->subrequest.is_done)
         finish_batch(memory);
     gateway_Activity activity = gateway_activity(memory->gateway, memory->model);

@@ -70,7 +70,7 @@ static const char schema[] =
     " FROM full_notes JOIN spaces ON name = space WHERE text_cell IS NOT NULL;"
     "INSERT INTO words (rowid, text) SELECT word_row, text FROM word_rows ORDER BY word_row;"
 
-    /* The notes without a text, and without an embedding. `due` is a value of node_now. */
+    /* The notes without a text, and without an embedding. `due` is a value of host_now. */
     "CREATE TEMP TABLE wanted (note INTEGER PRIMARY KEY, attempts INTEGER DEFAULT 0,"
     " due INTEGER DEFAULT 0);"
     "CREATE INDEX temp.wanted_by_due ON wanted (due);"

@@ -6,11 +6,6 @@
 
 enum { WAKE_DELAY_MS = 50, REOPEN_DELAY_MS = 10000, DRAIN_TIMEOUT_MS = 2000 };
 
-Memory *memory_of(const node_Node *node)
-{
-    return node->subsystems.states[NODE_MEMORY_DRIVER];
-}
-
 bool memory_evaluate(Memory *memory, void (*body)(dol_Context *, void *), void *data)
 {
     dol_context_reset(memory->scratch);
@@ -19,7 +14,7 @@ bool memory_evaluate(Memory *memory, void (*body)(dol_Context *, void *), void *
 
 bool memory_is_saved(const Memory *memory)
 {
-    return memory->latest_change <= tlog_saved_change(memory->node->logs);
+    return memory->latest_change <= tlog_saved_change(memory->host->logs);
 }
 
 /* ---- the database ---- */
@@ -50,11 +45,11 @@ static void commit(Memory *memory)
                 "node then fetches the notes from its peers.",
                 error);
     if (is_new)
-        node_log_event(memory->node, LOG_LEVEL_ERROR, "memory.store_failed", "%s", memory->problem);
+        host_log_event(memory->host, LOG_LEVEL_ERROR, "memory.store_failed", "%s", memory->problem);
     unload(memory);
     database_close(memory->db);
     memory->db = NULL;
-    memory->next_open_ms = node_now(memory->node) + REOPEN_DELAY_MS;
+    memory->next_open_ms = host_now(memory->host) + REOPEN_DELAY_MS;
 }
 
 /* Brings the database up to date with the logs. */
@@ -71,21 +66,13 @@ static void catch_up(Memory *memory)
 
 static void update_status(Memory *memory);
 
-static void release(Memory *memory)
+static void use_disk_in_thread(void *user)
 {
-    if (--memory->references)
-        return;
-    database_close(memory->db ? memory->db : memory->opened);
-    free(memory);
-}
-
-static void use_disk_in_thread(uv_work_t *work)
-{
-    Memory *memory = work->data;
+    Memory *memory = user;
     if (memory->db)
         database_checkpoint(memory->db);
     else
-        memory->opened = database_open(memory->node->config.directory);
+        memory->opened = database_open(memory->host->config->directory);
 }
 
 static void take_opened(Memory *memory)
@@ -97,13 +84,11 @@ static void take_opened(Memory *memory)
     embeddings_load(memory);
 }
 
-static void on_disk_done(uv_work_t *work, int status)
+static void on_disk_done(void *user)
 {
-    Memory *memory = work->data;
-    (void)status;
+    Memory *memory = user;
     memory->is_blocked = false;
     memory_wake(memory);
-    release(memory);
 }
 
 /* Opens the database, or makes a checkpoint. The memory pauses meanwhile, but the node does not. */
@@ -112,20 +97,19 @@ static void use_disk(Memory *memory)
     update_status(memory);
     memory->is_blocked = true;
     memory->wants_checkpoint = false;
-    memory->references++;
-    uv_queue_work(&memory->node->loop, &memory->disk_work, use_disk_in_thread, on_disk_done);
+    host_run_blocking(memory->host, &memory->disk_work);
 }
 
 /* ---- the event loop ---- */
 
-static void work(uv_idle_t *idle)
+static void work(void *user, dol_Context *ctx)
 {
-    Memory *memory = idle->data;
-    uv_idle_stop(idle);
+    Memory *memory = user;
+    (void)ctx;
     if (memory->is_blocked)
         return;
     take_opened(memory);
-    if (!memory->db && memory->is_used && node_now(memory->node) >= memory->next_open_ms) {
+    if (!memory->db && memory->is_used && host_now(memory->host) >= memory->next_open_ms) {
         use_disk(memory);
         return;
     }
@@ -141,30 +125,22 @@ static void work(uv_idle_t *idle)
         use_disk(memory);
     else if (!memory->db && memory->calls)
         memory_wake(memory); /* so that they fail */
-    node_process_pending(memory->node);
 }
 
 void memory_wake(void *user)
 {
-    Memory *memory = user;
-    if (!uv_is_closing((uv_handle_t *)&memory->soon))
-        uv_idle_start(&memory->soon, work);
-}
-
-static void on_timer(uv_timer_t *timer)
-{
-    memory_wake(timer->data);
+    host_timer_start(&((Memory *)user)->timer, 0);
 }
 
 void memory_wake_later(Memory *memory)
 {
-    if (!uv_is_active((uv_handle_t *)&memory->later))
-        uv_timer_start(&memory->later, on_timer, WAKE_DELAY_MS, 0);
+    host_timer_start(&memory->timer, WAKE_DELAY_MS);
 }
 
-static void every_second(void *state)
+static void every_second(void *state, dol_Context *ctx)
 {
     Memory *memory = state;
+    (void)ctx;
     if (memory->db && !memory->is_blocked) {
         embeddings_choose_model(memory);
         texts_every_second(memory);
@@ -175,45 +151,39 @@ static void every_second(void *state)
 
 /* ---- start and stop ---- */
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+static bool start(void *state, Host *host)
 {
-    Memory *memory = node_alloc(1, sizeof *memory);
-    *memory = (Memory){.node = node,
-                       .gateway = node_subsystem_state(&node->subsystems, CORE_CHANNEL_gateway),
-                       .config = &settings->memory,
-                       .scratch = core_new_memory(),
-                       .entries = core_new_memory(),
-                       .soon.data = memory,
-                       .later.data = memory,
-                       .disk_work.data = memory,
-                       .status_memory = core_new_memory(),
-                       .references = 2,
-                       .is_used = database_exists(node->config.directory)};
-    uv_idle_init(&node->loop, &memory->soon);
-    uv_timer_init(&node->loop, &memory->later);
+    Memory *memory = state;
+    *memory =
+        (Memory){.host = host,
+                 .gateway = host_state_of(host, &gateway_driver),
+                 .config = &host->settings->memory,
+                 .scratch = core_new_memory(),
+                 .entries = core_new_memory(),
+                 .timer = {.host = host, .fire = work, .user = memory},
+                 .disk_work = {.run = use_disk_in_thread, .done = on_disk_done, .user = memory},
+                 .status_memory = core_new_memory(),
+                 .is_used = database_exists(host->config->directory)};
     replica_begin(memory);
     /* With many notes, catching up takes too long for a running event loop. */
     if (memory->is_used)
-        memory->opened = database_open(node->config.directory);
+        memory->opened = database_open(host->config->directory);
     take_opened(memory);
     catch_up(memory);
     texts_begin(memory);
     memory_routes_begin(memory);
     memory_partners_begin(memory);
-    return memory;
+    return true;
 }
 
 static bool drain(void *state)
 {
     Memory *memory = state;
+    if (!memory->is_draining)
+        memory->drain_deadline = host_now(memory->host) + DRAIN_TIMEOUT_MS;
     memory->is_draining = true;
     consolidate_stop(memory);
-    return !memory->writer || node_now(memory->node) - memory->node->leaving > DRAIN_TIMEOUT_MS;
-}
-
-static void on_closed(uv_handle_t *handle)
-{
-    release(handle->data);
+    return !memory->writer || host_now(memory->host) > memory->drain_deadline;
 }
 
 static void stop(void *state)
@@ -222,12 +192,16 @@ static void stop(void *state)
     calls_end(memory);
     memory_partners_end(memory);
     unload(memory);
-    node_cancel_waiter(memory->node, &memory->waiter);
+    host_cancel_waiter(memory->host, &memory->waiter);
     dol_context_free(memory->status_memory);
     dol_context_free(memory->scratch);
     dol_context_free(memory->entries);
-    uv_close((uv_handle_t *)&memory->soon, on_closed);
-    uv_close((uv_handle_t *)&memory->later, on_closed);
+}
+
+static void release(void *state)
+{
+    const Memory *memory = state;
+    database_close(memory->db ? memory->db : memory->opened);
 }
 
 /* ---- status ---- */
@@ -266,9 +240,10 @@ static void add_status(void *state, dol_Context *ctx, node_api_StatusResponse *r
     response->memory.value = memory->status;
 }
 
-static void write_metrics(void *state, http_Metrics *metrics)
+static void write_metrics(void *state, dol_Context *ctx, http_Metrics *metrics)
 {
     Memory *memory = state;
+    (void)ctx;
     update_status(memory);
     const memory_api_MemoryStatus status = memory->status;
     http_metric(metrics, HTTP_GAUGE, "enr_memory_notes", "Notes that are visible on this node.",
@@ -293,7 +268,9 @@ static void write_metrics(void *state, http_Metrics *metrics)
                            (double)memory->operations[i]);
 }
 
-const node_Driver memory_driver = {.start = start,
+const host_Driver memory_driver = {.state_size = sizeof(Memory),
+                                   .start = start,
+                                   .release = release,
                                    .stop = stop,
                                    .drain = drain,
                                    .every_second = every_second,

@@ -12,7 +12,7 @@
 #include "enr/common/text.h"
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 
 #include <memory/replica.h>
 
@@ -180,24 +180,23 @@ void memory_partners_end(Memory *memory); /* requires that no call is left */
 /* ---- driver.c ---- */
 
 struct Memory {
-    node_Node *node;
+    Host *host;
     Gateway *gateway;
     Federation *federation;
     const memory_config_MemoryConfig *config;
     dol_Context *scratch; /* see memory_evaluate */
     dol_Context *entries; /* for parsing an entry, and for calls on `replica` */
-    uv_idle_t soon;
-    uv_timer_t later;
-    unsigned references; /* the open handles, and `disk_work` */
+    host_Timer timer;
     Listener socket, clients;
     bool is_draining;
+    uint64_t drain_deadline;
 
     bool is_used;          /* there is an entry, a call or a database */
     Database *db;          /* NULL until it is used, and after a failure */
     bool wants_checkpoint; /* before the next pass */
     bool is_blocked;       /* a worker thread is using the database, so nothing else may */
     Database *opened;      /* the result of that thread, if `db` is NULL */
-    uv_work_t disk_work;
+    host_Work disk_work;
     memory_api_MemoryStatus status; /* while `is_blocked` is set */
     dol_Context *status_memory;
     char problem[PROBLEM_BYTES]; /* the latest failure, until the database works again */
@@ -211,7 +210,7 @@ struct Memory {
 
     memory_Call *calls, *writer;
     uint64_t latest_change;         /* the tlog_latest_change of the memory's latest entry */
-    node_Waiter waiter;             /* for that entry */
+    host_Waiter waiter;             /* for that entry */
     char save_error[PROBLEM_BYTES]; /* why it is not durable, or "" */
     struct TextPeer *peers;
     size_t connected_peers;

@@ -3,15 +3,14 @@
 #ifndef ENR_MEMORY_MEMORY_H
 #define ENR_MEMORY_MEMORY_H
 
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 
 #include <memory/api.h>
 
+extern const host_Driver memory_driver;
+
 typedef struct Memory Memory;
 typedef struct memory_Call memory_Call;
-
-/* Returns NULL until all subsystems have started, and once the node has begun to stop them. */
-Memory *memory_of(const node_Node *node);
 
 /* The caller has checked that its client may use the space. All strings are copied, and all but
    `client` may be untrusted. */

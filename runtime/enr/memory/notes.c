@@ -12,10 +12,10 @@ int64_t notes_find(Memory *memory, dol_String id)
 /* ---- changes ---- */
 
 /* A note from the future would stay at the top of every list. */
-static int64_t plausible_time(const node_Node *node, uint64_t at)
+static int64_t plausible_time(const Host *host, uint64_t at)
 {
-    uint64_t now = node_wall_ms(node);
-    bool is_future = at > now + logs_policy_MAX_DRIFT.ms && (!node->wrong_clock || at > INT64_MAX);
+    uint64_t now = host_wall_ms(host);
+    bool is_future = at > now + logs_policy_MAX_DRIFT.ms && (!host->wrong_clock || at > INT64_MAX);
     return (int64_t)(is_future ? now : at);
 }
 
@@ -24,7 +24,7 @@ bool notes_store(Memory *memory, dol_String id, dol_String author, uint64_t at,
 {
     enum { MISSING, WITHOUT_TEXT, WITH_TEXT, VISIBLE };
     Database *db = memory->db;
-    int64_t created_at = plausible_time(memory->node, at);
+    int64_t created_at = plausible_time(memory->host, at);
     int64_t state = database_run(
         db, "SELECT iif(is_visible, 3, iif(text_cell, 2, 1)) FROM notes WHERE id = ?", "s", id);
     database_begin(db);
@@ -130,7 +130,7 @@ dol_List_memory_api_NoteView notes_describe(dol_Context *ctx, Memory *memory, co
             .id = copy_column(ctx, row, 0),
             .space = copy_column(ctx, row, 1),
             .text = copy_optional(ctx, row, 2),
-            .author = {.node = dol_str(node_name_of(&memory->node->peers, author.data)),
+            .author = {.node = dol_str(node_name_of(memory->host->peers, author.data)),
                        .node_id = author,
                        .client = copy_column(ctx, row, 4)},
             .created_at = (uint64_t)sqlite3_column_int64(row, 5),

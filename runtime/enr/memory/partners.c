@@ -42,7 +42,7 @@ static void cancel(void *job)
 
 void memory_partners_begin(Memory *memory)
 {
-    memory->federation = node_subsystem_state(&memory->node->subsystems, CORE_CHANNEL_federation);
+    memory->federation = host_state_of(memory->host, &federation_driver);
     federation_set_spaces(memory->federation, (federation_Spaces){start, cancel, memory});
 }
 

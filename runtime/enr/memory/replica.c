@@ -63,7 +63,7 @@ static void receive(void *user, const tlog_Entry *logged)
 static void on_entry(void *user, const tlog_Entry *entry)
 {
     Memory *memory = user;
-    if (memory->node->ending)
+    if (memory->host->is_stopped)
         return;
     memory->is_used = true;
     receive(memory, entry);
@@ -72,15 +72,15 @@ static void on_entry(void *user, const tlog_Entry *entry)
 
 void replica_begin(Memory *memory)
 {
-    tlog_subscribe(memory->node->logs, entry_kind, on_entry, memory);
+    tlog_subscribe(memory->host->logs, entry_kind, on_entry, memory);
 }
 
 /* ---- the roster ---- */
 
 static bool is_isolated(const Memory *memory, const node_Peer *peer)
 {
-    return peer->revoked && (tlog_is_exposed(memory->node->logs, peer->id) ||
-                             tlog_exceeds_limit(memory->node->logs, peer->id));
+    return peer->revoked && (tlog_is_exposed(memory->host->logs, peer->id) ||
+                             tlog_exceeds_limit(memory->host->logs, peer->id));
 }
 
 typedef struct Review {
@@ -91,7 +91,7 @@ typedef struct Review {
 static void set_statuses(dol_Context *ctx, void *data)
 {
     Review *review = data;
-    const node_Peers *peers = &review->memory->node->peers;
+    const node_Peers *peers = review->memory->host->peers;
     for (size_t i = 0; i < peers->count; i++) {
         const node_Peer *peer = peers->list[i];
         memory_notes_AuthorStatus status = {.is_guest = true, .revoked_at.some = true};
@@ -105,15 +105,15 @@ static void set_statuses(dol_Context *ctx, void *data)
 /* Discards the replica if the roster has changed what its entries mean. */
 static void follow_roster(Memory *memory, bool is_new)
 {
-    const node_Node *node = memory->node;
+    const Host *host = memory->host;
     Review review = {memory, true};
     uint64_t isolated = 0;
-    for (size_t i = 0; i < node->peers.count; i++)
-        isolated += is_isolated(memory, node->peers.list[i]);
-    if (!is_new && memory->roster_version == node->roster.version &&
+    for (size_t i = 0; i < host->peers->count; i++)
+        isolated += is_isolated(memory, host->peers->list[i]);
+    if (!is_new && memory->roster_version == host->roster->version &&
         memory->isolated_members == isolated)
         return;
-    memory->roster_version = node->roster.version;
+    memory->roster_version = host->roster->version;
     memory->isolated_members = isolated;
     if (!dol_call(memory->entries, memory->replica, set_statuses, &review) || !review.is_consistent)
         discard_replica(memory);
@@ -143,7 +143,7 @@ static void apply(dol_Context *ctx, Memory *memory, dol_List_memory_replica_Even
 static void take_steps(dol_Context *ctx, void *data)
 {
     Memory *memory = data;
-    uint64_t now = node_now(memory->node);
+    uint64_t now = host_now(memory->host);
     apply(ctx, memory, memory_replica_Replica_order(ctx, dol_state(ctx), now));
     apply(ctx, memory, memory_replica_Replica_show(ctx, dol_state(ctx), now));
 }
@@ -171,7 +171,7 @@ static void build_replica(Memory *memory)
     memory->replica = dol_system_new(memory->entries, &memory_replica_Replica_type, &empty);
     if (memory->replica)
         follow_roster(memory, true);
-    tlog_replay(memory->node->logs, entry_kind, receive, memory);
+    tlog_replay(memory->host->logs, entry_kind, receive, memory);
 }
 
 void replica_advance(Memory *memory)
@@ -201,12 +201,12 @@ typedef struct Proposal {
 static void propose(dol_Context *ctx, void *data)
 {
     Proposal *proposal = data;
-    const node_Node *node = proposal->memory->node;
+    const Host *host = proposal->memory->host;
     const memory_replica_Replica *replica = replica_state(proposal->memory);
     char key[NODE_ID + 1];
-    const tlog_Head head = tlog_own_head(node->logs);
+    const tlog_Head head = tlog_own_head(host->logs);
     node_id_of(head.key, key);
-    const memory_notes_LogId own = {dol_str(node->me.id), dol_str(key), head.life};
+    const memory_notes_LogId own = {dol_str(host->me->id), dol_str(key), head.life};
     proposal->refusal = memory_replica_Replica_refusal_of(ctx, replica, &own, proposal->change);
     dol_List_memory_notes_Body bodies =
         memory_replica_Replica_bodies_for(ctx, replica, &own, proposal->change);
@@ -232,7 +232,7 @@ bool replica_append(Memory *memory, const memory_notes_Change *change)
     for (size_t at = 0, len; ok && at < proposal.bodies.len; at += len + 1) {
         const char *json = (const char *)proposal.bodies.data + at;
         len = strlen(json);
-        ok = tlog_append(memory->node->logs, entry_kind, json, len);
+        ok = tlog_append(memory->host->logs, entry_kind, json, len);
     }
     node_bytes_free(&proposal.bodies);
     return ok;

@@ -97,9 +97,8 @@ static bool authorize(const Listener *listener, http_Request *http, keys_caveats
         return gateway_allows(listener->memory->gateway, http, access, credential, refusal);
     *refusal = (http_Refusal){403, "the partner is in another tier; use an API key with --tiers"};
     if (access.foreign_tier.some)
-        keys_log_refusal(
-            node_subsystem_state(&listener->memory->node->subsystems, CORE_CHANNEL_keys),
-            "forbidden", "localhost", refusal->message);
+        keys_log_refusal(host_state_of(listener->memory->host, &keys_driver), "forbidden",
+                         "localhost", refusal->message);
     return !access.foreign_tier.some;
 }
 
@@ -212,7 +211,7 @@ void memory_routes_begin(Memory *memory)
                                             {"POST", "/memory/*", true, handle},
                                             {"DELETE", "/memory/*", true, handle},
                                             {"POST", "/mcp", true, mcp_handle}};
-    http_Server *socket = node_api_server(memory->node), *gateway = gateway_server(memory->gateway);
+    http_Server *socket = memory->host->api, *gateway = gateway_server(memory->gateway);
     memory->socket = (Listener){memory, true};
     memory->clients = (Listener){memory, false};
     http_add_routes(socket, on_socket, DOL_COUNT(on_socket), &memory->socket);

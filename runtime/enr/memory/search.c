@@ -68,7 +68,7 @@ void search_begin(memory_Call *call)
         return;
     }
     snprintf(call->model, sizeof call->model, "%s", memory->model);
-    call->deadline = node_now(memory->node) + memory_search_QUERY_TIMEOUT_MS;
+    call->deadline = host_now(memory->host) + memory_search_QUERY_TIMEOUT_MS;
     consolidate_stop(memory);
     embeddings_ask(memory, &call->subrequest, &call->arguments.query, 1);
 }
@@ -116,7 +116,7 @@ void search_continue(memory_Call *call)
             return;
         }
     }
-    if (!call->vector.len && node_now(call->memory->node) > call->deadline)
+    if (!call->vector.len && host_now(call->memory->host) > call->deadline)
         continue_without_meaning(call, "the embedding model has not responded in time");
     else if (call->vector.len && scan(call))
         memory_wake(call->memory);

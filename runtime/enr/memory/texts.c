@@ -4,7 +4,6 @@
 #include "enr/common/rate_limit.h"
 #include "enr/memory/inner.h"
 #include "enr/net/buffered.h"
-#include "enr/node/audit.h"
 
 enum {
     MAX_IDS = 128,
@@ -57,11 +56,11 @@ static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
 {
     Memory *memory = user;
     TextPeer *state = memory->db && !peer->revoked ? state_of(memory, peer) : NULL;
-    if (!state || !node_bucket_tokens(&state->uploaded, upload_rate, node_now(memory->node)))
+    if (!state || !node_bucket_tokens(&state->uploaded, upload_rate, host_now(memory->host)))
         return false;
     node_buffered_close(&state->upload);
     node_bytestream_set_handler(state->upload.stream = stream, on_stream, memory);
-    state->upload_ms = node_now(memory->node);
+    state->upload_ms = host_now(memory->host);
     node_bucket_spend(&state->uploaded, upload_rate, state->upload_ms, MIN_UPLOAD_BYTES);
     state->has_responded = false;
     memory_wake(memory);
@@ -92,13 +91,13 @@ static void continue_upload(Memory *memory, TextPeer *state)
         for (size_t at = 0; at + ID_DIGITS <= upload->input.len; at += ID_DIGITS)
             append_text(memory, (dol_String){(char *)upload->input.data + at, ID_DIGITS},
                         &upload->output);
-        node_bucket_spend(&state->uploaded, upload_rate, node_now(memory->node),
+        node_bucket_spend(&state->uploaded, upload_rate, host_now(memory->host),
                           upload->output.len);
         state->has_responded = true;
         node_buffered_pump(upload, 0);
     }
     if ((state->has_responded && !upload->output.len) || node_bytestream_error(upload->stream) ||
-        node_now(memory->node) - state->upload_ms > TRANSFER_TIMEOUT_MS)
+        host_now(memory->host) - state->upload_ms > TRANSFER_TIMEOUT_MS)
         node_buffered_close(upload);
 }
 
@@ -127,7 +126,7 @@ static void take_response(Memory *memory, const TextPeer *state)
         if (!take_text(memory, (dol_String){rest.data, ID_DIGITS},
                        (dol_String){rest.data + HEADER_BYTES, len})) {
             memory->false_texts++;
-            node_audit_refusal(memory->node, "memory_text", state->peer->id);
+            host_audit_refusal(memory->host, "memory_text", state->peer->id);
         }
         rest = (dol_String){rest.data + HEADER_BYTES + len, rest.len - HEADER_BYTES - len};
     }
@@ -141,7 +140,7 @@ static void continue_download(Memory *memory, TextPeer *state)
     if (was_sending && !download->output.len && is_open)
         node_bytestream_shutdown(download->stream);
     if (is_open && download->input.len < MAX_RESPONSE_BYTES &&
-        node_now(memory->node) - state->download_ms <= TRANSFER_TIMEOUT_MS)
+        host_now(memory->host) - state->download_ms <= TRANSFER_TIMEOUT_MS)
         return;
     take_response(memory, state);
     node_buffered_close(download);
@@ -160,7 +159,7 @@ static bool has_room(const TextPeer *state)
 
 static TextPeer *any_idle_peer(Memory *memory)
 {
-    const node_Peers *peers = &memory->node->peers;
+    const node_Peers *peers = memory->host->peers;
     size_t first = randombytes_uniform((uint32_t)peers->count);
     for (size_t i = 0; i < peers->count; i++) {
         node_Peer *peer = peers->list[(first + i) % peers->count];
@@ -173,12 +172,12 @@ static TextPeer *any_idle_peer(Memory *memory)
 /* Every other attempt goes to the author, starting with the first. Returns NULL to wait. */
 static TextPeer *choose_peer(Memory *memory, dol_String author, int64_t attempts, TextPeer *other)
 {
-    node_Peer *peer = node_peer_by_id(&memory->node->peers, author.data, author.len);
+    node_Peer *peer = node_peer_by_id(memory->host->peers, author.data, author.len);
     TextPeer *state = attempts % 2 == 0 && can_serve(peer) ? state_of(memory, peer) : NULL;
     if (state && has_room(state))
         return state;
     if (state && !attempts &&
-        (!state->download.stream || node_now(memory->node) - state->download_ms < AUTHOR_WAIT_MS))
+        (!state->download.stream || host_now(memory->host) - state->download_ms < AUTHOR_WAIT_MS))
         return NULL;
     return has_room(other) ? other : NULL;
 }
@@ -187,7 +186,7 @@ static TextPeer *choose_peer(Memory *memory, dol_String author, int64_t attempts
 static void schedule(Memory *memory, TextPeer *other)
 {
     Database *db = memory->db;
-    int64_t now = (int64_t)node_now(memory->node), asked[SCHEDULED_PER_PASS];
+    int64_t now = (int64_t)host_now(memory->host), asked[SCHEDULED_PER_PASS];
     size_t count = 0;
     sqlite3_stmt *row = database_query(db,
                                        "SELECT note, id, author, attempts FROM wanted"
@@ -212,7 +211,7 @@ static void schedule(Memory *memory, TextPeer *other)
 
 static void start_downloads(Memory *memory)
 {
-    int64_t next_second = (int64_t)node_now(memory->node) + 1000;
+    int64_t next_second = (int64_t)host_now(memory->host) + 1000;
     TextPeer *other =
         database_run(memory->db, "SELECT 1 FROM wanted WHERE due < ? LIMIT 1", "i", next_second)
             ? any_idle_peer(memory)
@@ -224,9 +223,9 @@ static void start_downloads(Memory *memory)
     for (TextPeer *state = memory->peers; state; state = state->next) {
         if (state->download.stream || !state->download.output.len)
             continue;
-        state->download.stream = node_bytestream_open(memory->node->bytestreams, state->peer,
+        state->download.stream = node_bytestream_open(memory->host->bytestreams, state->peer,
                                                       service, on_stream, memory);
-        state->download_ms = node_now(memory->node);
+        state->download_ms = host_now(memory->host);
         continue_download(memory, state);
     }
 }
@@ -235,7 +234,7 @@ static void start_downloads(Memory *memory)
 
 void texts_begin(Memory *memory)
 {
-    node_bytestreams_serve(memory->node->bytestreams, service, accept_upload, memory);
+    node_bytestreams_serve(memory->host->bytestreams, service, accept_upload, memory);
 }
 
 void texts_work(Memory *memory)
@@ -251,7 +250,7 @@ void texts_work(Memory *memory)
 
 void texts_every_second(Memory *memory)
 {
-    const node_Peers *peers = &memory->node->peers;
+    const node_Peers *peers = memory->host->peers;
     size_t connected = 0;
     for (size_t i = 0; i < peers->count; i++)
         connected += can_serve(peers->list[i]);

@@ -713,3 +713,14 @@ void node_links_close(node_Links *links)
     }
     uv_close((uv_handle_t *)&links->timer, on_timer_closed);
 }
+
+bool node_is_refused(const node_Peers *peers)
+{
+    size_t refusing = 0, accepting = 0;
+    for (size_t i = 0; i < peers->count; i++) {
+        const node_Peer *peer = peers->list[i];
+        refusing += !peer->revoked && peer->refuses_us;
+        accepting += node_is_connected(peer);
+    }
+    return refusing > accepting;
+}

@@ -79,6 +79,9 @@ void node_links_recheck(node_Links *links);
    route must be direct. */
 void node_link_dial(node_Links *links, node_Peer *peer, const node_Route *route);
 bool node_is_connected(const node_Peer *peer); /* whether there is a control connection */
+/* Whether more members refuse this node as a former member than are connected to it. A revoked node
+   usually has no other evidence, because its peers disconnect before it receives the revocation. */
+bool node_is_refused(const node_Peers *peers);
 bool node_link_is_dialing(const node_Peer *peer);
 /* Returns the control connection, or NULL. Use it only to read its properties or to close it. */
 node_Stream *node_link_stream(const node_Peer *peer);

@@ -3,12 +3,11 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/invitations.h"
 #include "enr/node/audit.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 #include "enr/node/grants.h"
 #include "enr/node/generation.h"
 #include "enr/node/links.h"
 #include "enr/node/membership.h"
-#include "enr/node/paths.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -72,7 +71,7 @@ typedef struct Author {
 typedef struct Transfer {
     node_Node *node;
     node_Stream *stream;
-    node_Waiter waiter; /* of a join, until the certificate is durable */
+    host_Waiter waiter; /* of a join, until the certificate is durable */
     bool is_waiting;
     tlog_Cursor cursor; /* in the logs of authors[next] */
     size_t next, count;
@@ -221,7 +220,7 @@ static const char *admit(node_Node *node, const node_PublicKey *key, dol_String 
     node_Invitation invitation;
     char id[NODE_ID + 1];
     trust_statements_Statement certificate;
-    if (node_is_refused(node))
+    if (node_is_refused(&node->peers))
         return "the inviting node is no longer a member of the network";
     const char *error = node_parse_join(&node->roster, key, json, &request);
     if (!error)
@@ -264,9 +263,9 @@ static bool handle_join(node_Node *node, node_Stream *stream, dol_String json)
     begin_transfer(node, stream);
     Transfer *transfer = transfer_of(node, stream);
     transfer->is_waiting = true;
-    transfer->waiter = (node_Waiter){.on_done = on_certificate_saved, .user = transfer};
+    transfer->waiter = (host_Waiter){.on_done = on_certificate_saved, .user = transfer};
     node_stream_allow(stream, FRAMING_BYTES, WELCOME_TIMEOUT_MS);
-    node_await_durable(node, &transfer->waiter);
+    host_await_durable(&node->host, &transfer->waiter);
     return true;
 }
 
@@ -410,7 +409,8 @@ void node_present_to_former_members(node_Node *node)
         node_Route route = {.transport = node->transport.send ? &node->transport : NULL};
         if (peer != me && peer->revoked && peer->rights & NODE_RIGHT_VOTE && peer->member &&
             !peer->member->final_cutoff.some && node_now(node) >= peer->next_presentation_ms &&
-            (route.transport || node_peer_address(node, peer, &route.address))) {
+            (route.transport ||
+             node->host.router.address_of(node->host.router.user, peer, &route.address))) {
             node_present(node, peer, &route);
             peer->next_presentation_ms = node_now(node) + REFUSED_INTERVAL_MS;
         }
@@ -472,7 +472,7 @@ void node_on_stranger_closed(void *user, node_Stream *stream)
     size_t kept = 0;
     Transfer *transfer = transfer_of(node, stream);
     if (transfer)
-        node_cancel_waiter(node, &transfer->waiter);
+        host_cancel_waiter(&node->host, &transfer->waiter);
     free(transfer);
     node_stream_set_user(stream, NULL);
     for (size_t i = 0; i < node->presentation_count; i++)

@@ -46,7 +46,7 @@ static void follow_wall_clock(node_Node *node)
         !node_input(node, NODE_IN_CALL, CORE_CHANNEL_mesh,
                     core_pack(node->core, &mesh_messages_MeshCall_type, &call)))
         return;
-    if (jump_ms >= MIN_LOGGED_JUMP_MS && node->seconds)
+    if (jump_ms >= MIN_LOGGED_JUMP_MS && node->host.seconds)
         node_log_event(node, LOG_LEVEL_INFO, "clock.jumped",
                        "The system clock was set %s by %" PRIu64 " s.",
                        wall_ms > expected_ms ? "forward" : "back", (jump_ms + 500) / 1000);
@@ -117,9 +117,9 @@ static bool is_skewed(node_Node *node)
 void node_check_clock(node_Node *node)
 {
     bool wrong = is_skewed(node);
-    if (wrong == node->wrong_clock)
+    if (wrong == node->host.wrong_clock)
         return;
-    node->wrong_clock = wrong;
+    node->host.wrong_clock = wrong;
     if (wrong)
         node_log_event(node, LOG_LEVEL_WARN, "clock.skewed",
                        "This node's clock differs from its peers' by more than a minute, so the "

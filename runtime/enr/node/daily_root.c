@@ -37,7 +37,7 @@ static void start_signing(node_DailyRoots *roots)
     node_Node *node = roots->node;
     uint64_t wall_ms = os_system_time_ms();
     /* A root with a wrong date would take the place of the real root of that day. */
-    if (node->wrong_clock || wall_ms < mesh_wall_clock_MIN_VALID_WALL_MS)
+    if (node->host.wrong_clock || wall_ms < mesh_wall_clock_MIN_VALID_WALL_MS)
         return;
     tlog_DailyRoot *root = tlog_daily_begin(node->logs, wall_ms);
     if (!root)

@@ -5,7 +5,6 @@
 #include "enr/node/audit.h"
 #include "enr/node/authorize.h"
 #include "enr/node/duplicates.h"
-#include "enr/node/paths.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
 #include "enr/node/upgrade.h"
@@ -22,7 +21,8 @@ _Static_assert((int)CORE_FRAME_MAX_BYTES <= (int)NODE_PAYLOAD_MAX_BYTES,
 /* Traffic only makes path selection probe the path. It dials peers on its own schedule. */
 static void on_traffic(void *user, node_Peer *peer)
 {
-    node_paths_use(user, peer);
+    const node_Node *node = user;
+    node->host.router.on_use(node->host.router.user, peer);
 }
 
 static void on_send_udp(void *user, const struct sockaddr_in6 *to, const uint8_t *data, size_t len)
@@ -38,7 +38,7 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType t
     if (peer->revoked)
         return;
     if (type == NODE_RAFT || type == NODE_PRICE)
-        node_paths_use(node, peer);
+        node->host.router.on_use(node->host.router.user, peer);
     node_link_send(node->links, peer, (uint8_t)type, data, len);
 }
 
@@ -58,11 +58,11 @@ void node_send_frame(void *user, dol_String to, dol_String frame)
     node->counts.frames_out++;
     node->counts.bytes_out += frame.len;
     if (frame.data[FRAME_CHANNEL_OFFSET] == CORE_CHANNEL_ledger)
-        node_paths_use(node, peer);
+        node->host.router.on_use(node->host.router.user, peer);
     if (frame.len > CORE_FRAME_MAX_BYTES)
         node_send_stream(node, peer, NODE_FRAME, frame.data, frame.len);
     else
-        node_paths_send(node, peer, NODE_FRAME, frame.data, frame.len);
+        node->host.router.send(node->host.router.user, peer, NODE_FRAME, frame.data, frame.len);
 }
 
 void node_take_frame(node_Node *node, const uint8_t *frame, size_t len)
@@ -99,7 +99,7 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_CLOCK: node_on_clock(node, peer, data, len); break;
     case NODE_INSTANCE: node_on_instance(node, peer, data, len); break;
     case NODE_BROADCAST: node_on_broadcast(node, peer, data, len); break;
-    case NODE_RELAY: node_paths_on_relay(node, peer, data, len); break;
+    case NODE_RELAY: node->host.router.on_relay(node->host.router.user, peer, data, len); break;
     case NODE_PROBE: /* only valid as a datagram */
     case NODE_PRESENT:
     case NODE_PROCEED:
@@ -122,7 +122,7 @@ static void on_changed(void *user, node_Peer *peer, bool is_new_session)
 {
     node_Node *node = user;
     node_upgrade_on_link(node, peer);
-    node_paths_on_link(node, peer);
+    node->host.router.on_link(node->host.router.user, peer);
     node_replication_link_changed(node, peer);
     if (node_is_connected(peer))
         peer->refuses_us = peer->is_in_other_network = peer->is_in_later_generation = false;
@@ -141,7 +141,7 @@ static void on_failed(void *user, node_Peer *peer, const node_Route *route, bool
 {
     node_Node *node = user;
     if (peer && dialed)
-        node_paths_on_dial_failed(node, peer, route, end, why);
+        node->host.router.on_dial_failed(node->host.router.user, peer, route, end, why);
     node->counts.connections_failed[end]++;
     if (end >= NODE_END_OTHER_NETWORK && end != NODE_END_REJECTED) {
         char address[80];
@@ -175,7 +175,8 @@ void node_links_begin(node_Node *node)
                                       .stranger_ready = node_on_stranger_ready,
                                       .stranger_message = node_on_stranger_message,
                                       .stranger_closed = node_on_stranger_closed};
-    node->links = node_links_new(&node->loop, &node->me, node->network.id, &handler);
+    node->links = node->host.links =
+        node_links_new(&node->loop, &node->me, node->network.id, &handler);
     node->bytestreams = node_bytestreams_new(&node->loop, node->links);
     node_serve_echo_and_sink(node->bytestreams);
 }
@@ -185,5 +186,5 @@ void node_links_end(node_Node *node)
     node_bytestreams_close(node->bytestreams);
     node_links_close(node->links);
     /* Background work that completes during shutdown may still try to send. */
-    node->links = NULL;
+    node->links = node->host.links = NULL;
 }

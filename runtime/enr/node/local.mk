@@ -11,20 +11,18 @@ libnode_a_SOURCES += \
     runtime/enr/node/clock.c \
     runtime/enr/node/daily_root.c runtime/enr/node/daily_root.h \
     runtime/enr/node/duplicates.c runtime/enr/node/duplicates.h \
-    runtime/enr/node/durable.c runtime/enr/node/durable.h \
     runtime/enr/node/events.c \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \
     runtime/enr/node/grants.c runtime/enr/node/grants.h \
+    runtime/enr/node/host.c runtime/enr/node/host.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
     runtime/enr/node/raft.c \
-    runtime/enr/node/paths.h \
     runtime/enr/node/receive.c \
     runtime/enr/node/roster_calls.c runtime/enr/node/roster_calls.h \
     runtime/enr/node/signatures.c runtime/enr/node/signatures.h \
     runtime/enr/node/upgrade.c runtime/enr/node/upgrade.h \
-    runtime/enr/node/sockets.c runtime/enr/node/sockets.h \
-    runtime/enr/node/subsystem.c runtime/enr/node/subsystem.h
+    runtime/enr/node/sockets.c runtime/enr/node/sockets.h
 
 unit_programs += tests/runtime/enr/node/byzantine
 tests_runtime_enr_node_byzantine_SOURCES = tests/runtime/enr/node/byzantine.c

@@ -4,7 +4,6 @@
 #include "enr/identity/actions.h"
 #include "enr/identity/rekey.h"
 #include "enr/node/admission.h"
-#include "enr/node/paths.h"
 #include "enr/node/roster_calls.h"
 
 #include <errno.h>
@@ -101,31 +100,6 @@ bool node_membership_open(node_Node *node)
 
 /* ---- changes of the roster ---- */
 
-const char *node_membership_of(const node_Peer *peer)
-{
-    if (!peer->member)
-        return "revoked";
-    switch (peer->member->status) {
-    case trust_roster_MemberStatus_Active: return peer->revoked ? "exposed" : "active";
-    case trust_roster_MemberStatus_Left: return "left";
-    case trust_roster_MemberStatus_Expired: return "expired";
-    case trust_roster_MemberStatus_Displaced: return "displaced";
-    case trust_roster_MemberStatus_Revoked: break;
-    }
-    return "revoked";
-}
-
-bool node_is_refused(const node_Node *node)
-{
-    size_t refusing = 0, accepting = 0;
-    for (size_t i = 0; i < node->peers.count; i++) {
-        const node_Peer *peer = node->peers.list[i];
-        refusing += !peer->revoked && peer->refuses_us;
-        accepting += node_is_connected(peer);
-    }
-    return refusing > accepting;
-}
-
 static void update_core(node_Node *node, const node_Peer *peer)
 {
     if (peer->member && peer->member->founds_region)
@@ -180,7 +154,7 @@ static void on_change(void *user, node_Peer *peer, node_PeerChange change)
             node->reported[i].state = mesh_messages_MemberState_Dead; /* until it responds */
     log_change(node, peer, change);
     update_core(node, peer);
-    node_paths_on_peer(node, peer);
+    node->host.router.on_peer(node->host.router.user, peer);
     node->must_recheck_links |= peer->revoked || change.has_new_key;
 }
 
@@ -225,7 +199,7 @@ static void renew(node_Node *node)
     node_roster_refresh(&node->roster);
     /* The jitter keeps the voters from renewing the same certificates at the same time. */
     node->next_renewal_s =
-        node->seconds + RENEWAL_INTERVAL_S + randombytes_uniform(RENEWAL_INTERVAL_S);
+        node->host.seconds + RENEWAL_INTERVAL_S + randombytes_uniform(RENEWAL_INTERVAL_S);
 }
 
 /* A peer closes its link when it learns that this node has left. */
@@ -247,7 +221,7 @@ void node_membership_tick(node_Node *node)
         return;
     }
     node_write_due_statements(node);
-    if (node->seconds >= node->next_renewal_s && has_current_key(node))
+    if (node->host.seconds >= node->next_renewal_s && has_current_key(node))
         renew(node);
     node_present_to_former_members(node);
 }

@@ -14,10 +14,4 @@ void node_membership_tick(node_Node *node);
 /* Writes the statements that the latest change of the roster has made due. */
 void node_write_due_statements(node_Node *node);
 
-/* Returns a peer's membership as one word, such as "active" or "expired". */
-const char *node_membership_of(const node_Peer *peer);
-/* Whether more members refuse this node as a former member than are connected to it. A revoked node
-   usually has no other evidence, because its peers disconnect before it receives the revocation. */
-bool node_is_refused(const node_Node *node);
-
 #endif

@@ -1,6 +1,6 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
 #include "enr/common/private.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 #include "enr/node/node.h"
 #include "enr/node/bandwidth.h"
 #include "enr/node/authorize.h"
@@ -9,6 +9,7 @@
 #include "enr/node/audit.h"
 #include "enr/node/generation.h"
 #include "enr/node/grants.h"
+#include "enr/node/host.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
@@ -67,11 +68,6 @@ static void on_tamper(void *user, core_ChannelId channel, void *message)
 {
     const node_Plugin *companion = ((node_Node *)user)->companion;
     companion->tamper(companion->user, channel, message);
-}
-
-static void on_notify(void *user, core_ChannelId channel, const void *action)
-{
-    node_subsystems_notify(&((node_Node *)user)->subsystems, channel, action);
 }
 
 static void on_subsystem_failed(void *user, const char *subsystem, dol_String error)
@@ -178,7 +174,7 @@ static void export_state(node_Node *node)
 static void measure(node_Node *node)
 {
     economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Measured};
-    if (node->seconds++ % MEASURE_INTERVAL_S)
+    if (node->host.seconds++ % MEASURE_INTERVAL_S)
         return;
     call.as.Measured.gradient = os_measure(&node->resources, &node->loop, node->config.directory);
     if (node_submit(node, CORE_CHANNEL_economy, &call))
@@ -240,7 +236,7 @@ static void on_second(uv_timer_t *timer)
     node_pay_grants(node);
     node_check_clock(node);
     measure(node);
-    node_subsystems_every_second(&node->subsystems);
+    host_every_second(&node->host);
     node_process_pending(node);
     export_state(node);
 }
@@ -271,8 +267,8 @@ static void leave(node_Node *node)
     node_raft_status(node, &status);
     bool awaits_successor = node->is_handing_over && status.leads &&
                             node_now(node) - node->leaving <= TRANSFER_TIMEOUT_MS;
-    if (node_subsystems_drain(&node->subsystems) && !awaits_successor &&
-        !node_saver_has_waiters(node))
+    if (host_drain_drivers(&node->host) && !awaits_successor &&
+        !host_saver_has_waiters(&node->host))
         uv_stop(&node->loop);
 }
 
@@ -300,7 +296,7 @@ static bool start_core(node_Node *node)
                                   .propose = on_propose,
                                   .ended = on_ended,
                                   .read = node_api_read,
-                                  .notify = on_notify,
+                                  .notify = node_notify_driver,
                                   .subsystem_failed = on_subsystem_failed,
                                   .refused = node_on_refused,
                                   .tamper = tampers ? on_tamper : NULL,
@@ -381,7 +377,8 @@ static bool begin(node_Node *node, const char *path)
         return false;
     if (!node_membership_open(node) || !node_audit_begin(node) || !node_raft_begin(node))
         return false;
-    node_saver_begin(node);
+    node->host.logs = node->logs;
+    host_saver_begin(&node->host);
     node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!start_core(node) || !node_open_sockets(node) || !open_bus(node) || !node_api_begin(node) ||
@@ -393,7 +390,7 @@ static bool begin(node_Node *node, const char *path)
     node_raft_start(node);
     start_timers(node);
     node_holds_begin(node);
-    return node_subsystems_start(&node->subsystems, node, path);
+    return node_start_drivers(node);
 }
 
 static void close_handle(uv_handle_t *handle, void *user)
@@ -407,8 +404,9 @@ static void close_handle(uv_handle_t *handle, void *user)
 static void end(node_Node *node)
 {
     node->ending = true;
+    node->host.is_stopped = true;
     node_api_end(node);
-    node_subsystems_stop(&node->subsystems);
+    host_stop_drivers(&node->host);
     node_links_end(node);
     const node_Transport *transport = node->transport.send ? &node->transport : NULL;
     if (transport)
@@ -418,17 +416,19 @@ static void end(node_Node *node)
     uv_loop_close(&node->loop);
     if (transport)
         transport->free(transport->user);
+    host_release_drivers(&node->host);
     if (node->raft)
         node_raft_end(node);
     node_sql_export_close(node->view);
     node_replication_end(node);
     node_audit_end(node);
-    node_saver_end(node);
+    host_saver_end(&node->host);
     node_roster_close(&node->roster);
     if (node->record && node->mesh)
         node_write_end(node->record, node->mesh);
     if (node->record)
         fclose(node->record);
+    host_end(&node->host);
     core_holds_free(&node->holds);
     core_node_free(node->mesh);
     core_context_free(node->core);
@@ -465,6 +465,7 @@ static int run_once(const char *config_path, const char *record, const node_Plug
     }
     if (sodium_init() < 0 || uv_loop_init(&node->loop) < 0)
         return 2;
+    node_host_begin(node, config_path);
     node_choose_instance(node);
     signal(SIGPIPE, SIG_IGN);
     /* so that exceeding the file size limit fails the write, as a full disk does */

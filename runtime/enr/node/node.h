@@ -15,7 +15,7 @@
 #include "enr/storage/recorder.h"
 #include "enr/net/bytestream.h"
 #include "enr/os/resources.h"
-#include "enr/node/subsystem.h"
+#include "enr/host/driver.h"
 #include "enr/storage/sql_export.h"
 #include "enr/tlog/store.h"
 
@@ -50,9 +50,6 @@ typedef struct node_Counts {
     uint64_t paid, unpaid, faults, written;
 } node_Counts;
 
-/* Receives the result of a payment call. This is an effect, so it must not call the core. */
-typedef void node_PaymentHandler(void *user, const economy_calls_PaymentResult *result);
-
 /* A payment or price request that a local client is waiting for. */
 typedef struct node_Payment {
     uint64_t request;
@@ -60,7 +57,7 @@ typedef struct node_Payment {
     uint64_t until;         /* deadline in ms, or 0 if the core enforces the timeout */
     void *user;             /* NULL once the client has disconnected */
     struct node_Payment *next;
-    node_PaymentHandler *on_result;
+    host_PaymentHandler *on_result;
     bool is_uncounted; /* a lookup or a lease, which is no payment */
 } node_Payment;
 
@@ -79,7 +76,6 @@ typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
 typedef struct node_Audit node_Audit;
 typedef struct node_Replication node_Replication;
-typedef struct node_Saver node_Saver;
 
 /* The most recently logged state of a peer, used to log only changes. */
 typedef struct node_ReportedState {
@@ -98,7 +94,7 @@ typedef struct node_Node {
     uint8_t directory_format;        /* see storage/directory_format.h */
     uint8_t reported_missing_format; /* the latest core_missing_format that was logged */
     uint64_t checked_version;        /* of the roster, when the due statements were last written */
-    uint64_t next_renewal_s;         /* compared with `seconds` */
+    uint64_t next_renewal_s;         /* compared with host.seconds */
     unsigned seconds_since_leaving;
     /* The streams of the strangers that may send their logs, oldest first. */
     node_Stream *presentations[NODE_MAX_PRESENTATIONS];
@@ -127,17 +123,15 @@ typedef struct node_Node {
     uint64_t suspended_ms;  /* the latest result of os_suspended_ms */
     core_Context *core;
     core_Node *mesh;
-    FILE *record;             /* recording of the core's inputs, or NULL */
-    struct node_Paths *paths; /* see node/paths.h; NULL unless its driver is running */
+    FILE *record; /* recording of the core's inputs, or NULL */
     node_Raft *raft;
     node_Api *api;
     tlog_Store *logs;
     node_Replication *replication;
-    node_Saver *saver;
     node_Audit *audit;
     int lock; /* the descriptor from node_lock_directory, or -1 */
     const node_Plugin *companion;
-    node_Subsystems subsystems;
+    Host host; /* of the drivers */
     node_SqlExport *view;
     uint64_t viewed; /* index of the last log entry passed to the SQL export */
     /* frames that the node has sent to itself, each prefixed with its 4-byte length */
@@ -147,12 +141,6 @@ typedef struct node_Node {
     uv_timer_t holds_timer;
     const node_Peer *grantee; /* whose grant is being paid, or NULL; see node/grants.h */
     bool has_no_grants;
-    uint64_t requests;
-    /* Receives the results of the ledger reads that no HTTP request waits for, as an effect. */
-    struct {
-        void (*on_result)(void *user, uint64_t request, const ledger_queries_ReadResult *result);
-        void *user;
-    } reader;
     node_Counts counts;
     os_Resources resources;
     node_Event events[NODE_EVENTS];
@@ -161,12 +149,10 @@ typedef struct node_Node {
     uint64_t broadcast_count;
     node_ReportedState *reported; /* parallel to peers.list */
     uint64_t last_redistribution; /* time of the last known redistribution in ms, or 0 */
-    uint64_t seconds;             /* since the node started */
     uint64_t leaving;             /* when the shutdown signal arrived, or 0 */
     bool is_handing_over;         /* a leadership transfer began with the shutdown */
     bool settling, ending;
     uint64_t refusal_logged_at; /* see node_on_refused */
-    bool wrong_clock;           /* see node_check_clock */
 } node_Node;
 
 /* Runs a node until it receives SIGTERM or SIGINT, and returns the process's exit status. If
@@ -237,7 +223,7 @@ bool node_submit(node_Node *node, core_ChannelId channel, const void *call);
 /* Submits a payment call, after filling in its `request`. Unless `user` is NULL, `on_result`
    receives the result, possibly before this function returns. */
 void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
-                         node_PaymentHandler *on_result, void *user);
+                         host_PaymentHandler *on_result, void *user);
 /* Drops the results for `user`. The payments themselves continue. */
 void node_forget_payments(node_Node *node, const void *user);
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult end);
@@ -296,11 +282,9 @@ void node_api_priced(void *user, bool accepted, uint64_t surcharge, uint64_t tax
 void node_api_price_unknown(void *user);
 /* Implements core_Effects.read. `user` is the node. */
 void node_api_read(void *user, uint64_t request, const ledger_queries_ReadResult *result);
-/* Starts the HTTP server. Returns false after reporting an error. */
+/* Starts the HTTP servers, and sets host.api and host.page. Returns false after reporting an error.
+ */
 bool node_api_begin(node_Node *node);
-http_Server *node_api_server(const node_Node *node); /* valid after node_api_begin */
-/* Also serves a GET route on the TCP port, to the holder of the status page's token. */
-void node_api_add_page_route(node_Node *node, const http_Route *route, void *user);
 /* Replaces the status page's token and writes it to api.token. The old token becomes invalid even
    if writing fails, in which case the function prints an error. */
 void node_api_rotate_token(node_Node *node);

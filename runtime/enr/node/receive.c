@@ -4,7 +4,6 @@
 #include "enr/node/audit.h"
 #include "enr/node/authorize.h"
 #include "enr/node/node.h"
-#include "enr/node/paths.h"
 
 #include <stdlib.h>
 
@@ -45,7 +44,7 @@ void node_on_datagram(void *user, node_Peer *peer, const node_Route *from, uint8
         node_inbox_push(&node->inbox, node_now(node), data, len);
     else if (!node_authorize(node, peer, type, len))
         return;
-    node_paths_on_datagram(node, peer, from, type, data, len);
+    node->host.router.on_datagram(node->host.router.user, peer, from, type, data, len);
 }
 
 void node_take_datagram(node_Node *node, const node_Route *from, const uint8_t *data, size_t len)

@@ -1,7 +1,7 @@
 #include "enr/node/replication.h"
 
 #include "enr/node/audit.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 #include "enr/tlog/sync.h"
 
 #include <stdlib.h>
@@ -96,7 +96,7 @@ static void on_flush(uv_timer_t *timer)
 static void on_wake(void *user)
 {
     node_Node *node = user;
-    node_saver_wake(node);
+    host_saver_wake(&node->host);
     if (!node->ending)
         uv_timer_start(&node->replication->flush, on_flush, 0, 0);
 }

@@ -205,3 +205,9 @@ enr_core_ResourceGradient os_measure(os_Resources *resources, uv_loop_t *loop,
     measure_process(resources, uv_now(loop));
     return gradient;
 }
+
+uint64_t os_usable_memory_bytes(void)
+{
+    uint64_t installed = uv_get_total_memory(), limit = uv_get_constrained_memory();
+    return limit && limit < installed ? limit : installed;
+}

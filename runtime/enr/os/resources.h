@@ -49,4 +49,7 @@ void os_read_nvidia_gpus(os_Gpus *gpus, FILE *output);
    since the previous call. An interface that reports no speed is taken to have 100 Mbit/s. */
 double os_free_bandwidth(os_Resources *resources, const char *directory, uint64_t now_ms);
 
+/* Returns the installed main memory, or the limit of the process's container if that is lower. */
+uint64_t os_usable_memory_bytes(void);
+
 #endif

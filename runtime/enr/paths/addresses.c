@@ -39,7 +39,6 @@ static const char entry_kind[] = "addresses";
 
 typedef struct Lookup {
     uv_getaddrinfo_t request;
-    node_Paths *paths;
     paths_Names *names;
     paths_Peer *peer; /* NULL for a seed */
     char endpoint[NODE_ENDPOINT_BYTES];
@@ -71,7 +70,6 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
         if (lookup->peer)
             paths_report((paths_Event){lookup->peer, .tag = paths_subsystem_PeerEvent_Announced});
     }
-    paths_release(lookup->paths);
     free(lookup);
 }
 
@@ -85,10 +83,10 @@ static bool count_lookup(paths_Names *names, uint64_t now)
 
 /* Resolves the host names of a list on the thread pool, unless that was done within `max_age_ms`.
  */
-static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uint64_t max_age_ms)
+static void resolve(paths_Paths *paths, paths_Names *names, paths_Peer *peer, uint64_t max_age_ms)
 {
     static const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-    uint64_t now = node_now(paths->node);
+    uint64_t now = host_now(paths->host);
     if (names->lookups || now < names->resolved_at + max_age_ms)
         return;
     if (peer && !count_lookup(names, now))
@@ -100,15 +98,14 @@ static void resolve(node_Paths *paths, paths_Names *names, paths_Peer *peer, uin
         if (node_read_numeric_endpoint(names->list[i].endpoint, &numeric))
             continue;
         Lookup *lookup = node_alloc(1, sizeof *lookup);
-        *lookup = (Lookup){.request.data = lookup, .paths = paths, .names = names, .peer = peer};
+        *lookup = (Lookup){.request.data = lookup, .names = names, .peer = peer};
         snprintf(lookup->endpoint, sizeof lookup->endpoint, "%s", names->list[i].endpoint);
         node_split_endpoint(lookup->endpoint, host, &lookup->port);
-        if (uv_getaddrinfo(&paths->node->loop, &lookup->request, on_resolved, host, NULL, &hints)) {
+        if (uv_getaddrinfo(paths->host->loop, &lookup->request, on_resolved, host, NULL, &hints)) {
             free(lookup);
             continue;
         }
         names->lookups++;
-        paths->references++;
     }
 }
 
@@ -138,10 +135,10 @@ static void add_name(paths_Names *names, const char *text, size_t len)
 
 node_Addresses paths_addresses_of(const paths_Peer *peer)
 {
-    const node_Paths *paths = peer->paths;
+    const paths_Paths *paths = peer->paths;
     node_Addresses usable = {0};
     /* On a machine without a network, all reachable peers are local. */
-    bool allows_loopback = !paths->local.count || node_uses_loopback(&paths->node->config);
+    bool allows_loopback = !paths->local.count || node_uses_loopback(paths->host->config);
     for (size_t i = 0; i < peer->names.count; i++) {
         const node_Addresses *addresses = &peer->names.list[i].addresses;
         for (size_t k = 0; k < addresses->count; k++) {
@@ -155,9 +152,10 @@ node_Addresses paths_addresses_of(const paths_Peer *peer)
     return usable;
 }
 
-void node_announced_endpoints(const node_Peer *peer, node_Endpoints *endpoints)
+void paths_endpoints_of(void *paths, const node_Peer *peer, node_Endpoints *endpoints)
 {
     const paths_Peer *state = peer->paths;
+    (void)paths;
     endpoints->count = state ? state->names.count : 0;
     for (size_t i = 0; i < endpoints->count; i++)
         snprintf(endpoints->list[i], sizeof endpoints->list[i], "%s",
@@ -165,7 +163,7 @@ void node_announced_endpoints(const node_Peer *peer, node_Endpoints *endpoints)
 }
 
 /* Stores the addresses of this node's announcement, which a newer one is about to replace. */
-static void remember_addresses(node_Paths *paths, const paths_Names *names)
+static void remember_addresses(paths_Paths *paths, const paths_Names *names)
 {
     paths->former = (node_Addresses){0};
     for (size_t i = 0; i < names->count; i++)
@@ -175,15 +173,16 @@ static void remember_addresses(node_Paths *paths, const paths_Names *names)
 
 static void on_entry(void *user, const tlog_Entry *entry)
 {
-    node_Node *node = user;
-    node_Peer *author = node_peer_by_id(&node->peers, entry->author, strlen(entry->author));
-    if (!node->paths || !author)
+    paths_Paths *paths = user;
+    const Host *host = paths->host;
+    node_Peer *author = node_peer_by_id(host->peers, entry->author, strlen(entry->author));
+    if (host->is_stopped || !author)
         return;
-    paths_Peer *peer = paths_peer(node->paths, author);
+    paths_Peer *peer = paths_peer(paths, author);
     if (entry->life < peer->life || (entry->life == peer->life && entry->index < peer->index))
         return;
-    if (author == node_self(&node->peers))
-        remember_addresses(node->paths, &peer->names);
+    if (author == node_self(host->peers))
+        remember_addresses(paths, &peer->names);
     peer->life = entry->life;
     peer->index = entry->index;
     JsonError error;
@@ -211,7 +210,7 @@ static bool is_announced(const paths_Names *names, const node_Endpoints *endpoin
     return is_same;
 }
 
-static void append_announcement(node_Node *node, const node_Endpoints *endpoints)
+static void append_announcement(Host *host, const node_Endpoints *endpoints)
 {
     /* An endpoint contains no character that JSON escapes. */
     char list[NODE_MAX_ADDRESSES * (NODE_ENDPOINT_BYTES + 3)], json[sizeof list + 20];
@@ -220,38 +219,38 @@ static void append_announcement(node_Node *node, const node_Endpoints *endpoints
         len += (size_t)snprintf(list + len, sizeof list - len, "%s\"%s\"", i ? "," : "",
                                 endpoints->list[i]);
     len = (size_t)snprintf(json, sizeof json, "{\"addresses\":[%s]}", list);
-    if (tlog_append(node->logs, entry_kind, json, len))
-        node_log_event(node, LOG_LEVEL_INFO, "path.announced", "Announced the addresses %s.", list);
+    if (tlog_append(host->logs, entry_kind, json, len))
+        host_log_event(host, LOG_LEVEL_INFO, "path.announced", "Announced the addresses %s.", list);
     else
-        node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed",
-                       "Cannot announce this node's addresses: %s", tlog_error(node->logs));
+        host_log_event(host, LOG_LEVEL_ERROR, "storage.write_failed",
+                       "Cannot announce this node's addresses: %s", tlog_error(host->logs));
 }
 
-static void announce(node_Paths *paths)
+static void announce(paths_Paths *paths)
 {
-    node_Node *node = paths->node;
+    Host *host = paths->host;
     node_Endpoints endpoints;
-    uint64_t now = node_now(node), age_ms = now - paths->announced_at;
-    node_own_endpoints(&node->config, &paths->local, &endpoints);
+    uint64_t now = host_now(host), age_ms = now - paths->announced_at;
+    node_own_endpoints(host->config, &paths->local, &endpoints);
     if (!endpoints.count || age_ms < paths->announce_interval_ms ||
-        is_announced(&paths_peer(paths, node_self(&node->peers))->names, &endpoints))
+        is_announced(&paths_peer(paths, node_self(host->peers))->names, &endpoints))
         return;
     if (age_ms > 2 * MAX_ANNOUNCE_INTERVAL_MS)
         paths->announce_interval_ms = 0;
     paths->announce_interval_ms = node_backoff(paths->announce_interval_ms,
                                                MIN_ANNOUNCE_INTERVAL_MS, MAX_ANNOUNCE_INTERVAL_MS);
     paths->announced_at = now;
-    append_announcement(node, &endpoints);
+    append_announcement(host, &endpoints);
 }
 
-static void follow_interfaces(node_Paths *paths)
+static void follow_interfaces(paths_Paths *paths)
 {
     static const paths_subsystem_Call call = {.tag = paths_subsystem_Call_LocalAddressesChanged};
-    node_Addresses local = node_local_addresses(&paths->node->config.address);
+    node_Addresses local = node_local_addresses(&paths->host->config->address);
     bool has_changed = !are_same_set(&local, &paths->local);
     paths->local = local;
     if (has_changed)
-        node_submit(paths->node, CORE_CHANNEL_paths, &call);
+        host_submit(paths->host, CORE_CHANNEL_paths, &call);
     announce(paths);
 }
 
@@ -259,11 +258,11 @@ static void follow_interfaces(node_Paths *paths)
 
 /* Whether a connected peer is known to be at this address. Dialing it would needlessly replace that
    peer's connection. */
-static bool is_in_use(const node_Node *node, const struct sockaddr_in6 *address)
+static bool is_in_use(const Host *host, const struct sockaddr_in6 *address)
 {
-    for (size_t i = 0; i < node->peers.count; i++) {
-        const paths_Peer *peer = node->peers.list[i]->paths;
-        const node_Stream *stream = node_link_stream(node->peers.list[i]);
+    for (size_t i = 0; i < host->peers->count; i++) {
+        const paths_Peer *peer = host->peers->list[i]->paths;
+        const node_Stream *stream = node_link_stream(host->peers->list[i]);
         if (!peer || !stream || !peer->is_selected)
             continue;
         node_Addresses announced = paths_addresses_of(peer);
@@ -275,17 +274,17 @@ static bool is_in_use(const node_Node *node, const struct sockaddr_in6 *address)
     return false;
 }
 
-void paths_dial_any_member(node_Paths *paths, const struct sockaddr_in6 *address)
+void paths_dial_any_member(paths_Paths *paths, const struct sockaddr_in6 *address)
 {
-    if (!node_addresses_contain(&paths->local, address) && !is_in_use(paths->node, address))
-        node_link_dial(paths->node->links, NULL, &(node_Route){.address = *address});
+    if (!node_addresses_contain(&paths->local, address) && !is_in_use(paths->host, address))
+        node_link_dial(paths->host->links, NULL, &(node_Route){.address = *address});
 }
 
 /* Whether this machine now has an address that a disconnected peer has announced. The two may have
    swapped addresses, in which case neither has another address of the other to dial. */
-static bool has_address_of_missing_peer(const node_Paths *paths)
+static bool has_address_of_missing_peer(const paths_Paths *paths)
 {
-    const node_Peers *peers = &paths->node->peers;
+    const node_Peers *peers = paths->host->peers;
     for (size_t i = 0; i < peers->count; i++) {
         const paths_Peer *peer = peers->list[i]->paths;
         if (!peer || !peer->is_added || node_is_connected(peer->peer))
@@ -297,13 +296,13 @@ static bool has_address_of_missing_peer(const node_Paths *paths)
     return false;
 }
 
-static void dial_seeds(node_Paths *paths, uint64_t interval_ms)
+static void dial_seeds(paths_Paths *paths, uint64_t interval_ms)
 {
-    node_Node *node = paths->node;
+    Host *host = paths->host;
     resolve(paths, &paths->seeds, NULL, RESOLVE_RETRY_MS);
-    if (node_now(node) < paths->seeds_dialed_at + interval_ms)
+    if (host_now(host) < paths->seeds_dialed_at + interval_ms)
         return;
-    paths->seeds_dialed_at = node_now(node);
+    paths->seeds_dialed_at = host_now(host);
     for (size_t i = 0; i < paths->seeds.count; i++) {
         const node_Addresses *addresses = &paths->seeds.list[i].addresses;
         for (size_t k = 0; k < addresses->count; k++)
@@ -314,15 +313,15 @@ static void dial_seeds(node_Paths *paths, uint64_t interval_ms)
             paths_dial_any_member(paths, &paths->former.list[i]);
 }
 
-void paths_addresses_every_second(node_Paths *paths)
+void paths_addresses_every_second(paths_Paths *paths)
 {
-    node_Node *node = paths->node;
+    Host *host = paths->host;
     size_t reached = 0, missing = 0;
     follow_interfaces(paths);
-    if (*node->config.bus)
+    if (*host->config->bus)
         return;
-    for (size_t i = 0; i < node->peers.count; i++) {
-        paths_Peer *peer = node->peers.list[i]->paths;
+    for (size_t i = 0; i < host->peers->count; i++) {
+        paths_Peer *peer = host->peers->list[i]->paths;
         if (!peer || !peer->is_added)
             continue;
         bool is_reached = peer->is_selected && node_is_connected(peer->peer);
@@ -334,14 +333,14 @@ void paths_addresses_every_second(node_Paths *paths)
         dial_seeds(paths, reached ? SEED_INTERVAL_MS : SEED_RETRY_MS);
 }
 
-void paths_addresses_begin(node_Paths *paths)
+void paths_addresses_begin(paths_Paths *paths)
 {
-    node_Node *node = paths->node;
-    const node_Config *config = &node->config;
+    Host *host = paths->host;
+    const node_Config *config = host->config;
     paths->local = node_local_addresses(&config->address);
     reset_names(&paths->seeds, config->seed_count);
     for (size_t i = 0; i < config->seed_count; i++)
         add_name(&paths->seeds, config->seeds[i], strlen(config->seeds[i]));
-    tlog_subscribe(node->logs, entry_kind, on_entry, node);
+    tlog_subscribe(host->logs, entry_kind, on_entry, paths);
     announce(paths);
 }

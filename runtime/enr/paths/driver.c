@@ -17,7 +17,7 @@ enum { ANSWER_TIMEOUT_MS = 1000 };
 
 /* ---- peers and paths ---- */
 
-paths_Peer *paths_peer(node_Paths *paths, node_Peer *peer)
+paths_Peer *paths_peer(paths_Paths *paths, node_Peer *peer)
 {
     if (!peer->paths) {
         paths_Peer *state = peer->paths = node_alloc(1, sizeof *state);
@@ -28,30 +28,30 @@ paths_Peer *paths_peer(node_Paths *paths, node_Peer *peer)
     return peer->paths;
 }
 
-static bool is_other_member(const node_Node *node, const node_Peer *peer)
+static bool is_other_member(const Host *host, const node_Peer *peer)
 {
-    return !peer->revoked && strcmp(peer->id, node->me.id) != 0;
+    return !peer->revoked && strcmp(peer->id, host->me->id) != 0;
 }
 
-static paths_Peer *find_by_id(node_Paths *paths, dol_String id)
+static paths_Peer *find_by_id(paths_Paths *paths, dol_String id)
 {
-    node_Peer *peer = node_peer_by_id(&paths->node->peers, id.data, id.len);
-    return peer && is_other_member(paths->node, peer) ? paths_peer(paths, peer) : NULL;
+    node_Peer *peer = node_peer_by_id(paths->host->peers, id.data, id.len);
+    return peer && is_other_member(paths->host, peer) ? paths_peer(paths, peer) : NULL;
 }
 
-paths_Peer *paths_find(node_Paths *paths, const uint8_t id[PATHS_ID_BYTES])
+paths_Peer *paths_find(paths_Paths *paths, const uint8_t id[PATHS_ID_BYTES])
 {
     char text[NODE_ID + 1];
     return find_by_id(paths, dol_str(sodium_bin2hex(text, sizeof text, id, PATHS_ID_BYTES)));
 }
 
-paths_Path paths_path_of(const node_Paths *paths, const node_Route *route)
+paths_Path paths_path_of(const paths_Paths *paths, const node_Route *route)
 {
     if (!route)
         return (paths_Path){.kind = PATHS_STREAM};
     if (!route->transport)
         return (paths_Path){.kind = PATHS_DIRECT, .address = route->address};
-    if (route->transport == &paths->node->transport)
+    if (route->transport == paths->host->bus)
         return (paths_Path){.kind = PATHS_BUS};
     return (paths_Path){.kind = PATHS_RELAY, .via = route->transport->user};
 }
@@ -61,13 +61,12 @@ bool paths_equal(const paths_Path *a, const paths_Path *b)
     return a->kind == b->kind && a->via == b->via && node_is_same_address(&a->address, &b->address);
 }
 
-static node_Route route_of(const node_Paths *paths, const paths_Path *path)
+static node_Route route_of(const paths_Paths *paths, const paths_Path *path)
 {
     assert(path->kind != PATHS_STREAM);
     if (path->kind == PATHS_DIRECT)
         return (node_Route){.address = path->address};
-    return (node_Route){.transport =
-                            path->via ? &path->via->relay.transport : &paths->node->transport};
+    return (node_Route){.transport = path->via ? &path->via->relay.transport : paths->host->bus};
 }
 
 void paths_send_on(paths_Peer *to, const paths_Path *path, uint8_t type, const void *data,
@@ -75,7 +74,7 @@ void paths_send_on(paths_Peer *to, const paths_Path *path, uint8_t type, const v
 {
     bool is_routed = path->kind != PATHS_STREAM;
     node_Route route = is_routed ? route_of(to->paths, path) : (node_Route){0};
-    node_link_send_datagram(to->paths->node->links, to->peer, is_routed ? &route : NULL, type, data,
+    node_link_send_datagram(to->paths->host->links, to->peer, is_routed ? &route : NULL, type, data,
                             len);
 }
 
@@ -94,7 +93,7 @@ static paths_candidate_Path to_dol(const paths_Path *path, char text[NODE_ADDRES
 }
 
 /* Returns false if the path's relay is no longer a member. */
-static bool from_dol(node_Paths *paths, const paths_candidate_Path *from, paths_Path *path)
+static bool from_dol(paths_Paths *paths, const paths_candidate_Path *from, paths_Path *path)
 {
     char text[NODE_ADDRESS_BYTES];
     *path = (paths_Path){.kind = PATHS_STREAM};
@@ -118,14 +117,14 @@ static void submit(const paths_Peer *peer, paths_subsystem_PeerEvent event)
 {
     const paths_subsystem_Call call = {.tag = paths_subsystem_Call_Peer,
                                        .as.Peer = {{dol_str(peer->peer->id)}, event}};
-    node_submit(peer->paths->node, CORE_CHANNEL_paths, &call);
+    host_defer(peer->paths->host, CORE_CHANNEL_paths, &call);
 }
 
 static void submit_addresses(const paths_Peer *peer)
 {
     char texts[NODE_MAX_ADDRESSES][NODE_ADDRESS_BYTES];
     dol_String list[NODE_MAX_ADDRESSES] = {paths_candidate_BUS_ADDRESS};
-    bool uses_bus = *peer->paths->node->config.bus;
+    bool uses_bus = *peer->paths->host->config->bus;
     node_Addresses addresses = uses_bus ? (node_Addresses){0} : paths_addresses_of(peer);
     for (size_t i = 0; i < addresses.count; i++) {
         node_show_address(&addresses.list[i], texts[i], NODE_ADDRESS_BYTES);
@@ -136,91 +135,72 @@ static void submit_addresses(const paths_Peer *peer)
                                              .as.Announced.addresses = {list, count, 0}});
 }
 
-static void submit_event(const paths_Event *queued)
+static void submit_event(const paths_Event *report)
 {
     char address[NODE_ADDRESS_BYTES], observed[NODE_ADDRESS_BYTES] = "";
-    const struct sockaddr_in6 *seen = &queued->observed;
-    paths_candidate_Path path = to_dol(&queued->path, address);
-    paths_subsystem_PeerEvent event = {.tag = (uint8_t)queued->tag};
-    switch (queued->tag) {
-    case EVENT(Announced): submit_addresses(queued->peer); return;
+    const struct sockaddr_in6 *seen = &report->observed;
+    paths_candidate_Path path = to_dol(&report->path, address);
+    paths_subsystem_PeerEvent event = {.tag = (uint8_t)report->tag};
+    switch (report->tag) {
+    case EVENT(Announced): submit_addresses(report->peer); return;
     case EVENT(Connected):
         event.as.Connected.route = path;
-        event.as.Connected.dialed = queued->flag;
+        event.as.Connected.dialed = report->flag;
         break;
     case EVENT(DialFailed):
         event.as.DialFailed.route = path;
-        event.as.DialFailed.error = queued->error;
+        event.as.DialFailed.error = report->error;
         break;
     case EVENT(Heard):
         event.as.Heard.path = path;
-        event.as.Heard.is_searching = queued->flag;
+        event.as.Heard.is_searching = report->flag;
         break;
     case EVENT(Acked):
         if (seen->sin6_port)
             node_show_address(seen, observed, sizeof observed);
         event.as.Acked.path = path;
-        event.as.Acked.rtt_us = queued->rtt_us;
+        event.as.Acked.rtt_us = report->rtt_us;
         event.as.Acked.observed = dol_str(observed);
         event.as.Acked.is_translated = seen->sin6_port && !node_is_loopback(seen) &&
-                                       !node_addresses_contain(&queued->peer->paths->local, seen);
+                                       !node_addresses_contain(&report->peer->paths->local, seen);
         break;
     default: break;
     }
-    submit(queued->peer, event);
-}
-
-static void on_flush(uv_timer_t *timer)
-{
-    node_Paths *paths = timer->data;
-    node_Bytes events = paths->events;
-    paths->events = (node_Bytes){0};
-    for (size_t at = 0; at < events.len; at += sizeof(paths_Event)) {
-        paths_Event event;
-        memcpy(&event, events.data + at, sizeof event);
-        submit_event(&event);
-    }
-    node_bytes_free(&events);
+    submit(report->peer, event);
 }
 
 void paths_report(paths_Event event)
 {
-    node_Paths *paths = event.peer->paths;
-    if (paths->is_stopped || (!event.peer->is_added && event.tag != EVENT(Removed)))
-        return;
-    if (!paths->events.len)
-        uv_timer_start(&paths->flush, on_flush, 0, 0);
-    node_bytes_append(&paths->events, &event, sizeof event);
+    if (!event.peer->paths->host->is_stopped &&
+        (event.peer->is_added || event.tag == EVENT(Removed)))
+        submit_event(&event);
 }
 
-void node_paths_on_peer(node_Node *node, node_Peer *peer)
+/* Returns the state of a peer, after telling the core if it has joined or left. */
+static paths_Peer *track(paths_Paths *paths, node_Peer *peer)
 {
-    if (!node->paths)
-        return;
-    paths_Peer *state = paths_peer(node->paths, peer);
-    if (state->is_added == is_other_member(node, peer))
-        return;
+    paths_Peer *state = paths_peer(paths, peer);
+    if (state->is_added == is_other_member(paths->host, peer))
+        return state;
     state->is_added = !state->is_added;
     state->is_selected = false;
     state->active = (paths_Path){.kind = PATHS_STREAM};
     paths_report((paths_Event){state, .tag = state->is_added ? EVENT(Announced) : EVENT(Removed)});
+    return state;
 }
 
-/* Returns the state of a peer, after adding the peer to the core if it is a new member. */
-static paths_Peer *track(node_Node *node, node_Peer *peer)
+static void on_peer(void *paths, node_Peer *peer)
 {
-    node_paths_on_peer(node, peer);
-    return peer->paths;
+    track(paths, peer);
 }
 
-void node_paths_on_link(node_Node *node, node_Peer *peer)
+static void on_link(void *paths, node_Peer *peer)
 {
-    if (!node->paths)
-        return;
     const node_Stream *stream = node_link_stream(peer);
-    paths_Event event = {track(node, peer), .tag = stream ? EVENT(Connected) : EVENT(Disconnected)};
+    paths_Event event = {track(paths, peer),
+                         .tag = stream ? EVENT(Connected) : EVENT(Disconnected)};
     if (stream) {
-        event.path = paths_path_of(node->paths, node_stream_route(stream));
+        event.path = paths_path_of(paths, node_stream_route(stream));
         event.flag = node_stream_is_initiator(stream);
     }
     paths_report(event);
@@ -241,56 +221,45 @@ static paths_candidate_DialError dial_error(node_StreamEnd end, const char *why)
     }
 }
 
-void node_paths_on_dial_failed(node_Node *node, node_Peer *peer, const node_Route *route,
-                               node_StreamEnd end, const char *why)
+static void on_dial_failed(void *paths, node_Peer *peer, const node_Route *route,
+                           node_StreamEnd end, const char *why)
 {
-    if (!node->paths)
-        return;
-    paths_report((paths_Event){track(node, peer), .tag = EVENT(DialFailed),
-                               .path = paths_path_of(node->paths, route),
-                               .error = dial_error(end, why)});
+    paths_report((paths_Event){track(paths, peer), .tag = EVENT(DialFailed),
+                               .path = paths_path_of(paths, route), .error = dial_error(end, why)});
     /* DHCP may have given the peer's address to another member. */
     if (end == NODE_END_WRONG_KEY && !route->transport)
-        paths_dial_any_member(node->paths, &route->address);
+        paths_dial_any_member(paths, &route->address);
 }
 
 /* ---- traffic ---- */
 
-void node_paths_send(node_Node *node, node_Peer *peer, uint8_t type, const void *data, size_t len)
+static void send_datagram(void *paths, node_Peer *peer, uint8_t type, const void *data, size_t len)
 {
-    if (!node->paths) {
-        node_link_send_datagram(node->links, peer, NULL, type, data, len);
-        return;
-    }
-    paths_Peer *to = track(node, peer);
-    uint64_t now = node_now(node);
+    paths_Peer *to = track(paths, peer);
+    uint64_t now = host_now(to->paths->host);
     if (!to->unanswered_since && now >= to->heard_at + ANSWER_TIMEOUT_MS)
         to->unanswered_since = now;
     paths_send_on(to, &to->active, type, data, len);
 }
 
-void node_paths_use(node_Node *node, node_Peer *peer)
+void paths_on_use(void *paths, node_Peer *peer)
 {
-    if (!node->paths)
-        return;
-    paths_Peer *to = track(node, peer);
-    uint64_t now = node_now(node);
+    paths_Peer *to = track(paths, peer);
+    uint64_t now = host_now(to->paths->host);
     if (now < to->used_at + paths_candidate_PROBE_INTERVAL_MS)
         return;
     to->used_at = now;
     paths_report((paths_Event){to, .tag = EVENT(Used)});
 }
 
-void node_paths_on_datagram(node_Node *node, node_Peer *peer, const node_Route *from, uint8_t type,
-                            const uint8_t *data, size_t len)
+static void on_datagram(void *paths, node_Peer *peer, const node_Route *from, uint8_t type,
+                        const uint8_t *data, size_t len)
 {
-    if (!node->paths)
-        return;
-    paths_Peer *sender = track(node, peer);
-    paths_Path source = paths_path_of(node->paths, from);
+    paths_Peer *sender = track(paths, peer);
+    paths_Path source = paths_path_of(paths, from);
     bool is_active = paths_equal(&source, &sender->active);
     if (is_active) {
-        sender->heard_at = node_now(node);
+        sender->heard_at = host_now(sender->paths->host);
         sender->unanswered_since = 0;
     }
     if (type == NODE_PROBE) {
@@ -304,12 +273,13 @@ void node_paths_on_datagram(node_Node *node, node_Peer *peer, const node_Route *
     }
 }
 
-bool node_peer_address(const node_Node *node, const node_Peer *peer, struct sockaddr_in6 *address)
+static bool address_of(void *user, const node_Peer *peer, struct sockaddr_in6 *address)
 {
+    const paths_Paths *paths = user;
     const paths_Peer *state = peer->paths;
     node_Addresses known = {0};
-    if (!strcmp(peer->id, node->me.id))
-        known = node->paths ? node->paths->local : node_local_addresses(&node->config.address);
+    if (!strcmp(peer->id, paths->host->me->id))
+        known = paths->local;
     else if (state && state->active.kind == PATHS_DIRECT)
         node_addresses_add(&known, &state->active.address);
     else if (state)
@@ -320,10 +290,11 @@ bool node_peer_address(const node_Node *node, const node_Peer *peer, struct sock
 
 /* ---- actions of the core ---- */
 
-static void on_action(void *state, const void *data)
+static void on_action(void *state, dol_Context *ctx, const void *data)
 {
-    node_Paths *paths = state;
+    paths_Paths *paths = state;
     const paths_subsystem_Action *action = data;
+    (void)ctx;
     paths_Peer *peer;
     paths_Path path = {.kind = PATHS_STREAM};
     switch (action->tag) {
@@ -343,7 +314,7 @@ static void on_action(void *state, const void *data)
         if ((peer = find_by_id(paths, action->as.Dial.peer.value)) &&
             from_dol(paths, &action->as.Dial.route, &path)) {
             node_Route route = route_of(paths, &path);
-            node_link_dial(paths->node->links, peer->peer, &route);
+            node_link_dial(paths->host->links, peer->peer, &route);
         }
         break;
     }
@@ -354,17 +325,17 @@ static void on_action(void *state, const void *data)
 static void log_path(const paths_Peer *state)
 {
     char address[NODE_ADDRESS_BYTES];
-    node_Node *node = state->paths->node;
+    Host *host = state->paths->host;
     const char *name = state->peer->name;
     node_show_address(&state->active.address, address, sizeof address);
     if (state->active.kind == PATHS_STREAM)
-        node_log_event(node, LOG_LEVEL_WARN, "path.udp_blocked",
+        host_log_event(host, LOG_LEVEL_WARN, "path.udp_blocked",
                        "UDP does not reach node %s; using TCP instead. See 'enr doctor'.", name);
     else if (state->active.kind == PATHS_RELAY)
-        node_log_event(node, LOG_LEVEL_INFO, "path.relayed", "Node %s is reached through node %s.",
+        host_log_event(host, LOG_LEVEL_INFO, "path.relayed", "Node %s is reached through node %s.",
                        name, state->active.via->peer->name);
     else if (state->has_logged)
-        node_log_event(node, LOG_LEVEL_INFO, "path.changed", "Node %s is now reached at %s.", name,
+        host_log_event(host, LOG_LEVEL_INFO, "path.changed", "Node %s is now reached at %s.", name,
                        state->active.kind == PATHS_BUS ? "the message bus" : address);
 }
 
@@ -383,15 +354,16 @@ static void watch_path(paths_Peer *state)
     state->has_logged = true;
 }
 
-static void every_second(void *data)
+static void every_second(void *data, dol_Context *ctx)
 {
-    node_Paths *paths = data;
-    node_Node *node = paths->node;
-    for (size_t i = 0; i < node->peers.count; i++) {
-        paths_Peer *state = track(node, node->peers.list[i]);
+    paths_Paths *paths = data;
+    Host *host = paths->host;
+    (void)ctx;
+    for (size_t i = 0; i < host->peers->count; i++) {
+        paths_Peer *state = track(paths, host->peers->list[i]);
         watch_path(state);
         if (state->unanswered_since &&
-            node_now(node) >= state->unanswered_since + ANSWER_TIMEOUT_MS) {
+            host_now(host) >= state->unanswered_since + ANSWER_TIMEOUT_MS) {
             state->unanswered_since = 0;
             paths_report((paths_Event){state, .tag = EVENT(Unanswered)});
         }
@@ -399,12 +371,13 @@ static void every_second(void *data)
     paths_addresses_every_second(paths);
 }
 
-static void write_metrics(void *data, http_Metrics *metrics)
+static void write_metrics(void *data, dol_Context *ctx, http_Metrics *metrics)
 {
+    (void)ctx;
     enum { UNREACHABLE = PATHS_BUS + 1, KINDS };
     static const char *const names[KINDS] = {"tcp", "udp", "relay", "bus", "unreachable"};
-    const node_Paths *paths = data;
-    const node_Peers *peers = &paths->node->peers;
+    const paths_Paths *paths = data;
+    const node_Peers *peers = paths->host->peers;
     unsigned counts[KINDS] = {0};
     for (size_t i = 0; i < peers->count; i++) {
         const paths_Peer *state = peers->list[i]->paths;
@@ -424,20 +397,33 @@ static void write_metrics(void *data, http_Metrics *metrics)
 
 /* ---- start and stop ---- */
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+static bool start(void *state, Host *host)
 {
-    node_Paths *paths = node->paths = node_alloc(1, sizeof *paths);
-    paths->node = node;
-    paths->relay_bytes_per_s = settings->gossip.relay_kb_per_s * 1000;
+    paths_Paths *paths = state;
+    *paths = (paths_Paths){.host = host,
+                           .relay_timer = {.host = host, .fire = paths_relay_retry, .user = paths},
+                           .relay_bytes_per_s = host->settings->gossip.relay_kb_per_s * 1000};
     randombytes_buf(paths->probe_key, sizeof paths->probe_key);
-    uv_timer_init(&node->loop, &paths->flush);
-    uv_timer_init(&node->loop, &paths->relay_timer);
-    paths->flush.data = paths->relay_timer.data = paths;
-    paths->references = 2;
+    host->router = (host_Router){.user = paths,
+                                 .send = send_datagram,
+                                 .address_of = address_of,
+                                 .endpoints_of = paths_endpoints_of,
+                                 .on_use = paths_on_use,
+                                 .on_peer = on_peer,
+                                 .on_link = on_link,
+                                 .on_dial_failed = on_dial_failed,
+                                 .on_datagram = on_datagram,
+                                 .on_relay = paths_on_relay};
     paths_addresses_begin(paths);
-    for (size_t i = 0; i < node->peers.count; i++)
-        node_paths_on_peer(node, node->peers.list[i]);
-    return paths;
+    for (size_t i = 0; i < host->peers->count; i++)
+        track(paths, host->peers->list[i]);
+    return true;
+}
+
+static void stop(void *state)
+{
+    Host *host = ((paths_Paths *)state)->host;
+    host->router = host_direct_router(host);
 }
 
 static void free_state(node_Peer *peer)
@@ -451,37 +437,21 @@ static void free_state(node_Peer *peer)
     peer->paths = NULL;
 }
 
-void paths_release(node_Paths *paths)
+/* The links refer to the relays until the event loop has ended. */
+static void release(void *state)
 {
-    const node_Peers *peers = &paths->node->peers;
-    assert(paths->references > 0);
-    if (--paths->references)
-        return;
+    paths_Paths *paths = state;
+    const node_Peers *peers = paths->host->peers;
     for (size_t i = 0; i < peers->count; i++)
         free_state(peers->list[i]);
     for (node_Peer *peer = peers->evicted; peer; peer = peer->next_evicted)
         free_state(peer);
-    node_bytes_free(&paths->events);
     free(paths->seeds.list);
-    free(paths);
 }
 
-static void on_closed(uv_handle_t *handle)
-{
-    paths_release(handle->data);
-}
-
-/* The memory is freed when the loop next runs, because the links still refer to the relays. */
-static void stop(void *data)
-{
-    node_Paths *paths = data;
-    paths->is_stopped = true;
-    paths->node->paths = NULL;
-    uv_close((uv_handle_t *)&paths->flush, on_closed);
-    uv_close((uv_handle_t *)&paths->relay_timer, on_closed);
-}
-
-const node_Driver paths_driver = {.start = start,
+const host_Driver paths_driver = {.state_size = sizeof(paths_Paths),
+                                  .start = start,
+                                  .release = release,
                                   .stop = stop,
                                   .on_action = on_action,
                                   .every_second = every_second,

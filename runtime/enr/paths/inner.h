@@ -3,14 +3,13 @@
 #define ENR_PATHS_INNER_H
 
 #include "enr/common/rate_limit.h"
-#include "enr/net/interfaces.h"
-#include "enr/node/paths.h"
+#include "enr/host/driver.h"
 
 #include <paths/candidate.h>
 
 enum { PATHS_ID_BYTES = NODE_ID / 2 /* size of a node id in binary */ };
 
-typedef struct node_Paths node_Paths;
+typedef struct paths_Paths paths_Paths;
 typedef struct paths_Peer paths_Peer;
 
 /* The C form of paths.candidate.Path. All zeros is the stream. */
@@ -63,7 +62,7 @@ typedef struct paths_Relay {
 
 /* The driver's state for one peer. It lives until the driver is freed. */
 struct paths_Peer {
-    node_Paths *paths;
+    paths_Paths *paths;
     node_Peer *peer;
     bool is_added;    /* whether the core has a selector for the peer */
     bool is_selected; /* whether `active` is a path that works */
@@ -79,7 +78,7 @@ struct paths_Peer {
     paths_Relay relay;
 };
 
-/* A PeerEvent that waits to be passed to the core. Each kind of event uses some of the fields. */
+/* The C form of a PeerEvent. Each kind of event uses some of the fields. */
 typedef struct paths_Event {
     paths_Peer *peer;
     unsigned tag; /* a tag of paths_subsystem_PeerEvent */
@@ -90,13 +89,9 @@ typedef struct paths_Event {
     struct sockaddr_in6 observed; /* the port is 0 if the peer saw no address */
 } paths_Event;
 
-struct node_Paths {
-    node_Node *node;
-    /* The open handles and the lookups in progress. The last one to end frees the driver. */
-    size_t references;
-    bool is_stopped;
-    node_Bytes events; /* an array of paths_Event */
-    uv_timer_t flush, relay_timer;
+struct paths_Paths {
+    Host *host;
+    host_Timer relay_timer;
     uint8_t probe_key[crypto_shorthash_KEYBYTES];
     node_Addresses former; /* the numeric addresses in this node's previous announcement */
     node_Addresses local;
@@ -110,16 +105,16 @@ struct node_Paths {
 /* ---- driver.c ---- */
 
 /* Returns the state of a peer, and creates it if necessary. */
-paths_Peer *paths_peer(node_Paths *paths, node_Peer *peer);
-void paths_report(paths_Event event);
-void paths_release(node_Paths *paths);
+paths_Peer *paths_peer(paths_Paths *paths, node_Peer *peer);
+void paths_report(paths_Event event); /* defers the call, so effects may use it */
+void paths_on_use(void *paths, node_Peer *peer);
 /* Converts the source of a datagram or the route of a connection. NULL means the stream. */
-paths_Path paths_path_of(const node_Paths *paths, const node_Route *route);
+paths_Path paths_path_of(const paths_Paths *paths, const node_Route *route);
 bool paths_equal(const paths_Path *a, const paths_Path *b);
 void paths_send_on(paths_Peer *to, const paths_Path *path, uint8_t type, const void *data,
                    size_t len);
 /* Returns the member with this binary id, or NULL if there is none or it is this node. */
-paths_Peer *paths_find(node_Paths *paths, const uint8_t id[PATHS_ID_BYTES]);
+paths_Peer *paths_find(paths_Paths *paths, const uint8_t id[PATHS_ID_BYTES]);
 
 /* ---- probes.c ---- */
 
@@ -129,19 +124,22 @@ void paths_on_probe(paths_Peer *from, const paths_Path *source, const uint8_t *d
 /* ---- addresses.c ---- */
 
 /* Reads the announced addresses from the shared logs, and the seeds from the configuration. */
-void paths_addresses_begin(node_Paths *paths);
+void paths_addresses_begin(paths_Paths *paths);
 /* Dials an address and accepts whichever member responds. Does nothing if the address belongs to
    this machine or to a connected peer. */
-void paths_dial_any_member(node_Paths *paths, const struct sockaddr_in6 *address);
+void paths_dial_any_member(paths_Paths *paths, const struct sockaddr_in6 *address);
 /* Follows the machine's addresses, resolves host names and dials the seeds. */
-void paths_addresses_every_second(node_Paths *paths);
+void paths_addresses_every_second(paths_Paths *paths);
 /* Returns the announced addresses of a peer that this node can use, in order of preference. */
 node_Addresses paths_addresses_of(const paths_Peer *peer);
+void paths_endpoints_of(void *paths, const node_Peer *peer, node_Endpoints *endpoints);
 
 /* ---- relay.c ---- */
 
 void paths_relay_begin(paths_Peer *via);
 void paths_relay_end(paths_Peer *via);
+void paths_relay_retry(void *paths, dol_Context *ctx); /* fires `relay_timer` */
+void paths_on_relay(void *paths, node_Peer *peer, const uint8_t *data, size_t len);
 void paths_on_relay_datagram(paths_Peer *from, const uint8_t *data, size_t len);
 
 #endif

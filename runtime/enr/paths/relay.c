@@ -44,14 +44,6 @@ enum {
     RETRY_MS = 20
 };
 
-static void on_timer(uv_timer_t *timer);
-
-static void retry_later(node_Paths *paths)
-{
-    if (!uv_is_active((uv_handle_t *)&paths->relay_timer))
-        uv_timer_start(&paths->relay_timer, on_timer, RETRY_MS, 0);
-}
-
 /* Whether the peer has a connection that is not itself relayed. Relays are never chained. */
 static bool is_adjacent(const paths_Peer *peer)
 {
@@ -67,9 +59,9 @@ static void store_id(uint8_t *message, const char *id)
 static void send_message(const paths_Peer *to, bool is_bulk, const uint8_t *message, size_t len)
 {
     if (is_bulk)
-        node_link_send_bulk(to->paths->node->links, to->peer, NODE_RELAY, message, len);
+        node_link_send_bulk(to->paths->host->links, to->peer, NODE_RELAY, message, len);
     else
-        node_link_send(to->paths->node->links, to->peer, NODE_RELAY, message, len);
+        node_link_send(to->paths->host->links, to->peer, NODE_RELAY, message, len);
 }
 
 static void send_datagram(paths_Peer *to, uint8_t kind, const char *id, const void *inner,
@@ -81,7 +73,7 @@ static void send_datagram(paths_Peer *to, uint8_t kind, const char *id, const vo
         return;
     store_id(datagram, id);
     memcpy(datagram + DATAGRAM_HEADER_BYTES, inner, len);
-    node_paths_use(to->paths->node, to->peer);
+    paths_on_use(to->paths, to->peer);
     paths_send_on(to, to->active.kind == PATHS_RELAY ? &stream : &to->active, NODE_RELAY, datagram,
                   DATAGRAM_HEADER_BYTES + len);
 }
@@ -144,7 +136,7 @@ static paths_Flow *flow_of(paths_Peer *peer, const uint8_t *message)
 static void send_outgoing(paths_Peer *via, paths_Flow *flow)
 {
     paths_Queue *queue = &flow->outgoing;
-    uint64_t now = node_now(via->paths->node);
+    uint64_t now = host_now(via->paths->host);
     if (now >= flow->progress_at + CREDIT_TIMEOUT_MS)
         flow->credited = flow->sent;
     while (is_adjacent(via) && queue_size(queue)) {
@@ -153,7 +145,7 @@ static void send_outgoing(paths_Peer *via, paths_Flow *flow)
         if (flow->sent - flow->credited + len > WINDOW_BYTES ||
             (flow->is_bulk && !node_link_can_send_bulk(via->peer))) {
             queue_compact(queue);
-            retry_later(via->paths);
+            host_timer_start(&via->paths->relay_timer, RETRY_MS);
             return;
         }
         queue->start += LENGTH_BYTES + len;
@@ -170,7 +162,7 @@ static void enqueue(paths_Peer *via, uint8_t kind, const char *to, uint64_t stre
                     const uint8_t *data, size_t len)
 {
     uint8_t header[HEADER_BYTES] = {kind};
-    if (via->paths->is_stopped)
+    if (via->paths->host->is_stopped)
         return;
     store_id(header, to);
     node_store_le(header + STREAM_ID, stream_id, 8);
@@ -183,7 +175,7 @@ static void enqueue(paths_Peer *via, uint8_t kind, const char *to, uint64_t stre
         data += part;
         len -= part;
     } while (len);
-    node_paths_use(via->paths->node, via->peer);
+    paths_on_use(via->paths, via->peer);
     send_outgoing(via, flow);
 }
 
@@ -207,13 +199,13 @@ static void transport_end(void *via, const char *to, uint64_t stream_id)
 static void transport_datagram(void *user, const char *to, const void *data, size_t len)
 {
     paths_Peer *via = user;
-    if (!via->paths->is_stopped)
+    if (!via->paths->host->is_stopped)
         send_datagram(via, DATAGRAM, to, data, len);
 }
 
 static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 {
-    flow->progress_at = node_now(via->paths->node);
+    flow->progress_at = host_now(via->paths->host);
     if (position > flow->credited && position <= flow->sent) {
         flow->credited = position;
         send_outgoing(via, flow);
@@ -228,7 +220,7 @@ static void on_credit(paths_Peer *via, paths_Flow *flow, uint64_t position)
 static bool take_tokens(paths_Peer *from, bool is_bulk, size_t len)
 {
     paths_Relay *relay = &from->relay;
-    uint64_t now = node_now(from->paths->node), bytes_per_s = from->paths->relay_bytes_per_s;
+    uint64_t now = host_now(from->paths->host), bytes_per_s = from->paths->relay_bytes_per_s;
     const node_Rate rate = {.tokens = bytes_per_s, .period_ms = 1000, .burst = bytes_per_s};
     if (!node_bucket_tokens(&relay->forwarded[is_bulk], rate, now))
         return false;
@@ -258,7 +250,7 @@ static bool forward(paths_Peer *from, uint8_t *message, size_t len)
             return false;
         message[0] |= FORWARDED;
         store_id(message, from->peer->id);
-        node_paths_use(to->paths->node, to->peer);
+        paths_on_use(to->paths, to->peer);
         send_message(to, is_bulk, message, len);
     } else if (message[0] != END) {
         message[0] = END | FORWARDED;
@@ -272,7 +264,7 @@ static void send_credit(paths_Peer *from, paths_Flow *flow, const uint8_t id[PAT
     uint8_t credit[HEADER_BYTES] = {flow->is_bulk ? CREDIT | BULK : CREDIT};
     memcpy(credit + ID, id, PATHS_ID_BYTES);
     node_store_le(credit + POSITION, flow->forwarded, 8);
-    flow->credit_at = node_now(from->paths->node);
+    flow->credit_at = host_now(from->paths->host);
     send_message(from, false, credit, sizeof credit);
 }
 
@@ -285,9 +277,9 @@ static bool forward_first(paths_Peer *from, paths_Flow *flow)
     uint8_t *message = queue_first(&flow->incoming, &len), id[PATHS_ID_BYTES];
     memcpy(id, message + ID, sizeof id); /* forwarding overwrites it */
     if (!forward(from, message, len)) {
-        if (node_now(from->paths->node) >= flow->credit_at + CREDIT_REPEAT_MS)
+        if (host_now(from->paths->host) >= flow->credit_at + CREDIT_REPEAT_MS)
             send_credit(from, flow, id);
-        retry_later(from->paths);
+        host_timer_start(&from->paths->relay_timer, RETRY_MS);
         return false;
     }
     flow->forwarded = node_load_le(message + POSITION, 8);
@@ -317,9 +309,10 @@ static void forward_incoming(paths_Peer *from)
     }
 }
 
-static void on_timer(uv_timer_t *timer)
+void paths_relay_retry(void *paths, dol_Context *ctx)
 {
-    const node_Peers *peers = &((node_Paths *)timer->data)->node->peers;
+    const node_Peers *peers = ((paths_Paths *)paths)->host->peers;
+    (void)ctx;
     for (size_t i = 0; i < peers->count; i++) {
         paths_Peer *peer = peers->list[i]->paths;
         for (paths_Flow *flow = peer ? peer->relay.flows : NULL; flow; flow = flow->next)
@@ -335,7 +328,7 @@ static void on_timer(uv_timer_t *timer)
 /* Passes forwarded stream data to the links, which authenticate its source. */
 static void deliver(paths_Peer *via, const uint8_t *message, size_t len)
 {
-    node_Listener *listener = node_links_listener(via->paths->node->links);
+    node_Listener *listener = node_links_listener(via->paths->host->links);
     const node_Transport *transport = &via->relay.transport;
     uint64_t stream_id = node_load_le(message + STREAM_ID, 8);
     unsigned kind = message[0] & ~(unsigned)(FORWARDED | BULK);
@@ -348,11 +341,11 @@ static void deliver(paths_Peer *via, const uint8_t *message, size_t len)
                                 message + HEADER_BYTES, len - HEADER_BYTES);
 }
 
-void node_paths_on_relay(node_Node *node, node_Peer *peer, const uint8_t *data, size_t len)
+void paths_on_relay(void *paths, node_Peer *peer, const uint8_t *data, size_t len)
 {
-    if (!node->paths || len < HEADER_BYTES || len > HEADER_BYTES + MAX_DATA_BYTES)
+    if (len < HEADER_BYTES || len > HEADER_BYTES + MAX_DATA_BYTES)
         return;
-    paths_Peer *from = paths_peer(node->paths, peer);
+    paths_Peer *from = paths_peer(paths, peer);
     if (!is_adjacent(from))
         return;
     unsigned kind = data[0] & ~(unsigned)BULK;
@@ -381,7 +374,7 @@ void paths_on_relay_datagram(paths_Peer *from, const uint8_t *data, size_t len)
     if (to && take_tokens(from, false, len))
         send_datagram(to, DATAGRAM | FORWARDED, from->peer->id, inner, len - DATAGRAM_HEADER_BYTES);
     else if (data[0] == (DATAGRAM | FORWARDED))
-        node_take_datagram(from->paths->node, &(node_Route){.transport = &from->relay.transport},
+        host_take_datagram(from->paths->host, &(node_Route){.transport = &from->relay.transport},
                            inner, len - DATAGRAM_HEADER_BYTES);
 }
 

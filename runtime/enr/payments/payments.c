@@ -14,7 +14,8 @@ enum { QUOTE_TIMEOUT_MS = 3000 };
 static node_Payment *add_payment(node_Node *node, void *user)
 {
     node_Payment *payment = node_alloc(1, sizeof *payment);
-    *payment = (node_Payment){.request = ++node->requests, .user = user, .next = node->payments};
+    *payment =
+        (node_Payment){.request = ++node->host.requests, .user = user, .next = node->payments};
     node->payments = payment;
     return payment;
 }
@@ -34,7 +35,7 @@ static node_Payment *take_payment(node_Node *node, uint64_t request, const node_
 }
 
 void node_submit_payment(node_Node *node, economy_calls_EconomyCall *call, uint64_t *request,
-                         node_PaymentHandler *on_result, void *user)
+                         host_PaymentHandler *on_result, void *user)
 {
     node_Payment *payment = add_payment(node, user);
     payment->on_result = on_result;

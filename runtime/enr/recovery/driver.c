@@ -1,5 +1,5 @@
 /* The daemon's driver for specs/recovery/subsystem.dol: it stores the signed snapshots. */
-#include "enr/node/node.h"
+#include "enr/host/driver.h"
 #include "enr/os/files.h"
 #include "enr/recovery/snapshots.h"
 
@@ -12,40 +12,29 @@
 #include <string.h>
 
 typedef struct Driver {
-    node_Node *node;
+    Host *host;
     char path[NODE_PATH];
     bool is_dirty; /* the core has snapshots that no write has picked up */
-    bool is_writing, is_failing, is_stopped;
+    bool is_writing, is_failing;
     /* A worker thread writes the file, so that a slow disk does not delay the event loop. */
-    uv_work_t work;
+    host_Work work;
     node_Bytes bytes;
     int error;
 } Driver;
 
-static void restore(node_Node *node, const char *path)
+static void restore(Host *host, const char *path)
 {
     dol_Context *ctx = node_new_context();
     recovery_subsystem_Call stored;
     uint32_t rejected;
     const char *why =
-        recovery_read_snapshots(ctx, node->config.directory, &node->peers, &stored, &rejected);
+        recovery_read_snapshots(ctx, host->config->directory, host->peers, &stored, &rejected);
     if (why || rejected)
-        node_log_event(node, LOG_LEVEL_WARN, "snapshot.unreadable",
+        host_log_event(host, LOG_LEVEL_WARN, "snapshot.unreadable",
                        "Cannot use %s: %s. This node fetches the snapshots from its peers.", path,
                        why ? why : "a signature is invalid");
-    node_submit(node, CORE_CHANNEL_recovery, &stored);
+    host_submit(host, CORE_CHANNEL_recovery, &stored);
     dol_context_free(ctx);
-}
-
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
-{
-    Driver *driver = node_alloc(1, sizeof *driver);
-    (void)settings;
-    driver->node = node;
-    driver->work.data = driver;
-    node_data_path(&node->config, RECOVERY_SNAPSHOTS_FILE, driver->path);
-    restore(node, driver->path);
-    return driver;
 }
 
 /* ---- writing the file ---- */
@@ -53,7 +42,7 @@ static void *start(node_Node *node, const node_config_EnrConfig *settings)
 /* Copies the core's snapshots to driver->bytes. Returns false if there is nothing to write. */
 static bool take_snapshots(Driver *driver)
 {
-    dol_String packed = driver->is_dirty ? core_save_snapshots(driver->node->mesh) : dol_str("");
+    dol_String packed = driver->is_dirty ? core_save_snapshots(driver->host->core) : dol_str("");
     if (!packed.len)
         return false;
     driver->is_dirty = false;
@@ -62,9 +51,9 @@ static bool take_snapshots(Driver *driver)
     return true;
 }
 
-static void write_file(uv_work_t *work)
+static void write_file(void *user)
 {
-    Driver *driver = work->data;
+    Driver *driver = user;
     driver->error =
         os_write_file(driver->path, driver->bytes.data, driver->bytes.len, 0600) ? 0 : errno;
 }
@@ -72,7 +61,7 @@ static void write_file(uv_work_t *work)
 static void check_write(Driver *driver)
 {
     if (driver->error && !driver->is_failing)
-        node_log_event(driver->node, LOG_LEVEL_ERROR, "snapshot.write_failed",
+        host_log_event(driver->host, LOG_LEVEL_ERROR, "snapshot.write_failed",
                        "Cannot write %s: %s. Until a retry succeeds, 'enr recover' on this node "
                        "would use older balances.",
                        driver->path, strerror(driver->error));
@@ -80,56 +69,58 @@ static void check_write(Driver *driver)
     driver->is_dirty |= driver->is_failing;
 }
 
-static void finish(Driver *driver)
+static void on_written(void *user)
 {
-    if (take_snapshots(driver)) {
-        write_file(&driver->work);
-        check_write(driver);
-    }
-    node_bytes_free(&driver->bytes);
-    free(driver);
-}
-
-static void on_written(uv_work_t *work, int status)
-{
-    Driver *driver = work->data;
-    (void)status;
+    Driver *driver = user;
     driver->is_writing = false;
     check_write(driver);
-    if (driver->is_stopped)
-        finish(driver);
 }
 
-static void every_second(void *state)
+/* ---- the driver ---- */
+
+static bool start(void *state, Host *host)
 {
     Driver *driver = state;
-    if (!driver->is_writing && take_snapshots(driver))
-        driver->is_writing =
-            uv_queue_work(&driver->node->loop, &driver->work, write_file, on_written) == 0;
+    *driver =
+        (Driver){.host = host, .work = {.run = write_file, .done = on_written, .user = driver}};
+    node_data_path(host->config, RECOVERY_SNAPSHOTS_FILE, driver->path);
+    restore(host, driver->path);
+    return true;
 }
 
-static void on_action(void *state, const void *action)
+static void every_second(void *state, dol_Context *ctx)
 {
+    Driver *driver = state;
+    (void)ctx;
+    if (driver->is_writing || !take_snapshots(driver))
+        return;
+    driver->is_writing = true;
+    host_run_blocking(driver->host, &driver->work);
+}
+
+static void on_action(void *state, dol_Context *ctx, const void *action)
+{
+    (void)ctx;
     (void)action;
     ((Driver *)state)->is_dirty = true;
 }
 
-/* The node completes a pending write before it frees the core. */
-static void stop(void *state)
+static void release(void *state)
 {
     Driver *driver = state;
-    driver->is_stopped = true;
-    if (!driver->is_writing)
-        finish(driver);
+    if (take_snapshots(driver)) {
+        write_file(driver);
+        check_write(driver);
+    }
+    node_bytes_free(&driver->bytes);
 }
 
-/* ---- metrics ---- */
-
-static void write_metrics(void *state, http_Metrics *metrics)
+static void write_metrics(void *state, dol_Context *ctx, http_Metrics *metrics)
 {
     const Driver *driver = state;
+    (void)ctx;
     const dol_Map_enr_types_RegionId_recovery_snapshot_SignedSnapshot *map =
-        &core_state(driver->node->mesh)->subsystems.recovery.snapshots;
+        &core_state(driver->host->core)->subsystems.recovery.snapshots;
     http_metric_family(metrics, HTTP_GAUGE, "enr_snapshot_index",
                        "Log index of the latest signed snapshot of a region on this node.");
     for (uint32_t i = 0; i < map->len; i++) {
@@ -141,8 +132,9 @@ static void write_metrics(void *state, http_Metrics *metrics)
     }
 }
 
-const node_Driver recovery_driver = {.start = start,
-                                     .stop = stop,
+const host_Driver recovery_driver = {.state_size = sizeof(Driver),
+                                     .start = start,
+                                     .release = release,
                                      .on_action = on_action,
                                      .every_second = every_second,
                                      .write_metrics = write_metrics};

@@ -1,7 +1,6 @@
 #include "enr/recovery/plan.h"
 
 #include "enr/identity/rekey.h"
-#include "enr/node/membership.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 #include "enr/recovery/snapshots.h"
 
 #include "enr/config/config.h"
+#include "enr/identity/core_signatures.h"
 #include "enr/identity/roster.h"
-#include "enr/node/signatures.h"
 #include "enr/os/files.h"
 
 #include <errno.h>

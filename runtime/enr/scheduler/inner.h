@@ -11,14 +11,6 @@ enum { SCHEDULER_STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
 
 #define STRING(s) (int)(s).len, (s).data
 
-/* A request for a service's lease. Actions and results are effects, so both wait for the waker. */
-typedef struct scheduler_Exchange {
-    enum { SCHEDULER_IDLE, SCHEDULER_TO_SEND, SCHEDULER_SENT, SCHEDULER_ANSWERED } stage;
-    enr_primaries_Claim claim;
-    dol_Option_enr_leases_Lease lease;
-    char holder[NODE_ID + 1]; /* the text of lease.value.holder */
-} scheduler_Exchange;
-
 typedef struct scheduler_Service {
     struct scheduler_Scheduler *scheduler;
     const scheduler_config_ServiceConfig *config;
@@ -28,25 +20,24 @@ typedef struct scheduler_Service {
     uint64_t cpu_ms;      /* the CPU time of `pid` at the previous measurement */
     uint64_t stop_by;     /* when `pid` is killed, once it has been asked to exit; otherwise 0 */
     os_Watchdog watchdog; /* of a primary */
-    scheduler_Exchange exchange;
+    bool has_claim; /* a request for its lease waits for `waker`, because an action is an effect */
+    enr_primaries_Claim claim;
     pid_t hook;         /* the running `on_change` command, or 0 */
     char **next_hook;   /* the `on_change` command to run once `hook` has exited, or NULL */
     char *next_primary; /* the variable ENR_PRIMARY of that command */
 } scheduler_Service;
 
 typedef struct scheduler_Scheduler {
-    node_Node *node;
-    const node_budget_BudgetConfig *budget;
-    dol_Context *scratch;
-    uv_timer_t waker;
+    Host *host;
+    host_Timer waker;
     host_Registry decisions;
     dol_List_scheduler_approvals_Approval approvals; /* computed from `decisions` */
     uint64_t hosts_hash;                             /* of the latest Located call */
     uint32_t count;
-    scheduler_Service services[];
+    scheduler_Service *services;
 } scheduler_Scheduler;
 
-/* ---- supervise.c: a service's processes. `kill_at` is a value of node_now. ---- */
+/* ---- supervise.c: a service's processes. `kill_at` is a value of host_now. ---- */
 
 void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_t kill_at);
 void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at);
@@ -66,7 +57,7 @@ void scheduler_end_services(scheduler_Scheduler *scheduler);
 void scheduler_begin_approvals(scheduler_Scheduler *scheduler);
 /* Passes the approvals to the core if they may have changed. */
 void scheduler_update_approvals(scheduler_Scheduler *scheduler);
-void scheduler_post_approve(http_Request *request, void *scheduler);
-void scheduler_post_withdraw(http_Request *request, void *scheduler);
+void scheduler_post_approve(void *scheduler, const host_Request *request);
+void scheduler_post_withdraw(void *scheduler, const host_Request *request);
 
 #endif

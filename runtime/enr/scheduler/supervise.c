@@ -1,6 +1,7 @@
 /* Starts, measures and stops the process of a service, and publishes the service's addresses. */
 #include "enr/scheduler/inner.h"
 
+#include "enr/os/clock.h"
 #include "enr/os/files.h"
 
 #include "util/out.h"
@@ -52,10 +53,10 @@ static pid_t spawn(const scheduler_Service *service, char *const *argv, char *co
 
 /* ---- the service's process ---- */
 
-/* Converts a value of node_now to one of os_uptime_ms. */
-static uint64_t uptime_at(const node_Node *node, uint64_t time)
+/* Converts a value of host_now to one of os_uptime_ms. */
+static uint64_t uptime_at(const Host *host, uint64_t time)
 {
-    return time - node->base + node->started;
+    return time - (host_now(host) - os_uptime_ms());
 }
 
 static pid_t spawn_primary(scheduler_Service *service, char *const *argv, uint64_t token,
@@ -63,7 +64,7 @@ static pid_t spawn_primary(scheduler_Service *service, char *const *argv, uint64
 {
     char role[] = "ENR_ROLE=primary", fence[48];
     snprintf(fence, sizeof fence, "ENR_FENCING_TOKEN=%" PRIu64, token);
-    if (os_watchdog_start(&service->watchdog, uptime_at(service->scheduler->node, kill_at)))
+    if (os_watchdog_start(&service->watchdog, uptime_at(service->scheduler->host, kill_at)))
         return spawn(service, argv, (char *[]){role, fence, NULL}, &service->watchdog, error);
     snprintf(error, OS_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
     return 0;
@@ -72,7 +73,7 @@ static pid_t spawn_primary(scheduler_Service *service, char *const *argv, uint64
 void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_t kill_at)
 {
     assert(!service->pid);
-    node_Node *node = service->scheduler->node;
+    Host *host = service->scheduler->host;
     dol_String name = service->config->name;
     char **argv = os_argv_new(service->config->command, (dol_List_String){0});
     char error[OS_ERROR_BYTES], role[] = "ENR_ROLE=replica";
@@ -81,24 +82,24 @@ void scheduler_start_service(scheduler_Service *service, uint64_t token, uint64_
                          : spawn(service, argv, (char *[]){role, NULL}, NULL, error);
     service->spawn_failed = !service->pid;
     if (!service->pid)
-        node_log_event(node, LOG_LEVEL_ERROR, "service.start_failed",
+        host_log_event(host, LOG_LEVEL_ERROR, "service.start_failed",
                        "Cannot start service %.*s: %s.", STRING(name), error);
     else if (token)
-        node_log_event(node, LOG_LEVEL_INFO, "service.promoted",
+        host_log_event(host, LOG_LEVEL_INFO, "service.promoted",
                        "Started service %.*s as the primary (pid %d, fencing token %" PRIu64 ").",
                        STRING(name), (int)service->pid, token);
     else
-        node_log_event(node, LOG_LEVEL_INFO, "service.started", "Started service %.*s (pid %d).",
+        host_log_event(host, LOG_LEVEL_INFO, "service.started", "Started service %.*s (pid %d).",
                        STRING(name), (int)service->pid);
     os_argv_free(argv);
 }
 
 void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at)
 {
-    node_Node *node = service->scheduler->node;
-    if (!service->pid || os_watchdog_extend(&service->watchdog, uptime_at(node, kill_at)))
+    Host *host = service->scheduler->host;
+    if (!service->pid || os_watchdog_extend(&service->watchdog, uptime_at(host, kill_at)))
         return;
-    node_log_event(node, LOG_LEVEL_WARN, "service.killed",
+    host_log_event(host, LOG_LEVEL_WARN, "service.killed",
                    "Sent SIGKILL to service %.*s, because its watchdog is gone.",
                    STRING(service->config->name));
     kill(-service->pid, SIGKILL);
@@ -106,24 +107,24 @@ void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at)
 
 void scheduler_stop_service(scheduler_Service *service, dol_String reason)
 {
-    node_Node *node = service->scheduler->node;
+    Host *host = service->scheduler->host;
     if (!service->pid)
         return;
-    node_log_event(node, LOG_LEVEL_WARN, "service.stopping", "Stopping service %.*s, because %.*s.",
+    host_log_event(host, LOG_LEVEL_WARN, "service.stopping", "Stopping service %.*s, because %.*s.",
                    STRING(service->config->name), STRING(reason));
-    service->stop_by = node_now(node) + SCHEDULER_STOP_GRACE_MS;
+    service->stop_by = host_now(host) + SCHEDULER_STOP_GRACE_MS;
     kill(-service->pid, SIGTERM);
 }
 
 void scheduler_check_exit(scheduler_Service *service)
 {
-    node_Node *node = service->scheduler->node;
+    Host *host = service->scheduler->host;
     dol_String name = service->config->name;
     int status = 0;
-    if (service->stop_by && node_now(node) >= service->stop_by)
+    if (service->stop_by && host_now(host) >= service->stop_by)
         kill(-service->pid, SIGKILL);
     if (service->pid && os_reap(service->pid, &status))
-        node_log_event(node, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
+        host_log_event(host, LOG_LEVEL_WARN, "service.exited", "Service %.*s exited (%s %d).",
                        STRING(name), WIFSIGNALED(status) ? "signal" : "status",
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     else if (!service->spawn_failed)
@@ -134,7 +135,7 @@ void scheduler_check_exit(scheduler_Service *service)
     os_watchdog_stop(&service->watchdog);
     const scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Exited,
                                            .as.Exited = {name}};
-    node_submit(node, CORE_CHANNEL_scheduler, &call);
+    host_submit(host, CORE_CHANNEL_scheduler, &call);
 }
 
 /* Returns 0 if there is no number. The service controls the file, so it may be a link or a pipe. */
@@ -163,7 +164,7 @@ static void measure(scheduler_Service *service)
                             before && service->cpu_ms > before ? service->cpu_ms - before : 0,
                         .memory_mb = os_resident_mb(service->pid),
                         .position = read_position(service->config->position_file)}};
-    node_submit(service->scheduler->node, CORE_CHANNEL_scheduler, &call);
+    host_submit(service->scheduler->host, CORE_CHANNEL_scheduler, &call);
 }
 
 /* ---- addresses ---- */
@@ -181,12 +182,12 @@ static void drop_next_hook(scheduler_Service *service)
 static void run_next_hook(scheduler_Service *service)
 {
     int status = 0;
-    node_Node *node = service->scheduler->node;
+    Host *host = service->scheduler->host;
     dol_String name = service->config->name;
     if (service->hook && waitpid(service->hook, &status, WNOHANG) != 0)
         service->hook = 0;
     if (status)
-        node_log_event(node, LOG_LEVEL_WARN, "service.on_change_failed",
+        host_log_event(host, LOG_LEVEL_WARN, "service.on_change_failed",
                        "The on_change command of service %.*s failed (%s %d).", STRING(name),
                        WIFSIGNALED(status) ? "signal" : "status",
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
@@ -196,7 +197,7 @@ static void run_next_hook(scheduler_Service *service)
     service->hook =
         spawn(service, service->next_hook, (char *[]){service->next_primary, NULL}, NULL, error);
     if (!service->hook)
-        node_log_event(node, LOG_LEVEL_WARN, "service.on_change_failed",
+        host_log_event(host, LOG_LEVEL_WARN, "service.on_change_failed",
                        "The on_change command of service %.*s failed: %s.", STRING(name), error);
     drop_next_hook(service);
 }
@@ -216,7 +217,7 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
                                  dol_Option_String primary)
 {
     char file[NODE_FILE], path[NODE_PATH];
-    node_Node *node = service->scheduler->node;
+    Host *host = service->scheduler->host;
     char **argv = os_argv_new(service->config->on_change, addresses);
     node_Bytes lines = {0};
     for (char **address = argv + service->config->on_change.len; *address; address++) {
@@ -227,9 +228,9 @@ void scheduler_publish_addresses(scheduler_Service *service, dol_List_String add
         node_bytes_append(&lines, "\n", 1);
     }
     snprintf(file, sizeof file, "%.*s.addresses", STRING(service->config->name));
-    node_data_path(&node->config, file, path);
+    node_data_path(host->config, file, path);
     if (!os_replace_file(path, lines.data, lines.len, 0600))
-        node_log_event(node, LOG_LEVEL_ERROR, "service.write_failed", "Cannot write %s: %s.", path,
+        host_log_event(host, LOG_LEVEL_ERROR, "service.write_failed", "Cannot write %s: %s.", path,
                        strerror(errno));
     node_bytes_free(&lines);
     if (!service->config->on_change.len) {
@@ -262,7 +263,7 @@ void scheduler_end_services(scheduler_Scheduler *scheduler)
     }
     size_t killed = os_terminate(pids, 2 * scheduler->count, SCHEDULER_STOP_GRACE_MS);
     if (killed)
-        node_log_event(scheduler->node, LOG_LEVEL_WARN, "service.killed",
+        host_log_event(scheduler->host, LOG_LEVEL_WARN, "service.killed",
                        "Sent SIGKILL to %zu process%s that ignored SIGTERM for %d s.", killed,
                        killed == 1 ? "" : "es", SCHEDULER_STOP_GRACE_MS / 1000);
     for (uint32_t i = 0; i < scheduler->count; i++)

@@ -15,12 +15,12 @@ static const char space[] = "spirits", spending_key[] = "spending";
 
 void spirits_submit(Spirits *spirits, const spirits_subsystem_Call *call)
 {
-    node_submit(spirits->node, CORE_CHANNEL_spirits, call);
+    host_submit(spirits->host, CORE_CHANNEL_spirits, call);
 }
 
 const spirits_subsystem_State *spirits_state(const Spirits *spirits)
 {
-    return &core_state(spirits->node->mesh)->subsystems.spirits;
+    return &core_state(spirits->host->core)->subsystems.spirits;
 }
 
 dol_Context *spirits_scratch(const Spirits *spirits)
@@ -36,7 +36,7 @@ bool spirits_save(Spirits *spirits, const char *key, const dol_Type *type, const
     bool ok = (!value || core_append_json(spirits->scratch, type, value, &json)) &&
               node_local_put(spirits->store, space, key, json.data, json.len);
     if (!ok && !spirits->has_store_failed)
-        node_log_event(spirits->node, LOG_LEVEL_ERROR, "spirit.store_failed",
+        host_log_event(spirits->host, LOG_LEVEL_ERROR, "spirit.store_failed",
                        "Cannot save the data of Spirits: %s", node_local_error(spirits->store));
     spirits->has_store_failed = !ok;
     node_bytes_free(&json);
@@ -50,7 +50,7 @@ bool spirits_load(Spirits *spirits, const char *key, const dol_Type *type, void 
     bool ok = node_local_get(spirits->store, space, key, &json) &&
               (!json.len || core_read_json(spirits->scratch, type, sandbox_string(&json), value));
     if (!ok)
-        node_log_event(spirits->node, LOG_LEVEL_ERROR, "spirit.store_failed",
+        host_log_event(spirits->host, LOG_LEVEL_ERROR, "spirit.store_failed",
                        "Cannot read the data of Spirits: %s",
                        json.len ? "local.db has an invalid value"
                                 : node_local_error(spirits->store));
@@ -60,11 +60,11 @@ bool spirits_load(Spirits *spirits, const char *key, const dol_Type *type, void 
 
 void spirits_report_machine(Spirits *spirits)
 {
-    const enr_core_ResourceGradient *own = &core_state(spirits->node->mesh)->economy.gradients.own;
+    const enr_core_ResourceGradient *own = &core_state(spirits->host->core)->economy.gradients.own;
     const spirits_subsystem_Call *call = CALL(
         Measured, .cpu = (uint64_t)(own->cpu_available * 1000),
         .memory = (uint64_t)(own->memory_available * 1000), .visits = spirits->executing_visits,
-        .may_schedule = !spirits->shutdown_ms && !spirits->node->wrong_clock);
+        .may_schedule = !spirits->shutdown_ms && !spirits->host->wrong_clock);
     if (!dol_equal(&spirits_subsystem_Machine_type, &call->as.Measured,
                    &spirits_state(spirits)->machine))
         spirits_submit(spirits, call);
@@ -72,10 +72,10 @@ void spirits_report_machine(Spirits *spirits)
 
 /* ---- the event loop ---- */
 
-static void work(uv_idle_t *idle)
+static void work(void *user, dol_Context *ctx)
 {
-    Spirits *spirits = idle->data;
-    uv_idle_stop(idle);
+    Spirits *spirits = user;
+    (void)ctx;
     if (spirits->has_new_entries)
         registry_update(spirits);
     filters_work(spirits);
@@ -87,7 +87,7 @@ static void work(uv_idle_t *idle)
 void spirits_wake(void *user)
 {
     Spirits *spirits = user;
-    uv_idle_start(&spirits->soon, work);
+    host_timer_start(&spirits->soon, 0);
 }
 
 void spirits_on_stream(void *spirits, node_ByteStream *stream)
@@ -96,9 +96,10 @@ void spirits_on_stream(void *spirits, node_ByteStream *stream)
     spirits_wake(spirits);
 }
 
-static void on_action(void *state, const void *action)
+static void on_action(void *state, dol_Context *ctx, const void *action)
 {
     Spirits *spirits = state;
+    (void)ctx;
     core_runs_on_action(&spirits->core, action);
     spirits_wake(spirits);
 }
@@ -116,7 +117,7 @@ static void perform(void *user, const spirits_subsystem_Action *action)
     if (action->tag == spirits_subsystem_Action_Lease) {
         economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Lease,
                                           .as.Lease.lease = action->as.Lease};
-        node_submit_payment(spirits->node, &call, &call.as.Lease.request, on_lease, spirits);
+        host_pay(spirits->host, &call, &call.as.Lease.request, on_lease, spirits);
     } else if (action->tag == spirits_subsystem_Action_Save) {
         spirits_save(spirits, spending_key, &spirits_budget_Spending_type, &action->as.Save);
     } else {
@@ -124,9 +125,10 @@ static void perform(void *user, const spirits_subsystem_Action *action)
     }
 }
 
-static void every_second(void *state)
+static void every_second(void *state, dol_Context *ctx)
 {
     Spirits *spirits = state;
+    (void)ctx;
     spirits_wake(spirits);
     replication_every_second(spirits);
     blobs_every_second(&spirits->blobs);
@@ -134,12 +136,12 @@ static void every_second(void *state)
         return;
     registry_update(spirits);
     spirits_report_machine(spirits);
-    if (spirits->node->seconds % CLOCK_CHECK_S == 0)
+    if (spirits->host->seconds % CLOCK_CHECK_S == 0)
         registry_follow_clock(spirits);
     sandbox_sweep(&spirits->pool);
     for (Spirit *spirit = spirits->list; spirit; spirit = spirit->next)
         storage_save(spirits, spirit);
-    if (spirits->shutdown_ms && node_now(spirits->node) - spirits->shutdown_ms > SHUTDOWN_GRACE_MS)
+    if (spirits->shutdown_ms && host_now(spirits->host) - spirits->shutdown_ms > SHUTDOWN_GRACE_MS)
         for (Run *run = spirits->runs; run; run = run->next)
             run_end(run, ENDING(Lost), "the node is shutting down");
 }
@@ -160,43 +162,37 @@ static void configure(Spirits *spirits)
                                  spending, seed));
 }
 
-static void *start(node_Node *node, const node_config_EnrConfig *settings)
+static bool start(void *state, Host *host)
 {
-    Spirits *spirits = node_alloc(1, sizeof *spirits);
-    *spirits = (Spirits){.node = node,
-                         .gateway = node_subsystem_state(&node->subsystems, CORE_CHANNEL_gateway),
-                         .config = &settings->spirits,
+    Spirits *spirits = state;
+    *spirits = (Spirits){.host = host,
+                         .gateway = host_state_of(host, &gateway_driver),
+                         .config = &host->settings->spirits,
                          .scratch = core_new_memory(),
                          .memory = core_new_memory(),
-                         .store = node_local_open(node->config.directory),
-                         .soon.data = spirits,
-                         .pool = {.loop = &node->loop, .wake = spirits_wake, .user = spirits},
-                         .core = {.holds = &node->holds, .perform = perform, .user = spirits}};
-    uv_idle_init(&node->loop, &spirits->soon);
+                         .store = node_local_open(host->config->directory),
+                         .soon = {.host = host, .fire = work, .user = spirits},
+                         .pool = {.loop = host->loop, .wake = spirits_wake, .user = spirits},
+                         .core = {.holds = host->holds, .perform = perform, .user = spirits}};
     configure(spirits);
     registry_begin(spirits);
     replication_begin(spirits);
-    node_bytestreams_serve(node->bytestreams, RUN_SERVICE, spirit_visits_accept, spirits);
+    node_bytestreams_serve(host->bytestreams, RUN_SERVICE, spirit_visits_accept, spirits);
     routes_begin(spirits);
     webhooks_begin(spirits);
     filters_begin(spirits);
-    return spirits;
+    return true;
 }
 
 static bool drain(void *state)
 {
     Spirits *spirits = state;
-    uint64_t now = node_now(spirits->node);
+    uint64_t now = host_now(spirits->host);
     if (!spirits->shutdown_ms)
         spirits->shutdown_ms = now;
-    bool is_busy =
-        spirits->runs || spirits->executing_visits || (spirits->list && spirits->node->holds.first);
+    bool is_busy = spirits->runs || spirits->executing_visits ||
+                   (spirits->list && spirits->host->holds->first);
     return !is_busy || now - spirits->shutdown_ms > SHUTDOWN_GRACE_MS + SETTLEMENT_GRACE_MS;
-}
-
-static void on_closed(uv_handle_t *handle)
-{
-    free(handle->data);
 }
 
 static void stop(void *state)
@@ -209,18 +205,18 @@ static void stop(void *state)
     registry_end(spirits);
     sandbox_clear(&spirits->pool);
     core_runs_free(&spirits->core);
-    node_forget_payments(spirits->node, spirits);
+    host_forget_payments(spirits->host, spirits);
     node_local_close(spirits->store);
     dol_context_free(spirits->scratch);
     dol_context_free(spirits->memory);
-    uv_close((uv_handle_t *)&spirits->soon, on_closed);
 }
 
 /* ---- status ---- */
 
-static void write_metrics(void *state, http_Metrics *metrics)
+static void write_metrics(void *state, dol_Context *ctx, http_Metrics *metrics)
 {
     const Spirits *spirits = state;
+    (void)ctx;
     http_metric_family(metrics, HTTP_COUNTER, "enr_spirit_runs_total",
                        "Runs of Spirits that this node has coordinated, by ending.");
     for (size_t i = 0; i < DOL_COUNT(spirits->ended); i++)
@@ -237,7 +233,8 @@ static void add_status(void *spirits, dol_Context *ctx, node_api_StatusResponse 
     response->spirits = routes_list(ctx, spirits);
 }
 
-const node_Driver spirits_driver = {.start = start,
+const host_Driver spirits_driver = {.state_size = sizeof(Spirits),
+                                    .start = start,
                                     .stop = stop,
                                     .drain = drain,
                                     .on_action = on_action,

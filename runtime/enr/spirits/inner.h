@@ -140,12 +140,13 @@ void runs_end(Spirits *spirits);
 void runs_audit(Spirits *spirits, const sandbox_Package *package,
                 const spirits_protocol_Receipt *receipt);
 
-/* ---- host.c, outbound.c and notes.c: the host functions; each leads to run_reply or run_end ----
+/* ---- imports.c, outbound.c and notes.c: the host functions; each leads to run_reply or run_end
+ * ----
  */
 
-void host_call(Run *run);
+void imports_call(Run *run);
 /* Answers a call about the executing node. Returns false for any other call. */
-bool host_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result);
+bool imports_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result);
 
 void outbound_fetch(Run *run);
 void outbound_choose_model(Run *run); /* asks the core for an advance */
@@ -179,14 +180,14 @@ void filters_end(Spirits *spirits);
 /* ---- driver.c ---- */
 
 struct Spirits {
-    node_Node *node;
+    Host *host;
     Gateway *gateway;
     const spirits_config_SpiritsConfig *config;
     dol_Context *scratch; /* see spirits_scratch */
     dol_Context *memory;  /* for the storages */
     node_LocalStore *store;
     bool has_store_failed;
-    uv_idle_t soon;
+    host_Timer soon;
     uint64_t shutdown_ms; /* or 0 */
 
     Spirit *list;

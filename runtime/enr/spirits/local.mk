@@ -3,7 +3,7 @@ if SPIRITS
 libnode_a_SOURCES += \
     runtime/enr/spirits/driver.c \
     runtime/enr/spirits/filters.c \
-    runtime/enr/spirits/host.c \
+    runtime/enr/spirits/imports.c \
     runtime/enr/spirits/inner.h \
     runtime/enr/spirits/notes.c \
     runtime/enr/spirits/outbound.c \

@@ -5,7 +5,7 @@ static void on_done(void *user, unsigned status, dol_String json)
 {
     Run *run = user;
     run->memory_call = NULL;
-    if (run->spirits->node->ending)
+    if (run->spirits->host->is_stopped)
         return;
     run_reply(run, status, json);
     spirits_wake(run->spirits);
@@ -33,7 +33,7 @@ static node_Bytes compose_arguments(const Run *run)
 
 void spirit_notes_call(Run *run)
 {
-    const node_Node *node = run->spirits->node;
+    const Host *host = run->spirits->host;
     char client[sizeof "spirit:" + LABEL_BYTES];
     bool is_granted = false;
     spirits_manifest_Manifest_lists_space_try(
@@ -48,15 +48,15 @@ void spirit_notes_call(Run *run)
     /* The coordinating node is the author, so the name says whose Spirit has asked. */
     bool is_own = registry_is_own(run->spirits, run->spirit);
     node_format(client, sizeof client, "spirit:%s%s%s", run->spirit->name, is_own ? "" : "@",
-                is_own ? "" : node_name_of(&node->peers, run->spirit->owner));
+                is_own ? "" : node_name_of(host->peers, run->spirit->owner));
     node_Bytes json = compose_arguments(run);
-    run->memory_call =
-        memory_call(memory_of(node), &(memory_Request){.operation = operation_of(run),
-                                                       .space = run->call.strings[0],
-                                                       .client = client,
-                                                       .arguments = sandbox_string(&json),
-                                                       .on_done = on_done,
-                                                       .user = run});
+    run->memory_call = memory_call(host_state_of(host, &memory_driver),
+                                   &(memory_Request){.operation = operation_of(run),
+                                                     .space = run->call.strings[0],
+                                                     .client = client,
+                                                     .arguments = sandbox_string(&json),
+                                                     .on_done = on_done,
+                                                     .user = run});
     node_bytes_free(&json);
 }
 

@@ -13,7 +13,7 @@ static const char entry_kind[] = "spirit";
 
 static node_Peer *owner_of(const Spirits *spirits, const Spirit *spirit)
 {
-    return node_peer_by_id(&spirits->node->peers, spirit->owner, NODE_ID);
+    return node_peer_by_id(spirits->host->peers, spirit->owner, NODE_ID);
 }
 
 Spirit *registry_get(const Spirits *spirits, dol_String owner, dol_String name)
@@ -27,7 +27,7 @@ Spirit *registry_get(const Spirits *spirits, dol_String owner, dol_String name)
 
 bool registry_is_own(const Spirits *spirits, const Spirit *spirit)
 {
-    return !strcmp(spirit->owner, spirits->node->me.id);
+    return !strcmp(spirit->owner, spirits->host->me->id);
 }
 
 /* The Spirits of a guest exist only on its own node. */
@@ -43,7 +43,7 @@ static bool has_label(const Spirits *spirits, const Spirit *spirit, const char *
     node_Peer *other;
     return !strcmp(spirit->name, name) && registry_is_listed(spirits, spirit) &&
            (!node ||
-            (node_peer_find(&spirits->node->peers, node, &other) == owner_of(spirits, spirit) &&
+            (node_peer_find(spirits->host->peers, node, &other) == owner_of(spirits, spirit) &&
              !other));
 }
 
@@ -94,7 +94,7 @@ static Usage usage_of(const Spirits *spirits, const char *owner)
 /* An entry becomes void if its key turns out to have been stolen. */
 static bool is_valid(const Spirits *spirits, const Spirit *spirit)
 {
-    return tlog_has_valid_entry(spirits->node->logs, spirit->owner, spirit->life, spirit->index,
+    return tlog_has_valid_entry(spirits->host->logs, spirit->owner, spirit->life, spirit->index,
                                 spirit->hash);
 }
 
@@ -115,7 +115,7 @@ static void on_entry(void *user, const tlog_Entry *entry)
 {
     Spirits *spirits = user;
     spirits_manifest_Deployment deployment;
-    if (spirits->node->ending)
+    if (spirits->host->is_stopped)
         return;
     dol_context_reset(spirits->scratch);
     if (!core_read_json(spirits->scratch, &spirits_manifest_Deployment_type,
@@ -143,27 +143,27 @@ static void on_entry(void *user, const tlog_Entry *entry)
 
 static bool has_room(const Spirits *spirits, dol_String name)
 {
-    const Spirit *known = registry_get(spirits, dol_str(spirits->node->me.id), name);
-    Usage usage = usage_of(spirits, spirits->node->me.id);
+    const Spirit *known = registry_get(spirits, dol_str(spirits->host->me->id), name);
+    Usage usage = usage_of(spirits, spirits->host->me->id);
     return (known && *known->wanted.hex) ||
            (usage.deployed < MAX_SPIRITS && (known || usage.names < MAX_NAMES));
 }
 
 /* The package becomes durable before the entry that names it. */
-static bool store_package(node_Node *node, const sandbox_Package *package)
+static bool store_package(Host *host, const sandbox_Package *package)
 {
     char path[PATH_MAX];
-    tlog_add_to_save(node->logs, blobs_path(node->config.directory, NULL, path));
-    tlog_add_to_save(node->logs, blobs_path(node->config.directory, &package->name, path));
-    return blobs_put(node->config.directory, &package->bytes);
+    tlog_add_to_save(host->logs, blobs_path(host->config->directory, NULL, path));
+    tlog_add_to_save(host->logs, blobs_path(host->config->directory, &package->name, path));
+    return blobs_put(host->config->directory, &package->bytes);
 }
 
 bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *package,
                       char error[ERROR_BYTES])
 {
-    node_Node *node = spirits->node;
+    Host *host = spirits->host;
     node_Bytes json = {0};
-    const Spirit *known = registry_get(spirits, dol_str(node->me.id), name);
+    const Spirit *known = registry_get(spirits, dol_str(host->me->id), name);
     const spirits_manifest_Deployment deployment = {
         name, dol_str(package ? package->name.hex : ""),
         known && *known->wanted.hex ? known->generation : randombytes_random(),
@@ -174,12 +174,12 @@ bool registry_publish(Spirits *spirits, dol_String name, const sandbox_Package *
             error, ERROR_BYTES,
             "a node can have %d Spirits, and use %d names in all; remove one, or reuse a name",
             MAX_SPIRITS, MAX_NAMES);
-    else if (package && !store_package(node, package))
+    else if (package && !store_package(host, package))
         node_format(error, ERROR_BYTES, "cannot store the package: %s", strerror(errno));
     else if (!core_append_json(spirits->scratch, &spirits_manifest_Deployment_type, &deployment,
                                &json) ||
-             !tlog_append(node->logs, entry_kind, (char *)json.data, json.len))
-        node_format(error, ERROR_BYTES, "cannot write the log: %s", tlog_error(node->logs));
+             !tlog_append(host->logs, entry_kind, (char *)json.data, json.len))
+        node_format(error, ERROR_BYTES, "cannot write the log: %s", tlog_error(host->logs));
     node_bytes_free(&json);
     registry_update(spirits);
     return !*error;
@@ -199,7 +199,7 @@ static void load(Spirits *spirits, Spirit *spirit)
 {
     node_Bytes bytes;
     unload(spirit, "this node has not received its package yet");
-    spirit->is_missing = !blobs_get(spirits->node->config.directory, &spirit->wanted, &bytes);
+    spirit->is_missing = !blobs_get(spirits->host->config->directory, &spirit->wanted, &bytes);
     if (spirit->is_missing || !(spirit->package = sandbox_open_package(&bytes, spirit->problem)))
         return;
     if (!dol_string_equal(spirit->package->statement.manifest.name, dol_str(spirit->name)))
@@ -213,7 +213,7 @@ static void load(Spirits *spirits, Spirit *spirit)
 /* Asks the owner first, and then other members at random. */
 static void fetch(Spirits *spirits, Spirit *spirit)
 {
-    const node_Peers *peers = &spirits->node->peers;
+    const node_Peers *peers = spirits->host->peers;
     for (size_t i = 0; i <= peers->count; i++) {
         node_Peer *peer = spirit->fetches++
                               ? peers->list[randombytes_uniform((uint32_t)peers->count)]
@@ -306,30 +306,30 @@ void registry_update(Spirits *spirits)
         return;
     spirits_report_machine(spirits);
     report_deployments(spirits);
-    blobs_collect(spirits->node->config.directory, is_used, spirits);
+    blobs_collect(spirits->host->config->directory, is_used, spirits);
     spirits_wake(spirits);
 }
 
 void registry_follow_clock(Spirits *spirits)
 {
     char error[ERROR_BYTES];
-    const node_Node *node = spirits->node;
-    for (const Spirit *spirit = spirits->list; spirit && !node->wrong_clock; spirit = spirit->next)
+    const Host *host = spirits->host;
+    for (const Spirit *spirit = spirits->list; spirit && !host->wrong_clock; spirit = spirit->next)
         if (spirit->package && registry_is_own(spirits, spirit) &&
             spirits_timetable_is_from_the_future(spirits->scratch, spirit->deployed_at,
-                                                 node_wall_ms(node)))
+                                                 host_wall_ms(host)))
             registry_publish(spirits, dol_str(spirit->name), spirit->package, error);
 }
 
 void registry_begin(Spirits *spirits)
 {
-    const node_Node *node = spirits->node;
-    spirits->blobs = (blobs_Exchange){.streams = node->bytestreams,
-                                      .directory = node->config.directory,
+    const Host *host = spirits->host;
+    spirits->blobs = (blobs_Exchange){.streams = host->bytestreams,
+                                      .directory = host->config->directory,
                                       .on_fetched = on_fetched,
                                       .user = spirits};
     blobs_serve(&spirits->blobs);
-    tlog_subscribe(node->logs, entry_kind, on_entry, spirits);
+    tlog_subscribe(host->logs, entry_kind, on_entry, spirits);
 }
 
 void registry_end(Spirits *spirits)

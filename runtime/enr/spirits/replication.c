@@ -34,7 +34,7 @@ static Partner *partner_of(Spirits *spirits, node_Peer *peer)
 
 static bool takes_part(const Spirits *spirits, const node_Peer *peer)
 {
-    const node_Peer *self = node_self(&spirits->node->peers);
+    const node_Peer *self = node_self(spirits->host->peers);
     return peer != self && self->rights && peer->rights && !peer->revoked;
 }
 
@@ -68,7 +68,7 @@ static void send_more(void *user, node_ByteStream *stream)
         partner->acknowledged = partner->offered;
         node_buffered_close(outgoing);
     } else if (!is_open) {
-        partner->next_offer_s = partner->spirits->node->seconds + RETRY_S;
+        partner->next_offer_s = partner->spirits->host->seconds + RETRY_S;
         node_buffered_close(outgoing);
     } else if (!outgoing->output.len && !partner->has_sent_all) {
         partner->has_sent_all = true;
@@ -86,12 +86,12 @@ static void offer(Partner *partner)
         partner->instance = partner->peer->instance;
     }
     if (!is_connected || partner->outgoing.stream || partner->acknowledged == spirits->changes ||
-        spirits->node->seconds < partner->next_offer_s)
+        spirits->host->seconds < partner->next_offer_s)
         return;
     partner->offered = spirits->changes;
     partner->cursor = spirits->list;
     partner->has_sent_all = false;
-    partner->outgoing.stream = node_bytestream_open(spirits->node->bytestreams, partner->peer,
+    partner->outgoing.stream = node_bytestream_open(spirits->host->bytestreams, partner->peer,
                                                     service, send_more, partner);
     send_more(partner, partner->outgoing.stream);
 }
@@ -146,12 +146,12 @@ static bool accept_storages(void *spirits, node_ByteStream *stream, node_Peer *p
 
 void replication_begin(Spirits *spirits)
 {
-    node_bytestreams_serve(spirits->node->bytestreams, service, accept_storages, spirits);
+    node_bytestreams_serve(spirits->host->bytestreams, service, accept_storages, spirits);
 }
 
 void replication_offer(Spirits *spirits)
 {
-    const node_Peers *peers = &spirits->node->peers;
+    const node_Peers *peers = spirits->host->peers;
     for (size_t i = 0; spirits->changes && i < peers->count; i++)
         if (takes_part(spirits, peers->list[i]))
             offer(partner_of(spirits, peers->list[i]));

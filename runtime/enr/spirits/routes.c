@@ -1,6 +1,6 @@
 /* The routes /v1/spirits of the node's API. */
 #include "enr/common/span.h"
-#include "enr/node/durable.h"
+#include "enr/host/durable.h"
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 
@@ -18,14 +18,14 @@ static spirits_status_SpiritStatus describe(dol_Context *ctx, const Spirits *spi
     const dol_String none = dol_str("");
     spirits_status_SpiritStatus status = {
         .name = id.name,
-        .owner = dol_str(node_name_of(&spirits->node->peers, spirit->owner)),
+        .owner = dol_str(node_name_of(spirits->host->peers, spirit->owner)),
         .package = dol_str(spirit->wanted.hex),
         .problem = dol_str(spirit->problem),
         .version = none,
         .author = none,
         .triggers = {.schedule = none, .filter = none},
         .next_run =
-            spirits_subsystem_State_next_slot_of(ctx, state, &id, node_wall_ms(spirits->node)),
+            spirits_subsystem_State_next_slot_of(ctx, state, &id, host_wall_ms(spirits->host)),
         .spent_today = spirits_budget_Spending_of(ctx, &state->spending, &id)};
     if (spirit->package) {
         status.version = spirit->package->statement.manifest.version;
@@ -118,9 +118,9 @@ static void publish(Spirits *spirits, http_Request *http, dol_String name,
         http_fail(http, 507, "not_deployed", "%s", error);
         return;
     }
-    node_log_event(spirits->node, LOG_LEVEL_INFO, "spirit.changed", "%s the Spirit %.*s.",
+    host_log_event(spirits->host, LOG_LEVEL_INFO, "spirit.changed", "%s the Spirit %.*s.",
                    package ? "Deployed" : "Removed", (int)name.len, name.data);
-    node_respond_when_durable(spirits->node, http);
+    host_respond_when_durable(spirits->host, http);
     get_list(http, spirits);
 }
 
@@ -137,13 +137,13 @@ static void deploy(Spirits *spirits, http_Request *http, const sandbox_Package *
         http_fail(
             http, 409, "name_taken",
             "the node %s has deployed a Spirit named %s; deploy there, or choose another name",
-            node_name_of(&spirits->node->peers, known->owner), known->name);
+            node_name_of(spirits->host->peers, known->owner), known->name);
     else if (author ? strcmp(author, package->author) != 0 : !has_same_author)
         http_fail(http, 403, "unknown_author",
                   "the package is signed by another author; if you trust that key, add --author %s",
                   package->author);
     else if (has_same_author && !strcmp(known->wanted.hex, package->name.hex) &&
-             known->deployed_at <= node_wall_ms(spirits->node))
+             known->deployed_at <= host_wall_ms(spirits->host))
         get_list(http, spirits);
     else
         publish(spirits, http, name, package);
@@ -167,7 +167,7 @@ static void post_removal(http_Request *http, void *user)
     if (spirit && !registry_is_own(spirits, spirit))
         http_fail(http, 403, "not_owner",
                   "only the node %s can remove its Spirit %s; revoking that node also removes it",
-                  node_name_of(&spirits->node->peers, spirit->owner), spirit->name);
+                  node_name_of(spirits->host->peers, spirit->owner), spirit->name);
     else if (spirit)
         publish(spirits, http, dol_str(spirit->name), NULL);
 }
@@ -223,7 +223,7 @@ static void post_run(http_Request *http, void *user)
     Spirits *spirits = user;
     const char *node = http_query(http, "node"), *budget = http_query(http, "budget");
     node_Peer *other = NULL,
-              *peer = node ? node_peer_find(&spirits->node->peers, node, &other) : NULL;
+              *peer = node ? node_peer_find(spirits->host->peers, node, &other) : NULL;
     spirits_protocol_Order order = {.trigger = TRIGGER(Command),
                                     .node = {peer != NULL, {dol_str(peer ? peer->id : "")}},
                                     .budget.some = budget != NULL};
@@ -247,7 +247,7 @@ void routes_begin(Spirits *spirits)
                                         {"POST", "/v1/spirits/deploy", true, post_package},
                                         {"POST", "/v1/spirits/remove", true, post_removal},
                                         {"POST", "/v1/spirits/run", true, post_run}};
-    http_Server *server = node_api_server(spirits->node);
+    http_Server *server = spirits->host->api;
     http_add_routes(server, routes, DOL_COUNT(routes), spirits);
     http_limit_bodies(server, routes, SANDBOX_MAX_DATA_BYTES);
 }

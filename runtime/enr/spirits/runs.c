@@ -1,6 +1,5 @@
 /* Carries out the runs that this node coordinates. A worker and another member speak the same
    protocol, and neither is trusted. */
-#include "enr/node/audit.h"
 #include "enr/spirits/inner.h"
 #include "util/utf8.h"
 
@@ -156,7 +155,7 @@ static void on_frame(Run *run, const sandbox_Frame *frame)
             utf8_replace_invalid((char *)frame->strings[i].data, frame->strings[i].len);
         run->call = *frame;
         run->awaits_reply = true;
-        host_call(run);
+        imports_call(run);
     } else if (frame->kind == SANDBOX_DONE && has_turn &&
                frame->strings[0].len <= SANDBOX_MAX_DATA_BYTES) {
         node_bytes_append(&run->output, text, frame->strings[0].len);
@@ -200,16 +199,16 @@ void runs_work(Spirits *spirits)
 static void connect_to(Run *run, dol_String executor, uint64_t price)
 {
     Spirits *spirits = run->spirits;
-    node_Node *node = spirits->node;
-    run->executor = node_peer_by_id(&node->peers, executor.data, executor.len);
-    run->started_ms = node_now(node);
+    Host *host = spirits->host;
+    run->executor = node_peer_by_id(host->peers, executor.data, executor.len);
+    run->started_ms = host_now(host);
     run->has_ended = false; /* another executor may have refused it */
     if (!run->executor || spirits->shutdown_ms) {
         run_end(run, ENDING(Refused), "the node is shutting down");
-    } else if (run->executor == node_self(&node->peers)) {
+    } else if (run->executor == node_self(host->peers)) {
         run->worker = sandbox_run(&spirits->pool, run->package, sandbox_string(&run->input));
     } else {
-        run->remote.stream = node_bytestream_open(node->bytestreams, run->executor, RUN_SERVICE,
+        run->remote.stream = node_bytestream_open(host->bytestreams, run->executor, RUN_SERVICE,
                                                   spirits_on_stream, spirits);
         send_frame(run,
                    &(sandbox_Frame){
@@ -244,7 +243,7 @@ void runs_audit(Spirits *spirits, const sandbox_Package *package,
                                        spirits_placement_METER};
     entry.receipt.outcome.error =
         dol_str(""); /* it may quote the input, and witnesses read the log */
-    node_audit_entry(spirits->node, "spirit.run", &spirits_status_AuditedRun_type, &entry);
+    host_audit_entry(spirits->host, "spirit.run", &spirits_status_AuditedRun_type, &entry);
 }
 
 static dol_String kept_part(const node_Bytes *text)
@@ -260,14 +259,14 @@ static dol_String kept_part(const node_Bytes *text)
 static void finish(Run *run, const spirits_protocol_Receipt *receipt)
 {
     Spirits *spirits = run->spirits;
-    node_Node *node = spirits->node;
+    Host *host = spirits->host;
     const spirits_protocol_Outcome *outcome = &receipt->outcome;
     const node_Peer *executor =
-        node_peer_by_id(&node->peers, receipt->executor.value.data, receipt->executor.value.len);
+        node_peer_by_id(host->peers, receipt->executor.value.data, receipt->executor.value.len);
     spirits_status_RunRecord record = {
         .receipt = *receipt,
-        .at = node_wall_ms(node),
-        .duration_ms = run->started_ms ? node_now(node) - run->started_ms : 0,
+        .at = host_wall_ms(host),
+        .duration_ms = run->started_ms ? host_now(host) - run->started_ms : 0,
         .version = run->package->statement.manifest.version,
         .node = dol_str(executor ? executor->name : ""),
         .log = kept_part(&run->log),
@@ -280,7 +279,7 @@ static void finish(Run *run, const spirits_protocol_Receipt *receipt)
         runs_audit(spirits, run->package, receipt);
     if (run->trigger == TRIGGER(Schedule) && run->spirit->package &&
         outcome->ending != ENDING(Succeeded))
-        node_log_event(node, LOG_LEVEL_WARN, "spirit.run_failed",
+        host_log_event(host, LOG_LEVEL_WARN, "spirit.run_failed",
                        "A scheduled run of %s has failed: %.*s", run->spirit->name,
                        (int)outcome->error.len, outcome->error.data);
     if (!storage_finish(spirits, run->spirit, &record))

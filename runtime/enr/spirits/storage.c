@@ -113,7 +113,7 @@ static void merge(dol_Context *ctx, void *data)
 
 bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json)
 {
-    Access access = {.spirit = spirit, .value = json, .wall_ms = node_wall_ms(spirits->node)};
+    Access access = {.spirit = spirit, .value = json, .wall_ms = host_wall_ms(spirits->host)};
     bool ok = spirit->storage && dol_call(spirits->memory, spirit->storage, merge, &access) &&
               access.result;
     spirit->is_unsaved |= ok;

@@ -38,7 +38,7 @@ bool spirit_visits_accept(void *user, node_ByteStream *stream, node_Peer *peer)
                      .spirits = spirits,
                      .peer = peer,
                      .remote.stream = stream,
-                     .deadline = node_now(spirits->node) + NODE_BYTESTREAM_TIMEOUT_MS};
+                     .deadline = host_now(spirits->host) + NODE_BYTESTREAM_TIMEOUT_MS};
     spirits->visits = visit;
     node_bytestream_set_handler(stream, spirits_on_stream, spirits);
     return true;
@@ -51,7 +51,7 @@ static void leave(Visit *visit, sandbox_Frame last)
     spirits_protocol_Receipt *receipt = &visit->receipt;
     sandbox_append_frame(&visit->remote.output, &last);
     visit->stage = LEAVING;
-    visit->deadline = node_now(spirits->node) + NODE_BYTESTREAM_TIMEOUT_MS;
+    visit->deadline = host_now(spirits->host) + NODE_BYTESTREAM_TIMEOUT_MS;
     if (!visit->worker)
         return;
     sandbox_release(visit->worker);
@@ -73,13 +73,13 @@ static void execute(Visit *visit, const Spirit *spirit)
     visit->stage = EXECUTING;
     visit->package = sandbox_retain_package(spirit->package);
     visit->deadline =
-        node_now(spirits->node) + visit->package->statement.manifest.limits.timeout.ms + WAIT_MS;
+        host_now(spirits->host) + visit->package->statement.manifest.limits.timeout.ms + WAIT_MS;
     visit->receipt =
         (spirits_protocol_Receipt){.run = (uint64_t)visit->request.numbers[0],
                                    .spirit = id_of(spirit),
                                    .trigger = (spirits_protocol_Trigger)visit->request.numbers[2],
                                    .coordinator = {dol_str(visit->peer->id)},
-                                   .executor = {dol_str(spirits->node->me.id)}};
+                                   .executor = {dol_str(spirits->host->me->id)}};
     visit->worker = sandbox_run(&spirits->pool, visit->package, visit->request.strings[3]);
     spirits->executing_visits++;
     spirits_report_machine(spirits);
@@ -87,7 +87,7 @@ static void execute(Visit *visit, const Spirit *spirit)
 
 static bool has_free_slot(const Spirits *spirits)
 {
-    const node_node_Node *state = core_state(spirits->node->mesh);
+    const node_node_Node *state = core_state(spirits->host->core);
     uint64_t slots = 0;
     spirits_subsystem_State_slots_for_visits_try(spirits_scratch(spirits),
                                                  &state->subsystems.spirits, &state->mesh, &slots);
@@ -112,7 +112,7 @@ static void admit(Visit *visit)
              (visit->peer->rights ||
               !spirits->executing_visits)) /* a guest gets only the first slot */
         execute(visit, spirit);
-    else if (node_now(spirits->node) >= visit->deadline)
+    else if (host_now(spirits->host) >= visit->deadline)
         leave(visit, sandbox_message(SANDBOX_REFUSED,
                                      has_package ? "it is busy" : "it does not have this package"));
 }
@@ -134,7 +134,7 @@ static void relay(Visit *visit)
     spirits_wake(visit->spirits);
     if (frame.fuel > visit->receipt.outcome.fuel)
         visit->receipt.outcome.fuel = frame.fuel;
-    if (host_sense(visit->spirits, &frame, reply.numbers)) {
+    if (imports_sense(visit->spirits, &frame, reply.numbers)) {
         sandbox_send(visit->worker, &reply);
     } else if (frame.kind == SANDBOX_CALL || frame.kind == SANDBOX_PROGRESS) {
         visit->awaits_reply = frame.kind == SANDBOX_CALL;
@@ -147,7 +147,7 @@ static void relay(Visit *visit)
 /* Returns false once the visit is over. */
 static bool advance(Visit *visit)
 {
-    uint64_t now = node_now(visit->spirits->node);
+    uint64_t now = host_now(visit->spirits->host);
     if (!node_buffered_pump(&visit->remote, SANDBOX_MAX_FRAME_BYTES) ||
         (now >= visit->deadline && visit->stage != WAITING)) {
         leave(visit, sandbox_message(SANDBOX_LOST, ""));

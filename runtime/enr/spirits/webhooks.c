@@ -39,7 +39,7 @@ static bool check_key(Spirits *spirits, http_Request *http, const Spirit *spirit
     if (spirit) {
         node_format(names[0], sizeof names[0], "%s", spirit->name);
         node_format(names[1], sizeof names[1], "%s@%s", spirit->name,
-                    node_name_of(&spirits->node->peers, spirit->owner));
+                    node_name_of(spirits->host->peers, spirit->owner));
     }
     const keys_caveats_Access access = {
         .operation = {true, keys_caveats_Operation_RunSpirit},

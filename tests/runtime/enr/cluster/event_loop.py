@@ -34,7 +34,7 @@ def commands(lab, admin, peer):
     expect(until(lambda: shows(peer, "phone", "key", "list")), "no key on the peer")
     yield "a key"
     pathlib.Path(lab.path("recipe")).write_text("flour")
-    succeed(admin, "file", "add", lab.path("recipe"))
+    succeed(admin, "file", "add", str(lab.path("recipe")))
     expect(until(lambda: shows(peer, "recipe", "file", "list")), "no file on the peer")
     yield "a file"
     third = lab.member(admin)

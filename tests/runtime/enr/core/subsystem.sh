@@ -41,7 +41,7 @@ tcc -w -r -o specs.o -Igen -I"$srcdir/runtime" $(find gen -name '*.c') &&
 verdict "a node is greeted by its four peers, and forgets the peer that dies" $?
 
 $cc -Wall -Werror -fsyntax-only "$srcdir/docs/examples/greeter/driver.c" \
-    "$srcdir/runtime/enr/node/subsystem.c"
+    "$srcdir/runtime/enr/node/host.c"
 verdict "the driver compiles" $?
 
 upgrade=$srcdir/tests/runtime/enr/upgrade

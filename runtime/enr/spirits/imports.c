@@ -12,7 +12,7 @@ static node_Peer *find_member(const Spirits *spirits, dol_String name)
 {
     node_Peer *other = NULL,
               *peer = name.len <= NODE_NAME_MAX + NODE_ID && strlen(name.data) == name.len
-                          ? node_peer_find(&spirits->node->peers, name.data, &other)
+                          ? node_peer_find(spirits->host->peers, name.data, &other)
                           : NULL;
     return peer && !other && !peer->revoked ? peer : NULL;
 }
@@ -20,7 +20,7 @@ static node_Peer *find_member(const Spirits *spirits, dol_String name)
 static int64_t ask_core(Spirits *spirits, const sandbox_Frame *call, uint64_t run)
 {
     dol_Context *ctx = spirits_scratch(spirits);
-    const node_node_Node *state = core_state(spirits->node->mesh);
+    const node_node_Node *state = core_state(spirits->host->core);
     const node_Peer *target;
     int64_t result = enr_host_REFUSED;
     uint64_t balance;
@@ -40,7 +40,7 @@ static int64_t ask_core(Spirits *spirits, const sandbox_Frame *call, uint64_t ru
     return result;
 }
 
-bool host_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result)
+bool imports_sense(Spirits *spirits, const sandbox_Frame *call, int64_t *result)
 {
     if (call->kind != SANDBOX_CALL || (uint64_t)call->numbers[0] > HOST_host_enr_get_role)
         return false;
@@ -120,7 +120,7 @@ static int64_t random_bits(void)
     return bits;
 }
 
-void host_call(Run *run)
+void imports_call(Run *run)
 {
     Spirits *spirits = run->spirits;
     const dol_String *strings = run->call.strings;
@@ -139,7 +139,7 @@ void host_call(Run *run)
         spirits_submit(spirits, CALL(Consume, run->id, numbers[0], 0));
         break;
     case HOST_log_line: add_to_log(run, strings[0]); break;
-    case HOST_time_ms: reply_number(run, (int64_t)node_wall_ms(spirits->node)); break;
+    case HOST_time_ms: reply_number(run, (int64_t)host_wall_ms(spirits->host)); break;
     case HOST_random_bits: reply_number(run, random_bits()); break;
     case HOST_store_get:
         run_reply(run, 0, storage_get(spirits, run->spirit, run->id, strings[0]));

@@ -1,0 +1,157 @@
+#include "enr/host/driver.h"
+
+#include "enr/core/json.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+typedef struct Instance {
+    const host_Driver *driver;
+    void *state;
+    host_Binding *bindings;
+    bool is_running;
+} Instance;
+
+typedef struct host_Drivers {
+    dol_Context *settings_memory;
+    node_config_EnrConfig settings;
+    size_t count, started; /* `started` includes one that has failed */
+    Instance list[];
+} Drivers;
+
+#define EACH_RUNNING(one, host)                                       \
+    for (const Instance *one = (host)->drivers->list;                 \
+         one < (host)->drivers->list + (host)->drivers->count; one++) \
+        if (one->is_running)
+
+static const Instance *find(const Host *host, const host_Driver *driver)
+{
+    const Instance *one = host->drivers->list, *end = one + host->drivers->count;
+    while (one < end && one->driver != driver)
+        one++;
+    assert(one < end);
+    return one;
+}
+
+void *host_state_of(const Host *host, const host_Driver *driver)
+{
+    return find(host, driver)->state;
+}
+
+/* ---- start and stop ---- */
+
+bool host_start_drivers(Host *host, const host_Driver *const *table, size_t count)
+{
+    node_Config config;
+    Drivers *drivers = host->drivers = node_alloc(1, sizeof *drivers + count * sizeof(Instance));
+    drivers->settings_memory = core_new_memory();
+    host->settings = &drivers->settings;
+    for (; drivers->count < count; drivers->count++)
+        drivers->list[drivers->count] =
+            (Instance){.driver = table[drivers->count],
+                       .state = node_alloc(1, table[drivers->count]->state_size + 1)};
+    if (!node_read_settings(host->config_path, drivers->settings_memory, &config,
+                            &drivers->settings))
+        return false;
+    while (drivers->started < count) {
+        Instance *one = &drivers->list[drivers->started++];
+        if (one->driver->start && !one->driver->start(one->state, host))
+            return false;
+        one->is_running = true;
+        if (one->driver->routes)
+            one->bindings = host_bind_routes(host, one->driver->routes, one->state);
+    }
+    return true;
+}
+
+bool host_drain_drivers(Host *host)
+{
+    bool is_drained = true;
+    EACH_RUNNING(one, host)
+    is_drained &= !one->driver->drain || one->driver->drain(one->state);
+    return is_drained;
+}
+
+void host_stop_drivers(Host *host)
+{
+    assert(host->is_stopped);
+    for (size_t i = host->drivers ? host->drivers->started : 0; i-- > 0;) {
+        Instance *one = &host->drivers->list[i];
+        if (one->driver->stop)
+            one->driver->stop(one->state);
+        one->is_running = false;
+    }
+}
+
+void host_release_drivers(Host *host)
+{
+    Drivers *drivers = host->drivers;
+    if (!drivers)
+        return;
+    for (size_t i = drivers->count; i-- > 0;) {
+        const Instance *one = &drivers->list[i];
+        if (i < drivers->started && one->driver->release)
+            one->driver->release(one->state);
+        free(one->bindings);
+        free(one->state);
+    }
+    dol_context_free(drivers->settings_memory);
+    free(drivers);
+    host->drivers = NULL;
+}
+
+/* ---- callbacks ---- */
+
+/* Exactly one of `action` and `metrics` is set, or neither for every_second. */
+typedef struct Callback {
+    const Instance *instance;
+    const void *action;
+    http_Metrics *metrics;
+} Callback;
+
+static void call_back(dol_Context *ctx, void *data)
+{
+    const Callback *callback = data;
+    const Instance *one = callback->instance;
+    if (callback->action)
+        one->driver->on_action(one->state, ctx, callback->action);
+    else if (callback->metrics)
+        one->driver->write_metrics(one->state, ctx, callback->metrics);
+    else
+        one->driver->every_second(one->state, ctx);
+}
+
+void host_deliver_action(Host *host, const host_Driver *driver, const void *action)
+{
+    const Instance *one = host->drivers ? find(host, driver) : NULL;
+    if (one && one->is_running && driver->on_action)
+        host_call(host, call_back, &(Callback){one, .action = action});
+}
+
+void host_every_second(Host *host)
+{
+    EACH_RUNNING(one, host)
+    if (one->driver->every_second)
+        host_call(host, call_back, &(Callback){.instance = one});
+}
+
+void host_write_metrics(Host *host, http_Metrics *metrics)
+{
+    EACH_RUNNING(one, host)
+    if (one->driver->write_metrics)
+        host_call(host, call_back, &(Callback){one, .metrics = metrics});
+}
+
+void host_add_status(const Host *host, dol_Context *ctx, node_api_StatusResponse *response)
+{
+    EACH_RUNNING(one, host)
+    if (one->driver->add_status)
+        one->driver->add_status(one->state, ctx, response);
+}
+
+void host_add_health(const Host *host, dol_Context *ctx, node_api_HealthResponse *response)
+{
+    EACH_RUNNING(one, host)
+    if (one->driver->add_health)
+        one->driver->add_health(one->state, ctx, response);
+}
