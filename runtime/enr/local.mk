@@ -102,7 +102,8 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
     fleet/chain fleet/changes fleet/desired fleet/machine fleet/manifest fleet/model fleet/status \
     scheduler/approvals scheduler/config scheduler/status \
     enr/host enr/leases spirits/patterns spirits/timetable \
-    node/entropy node/senses spirits/manifest spirits/placement spirits/status spirits/storage spirits/budget \
+    node/entropy node/senses spirits/manifest spirits/placement spirits/status spirits/storage \
+    spirits/replication memory/texts spirits/budget \
     memory/api memory/notes memory/replica memory/search pulse/health \
     trust/actions trust/delegation trust/roster trust/statements
 

@@ -1,7 +1,5 @@
 if NODE
 libnode_a_SOURCES += \
-    runtime/enr/blobs/exchange.c \
-    runtime/enr/blobs/exchange.h \
     runtime/enr/blobs/store.c \
     runtime/enr/blobs/store.h
 endif

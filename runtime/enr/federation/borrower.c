@@ -32,46 +32,36 @@ static void drop_offer(Lender *lender)
     lender->offer = (federation_protocol_Offer){0};
 }
 
-typedef struct Outcome {
-    Lender *lender;
-    const federation_protocol_Response *response;
-} Outcome;
-
-static void take_response(dol_Context *ctx, void *data)
+static void take_response(dol_Context *ctx, Lender *lender,
+                          const federation_protocol_Response *response)
 {
-    const Outcome *outcome = data;
-    Lender *lender = outcome->lender;
-    if (outcome->response->tag == federation_protocol_Response_Offered) {
-        federation_update_directory(ctx, lender->remote->federation, dol_str(lender->id),
-                                    lender->remote, &lender->offer.directory);
+    drop_offer(lender);
+    lender->is_refused = response->tag != federation_protocol_Response_Offered;
+    if (lender->is_refused) {
+        dol_String why = response->tag == federation_protocol_Response_Refused
+                             ? federation_protocol_quoted(ctx, response->as.Refused)
+                             : dol_str("its response is malformed");
+        COPY_STRING(lender->problem, why);
         return;
     }
-    dol_String why = outcome->response->tag == federation_protocol_Response_Refused
-                         ? federation_protocol_quoted(ctx, outcome->response->as.Refused)
-                         : dol_str("its response is malformed");
-    COPY_STRING(lender->problem, why);
+    if (!dol_clone(lender->memory = core_new_memory(), &federation_protocol_Offer_type,
+                   &response->as.Offered, &lender->offer))
+        abort(); /* out of memory is fatal, as in node_alloc */
+    federation_update_directory(ctx, lender->remote->federation, dol_str(lender->id),
+                                lender->remote, &lender->offer.directory);
 }
 
 /* After a failure, the previous offer stays, so its models count as unavailable, not unknown. */
-static void on_polled(void *user, const federation_protocol_Response *response,
-                      dol_Context **memory, const char *error)
+static void on_polled(void *user, dol_Context *ctx, const void *response, const char *error)
 {
     Lender *lender = user;
     Federation *federation = lender->remote->federation;
     lender->poll = NULL;
-    if (federation->is_stopping)
+    if (federation->host->is_stopped)
         return;
     node_format(lender->problem, sizeof lender->problem, "%s", response ? "" : error);
-    if (response) {
-        drop_offer(lender);
-        lender->is_refused = response->tag != federation_protocol_Response_Offered;
-        if (!lender->is_refused) {
-            lender->offer = response->as.Offered;
-            lender->memory = *memory;
-            *memory = NULL;
-        }
-        host_call(federation->host, take_response, &(Outcome){lender, response});
-    }
+    if (response)
+        take_response(ctx, lender, response);
     publish(federation);
 }
 
@@ -88,7 +78,9 @@ static void poll(dol_Context *ctx, Lender *lender)
     if (request.directory.some)
         request.directory.value = federation_directory_borrower_directory(
             ctx, federation_network_id(ctx, federation), federation_members(ctx, federation));
-    lender->poll = call_start(lender->remote, &request, POLL_TIMEOUT_MS, on_polled, lender);
+    lender->poll =
+        host_rpc_start(federation->calls, &lender->remote->peer, &request, on_polled, lender);
+    host_rpc_hurry(lender->poll, POLL_TIMEOUT_MS);
 }
 
 /* ---- the list of lenders ---- */
@@ -162,7 +154,7 @@ static void drop_unlisted(Federation *federation)
         }
         *at = lender->next;
         if (lender->poll)
-            call_free(lender->poll);
+            host_rpc_cancel(lender->poll);
         drop_offer(lender);
         free(lender);
     }
@@ -177,19 +169,13 @@ void borrower_update(Federation *federation)
     publish(federation);
 }
 
-static void ignore_response(void *user, const federation_protocol_Response *response,
-                            dol_Context **memory, const char *error)
-{
-    (void)user, (void)response, (void)memory, (void)error;
-}
-
 void borrower_announce_end(Federation *federation, dol_String id)
 {
     for (const Lender *lender = federation->lenders; lender; lender = lender->next) {
         const federation_protocol_Request request = {.share = dol_str(lender->share),
                                                      .is_last = true};
         if (dol_string_equal(dol_str(lender->id), id) && node_is_connected(&lender->remote->peer))
-            call_start(lender->remote, &request, POLL_TIMEOUT_MS, ignore_response, NULL);
+            host_rpc_start(federation->calls, &lender->remote->peer, &request, NULL, NULL);
     }
 }
 

@@ -96,7 +96,6 @@ static bool start(void *state, Host *host)
                                .scratch = core_new_memory()};
     host_registry_begin(&federation->entries);
     remotes_begin(federation);
-    calls_begin(federation);
     lender_begin(federation);
     keys_set_advisor(federation->keys, borrower_advise, federation);
     return true;
@@ -105,10 +104,9 @@ static bool start(void *state, Host *host)
 static void stop(void *state)
 {
     Federation *federation = state;
-    federation->is_stopping = true;
     keys_set_advisor(federation->keys, NULL, NULL);
     gateway_drop_partners(federation->gateway);
-    calls_expire(federation, UINT64_MAX);
+    host_endpoint_free(federation->calls);
     resolve_stop(federation);
     borrower_end(federation);
     remotes_end(federation);
@@ -137,7 +135,6 @@ static void every_second(void *state, dol_Context *ctx)
     Federation *federation = state;
     (void)ctx;
     remotes_recheck(federation);
-    calls_expire(federation, host_now(federation->host));
     borrower_update(federation);
     report_reached(federation);
 }

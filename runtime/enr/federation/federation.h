@@ -4,13 +4,14 @@
 
 #include "enr/keys/keys.h"
 #include "enr/host/driver.h"
+#include "enr/host/rpc.h"
 
 #include <federation/protocol.h>
 
 extern const host_Driver federation_driver;
 
 typedef struct Federation Federation; /* the state of the driver of CORE_CHANNEL_federation */
-typedef struct Call federation_Call;
+typedef struct federation_Question federation_Question; /* an operation in progress at a lender */
 
 /* ---- the borrower ---- */
 
@@ -26,18 +27,18 @@ typedef struct federation_Result {
 typedef void federation_ResultHandler(void *user, const federation_Result *result);
 
 /* Sends an operation to a partner for which federation_foreign_tier has just succeeded. Calls the
-   handler once, from the event loop, unless the call is cancelled. */
-federation_Call *federation_ask(Federation *federation, dol_String partner,
-                                const federation_protocol_MemoryRequest *request,
-                                federation_ResultHandler *handler, void *user);
-void federation_cancel(federation_Call *call);
+   handler once, from the event loop, unless the question is cancelled. */
+federation_Question *federation_ask(Federation *federation, dol_String partner,
+                                    const federation_protocol_MemoryRequest *request,
+                                    federation_ResultHandler *handler, void *user);
+void federation_cancel(federation_Question *question);
 
 /* ---- the lender ---- */
 
 typedef struct federation_Spaces {
     /* Checks a partner's operation against its share. Returns a job that later leads to
        federation_answer unless it is cancelled; or NULL, after writing to `why`. */
-    void *(*start)(void *user, federation_Call *call, const keys_Credential *share,
+    void *(*start)(void *user, host_Rpc *call, const keys_Credential *share,
                    const federation_protocol_MemoryRequest *request, char why[KEYS_ERROR_BYTES]);
     void (*cancel)(void *job);
     void *user;
@@ -45,6 +46,6 @@ typedef struct federation_Spaces {
 
 void federation_set_spaces(Federation *federation,
                            federation_Spaces spaces); /* accepts all zeros */
-void federation_answer(federation_Call *call, unsigned status, dol_String json);
+void federation_answer(host_Rpc *call, unsigned status, dol_String json);
 
 #endif

@@ -5,13 +5,11 @@
 #ifndef ENR_FEDERATION_INNER_H
 #define ENR_FEDERATION_INNER_H
 
-#include "enr/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/federation/federation.h"
 #include "enr/gateway/extension.h"
 #include "enr/common/text.h"
 #include "enr/host/registry.h"
-#include "enr/net/buffered.h"
 
 #include <federation/directory.h>
 #include <federation/status.h>
@@ -34,7 +32,6 @@ typedef struct Remote {
     struct Remote *next;
     Federation *federation;
     unsigned lookups;
-    node_Bucket calls;              /* the rate limit of its calls */
     char problem[KEYS_ERROR_BYTES]; /* why the latest dial has failed */
     char refusal[KEYS_ERROR_BYTES]; /* why its latest poll was refused, at `refused_ms` */
     uint64_t refused_ms;
@@ -60,42 +57,9 @@ void resolve_endpoint(Federation *federation, dol_String endpoint, ResolveHandle
                       void *user);
 void resolve_stop(Federation *federation); /* fails the lookups in progress */
 
-/* ---- calls.c: one request and its response, on a byte stream ---- */
-
-typedef struct Call Call;
-/* `response` is NULL after a failure, which `error` describes. `memory` owns the response, and the
-   handler may take it over by setting it to NULL. The call is freed afterwards. */
-typedef void CallHandler(void *user, const federation_protocol_Response *response,
-                         dol_Context **memory, const char *error);
-
-struct Call {
-    Call *next;
-    Remote *remote;
-    node_Buffered io;
-    uint64_t deadline_ms;
-    CallHandler *handler; /* NULL for a call of the partner */
-    void *user;
-    federation_ResultHandler *on_result; /* only for federation_ask */
-    void *asker;
-    bool is_received, is_answered; /* only for a call of the partner */
-    void *job;                     /* of federation_Spaces that will answer it, or NULL */
-};
-
-void calls_begin(Federation *federation);
-Call *call_start(Remote *remote, const federation_protocol_Request *request, uint64_t timeout_ms,
-                 CallHandler *handler, void *user);
-void call_free(Call *call); /* does not call the handler */
-void call_send_response(Call *call, const federation_protocol_Response *response); /* may free it */
-void calls_expire(Federation *federation, uint64_t now_ms);
-
 /* ---- lender.c: this network's shares ---- */
 
-void lender_begin(Federation *federation);
-/* Whether a partner's node may open another stream; see Registry.has_room. Logs a refusal. */
-bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
-                     bool is_prompt);
-/* Handles the request of a borrower's node. Leads to call_send_response. */
-void lender_serve(Call *call, dol_String json);
+void lender_begin(Federation *federation); /* also creates `calls` */
 /* Appends the ids of the shares whose borrower has recently called, as dol_String. */
 void lender_list_reached(const Federation *federation, node_Bytes *ids);
 
@@ -110,7 +74,7 @@ typedef struct Lender {
     unsigned number;
     bool accepts_blocks, is_listed, is_refused;
     Backoff backoff;
-    Call *poll;
+    host_Rpc *poll;
     dol_Context *memory;             /* owns `offer`; NULL without one */
     federation_protocol_Offer offer; /* the latest */
     char problem[KEYS_ERROR_BYTES];  /* empty if the latest poll has succeeded */
@@ -136,8 +100,8 @@ void invitation_on_closed(void *federation, node_Stream *stream);
 
 /* ---- spaces.c: shared memory spaces ---- */
 
-/* Starts a borrower's operation on a space, which leads to call_send_response, or returns false. */
-bool spaces_serve(Call *call, const keys_Credential *credential,
+/* Starts a borrower's operation on a space, which leads to a response, or returns false. */
+bool spaces_serve(Federation *federation, host_Rpc *call, const keys_Credential *credential,
                   const federation_protocol_MemoryRequest *request, char why[KEYS_ERROR_BYTES]);
 
 /* ---- routes.c ---- */
@@ -168,12 +132,11 @@ struct Federation {
     node_ByteStreams *streams;
     Remote *remotes;
     Lender *lenders;
-    Call *calls;
+    host_Endpoint *calls; /* of specs/federation/protocol.dol */
     federation_Spaces spaces;
     struct Lookup *lookups;
     node_Bytes sightings; /* an array of Sighting: when each borrower last called */
     bool has_reported;    /* the core may believe that this node reaches a partner */
-    bool is_stopping;
 };
 
 /* Returns the current registry, which is valid until this function is called after an append or

@@ -79,8 +79,9 @@ static keys_Credential *authorize_prompt(void *user, const node_Peer *peer, cons
     return credential;
 }
 
-bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
-                     bool is_prompt)
+/* Whether a partner's node may open another stream; see Registry.has_room. Logs a refusal. */
+static bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_String open,
+                            bool is_prompt)
 {
     bool has_room = false;
     federation_registry_Registry_has_room_try(federation->scratch, federation_registry(federation),
@@ -95,13 +96,6 @@ bool lender_has_room(Federation *federation, const node_Peer *peer, dol_List_Str
 static bool admits_prompts(void *federation, const node_Peer *peer, dol_List_String open)
 {
     return lender_has_room(federation, peer, open, true);
-}
-
-void lender_begin(Federation *federation)
-{
-    gateway_set_partners(
-        federation->gateway,
-        (gateway_Partners){federation->streams, admits_prompts, authorize_prompt, federation});
 }
 
 /* ---- contact ---- */
@@ -129,57 +123,48 @@ void lender_list_reached(const Federation *federation, node_Bytes *ids)
 
 /* ---- calls ---- */
 
-typedef struct Poll {
-    Call *call;
-    const federation_protocol_Request *request;
-    keys_Credential *credential;
-} Poll;
-
 /* Only an admin can record the end, so the borrower tells all nodes that it reaches. */
-static void follow_end(dol_Context *ctx, void *data)
+static void follow_end(dol_Context *ctx, const Remote *remote, dol_String share_id)
 {
-    const Poll *poll = data;
-    Federation *federation = poll->call->remote->federation;
+    Federation *federation = remote->federation;
     const node_Peer *me = node_self(federation->host->peers);
-    const Partnership share = federation_registry_Registry_find(
-                                  ctx, federation_registry(federation), poll->request->share)
-                                  .value;
+    const Partnership share =
+        federation_registry_Registry_find(ctx, federation_registry(federation), share_id).value;
     const federation_registry_Statement statement = {.tag = federation_registry_Statement_End,
                                                      .as.End = share.agreement.id};
     if (me->rights & NODE_RIGHT_ADMIN && !me->revoked &&
-        federation_registry_Partnership_has_admin(ctx, &share,
-                                                  dol_str(poll->call->remote->peer.id)) &&
+        federation_registry_Partnership_has_admin(ctx, &share, dol_str(remote->peer.id)) &&
         host_registry_append(&federation->entries, &statement, NULL))
         host_log_event(federation->host, LOG_LEVEL_INFO, "partner.ended",
                        "The partner %.*s has ended the share.", (int)share.agreement.name.len,
                        share.agreement.name.data);
 }
 
-static void offer(dol_Context *ctx, void *data)
+static void offer(dol_Context *ctx, host_Rpc *call, const federation_protocol_Request *request,
+                  keys_Credential *credential)
 {
-    const Poll *poll = data;
-    Federation *federation = poll->call->remote->federation;
-    dol_String id = poll->credential->capability.id;
-    if (poll->request->directory.some)
-        federation_update_directory(ctx, federation, id, poll->call->remote,
-                                    &poll->request->directory.value);
+    const Remote *remote = (const Remote *)host_rpc_peer(call);
+    Federation *federation = remote->federation;
+    dol_String id = credential->capability.id;
+    if (request->directory.some)
+        federation_update_directory(ctx, federation, id, remote, &request->directory.value);
     const dol_Option_federation_registry_Partnership share =
         federation_registry_Registry_find(ctx, federation_registry(federation), id);
     const federation_protocol_Response response = {
         .tag = federation_protocol_Response_Offered,
         .as.Offered = federation_directory_offer(
-            ctx, &share.value, &poll->credential->capability,
-            gateway_offer_models(ctx, federation->gateway, poll->credential),
+            ctx, &share.value, &credential->capability,
+            gateway_offer_models(ctx, federation->gateway, credential),
             keys_blocked_addresses(ctx, federation->keys), federation_network_id(ctx, federation),
             federation_members(ctx, federation))};
-    call_send_response(poll->call, &response);
+    host_rpc_respond(call, &response);
 }
 
-static void refuse(Call *call, const char *why)
+static void refuse(host_Rpc *call, const char *why)
 {
-    call_send_response(call,
-                       &(federation_protocol_Response){.tag = federation_protocol_Response_Refused,
-                                                       .as.Refused = dol_str(why)});
+    host_rpc_respond(call,
+                     &(federation_protocol_Response){.tag = federation_protocol_Response_Refused,
+                                                     .as.Refused = dol_str(why)});
 }
 
 /* A borrower repeats its poll every second, so only the first of several refusals is logged. */
@@ -194,29 +179,48 @@ static void log_refusal(Remote *remote, const char *why, bool is_poll)
     }
 }
 
-void lender_serve(Call *call, dol_String json)
+static void serve(void *user, dol_Context *ctx, host_Rpc *call, const void *value)
 {
-    Federation *federation = call->remote->federation;
-    const node_Peer *peer = &call->remote->peer;
+    Federation *federation = user;
+    const federation_protocol_Request *request = value;
+    Remote *remote = (Remote *)host_rpc_peer(call);
     char why[KEYS_ERROR_BYTES] = "the request is malformed";
-    dol_Context *memory = core_new_memory();
-    federation_protocol_Request request;
-    bool is_read = core_read_json(memory, &federation_protocol_Request_type, json, &request);
     keys_Credential *credential =
-        is_read ? credential_for(federation, peer, request.share, why) : NULL;
+        request ? credential_for(federation, &remote->peer, request->share, why) : NULL;
     if (credential)
-        note_sighting(federation, request.share);
-    if (!credential ||
-        (request.memory.some && !spaces_serve(call, credential, &request.memory.value, why))) {
-        log_refusal(call->remote, why, is_read && !request.memory.some);
+        note_sighting(federation, request->share);
+    if (!credential || (request->memory.some &&
+                        !spaces_serve(federation, call, credential, &request->memory.value, why))) {
+        log_refusal(remote, why, request && !request->memory.some);
         refuse(call, why);
-    } else if (!request.memory.some && request.is_last) {
-        host_call(federation->host, follow_end, &(Poll){call, &request, credential});
+    } else if (!request->memory.some && request->is_last) {
+        follow_end(ctx, remote, request->share);
         refuse(call, "the share has ended");
-    } else if (!request.memory.some &&
-               !host_call(federation->host, offer, &(Poll){call, &request, credential})) {
-        refuse(call, "the lender is out of memory");
+    } else if (!request->memory.some) {
+        offer(ctx, call, request, credential);
     }
     keys_credential_free(credential);
-    dol_context_free(memory);
+}
+
+static bool admits_calls(void *federation, const node_Peer *peer, dol_List_String open)
+{
+    return lender_has_room(federation, peer, open, false);
+}
+
+void lender_begin(Federation *federation)
+{
+    static const host_Service service = {.name = "federation",
+                                         .request_type = &federation_protocol_Request_type,
+                                         .response_type = &federation_protocol_Response_type,
+                                         .max_request_bytes = 256 << 10,
+                                         .max_response_bytes = 8 << 20,
+                                         .timeout_ms = 45000,
+                                         .calls = {.tokens = 50, .period_ms = 1000, .burst = 200},
+                                         .admits = admits_calls,
+                                         .serve = serve};
+    federation->calls =
+        host_endpoint_new(federation->host, federation->streams, &service, federation);
+    gateway_set_partners(
+        federation->gateway,
+        (gateway_Partners){federation->streams, admits_prompts, authorize_prompt, federation});
 }

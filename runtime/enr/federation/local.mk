@@ -2,7 +2,6 @@ if NODE
 if GATEWAY
 libnode_a_SOURCES += \
     runtime/enr/federation/borrower.c \
-    runtime/enr/federation/calls.c \
     runtime/enr/federation/driver.c \
     runtime/enr/federation/federation.h \
     runtime/enr/federation/inner.h \

@@ -5,5 +5,6 @@ libnode_a_SOURCES += \
     runtime/enr/host/host.c runtime/enr/host/host.h \
     runtime/enr/host/registry.c runtime/enr/host/registry.h \
     runtime/enr/host/router.c runtime/enr/host/router.h \
-    runtime/enr/host/routes.c runtime/enr/host/routes.h
+    runtime/enr/host/routes.c runtime/enr/host/routes.h \
+    runtime/enr/host/rpc.c runtime/enr/host/rpc.h
 endif

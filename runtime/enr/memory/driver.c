@@ -105,7 +105,6 @@ static void use_disk(Memory *memory)
 static void work(void *user, dol_Context *ctx)
 {
     Memory *memory = user;
-    (void)ctx;
     if (memory->is_blocked)
         return;
     take_opened(memory);
@@ -116,7 +115,7 @@ static void work(void *user, dol_Context *ctx)
     catch_up(memory);
     calls_work(memory);
     if (memory->replica) {
-        texts_work(memory);
+        texts_work(ctx, memory);
         consolidate_work(memory);
     }
     if (memory->db)
@@ -192,6 +191,7 @@ static void stop(void *state)
     calls_end(memory);
     memory_partners_end(memory);
     unload(memory);
+    host_endpoint_free(memory->texts);
     host_cancel_waiter(memory->host, &memory->waiter);
     dol_context_free(memory->status_memory);
     dol_context_free(memory->scratch);

@@ -10,6 +10,7 @@
 #include "enr/gateway/extension.h"
 #include "enr/common/span.h"
 #include "enr/common/text.h"
+#include "enr/host/rpc.h"
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"
 #include "enr/host/durable.h"
@@ -72,7 +73,7 @@ dol_List_memory_api_Space notes_list_spaces(dol_Context *ctx, Memory *memory,
 /* ---- texts.c: copies texts between members ---- */
 
 void texts_begin(Memory *memory);
-void texts_work(Memory *memory);
+void texts_work(dol_Context *ctx, Memory *memory);
 void texts_every_second(Memory *memory);
 void texts_end(Memory *memory);
 
@@ -212,6 +213,7 @@ struct Memory {
     uint64_t latest_change;         /* the tlog_latest_change of the memory's latest entry */
     host_Waiter waiter;             /* for that entry */
     char save_error[PROBLEM_BYTES]; /* why it is not durable, or "" */
+    host_Endpoint *texts;
     struct TextPeer *peers;
     size_t connected_peers;
     Consolidation consolidation;

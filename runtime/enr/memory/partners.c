@@ -17,7 +17,7 @@ static bool find_operation(dol_String name, memory_api_Operation *operation)
     return false;
 }
 
-static void *start(void *memory, federation_Call *call, const keys_Credential *share,
+static void *start(void *memory, host_Rpc *call, const keys_Credential *share,
                    const federation_protocol_MemoryRequest *asked, char why[KEYS_ERROR_BYTES])
 {
     char client[2 * KEYS_NAME_BYTES];

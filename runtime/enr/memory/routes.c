@@ -20,7 +20,7 @@ typedef struct Pending {
     Respond *respond;
     keys_Credential *credential; /* NULL for a client without a key */
     memory_Call *call;
-    federation_Call *remote; /* instead of `call`, for a partner's space */
+    federation_Question *remote; /* instead of `call`, for a partner's space */
 } Pending;
 
 static void fail(http_Request *http, Respond *respond, unsigned status, const char *code,
@@ -75,8 +75,8 @@ static void on_remote_result(void *user, const federation_Result *result)
     node_bytes_free(&json);
 }
 
-static federation_Call *ask_partner(Pending *pending, const memory_Request *request,
-                                    dol_String partner)
+static federation_Question *ask_partner(Pending *pending, const memory_Request *request,
+                                        dol_String partner)
 {
     const federation_protocol_MemoryRequest asked = {
         .operation = dol_str(memory_api_Operation_type.cases[request->operation].name),

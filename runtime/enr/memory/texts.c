@@ -1,44 +1,32 @@
-/* Copies texts between members, on the byte stream service "memory". A request is a sequence of
-   note ids in hexadecimal. For each text that the peer has, the response has the id, a length of
-   four bytes, and that many bytes of salt and text. */
-#include "enr/common/rate_limit.h"
+/* Copies texts between members, with the call of specs/memory/texts.dol. */
 #include "enr/memory/inner.h"
-#include "enr/net/buffered.h"
+
+#include <memory/texts.h>
 
 enum {
-    MAX_IDS = 128,
-    HEADER_BYTES = ID_DIGITS + 4,
-    MAX_RESPONSE_BYTES = 4 << 20,
-    SCHEDULED_PER_PASS = 4 * MAX_IDS,
-    TRANSFER_TIMEOUT_MS = 120000,
+    SCHEDULED_PER_PASS = 4 * memory_texts_MAX_TEXTS,
     /* How long new notes wait for a busy author, which has their texts for certain. */
     AUTHOR_WAIT_MS = 1000,
     FIRST_RETRY_MS = 500,
-    MAX_RETRY_MS = 60000,
-    /* For each peer. A request counts as MIN_UPLOAD_BYTES at least. */
-    MIN_UPLOAD_BYTES = 32 << 10
+    MAX_RETRY_MS = 60000
 };
 
-/* The bytes that each peer may download. */
-static const node_Rate upload_rate = {.tokens = 8 << 20, .period_ms = 1000, .burst = 8 << 20};
-
-static const char service[] = "memory";
-
-/* A node has at most one download from each peer, so a slow peer holds up no other. */
+/* A node has at most one download from each peer, so a slow peer holds up no other. Requests and
+   responses wait for the next pass, because the database may be busy when they arrive. */
 typedef struct TextPeer {
     struct TextPeer *next;
+    Memory *memory;
     node_Peer *peer;
-    node_Buffered download, upload;  /* before it starts, a download's `output` collects the ids */
-    uint64_t download_ms, upload_ms; /* when they started */
-    bool has_responded;
-    node_Bucket uploaded; /* bytes */
-} TextPeer;
 
-static void on_stream(void *memory, node_ByteStream *stream)
-{
-    (void)stream;
-    memory_wake(memory);
-}
+    node_Bytes wanted; /* the ids for the next download, each of ID_DIGITS */
+    host_Rpc *download;
+    uint64_t download_ms;         /* when it started */
+    dol_Context *response_memory; /* NULL unless `response` has arrived */
+    memory_texts_TextResponse response;
+
+    host_Rpc *upload;
+    node_Bytes requested; /* its ids, each of ID_DIGITS */
+} TextPeer;
 
 static TextPeer *state_of(Memory *memory, node_Peer *peer)
 {
@@ -46,59 +34,71 @@ static TextPeer *state_of(Memory *memory, node_Peer *peer)
         if (known->peer == peer)
             return known;
     TextPeer *added = node_alloc(1, sizeof *added);
-    *added = (TextPeer){.next = memory->peers, .peer = peer};
+    *added = (TextPeer){.next = memory->peers, .memory = memory, .peer = peer};
     return memory->peers = added;
+}
+
+static dol_String nth_id(const node_Bytes *ids, size_t i)
+{
+    return (dol_String){(const char *)ids->data + i * ID_DIGITS, ID_DIGITS};
 }
 
 /* ---- uploads ---- */
 
-static bool accept_upload(void *user, node_ByteStream *stream, node_Peer *peer)
+static void forget_upload(void *user)
+{
+    TextPeer *state = user;
+    state->upload = NULL;
+    node_bytes_free(&state->requested);
+}
+
+static void cancel_upload(TextPeer *state)
+{
+    if (state->upload)
+        host_rpc_cancel(state->upload);
+    forget_upload(state);
+}
+
+static void on_request(void *user, dol_Context *ctx, host_Rpc *rpc, const void *value)
 {
     Memory *memory = user;
-    TextPeer *state = memory->db && !peer->revoked ? state_of(memory, peer) : NULL;
-    if (!state || !node_bucket_tokens(&state->uploaded, upload_rate, host_now(memory->host)))
-        return false;
-    node_buffered_close(&state->upload);
-    node_bytestream_set_handler(state->upload.stream = stream, on_stream, memory);
-    state->upload_ms = host_now(memory->host);
-    node_bucket_spend(&state->uploaded, upload_rate, state->upload_ms, MIN_UPLOAD_BYTES);
-    state->has_responded = false;
-    memory_wake(memory);
-    return true;
-}
-
-static void append_text(Memory *memory, dol_String id, node_Bytes *response)
-{
-    uint8_t len[4];
-    sqlite3_stmt *row = database_query(
-        memory->db,
-        "SELECT substr(data, 1, ? + bytes) FROM notes JOIN cells ON cell = text_cell WHERE id = ?",
-        "is", (int64_t)SALT_BYTES, id);
-    if (!database_next(memory->db, row))
+    const memory_texts_TextRequest *request = value;
+    (void)ctx;
+    if (!request || !memory->db) {
+        host_rpc_cancel(rpc);
         return;
-    dol_String salted = database_column(row, 0);
-    node_store_le(len, salted.len, sizeof len);
-    node_bytes_append(response, id.data, id.len);
-    node_bytes_append(response, len, sizeof len);
-    node_bytes_append(response, salted.data, salted.len);
+    }
+    TextPeer *state = state_of(memory, host_rpc_peer(rpc));
+    cancel_upload(state);
+    for (uint32_t i = 0; i < request->ids.len; i++)
+        if (request->ids.data[i].len == ID_DIGITS)
+            node_bytes_append(&state->requested, request->ids.data[i].data, ID_DIGITS);
+    host_rpc_on_abandon(state->upload = rpc, forget_upload, state);
+    memory_wake(memory);
 }
 
-static void continue_upload(Memory *memory, TextPeer *state)
+static void upload(dol_Context *ctx, TextPeer *state)
 {
-    node_Buffered *upload = &state->upload;
-    bool is_open = node_buffered_pump(upload, MAX_IDS * ID_DIGITS + 1);
-    if (!is_open && !state->has_responded) {
-        for (size_t at = 0; at + ID_DIGITS <= upload->input.len; at += ID_DIGITS)
-            append_text(memory, (dol_String){(char *)upload->input.data + at, ID_DIGITS},
-                        &upload->output);
-        node_bucket_spend(&state->uploaded, upload_rate, host_now(memory->host),
-                          upload->output.len);
-        state->has_responded = true;
-        node_buffered_pump(upload, 0);
+    Database *db = state->memory->db;
+    size_t count = state->requested.len / ID_DIGITS;
+    dol_List_memory_texts_SaltedText texts = {.data =
+                                                  dol_alloc(ctx, (count + 1) * sizeof *texts.data)};
+    for (size_t i = 0; i < count; i++) {
+        dol_String id = nth_id(&state->requested, i);
+        sqlite3_stmt *row = database_query(
+            db,
+            "SELECT substr(data, 1, ? + bytes) FROM notes JOIN cells ON cell = text_cell WHERE id = ?",
+            "is", (int64_t)SALT_BYTES, id);
+        if (!database_next(db, row))
+            continue;
+        dol_String salted = database_column(row, 0);
+        texts.data[texts.len++] = (memory_texts_SaltedText){
+            id,
+            {memcpy(dol_alloc(ctx, salted.len + 1), salted.data, salted.len), (uint32_t)salted.len,
+             0}};
     }
-    if ((state->has_responded && !upload->output.len) || node_bytestream_error(upload->stream) ||
-        host_now(memory->host) - state->upload_ms > TRANSFER_TIMEOUT_MS)
-        node_buffered_close(upload);
+    host_rpc_respond(state->upload, &(memory_texts_TextResponse){texts});
+    forget_upload(state);
 }
 
 /* ---- downloads ---- */
@@ -116,35 +116,45 @@ static bool take_text(Memory *memory, dol_String id, dol_String salted)
     return true;
 }
 
-static void take_response(Memory *memory, const TextPeer *state)
+static void on_response(void *user, dol_Context *ctx, const void *response, const char *error)
 {
-    dol_String rest = string_of(&state->download.input);
-    for (int i = 0; i < MAX_IDS && rest.len >= HEADER_BYTES; i++) {
-        size_t len = node_load_le((const uint8_t *)rest.data + ID_DIGITS, 4);
-        if (len > rest.len - HEADER_BYTES)
-            return;
-        if (!take_text(memory, (dol_String){rest.data, ID_DIGITS},
-                       (dol_String){rest.data + HEADER_BYTES, len})) {
-            memory->false_texts++;
-            host_audit_refusal(memory->host, "memory_text", state->peer->id);
-        }
-        rest = (dol_String){rest.data + HEADER_BYTES + len, rest.len - HEADER_BYTES - len};
-    }
+    TextPeer *state = user;
+    (void)ctx;
+    state->download = NULL;
+    if (!error && !dol_clone(state->response_memory = core_new_memory(),
+                             &memory_texts_TextResponse_type, response, &state->response))
+        abort(); /* out of memory is fatal, as in node_alloc */
+    memory_wake(state->memory);
 }
 
-static void continue_download(Memory *memory, TextPeer *state)
+static void take_response(TextPeer *state)
 {
-    node_Buffered *download = &state->download;
-    bool was_sending = download->output.len != 0;
-    bool is_open = node_buffered_pump(download, MAX_RESPONSE_BYTES);
-    if (was_sending && !download->output.len && is_open)
-        node_bytestream_shutdown(download->stream);
-    if (is_open && download->input.len < MAX_RESPONSE_BYTES &&
-        host_now(memory->host) - state->download_ms <= TRANSFER_TIMEOUT_MS)
-        return;
-    take_response(memory, state);
-    node_buffered_close(download);
+    Memory *memory = state->memory;
+    for (uint32_t i = 0; i < state->response.texts.len; i++) {
+        const memory_texts_SaltedText *text = &state->response.texts.data[i];
+        if (take_text(memory, text->id,
+                      (dol_String){text->salted.len ? (const char *)text->salted.data : "",
+                                   text->salted.len}))
+            continue;
+        memory->false_texts++;
+        host_audit_refusal(memory->host, "memory_text", state->peer->id);
+    }
+    dol_context_free(state->response_memory);
+    state->response_memory = NULL;
     memory_wake(memory);
+}
+
+static void start_download(TextPeer *state)
+{
+    dol_String ids[memory_texts_MAX_TEXTS];
+    uint32_t count = (uint32_t)(state->wanted.len / ID_DIGITS);
+    for (uint32_t i = 0; i < count; i++)
+        ids[i] = nth_id(&state->wanted, i);
+    state->download =
+        host_rpc_start(state->memory->texts, state->peer,
+                       &(memory_texts_TextRequest){{ids, count, 0}}, on_response, state);
+    state->download_ms = host_now(state->memory->host);
+    state->wanted.len = 0;
 }
 
 static bool can_serve(const node_Peer *peer)
@@ -154,7 +164,7 @@ static bool can_serve(const node_Peer *peer)
 
 static bool has_room(const TextPeer *state)
 {
-    return !state->download.stream && state->download.output.len < MAX_IDS * ID_DIGITS;
+    return !state->download && state->wanted.len < memory_texts_MAX_TEXTS * ID_DIGITS;
 }
 
 static TextPeer *any_idle_peer(Memory *memory)
@@ -177,7 +187,7 @@ static TextPeer *choose_peer(Memory *memory, dol_String author, int64_t attempts
     if (state && has_room(state))
         return state;
     if (state && !attempts &&
-        (!state->download.stream || host_now(memory->host) - state->download_ms < AUTHOR_WAIT_MS))
+        (!state->download || host_now(memory->host) - state->download_ms < AUTHOR_WAIT_MS))
         return NULL;
     return has_room(other) ? other : NULL;
 }
@@ -198,7 +208,7 @@ static void schedule(Memory *memory, TextPeer *other)
             choose_peer(memory, database_column(row, 2), sqlite3_column_int64(row, 3), other);
         if (!chosen)
             continue;
-        node_bytes_append(&chosen->download.output, database_column(row, 1).data, ID_DIGITS);
+        node_bytes_append(&chosen->wanted, database_column(row, 1).data, ID_DIGITS);
         asked[count++] = sqlite3_column_int64(row, 0);
     }
     database_begin(db);
@@ -220,30 +230,36 @@ static void start_downloads(Memory *memory)
         return;
     schedule(memory, other);
     memory_wake_later(memory);
-    for (TextPeer *state = memory->peers; state; state = state->next) {
-        if (state->download.stream || !state->download.output.len)
-            continue;
-        state->download.stream = node_bytestream_open(memory->host->bytestreams, state->peer,
-                                                      service, on_stream, memory);
-        state->download_ms = host_now(memory->host);
-        continue_download(memory, state);
-    }
+    for (TextPeer *state = memory->peers; state; state = state->next)
+        if (state->wanted.len)
+            start_download(state);
 }
 
 /* ---- interface ---- */
 
 void texts_begin(Memory *memory)
 {
-    node_bytestreams_serve(memory->host->bytestreams, service, accept_upload, memory);
+    static const host_Service service = {
+        .name = "memory",
+        .request_type = &memory_texts_TextRequest_type,
+        .response_type = &memory_texts_TextResponse_type,
+        .max_request_bytes = 8 << 10,
+        .max_response_bytes = 4 << 20,
+        .timeout_ms = 120000,
+        .max_open_calls = 2,
+        .calls = {.tokens = 256, .period_ms = 1000, .burst = 256},
+        .bytes = {.tokens = 8 << 20, .period_ms = 1000, .burst = 8 << 20},
+        .serve = on_request};
+    memory->texts = host_endpoint_new(memory->host, memory->host->bytestreams, &service, memory);
 }
 
-void texts_work(Memory *memory)
+void texts_work(dol_Context *ctx, Memory *memory)
 {
     for (TextPeer *state = memory->peers; state; state = state->next) {
-        if (state->upload.stream)
-            continue_upload(memory, state);
-        if (state->download.stream)
-            continue_download(memory, state);
+        if (state->upload)
+            upload(ctx, state);
+        if (state->response_memory)
+            take_response(state);
     }
     start_downloads(memory);
 }
@@ -264,7 +280,10 @@ void texts_end(Memory *memory)
 {
     for (TextPeer *state; (state = memory->peers); free(state)) {
         memory->peers = state->next;
-        node_buffered_close(&state->download);
-        node_buffered_close(&state->upload);
+        cancel_upload(state);
+        if (state->download)
+            host_rpc_cancel(state->download);
+        dol_context_free(state->response_memory);
+        node_bytes_free(&state->wanted);
     }
 }

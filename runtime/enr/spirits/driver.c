@@ -130,8 +130,7 @@ static void every_second(void *state, dol_Context *ctx)
     Spirits *spirits = state;
     (void)ctx;
     spirits_wake(spirits);
-    replication_every_second(spirits);
-    blobs_every_second(&spirits->blobs);
+    replication_offer(spirits);
     if (!spirits->list)
         return;
     registry_update(spirits);

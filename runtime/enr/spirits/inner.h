@@ -5,7 +5,9 @@
 #ifndef ENR_SPIRITS_INNER_H
 #define ENR_SPIRITS_INNER_H
 
-#include "enr/blobs/exchange.h"
+#include "enr/blobs/store.h"
+#include "enr/host/rpc.h"
+#include "enr/net/buffered.h"
 #include "enr/core/json.h"
 #include "enr/core/runs.h"
 #include "enr/gateway/extension.h"
@@ -13,6 +15,8 @@
 #include "enr/memory/memory.h"
 #include "enr/sandbox/pool.h"
 #include "enr/storage/local_store.h"
+
+#include <spirits/storage.h>
 
 #include <assert.h>
 #include <inttypes.h>
@@ -36,6 +40,7 @@ typedef struct Spirits Spirits;
 
 /* A name that a member has used. It stays in memory, so that no older entry can revive it. */
 typedef struct Spirit {
+    Spirits *spirits;
     struct Spirit *next;
     char owner[NODE_ID + 1], name[NAME_BYTES];
     /* The latest entry: */
@@ -49,6 +54,7 @@ typedef struct Spirit {
     char problem[ERROR_BYTES];
     bool is_examined, is_missing; /* the blob has been looked for; it has to be fetched */
     size_t fetches;
+    host_Rpc *download; /* of the package, or NULL */
 
     dol_System *storage; /* a spirits.storage.Storage, or NULL */
     bool is_unsaved;
@@ -88,12 +94,13 @@ bool storage_set(Spirits *spirits, const Spirit *spirit, uint64_t run, dol_Strin
 /* Records a run, and applies its writes if it has succeeded. Returns false if they are not on disk.
  */
 bool storage_finish(Spirits *spirits, Spirit *spirit, const spirits_status_RunRecord *record);
-void storage_export(Spirits *spirits, const Spirit *spirit, node_Bytes *json);
-bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json); /* `json` is untrusted */
+/* Returns false if there is nothing to share. `contents` lives in spirits_scratch. */
+bool storage_export(Spirits *spirits, const Spirit *spirit, spirits_storage_Contents *contents);
+bool storage_merge(Spirits *spirits, Spirit *spirit,
+                   const spirits_storage_Contents *contents); /* `json` is untrusted */
 
 void replication_begin(Spirits *spirits);
 void replication_offer(Spirits *spirits);
-void replication_every_second(Spirits *spirits);
 void replication_end(Spirits *spirits);
 
 /* ---- runs.c: the runs that this node coordinates ---- */
@@ -192,7 +199,7 @@ struct Spirits {
 
     Spirit *list;
     bool has_new_entries;
-    blobs_Exchange blobs;
+    host_Endpoint *packages, *storages;
     sandbox_Pool pool;
     core_Runs core;
     Run *runs;

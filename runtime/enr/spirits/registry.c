@@ -3,6 +3,8 @@
 #include "enr/spirits/inner.h"
 #include "enr/tlog/save.h"
 
+#include <spirits/replication.h>
+
 #include <errno.h>
 
 enum { MAX_SPIRITS = 32, MAX_NAMES = 512 }; /* for each member */
@@ -103,6 +105,7 @@ static Spirit *add_spirit(Spirits *spirits, const char *owner, dol_String name)
 {
     Spirit *spirit = node_alloc(1, sizeof *spirit), **at = &spirits->list;
     assert(name.len < sizeof spirit->name);
+    spirit->spirits = spirits;
     memcpy(spirit->owner, owner, NODE_ID);
     memcpy(spirit->name, name.data, name.len);
     while (*at && strcmp((*at)->name, spirit->name) < 0)
@@ -210,34 +213,54 @@ static void load(Spirits *spirits, Spirit *spirit)
         *spirit->problem = 0;
 }
 
+static void on_fetched(void *user, dol_Context *ctx, const void *response, const char *error)
+{
+    Spirit *spirit = user;
+    Spirits *spirits = spirit->spirits;
+    (void)ctx;
+    spirit->download = NULL;
+    if (error)
+        return;
+    dol_List_UInt8 content = ((const spirits_replication_PackageResponse *)response)->content;
+    const node_Bytes bytes = {.data = (uint8_t *)content.data, .len = content.len};
+    blobs_Name found = blobs_name_of(&bytes);
+    if (!spirit->is_missing || bytes.len > BLOBS_MAX_BYTES ||
+        strcmp(found.hex, spirit->wanted.hex) != 0)
+        return;
+    spirit->is_examined = !blobs_put(spirits->host->config->directory, &bytes);
+    if (spirit->is_examined)
+        node_format(spirit->problem, ERROR_BYTES, "cannot store its package: %s", strerror(errno));
+    spirits->has_new_entries |= !spirit->is_examined;
+    spirits_wake(spirits);
+}
+
 /* Asks the owner first, and then other members at random. */
 static void fetch(Spirits *spirits, Spirit *spirit)
 {
     const node_Peers *peers = spirits->host->peers;
-    for (size_t i = 0; i <= peers->count; i++) {
+    const spirits_replication_PackageRequest request = {dol_str(spirit->wanted.hex)};
+    for (size_t i = 0; i <= peers->count && !spirit->download; i++) {
         node_Peer *peer = spirit->fetches++
                               ? peers->list[randombytes_uniform((uint32_t)peers->count)]
                               : owner_of(spirits, spirit);
-        if (peer != node_self(peers) && !peer->revoked && node_is_connected(peer)) {
-            blobs_fetch(&spirits->blobs, &spirit->wanted, peer);
-            return;
-        }
+        if (peer != node_self(peers) && !peer->revoked && node_is_connected(peer))
+            spirit->download =
+                host_rpc_start(spirits->packages, peer, &request, on_fetched, spirit);
     }
 }
 
-static void on_fetched(void *user, const blobs_Name *name, int error)
+static void send_package(void *user, dol_Context *ctx, host_Rpc *rpc, const void *request)
 {
-    Spirits *spirits = user;
-    for (Spirit *spirit = spirits->list; spirit && error != ENOENT; spirit = spirit->next) {
-        if (!spirit->is_missing || strcmp(spirit->wanted.hex, name->hex) != 0)
-            continue;
-        spirit->is_examined = error != 0;
-        if (error)
-            node_format(spirit->problem, ERROR_BYTES, "cannot store its package: %s",
-                        strerror(error));
-    }
-    spirits->has_new_entries |= !error;
-    spirits_wake(spirits);
+    const Spirits *spirits = user;
+    const spirits_replication_PackageRequest *wanted = request;
+    node_Bytes content = {0};
+    blobs_Name name;
+    (void)ctx;
+    if (wanted && blobs_parse_name(wanted->hash.data, wanted->hash.len, &name))
+        blobs_get(spirits->host->config->directory, &name, &content);
+    host_rpc_respond(
+        rpc, &(spirits_replication_PackageResponse){{content.data, (uint32_t)content.len, 0}});
+    node_bytes_free(&content);
 }
 
 /* Returns whether anything has changed. */
@@ -323,18 +346,25 @@ void registry_follow_clock(Spirits *spirits)
 
 void registry_begin(Spirits *spirits)
 {
-    const Host *host = spirits->host;
-    spirits->blobs = (blobs_Exchange){.streams = host->bytestreams,
-                                      .directory = host->config->directory,
-                                      .on_fetched = on_fetched,
-                                      .user = spirits};
-    blobs_serve(&spirits->blobs);
+    static const host_Service service = {
+        .name = "spirit-package",
+        .request_type = &spirits_replication_PackageRequest_type,
+        .response_type = &spirits_replication_PackageResponse_type,
+        .max_request_bytes = 2 * BLOBS_NAME_DIGITS,
+        .max_response_bytes = 2 * BLOBS_MAX_BYTES,
+        .timeout_ms = 120000,
+        .max_open_calls = 4,
+        .calls = {.tokens = 8, .period_ms = 1000, .burst = 8},
+        .bytes = {.tokens = 16 << 20, .period_ms = 1000, .burst = 16 << 20},
+        .serve = send_package};
+    Host *host = spirits->host;
+    spirits->packages = host_endpoint_new(host, host->bytestreams, &service, spirits);
     tlog_subscribe(host->logs, entry_kind, on_entry, spirits);
 }
 
 void registry_end(Spirits *spirits)
 {
-    blobs_stop(&spirits->blobs);
+    host_endpoint_free(spirits->packages);
     for (Spirit *spirit; (spirit = spirits->list); free(spirit)) {
         spirits->list = spirit->next;
         storage_save(spirits, spirit);

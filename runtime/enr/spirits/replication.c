@@ -1,25 +1,21 @@
-/* Sends the storages of Spirits to the other members, on the byte stream service "spirit-store". A
-   connected member gets those that this node has changed, and a member that returns gets all. The
-   receiver acknowledges with one byte once it has merged every storage. Guests take no part. */
+/* Sends the storages of Spirits to the other members, one in each call. A connected member gets
+   those that this node has changed, and a member that returns gets all. Guests take no part. */
 #include "enr/spirits/inner.h"
 
-#include <spirits/storage.h>
+#include <spirits/replication.h>
 
-enum { RETRY_S = 3 };
-
-static const char service[] = "spirit-store";
+enum { RETRY_MS = 3000 };
 
 typedef struct Partner {
     struct Partner *next;
     Spirits *spirits;
     node_Peer *peer;
     uint64_t instance;
-    node_Buffered outgoing, incoming;
     uint64_t acknowledged, offered; /* values of Spirits.changes */
-    const Spirit *cursor;           /* the next Spirit to send */
-    bool has_sent_all, has_skipped;
-    uint64_t next_offer_s;
-    size_t received_bytes; /* in this second */
+    host_Rpc *call;                 /* of the round in progress, or NULL */
+    const Spirit *cursor;           /* the next Spirit of that round */
+    bool has_skipped;               /* the peer has not merged one of the round's storages */
+    uint64_t next_round_ms;
 } Partner;
 
 static Partner *partner_of(Spirits *spirits, node_Peer *peer)
@@ -40,40 +36,37 @@ static bool takes_part(const Spirits *spirits, const node_Peer *peer)
 
 /* ---- sending ---- */
 
-static void append_storage(Partner *partner, const Spirit *spirit)
+static host_ResponseHandler on_receipt;
+
+static void continue_round(Partner *partner)
 {
-    node_Bytes json = {0};
-    if (spirit->package && spirit->change > partner->acknowledged)
-        storage_export(partner->spirits, spirit, &json);
-    if (json.len)
-        sandbox_append_frame(
-            &partner->outgoing.output,
-            &(sandbox_Frame){
-                .kind = SANDBOX_STORE,
-                .strings = {dol_str(spirit->owner), dol_str(spirit->name), sandbox_string(&json)}});
-    node_bytes_free(&json);
+    Spirits *spirits = partner->spirits;
+    while (partner->cursor && !partner->call) {
+        const Spirit *spirit = partner->cursor;
+        spirits_replication_StorageUpdate update = {.owner = dol_str(spirit->owner),
+                                                    .name = dol_str(spirit->name)};
+        partner->cursor = spirit->next;
+        if (spirit->package && spirit->change > partner->acknowledged &&
+            storage_export(spirits, spirit, &update.contents))
+            partner->call =
+                host_rpc_start(spirits->storages, partner->peer, &update, on_receipt, partner);
+    }
+    if (!partner->call && partner->has_skipped)
+        partner->next_round_ms = host_now(spirits->host) + RETRY_MS;
+    else if (!partner->call)
+        partner->acknowledged = partner->offered;
 }
 
-static void send_more(void *user, node_ByteStream *stream)
+static void on_receipt(void *user, dol_Context *ctx, const void *response, const char *error)
 {
     Partner *partner = user;
-    node_Buffered *outgoing = &partner->outgoing;
-    bool is_open;
-    while ((is_open = node_buffered_pump(outgoing, 1)) && !outgoing->output.len &&
-           partner->cursor) {
-        append_storage(partner, partner->cursor);
-        partner->cursor = partner->cursor->next;
-    }
-    if (outgoing->input.len) {
-        partner->acknowledged = partner->offered;
-        node_buffered_close(outgoing);
-    } else if (!is_open) {
-        partner->next_offer_s = partner->spirits->host->seconds + RETRY_S;
-        node_buffered_close(outgoing);
-    } else if (!outgoing->output.len && !partner->has_sent_all) {
-        partner->has_sent_all = true;
-        node_bytestream_shutdown(stream);
-    }
+    const spirits_replication_StorageReceipt *receipt = response;
+    (void)ctx;
+    partner->call = NULL;
+    partner->has_skipped |= error || !receipt->is_merged;
+    if (error)
+        partner->cursor = NULL;
+    continue_round(partner);
 }
 
 static void offer(Partner *partner)
@@ -81,72 +74,18 @@ static void offer(Partner *partner)
     Spirits *spirits = partner->spirits;
     bool is_connected = node_is_connected(partner->peer);
     if (!is_connected || partner->instance != partner->peer->instance) {
-        node_buffered_close(&partner->outgoing);
-        partner->acknowledged = partner->next_offer_s = 0;
-        partner->instance = partner->peer->instance;
+        if (partner->call)
+            host_rpc_cancel(partner->call);
+        *partner =
+            (Partner){partner->next, spirits, partner->peer, .instance = partner->peer->instance};
     }
-    if (!is_connected || partner->outgoing.stream || partner->acknowledged == spirits->changes ||
-        spirits->host->seconds < partner->next_offer_s)
+    if (!is_connected || partner->call || partner->acknowledged == spirits->changes ||
+        host_now(spirits->host) < partner->next_round_ms)
         return;
     partner->offered = spirits->changes;
     partner->cursor = spirits->list;
-    partner->has_sent_all = false;
-    partner->outgoing.stream = node_bytestream_open(spirits->host->bytestreams, partner->peer,
-                                                    service, send_more, partner);
-    send_more(partner, partner->outgoing.stream);
-}
-
-/* ---- receiving ---- */
-
-/* Returns false if the peer has broken the protocol. */
-static bool merge_frames(Partner *partner)
-{
-    node_Bytes bytes = {0};
-    sandbox_Frame frame = {.kind = SANDBOX_STORE};
-    while (sandbox_take_frame(&partner->incoming.input, &bytes, &frame) &&
-           frame.kind == SANDBOX_STORE) {
-        Spirit *spirit = registry_get(partner->spirits, frame.strings[0], frame.strings[1]);
-        partner->has_skipped |=
-            !spirit || !storage_merge(partner->spirits, spirit, frame.strings[2]);
-        partner->received_bytes +=
-            bytes.len + spirits_storage_QUOTA_BYTES; /* the work of a merge */
-        if (partner->received_bytes > SANDBOX_MAX_FRAME_BYTES)
-            break;
-    }
-    node_bytes_free(&bytes);
-    return frame.kind == SANDBOX_STORE;
-}
-
-static void receive(void *user, node_ByteStream *stream)
-{
-    Partner *partner = user;
-    if (partner->received_bytes > SANDBOX_MAX_FRAME_BYTES)
-        return;
-    bool is_open = node_buffered_pump(&partner->incoming, SANDBOX_MAX_FRAME_BYTES);
-    if (merge_frames(partner) && (is_open || partner->received_bytes > SANDBOX_MAX_FRAME_BYTES))
-        return;
-    if (!partner->has_skipped && !partner->incoming.input.len && node_bytestream_at_end(stream))
-        node_bytestream_write(stream, "", 1);
-    node_buffered_close(&partner->incoming);
-}
-
-static bool accept_storages(void *spirits, node_ByteStream *stream, node_Peer *peer)
-{
-    if (!takes_part(spirits, peer))
-        return false;
-    Partner *partner = partner_of(spirits, peer);
-    if (partner->incoming.stream)
-        return false;
     partner->has_skipped = false;
-    node_bytestream_set_handler(partner->incoming.stream = stream, receive, partner);
-    return true;
-}
-
-/* ---- interface ---- */
-
-void replication_begin(Spirits *spirits)
-{
-    node_bytestreams_serve(spirits->host->bytestreams, service, accept_storages, spirits);
+    continue_round(partner);
 }
 
 void replication_offer(Spirits *spirits)
@@ -157,21 +96,45 @@ void replication_offer(Spirits *spirits)
             offer(partner_of(spirits, peers->list[i]));
 }
 
-void replication_every_second(Spirits *spirits)
+/* ---- receiving ---- */
+
+static bool admits(void *spirits, const node_Peer *peer, dol_List_String open)
 {
-    for (Partner *partner = spirits->partners; partner; partner = partner->next) {
-        partner->received_bytes = 0;
-        if (partner->incoming.stream)
-            receive(partner, partner->incoming.stream);
-    }
-    replication_offer(spirits);
+    (void)open;
+    return takes_part(spirits, peer);
+}
+
+static void merge(void *spirits, dol_Context *ctx, host_Rpc *rpc, const void *request)
+{
+    const spirits_replication_StorageUpdate *update = request;
+    Spirit *spirit = update ? registry_get(spirits, update->owner, update->name) : NULL;
+    (void)ctx;
+    host_rpc_respond(rpc, &(spirits_replication_StorageReceipt){
+                              spirit && storage_merge(spirits, spirit, &update->contents)});
+}
+
+void replication_begin(Spirits *spirits)
+{
+    static const host_Service service = {
+        .name = "spirit-store",
+        .request_type = &spirits_replication_StorageUpdate_type,
+        .response_type = &spirits_replication_StorageReceipt_type,
+        .max_request_bytes = SANDBOX_MAX_DATA_BYTES,
+        .max_response_bytes = 100,
+        .timeout_ms = 120000,
+        .max_open_calls = 2,
+        /* A merge works on the whole storage, however small the update is. */
+        .calls = {.tokens = 32, .period_ms = 1000, .burst = 32},
+        .bytes = {.tokens = 8 << 20, .period_ms = 1000, .burst = 8 << 20},
+        .admits = admits,
+        .serve = merge};
+    spirits->storages =
+        host_endpoint_new(spirits->host, spirits->host->bytestreams, &service, spirits);
 }
 
 void replication_end(Spirits *spirits)
 {
-    for (Partner *partner; (partner = spirits->partners); free(partner)) {
+    host_endpoint_free(spirits->storages);
+    for (Partner *partner; (partner = spirits->partners); free(partner))
         spirits->partners = partner->next;
-        node_buffered_close(&partner->outgoing);
-        node_buffered_close(&partner->incoming);
-    }
 }

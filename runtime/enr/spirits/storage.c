@@ -5,13 +5,6 @@
 
 enum { KEY_BYTES = NODE_ID + 1 + NAME_BYTES };
 
-typedef struct Access {
-    const Spirit *spirit;
-    uint64_t wall_ms;
-    dol_String value;
-    bool result;
-} Access;
-
 static const char *key_of(const Spirit *spirit, char key[KEY_BYTES])
 {
     node_format(key, KEY_BYTES, "%s/%s", spirit->owner, spirit->name);
@@ -92,30 +85,18 @@ bool storage_finish(Spirits *spirits, Spirit *spirit, const spirits_status_RunRe
     return storage_save(spirits, spirit);
 }
 
-void storage_export(Spirits *spirits, const Spirit *spirit, node_Bytes *json)
+bool storage_export(Spirits *spirits, const Spirit *spirit, spirits_storage_Contents *contents)
 {
-    dol_Context *ctx = spirits_scratch(spirits);
-    spirits_storage_Contents shared;
-    if (spirits_storage_Storage_shared_try(ctx, state_of(spirit), &shared) &&
-        (shared.entries.len || shared.runs.len))
-        core_append_json(ctx, &spirits_storage_Contents_type, &shared, json);
+    return spirits_storage_Storage_shared_try(spirits_scratch(spirits), state_of(spirit),
+                                              contents) &&
+           (contents->entries.len || contents->runs.len);
 }
 
-static void merge(dol_Context *ctx, void *data)
+bool storage_merge(Spirits *spirits, Spirit *spirit, const spirits_storage_Contents *contents)
 {
-    Access *access = data;
-    spirits_storage_Contents other;
-    dol_json_read(ctx, &spirits_storage_Contents_type, access->value, &other);
-    access->result = other.generation == state_of(access->spirit)->contents.generation;
-    if (access->result)
-        spirits_storage_Storage_merge(ctx, dol_state(ctx), &other, access->wall_ms);
-}
-
-bool storage_merge(Spirits *spirits, Spirit *spirit, dol_String json)
-{
-    Access access = {.spirit = spirit, .value = json, .wall_ms = host_wall_ms(spirits->host)};
-    bool ok = spirit->storage && dol_call(spirits->memory, spirit->storage, merge, &access) &&
-              access.result;
+    bool ok = spirit->storage && contents->generation == state_of(spirit)->contents.generation &&
+              spirits_storage_Storage_merge_call(spirits->memory, spirit->storage, contents,
+                                                 host_wall_ms(spirits->host));
     spirit->is_unsaved |= ok;
     return ok;
 }

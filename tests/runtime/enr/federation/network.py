@@ -129,7 +129,7 @@ def a_modified_borrower_gets_only_its_share(lab):
            len(stub.calls) == 1, "another model has answered")
     await_refusal(alice, "forbidden", "may not use the model private")
     await_refusal(alice, "partner_share", "does not exist")
-    for service in b"echo", b"spirits", b"blobs", b"memory":
+    for service in b"echo", b"spirits", b"spirit-package", b"memory":
         expect(not thief.exchange(service, b"ping"), f"a partner reaches the service {service}")
     thief.link(alice, 0)
     thief.data(TYPES["NODE_BROADCAST"], b"from a partner")

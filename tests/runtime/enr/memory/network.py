@@ -4,6 +4,7 @@
 # LONG
 # NEEDS: enr:gateway nats-server
 """The memory on several nodes: partitions, NATS, liars, revocations and Spirits."""
+import base64
 import json
 import socket
 
@@ -104,8 +105,12 @@ def a_liar_blocks_only_itself(lab):
     await_memory(b, waiting=1, missing_texts=3)
     expect(next(iter(texts(a).values())) == "afterwards", "a note from the future stays at the top")
 
-    expect(liar.exchange(a, "memory", honest.encode() + b"x" * 40).endswith(b"honest"), "a text is not served")
-    expect(liar.exchange(a, "memory", honest.encode() * 1000) == b"", "a request has no limit")
+
+    def fetch(ids):
+        return liar.exchange(a, "memory", json.dumps({"ids": ids}).encode())
+    served, = json.loads(fetch([honest, "x" * 40]))["texts"]
+    expect(base64.b64decode(served["salted"]).endswith(b"honest"), "a text is not served")
+    expect(fetch([honest] * 129) == fetch([honest] * 1000) == b"", "a request has no limit")
 
 
 @check

@@ -16,14 +16,14 @@ typedef struct Peer {
 } Peer;
 
 typedef struct Fixture {
-    node_Paths paths; /* must be first */
-    node_Node node;
+    paths_Paths paths; /* must be first */
+    Host host;
     Peer peers[PEERS];
     uint64_t now;
 } Fixture;
 
-#define node_now(node) (((Fixture *)(node)->paths)->now)
-#define node_paths_use(node, peer) ((void)0)
+#define host_now(host) (((Fixture *)(host)->node)->now)
+#define paths_on_use(paths, peer) ((void)0)
 #define node_link_stream(peer) ((const node_Stream *)(const void *)(peer))
 #define node_link_backlog(peer) (((const Peer *)(peer))->backlog)
 #define node_link_send(links, peer, type, data, len) \
@@ -31,11 +31,11 @@ typedef struct Fixture {
 #define node_link_send_bulk(links, peer, type, data, len) (((Peer *)(peer))->bulk_messages++)
 #define node_link_can_send_bulk(peer) true
 #define paths_path_of(paths, route) ((paths_Path){.kind = PATHS_DIRECT})
-#define paths_peer(paths, peer) (&((Peer *)(peer))->state)
+#define paths_peer(paths, peer) ((void)(paths), &((Peer *)(peer))->state)
 #define paths_find(paths, id) (&((Fixture *)(paths))->peers[(id)[0]].state)
 #define paths_send_on(to, path, type, data, len) ((void)(path))
-#define node_take_datagram(node, route, data, len) ((void)0)
-#define uv_is_active(handle) true
+#define host_take_datagram(host, route, data, len) ((void)0)
+#define host_timer_start(timer, delay_ms) ((void)(timer))
 
 #include "enr/paths/relay.c"
 
@@ -45,8 +45,8 @@ static int set_up(void **state)
 {
     Fixture *f = *state = node_alloc(1, sizeof *f);
     f->now = 1000;
-    f->node.paths = &f->paths;
-    f->paths.node = &f->node;
+    f->host.node = f;
+    f->paths.host = &f->host;
     f->paths.relay_bytes_per_s = 100 << 20;
     for (unsigned i = 0; i < PEERS; i++) {
         Peer *peer = &f->peers[i];
@@ -70,7 +70,7 @@ static void receive(Fixture *f, unsigned from, uint8_t kind, uint8_t to, uint64_
 {
     uint8_t message[HEADER_BYTES] = {kind, to};
     node_store_le(message + POSITION, position, 8);
-    node_paths_on_relay(&f->node, &f->peers[from].peer, message, sizeof message);
+    paths_on_relay(&f->paths, &f->peers[from].peer, message, sizeof message);
 }
 
 static void test_congested_destination_delays_no_other(void **state)
