@@ -60,9 +60,8 @@ include runtime/enr/storage/local.mk
 include runtime/enr/tlog/local.mk
 include runtime/enr/node/local.mk
 include runtime/enr/host/local.mk
-include runtime/enr/api/local.mk
+include runtime/enr/node/api/local.mk
 include runtime/enr/paths/local.mk
-include runtime/enr/payments/local.mk
 include runtime/enr/recovery/local.mk
 include runtime/enr/scheduler/local.mk
 include runtime/enr/blobs/local.mk

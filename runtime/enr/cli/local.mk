@@ -1,15 +1,11 @@
 enr_SOURCES += \
-    runtime/enr/cli/cli.h \
-    runtime/enr/cli/cmd_chaos.c \
-    runtime/enr/cli/cmd_criteria.c \
+    runtime/enr/cli/cli.c runtime/enr/cli/cli.h \
     runtime/enr/cli/cmd_route.c \
-    runtime/enr/cli/cmd_sim.c \
     runtime/enr/cli/commands.def \
     runtime/enr/cli/faults.c \
     runtime/enr/cli/topology.c \
     runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
-    runtime/enr/cli/main.c \
-    runtime/enr/cli/user_module.c
+    runtime/enr/main.c
 if NODE
 enr_SOURCES += \
     runtime/enr/cli/access.c runtime/enr/cli/access.h \

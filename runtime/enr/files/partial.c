@@ -109,6 +109,6 @@ files_Verdict files_partial_finish(files_Partial *partial)
     bool ok =
         fchmod(partial->file, 0444) == 0 && os_sync(partial->file) &&
         rename(path_of(partial, FILES_PARTIAL, from), path_of(partial, FILES_COMPLETE, to)) == 0 &&
-        os_sync_directory(to);
+        os_sync_directory(to) && os_sync_path(partial->directory); /* the store may be new */
     return ok ? FILES_RIGHT : FILES_IO_ERROR;
 }

@@ -261,6 +261,7 @@ static bool take_incoming(files_Files *files, const host_Request *request,
         return false;
     }
     tlog_add_to_save(files->host->logs, manifest_path); /* its directory also has the file */
+    tlog_add_to_save(files->host->logs, files_path(files->directory, NULL, "", to));
     host_respond_when_durable(files->host, request->http);
     files_note_stored(files, content, true);
     return true;

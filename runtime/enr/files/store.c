@@ -31,8 +31,7 @@ const char *files_path(const char *directory, const blobs_Name *hash, const char
 bool files_create_store(const char *directory)
 {
     char path[NODE_PATH];
-    return mkdir(files_path(directory, NULL, "", path), 0700) == 0 ? os_sync_directory(path)
-                                                                   : errno == EEXIST;
+    return mkdir(files_path(directory, NULL, "", path), 0700) == 0 || errno == EEXIST;
 }
 
 /* ---- listing ---- */

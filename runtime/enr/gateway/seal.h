@@ -3,7 +3,7 @@
 #ifndef ENR_GATEWAY_SEAL_H
 #define ENR_GATEWAY_SEAL_H
 
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 #include <gateway/balancer.h>
 

@@ -1,6 +1,7 @@
 #include "enr/host/driver.h"
 
 #include "enr/core/json.h"
+#include "enr/host/process.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -81,6 +82,7 @@ void host_stop_drivers(Host *host)
             one->driver->stop(one->state);
         one->is_running = false;
     }
+    host_end_processes(host);
 }
 
 void host_release_drivers(Host *host)

@@ -24,7 +24,8 @@ typedef struct host_Driver {
     /* Called repeatedly once the node is to stop, until it returns true. It must do so within a
        bounded time, and must not call the core. */
     bool (*drain)(void *state);
-    /* Ends all activity within a bounded time. It is also called after `start` has failed. */
+    /* Ends all activity but its processes, which the host terminates. It is also called after
+     * `start` has failed. */
     void (*stop)(void *state);
     /* Frees what blocking work or other drivers may have used after `stop`. */
     void (*release)(void *state);

@@ -78,6 +78,7 @@ struct Host {
     uint64_t requests; /* the latest number of a request to the core */
     struct host_Events *events;
     struct host_Saver *saver;
+    struct host_Processes *processes;
     struct host_Drivers *drivers;
 };
 

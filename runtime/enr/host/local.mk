@@ -3,6 +3,7 @@ libnode_a_SOURCES += \
     runtime/enr/host/driver.c runtime/enr/host/driver.h \
     runtime/enr/host/durable.c runtime/enr/host/durable.h \
     runtime/enr/host/host.c runtime/enr/host/host.h \
+    runtime/enr/host/process.c runtime/enr/host/process.h \
     runtime/enr/host/registry.c runtime/enr/host/registry.h \
     runtime/enr/host/router.c runtime/enr/host/router.h \
     runtime/enr/host/routes.c runtime/enr/host/routes.h \

@@ -9,7 +9,6 @@ libnode_a_SOURCES += \
     runtime/enr/identity/records.c runtime/enr/identity/records.h \
     runtime/enr/identity/roster.c runtime/enr/identity/roster.h \
     runtime/enr/identity/statements.c runtime/enr/identity/statements.h \
-    runtime/enr/identity/keys.c runtime/enr/identity/keys.h \
     runtime/enr/identity/peers.c runtime/enr/identity/peers.h \
     runtime/enr/identity/rekey.c runtime/enr/identity/rekey.h \
     runtime/enr/identity/setup.c runtime/enr/identity/setup.h

@@ -3,7 +3,7 @@
 #ifndef ENR_IDENTITY_NETWORK_H
 #define ENR_IDENTITY_NETWORK_H
 
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 enum {
     NODE_NETWORK = 16, /* size of a network id in bytes */

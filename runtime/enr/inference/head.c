@@ -338,7 +338,7 @@ static void supervise(Head *head)
         head->delay_s -= head->delay_s > 0;
         if (!*head->chain.path)
             report_wait(head, "waiting for the model's file", "");
-        else if (!head->delay_s && programs_reap(head->inference))
+        else if (!head->delay_s && !host_has_dying_processes(head->inference->host))
             start(head);
     } else if (check_processes(head)) {
         if (head->phase == LEASING)

@@ -99,7 +99,6 @@ void inference_every_second(inference_Inference *inference)
     abilities->can_split = abilities->can_serve && inference->server_help.mentions_rpc;
     workers_every_second(inference);
     heads_every_second(inference);
-    programs_reap(inference);
 }
 
 /* ---- start and stop ---- */
@@ -148,8 +147,6 @@ void inference_free(inference_Inference *inference)
     inference_set_chains(inference, NULL, 0);
     program_stop(&inference->server_help);
     program_stop(&inference->worker_help);
-    os_terminate((pid_t *)inference->killed.data, inference->killed.len / sizeof(pid_t), 0);
-    node_bytes_free(&inference->killed);
     free(inference->chains);
     dol_context_free(inference->scratch);
     free(inference);

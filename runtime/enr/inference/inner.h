@@ -11,7 +11,7 @@
 #include "enr/gateway/extension.h"
 #include "enr/common/text.h"
 #include "enr/inference/inference.h"
-#include "enr/os/process.h"
+#include "enr/host/process.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -73,9 +73,10 @@ void relays_close(Relays *relays);
 
 typedef struct Program {
     inference_Inference *inference;
-    pid_t pid;  /* or 0 */
-    int status; /* from waitpid, once it has exited */
-    Watch *output;
+    host_Process *process; /* or NULL */
+    pid_t pid;             /* of the latest process */
+    bool has_exited;       /* and program_has_exited has not said so yet */
+    int status;            /* from waitpid */
     uint64_t cpu_ms;
     char line[LINE_BYTES]; /* the incomplete last line */
     size_t line_len;
@@ -94,8 +95,6 @@ bool program_has_exited(Program *program, char how[INFERENCE_MESSAGE_BYTES]);
 bool program_is_busy(Program *program);
 /* Kills the process group without waiting for it. Accepts a program that is not running. */
 void program_stop(Program *program);
-/* Reaps the processes that have been killed. Returns whether all of them are gone. */
-bool programs_reap(inference_Inference *inference);
 
 /* ---- head.c ---- */
 
@@ -132,7 +131,6 @@ struct inference_Inference {
     Worker *workers;
     Caller *callers;
     size_t recent_leases; /* granted in the current second */
-    node_Bytes killed;    /* the pid_t of each process that has yet to be reaped */
 };
 
 const inference_Chain *chain_find(const inference_Inference *inference, uint64_t id); /* or NULL */

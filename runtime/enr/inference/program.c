@@ -1,16 +1,10 @@
 /* Runs a program of llama.cpp. Its output goes to the debug log, and explains an exit. */
 #include "enr/inference/inner.h"
 
-#include "enr/os/sockets.h"
-
 #include <inference/commands.h>
 #include <inference/supervision.h>
 
-#include <fcntl.h>
-#include <signal.h>
 #include <sys/wait.h>
-
-enum { READ_BYTES = 64 << 10 /* the capacity of a pipe */ };
 
 /* ---- output ---- */
 
@@ -30,18 +24,25 @@ static void end_line(Program *program)
     program->has_error = strstr(line, "error") || strstr(line, "crashed");
 }
 
-static void read_output(void *user)
+static void on_output(void *user, int stream, const char *data, size_t len)
 {
     Program *program = user;
-    char chunk[READ_BYTES];
-    ssize_t len = read(program->output->fd, chunk, sizeof chunk);
-    if (len == 0)
-        watch_set(program->output, 0);
-    for (ssize_t i = 0; i < len; i++)
-        if (chunk[i] == '\n')
+    (void)stream;
+    for (size_t i = 0; i < len; i++)
+        if (data[i] == '\n')
             end_line(program);
         else if (program->line_len < LINE_BYTES - 1)
-            program->line[program->line_len++] = chunk[i];
+            program->line[program->line_len++] = data[i];
+}
+
+static void on_program_exit(void *user, dol_Context *ctx, int status)
+{
+    Program *program = user;
+    (void)ctx;
+    end_line(program);
+    program->process = NULL;
+    program->has_exited = true;
+    program->status = status;
 }
 
 /* ---- the process ---- */
@@ -87,47 +88,38 @@ bool program_start(Program *program, inference_Inference *inference, ProgramComm
                    const void *user, int input_fd, char error[OS_ERROR_BYTES])
 {
     Arguments arguments = {.command = command, .user = user};
-    int ends[2];
-    assert(!program->pid);
+    assert(!program->process);
     *program = (Program){.inference = inference};
     dol_context_reset(inference->scratch);
-    bool has_arguments = dol_call(inference->scratch, NULL, build_arguments, &arguments);
-    if (!has_arguments || !os_pipe(ends)) {
-        node_format(error, OS_ERROR_BYTES, "cannot start a process: %s",
-                    has_arguments ? strerror(errno) : "its arguments are invalid");
+    if (!dol_call(inference->scratch, NULL, build_arguments, &arguments)) {
+        node_format(error, OS_ERROR_BYTES, "cannot start a process: its arguments are invalid");
         return false;
     }
-    const os_Inheritance inheritance = {.environment = arguments.environment,
-                                        .streams = {input_fd, ends[1], ends[1]},
-                                        .ignores_sigpipe = true};
-    program->pid = os_spawn(arguments.argv, &inference->sandbox, &inheritance, error);
-    close(ends[1]);
-    if (program->pid)
-        program->output = watch_new(inference->host->loop, ends[0], read_output, program);
-    else
-        close(ends[0]);
-    return program->pid != 0;
-}
-
-static void forget(Program *program)
-{
-    watch_free(program->output);
-    program->output = NULL;
-    program->pid = 0;
+    program->process = host_process_start(inference->host,
+                                          &(host_Command){.argv = arguments.argv,
+                                                          .environment = arguments.environment,
+                                                          .sandbox = &inference->sandbox,
+                                                          .input = input_fd < 0 ? NULL : &input_fd,
+                                                          .ignores_sigpipe = true,
+                                                          .on_output = on_output,
+                                                          .merges_output = true,
+                                                          .on_exit = on_program_exit,
+                                                          .user = program},
+                                          error);
+    program->pid = program->process ? host_process_id(program->process) : 0;
+    return program->process != NULL;
 }
 
 bool program_has_exited(Program *program, char how[INFERENCE_MESSAGE_BYTES])
 {
-    if (!program->pid || !os_reap(program->pid, &program->status))
+    char status[HOST_EXIT_BYTES];
+    if (!program->has_exited)
         return false;
-    read_output(program);
-    end_line(program);
-    forget(program);
-    bool is_exit = WIFEXITED(program->status);
-    bool has_cause = *program->cause && (is_exit || program->has_error);
-    node_format(how, INFERENCE_MESSAGE_BYTES, "exited (%s %d)%s%s", is_exit ? "status" : "signal",
-                is_exit ? WEXITSTATUS(program->status) : WTERMSIG(program->status),
-                has_cause ? ": " : "", has_cause ? program->cause : "");
+    program->has_exited = false;
+    bool has_cause = *program->cause && (WIFEXITED(program->status) || program->has_error);
+    node_format(how, INFERENCE_MESSAGE_BYTES, "exited (%s)%s%s",
+                host_describe_exit(program->status, status), has_cause ? ": " : "",
+                has_cause ? program->cause : "");
     return true;
 }
 
@@ -138,24 +130,11 @@ bool program_is_busy(Program *program)
     return program->cpu_ms >= before + inference_supervision_BUSY_MS_PER_S;
 }
 
-/* The programs have no state to save, and a frozen one would not handle SIGTERM. Waiting would
-   block the node while the kernel frees gigabytes. */
+/* The programs have no state to save, and a frozen one would not handle SIGTERM. */
 void program_stop(Program *program)
 {
-    if (!program->pid)
-        return;
-    kill(-program->pid, SIGKILL);
-    node_bytes_append(&program->inference->killed, &program->pid, sizeof program->pid);
-    forget(program);
-}
-
-bool programs_reap(inference_Inference *inference)
-{
-    pid_t *pids = (pid_t *)inference->killed.data;
-    size_t kept = 0;
-    for (size_t i = 0; i < inference->killed.len / sizeof *pids; i++)
-        if (waitpid(pids[i], NULL, WNOHANG) == 0)
-            pids[kept++] = pids[i];
-    inference->killed.len = kept * sizeof *pids;
-    return !kept;
+    if (program->process)
+        host_process_abandon(program->process);
+    program->process = NULL;
+    program->has_exited = false;
 }

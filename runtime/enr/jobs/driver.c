@@ -151,7 +151,6 @@ static bool start(void *state, Host *host)
                     .sandboxes = node_alloc(host->settings->jobs.len + 1, sizeof *jobs->sandboxes),
                     .scratch = core_new_memory(),
                     .store = node_local_open(host->config->directory),
-                    .supervisor = {.host = host, .fire = jobs_supervise, .user = jobs},
                     .members_version = UINT64_MAX};
     return prepare_sandboxes(jobs) && configure(jobs);
 }

@@ -4,7 +4,7 @@
 
 #include "enr/core/json.h"
 #include "enr/host/driver.h"
-#include "enr/os/process.h"
+#include "enr/host/process.h"
 #include "enr/storage/local_store.h"
 
 #include <jobs/subsystem.h>
@@ -25,7 +25,6 @@ typedef struct jobs_Jobs {
     bool has_store_failed;
     struct jobs_Run *runs;
     struct jobs_Payment *payments;
-    host_Timer supervisor;    /* calls jobs_supervise */
     uint64_t members_version; /* of the roster */
     uint64_t started, sunk;
 } jobs_Jobs;
@@ -48,7 +47,6 @@ void jobs_delete(jobs_Jobs *jobs, uint64_t id);
 void jobs_start_run(jobs_Jobs *jobs, dol_String name, dol_String owner,
                     const jobs_protocol_Order *order);
 void jobs_stop_run(jobs_Jobs *jobs, uint64_t ticket);
-void jobs_supervise(void *jobs, dol_Context *ctx); /* reports the processes that have exited */
 void jobs_end_runs(jobs_Jobs *jobs);
 
 /* ---- billing.c ---- */

@@ -4,7 +4,7 @@
 #ifndef ENR_NET_NATS_H
 #define ENR_NET_NATS_H
 
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 #include <uv.h>
 

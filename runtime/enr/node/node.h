@@ -214,7 +214,7 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType t
 /* Stops the node after the current callback, and starts it again in the same process. */
 void node_restart(node_Node *node);
 
-/* ---- payments, market orders and prices: payments/ ---- */
+/* ---- payments, market orders and prices: payments.c, holds.c ---- */
 
 void node_holds_begin(node_Node *node); /* call it when the core is running */
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if

@@ -6,7 +6,7 @@
 #define ENR_SANDBOX_PACKAGE_H
 
 #include "enr/blobs/store.h"
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 #include <spirits/status.h>
 

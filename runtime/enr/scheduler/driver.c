@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HOST_BYTES = 80, EXIT_POLL_INTERVAL_MS = 50 };
+enum { ADDRESS_BYTES = 80 };
 
 typedef scheduler_Scheduler Scheduler;
 typedef scheduler_Service Service;
@@ -46,19 +46,13 @@ static void send_claim(Service *service)
     host_pay(service->scheduler->host, &call, &call.as.Primary.request, on_lease, service);
 }
 
-/* Does what effects may not do. A failover waits for a stopping process, so that is polled. */
-static void work(void *user, dol_Context *ctx)
+static void send_claims(void *user, dol_Context *ctx)
 {
     Scheduler *scheduler = user;
     (void)ctx;
-    for (Service *one = scheduler->services; one < scheduler->services + scheduler->count; one++) {
+    for (Service *one = scheduler->services; one < scheduler->services + scheduler->count; one++)
         if (one->has_claim)
             send_claim(one);
-        if (one->stop_by)
-            scheduler_check_exit(one);
-        if (one->stop_by)
-            host_timer_start(&scheduler->waker, EXIT_POLL_INTERVAL_MS);
-    }
 }
 
 /* ---- actions ---- */
@@ -96,7 +90,6 @@ static void on_action(void *state, dol_Context *ctx, const void *data)
         break;
     case scheduler_subsystem_Action_Stop:
         scheduler_stop_service(find(scheduler, action->as.Stop.service), action->as.Stop.reason);
-        host_timer_start(&scheduler->waker, 0);
         break;
     case scheduler_subsystem_Action_Claim:
         claim(find(scheduler, action->as.Claim.service), action->as.Claim.claim);
@@ -138,12 +131,12 @@ static void on_action(void *state, dol_Context *ctx, const void *data)
 
 /* Writes the address at which this node reaches a member, without the port. Returns false if there
    is none. */
-static bool address_of(const Host *host, const node_Peer *peer, char text[HOST_BYTES])
+static bool address_of(const Host *host, const node_Peer *peer, char text[ADDRESS_BYTES])
 {
     struct sockaddr_in6 address;
     if (peer->revoked || !host->router.address_of(host->router.user, peer, &address))
         return false;
-    node_show_address(&address, text, HOST_BYTES);
+    node_show_address(&address, text, ADDRESS_BYTES);
     *strrchr(text, ':') = 0;
     return true;
 }
@@ -152,7 +145,7 @@ static bool address_of(const Host *host, const node_Peer *peer, char text[HOST_B
 static void locate_members(Scheduler *scheduler)
 {
     Host *host = scheduler->host;
-    char(*addresses)[HOST_BYTES] = node_alloc(host->peers->count + 1, sizeof *addresses);
+    char(*addresses)[ADDRESS_BYTES] = node_alloc(host->peers->count + 1, sizeof *addresses);
     scheduler_subsystem_Host *hosts = node_alloc(host->peers->count + 1, sizeof *hosts);
     uint32_t count = 0;
     for (size_t i = 0; i < host->peers->count; i++) {
@@ -191,7 +184,7 @@ static void every_second(void *state, dol_Context *ctx)
     if (scheduler->host->resources->follows_gpus)
         measure_gpu(ctx, scheduler->host);
     for (uint32_t i = 0; i < scheduler->count; i++)
-        scheduler_supervise(&scheduler->services[i]);
+        scheduler_measure_service(&scheduler->services[i]);
 }
 
 /* ---- status and metrics ---- */
@@ -210,7 +203,7 @@ static void write_metrics(void *state, dol_Context *ctx, http_Metrics *metrics)
     (void)ctx;
     unsigned running = 0;
     for (uint32_t i = 0; i < scheduler->count; i++)
-        running += scheduler->services[i].pid != 0;
+        running += scheduler->services[i].process != NULL;
     http_metric(metrics, HTTP_GAUGE, "enr_services_running", "Services that run on this node.",
                 running);
 }
@@ -262,7 +255,7 @@ static bool start(void *state, Host *host)
     Scheduler *scheduler = state;
     uint32_t count = host->settings->services.len;
     *scheduler = (Scheduler){.host = host,
-                             .waker = {.host = host, .fire = work, .user = scheduler},
+                             .waker = {.host = host, .fire = send_claims, .user = scheduler},
                              .count = count,
                              .services = node_alloc(count + 1, sizeof(Service))};
     if (!prepare_services(scheduler) || !configure(host))
@@ -274,9 +267,10 @@ static bool start(void *state, Host *host)
 static void stop(void *state)
 {
     Scheduler *scheduler = state;
-    for (uint32_t i = 0; i < scheduler->count; i++)
+    for (uint32_t i = 0; i < scheduler->count; i++) {
         host_forget_payments(scheduler->host, &scheduler->services[i]);
-    scheduler_end_services(scheduler);
+        scheduler_drop_next_hook(&scheduler->services[i]);
+    }
     host_registry_end(&scheduler->decisions);
     free(scheduler->services);
 }

@@ -2,12 +2,10 @@
 #ifndef ENR_SCHEDULER_INNER_H
 #define ENR_SCHEDULER_INNER_H
 
+#include "enr/host/process.h"
 #include "enr/host/registry.h"
-#include "enr/os/process.h"
 
 #include <scheduler/approvals.h>
-
-enum { SCHEDULER_STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
 
 #define STRING(s) (int)(s).len, (s).data
 
@@ -15,14 +13,11 @@ typedef struct scheduler_Service {
     struct scheduler_Scheduler *scheduler;
     const scheduler_config_ServiceConfig *config;
     os_Sandbox sandbox;
-    pid_t pid;            /* 0 if the service does not run on this node */
-    bool spawn_failed;    /* the program could not be run, and the core has not been notified yet */
-    uint64_t cpu_ms;      /* the CPU time of `pid` at the previous measurement */
-    uint64_t stop_by;     /* when `pid` is killed, once it has been asked to exit; otherwise 0 */
-    os_Watchdog watchdog; /* of a primary */
+    host_Process *process; /* NULL if the service does not run on this node */
+    uint64_t cpu_ms;       /* its CPU time at the previous measurement */
     bool has_claim; /* a request for its lease waits for `waker`, because an action is an effect */
     enr_primaries_Claim claim;
-    pid_t hook;         /* the running `on_change` command, or 0 */
+    host_Process *hook; /* the running `on_change` command, or NULL */
     char **next_hook;   /* the `on_change` command to run once `hook` has exited, or NULL */
     char *next_primary; /* the variable ENR_PRIMARY of that command */
 } scheduler_Service;
@@ -44,12 +39,8 @@ void scheduler_extend_service(scheduler_Service *service, uint64_t kill_at);
 void scheduler_stop_service(scheduler_Service *service, dol_String reason);
 void scheduler_publish_addresses(scheduler_Service *service, dol_List_String addresses,
                                  dol_Option_String primary);
-/* Tells the core if the process has exited. */
-void scheduler_check_exit(scheduler_Service *service);
-/* Also measures the process, and runs the `on_change` command. Call it once a second. */
-void scheduler_supervise(scheduler_Service *service);
-/* Terminates the processes of all services, without calling the core. */
-void scheduler_end_services(scheduler_Scheduler *scheduler);
+void scheduler_measure_service(scheduler_Service *service); /* call it once a second */
+void scheduler_drop_next_hook(scheduler_Service *service);
 
 /* ---- approvals.c ---- */
 

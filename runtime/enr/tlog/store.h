@@ -7,7 +7,7 @@
 #ifndef ENR_TLOG_STORE_H
 #define ENR_TLOG_STORE_H
 
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 enum {
     TLOG_HASH_BYTES = 32,

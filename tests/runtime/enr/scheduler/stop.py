@@ -27,6 +27,6 @@ isolate = false # writes to the lab's directory
     lab.verify("enr status escapes control characters",
                r"stubborn\u{1b}[2J" in status and "\x1b" not in status)
     node.stop()
-    lab.verify("the node kills the service and exits", node.has_logged("service.killed")
+    lab.verify("the node kills the service and exits", node.has_logged("process.killed")
                and node.process.returncode == 0 and not os.path.exists(f"/proc/{pid}"))
     lab.verify("the recording replays to the same state", enr("replay", recording).succeeds())

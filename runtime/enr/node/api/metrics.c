@@ -2,7 +2,7 @@
 #include "enr/core/authorization.h"
 #include "enr/core/upgrade.h"
 #include "enr/http/metrics.h"
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 static uint64_t count_alive(const node_Node *node)
 {

@@ -1,6 +1,6 @@
 /* GET /v1/status. The response borrows strings from the node, and is serialised before the node
    can change them. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 #include "enr/core/upgrade.h"
 #include "enr/node/generation.h"
 #include "enr/node/membership.h"

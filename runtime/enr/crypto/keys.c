@@ -1,4 +1,4 @@
-#include "enr/identity/keys.h"
+#include "enr/crypto/keys.h"
 
 #include "enr/common/private.h"
 #include "enr/os/files.h"

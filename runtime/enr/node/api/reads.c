@@ -1,5 +1,5 @@
 /* Defers the response to an HTTP request until the core has completed a linearizable read. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* GET /v1/balances, /v1/market and /v1/services/check. All are linearizable unless the request asks
    for a stale read. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include "util/utf8.h"
 

@@ -1,7 +1,7 @@
 /* The keys of a node. One secret seed determines three key pairs: Ed25519 for small signatures,
    ML-DSA for TLS and checkpoints, and SLH-DSA for the daily root of the node's logs. */
-#ifndef ENR_IDENTITY_KEYS_H
-#define ENR_IDENTITY_KEYS_H
+#ifndef ENR_CRYPTO_KEYS_H
+#define ENR_CRYPTO_KEYS_H
 
 #include "enr/common/bytes.h"
 #include "enr/crypto/crypto.h"

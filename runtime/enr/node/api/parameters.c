@@ -1,5 +1,5 @@
 /* Parses the parameters of API requests. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include <assert.h>
 #include <errno.h>

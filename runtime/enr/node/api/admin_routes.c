@@ -1,5 +1,5 @@
 /* Routes for operators: draining the node. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 static void post_drain(http_Request *request, void *user)
 {

@@ -1,5 +1,5 @@
 /* Routes that change the membership: see docs/enr/design/identity.md. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 #include "enr/identity/actions.h"
 #include "enr/identity/rekey.h"
 #include "enr/host/durable.h"

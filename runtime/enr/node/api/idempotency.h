@@ -5,7 +5,7 @@
 #ifndef ENR_API_IDEMPOTENCY_H
 #define ENR_API_IDEMPOTENCY_H
 
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 #include "enr/client/payment.h"
 
 #define API_KEY_HEADER "Idempotency-Key"

@@ -1,7 +1,7 @@
 /* The node's two HTTP servers. The Unix socket in the data directory serves the whole API, and its
    file mode is the access control. The TCP port, which every user of the machine can reach, serves
    only the read-only routes that browsers and monitoring systems need. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include "enr/os/files.h"
 

@@ -1,5 +1,5 @@
 /* Routes with which local programs sign, verify and broadcast their own messages. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include <string.h>
 

@@ -1,26 +1,26 @@
-EXTRA_DIST += runtime/enr/api/openapi.in.json runtime/enr/api/page.html
+EXTRA_DIST += runtime/enr/node/api/openapi.in.json runtime/enr/node/api/page.html
 if NODE
 libnode_a_SOURCES += \
-    runtime/enr/api/admin_routes.c \
-    runtime/enr/api/entropy.c \
-    runtime/enr/api/idempotency.c runtime/enr/api/idempotency.h \
-    runtime/enr/api/identity_routes.c \
-    runtime/enr/api/api.c runtime/enr/api/api_internal.h \
-    runtime/enr/api/message_routes.c \
-    runtime/enr/api/metrics.c \
-    runtime/enr/api/parameters.c \
-    runtime/enr/api/path_routes.c \
-    runtime/enr/api/payment_routes.c \
-    runtime/enr/api/read_routes.c \
-    runtime/enr/api/reads.c \
-    runtime/enr/api/status.c \
-    runtime/enr/api/throughput.c
+    runtime/enr/node/api/admin_routes.c \
+    runtime/enr/node/api/entropy.c \
+    runtime/enr/node/api/idempotency.c runtime/enr/node/api/idempotency.h \
+    runtime/enr/node/api/identity_routes.c \
+    runtime/enr/node/api/api.c runtime/enr/node/api/api_internal.h \
+    runtime/enr/node/api/message_routes.c \
+    runtime/enr/node/api/metrics.c \
+    runtime/enr/node/api/parameters.c \
+    runtime/enr/node/api/path_routes.c \
+    runtime/enr/node/api/payment_routes.c \
+    runtime/enr/node/api/read_routes.c \
+    runtime/enr/node/api/reads.c \
+    runtime/enr/node/api/status.c \
+    runtime/enr/node/api/throughput.c
 # A rule that named the one object would replace the rule that Automake generates for it.
 $(libnode_a_OBJECTS): | enr.gen/node/page.h
 endif
 
 # Replaces the line "schemas": {} of the template with the `$defs` of the generated JSON Schema.
-enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
+enr.gen/node/openapi.json: runtime/enr/node/api/openapi.in.json enr.gen/stamp
 	$(AM_V_GEN)./dolc compile $(srcdir)/specs/node/api.dol $(srcdir)/specs/*/subsystem.dol \
 	    $(srcdir)/specs/spirits/status.dol $(srcdir)/specs/memory/api.dol \
 	    $(srcdir)/specs/scheduler/approvals.dol $(srcdir)/specs/scheduler/status.dol \
@@ -33,11 +33,11 @@ enr.gen/node/openapi.json: runtime/enr/api/openapi.in.json enr.gen/stamp
 	sed -e '1,/^  "\$$defs": {$$/d' -e '$$d' -e 's|#/\$$defs/|#/components/schemas/|g' \
 	    $@.schema >$@.defs && \
 	sed -e '/^    "schemas": {}$$/{' -e 's/}$$//' -e 'r $@.defs' -e '}' \
-	    $(srcdir)/runtime/enr/api/openapi.in.json >$@.tmp && \
+	    $(srcdir)/runtime/enr/node/api/openapi.in.json >$@.tmp && \
 	rm $@.schema $@.defs && mv $@.tmp $@
 
 # Embeds the files that the node serves as the arrays node_page and node_openapi.
-enr.gen/node/page.h: runtime/enr/api/page.html enr.gen/node/openapi.json
+enr.gen/node/page.h: runtime/enr/node/api/page.html enr.gen/node/openapi.json
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && for file in $^; do \
 	    name=`basename $$file | sed 's/\..*//'` && \
 	    echo "static const unsigned char node_$$name[] = {" && \

@@ -1,7 +1,7 @@
 /* Routes for payments, reservations, prices and the market. Their responses are deferred until
    payments.c reports the result. */
-#include "enr/api/api_internal.h"
-#include "enr/api/idempotency.h"
+#include "enr/node/api/api_internal.h"
+#include "enr/node/api/idempotency.h"
 
 #include <ledger/exchange.h>
 

@@ -1,4 +1,4 @@
-#include "enr/api/idempotency.h"
+#include "enr/node/api/idempotency.h"
 
 #include "util/num.h"
 

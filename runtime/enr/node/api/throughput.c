@@ -1,5 +1,5 @@
 /* POST /v1/throughput, which measures the throughput to a peer. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 #include "enr/node/bandwidth.h"
 
 #include <stdlib.h>

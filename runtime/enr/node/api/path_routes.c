@@ -1,5 +1,5 @@
 /* GET /v1/health, and the routes of `enr doctor`. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 #include "enr/net/interfaces.h"
 

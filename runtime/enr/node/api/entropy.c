@@ -1,5 +1,5 @@
 /* Collects the measurements from which specs/node/entropy.dol derives the node's entropy. */
-#include "enr/api/api_internal.h"
+#include "enr/node/api/api_internal.h"
 
 enr_core_EntropyAccount api_entropy(dol_Context *ctx, const node_Node *node,
                                     const dol_Option_node_api_BalancesResponse *ledger)

@@ -1,0 +1,269 @@
+#include "enr/host/process.h"
+
+#include "enr/os/clock.h"
+#include "enr/os/files.h"
+#include "enr/os/sockets.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+    READ_BYTES = 1 << 16,
+    MAX_FINAL_READS = 16 /* enough for the largest pipe that an unprivileged process can make */
+};
+
+/* The node's end of an output stream. */
+typedef struct Pipe {
+    uv_poll_t poll;
+    int fd, stream;
+    const host_Process *process;
+} Pipe;
+
+struct host_Process {
+    host_Process *next;
+    Host *host;
+    host_Command command; /* its pointers to data are valid only during the start */
+    pid_t pid;
+    int status;
+    bool is_abandoned;
+    os_Watchdog watchdog;
+    host_Timer killer;
+    Pipe *pipes[2];
+};
+
+typedef struct host_Processes {
+    uv_signal_t sigchld;
+    host_Process *first;
+} Processes;
+
+/* ---- output ---- */
+
+/* Returns whether more bytes may be waiting. */
+static bool read_once(Pipe *pipe)
+{
+    char buffer[READ_BYTES];
+    const host_Command *command = &pipe->process->command;
+    ssize_t len = os_read(pipe->fd, buffer, sizeof buffer);
+    if (len == 0 || (len < 0 && errno != EAGAIN))
+        uv_poll_stop(&pipe->poll);
+    if (len > 0 && command->on_output)
+        command->on_output(command->user, pipe->stream, buffer, (size_t)len);
+    return len > 0;
+}
+
+static void on_readable(uv_poll_t *poll, int status, int events)
+{
+    (void)status, (void)events;
+    read_once(poll->data);
+}
+
+/* Returns the end that the child writes to, or -1 with errno set. */
+static int open_pipe(host_Process *process, int stream)
+{
+    int ends[2];
+    if (!os_pipe(ends))
+        return -1;
+    Pipe *pipe = process->pipes[stream - STDOUT_FILENO] = node_alloc(1, sizeof *pipe);
+    *pipe = (Pipe){.poll.data = pipe, .fd = ends[0], .stream = stream, .process = process};
+    if (uv_poll_init(process->host->loop, &pipe->poll, pipe->fd) != 0) /* makes it non-blocking */
+        abort(); /* only out of memory, which is fatal as in node_alloc */
+    uv_poll_start(&pipe->poll, UV_READABLE, on_readable);
+    fchmod(ends[1], 0622); /* so that a process of another user can open /dev/stdout */
+    return ends[1];
+}
+
+static void on_pipe_closed(uv_handle_t *poll)
+{
+    Pipe *pipe = poll->data;
+    close(pipe->fd);
+    free(pipe);
+}
+
+/* ---- exits ---- */
+
+static void free_process(host_Process *process)
+{
+    host_timer_stop(&process->killer);
+    os_watchdog_stop(&process->watchdog);
+    for (size_t i = 0; i < DOL_COUNT(process->pipes); i++)
+        if (process->pipes[i])
+            uv_close((uv_handle_t *)&process->pipes[i]->poll, on_pipe_closed);
+    free(process);
+}
+
+static void report_exit(dol_Context *ctx, void *data)
+{
+    host_Process *process = data;
+    for (size_t i = 0; i < DOL_COUNT(process->pipes); i++)
+        for (int reads = 0; process->pipes[i] && reads < MAX_FINAL_READS; reads++)
+            if (!read_once(process->pipes[i]))
+                break;
+    os_watchdog_stop(&process->watchdog); /* it must not kill a later owner of the process id */
+    if (process->command.on_exit)
+        process->command.on_exit(process->command.user, ctx, process->status);
+}
+
+static bool reap(host_Process *process)
+{
+    return process->command.leaves_group ? waitpid(process->pid, &process->status, WNOHANG) != 0
+                                         : os_reap(process->pid, &process->status);
+}
+
+/* Signals are merged, and a callback may start processes, so the search starts again each time. */
+static void on_sigchld(uv_signal_t *signal, int number)
+{
+    Host *host = signal->data;
+    (void)number;
+    for (host_Process **at = &host->processes->first, *process; (process = *at);) {
+        if (!reap(process)) {
+            at = &process->next;
+            continue;
+        }
+        *at = process->next;
+        host_call(host, report_exit, process);
+        free_process(process);
+        at = &host->processes->first;
+    }
+}
+
+const char *host_describe_exit(int status, char text[HOST_EXIT_BYTES])
+{
+    snprintf(text, HOST_EXIT_BYTES, "%s %d", WIFSIGNALED(status) ? "signal" : "status",
+             WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    return text;
+}
+
+/* ---- starting ---- */
+
+static Processes *processes_of(Host *host)
+{
+    if (!host->processes) {
+        host->processes = node_alloc(1, sizeof *host->processes);
+        uv_signal_init(host->loop, &host->processes->sigchld);
+        host->processes->sigchld.data = host;
+        uv_signal_start(&host->processes->sigchld, on_sigchld, SIGCHLD);
+    }
+    return host->processes;
+}
+
+/* Converts a value of host_now to one of os_uptime_ms. */
+static uint64_t uptime_at(const Host *host, uint64_t time)
+{
+    uint64_t uptime_ms = os_uptime_ms(); /* read first, so that any error makes it earlier */
+    return time - (host_now(host) - uptime_ms);
+}
+
+static void spawn(host_Process *process, char error[OS_ERROR_BYTES])
+{
+    const host_Command *command = &process->command;
+    int out = -1, err = -1;
+    if (command->on_output &&
+        ((out = open_pipe(process, STDOUT_FILENO)) < 0 ||
+         (err = command->merges_output ? out : open_pipe(process, STDERR_FILENO)) < 0)) {
+        snprintf(error, OS_ERROR_BYTES, "cannot create the standard streams (%s)", strerror(errno));
+    } else {
+        const os_Inheritance inheritance = {{command->input ? *command->input : -1, out, err},
+                                            command->environment,
+                                            command->ignores_sigpipe,
+                                            command->kill_at ? &process->watchdog : NULL};
+        process->pid = os_spawn(command->argv, command->sandbox, &inheritance, error);
+    }
+    if (out >= 0)
+        close(out);
+    if (err >= 0 && err != out)
+        close(err);
+}
+
+static void kill_group(void *user, dol_Context *ctx)
+{
+    (void)ctx;
+    kill(-((host_Process *)user)->pid, SIGKILL);
+}
+
+host_Process *host_process_start(Host *host, const host_Command *command,
+                                 char error[OS_ERROR_BYTES])
+{
+    assert(!host->is_stopped);
+    Processes *processes = processes_of(host);
+    host_Process *process = node_alloc(1, sizeof *process);
+    *process = (host_Process){.next = processes->first,
+                              .host = host,
+                              .command = *command,
+                              .killer = {.host = host, .fire = kill_group, .user = process}};
+    if (command->kill_at &&
+        !os_watchdog_start(&process->watchdog, uptime_at(host, command->kill_at)))
+        snprintf(error, OS_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
+    else
+        spawn(process, error);
+    if (process->pid)
+        return processes->first = process;
+    free_process(process);
+    return NULL;
+}
+
+pid_t host_process_id(const host_Process *process)
+{
+    return process->pid;
+}
+
+/* ---- stopping ---- */
+
+bool host_process_extend(host_Process *process, uint64_t kill_at)
+{
+    bool ok = os_watchdog_extend(&process->watchdog, uptime_at(process->host, kill_at));
+    if (!ok)
+        kill(-process->pid, SIGKILL);
+    return ok;
+}
+
+void host_process_stop(host_Process *process)
+{
+    kill(-process->pid, SIGTERM);
+    host_timer_start(&process->killer, HOST_STOP_GRACE_MS);
+}
+
+void host_process_abandon(host_Process *process)
+{
+    kill(-process->pid, SIGKILL);
+    process->command = (host_Command){0};
+    process->is_abandoned = true;
+}
+
+bool host_has_dying_processes(const Host *host)
+{
+    const host_Process *process = host->processes ? host->processes->first : NULL;
+    while (process && !process->is_abandoned)
+        process = process->next;
+    return process != NULL;
+}
+
+static void on_signal_closed(uv_handle_t *sigchld)
+{
+    Host *host = sigchld->data;
+    free(host->processes);
+    host->processes = NULL;
+}
+
+void host_end_processes(Host *host)
+{
+    Processes *processes = host->processes;
+    node_Bytes pids = {0};
+    if (!processes)
+        return;
+    for (const host_Process *process = processes->first; process; process = process->next)
+        node_bytes_append(&pids, &process->pid, sizeof process->pid);
+    size_t killed = os_terminate((pid_t *)pids.data, pids.len / sizeof(pid_t), HOST_STOP_GRACE_MS);
+    if (killed)
+        host_log_event(host, LOG_LEVEL_WARN, "process.killed",
+                       "Sent SIGKILL to %zu process%s that ignored SIGTERM for %d s.", killed,
+                       killed == 1 ? "" : "es", HOST_STOP_GRACE_MS / 1000);
+    for (host_Process *process; (process = processes->first); free_process(process))
+        processes->first = process->next;
+    node_bytes_free(&pids);
+    uv_close((uv_handle_t *)&processes->sigchld, on_signal_closed);
+}
