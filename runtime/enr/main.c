@@ -1,6 +1,7 @@
 /* The entry point of enr: dispatches to the commands of commands.def. */
 #include "enr/cli/cli.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 

@@ -5,7 +5,8 @@ import re
 from checks import C, check, code, files, read
 
 # Each directory of runtime/, and the directories that it may include besides itself.
-DAEMON = "util dol common os consensus crypto core config identity http net storage tlog"
+PLATFORM = "util dol common os consensus crypto core config identity http net storage tlog"
+DRIVER = PLATFORM + " host"
 C_LAYERS = {
     "util": "",
     "dol": "",
@@ -15,39 +16,40 @@ C_LAYERS = {
     "common": "util dol",
     "os": "util dol common",
     "consensus": "",
-    "crypto": "",
+    "crypto": "common os",
     "client": "util os",
     "core": "dol common consensus",
     "sim": "dol common os storage consensus core",
     "http": "util dol common os client",
-    "config": "util dol common os core identity",
+    "tlog": "util dol common os crypto core",
     "identity": "util dol common os crypto core config tlog",
+    "config": "util dol common os crypto core identity",
     "net": "util dol common os crypto core config identity",
-    "tlog": "util dol common os crypto core identity",
     "storage": "util dol common os core",
-    "blobs": "util dol common os net",
-    "sandbox": "util dol common os core identity blobs",
+    "blobs": "util dol common os",
+    "sandbox": "util dol common os crypto core identity blobs",
     "worker": "dol common os sandbox",
-    "keys": DAEMON + " node host",
-    "files": DAEMON + " node host blobs",
-    "gateway": DAEMON + " node sandbox keys",
-    "federation": DAEMON + " node host gateway keys",
-    "inference": DAEMON + " node gateway",
-    "memory": DAEMON + " node gateway federation",
-    "spirits": DAEMON + " node blobs sandbox gateway memory",
-    "fleet": DAEMON + " node host blobs files inference keys",
-    "node": DAEMON,
-    "host": DAEMON + " node",
-    "payments": DAEMON + " node",
-    "recovery": DAEMON + " node",
-    "paths": DAEMON + " node",
-    "scheduler": DAEMON + " node host",
-    "jobs": DAEMON + " node",
-    "api": DAEMON + " client node payments",
-    # The chaos runner starts its clusters and reports errors through the command line's helpers.
-    "chaos": DAEMON + " node sim client cli",
-    "cli": DAEMON + " node sim client gateway chaos recovery blobs files sandbox keys inference",
+    "host": PLATFORM,
+    "node": DRIVER + " client",
+    "files": DRIVER + " blobs",
+    "gateway": DRIVER + " sandbox keys",
+    "federation": DRIVER + " gateway keys",
+    "inference": DRIVER + " gateway",
+    "memory": DRIVER + " gateway federation",
+    "spirits": DRIVER + " blobs sandbox gateway memory",
+    "fleet": DRIVER + " blobs files inference",
+    "cli": DRIVER + " node sim client gateway recovery blobs files sandbox keys inference",
+    "chaos": DRIVER + " node sim client cli",
+    "main.c": "cli",
 }
+# A directory that is not listed is a driver, which may include what DRIVER lists. So are these.
+DRIVERS = "files gateway federation inference memory spirits fleet".split()
+# All that a driver may include of another.
+INTERFACES = {"keys/keys.h", "gateway/extension.h", "federation/federation.h", "files/files.h",
+              "memory/memory.h", "inference/inference.h"}
+# What host/ has a mechanism for.
+HOST_MECHANISM = re.compile(
+    r"\b(?:node_Node|uv_timer_init|uv_idle_init|uv_queue_work|os_spawn|os_reap|waitpid)\b")
 
 # Each directory of specs/, and the directories that it may import besides itself. A directory that
 # is not listed is a subsystem, which may import what the scheduler may.
@@ -96,10 +98,48 @@ def c_violations():
     for path in files("runtime", C):
         parts = path.split("/")
         layer = parts[2] if parts[1] == "enr" else parts[1]
-        allowed = C_LAYERS.get(layer, C_LAYERS["scheduler"]).split() + [layer]
+        allowed = C_LAYERS.get(layer, DRIVER).split() + [layer]
         for first, second in INCLUDE.findall(read(path)):
             if first in compiler or (second if first == "enr" else first) not in allowed:
                 yield f"{path} includes {first}/{second}"
+
+
+def is_driver(directory):
+    return directory in DRIVERS or directory not in C_LAYERS
+
+
+@check("a driver uses the host, and only the interfaces of other drivers")
+def driver_violations():
+    for path in files("runtime/enr", C):
+        own = path.split("/")[2]
+        if not is_driver(own):
+            continue
+        yield from (f"{path} uses {name}" for name in sorted(set(HOST_MECHANISM.findall(code(path)))))
+        for other, name in re.findall(r'^ *# *include *"enr/(\w+)/(.*)"', read(path), re.M):
+            if other != own and is_driver(other) and f"{other}/{name}" not in INTERFACES:
+                yield f"{path} includes {other}/{name}"
+
+
+@check("no directories of runtime/enr call each other in a cycle")
+def call_cycles():
+    # The includes do not show this, because a header can declare another directory's functions.
+    sources = [path for path in files("runtime/enr", ".c") if not path.endswith("/disabled.c")]
+    definition = re.compile(r"^(?!static|#)(?:\w[^\n;{}()=]*[ *])?([a-z]\w*_\w+)\([^;{}]*\)\s*\{", re.M)
+    homes = {name: path.split("/")[2] for path in sources for name in definition.findall(code(path))}
+    callees = {}
+    for path in sources:
+        own = path.split("/")[2]
+        names = set(re.findall(r"(?<![.>\w])\w+", code(path)))
+        names -= set(re.findall(r"^static [^\n(]*?(\w+)\(", code(path), re.M))
+        callees.setdefault(own, set()).update({homes[name] for name in names & homes.keys()} - {own})
+    yield from cycle_in(callees)
+
+
+def cycle_in(graph):
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        yield " <- ".join(error.args[1])
 
 
 def dol_imports():
@@ -127,7 +167,4 @@ def dol_violations():
 
 @check("specs/ has no import cycles")
 def cycles():
-    try:
-        graphlib.TopologicalSorter(dol_imports()).prepare()
-    except graphlib.CycleError as error:
-        yield " <- ".join(error.args[1])
+    yield from cycle_in(dol_imports())

@@ -1,6 +1,6 @@
 enr_SOURCES += \
     runtime/enr/chaos/cmd_chaos.c runtime/enr/chaos/cmd_criteria.c runtime/enr/chaos/cmd_sim.c \
-    runtime/enr/chaos/user_module.c \
+    runtime/enr/chaos/user_scenarios.c \
     runtime/enr/chaos/history.c runtime/enr/chaos/history.h \
     runtime/enr/chaos/history_sim.c \
     runtime/enr/chaos/report.c \

@@ -5,6 +5,7 @@ enr_SOURCES += \
     runtime/enr/cli/faults.c \
     runtime/enr/cli/topology.c \
     runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
+    runtime/enr/cli/user_module.c \
     runtime/enr/main.c
 if NODE
 enr_SOURCES += \

@@ -93,18 +93,17 @@ static void report_disk(dol_Context *ctx, files_Files *files)
                         .pinned = keys_of(ctx, &files->pins, &files->requests),
                         .failed = keys_of(ctx, &(node_Bytes){0}, &files->failures),
                         .requested = files->requested_bytes}};
-    dol_String packed = dol_pack(ctx, &files_subsystem_Call_type, &call);
-    if (packed.len == files->reported.len && !memcmp(packed.data, files->reported.data, packed.len))
+    uint64_t hash = dol_hash(&files_subsystem_Call_type, &call) | 1;
+    if (hash == files->reported)
         return;
-    files->reported.len = 0;
-    node_bytes_append(&files->reported, packed.data, packed.len);
+    files->reported = hash;
     host_submit(files->host, CORE_CHANNEL_files, &call);
 }
 
 /* Whether the network has or has had files. The core of a node without any gets no input. */
 static bool is_in_use(files_Files *files)
 {
-    return files_registry(files)->files.len || files->listing.copies.len || files->reported.len;
+    return files_registry(files)->files.len || files->listing.copies.len || files->reported;
 }
 
 void files_report(dol_Context *ctx, files_Files *files)
@@ -215,8 +214,8 @@ static void release(void *state)
 {
     files_Files *files = state;
     assert(!files->downloads && !files->uploads && !files->first_job);
-    node_Bytes *buffers[] = {&files->reported, &files->listing.copies, &files->pins,
-                             &files->requests, &files->failures};
+    node_Bytes *buffers[] = {&files->listing.copies, &files->pins, &files->requests,
+                             &files->failures};
     for (size_t i = 0; i < DOL_COUNT(buffers); i++)
         node_bytes_free(buffers[i]);
 }

@@ -60,7 +60,7 @@ struct files_Files {
 
     /* What the core has yet to hear. */
     bool has_new_catalog;
-    node_Bytes reported; /* the latest Measured call, packed */
+    uint64_t reported; /* a hash of the latest Measured call, or 0 */
 
     files_Listing listing, scanned;
     files_Job scan;

@@ -294,3 +294,21 @@ void host_endpoint_free(host_Endpoint *endpoint)
         endpoint->callers = caller->next;
     free(endpoint);
 }
+
+/* ---- base64 ---- */
+
+dol_String host_to_base64(dol_Context *ctx, const void *data, size_t len)
+{
+    size_t size = sodium_base64_encoded_len(len, sodium_base64_VARIANT_ORIGINAL);
+    return dol_str(sodium_bin2base64(dol_alloc(ctx, size), size, len ? data : (const void *)"", len,
+                                     sodium_base64_VARIANT_ORIGINAL));
+}
+
+dol_String host_from_base64(dol_Context *ctx, dol_String text)
+{
+    size_t len = 0;
+    uint8_t *bytes = dol_alloc(ctx, text.len + 1);
+    bool ok = text.len && !sodium_base642bin(bytes, text.len, text.data, text.len, NULL, &len, NULL,
+                                             sodium_base64_VARIANT_ORIGINAL);
+    return (dol_String){(const char *)bytes, ok ? len : 0};
+}

@@ -60,4 +60,9 @@ void host_rpc_respond(host_Rpc *rpc, const void *response);
    because the caller is gone or the time is up. */
 void host_rpc_on_abandon(host_Rpc *rpc, void (*on_abandon)(void *user), void *user);
 
+/* ---- bytes in messages, as base64 (RFC 4648, section 4) ---- */
+
+dol_String host_to_base64(dol_Context *ctx, const void *data, size_t len);
+dol_String host_from_base64(dol_Context *ctx, dol_String text); /* empty if it is malformed */
+
 #endif

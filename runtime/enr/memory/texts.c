@@ -4,7 +4,7 @@
 #include <memory/texts.h>
 
 enum {
-    SCHEDULED_PER_PASS = 4 * memory_texts_MAX_TEXTS,
+    SCHEDULED_PER_PASS = 512,
     /* How long new notes wait for a busy author, which has their texts for certain. */
     AUTHOR_WAIT_MS = 1000,
     FIRST_RETRY_MS = 500,
@@ -92,10 +92,8 @@ static void upload(dol_Context *ctx, TextPeer *state)
         if (!database_next(db, row))
             continue;
         dol_String salted = database_column(row, 0);
-        texts.data[texts.len++] = (memory_texts_SaltedText){
-            id,
-            {memcpy(dol_alloc(ctx, salted.len + 1), salted.data, salted.len), (uint32_t)salted.len,
-             0}};
+        texts.data[texts.len++] =
+            (memory_texts_SaltedText){id, host_to_base64(ctx, salted.data, salted.len)};
     }
     host_rpc_respond(state->upload, &(memory_texts_TextResponse){texts});
     forget_upload(state);
@@ -127,14 +125,12 @@ static void on_response(void *user, dol_Context *ctx, const void *response, cons
     memory_wake(state->memory);
 }
 
-static void take_response(TextPeer *state)
+static void take_response(dol_Context *ctx, TextPeer *state)
 {
     Memory *memory = state->memory;
     for (uint32_t i = 0; i < state->response.texts.len; i++) {
         const memory_texts_SaltedText *text = &state->response.texts.data[i];
-        if (take_text(memory, text->id,
-                      (dol_String){text->salted.len ? (const char *)text->salted.data : "",
-                                   text->salted.len}))
+        if (take_text(memory, text->id, host_from_base64(ctx, text->salted)))
             continue;
         memory->false_texts++;
         host_audit_refusal(memory->host, "memory_text", state->peer->id);
@@ -144,10 +140,10 @@ static void take_response(TextPeer *state)
     memory_wake(memory);
 }
 
-static void start_download(TextPeer *state)
+static void start_download(dol_Context *ctx, TextPeer *state)
 {
-    dol_String ids[memory_texts_MAX_TEXTS];
     uint32_t count = (uint32_t)(state->wanted.len / ID_DIGITS);
+    dol_String *ids = dol_alloc(ctx, count * sizeof *ids);
     for (uint32_t i = 0; i < count; i++)
         ids[i] = nth_id(&state->wanted, i);
     state->download =
@@ -219,7 +215,7 @@ static void schedule(Memory *memory, TextPeer *other)
                      "iiii", now, (int64_t)FIRST_RETRY_MS, (int64_t)MAX_RETRY_MS, asked[i]);
 }
 
-static void start_downloads(Memory *memory)
+static void start_downloads(dol_Context *ctx, Memory *memory)
 {
     int64_t next_second = (int64_t)host_now(memory->host) + 1000;
     TextPeer *other =
@@ -232,7 +228,7 @@ static void start_downloads(Memory *memory)
     memory_wake_later(memory);
     for (TextPeer *state = memory->peers; state; state = state->next)
         if (state->wanted.len)
-            start_download(state);
+            start_download(ctx, state);
 }
 
 /* ---- interface ---- */
@@ -259,9 +255,9 @@ void texts_work(dol_Context *ctx, Memory *memory)
         if (state->upload)
             upload(ctx, state);
         if (state->response_memory)
-            take_response(state);
+            take_response(ctx, state);
     }
-    start_downloads(memory);
+    start_downloads(ctx, memory);
 }
 
 void texts_every_second(Memory *memory)

@@ -217,11 +217,11 @@ static void on_fetched(void *user, dol_Context *ctx, const void *response, const
 {
     Spirit *spirit = user;
     Spirits *spirits = spirit->spirits;
-    (void)ctx;
     spirit->download = NULL;
     if (error)
         return;
-    dol_List_UInt8 content = ((const spirits_replication_PackageResponse *)response)->content;
+    dol_String content =
+        host_from_base64(ctx, ((const spirits_replication_PackageResponse *)response)->content);
     const node_Bytes bytes = {.data = (uint8_t *)content.data, .len = content.len};
     blobs_Name found = blobs_name_of(&bytes);
     if (!spirit->is_missing || bytes.len > BLOBS_MAX_BYTES ||
@@ -255,11 +255,10 @@ static void send_package(void *user, dol_Context *ctx, host_Rpc *rpc, const void
     const spirits_replication_PackageRequest *wanted = request;
     node_Bytes content = {0};
     blobs_Name name;
-    (void)ctx;
     if (wanted && blobs_parse_name(wanted->hash.data, wanted->hash.len, &name))
         blobs_get(spirits->host->config->directory, &name, &content);
-    host_rpc_respond(
-        rpc, &(spirits_replication_PackageResponse){{content.data, (uint32_t)content.len, 0}});
+    host_rpc_respond(rpc, &(spirits_replication_PackageResponse){
+                              host_to_base64(ctx, content.data, content.len)});
     node_bytes_free(&content);
 }
 
