@@ -104,6 +104,13 @@ def c_violations():
                 yield f"{path} includes {first}/{second}"
 
 
+def cycle_in(graph):
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        yield " <- ".join(error.args[1])
+
+
 def is_driver(directory):
     return directory in DRIVERS or directory not in C_LAYERS
 
@@ -133,13 +140,6 @@ def call_cycles():
         names -= set(re.findall(r"^static [^\n(]*?(\w+)\(", code(path), re.M))
         callees.setdefault(own, set()).update({homes[name] for name in names & homes.keys()} - {own})
     yield from cycle_in(callees)
-
-
-def cycle_in(graph):
-    try:
-        graphlib.TopologicalSorter(graph).prepare()
-    except graphlib.CycleError as error:
-        yield " <- ".join(error.args[1])
 
 
 def dol_imports():

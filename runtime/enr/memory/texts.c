@@ -87,7 +87,8 @@ static void upload(dol_Context *ctx, TextPeer *state)
         dol_String id = nth_id(&state->requested, i);
         sqlite3_stmt *row = database_query(
             db,
-            "SELECT substr(data, 1, ? + bytes) FROM notes JOIN cells ON cell = text_cell WHERE id = ?",
+            "SELECT substr(data, 1, ? + bytes) FROM notes"
+" JOIN cells ON cell = text_cell WHERE id = ?",
             "is", (int64_t)SALT_BYTES, id);
         if (!database_next(db, row))
             continue;
