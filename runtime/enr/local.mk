@@ -89,7 +89,7 @@ $(enr_objects): | enr.gen/stamp
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages economy/settlements \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
     node/api node/reads node/status node/settings chaos/audit chaos/runner \
-    recovery/merge recovery/snapshot \
+    mesh/records recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \

@@ -1,6 +1,7 @@
 /* Wraps the generated functions of each layer and subsystem in the common core_Channel
    interface. */
 #include "enr/core/channels.h"
+#include "enr/core/inner.h"
 
 #include <node/node.h>
 #include <node/workload.h>
@@ -53,6 +54,19 @@ static node_subsystems_Subsystems *subsystems_at(dol_Context *ctx, uint64_t now)
     return &node_of(ctx)->subsystems;
 }
 
+/* `message` is NULL if the subsystem has no record. */
+static void set_record(dol_Context *ctx, uint64_t now, core_ChannelId id, const void *message)
+{
+    mesh_mesh_Mesh *mesh = &node_of(ctx)->mesh;
+    if (!message && !mesh->records.own.len)
+        return;
+    const core_Packed packed =
+        message ? core_pack_for(ctx, core_channel(id)->message_type, message, mesh->formats.own)
+                : (core_Packed){0};
+    mesh_records_Records_set(ctx, &mesh->records, now, (uint8_t)id, packed.format,
+                             core_payload_of(packed));
+}
+
 #define STATE(name) (&subsystems_at(ctx, now)->name)
 #define SUBSYSTEM(name, channel)                                                          \
     static mesh_channel_Priority name##_priority(dol_Context *ctx, const void *message)   \
@@ -80,6 +94,12 @@ static node_subsystems_Subsystems *subsystems_at(dol_Context *ctx, uint64_t now)
     static dol_Option_UInt64 name##_next_deadline(dol_Context *ctx)                       \
     {                                                                                     \
         return name##_subsystem_State_next_deadline(ctx, &node_of(ctx)->subsystems.name); \
+    }                                                                                     \
+    static void name##_publish(dol_Context *ctx, uint64_t now)                            \
+    {                                                                                     \
+        const dol_Option_##name##_subsystem_Message record =                              \
+            name##_subsystem_State_record(ctx, &node_of(ctx)->subsystems.name);           \
+        set_record(ctx, now, CORE_CHANNEL_##name, record.some ? &record.value : NULL);    \
     }
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM
@@ -106,7 +126,8 @@ const core_Channel core_channels[CORE_CHANNELS] = {
      .on_call = subsystem##_on_call,                      \
      .on_member_event = subsystem##_on_member_event,      \
      .on_time = subsystem##_on_time,                      \
-     .next_deadline = subsystem##_next_deadline},
+     .next_deadline = subsystem##_next_deadline,          \
+     .publish = subsystem##_publish},
 #include "enr/core/subsystems.def"
 #undef SUBSYSTEM
 };

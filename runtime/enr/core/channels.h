@@ -44,6 +44,8 @@ typedef struct core_Channel {
                             const mesh_membership_MemberEvent *event);
     void (*on_time)(dol_Context *ctx, uint64_t now);
     dol_Option_UInt64 (*next_deadline)(dol_Context *ctx);
+    /* Gives the subsystem's current record to the mesh. */
+    void (*publish)(dol_Context *ctx, uint64_t now);
 } core_Channel;
 
 /* The layers, followed by the subsystems in the order of subsystems.def. */

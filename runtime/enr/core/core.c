@@ -35,9 +35,9 @@ typedef struct Input {
     /* Whether to simulate an allocation failure; see `starves` in core_Effects. The flag remains
        set if the input is retried. */
     bool starves;
-    /* output: the time of the next timer of the built-in layers or, if `channel` is a subsystem, of
-       that subsystem */
-    dol_Option_UInt64 deadline;
+    /* output: the time of the next timer of the built-in layers and, if `channel` is a subsystem,
+       of that subsystem */
+    dol_Option_UInt64 deadline, subsystem_deadline;
 } Input;
 
 /* ---- transactions ---- */
@@ -47,18 +47,23 @@ static bool is_subsystem(const core_Channel *channel)
     return channel && channel->next_deadline;
 }
 
-static uint64_t *deadline_of(core_Node *node, const core_Channel *channel)
+static void set_deadlines(core_Node *node, const Input *in)
 {
-    return is_subsystem(channel) ? &node->subsystem_deadlines[channel - core_channels - CORE_LAYERS]
-                                 : &node->deadline;
+    node->deadline = in->deadline.some ? in->deadline.value : UINT64_MAX;
+    if (is_subsystem(in->channel))
+        node->subsystem_deadlines[in->channel - core_channels - CORE_LAYERS] =
+            in->subsystem_deadline.some ? in->subsystem_deadline.value : UINT64_MAX;
 }
 
 static void run_body(dol_Context *ctx, void *data)
 {
     Input *in = data;
     in->body(ctx, in);
-    in->deadline = is_subsystem(in->channel) ? in->channel->next_deadline(ctx)
-                                             : node_node_Node_next_deadline(ctx, dol_state(ctx));
+    if (is_subsystem(in->channel)) {
+        in->channel->publish(ctx, in->now);
+        in->subsystem_deadline = in->channel->next_deadline(ctx);
+    }
+    in->deadline = node_node_Node_next_deadline(ctx, dol_state(ctx));
     if (in->starves) /* trap at the very end, so that every change has to be rolled back */
         dol_trap(ctx, DOL_TRAP_MEMORY, "");
 }
@@ -76,8 +81,7 @@ static bool transact(core_Node *node, uint64_t now, Body *body, Input *input)
     bool ok = dol_call(core->ctx, node->system, run_body, input);
     core->current = NULL;
     if (ok)
-        *deadline_of(node, input->channel) =
-            input->deadline.some ? input->deadline.value : UINT64_MAX;
+        set_deadlines(node, input);
     return ok;
 }
 
@@ -101,7 +105,9 @@ static void deliver_events(dol_Context *ctx, void *data)
         mesh_membership_MemberEvent event;
         dol_unpack(ctx, &mesh_membership_MemberEvent_type, (dol_String){queued->bytes, queued->len},
                    &event);
-        in->channel->on_member_event(ctx, in->now, &event);
+        if (event.tag != mesh_membership_MemberEvent_Withdrew ||
+            event.as.Withdrew.channel == in->channel->id)
+            in->channel->on_member_event(ctx, in->now, &event);
     }
 }
 
@@ -204,38 +210,75 @@ void core_node_free(core_Node *node)
 
 /* ---- frames and local calls ---- */
 
-static void receive_frame(dol_Context *ctx, void *data)
+/* Authorizes, unpacks and verifies a frame. Returns its message, or NULL if it is refused. Sets
+   in->channel. */
+static void *admit_frame(dol_Context *ctx, Input *in, const mesh_channel_Frame *frame)
 {
-    Input *in = data;
     core_Context *core = in->node->core;
     core_Origin *origin = &core->origin;
-    mesh_channel_Frame frame;
     core->malformed = true; /* until decoding has succeeded */
-    dol_unpack(ctx, &mesh_channel_Frame_type, in->bytes, &frame);
-    /* A packed frame starts with the length of `from` and its bytes. Unlike frame.from, these bytes
-       outlive a trap. */
-    if (frame.from.value.len < 0x80)
-        origin->from = (dol_String){in->bytes.data + 1, frame.from.value.len};
-    if (frame.format > core_own_format(in->node)) {
+    if (frame->format > core_own_format(in->node)) {
         core_refuse(in->node, origin, mesh_channel_Refusal_NewerFormat);
-        return;
+        return NULL;
     }
-    origin->rule = core_rule_of_frame(core, &frame);
-    if (!core_check(ctx, in->node, in->now, origin, frame.payload.len))
-        return;
+    origin->rule = core_rule_of_frame(core, frame);
+    if (!core_check(ctx, in->node, in->now, origin, frame->payload.len))
+        return NULL;
     const core_Channel *channel = in->channel = origin->rule->channel;
     void *message = dol_alloc(ctx, channel->message_type->size);
-    const core_Packed payload = {{(const char *)frame.payload.data, frame.payload.len},
-                                 frame.format};
+    const core_Packed payload = {{(const char *)frame->payload.data, frame->payload.len},
+                                 frame->format};
     core_unpack(ctx, channel->message_type, payload,
                 (size_t)(origin->rule->max_bytes * mesh_authorization_MAX_EXPANSION), message);
     core->malformed = false;
     if (channel->id == CORE_CHANNEL_mesh && !core_drop_forged_updates(ctx, in->node, message))
         core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
-    if (core_is_message_signed(ctx, in->node, channel->id, frame.from.value, message))
+    if (core_is_message_signed(ctx, in->node, channel->id, frame->from.value, message))
+        return message;
+    core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
+    return NULL;
+}
+
+/* Passes a record to its subsystem, as if it had come in a frame of its own. Returns false if it is
+   refused. The mesh then does not acknowledge it, so its sender tries again. */
+static bool deliver_record(dol_Context *ctx, Input *in, enr_types_NodeId from,
+                           const mesh_messages_Record *record)
+{
+    if (!is_subsystem(core_channel(record->channel))) {
+        core_refuse(in->node, &in->node->core->origin, mesh_channel_Refusal_UnknownType);
+        return false;
+    }
+    if (!mesh_records_Records_is_new(ctx, &core_state(in->node)->mesh.records, from, record))
+        return true;
+    const mesh_channel_Frame frame = {.from = from,
+                                      .channel = record->channel,
+                                      .format = record->format,
+                                      .payload = record->payload};
+    const void *message = admit_frame(ctx, in, &frame);
+    if (message)
+        in->channel->on_message(ctx, in->now, from, message);
+    return message != NULL;
+}
+
+static void receive_frame(dol_Context *ctx, void *data)
+{
+    Input *in = data;
+    core_Context *core = in->node->core;
+    mesh_channel_Frame frame;
+    core->malformed = true;
+    dol_unpack(ctx, &mesh_channel_Frame_type, in->bytes, &frame);
+    /* A packed frame starts with the length of `from` and its bytes. Unlike frame.from, these bytes
+       outlive a trap. */
+    if (frame.from.value.len < 0x80)
+        core->origin.from = (dol_String){in->bytes.data + 1, frame.from.value.len};
+    const void *message = admit_frame(ctx, in, &frame);
+    const core_Channel *channel = in->channel;
+    const mesh_messages_MeshMessage *of_mesh = frame.channel == CORE_CHANNEL_mesh ? message : NULL;
+    if (of_mesh && of_mesh->tag == mesh_messages_MeshMessage_Record &&
+        !deliver_record(ctx, in, frame.from, &of_mesh->as.Record))
+        return;
+    if (message)
         channel->on_message(ctx, in->now, frame.from, message);
-    else
-        core_refuse(in->node, origin, mesh_channel_Refusal_BadSignature);
 }
 
 bool core_frame(core_Node *node, uint64_t now, dol_String frame)

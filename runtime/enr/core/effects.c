@@ -8,15 +8,33 @@ dol_String core_make_frame(dol_Context *ctx, const core_Channel *channel, dol_St
                            dol_String to, const void *message, uint8_t reader)
 {
     const core_Packed packed = core_pack_for(ctx, channel->message_type, message, reader);
-    const dol_String payload = packed.bytes;
-    const mesh_channel_Frame frame = {
-        .from = {from},
-        .to = {to},
-        .channel = (uint8_t)channel->id,
-        .format = packed.format,
-        .priority = channel->priority(ctx, message),
-        .payload = {(uint8_t *)(uintptr_t)payload.data, (uint32_t)payload.len, 0}};
+    const mesh_channel_Frame frame = {.from = {from},
+                                      .to = {to},
+                                      .channel = (uint8_t)channel->id,
+                                      .format = packed.format,
+                                      .priority = channel->priority(ctx, message),
+                                      .payload = core_payload_of(packed)};
     return dol_pack(ctx, &mesh_channel_Frame_type, &frame);
+}
+
+/* A record is stored in its node's format, which may have optional additions that a peer lacks. */
+static void repack_record(dol_Context *ctx, mesh_messages_MeshMessage *message, uint8_t reader)
+{
+    mesh_messages_Record *record = &message->as.Record;
+    if (message->tag != mesh_messages_MeshMessage_Record || record->format <= reader ||
+        !core_channel(record->channel))
+        return;
+    const dol_Type *type = core_channel(record->channel)->message_type;
+    void *value = dol_alloc(ctx, type->size);
+    /* A long list in the node's state is not contiguous. */
+    const dol_List stored = {record->payload.data, record->payload.len, record->payload.cap};
+    char *bytes = dol_alloc(ctx, stored.len);
+    for (uint32_t i = 0; i < stored.len; i++)
+        bytes[i] = *(const char *)dol_get(stored, i, 1);
+    core_unpack(ctx, type, (core_Packed){{bytes, stored.len}, record->format}, SIZE_MAX, value);
+    const core_Packed packed = core_pack_for(ctx, type, value, reader);
+    record->format = packed.format;
+    record->payload = core_payload_of(packed);
 }
 
 void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, enr_types_NodeId to,
@@ -33,6 +51,8 @@ void core_send_message(core_Context *core, dol_Context *ctx, core_ChannelId id, 
     uint8_t reader = dol_string_equal(to.value, node->name)
                          ? formats->own
                          : mesh_formats_Formats_shared_with(ctx, formats, to);
+    if (id == CORE_CHANNEL_mesh)
+        repack_record(ctx, message, reader);
     core->effects.send(
         node->user, to.value,
         core_make_frame(ctx, core_channel(id), node->name, to.value, message, reader));

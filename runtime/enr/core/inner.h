@@ -55,6 +55,12 @@ struct core_Node {
     node_Buckets rates[2];
 };
 
+/* Returns a packed value as the field `payload` of a frame or a record. */
+static inline dol_List_UInt8 core_payload_of(core_Packed packed)
+{
+    return (dol_List_UInt8){(uint8_t *)(uintptr_t)packed.bytes.data, (uint32_t)packed.bytes.len, 0};
+}
+
 /* ---- authorization.c ---- */
 
 /* Copies the table from the DOL modules into the context. Returns false if out of memory. */

@@ -203,7 +203,7 @@ static bool start(void *state, Host *host)
                        files->directory, strerror(errno));
     files_subsystem_Call call = {.tag = files_subsystem_Call_Configure,
                                  .as.Configure.grace_ms = settings->files.grace_s * 1000};
-    randombytes_buf(&call.as.Configure.run, sizeof call.as.Configure.run);
+    randombytes_buf(&call.as.Configure.seed, sizeof call.as.Configure.seed);
     host_submit(files->host, CORE_CHANNEL_files, &call);
     files_serve(files);
     files_wake(files);

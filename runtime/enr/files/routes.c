@@ -45,8 +45,7 @@ static void explain(dol_Context *ctx, const files_Files *files, const files_Cont
         status->error = dol_str(text);
     } else if (!files_stored(files, &content->hash) &&
                content->size > files_available_bytes(files) &&
-               content->size > files_state(files)->plan.room &&
-               files_state(files)->version.number) {
+               content->size > files_state(files)->plan.room && files_state(files)->reviews) {
         files_explain_no_room(files, content->size, text);
         status->error = dol_str(text);
     } else {

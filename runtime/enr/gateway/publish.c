@@ -65,7 +65,7 @@ static void build_catalog(dol_Context *ctx, void *data)
         count += servers[count].models.len != 0;
     }
     gateway_catalog_Hardware hardware = hardware_describe(ctx, &gateway->hardware);
-    publication->call.as.Publish.catalog = gateway_catalog_to_publish(
+    publication->call.as.Publish = gateway_catalog_to_publish(
         ctx, &hardware, (dol_List_gateway_catalog_SharedServer){servers, count, 0},
         gateway->config->share_concurrency);
 }
@@ -96,10 +96,8 @@ void publish_catalog(Gateway *gateway)
             gateway->host->loop, gateway->host->config->directory, on_hardware, gateway);
     dol_context_reset(gateway->rules);
     if (!dol_call(gateway->rules, NULL, build_catalog, &publication) ||
-        dol_equal(&gateway_catalog_Catalog_type, &call->as.Publish.catalog,
-                  &state_of(gateway)->catalog))
+        dol_equal(&gateway_catalog_Catalog_type, &call->as.Publish, &state_of(gateway)->catalog))
         return;
-    randombytes_buf(&call->as.Publish.version, sizeof call->as.Publish.version);
     host_submit(gateway->host, CORE_CHANNEL_gateway, call);
 }
 

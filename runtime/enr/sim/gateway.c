@@ -239,9 +239,8 @@ void sim_start_gateway(sim_World *world, sim_Node *node)
                                            .slots = SLOTS,
                                            .price_per_1k_tokens = world->plan.price,
                                            .models = {&model, 1, 0}};
-    const gateway_subsystem_Call call = {
-        .tag = gateway_subsystem_Call_Publish,
-        .as.Publish = {node->starts, {.servers = {&server, 1, 0}}}};
+    const gateway_subsystem_Call call = {.tag = gateway_subsystem_Call_Publish,
+                                         .as.Publish = {.servers = {&server, 1, 0}}};
     if (server_index(node) < world->plan.models)
         sim_call(world, node, CORE_CHANNEL_gateway, &call);
 }

@@ -50,6 +50,7 @@ typedef struct Receiver {
     enr_types_NodeRecord record;
     sim_Random random;
     int refusal; /* why the table refused the latest message, or ACCEPTED */
+    char packed[256];
 } Receiver;
 
 static void on_send(void *user, dol_String to, dol_String frame)
@@ -129,10 +130,28 @@ static int receive(Receiver *r, uint64_t now, const char *from, const core_Chann
     return r->refusal;
 }
 
+/* Returns a mesh message with a record. The result is valid until the next call. */
+static dol_String record_message(Receiver *r, core_ChannelId channel, const void *message,
+                                 uint64_t number)
+{
+    dol_String packed = core_pack(r->core, core_channel(channel)->message_type, message);
+    memcpy(r->packed, packed.data, packed.len);
+    const mesh_messages_MeshMessage record = {
+        .tag = mesh_messages_MeshMessage_Record,
+        .as.Record = {.channel = (uint8_t)channel,
+                      .number = number,
+                      .format = MESH_FORMAT,
+                      .payload = {(uint8_t *)r->packed, (uint32_t)packed.len, 0}}};
+    packed = core_pack(r->core, &mesh_messages_MeshMessage_type, &record);
+    return (dol_String){memcpy(r->packed, packed.data, packed.len), packed.len};
+}
+
 /* Returns a well-formed message that is small enough for its rule. */
 static dol_String valid_message(Receiver *r, sim_Generator *generator, const core_Rule *rule,
                                 uint32_t tag)
 {
+    if (rule->channel->id == CORE_CHANNEL_mesh && tag == mesh_messages_MeshMessage_Record)
+        return record_message(r, CORE_CHANNEL_federation, &(federation_subsystem_Message){0}, 1);
     *generator = (sim_Generator){.random = &r->random,
                                  .members = &r->record,
                                  .member_count = 1,
@@ -200,6 +219,33 @@ static void test_channels(void **state)
             else
                 fail_msg("%s has no row in rules() of the channel %s", name, channel->name);
         }
+}
+
+static int receive_record(Receiver *r, const char *from, core_ChannelId channel,
+                          const void *message, uint64_t number)
+{
+    return receive(r, NOW_MS, from, core_channel(CORE_CHANNEL_mesh),
+                   record_message(r, channel, message, number));
+}
+
+static void test_a_record_is_subject_to_the_row_of_its_type(void **state)
+{
+    Receiver *r = *state;
+    const fleet_subsystem_Message report = {.report.machine.can_work = true};
+    const mesh_messages_MeshMessage ping = {.tag = mesh_messages_MeshMessage_Ping};
+    restart(r);
+    const uint64_t before = core_hash(r->node);
+    assert_int_equal(receive_record(r, "guest", CORE_CHANNEL_fleet, &report, 1),
+                     mesh_channel_Refusal_Unauthorized);
+    assert_int_equal(receive_record(r, "voter", CORE_CHANNEL_mesh, &ping, 1),
+                     mesh_channel_Refusal_UnknownType);
+    assert_int_equal(core_hash(r->node), before);
+    uint64_t number = 1;
+    while (receive_record(r, "voter", CORE_CHANNEL_fleet, &report, number) == ACCEPTED)
+        number++;
+    assert_int_equal(r->refusal, mesh_channel_Refusal_TooFrequent);
+    assert_int_equal(number, 9); /* a burst of two seconds, at four records per second */
+    assert_int_equal(core_state(r->node)->subsystems.fleet.peers.len, 1);
 }
 
 static int authorize(Receiver *r, uint64_t now, const char *from, const core_Rule *rule,
@@ -319,8 +365,11 @@ static int print_table(void)
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_channels), cmocka_unit_test(test_streams),
-        cmocka_unit_test(test_no_row_is_left_over), cmocka_unit_test(test_rates),
+        cmocka_unit_test(test_channels),
+        cmocka_unit_test(test_a_record_is_subject_to_the_row_of_its_type),
+        cmocka_unit_test(test_streams),
+        cmocka_unit_test(test_no_row_is_left_over),
+        cmocka_unit_test(test_rates),
         cmocka_unit_test(test_memory_budget)};
     if (argc > 1 && !strcmp(argv[1], "print"))
         return print_table();

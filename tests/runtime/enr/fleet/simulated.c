@@ -211,7 +211,8 @@ static uint64_t sum_of_versions(const Fleet *fleet)
 {
     uint64_t sum = 0;
     for (uint32_t i = 0; i < NODES; i++)
-        sum += is_alive(fleet, i) ? state_of(fleet, i)->version : 0;
+        sum += is_alive(fleet, i) ? core_state(sim_node(fleet->world, i)->mesh)->mesh.records.latest
+                                  : 0;
     return sum;
 }
 
@@ -361,14 +362,12 @@ static void a_lying_controller_cannot_exceed_a_budget(void **unused)
     dol_String nodes[NODES];
     for (uint32_t i = 0; i < NODES; i++)
         nodes[i] = dol_str(sim_node(fleet.world, i)->name);
-    const fleet_subsystem_Message listing = {
-        .tag = fleet_subsystem_Message_Listing,
-        .as.Listing.report = {.machine = machine_with(0, 0),
-                              .is_controller = true,
-                              .chains = {&chain, 1, 0},
-                              .planned_nodes = {nodes, NODES, 0}}};
+    const fleet_subsystem_Message listing = {.report = {.machine = machine_with(0, 0),
+                                                        .is_controller = true,
+                                                        .chains = {&chain, 1, 0},
+                                                        .planned_nodes = {nodes, NODES, 0}}};
     sim_send_now(fleet.world, sim_node(fleet.world, liar), node, CORE_CHANNEL_fleet, &listing);
-    sim_kill(fleet.world, sim_node(fleet.world, liar)); /* or its beacons would undo the lie */
+    sim_kill(fleet.world, sim_node(fleet.world, liar)); /* or its next report would undo the lie */
     run(&fleet, 1);
     const fleet_chain_Chain *believed = ITEM(state_of(&fleet, victim)->plan.chains, 0);
     assert_int_equal(believed->id, 7);

@@ -173,7 +173,7 @@ def a_hostile_member_reaches_only_shared_models(lab):
     for server in {"name": "a\r\nb"}, {"slots": 0}, {"models": [{"name": "m"}] * 129}:
         catalog = {"servers": [{"name": "s", "models": [], **server}]}
         with Refused([host], "invalid"):
-            member.send_frame(host, "gateway", {"Listing": {"version": 1, "catalog": catalog}})
+            member.send_frame(host, "gateway", {"Catalog": catalog})
 
 
 def root_of(proof):
