@@ -8,7 +8,6 @@ enr_SOURCES += \
     runtime/enr/chaos/runner.c runtime/enr/chaos/runner.h
 if NODE
 enr_SOURCES += \
-    runtime/enr/chaos/crash_test.c \
     runtime/enr/chaos/files_real.c \
     runtime/enr/chaos/forge.c runtime/enr/chaos/forge.h \
     runtime/enr/chaos/history_real.c \

@@ -38,6 +38,7 @@ enr_SOURCES += \
     runtime/enr/cli/cmd_init.c \
     runtime/enr/cli/gateway_report.c runtime/enr/cli/gateway_report.h \
     runtime/enr/cli/up_demo.c \
+    runtime/enr/cli/up_crash_test.c \
     runtime/enr/cli/up_network.c \
     runtime/enr/cli/cmd_up.c runtime/enr/cli/cmd_up.h \
     runtime/enr/cli/node_commands.h

@@ -111,7 +111,7 @@ static void stop(void *state)
     borrower_end(federation);
     remotes_end(federation);
     host_registry_end(&federation->entries);
-    node_bytes_free(&federation->sightings);
+    node_bytes_free(&federation->last_calls);
     dol_context_free(federation->scratch);
 }
 

@@ -116,10 +116,10 @@ bool federation_begin_partnership(dol_Context *ctx, Federation *federation,
 
 /* ---- driver.c ---- */
 
-typedef struct Sighting {
+typedef struct LastCall {
     char share[NODE_ID + 1];
     uint64_t at_ms;
-} Sighting;
+} LastCall;
 
 struct Federation {
     Host *host;
@@ -135,8 +135,8 @@ struct Federation {
     host_Endpoint *calls; /* of specs/federation/protocol.dol */
     federation_Spaces spaces;
     struct Lookup *lookups;
-    node_Bytes sightings; /* an array of Sighting: when each borrower last called */
-    bool has_reported;    /* the core may believe that this node reaches a partner */
+    node_Bytes last_calls; /* an array of LastCall: when each borrower last called */
+    bool has_reported;     /* the core may believe that this node reaches a partner */
 };
 
 /* Returns the current registry, which is valid until this function is called after an append or

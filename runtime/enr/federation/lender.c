@@ -1,7 +1,7 @@
 /* Serves the borrowers of this network's shares. Their prompts go to the gateway directly. */
 #include "enr/federation/inner.h"
 
-enum { SIGHTING_TTL_MS = 5000 };
+enum { LAST_CALL_TTL_MS = 5000 };
 
 /* ---- credentials ---- */
 
@@ -100,24 +100,24 @@ static bool admits_prompts(void *federation, const node_Peer *peer, dol_List_Str
 
 /* ---- contact ---- */
 
-static void note_sighting(Federation *federation, dol_String share)
+static void note_call(Federation *federation, dol_String share)
 {
-    Sighting *list = (Sighting *)federation->sightings.data;
-    Sighting sighting = {.at_ms = host_now(federation->host)};
-    COPY_STRING(sighting.share, share);
-    for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
-        if (!strcmp(list[i].share, sighting.share)) {
-            list[i] = sighting;
+    LastCall *list = (LastCall *)federation->last_calls.data;
+    LastCall call = {.at_ms = host_now(federation->host)};
+    COPY_STRING(call.share, share);
+    for (size_t i = 0; i < federation->last_calls.len / sizeof *list; i++)
+        if (!strcmp(list[i].share, call.share)) {
+            list[i] = call;
             return;
         }
-    node_bytes_append(&federation->sightings, &sighting, sizeof sighting);
+    node_bytes_append(&federation->last_calls, &call, sizeof call);
 }
 
 void lender_list_reached(const Federation *federation, node_Bytes *ids)
 {
-    const Sighting *list = (const Sighting *)federation->sightings.data;
-    for (size_t i = 0; i < federation->sightings.len / sizeof *list; i++)
-        if (host_now(federation->host) < list[i].at_ms + SIGHTING_TTL_MS)
+    const LastCall *list = (const LastCall *)federation->last_calls.data;
+    for (size_t i = 0; i < federation->last_calls.len / sizeof *list; i++)
+        if (host_now(federation->host) < list[i].at_ms + LAST_CALL_TTL_MS)
             node_bytes_append(ids, &(dol_String){list[i].share, NODE_ID}, sizeof(dol_String));
 }
 
@@ -171,7 +171,8 @@ static void refuse(host_Rpc *call, const char *why)
 static void log_refusal(Remote *remote, const char *why, bool is_poll)
 {
     uint64_t now = host_now(remote->federation->host);
-    if (!is_poll || strcmp(remote->refusal, why) != 0 || now > remote->refused_ms + SIGHTING_TTL_MS)
+    if (!is_poll || strcmp(remote->refusal, why) != 0 ||
+        now > remote->refused_ms + LAST_CALL_TTL_MS)
         keys_log_refusal(remote->federation->keys, "partner_share", remote->peer.id, why);
     if (is_poll) {
         snprintf(remote->refusal, sizeof remote->refusal, "%s", why);
@@ -188,7 +189,7 @@ static void serve(void *user, dol_Context *ctx, host_Rpc *call, const void *valu
     keys_Credential *credential =
         request ? credential_for(federation, &remote->peer, request->share, why) : NULL;
     if (credential)
-        note_sighting(federation, request->share);
+        note_call(federation, request->share);
     if (!credential || (request->memory.some &&
                         !spaces_serve(federation, call, credential, &request->memory.value, why))) {
         log_refusal(remote, why, request && !request->memory.some);

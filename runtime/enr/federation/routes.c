@@ -40,8 +40,8 @@ federation_status_PartnerList federation_list(dol_Context *ctx, Federation *fede
         const federation_status_Observation seen = observe(ctx, federation, one);
         list.data[list.len] = federation_status_partner_status(
             ctx, registry, one, &seen,
-            federation_subsystem_State_sightings(ctx, &state->subsystems.federation, host_now(host),
-                                                 one->agreement.id, &state->mesh),
+            federation_subsystem_State_reached_by(ctx, &state->subsystems.federation,
+                                                  host_now(host), one->agreement.id, &state->mesh),
             &state->subsystems.keys.usage, host_wall_ms(host));
     }
     return federation_status_partner_list(ctx, registry, list);

@@ -236,7 +236,7 @@ static bool may_leak_output(const Attempt *attempt)
 {
     const Request *request = attempt->request;
     bool pays =
-        attempt->price && (request->visitor || limits_include(request, keys_usage_Measure_Credits));
+        attempt->price && (request->sender || limits_include(request, keys_usage_Measure_Credits));
     return gateway_billing_hides_error(request->gateway->rules, status_code(attempt),
                                        pays || limits_include(request, keys_usage_Measure_Tokens));
 }
@@ -297,7 +297,7 @@ static void fail_by_verdict(Attempt *attempt, gateway_retry_Verdict verdict, con
     else
         snprintf(why, sizeof why, "it returned status %u", status_code(attempt));
     if (verdict == gateway_retry_Verdict_Suspect) {
-        request_trial(attempt->request, provider)->is_suspected = true;
+        request_tried(attempt->request, provider)->is_suspected = true;
         snprintf(provider->request_error, sizeof provider->request_error, "%s", why);
         provider->failures++;
     }
@@ -509,7 +509,8 @@ void attempt_start(Request *request, Provider *provider)
     request_set_stage(request, DISPATCHED);
     request->dispatched_at = host_now(request->gateway->host);
     request->error_status = 0;
-    node_bytes_append(&request->trials, &(Trial){provider->serial, false}, sizeof(Trial));
+    node_bytes_append(&request->tried, &(TriedProvider){provider->serial, false},
+                      sizeof(TriedProvider));
     feedback_sent(attempt);
     prepare_body(attempt);
     if (!attempt->hold)

@@ -42,7 +42,7 @@ static Model *find_unmeasured(const Provider *provider)
     return NULL;
 }
 
-/* The node visits its own server, as another member would. */
+/* The node sends a request to its own server, as another member would. */
 static void start(const Provider *provider, Model *model)
 {
     static const Responder responder = {ignore, ignore, ignore_data, ignore_end};
@@ -55,7 +55,7 @@ static void start(const Provider *provider, Model *model)
     model->is_calibrated = true;
     Request *request = gateway->calibration =
         request_new(gateway, &responder, NULL, endpoint_find("/chat/completions"), &text);
-    request->visitor = node_self(gateway->host->peers);
+    request->sender = node_self(gateway->host->peers);
     request->pinned = provider->serial;
     request_begin(request);
 }

@@ -239,10 +239,10 @@ static void blame_suspects(const Attempt *served)
 {
     const Request *request = served->request;
     const Gateway *gateway = request->gateway;
-    const Trial *trials = (const Trial *)request->trials.data;
-    for (size_t i = 0; i < request->trials.len / sizeof *trials; i++) {
+    const TriedProvider *tried = (const TriedProvider *)request->tried.data;
+    for (size_t i = 0; i < request->tried.len / sizeof *tried; i++) {
         Provider *suspect =
-            trials[i].is_suspected ? provider_by_serial(gateway, trials[i].serial) : NULL;
+            tried[i].is_suspected ? provider_by_serial(gateway, tried[i].serial) : NULL;
         if (!suspect)
             continue;
         const char *failed = provider_public_model(suspect, request),

@@ -11,7 +11,7 @@ bool filter_is_due(const Request *request, bool for_cloud)
 {
     const gateway_Filters *filters = &request->gateway->filters;
     dol_List_String required = request->gateway->config->filters;
-    if (request->is_filtered[for_cloud] || request->visitor ||
+    if (request->is_filtered[for_cloud] || request->sender ||
         request->body.api == API_OLLAMA_SHOW || (request->client && request->client->is_filter))
         return false;
     return filters->exist ? filters->exist(filters->user, required, for_cloud) : required.len != 0;

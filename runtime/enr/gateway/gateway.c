@@ -45,7 +45,7 @@ static void on_soon(void *user, dol_Context *ctx)
         members_import(gateway, ((node_Peer **)changed.data)[i]);
     node_bytes_free(&changed);
     attempts_sweep(gateway);
-    visits_sweep(gateway);
+    inbound_sweep(gateway);
     rule_work(gateway);
 }
 
@@ -65,7 +65,7 @@ static void on_tick(void *user, dol_Context *ctx)
     providers_sweep(&gateway->providers);
     probes_tick(gateway);
     calibration_tick(gateway);
-    visits_sweep(gateway);
+    inbound_sweep(gateway);
     rule_work(gateway);
     if (gateway->has_new_catalog)
         publish_catalog(gateway);
@@ -171,7 +171,7 @@ static bool start(void *state, Host *host)
     /* Several gateways must not all start their round robin at the same provider. */
     gateway->turns = randombytes_random();
     apply_settings(gateway, settings);
-    node_bytestreams_serve(host->bytestreams, GATEWAY_SERVICE, visits_accept, gateway);
+    node_bytestreams_serve(host->bytestreams, GATEWAY_SERVICE, inbound_accept, gateway);
     return rule_load(gateway) && decisions_open(gateway) && listen_for_clients(gateway);
 }
 
@@ -211,14 +211,14 @@ static void stop(void *state)
     for (Request *request = gateway->first; request; request = request->next)
         request_set_stage(request, ENDED);
     http_stop(gateway->server);
-    visits_end(gateway);
+    inbound_end(gateway);
     calibration_stop(gateway);
     assert(!gateway->first);
     rule_free(&gateway->rule);
     hardware_cancel(gateway->hardware_job);
     cache_end(gateway);
     providers_free(&gateway->providers);
-    providers_free(&gateway->scouts);
+    providers_free(&gateway->undiscovered);
     transfers_end(gateway);
     decisions_close(&gateway->decisions);
     node_bytes_free(&gateway->changed_peers);

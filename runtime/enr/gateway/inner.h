@@ -1,6 +1,6 @@
 /* Internal declarations of the gateway, which runs on the event loop of its node.
 
-   server.c receives a request from a client, and visits.c a request from another member. route.c
+   server.c receives a request from a client, and inbound.c a request from another member. route.c
    asks the routing rule (specs/gateway/balancer.dol) for a provider. attempt.c sends the request to
    that provider and forwards the response. body.h and events.h parse requests and streams.
 
@@ -206,7 +206,8 @@ Provider *provider_new(Gateway *gateway, Providers *table, Origin origin);
 /* Gives a discovered provider the settings of its engine; see gateway.sharing.discovered. */
 void provider_identify(Provider *provider, const char *owner);
 void provider_configure(Provider *provider, const gateway_config_ProviderConfig *config);
-/* Moves a provider from gateway->scouts to gateway->providers. Returns false if it is there. */
+/* Moves a provider from gateway->undiscovered to gateway->providers. Returns false if it is there.
+ */
 bool provider_promote(Provider *provider);
 void provider_retire(Provider *provider);
 /* Makes the tables agree with the settings. Running requests keep their providers. */
@@ -402,10 +403,10 @@ typedef enum Stage {
 enum { MAX_ATTEMPTS = 2 /* concurrent attempts per request: the original and a hedge */ };
 
 /* A provider that a request was sent to. */
-typedef struct Trial {
+typedef struct TriedProvider {
     uint64_t serial;
     bool is_suspected; /* its response had the verdict `Suspect` */
-} Trial;
+} TriedProvider;
 
 /* Delivers a response to a client or to a member. None of the functions frees the request. */
 typedef struct Responder {
@@ -423,10 +424,10 @@ struct Request {
     Stage stage;      /* changed only by request_set_stage */
     bool streaming;   /* the responder has begun a stream */
     const Endpoint *endpoint;
-    Client *client;     /* owned, unless it is a gateway_Caller */
-    node_Peer *visitor; /* the member that has sent the request, or NULL */
-    uint64_t pinned;    /* the serial of the provider that the visitor has chosen */
-    node_Bytes text;    /* of the body */
+    Client *client;    /* owned, unless it is a gateway_Caller */
+    node_Peer *sender; /* the member that has sent the request, or NULL */
+    uint64_t pinned;   /* the serial of the provider that the sender has chosen */
+    node_Bytes text;   /* of the body */
     Body body;
     char model[MODEL_NAME_BYTES]; /* the public name of body.model */
     char beta[400];               /* the header anthropic-beta */
@@ -445,7 +446,7 @@ struct Request {
     uint64_t kept_alive_at;                    /* in ms; see managed_hold */
     uint64_t turn;
     uint64_t charged_tokens, paid_tokens; /* by all attempts; to other nodes */
-    node_Bytes trials;                    /* an array of Trial */
+    node_Bytes tried;                     /* an array of TriedProvider */
     uint8_t key[CACHE_KEY_BYTES];
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
@@ -471,7 +472,7 @@ void request_free(Request *request);
 /* Validates a request, then serves it from the cache or routes it. */
 void request_begin(Request *request);
 void request_set_stage(Request *request, Stage stage);
-Trial *request_trial(const Request *request, const Provider *provider); /* or NULL */
+TriedProvider *request_tried(const Request *request, const Provider *provider); /* or NULL */
 /* Aborts the remaining attempts and completes the response: ends the stream, or sends `head` and
    `response`. */
 void request_end(Request *request);
@@ -548,15 +549,15 @@ void decisions_close(Decisions *decisions);
 void decisions_record(dol_Context *ctx, const Request *request, gateway_balancer_Record *record,
                       const char *words);
 
-/* ---- server.c and visits.c: requests from clients and from members ---- */
+/* ---- server.c and inbound.c: requests from clients and from members ---- */
 
 /* Returns false and sets errno on failure. */
 bool server_begin(Gateway *gateway);
 
-bool visits_accept(void *gateway, node_ByteStream *stream, node_Peer *peer);
-bool visits_accept_partner(void *gateway, node_ByteStream *stream, node_Peer *peer);
-void visits_sweep(Gateway *gateway); /* frees the visits that have ended or timed out */
-void visits_end(Gateway *gateway);
+bool inbound_accept(void *gateway, node_ByteStream *stream, node_Peer *peer);
+bool inbound_accept_partner(void *gateway, node_ByteStream *stream, node_Peer *peer);
+void inbound_sweep(Gateway *gateway); /* frees the inbound requests that have ended or timed out */
+void inbound_end(Gateway *gateway);
 
 /* ---- models.c and status.c: the GET endpoints; `user` is the Gateway ---- */
 
@@ -638,7 +639,7 @@ struct Gateway {
     char url[100];
 
     Providers providers;
-    Providers scouts; /* the ports on which no model server has been found yet */
+    Providers undiscovered; /* the ports on which no model server has been found yet */
     uint64_t serials;
     node_Bytes changed_peers;   /* pointers to the members whose catalogs have changed */
     node_Bytes expected_models; /* NUL-terminated names; see gateway_expect_models */
@@ -649,7 +650,7 @@ struct Gateway {
         uint64_t hash, serial;
     } conversations[CONVERSATIONS];
 
-    struct Visit *visits;
+    struct Inbound *inbound;
     Cache cache;
     bool must_sweep; /* attempts_sweep has work to do */
     Request *first, *last;

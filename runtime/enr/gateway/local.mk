@@ -39,7 +39,7 @@ libnode_a_SOURCES += \
     runtime/enr/gateway/subrequest.c \
     runtime/enr/gateway/transfer.c \
     runtime/enr/gateway/tunnel.c \
-    runtime/enr/gateway/visits.c
+    runtime/enr/gateway/inbound.c
 
 unit_programs += tests/runtime/enr/gateway/parsers
 tests_runtime_enr_gateway_parsers_SOURCES = tests/runtime/enr/gateway/parsers.c

@@ -111,16 +111,16 @@ bool managed_hold(Request *request)
         return false;
     gateway_health_Outage outage = {.waited_ms = now - request->dispatched_at,
                                     .is_placed = managed_is_expected(request),
-                                    .is_request_blamed = !request->trials.len ||
+                                    .is_request_blamed = !request->tried.len ||
                                                          request->head.status == 400 ||
                                                          request->head.status == 500};
     for (size_t i = 0; i < gateway->providers.count; i++) {
         const Provider *provider = gateway->providers.list[i];
-        Trial *trial = request_trial(request, provider);
+        TriedProvider *tried = request_tried(request, provider);
         outage.has_healthy_provider |= provider->seen.healthy && provider_match(provider, request);
         /* A provider whose node was only thought to be down gets another turn when it returns. */
-        if (trial && !provider->seen.healthy)
-            trial->serial = 0;
+        if (tried && !provider->seen.healthy)
+            tried->serial = 0;
     }
     if (!gateway_health_Outage_is_worth_waiting(gateway->rules, &outage,
                                                 &gateway->config->placement_timeout))

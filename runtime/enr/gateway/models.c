@@ -172,7 +172,7 @@ static void write_description(dol_Context *ctx, void *data)
 
 bool models_show(Request *request)
 {
-    if (request->body.api != API_OLLAMA_SHOW || request->visitor ||
+    if (request->body.api != API_OLLAMA_SHOW || request->sender ||
         request_has_alternative(request) ||
         !host_call(request->gateway->host, write_description, request) || !request->response.len)
         return false;

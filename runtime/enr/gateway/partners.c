@@ -88,13 +88,13 @@ gateway_offer_models(dol_Context *ctx, const Gateway *gateway, keys_Credential *
 void gateway_set_partners(Gateway *gateway, gateway_Partners partners)
 {
     gateway->partners = partners;
-    node_bytestreams_serve(partners.streams, GATEWAY_SERVICE, visits_accept_partner, gateway);
+    node_bytestreams_serve(partners.streams, GATEWAY_SERVICE, inbound_accept_partner, gateway);
 }
 
 void gateway_drop_partners(Gateway *gateway)
 {
     gateway_fail_requests(gateway);
-    visits_end(gateway);
+    inbound_end(gateway);
     gateway_set_lenders(gateway, NULL, 0);
     providers_sweep(&gateway->providers);
     gateway->partners = (gateway_Partners){0};

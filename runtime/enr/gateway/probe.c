@@ -151,8 +151,8 @@ void probes_tick(Gateway *gateway)
         probe_if_due(provider, provider->loopback_port,
                      !provider->is_up || provider->probe.is_in_doubt);
     }
-    for (size_t i = 0; i < gateway->scouts.count; i++) {
-        Provider *scout = gateway->scouts.list[i];
-        probe_if_due(scout, !scout->probe.is_other_software, false);
+    for (size_t i = 0; i < gateway->undiscovered.count; i++) {
+        Provider *provider = gateway->undiscovered.list[i];
+        probe_if_due(provider, !provider->probe.is_other_software, false);
     }
 }

@@ -90,7 +90,7 @@ const char *provider_model(const Provider *provider, const Request *request)
     const char *asked = request->body.model;
     if (provider->is_retired || !may_serve(provider, model, request))
         return NULL;
-    if (request->visitor &&
+    if (request->sender &&
         !(provider->serial == request->pinned && provider->is_shared && model && model->is_shared))
         return NULL;
     if (model)
@@ -147,10 +147,10 @@ void provider_retire(Provider *provider)
 
 bool provider_promote(Provider *provider)
 {
-    Providers *scouts = &provider->gateway->scouts;
-    for (size_t i = 0; i < scouts->count; i++)
-        if (scouts->list[i] == provider) {
-            scouts->list[i] = scouts->list[--scouts->count];
+    Providers *undiscovered = &provider->gateway->undiscovered;
+    for (size_t i = 0; i < undiscovered->count; i++)
+        if (undiscovered->list[i] == provider) {
+            undiscovered->list[i] = undiscovered->list[--undiscovered->count];
             append(&provider->gateway->providers, provider);
             return true;
         }
@@ -275,11 +275,11 @@ static Provider *find_port(const Providers *table, Origin origin, uint16_t port)
 static void apply_port(Gateway *gateway, uint16_t port)
 {
     if (!port || find_port(&gateway->providers, CONFIGURED, port) ||
-        find_port(&gateway->scouts, DISCOVERED, port))
+        find_port(&gateway->undiscovered, DISCOVERED, port))
         return;
     Provider *provider = find_port(&gateway->providers, DISCOVERED, port);
     if (!provider)
-        provider = provider_new(gateway, &gateway->scouts, DISCOVERED);
+        provider = provider_new(gateway, &gateway->undiscovered, DISCOVERED);
     provider->is_retired = false;
     provider->loopback_port = port;
     host_call(gateway->host, apply_discovered, provider);
@@ -288,7 +288,7 @@ static void apply_port(Gateway *gateway, uint16_t port)
 void providers_apply_settings(Gateway *gateway)
 {
     const Providers *table = &gateway->providers;
-    providers_free(&gateway->scouts);
+    providers_free(&gateway->undiscovered);
     for (size_t i = 0; i < table->count; i++)
         table->list[i]->is_retired |=
             table->list[i]->origin == CONFIGURED || table->list[i]->origin == DISCOVERED;

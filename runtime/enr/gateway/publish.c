@@ -141,7 +141,7 @@ static void add_demands(Provider *provider, uint64_t index, node_Bytes *demands)
         if (!occupies(request, provider))
             continue;
         const gateway_subsystem_Demand demand = {
-            {dol_str(request->visitor ? request->visitor->id : gateway->host->me->id)}, index};
+            {dol_str(request->sender ? request->sender->id : gateway->host->me->id)}, index};
         node_bytes_append(demands, &demand, sizeof demand);
         count++;
     }

@@ -39,7 +39,7 @@ void request_free(Request *request)
     node_bytes_free(&request->copy);
     node_bytes_free(&request->head.fields);
     node_bytes_free(&request->response);
-    node_bytes_free(&request->trials);
+    node_bytes_free(&request->tried);
     transcript_free(&request->transcript);
     client_free(request->client);
     free(request);
@@ -55,12 +55,12 @@ void request_set_stage(Request *request, Stage stage)
     request->stage = stage;
 }
 
-Trial *request_trial(const Request *request, const Provider *provider)
+TriedProvider *request_tried(const Request *request, const Provider *provider)
 {
-    Trial *trials = (Trial *)request->trials.data;
-    for (size_t i = 0; i < request->trials.len / sizeof *trials; i++)
-        if (trials[i].serial == provider->serial)
-            return &trials[i];
+    TriedProvider *tried = (TriedProvider *)request->tried.data;
+    for (size_t i = 0; i < request->tried.len / sizeof *tried; i++)
+        if (tried[i].serial == provider->serial)
+            return &tried[i];
     return NULL;
 }
 
@@ -185,7 +185,7 @@ static void hash_for_client(const Request *request, Span text, uint8_t hash[CACH
 static bool respond_from_cache(Request *request)
 {
     request->is_cacheable =
-        request->gateway->cache.buckets && !request->visitor &&
+        request->gateway->cache.buckets && !request->sender &&
         !(request->client && request->client->is_partner); /* its clients must not share entries */
     if (!request->is_cacheable)
         return false;

@@ -19,7 +19,7 @@ static bool has_continuable_fields(const Request *request)
 
 bool request_is_continuable(const Request *request)
 {
-    return !request->visitor && gateway_is_stream(request->head.type) &&
+    return !request->sender && gateway_is_stream(request->head.type) &&
            !request->transcript.is_opaque &&
            !(request->from && request->from->events.transcript.is_opaque) &&
            body_accepts_prefill(&request->body) && has_continuable_fields(request);

@@ -26,7 +26,7 @@ static bool exceeds_budget(const Provider *provider, const Request *request)
 /* Whether the provider has had its turn, is too dear, or could not continue the stream. */
 static bool is_excluded(const Provider *provider, const Request *request)
 {
-    if (request_trial(request, provider) || exceeds_budget(provider, request))
+    if (request_tried(request, provider) || exceeds_budget(provider, request))
         return true;
     if (!request->streaming)
         return false;
@@ -210,7 +210,7 @@ static void refuse(Request *request, const RoutingCall *call)
         request_fail(request, 402, "insufficient_quota", "%s", request->error);
         return;
     }
-    if (!request->trials.len && is_too_dear(request)) {
+    if (!request->tried.len && is_too_dear(request)) {
         request_fail(request, 402, "insufficient_quota",
                      "the request may cost more than the %" PRIu64 " credits of its budget; %s",
                      request->client->budget,
@@ -283,7 +283,7 @@ static bool expects_provider(const Request *request)
     const Gateway *gateway = request->gateway;
     uint64_t now = host_now(gateway->host);
     bool has_peers = gateway->host->peers->count > 1;
-    if (!all_known(&gateway->providers) || !all_known(&gateway->scouts) ||
+    if (!all_known(&gateway->providers) || !all_known(&gateway->undiscovered) ||
         (has_peers && now - gateway->started_ms < gateway_health_GRACE_MS))
         return true;
     for (size_t i = 0; i < gateway->providers.count; i++) {
@@ -368,20 +368,20 @@ static void route_by_rule(Request *request)
     route_on_decision(request, &call.record, ok ? NULL : error);
 }
 
-static uint32_t running_visits(const Gateway *gateway)
+static uint32_t running_inbound(const Gateway *gateway)
 {
     uint32_t count = 0;
     for (const Request *request = gateway->first; request; request = request->next)
-        count += request->visitor && (request->stage == DISPATCHED || request->stage == STREAMING);
+        count += request->sender && (request->stage == DISPATCHED || request->stage == STREAMING);
     return count;
 }
 
-/* The visitor has chosen the provider, and handles any failure. Status 502 reports a crash. */
-static void route_visit(Request *request)
+/* The sender has chosen the provider, and handles any failure. Status 502 reports a crash. */
+static void route_inbound(Request *request)
 {
     const Gateway *gateway = request->gateway;
     Provider *provider = provider_by_serial(gateway, request->pinned);
-    if (request->trials.len) {
+    if (request->tried.len) {
         if (!forward_error(request))
             request_fail(request, request->crashes ? 502 : 503, "server_error", "%s",
                          request->error);
@@ -392,10 +392,10 @@ static void route_visit(Request *request)
         request_fail(request, 400, "invalid_request_error",
                      "the request exceeds the maximum context length of %s", provider->name);
     } else if (provider->seen.busy >= provider->seen.slots ||
-               running_visits(gateway) >= gateway->config->share_concurrency) {
+               running_inbound(gateway) >= gateway->config->share_concurrency) {
         wait_in_queue(request, RETRY_MS);
     } else {
-        node_format(request->reason, sizeof request->reason, "%s chose %s.", request->visitor->name,
+        node_format(request->reason, sizeof request->reason, "%s chose %s.", request->sender->name,
                     provider->name);
         attempt_start(request, provider);
     }
@@ -419,11 +419,11 @@ void request_route(Request *request)
                      "%" PRIu32 " providers have closed their connections while serving this "
                      "request, which may be crashing them; see their logs",
                      request->crashes);
-    else if (request->trials.len >= gateway_retry_MAX_PROVIDERS * sizeof(Trial))
+    else if (request->tried.len >= gateway_retry_MAX_PROVIDERS * sizeof(TriedProvider))
         request_fail(request, 503, "server_error", "too many providers have failed; %s",
                      request->error);
-    else if (request->visitor)
-        route_visit(request);
+    else if (request->sender)
+        route_inbound(request);
     else if (is_affordable(request))
         route_by_rule(request);
 }
@@ -446,7 +446,7 @@ void requests_tick(Gateway *gateway)
             continue;
         attempts_tick(request);
         if (request->stage == DISPATCHED && delay && !request->hedged && !request->streaming &&
-            !request->visitor && request->dispatched_at + delay <= now) {
+            !request->sender && request->dispatched_at + delay <= now) {
             request->hedged = true;
             route_by_rule(request);
         }

@@ -33,11 +33,11 @@ void status_remember(const Request *request)
     snprintf(recent->model, sizeof recent->model, "%s", request->model);
     snprintf(recent->provider, sizeof recent->provider, "%s", request->provider);
     snprintf(recent->client, sizeof recent->client, "%s",
-             request->visitor  ? request->visitor->name
+             request->sender   ? request->sender->name
              : request->client ? request->client->name
                                : "");
     snprintf(recent->identity, sizeof recent->identity, "%s",
-             request->visitor ? request->visitor->id : client_identity(request->client));
+             request->sender ? request->sender->id : client_identity(request->client));
     snprintf(recent->detail, sizeof recent->detail, "%s",
              request->is_cancelled         ? "The client disconnected."
              : request->head.status == 200 ? request->reason
@@ -78,11 +78,11 @@ static uint32_t in_flight(const Provider *provider)
 static void observe(dol_Context *ctx, const Request *request, const Attempt *attempt,
                     gateway_presence_Activity *activity)
 {
-    uint64_t trials = request->trials.len / sizeof(Trial);
+    uint64_t tried = request->tried.len / sizeof(TriedProvider);
     if (!activity->task.some)
         activity->task = (dol_Option_String){true, dol_str(request->body.model)};
-    if (trials > activity->retries + 1)
-        activity->retries = trials - 1;
+    if (tried > activity->retries + 1)
+        activity->retries = tried - 1;
     activity->contradiction |=
         gateway_presence_corrects_itself(ctx, dol_str(attempt->events.latest_output));
 }

@@ -1,4 +1,4 @@
-/* Sends a request to a member's server or to a partner over a byte stream. visits.c is the other
+/* Sends a request to a member's server or to a partner over a byte stream. inbound.c is the other
    end. In each direction, a line of JSON precedes the body, and the end of the stream ends the
    body. */
 #include "enr/gateway/inner.h"

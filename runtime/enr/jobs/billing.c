@@ -58,15 +58,15 @@ static void close_payment(Payment **at, uint64_t credits)
 }
 
 void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
-                 dol_Option_enr_types_ReservationId cover, uint64_t credits)
+                 dol_Option_enr_types_ReservationId reservation, uint64_t credits)
 {
     Payment **at = &jobs->payments;
     while (*at && (*at)->job != job)
         at = &(*at)->next;
     if (*at)
         close_payment(at, credits);
-    else if (cover.some)
-        core_holds_settle_orphan(jobs->host->holds, payee.value, cover.value, credits);
+    else if (reservation.some)
+        core_holds_settle_orphan(jobs->host->holds, payee.value, reservation.value, credits);
 }
 
 /* ---- the worker ---- */
@@ -76,7 +76,7 @@ static void on_read(void *user, dol_Context *ctx, uint64_t ticket,
 {
     const jobs_Jobs *jobs = user;
     const jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Verified,
-                                      .as.Verified = {ticket, jobs_protocol_cover_of(ctx, result)}};
+                                      .as.Verified = {ticket, jobs_protocol_funds_of(ctx, result)}};
     host_defer(jobs->host, CORE_CHANNEL_jobs, &call);
 }
 

@@ -48,8 +48,8 @@ static void act_as_owner(jobs_Jobs *jobs, const jobs_owner_OwnerAction *action)
                      action->as.Reserve.credits);
         break;
     case jobs_owner_OwnerAction_Settle:
-        jobs_settle(jobs, action->as.Settle.job, action->as.Settle.payee, action->as.Settle.cover,
-                    action->as.Settle.credits);
+        jobs_settle(jobs, action->as.Settle.job, action->as.Settle.payee,
+                    action->as.Settle.reservation, action->as.Settle.credits);
         break;
     case jobs_owner_OwnerAction_Succeeded:
         host_log_event(jobs->host, LOG_LEVEL_INFO, "job.succeeded",

@@ -53,7 +53,7 @@ void jobs_end_runs(jobs_Jobs *jobs);
 
 void jobs_reserve(jobs_Jobs *jobs, uint64_t job, dol_String payee, uint64_t credits);
 void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
-                 dol_Option_enr_types_ReservationId cover, uint64_t credits);
+                 dol_Option_enr_types_ReservationId reservation, uint64_t credits);
 void jobs_verify(jobs_Jobs *jobs, uint64_t ticket, enr_types_ReservationId reservation);
 void jobs_end_billing(jobs_Jobs *jobs);
 

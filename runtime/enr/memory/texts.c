@@ -85,11 +85,10 @@ static void upload(dol_Context *ctx, TextPeer *state)
                                                   dol_alloc(ctx, (count + 1) * sizeof *texts.data)};
     for (size_t i = 0; i < count; i++) {
         dol_String id = nth_id(&state->requested, i);
-        sqlite3_stmt *row = database_query(
-            db,
-            "SELECT substr(data, 1, ? + bytes) FROM notes"
-" JOIN cells ON cell = text_cell WHERE id = ?",
-            "is", (int64_t)SALT_BYTES, id);
+        sqlite3_stmt *row = database_query(db,
+                                           "SELECT substr(data, 1, ? + bytes) FROM notes"
+                                           " JOIN cells ON cell = text_cell WHERE id = ?",
+                                           "is", (int64_t)SALT_BYTES, id);
         if (!database_next(db, row))
             continue;
         dol_String salted = database_column(row, 0);

@@ -25,7 +25,7 @@ typedef enum sandbox_Kind {
     SANDBOX_DONE,     /* output */
     SANDBOX_FAILED,   /* why; whether the input has the wrong type */
     SANDBOX_LOST,     /* why the worker has ended, or how a peer has broken the protocol */
-    SANDBOX_VISIT,    /* owner, name, package, input; run, price, trigger */
+    SANDBOX_HOST_RUN, /* owner, name, package, input; run, price, trigger */
     SANDBOX_REFUSED   /* why */
 } sandbox_Kind;
 

@@ -61,10 +61,11 @@ bool spirits_load(Spirits *spirits, const char *key, const dol_Type *type, void 
 void spirits_report_machine(Spirits *spirits)
 {
     const enr_core_ResourceGradient *own = &core_state(spirits->host->core)->economy.gradients.own;
-    const spirits_subsystem_Call *call = CALL(
-        Measured, .cpu = (uint64_t)(own->cpu_available * 1000),
-        .memory = (uint64_t)(own->memory_available * 1000), .visits = spirits->executing_visits,
-        .may_schedule = !spirits->shutdown_ms && !spirits->host->wrong_clock);
+    const spirits_subsystem_Call *call =
+        CALL(Measured, .cpu = (uint64_t)(own->cpu_available * 1000),
+             .memory = (uint64_t)(own->memory_available * 1000),
+             .hosted_runs = spirits->executing_hosted,
+             .may_schedule = !spirits->shutdown_ms && !spirits->host->wrong_clock);
     if (!dol_equal(&spirits_subsystem_Machine_type, &call->as.Measured,
                    &spirits_state(spirits)->machine))
         spirits_submit(spirits, call);
@@ -80,7 +81,7 @@ static void work(void *user, dol_Context *ctx)
         registry_update(spirits);
     filters_work(spirits);
     runs_work(spirits);
-    spirit_visits_work(spirits);
+    hosted_runs_work(spirits);
     core_runs_work(&spirits->core);
 }
 
@@ -176,7 +177,7 @@ static bool start(void *state, Host *host)
     configure(spirits);
     registry_begin(spirits);
     replication_begin(spirits);
-    node_bytestreams_serve(host->bytestreams, RUN_SERVICE, spirit_visits_accept, spirits);
+    node_bytestreams_serve(host->bytestreams, RUN_SERVICE, hosted_runs_accept, spirits);
     routes_begin(spirits);
     webhooks_begin(spirits);
     filters_begin(spirits);
@@ -189,7 +190,7 @@ static bool drain(void *state)
     uint64_t now = host_now(spirits->host);
     if (!spirits->shutdown_ms)
         spirits->shutdown_ms = now;
-    bool is_busy = spirits->runs || spirits->executing_visits ||
+    bool is_busy = spirits->runs || spirits->executing_hosted ||
                    (spirits->list && spirits->host->holds->first);
     return !is_busy || now - spirits->shutdown_ms > SHUTDOWN_GRACE_MS + SETTLEMENT_GRACE_MS;
 }
@@ -199,7 +200,7 @@ static void stop(void *state)
     Spirits *spirits = state;
     filters_end(spirits);
     runs_end(spirits);
-    spirit_visits_end(spirits);
+    hosted_runs_end(spirits);
     replication_end(spirits);
     registry_end(spirits);
     sandbox_clear(&spirits->pool);

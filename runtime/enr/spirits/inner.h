@@ -164,11 +164,11 @@ void outbound_stop(Run *run);
 void spirit_notes_call(Run *run);
 void spirit_notes_stop(Run *run);
 
-/* ---- visits.c: the runs that this node executes for other members ---- */
+/* ---- hosted.c: the runs that this node executes for other members ---- */
 
-bool spirit_visits_accept(void *spirits, node_ByteStream *stream, node_Peer *peer);
-void spirit_visits_work(Spirits *spirits);
-void spirit_visits_end(Spirits *spirits);
+bool hosted_runs_accept(void *spirits, node_ByteStream *stream, node_Peer *peer);
+void hosted_runs_work(Spirits *spirits);
+void hosted_runs_end(Spirits *spirits);
 
 /* ---- routes.c, webhooks.c and filters.c: what starts a run ---- */
 
@@ -204,8 +204,8 @@ struct Spirits {
     core_Runs core;
     Run *runs;
     struct Chain *chains;
-    struct SpiritVisit *visits;
-    uint64_t executing_visits;
+    struct HostedRun *hosted_runs;
+    uint64_t executing_hosted;
     struct Partner *partners;
     uint64_t changes;
 

@@ -12,7 +12,7 @@ libnode_a_SOURCES += \
     runtime/enr/spirits/routes.c \
     runtime/enr/spirits/runs.c \
     runtime/enr/spirits/storage.c \
-    runtime/enr/spirits/visits.c \
+    runtime/enr/spirits/hosted.c \
     runtime/enr/spirits/webhooks.c
 else
 libnode_a_SOURCES += runtime/enr/spirits/disabled.c

@@ -212,7 +212,7 @@ static void connect_to(Run *run, dol_String executor, uint64_t price)
                                                   spirits_on_stream, spirits);
         send_frame(run,
                    &(sandbox_Frame){
-                       .kind = SANDBOX_VISIT,
+                       .kind = SANDBOX_HOST_RUN,
                        .numbers = {(int64_t)run->id, (int64_t)price, run->trigger},
                        .strings = {dol_str(run->spirit->owner), dol_str(run->spirit->name),
                                    dol_str(run->package->name.hex), sandbox_string(&run->input)}});

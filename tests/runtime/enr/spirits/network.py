@@ -152,7 +152,7 @@ def a_removed_store_does_not_come_back(lab):
 
 
 @check
-def a_visitor_cannot_block_the_runs_of_a_node(lab):
+def another_member_cannot_block_the_runs_of_a_node(lab):
     stub, released = held_engine(lab)
     owner = machine(lab, "laptop", settings="[spirits]\nmax_runs = 1")
     guest = machine(lab, "guest", stub, rights=["--guest"])
