@@ -40,6 +40,7 @@ static const char join_usage[] =
     "\n"
     "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
     "get the address and a token. If the command fails before it has joined, it can be repeated.\n"
+    "It needs a new token only if the inviting node has crashed in the middle.\n"
     "\n"
     "options:\n" SETUP_OPTIONS "      --region N          region to join (default: 0)\n"
     "      --new-region        create that region and its ledger; it must not exist yet\n"

@@ -1,6 +1,7 @@
 /* Files as a subsystem of the node: tells the core about the registry and the disk, and carries out
    its plan. */
 #include "enr/files/inner.h"
+#include "enr/host/durable.h"
 
 #include <node/node.h>
 
@@ -126,7 +127,7 @@ static void check_copies(dol_Context *ctx, files_Files *files)
         const files_Stored copy = ((const files_Stored *)files->listing.copies.data)[i];
         uint64_t key = files_registry_file_key(ctx, dol_str(copy.hash.hex));
         const files_registry_File *file = files_by_key(files, key);
-        if (files_subsystem_State_is_doomed(ctx, state, key)) {
+        if (files_subsystem_State_is_doomed(ctx, state, key) && host_may_delete(&files->waker)) {
             files_delete(files, &copy.hash);
             host_log_event(files->host, LOG_LEVEL_INFO, "file.deleted",
                            "Deleted this node's copy of %.12s, which is no longer needed.",

@@ -54,6 +54,8 @@ bool host_start_drivers(Host *host, const host_Driver *const *table, size_t coun
     if (!node_read_settings(host->config_path, drivers->settings_memory, &config,
                             &drivers->settings))
         return false;
+    host->local = node_local_open(host->config->directory);
+    node_local_warm_up(host->local);
     while (drivers->started < count) {
         Instance *one = &drivers->list[drivers->started++];
         if (one->driver->start && !one->driver->start(one->state, host))
@@ -97,6 +99,7 @@ void host_release_drivers(Host *host)
         free(one->bindings);
         free(one->state);
     }
+    node_local_close(host->local);
     dol_context_free(drivers->settings_memory);
     free(drivers);
     host->drivers = NULL;

@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-enum { FIRST_RETRY_MS = 1000, MAX_RETRY_MS = 60000 };
+enum { FIRST_RETRY_MS = 1000, MAX_RETRY_MS = 60000, DELETE_RETRY_MS = 20 };
 
 typedef struct host_Saver {
     host_Timer timer;
@@ -125,6 +125,15 @@ void host_await_durable(Host *host, host_Waiter *waiter)
     host_timer_start(&host->saver->timer, 0); /* a waiter does not wait for the backoff */
 }
 
+bool host_may_delete(host_Timer *retry)
+{
+    const Host *host = retry->host;
+    if (tlog_saved_change(host->logs) == tlog_latest_change(host->logs))
+        return true;
+    host_timer_start(retry, host->saver->retry_ms ? FIRST_RETRY_MS : DELETE_RETRY_MS);
+    return false;
+}
+
 typedef struct HeldResponse {
     host_Waiter waiter;
     http_Request *request; /* NULL once it has been freed */
@@ -135,7 +144,7 @@ static void release_response(void *user, const char *error)
     HeldResponse *held = user;
     if (error && held->request && http_retract_success(held->request))
         http_fail(held->request, 507, "not_recorded",
-                  "%s. The change is in effect on this node only, and a restart would undo it. The "
+                  "%s. The change is in effect on this node, but a restart would undo it. The "
                   "node keeps trying to save it; check its disk",
                   error);
     if (held->request)

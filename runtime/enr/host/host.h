@@ -16,6 +16,7 @@
 #include "enr/net/bytestream.h"
 #include "enr/net/messages.h"
 #include "enr/os/resources.h"
+#include "enr/storage/local_store.h"
 #include "enr/tlog/store.h"
 
 #include <node/config.h>
@@ -60,6 +61,7 @@ struct Host {
     node_Peers *peers;
     const node_Roster *roster; /* its `version` changes with the peers' membership and rights */
     tlog_Store *logs;
+    node_LocalStore *local;
     node_Links *links;
     node_ByteStreams *bytestreams;
     const node_Transport *bus; /* used if gossip.bus is set */

@@ -150,7 +150,6 @@ static bool start(void *state, Host *host)
                     .configs = host->settings->jobs,
                     .sandboxes = node_alloc(host->settings->jobs.len + 1, sizeof *jobs->sandboxes),
                     .scratch = core_new_memory(),
-                    .store = node_local_open(host->config->directory),
                     .members_version = UINT64_MAX};
     return prepare_sandboxes(jobs) && configure(jobs);
 }
@@ -160,7 +159,6 @@ static void stop(void *state)
     jobs_Jobs *jobs = state;
     jobs_end_runs(jobs);
     jobs_end_billing(jobs);
-    node_local_close(jobs->store);
     dol_context_free(jobs->scratch);
     free(jobs->sandboxes);
 }

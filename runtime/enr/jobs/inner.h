@@ -5,7 +5,6 @@
 #include "enr/core/json.h"
 #include "enr/host/driver.h"
 #include "enr/host/process.h"
-#include "enr/storage/local_store.h"
 
 #include <jobs/subsystem.h>
 
@@ -20,8 +19,7 @@ typedef struct jobs_Jobs {
     dol_List_jobs_config_JobConfig configs;
     os_Sandbox *sandboxes; /* parallel to `configs` */
     dol_Context *scratch;  /* of store.c */
-    node_LocalStore *store;
-    bool is_loaded; /* if not, a new job could overwrite a stored one */
+    bool is_loaded;        /* if not, a new job could overwrite a stored one */
     bool has_store_failed;
     struct jobs_Run *runs;
     struct jobs_Payment *payments;

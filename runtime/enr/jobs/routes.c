@@ -139,7 +139,7 @@ static void post_run(void *state, const host_Request *request)
                   "the node could not read its jobs from local.db; see its log, and restart it");
     else if (!jobs_save_new(jobs, &call.as.Submit))
         http_fail(request->http, 507, "storage_failed", "cannot store the job: %s",
-                  node_local_error(jobs->store));
+                  node_local_error(jobs->host->local));
     else
         submit(jobs, request, call.as.Submit.id, &call);
 }

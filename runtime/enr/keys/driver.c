@@ -75,7 +75,8 @@ static bool check_store(keys_Keys *keys, bool ok)
 {
     if (!ok && !keys->has_store_failed)
         host_log_event(keys->host, LOG_LEVEL_ERROR, "storage.usage_failed",
-                       "Cannot keep the usage of the API keys: %s", node_local_error(keys->store));
+                       "Cannot keep the usage of the API keys: %s",
+                       node_local_error(keys->host->local));
     keys->has_store_failed = !ok;
     return ok;
 }
@@ -86,7 +87,7 @@ static void write_usage(dol_Context *ctx, void *data)
     const keys_subsystem_State *state = keys_state(keys);
     const keys_usage_Saved saved = keys_usage_Usage_saved(ctx, &state->usage);
     dol_String json = dol_json_write(ctx, &keys_usage_Saved_type, &saved);
-    if (check_store(keys, node_local_put(keys->store, space, usage_key, json.data, json.len)))
+    if (check_store(keys, node_local_put(keys->host->local, space, usage_key, json.data, json.len)))
         keys->saved_revision = state->revision;
 }
 
@@ -101,7 +102,7 @@ static void load_usage(keys_Keys *keys)
     keys_subsystem_Call call = {.tag = keys_subsystem_Call_Restore};
     keys_usage_Saved saved;
     node_Bytes json = {0};
-    check_store(keys, node_local_get(keys->store, space, usage_key, &json));
+    check_store(keys, node_local_get(keys->host->local, space, usage_key, &json));
     if (json.len && core_read_json(keys->scratch, &keys_usage_Saved_type,
                                    (dol_String){(const char *)json.data, json.len}, &saved))
         call.as.Restore = saved;
@@ -123,7 +124,6 @@ static bool start(void *state, Host *host)
                                     .evaluate = evaluate,
                                     .registry = &keys->registry},
                         .scratch = core_new_memory(),
-                        .store = node_local_open(host->config->directory),
                         .roles_version = UINT64_MAX};
     host_registry_begin(&keys->entries);
     load_usage(keys);
@@ -135,7 +135,6 @@ static void stop(void *state)
 {
     keys_Keys *keys = state;
     save_usage(keys);
-    node_local_close(keys->store);
     host_registry_end(&keys->entries);
     dol_context_free(keys->scratch);
 }

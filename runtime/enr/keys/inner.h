@@ -7,7 +7,6 @@
 #include "enr/host/registry.h"
 #include "enr/keys/keys.h"
 #include "enr/keys/macaroon.h"
-#include "enr/storage/local_store.h"
 
 #include <keys/status.h>
 #include <keys/subsystem.h>
@@ -21,7 +20,6 @@ struct keys_Keys {
     host_Registry entries;
     keys_registry_Registry registry; /* read it through keys_registry */
     dol_Context *scratch;            /* for F_try; reset after each use */
-    node_LocalStore *store;
     uint64_t saved_revision, roles_version;
     bool has_store_failed;
     keys_Advisor *advisor;

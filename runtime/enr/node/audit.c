@@ -6,12 +6,14 @@
 #include "enr/os/files.h"
 #include "enr/tlog/chain.h"
 #include "enr/tlog/inner.h"
+#include "enr/tlog/save.h"
 
 #include <logs/audit.h>
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum {
     TICK_MS = 1000,
@@ -177,11 +179,14 @@ static void on_tick(uv_timer_t *timer)
 }
 
 /* The file lets `enr audit verify` tell a deleted audit log from a node that has never run. */
-static void mark_as_started(node_Node *node)
+void node_audit_mark_started(node_Node *node)
 {
     char path[NODE_PATH];
     node_data_path(&node->config, "started", path);
-    if (!os_write_file(path, "", 0, 0600))
+    if (access(path, F_OK) == 0)
+        return;
+    write_pending(node);
+    if (tlog_save_now(node->logs) && !os_write_file(path, "", 0, 0600))
         node_log_event(node, LOG_LEVEL_ERROR, "storage.write_failed", "Cannot write %s: %s", path,
                        strerror(errno));
 }
@@ -204,7 +209,6 @@ bool node_audit_begin(node_Node *node)
     node_log_event(node, LOG_LEVEL_ERROR, "log.damaged",
                    "logs/%s is damaged and is not used. Run 'enr audit verify' for details.",
                    label);
-    mark_as_started(node);
     return true;
 }
 

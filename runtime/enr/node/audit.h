@@ -9,6 +9,9 @@
 
 /* Requires node->logs. Returns false after logging an error. */
 bool node_audit_begin(node_Node *node);
+/* At the node's first start, saves the audit log and then records that it exists. It waits for the
+   disk, so call it before the event loop runs. */
+void node_audit_mark_started(node_Node *node);
 void node_audit_end(node_Node *node); /* call it after the event loop has ended */
 
 /* Counts a refused connection, message or request. It is cheap enough for every packet of a flood.

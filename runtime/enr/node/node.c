@@ -481,6 +481,7 @@ static int run_once(const char *config_path, const char *record, const node_Plug
                        "Listening on %s. Metrics: http://%s/metrics. "
                        "'enr status' prints the link to the status page.",
                        address, http);
+        node_audit_mark_started(node);
         node_process_pending(node);
         uv_run(&node->loop, UV_RUN_DEFAULT);
         node_upgrade_tick(node);

@@ -34,10 +34,11 @@ bool spirits_save(Spirits *spirits, const char *key, const dol_Type *type, const
     node_Bytes json = {0};
     dol_context_reset(spirits->scratch);
     bool ok = (!value || core_append_json(spirits->scratch, type, value, &json)) &&
-              node_local_put(spirits->store, space, key, json.data, json.len);
+              node_local_put(spirits->host->local, space, key, json.data, json.len);
     if (!ok && !spirits->has_store_failed)
         host_log_event(spirits->host, LOG_LEVEL_ERROR, "spirit.store_failed",
-                       "Cannot save the data of Spirits: %s", node_local_error(spirits->store));
+                       "Cannot save the data of Spirits: %s",
+                       node_local_error(spirits->host->local));
     spirits->has_store_failed = !ok;
     node_bytes_free(&json);
     return ok;
@@ -47,13 +48,13 @@ bool spirits_load(Spirits *spirits, const char *key, const dol_Type *type, void 
 {
     node_Bytes json = {0};
     dol_context_reset(spirits->scratch);
-    bool ok = node_local_get(spirits->store, space, key, &json) &&
+    bool ok = node_local_get(spirits->host->local, space, key, &json) &&
               (!json.len || core_read_json(spirits->scratch, type, sandbox_string(&json), value));
     if (!ok)
         host_log_event(spirits->host, LOG_LEVEL_ERROR, "spirit.store_failed",
                        "Cannot read the data of Spirits: %s",
                        json.len ? "local.db has an invalid value"
-                                : node_local_error(spirits->store));
+                                : node_local_error(spirits->host->local));
     node_bytes_free(&json);
     return ok;
 }
@@ -79,6 +80,7 @@ static void work(void *user, dol_Context *ctx)
     (void)ctx;
     if (spirits->has_new_entries)
         registry_update(spirits);
+    registry_collect_garbage(spirits);
     filters_work(spirits);
     runs_work(spirits);
     hosted_runs_work(spirits);
@@ -170,7 +172,6 @@ static bool start(void *state, Host *host)
                          .config = &host->settings->spirits,
                          .scratch = core_new_memory(),
                          .memory = core_new_memory(),
-                         .store = node_local_open(host->config->directory),
                          .soon = {.host = host, .fire = work, .user = spirits},
                          .pool = {.loop = host->loop, .wake = spirits_wake, .user = spirits},
                          .core = {.holds = host->holds, .perform = perform, .user = spirits}};
@@ -206,7 +207,6 @@ static void stop(void *state)
     sandbox_clear(&spirits->pool);
     core_runs_free(&spirits->core);
     host_forget_payments(spirits->host, spirits);
-    node_local_close(spirits->store);
     dol_context_free(spirits->scratch);
     dol_context_free(spirits->memory);
 }

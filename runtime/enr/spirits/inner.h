@@ -14,7 +14,6 @@
 #include "enr/common/text.h"
 #include "enr/memory/memory.h"
 #include "enr/sandbox/pool.h"
-#include "enr/storage/local_store.h"
 
 #include <spirits/storage.h>
 
@@ -53,6 +52,7 @@ typedef struct Spirit {
     sandbox_Package *package; /* NULL if the Spirit cannot run; `problem` then says why */
     char problem[ERROR_BYTES];
     bool is_examined, is_missing; /* the blob has been looked for; it has to be fetched */
+    bool has_obsolete_data;       /* it was removed, but its store has not been erased yet */
     size_t fetches;
     host_Rpc *download; /* of the package, or NULL */
 
@@ -63,6 +63,7 @@ typedef struct Spirit {
 
 void registry_begin(Spirits *spirits);
 void registry_update(Spirits *spirits); /* loads and unloads packages, and tells the core */
+void registry_collect_garbage(Spirits *spirits); /* deletes unused packages and stores */
 /* Repeats the deployments that were made while the clock was far ahead. */
 void registry_follow_clock(Spirits *spirits);
 void registry_end(Spirits *spirits);
@@ -192,13 +193,12 @@ struct Spirits {
     const spirits_config_SpiritsConfig *config;
     dol_Context *scratch; /* see spirits_scratch */
     dol_Context *memory;  /* for the storages */
-    node_LocalStore *store;
     bool has_store_failed;
     host_Timer soon;
     uint64_t shutdown_ms; /* or 0 */
 
     Spirit *list;
-    bool has_new_entries;
+    bool has_new_entries, has_garbage;
     host_Endpoint *packages, *storages;
     sandbox_Pool pool;
     core_Runs core;

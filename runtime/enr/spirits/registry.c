@@ -1,6 +1,7 @@
 /* Follows the `spirit` entries of the signed logs, and fetches their packages. Each member has its
    own names, so the result does not depend on the order in which the logs arrive. */
 #include "enr/spirits/inner.h"
+#include "enr/host/durable.h"
 #include "enr/tlog/save.h"
 
 #include <spirits/replication.h>
@@ -198,9 +199,17 @@ static void unload(Spirit *spirit, const char *problem)
     node_format(spirit->problem, sizeof spirit->problem, "%s", problem);
 }
 
+static void erase_obsolete_data(Spirits *spirits, Spirit *spirit)
+{
+    if (spirit->has_obsolete_data)
+        storage_erase(spirits, spirit);
+    spirit->has_obsolete_data = false;
+}
+
 static void load(Spirits *spirits, Spirit *spirit)
 {
     node_Bytes bytes;
+    erase_obsolete_data(spirits, spirit);
     unload(spirit, "this node has not received its package yet");
     spirit->is_missing = !blobs_get(spirits->host->config->directory, &spirit->wanted, &bytes);
     if (spirit->is_missing || !(spirit->package = sandbox_open_package(&bytes, spirit->problem)))
@@ -276,7 +285,7 @@ static bool examine(Spirits *spirits, Spirit *spirit)
     spirit->is_examined = true;
     if (!was_examined && is_removed) {
         unload(spirit, "it was removed");
-        storage_erase(spirits, spirit);
+        spirit->has_obsolete_data = true;
     } else if (!was_examined) {
         load(spirits, spirit);
     }
@@ -328,8 +337,18 @@ void registry_update(Spirits *spirits)
         return;
     spirits_report_machine(spirits);
     report_deployments(spirits);
-    blobs_collect(spirits->host->config->directory, is_used, spirits);
+    spirits->has_garbage = true;
     spirits_wake(spirits);
+}
+
+void registry_collect_garbage(Spirits *spirits)
+{
+    if (!spirits->has_garbage || !host_may_delete(&spirits->soon))
+        return;
+    spirits->has_garbage = false;
+    for (Spirit *spirit = spirits->list; spirit; spirit = spirit->next)
+        erase_obsolete_data(spirits, spirit);
+    blobs_collect(spirits->host->config->directory, is_used, spirits);
 }
 
 void registry_follow_clock(Spirits *spirits)

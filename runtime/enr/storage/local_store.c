@@ -65,6 +65,12 @@ static bool open_database(node_LocalStore *store)
     return false;
 }
 
+void node_local_warm_up(node_LocalStore *store)
+{
+    if (store->db || open_database(store))
+        sqlite3_exec(store->db, "PRAGMA user_version = 0", NULL, NULL, NULL);
+}
+
 /* Binds ?1 and, unless `key` is NULL, ?2. Returns NULL on failure. */
 static sqlite3_stmt *prepare(node_LocalStore *store, const char *sql, const char *space,
                              const char *key)

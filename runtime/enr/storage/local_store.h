@@ -10,6 +10,9 @@ typedef struct node_LocalStore node_LocalStore;
 
 /* The file is created by the first write. */
 node_LocalStore *node_local_open(const char *directory);
+/* Creates the file and its write-ahead log now, so that the first write need not wait for several
+   syncs. If this fails, that write tries again and reports the failure. */
+void node_local_warm_up(node_LocalStore *store);
 void node_local_close(node_LocalStore *store); /* accepts NULL */
 /* Describes the latest failure. All of the following functions return false if they fail. */
 const char *node_local_error(const node_LocalStore *store);

@@ -213,7 +213,7 @@ static bool append_bundle(tlog_Store *store, tlog_Type type, const node_Bytes *b
     }
     tlog_fail_io(store, "write", log->directory);
     tlog_log_drop_staged(log);
-    if (is_signed)
+    if (is_signed && !log->saves_later)
         store->life = 0; /* the checkpoint may be on disk, so its size must not be signed again */
     return false;
 }

@@ -181,6 +181,11 @@ bool tlog_finish_save(tlog_Save *save)
             record_success(save);
     }
     free_save(save);
+    if (error == EBADMSG)
+        return tlog_fail(store,
+                         "the disk has lost unsaved entries of %s; restart the node, which "
+                         "then continues without them",
+                         store->directory);
     errno = error;
     return !error || tlog_fail_io(store, "write to", store->directory);
 }

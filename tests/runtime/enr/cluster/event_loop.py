@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 2
+# CHECKS: 3
 # WAITS
 # LONG
 # NEEDS: enr:node namespaces
@@ -37,6 +37,8 @@ def commands(lab, admin, peer):
     succeed(admin, "file", "add", str(lab.path("recipe")))
     expect(until(lambda: shows(peer, "recipe", "file", "list")), "no file on the peer")
     yield "a file"
+    succeed(admin, "job", "run", "nothing")
+    yield "the first job"
     third = lab.member(admin)
     expect(until(lambda: peer.accepts(third)), "the peer does not accept the new node")
     yield "a join"
@@ -47,7 +49,7 @@ def commands(lab, admin, peer):
 
 with scenario(on_machines=True) as lab:
     lab.enable_faults()
-    admin = lab.found()
+    admin = lab.found(settings='[[jobs]]\nname = "nothing"\ncommand = ["true"]\n')
     peer = lab.member(admin)
     admin.stop()
     admin.start()
@@ -70,3 +72,15 @@ with scenario(on_machines=True) as lab:
     lab.verify("a change that is not on the disk fails, and reaches no peer until it is saved",
                failed.returncode != 0 and "Input/output error" in failed.output and is_withheld
                and until(lambda: shows(peer, "tablet", "key", "list")))
+
+    peer.stop()
+    pathlib.Path(lab.path("diary")).write_text("the only copy")
+    succeed(admin, "file", "add", str(lab.path("diary")))
+    admin.machine.fault("eio")
+    failed = admin.enr("file", "remove", "diary")
+    admin.let_run(1)
+    admin.kill()
+    admin.machine.repair("eio")
+    admin.start()
+    lab.verify("a removal that is not on the disk deletes no data",
+               failed.returncode != 0 and admin.enr("file", "get", "diary").returncode == 0)
