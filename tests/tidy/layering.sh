@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 5
+# CHECKS: 7
 # BUILD: optimized
 # NEEDS: python3
 # No directory may include or import a higher layer. The rules for compiler/ are below; layering.py
