@@ -87,7 +87,7 @@ AC_SUBST([CMOCKA_LIBS])
 AM_CONDITIONAL([CMOCKA], [test "$have_cmocka" = yes])
 ])
 
-# DOLC_CHECK_CONSENSUS(VERSION): finds out whether runtime/enr/engines can be built, which needs this
+# DOLC_CHECK_CONSENSUS(VERSION): finds out whether runtime/enr/base/engines can be built, which needs this
 # version of Rust or a later one, and crates that cargo has or can download. Sets have_consensus and
 # why_no_consensus.
 AC_DEFUN([DOLC_CHECK_CONSENSUS], [
@@ -105,7 +105,7 @@ AS_IF([test "$with_consensus" = no], [why_no_consensus=" (switched off)"],
            [why_no_consensus=" (rustc is ${dolc_rust:-missing}, and it needs $1)"])])
 AS_IF([test -z "$why_no_consensus"],
       [AC_MSG_CHECKING([for the crates of the consensus engine])
-       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/engines/Cargo.toml" \
+       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/base/engines/Cargo.toml" \
                   >&AS_MESSAGE_LOG_FD 2>&1],
              [have_consensus=yes],
              [why_no_consensus=" (cargo can't download its crates: see config.log)"])
@@ -235,7 +235,7 @@ AS_IF([test "$with_spirits" = no], [why_no_spirits=" (switched off)"],
            [why_no_spirits=" (it needs rustc $1: install rustc-web from bookworm-security)"])])
 AS_IF([test -z "$why_no_spirits"],
       [AC_MSG_CHECKING([for the crates of the WebAssembly engine])
-       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/worker/Cargo.toml" \
+       AS_IF([$CARGO fetch --locked --manifest-path "$srcdir/runtime/enr/platform/worker/Cargo.toml" \
                   >&AS_MESSAGE_LOG_FD 2>&1],
              [have_spirits=yes],
              [why_no_spirits=" (cargo can't download its crates: see config.log)"])

@@ -1,6 +1,6 @@
 /* Compares the speed of a simulated network in its tenth hour with that in its first. The speed of
    a shared machine changes within seconds, so an old and a new network run in turns. */
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <stdlib.h>
 #include <time.h>

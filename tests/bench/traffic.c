@@ -1,5 +1,5 @@
 /* Prints the traffic of an idle node and of a join in simulated networks of 10 and 1,000 nodes. */
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <stdlib.h>
 

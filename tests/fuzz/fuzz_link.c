@@ -1,4 +1,4 @@
-/* Fuzzes the links between nodes (runtime/enr/net/). The first byte selects the attacker:
+/* Fuzzes the links between nodes (runtime/enr/platform/net/). The first byte selects the attacker:
 
        0  a stranger; the input is XORed onto a genuine ClientHello
        1  an attacker on the path; the input is XORed onto a genuine datagram

@@ -4,7 +4,7 @@
    current directory or on the PATH. */
 #include "fuzz.h"
 
-#include "enr/identity/rekey.h"
+#include "enr/platform/identity/rekey.h"
 #include "enr/client/http.h"
 #include "enr/node/node.h"
 

@@ -2,9 +2,9 @@
    messages. The first byte selects the parser. */
 #include "fuzz.h"
 
-#include "enr/consensus/consensus.h"
+#include "enr/base/consensus/consensus.h"
 #include "enr/core/core.h"
-#include "enr/identity/peers.h"
+#include "enr/platform/identity/peers.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,11 @@ import re
 
 from checks import C, check, code, files, read
 
-# Each directory of runtime/, and the directories that it may include besides itself.
+# The top-level directories of runtime/enr/, from the bottom up. None includes a later one.
+TIERS = "base client core platform host node cluster gateway files memory workloads cli dev main.c"
+TIERS = TIERS.split()
+
+# Each component of runtime/, and the components that it may include besides itself.
 PLATFORM = "util dol common os consensus crypto core config identity http net storage tlog"
 DRIVER = PLATFORM + " host"
 C_LAYERS = {
@@ -38,11 +42,11 @@ C_LAYERS = {
     "memory": DRIVER + " gateway federation",
     "spirits": DRIVER + " blobs sandbox gateway memory",
     "fleet": DRIVER + " blobs files inference",
-    "cli": DRIVER + " node sim client gateway recovery blobs files sandbox keys inference",
+    "cli": DRIVER + " node client gateway recovery blobs files sandbox keys inference",
     "chaos": DRIVER + " node sim client cli",
     "main.c": "cli",
 }
-# A directory that is not listed is a driver, which may include what DRIVER lists. So are these.
+# A component that is not listed is a driver, which may include what DRIVER lists. So are these.
 DRIVERS = "files gateway federation inference memory spirits fleet".split()
 # All that a driver may include of another.
 INTERFACES = {"keys/keys.h", "gateway/extension.h", "federation/federation.h", "files/files.h",
@@ -73,7 +77,7 @@ DOL_LAYERS = {
 DOL_ON_TOP = {"node", "chaos", "demo"}
 # The other modules of specs/enr/ are about credits and prices.
 MESH_MAY_IMPORT = {"enr.types", "enr.nexus"}
-INCLUDE = re.compile(r'^ *# *include *"(?:\.\./)*(\w+)/(\w+)', re.M)
+INCLUDE = re.compile(r'^ *# *include *"(?:\.\./)*(\w+/.*)"', re.M)
 # What macOS or musl lacks, or implements with other guarantees.
 PLATFORM_CALL = re.compile(
     r"\b(?:prctl|unshare|setns|mount|syscall|pipe2|accept4|dup3|signalfd|eventfd|timerfd_\w+|epoll_\w+"
@@ -83,11 +87,23 @@ PLATFORM_CALL = re.compile(
     r"|O_PATH|TEMP_FAILURE_RETRY|st_[acm]tim|SECCOMP_\w+)\b")
 
 
+def component(path):
+    """Returns the innermost directory of a path below runtime/. node/api/ is a part of the node."""
+    parts = path.removeprefix("runtime/").replace("node/api/", "node/").split("/")
+    return parts[0] if parts[0] != "enr" else parts[-2] if len(parts) > 2 else parts[1]
+
+
+def tier(path):
+    """Returns the position in TIERS. A new directory counts as a driver that nothing includes."""
+    top = path.removeprefix("runtime/").split("/")[1]
+    return TIERS.index(top if top in TIERS else "workloads")
+
+
 @check("only os/ has the calls that are specific to Linux or glibc")
 def platform_calls():
     # `enr chaos --real` injects its faults through Linux's namespaces.
     for path in files("runtime/enr", C):
-        if path.split("/")[2] not in ("os", "chaos"):
+        if component(path) not in ("os", "chaos"):
             found = PLATFORM_CALL.findall(code(path)) + re.findall(r'"(/proc|/sys)/', read(path))
             yield from (f"{path} uses {name}" for name in sorted(set(found)))
 
@@ -96,12 +112,12 @@ def platform_calls():
 def c_violations():
     compiler = {path.split("/")[1] for path in files("compiler", C)}
     for path in files("runtime", C):
-        parts = path.split("/")
-        layer = parts[2] if parts[1] == "enr" else parts[1]
-        allowed = C_LAYERS.get(layer, DRIVER).split() + [layer]
-        for first, second in INCLUDE.findall(read(path)):
-            if first in compiler or (second if first == "enr" else first) not in allowed:
-                yield f"{path} includes {first}/{second}"
+        allowed = C_LAYERS.get(component(path), DRIVER).split() + [component(path)]
+        for header in INCLUDE.findall(read(path)):
+            is_above = path.startswith("runtime/enr/") and header.startswith("enr/") and \
+                tier(header) > tier(path)
+            if header.split("/")[0] in compiler or component(header) not in allowed or is_above:
+                yield f"{path} includes {header}"
 
 
 def cycle_in(graph):
@@ -118,11 +134,12 @@ def is_driver(directory):
 @check("a driver uses the host, and only the interfaces of other drivers")
 def driver_violations():
     for path in files("runtime/enr", C):
-        own = path.split("/")[2]
+        own = component(path)
         if not is_driver(own):
             continue
         yield from (f"{path} uses {name}" for name in sorted(set(HOST_MECHANISM.findall(code(path)))))
-        for other, name in re.findall(r'^ *# *include *"enr/(\w+)/(.*)"', read(path), re.M):
+        for header in INCLUDE.findall(read(path)):
+            other, name = component(header), header.split("/")[-1]
             if other != own and is_driver(other) and f"{other}/{name}" not in INTERFACES:
                 yield f"{path} includes {other}/{name}"
 
@@ -132,10 +149,10 @@ def call_cycles():
     # The includes do not show this, because a header can declare another directory's functions.
     sources = [path for path in files("runtime/enr", ".c") if not path.endswith("/disabled.c")]
     definition = re.compile(r"^(?!static|#)(?:\w[^\n;{}()=]*[ *])?([a-z]\w*_\w+)\([^;{}]*\)\s*\{", re.M)
-    homes = {name: path.split("/")[2] for path in sources for name in definition.findall(code(path))}
+    homes = {name: component(path) for path in sources for name in definition.findall(code(path))}
     callees = {}
     for path in sources:
-        own = path.split("/")[2]
+        own = component(path)
         names = set(re.findall(r"(?<![.>\w])\w+", code(path)))
         names -= set(re.findall(r"^static [^\n(]*?(\w+)\(", code(path), re.M))
         callees.setdefault(own, set()).update({homes[name] for name in names & homes.keys()} - {own})

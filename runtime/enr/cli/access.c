@@ -1,6 +1,6 @@
 #include "enr/cli/access.h"
 
-#include "enr/os/clock.h"
+#include "enr/base/os/clock.h"
 #include "util/fs.h"
 #include "util/out.h"
 #include "util/utf8.h"

@@ -5,7 +5,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/core/json.h"
-#include "enr/keys/macaroon.h"
+#include "enr/gateway/keys/macaroon.h"
 
 typedef struct AccessCommand {
     enr_Request request;

@@ -6,7 +6,7 @@
 #include "enr/cli/apply.h"
 #include "enr/cli/cli.h"
 #include "enr/core/json.h"
-#include "enr/identity/roster.h"
+#include "enr/platform/identity/roster.h"
 #include "util/fs.h"
 
 #include <fleet/desired.h>

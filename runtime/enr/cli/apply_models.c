@@ -3,7 +3,7 @@
 
 #include "enr/cli/file.h"
 #include "enr/files/hash.h"
-#include "enr/inference/gguf.h"
+#include "enr/workloads/inference/gguf.h"
 
 #include <errno.h>
 

@@ -3,10 +3,10 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/core/json.h"
-#include "enr/identity/setup.h"
-#include "enr/tlog/inclusion.h"
-#include "enr/tlog/inner.h"
-#include "enr/tlog/verify.h"
+#include "enr/platform/identity/setup.h"
+#include "enr/platform/tlog/inclusion.h"
+#include "enr/platform/tlog/inner.h"
+#include "enr/platform/tlog/verify.h"
 #include "util/out.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* enr file: adds, fetches, lists and removes the network's files. */
 #include "enr/cli/file_import.h"
 #include "enr/cli/json_writer.h"
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <files/registry.h>
 

@@ -1,9 +1,9 @@
 /* enr revoke, promote, rekey and leave: the commands that change a node's membership. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
-#include "enr/common/private.h"
-#include "enr/identity/actions.h"
-#include "enr/identity/setup.h"
+#include "enr/base/common/private.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/setup.h"
 
 #include <errno.h>
 #include <getopt.h>

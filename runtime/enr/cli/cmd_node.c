@@ -2,10 +2,10 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
-#include "enr/storage/wal.h"
-#include "enr/common/private.h"
+#include "enr/platform/storage/wal.h"
+#include "enr/base/common/private.h"
 #include "enr/node/node.h"
-#include "enr/storage/posix_disk.h"
+#include "enr/platform/storage/posix_disk.h"
 
 #include <errno.h>
 #include <getopt.h>

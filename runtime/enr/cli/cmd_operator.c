@@ -1,8 +1,8 @@
 /* enr operator: its options, and the loop that lists, applies and watches. */
 #include "enr/cli/cli.h"
 #include "enr/cli/operator.h"
-#include "enr/common/backoff.h"
-#include "enr/os/process.h"
+#include "enr/base/common/backoff.h"
+#include "enr/base/os/process.h"
 #include "util/fs.h"
 #include "util/out.h"
 

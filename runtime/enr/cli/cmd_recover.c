@@ -1,12 +1,12 @@
 /* enr recover and follow: the commands that move a node to the next generation of its network. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
-#include "enr/os/files.h"
-#include "enr/storage/directory_format.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/storage/directory_format.h"
 #include "enr/cli/recovery_report.h"
-#include "enr/common/private.h"
-#include "enr/identity/generation.h"
-#include "enr/net/join.h"
+#include "enr/base/common/private.h"
+#include "enr/platform/identity/generation.h"
+#include "enr/platform/net/join.h"
 
 #include <errno.h>
 #include <getopt.h>

@@ -2,8 +2,8 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/gateway_report.h"
 #include "enr/cli/node_commands.h"
-#include "enr/common/log.h"
-#include "enr/os/files.h"
+#include "enr/base/common/log.h"
+#include "enr/base/os/files.h"
 #include "util/out.h"
 
 #include <assert.h>

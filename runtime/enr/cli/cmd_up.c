@@ -2,8 +2,8 @@
    temporary directory that is removed on exit. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
-#include "enr/common/log.h"
-#include "enr/os/process.h"
+#include "enr/base/common/log.h"
+#include "enr/base/os/process.h"
 
 #include <errno.h>
 #include <ftw.h>

@@ -1,6 +1,6 @@
 #include "enr/cli/file_import.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include "util/fs.h"
 

@@ -6,7 +6,7 @@
 #ifndef ENR_CLI_FILE_H
 #define ENR_CLI_FILE_H
 
-#include "enr/blobs/store.h"
+#include "enr/platform/blobs/store.h"
 #include "enr/cli/node_commands.h"
 
 enum { ENR_FILE_NAME_BYTES = 201 };

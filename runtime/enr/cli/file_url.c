@@ -2,7 +2,7 @@
    sections 13.1.5 and 14). */
 #include "enr/cli/file_import.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #ifdef ENR_GATEWAY
 

@@ -2,8 +2,6 @@ enr_SOURCES += \
     runtime/enr/cli/cli.c runtime/enr/cli/cli.h \
     runtime/enr/cli/cmd_route.c \
     runtime/enr/cli/commands.def \
-    runtime/enr/cli/faults.c \
-    runtime/enr/cli/topology.c \
     runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
     runtime/enr/cli/user_module.c \
     runtime/enr/main.c

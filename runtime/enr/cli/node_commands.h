@@ -2,9 +2,9 @@
 #ifndef ENR_CLI_NODE_COMMANDS_H
 #define ENR_CLI_NODE_COMMANDS_H
 
-#include "enr/common/log.h"
+#include "enr/base/common/log.h"
 #include "enr/client/payment.h"
-#include "enr/config/config.h"
+#include "enr/platform/config/config.h"
 
 enum { ENR_REQUEST_TIMEOUT_S = 60 };
 

@@ -2,7 +2,7 @@
 #include "enr/cli/apply.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/operator.h"
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 #include "util/out.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include "enr/identity/network.h"
+#include "enr/platform/identity/network.h"
 
 #include <getopt.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #ifndef ENR_CLI_RECOVERY_REPORT_H
 #define ENR_CLI_RECOVERY_REPORT_H
 
-#include "enr/recovery/plan.h"
+#include "enr/cluster/recovery/plan.h"
 
 void enr_print_recovery(const recovery_Plan *plan);
 /* `archive` is the directory with the old generation's files, or NULL in a dry run. */

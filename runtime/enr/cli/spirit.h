@@ -5,7 +5,7 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/core/json.h"
-#include "enr/sandbox/pool.h"
+#include "enr/platform/sandbox/pool.h"
 #include "util/fs.h"
 #include "util/out.h"
 

@@ -1,6 +1,6 @@
 /* enr spirit build: compiles, proves and signs a Spirit. */
 #include "enr/cli/spirit.h"
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 #include "util/process.h"
 
 #include <spawn.h>

@@ -1,7 +1,7 @@
 /* enr spirit new: creates a directory with a manifest and a source file. */
 #include "enr/cli/spirit.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <sys/stat.h>
 

@@ -1,10 +1,10 @@
 /* enr spirit run PATH: runs a Spirit on a temporary network of one real node. */
 #include "enr/cli/cmd_up.h"
 #include "enr/cli/spirit.h"
-#include "enr/identity/rekey.h"
-#include "enr/os/files.h"
-#include "enr/os/process.h"
-#include "enr/os/sockets.h"
+#include "enr/platform/identity/rekey.h"
+#include "enr/base/os/files.h"
+#include "enr/base/os/process.h"
+#include "enr/base/os/sockets.h"
 
 #include <spirits/patterns.h>
 

@@ -1,7 +1,7 @@
 /* The demo provider of enr up: an OpenAI-compatible server that always gives the same answer. */
 #include "enr/cli/cmd_up.h"
-#include "enr/http/server.h"
-#include "enr/os/process.h"
+#include "enr/platform/http/server.h"
+#include "enr/base/os/process.h"
 
 #include <unistd.h>
 

@@ -2,9 +2,9 @@
    node invites the next, and the founder pays every other node its initial credits. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
-#include "enr/identity/rekey.h"
-#include "enr/net/interfaces.h"
-#include "enr/net/join.h"
+#include "enr/platform/identity/rekey.h"
+#include "enr/platform/net/interfaces.h"
+#include "enr/platform/net/join.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -1,6 +1,6 @@
 #include "enr/client/http.h"
 
-#include "enr/os/sockets.h"
+#include "enr/base/os/sockets.h"
 
 #include "util/num.h"
 

@@ -2,7 +2,7 @@
 noinst_LTLIBRARIES += libenr-http.la
 libenr_http_la_SOURCES = runtime/enr/client/http.c runtime/enr/client/http.h \
     runtime/enr/client/payment.c runtime/enr/client/payment.h \
-    runtime/enr/os/sockets.c runtime/enr/os/sockets.h
+    runtime/enr/base/os/sockets.c runtime/enr/base/os/sockets.h
 
 # Only the utilities that the JSON parser needs are included, so libenr depends on libc alone.
 lib_LTLIBRARIES += libenr.la

@@ -1,5 +1,5 @@
 /* Runs each input of core.h as one transaction on the node's DOL system. */
-#include "enr/common/backoff.h"
+#include "enr/base/common/backoff.h"
 #include "enr/core/inner.h"
 #include "enr/core/upgrade.h"
 

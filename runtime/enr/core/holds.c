@@ -1,6 +1,6 @@
 #include "enr/core/holds.h"
 
-#include "enr/common/bytes.h"
+#include "enr/base/common/bytes.h"
 #include "enr/core/json.h"
 
 #include <node/api.h>

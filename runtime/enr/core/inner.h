@@ -2,7 +2,7 @@
 #ifndef ENR_CORE_INNER_H
 #define ENR_CORE_INNER_H
 
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/rate_limit.h"
 #include "enr/core/authorization.h"
 #include "enr/core/entry_cache.h"
 

@@ -2,7 +2,7 @@
 #ifndef ENR_CORE_JSON_H
 #define ENR_CORE_JSON_H
 
-#include "enr/common/bytes.h"
+#include "enr/base/common/bytes.h"
 
 #include <dol/dol.h>
 

@@ -1,6 +1,6 @@
 #include "enr/core/restart.h"
 
-#include "enr/common/bytes.h"
+#include "enr/base/common/bytes.h"
 #include "enr/core/group.h"
 #include "enr/core/voter.h"
 

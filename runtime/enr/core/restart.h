@@ -7,7 +7,7 @@
 #ifndef ENR_CORE_RESTART_H
 #define ENR_CORE_RESTART_H
 
-#include "enr/consensus/consensus.h"
+#include "enr/base/consensus/consensus.h"
 
 enum {
     CORE_RESTART_WAIT_MS = 10000, /* the default of core_VoterStart.wait_ms */

@@ -3,7 +3,7 @@
 #ifndef ENR_CORE_RUNS_H
 #define ENR_CORE_RUNS_H
 
-#include "enr/common/bytes.h"
+#include "enr/base/common/bytes.h"
 #include "enr/core/holds.h"
 
 #include <spirits/subsystem.h>

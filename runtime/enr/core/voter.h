@@ -8,7 +8,7 @@
 #ifndef ENR_CORE_VOTER_H
 #define ENR_CORE_VOTER_H
 
-#include "enr/consensus/consensus.h"
+#include "enr/base/consensus/consensus.h"
 #include "enr/core/core.h"
 #include "enr/core/restart.h"
 

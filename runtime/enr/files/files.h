@@ -5,8 +5,8 @@
 #ifndef ENR_FILES_FILES_H
 #define ENR_FILES_FILES_H
 
-#include "enr/blobs/store.h"
-#include "enr/config/config.h"
+#include "enr/platform/blobs/store.h"
+#include "enr/platform/config/config.h"
 #include "enr/host/driver.h"
 
 extern const host_Driver files_driver;

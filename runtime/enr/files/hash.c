@@ -1,6 +1,6 @@
 #include "enr/files/hash.h"
 
-#include "enr/crypto/crypto.h"
+#include "enr/base/crypto/crypto.h"
 
 #include <sodium.h>
 

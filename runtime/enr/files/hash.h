@@ -2,7 +2,7 @@
 #ifndef ENR_FILES_HASH_H
 #define ENR_FILES_HASH_H
 
-#include "enr/blobs/store.h"
+#include "enr/platform/blobs/store.h"
 
 enum { FILES_HASH_BYTES = 32 };
 

@@ -6,7 +6,7 @@
 #ifndef ENR_FILES_INNER_H
 #define ENR_FILES_INNER_H
 
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/files/files.h"
 #include "enr/files/store.h"

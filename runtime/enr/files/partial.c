@@ -1,6 +1,6 @@
 #include "enr/files/partial.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -2,8 +2,8 @@
 #include "enr/files/inner.h"
 
 #include "enr/host/durable.h"
-#include "enr/os/files.h"
-#include "enr/tlog/save.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/tlog/save.h"
 
 #include <node/node.h>
 

@@ -1,7 +1,7 @@
 #include "enr/files/store.h"
 
 #include "enr/core/json.h"
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <files/registry.h>
 

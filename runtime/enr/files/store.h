@@ -3,7 +3,7 @@
 #ifndef ENR_FILES_STORE_H
 #define ENR_FILES_STORE_H
 
-#include "enr/config/config.h"
+#include "enr/platform/config/config.h"
 #include "enr/files/hash.h"
 
 /* Each file in the store is named by a hash and one of these suffixes. */

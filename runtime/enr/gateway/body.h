@@ -3,7 +3,7 @@
 #ifndef ENR_GATEWAY_BODY_H
 #define ENR_GATEWAY_BODY_H
 
-#include "enr/common/span.h"
+#include "enr/base/common/span.h"
 
 enum { MODEL_NAME_BYTES = 200, BODY_ERROR_BYTES = 200 }; /* buffer sizes, with the NUL */
 

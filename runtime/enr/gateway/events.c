@@ -1,6 +1,6 @@
 #include "enr/gateway/events.h"
 
-#include "enr/common/text.h"
+#include "enr/base/common/text.h"
 
 #include <assert.h>
 #include <inttypes.h>

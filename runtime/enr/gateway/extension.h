@@ -2,7 +2,7 @@
 #ifndef ENR_GATEWAY_EXTENSION_H
 #define ENR_GATEWAY_EXTENSION_H
 
-#include "enr/keys/keys.h"
+#include "enr/gateway/keys/keys.h"
 #include "enr/host/driver.h"
 
 #include <federation/protocol.h>

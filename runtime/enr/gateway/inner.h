@@ -8,15 +8,15 @@
 #ifndef ENR_GATEWAY_INNER_H
 #define ENR_GATEWAY_INNER_H
 
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/gateway/extension.h"
-#include "enr/os/hardware.h"
+#include "enr/base/os/hardware.h"
 #include "enr/gateway/ollama.h"
 #include "enr/gateway/seal.h"
-#include "enr/common/text.h"
+#include "enr/base/common/text.h"
 #include "enr/host/driver.h"
-#include "enr/sandbox/pool.h"
+#include "enr/platform/sandbox/pool.h"
 #include "util/json.h"
 
 #include <gateway/billing.h>

@@ -1,6 +1,6 @@
 #include "enr/gateway/ollama.h"
 
-#include "enr/common/text.h"
+#include "enr/base/common/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef ENR_GATEWAY_SEAL_H
 #define ENR_GATEWAY_SEAL_H
 
-#include "enr/crypto/keys.h"
+#include "enr/base/crypto/keys.h"
 
 #include <gateway/balancer.h>
 

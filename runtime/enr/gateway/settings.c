@@ -1,7 +1,7 @@
 /* Reads everything that can fail before any of it is applied, so that a reload is atomic. */
 #include "enr/gateway/inner.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <errno.h>
 

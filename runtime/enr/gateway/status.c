@@ -1,7 +1,7 @@
 /* The gateway's health, status and Prometheus metrics. */
-#include "enr/os/clock.h"
+#include "enr/base/os/clock.h"
 #include "enr/gateway/inner.h"
-#include "enr/http/metrics.h"
+#include "enr/platform/http/metrics.h"
 
 #include <gateway/openai.h>
 #include <gateway/presence.h>

@@ -1,7 +1,7 @@
 /* libcurl in the event loop of libuv, as described in https://curl.se/libcurl/c/multi-uv.html. */
 #include "enr/gateway/inner.h"
 
-#include "enr/os/sockets.h"
+#include "enr/base/os/sockets.h"
 
 #include <stdlib.h>
 #include <strings.h>

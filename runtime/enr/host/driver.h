@@ -9,7 +9,7 @@
 
 #include "enr/host/host.h"
 #include "enr/host/routes.h"
-#include "enr/http/metrics.h"
+#include "enr/platform/http/metrics.h"
 
 typedef struct node_api_HealthResponse node_api_HealthResponse; /* <node/api.h> */
 typedef struct node_api_StatusResponse node_api_StatusResponse;

@@ -1,7 +1,7 @@
 #include "enr/host/durable.h"
 
-#include "enr/common/backoff.h"
-#include "enr/tlog/inner.h"
+#include "enr/base/common/backoff.h"
+#include "enr/platform/tlog/inner.h"
 
 #include <stdlib.h>
 

@@ -7,17 +7,17 @@
 #ifndef ENR_HOST_HOST_H
 #define ENR_HOST_HOST_H
 
-#include "enr/common/log.h"
-#include "enr/config/config.h"
+#include "enr/base/common/log.h"
+#include "enr/platform/config/config.h"
 #include "enr/core/holds.h"
 #include "enr/host/router.h"
-#include "enr/http/server.h"
-#include "enr/identity/roster.h"
-#include "enr/net/bytestream.h"
-#include "enr/net/messages.h"
-#include "enr/os/resources.h"
-#include "enr/storage/local_store.h"
-#include "enr/tlog/store.h"
+#include "enr/platform/http/server.h"
+#include "enr/platform/identity/roster.h"
+#include "enr/platform/net/bytestream.h"
+#include "enr/platform/net/messages.h"
+#include "enr/base/os/resources.h"
+#include "enr/platform/storage/local_store.h"
+#include "enr/platform/tlog/store.h"
 
 #include <node/config.h>
 #include <scheduler/offer.h>

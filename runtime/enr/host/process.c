@@ -1,8 +1,8 @@
 #include "enr/host/process.h"
 
-#include "enr/os/clock.h"
-#include "enr/os/files.h"
-#include "enr/os/sockets.h"
+#include "enr/base/os/clock.h"
+#include "enr/base/os/files.h"
+#include "enr/base/os/sockets.h"
 
 #include <assert.h>
 #include <errno.h>

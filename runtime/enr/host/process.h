@@ -4,7 +4,7 @@
 #define ENR_HOST_PROCESS_H
 
 #include "enr/host/host.h"
-#include "enr/os/process.h"
+#include "enr/base/os/process.h"
 
 enum { HOST_STOP_GRACE_MS = 5000 /* between SIGTERM and SIGKILL */ };
 

@@ -4,8 +4,8 @@
 #ifndef ENR_HOST_ROUTER_H
 #define ENR_HOST_ROUTER_H
 
-#include "enr/net/interfaces.h"
-#include "enr/net/link.h"
+#include "enr/platform/net/interfaces.h"
+#include "enr/platform/net/link.h"
 
 /* Each function receives `user`. */
 typedef struct host_Router {

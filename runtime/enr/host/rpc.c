@@ -1,7 +1,7 @@
 #include "enr/host/rpc.h"
 
 #include "enr/core/json.h"
-#include "enr/net/buffered.h"
+#include "enr/platform/net/buffered.h"
 
 #include <assert.h>
 #include <stdlib.h>

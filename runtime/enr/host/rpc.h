@@ -7,7 +7,7 @@
 #ifndef ENR_HOST_RPC_H
 #define ENR_HOST_RPC_H
 
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/rate_limit.h"
 #include "enr/host/host.h"
 
 typedef struct host_Endpoint host_Endpoint; /* one node's side of a service */

@@ -1,6 +1,6 @@
 /* The operations that add and delete a note. */
 #include "enr/memory/inner.h"
-#include "enr/tlog/save.h"
+#include "enr/platform/tlog/save.h"
 
 static void refuse(memory_Call *call, memory_replica_Refusal refusal)
 {

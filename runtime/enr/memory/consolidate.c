@@ -2,7 +2,7 @@
    no node has to trust another's vectors, and the work needs no lease. */
 #include "enr/memory/inner.h"
 
-#include "enr/common/backoff.h"
+#include "enr/base/common/backoff.h"
 
 #include <memory/search.h>
 

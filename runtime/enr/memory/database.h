@@ -6,7 +6,7 @@
 #ifndef ENR_MEMORY_DATABASE_H
 #define ENR_MEMORY_DATABASE_H
 
-#include "enr/common/bytes.h"
+#include "enr/base/common/bytes.h"
 
 #include <dol/dol.h>
 #include <sqlite3.h>

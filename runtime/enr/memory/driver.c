@@ -1,6 +1,6 @@
 /* The memory as a driver of the node. */
 #include "enr/memory/inner.h"
-#include "enr/tlog/save.h"
+#include "enr/platform/tlog/save.h"
 
 #include <node/api.h>
 

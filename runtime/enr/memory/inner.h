@@ -6,10 +6,10 @@
 #define ENR_MEMORY_INNER_H
 
 #include "enr/core/json.h"
-#include "enr/federation/federation.h"
+#include "enr/gateway/federation/federation.h"
 #include "enr/gateway/extension.h"
-#include "enr/common/span.h"
-#include "enr/common/text.h"
+#include "enr/base/common/span.h"
+#include "enr/base/common/text.h"
 #include "enr/host/rpc.h"
 #include "enr/memory/database.h"
 #include "enr/memory/memory.h"

@@ -1,7 +1,7 @@
 #include "enr/node/admission.h"
 
-#include "enr/identity/actions.h"
-#include "enr/identity/invitations.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/invitations.h"
 #include "enr/node/audit.h"
 #include "enr/host/durable.h"
 #include "enr/node/grants.h"

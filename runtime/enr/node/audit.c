@@ -1,12 +1,12 @@
 #include "enr/node/audit.h"
 
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/rate_limit.h"
 #include "enr/core/json.h"
 #include "enr/node/daily_root.h"
-#include "enr/os/files.h"
-#include "enr/tlog/chain.h"
-#include "enr/tlog/inner.h"
-#include "enr/tlog/save.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/tlog/chain.h"
+#include "enr/platform/tlog/inner.h"
+#include "enr/platform/tlog/save.h"
 
 #include <logs/audit.h>
 

@@ -1,6 +1,6 @@
 #include "enr/node/background_file.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include <errno.h>
 

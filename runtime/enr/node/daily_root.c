@@ -1,6 +1,6 @@
 #include "enr/node/daily_root.h"
 
-#include "enr/tlog/daily.h"
+#include "enr/platform/tlog/daily.h"
 
 #include <assert.h>
 #include <pthread.h>

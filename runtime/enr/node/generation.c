@@ -1,6 +1,6 @@
 #include "enr/node/generation.h"
 
-#include "enr/identity/generation.h"
+#include "enr/platform/identity/generation.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "enr/node/grants.h"
 
-#include "enr/os/files.h"
-#include "enr/tlog/save.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/tlog/save.h"
 
 #include <dirent.h>
 #include <errno.h>

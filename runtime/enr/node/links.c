@@ -1,6 +1,6 @@
 #include "enr/node/links.h"
 
-#include "enr/net/echo.h"
+#include "enr/platform/net/echo.h"
 #include "enr/node/admission.h"
 #include "enr/node/audit.h"
 #include "enr/node/authorize.h"

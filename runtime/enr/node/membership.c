@@ -1,8 +1,8 @@
 #include "enr/node/membership.h"
 
-#include "enr/common/private.h"
-#include "enr/identity/actions.h"
-#include "enr/identity/rekey.h"
+#include "enr/base/common/private.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/rekey.h"
 #include "enr/node/admission.h"
 #include "enr/node/roster_calls.h"
 

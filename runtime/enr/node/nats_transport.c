@@ -1,5 +1,5 @@
 /* Adapts the NATS client of net/nats.h to the interface node_Transport. */
-#include "enr/net/nats.h"
+#include "enr/platform/net/nats.h"
 #include "enr/node/node.h"
 
 #include <stdio.h>

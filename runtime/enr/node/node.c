@@ -1,5 +1,5 @@
 /* The daemon's event loop, which connects sockets and timers to the core. */
-#include "enr/common/private.h"
+#include "enr/base/common/private.h"
 #include "enr/host/durable.h"
 #include "enr/node/node.h"
 #include "enr/node/bandwidth.h"

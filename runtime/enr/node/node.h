@@ -3,21 +3,21 @@
 #ifndef ENR_NODE_NODE_H
 #define ENR_NODE_NODE_H
 
-#include "enr/common/log.h"
-#include "enr/consensus/consensus.h"
+#include "enr/base/common/log.h"
+#include "enr/base/consensus/consensus.h"
 #include "enr/core/holds.h"
-#include "enr/config/config.h"
-#include "enr/identity/roster.h"
-#include "enr/net/datagram.h"
-#include "enr/net/inbox.h"
-#include "enr/net/messages.h"
-#include "enr/storage/wal.h"
-#include "enr/storage/recorder.h"
-#include "enr/net/bytestream.h"
-#include "enr/os/resources.h"
+#include "enr/platform/config/config.h"
+#include "enr/platform/identity/roster.h"
+#include "enr/platform/net/datagram.h"
+#include "enr/platform/net/inbox.h"
+#include "enr/platform/net/messages.h"
+#include "enr/platform/storage/wal.h"
+#include "enr/platform/storage/recorder.h"
+#include "enr/platform/net/bytestream.h"
+#include "enr/base/os/resources.h"
 #include "enr/host/driver.h"
-#include "enr/storage/sql_export.h"
-#include "enr/tlog/store.h"
+#include "enr/platform/storage/sql_export.h"
+#include "enr/platform/tlog/store.h"
 
 #include <uv.h>
 

@@ -4,9 +4,9 @@
 #include "enr/core/voter.h"
 #include "enr/node/background_file.h"
 #include "enr/node/node.h"
-#include "enr/os/files.h"
-#include "enr/storage/log_store.h"
-#include "enr/storage/posix_disk.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/storage/log_store.h"
+#include "enr/platform/storage/posix_disk.h"
 
 #include <node/status.h>
 

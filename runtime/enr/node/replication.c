@@ -2,7 +2,7 @@
 
 #include "enr/node/audit.h"
 #include "enr/host/durable.h"
-#include "enr/tlog/sync.h"
+#include "enr/platform/tlog/sync.h"
 
 #include <stdlib.h>
 #include <string.h>

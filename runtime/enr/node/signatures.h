@@ -3,7 +3,7 @@
 #ifndef ENR_NODE_SIGNATURES_H
 #define ENR_NODE_SIGNATURES_H
 
-#include "enr/identity/core_signatures.h"
+#include "enr/platform/identity/core_signatures.h"
 
 void node_core_sign(void *user, core_Purpose purpose, dol_String bytes,
                     uint8_t proof[CORE_PROOF_BYTES]);

@@ -1,7 +1,7 @@
 #include "enr/node/upgrade.h"
 
 #include "enr/core/upgrade.h"
-#include "enr/storage/directory_format.h"
+#include "enr/platform/storage/directory_format.h"
 
 bool node_upgrade_begin(node_Node *node)
 {

@@ -3,7 +3,7 @@
    only the read-only routes that browsers and monitoring systems need. */
 #include "enr/node/api/api_internal.h"
 
-#include "enr/os/files.h"
+#include "enr/base/os/files.h"
 
 #include "node/page.h" /* generated */
 

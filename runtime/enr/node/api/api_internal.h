@@ -2,7 +2,7 @@
 #ifndef ENR_API_API_INTERNAL_H
 #define ENR_API_API_INTERNAL_H
 
-#include "enr/http/server.h"
+#include "enr/platform/http/server.h"
 #include "enr/node/node.h"
 
 #include <node/api.h>

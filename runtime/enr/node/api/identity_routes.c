@@ -1,7 +1,7 @@
 /* Routes that change the membership: see docs/enr/design/identity.md. */
 #include "enr/node/api/api_internal.h"
-#include "enr/identity/actions.h"
-#include "enr/identity/rekey.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/rekey.h"
 #include "enr/host/durable.h"
 #include "enr/node/membership.h"
 

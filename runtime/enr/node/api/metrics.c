@@ -1,7 +1,7 @@
 /* GET /metrics. docs/enr/reference/metrics.md lists every metric. */
 #include "enr/core/authorization.h"
 #include "enr/core/upgrade.h"
-#include "enr/http/metrics.h"
+#include "enr/platform/http/metrics.h"
 #include "enr/node/api/api_internal.h"
 
 static uint64_t count_alive(const node_Node *node)

@@ -1,7 +1,7 @@
 /* GET /v1/health, and the routes of `enr doctor`. */
 #include "enr/node/api/api_internal.h"
 
-#include "enr/net/interfaces.h"
+#include "enr/platform/net/interfaces.h"
 
 typedef struct PathsCall {
     const node_Node *node;

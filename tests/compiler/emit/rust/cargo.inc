@@ -16,7 +16,7 @@ skip() {
 # enter DIRECTORY: changes to a crate, and downloads its dependencies unless cargo has them. The
 # daemon's lock file pins those that the daemon has too.
 enter() {
-    cd "$1" && cp "$srcdir/runtime/enr/engines/Cargo.lock" . && chmod u+w Cargo.lock || exit 1
+    cd "$1" && cp "$srcdir/runtime/enr/base/engines/Cargo.lock" . && chmod u+w Cargo.lock || exit 1
     cargo fetch --quiet --offline 2>/dev/null || cargo fetch --quiet ||
         skip "cargo cannot download crates"
 }

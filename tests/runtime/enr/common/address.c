@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/net/interfaces.h"
+#include "enr/platform/net/interfaces.h"
 
 #include <string.h>
 

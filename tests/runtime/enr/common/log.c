@@ -1,5 +1,5 @@
 /* Tests the two log formats, the level filter and the escaping of hostile messages. */
-#include "enr/common/log.h"
+#include "enr/base/common/log.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

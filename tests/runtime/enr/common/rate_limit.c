@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "enr/common/backoff.h"
-#include "enr/common/rate_limit.h"
+#include "enr/base/common/backoff.h"
+#include "enr/base/common/rate_limit.h"
 
 /* Three tokens per second are no whole number of milliseconds each, so rounding would show. */
 static void a_greedy_client_gets_the_burst_and_then_exactly_the_rate(void **state)

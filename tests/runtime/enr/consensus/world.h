@@ -3,7 +3,7 @@
 #ifndef WORLD_H
 #define WORLD_H
 
-#include "enr/consensus/consensus.h"
+#include "enr/base/consensus/consensus.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -10,7 +10,7 @@
 #include "enr/core/authorization.h"
 #include "enr/core/inner.h"
 #include "enr/node/authorize.h"
-#include "enr/sim/arbitrary.h"
+#include "enr/dev/sim/arbitrary.h"
 
 #include <scheduler/subsystem.h>
 

@@ -1,5 +1,5 @@
 /* Runs the example subsystem in the simulator. subsystem.sh compiles this file. */
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <node/node.h>
 

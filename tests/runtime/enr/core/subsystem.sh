@@ -10,8 +10,8 @@ verdict() { # name, exit code
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; exit 1; fi
 }
 cd "$scratch" || exit 2
-mkdir enr && cp -R "$srcdir/specs" specs || exit 2
-for directory in core sim; do cp -R "$srcdir/runtime/enr/$directory" enr/; done
+mkdir -p enr/dev && cp -R "$srcdir/specs" specs || exit 2
+for directory in core dev/sim; do cp -R "$srcdir/runtime/enr/$directory" "enr/$directory"; done
 chmod -R u+w .
 
 mkdir specs/greeter && cp "$srcdir/docs/examples/greeter/subsystem.dol" specs/greeter/
@@ -30,13 +30,14 @@ verdict "the specifications compile" $?
 
 cc="${CC:-cc} -std=c11 -O0 -D_GNU_SOURCE -I. -Igen -I$srcdir/runtime"
 # The single-writer mode needs no consensus engine and no disk.
-rm enr/core/restart.c enr/core/voter.c enr/sim/group.c enr/sim/disk.c
+rm enr/core/restart.c enr/core/voter.c enr/dev/sim/group.c enr/dev/sim/disk.c
 # tcc compiles the generated code much faster than gcc does, but the code needs its library.
 libraries="$builddir/.libs/libdol.a $(tcc -print-search-dirs | grep libtcc1.a) -lm"
 # shellcheck disable=SC2046,SC2086
 tcc -w -r -o specs.o -Igen -I"$srcdir/runtime" $(find gen -name '*.c') &&
-    $cc -w -c enr/core/*.c "$srcdir"/runtime/enr/common/bytes.c "$srcdir"/runtime/enr/common/rate_limit.c &&
-    $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/sim/*.c ./*.o $libraries &&
+    $cc -w -c enr/core/*.c "$srcdir"/runtime/enr/base/common/bytes.c \
+        "$srcdir"/runtime/enr/base/common/rate_limit.c &&
+    $cc -w -o greeter "$srcdir/tests/runtime/enr/core/greeter.c" enr/dev/sim/*.c ./*.o $libraries &&
     [ "$(./greeter)" = "4 3" ]
 verdict "a node is greeted by its four peers, and forgets the peer that dies" $?
 

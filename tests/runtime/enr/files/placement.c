@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <files/subsystem.h>
 #include <node/node.h>

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <fleet/subsystem.h>
 #include <node/node.h>

@@ -1,7 +1,7 @@
 /* Tests deferred and streamed responses. The clients are non-blocking sockets on the server's
    thread, so each test decides when the event loop runs. */
-#include "enr/http/server.h"
-#include "enr/http/metrics.h"
+#include "enr/platform/http/server.h"
+#include "enr/platform/http/metrics.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "enr/identity/generation.h"
-#include "enr/os/files.h"
+#include "enr/platform/identity/generation.h"
+#include "enr/base/os/files.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* Tests the signatures of the file `network`. */
-#include "enr/identity/network.h"
+#include "enr/platform/identity/network.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

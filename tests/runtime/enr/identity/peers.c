@@ -1,5 +1,5 @@
 /* Tests the slots of the table of peers. */
-#include "enr/identity/peers.h"
+#include "enr/platform/identity/peers.h"
 #include "enr/core/core.h"
 
 #include <setjmp.h>

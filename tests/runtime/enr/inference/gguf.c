@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "enr/common/bytes.h"
-#include "enr/inference/gguf.h"
+#include "enr/base/common/bytes.h"
+#include "enr/workloads/inference/gguf.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "enr/keys/macaroon.h"
+#include "enr/gateway/keys/macaroon.h"
 
 #include <sodium.h>
 #include <string.h>

@@ -2,11 +2,11 @@
 
    Appends each line to the shared log of a stopped node, as the body of a `memory` entry.
    AHEAD_MS, which is less than an hour, is added to the time of the entries. */
-#include "enr/os/clock.h"
-#include "enr/identity/network.h"
-#include "enr/os/files.h"
-#include "enr/tlog/files.h"
-#include "enr/tlog/inner.h"
+#include "enr/base/os/clock.h"
+#include "enr/platform/identity/network.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/tlog/files.h"
+#include "enr/platform/tlog/inner.h"
 
 #include <stdio.h>
 #include <stdlib.h>

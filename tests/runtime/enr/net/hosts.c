@@ -1,6 +1,6 @@
 #include "hosts.h"
 
-#include "enr/net/link_internal.h"
+#include "enr/platform/net/link_internal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #ifndef ENR_TESTS_NET_HOSTS_H
 #define ENR_TESTS_NET_HOSTS_H
 
-#include "enr/net/echo.h"
+#include "enr/platform/net/echo.h"
 
 enum { HOSTS = 3, ROUTES = 2 };
 

@@ -1,7 +1,7 @@
 /* Tests that a link delivers each message once and in order while its connections change. */
 #include "test.h"
 
-#include "enr/net/link_internal.h"
+#include "enr/platform/net/link_internal.h"
 
 /* Returns a value that identifies a host's control connection at both ends. */
 static uint64_t connection_id(Host *host, const Host *other)

@@ -14,9 +14,9 @@
 
 #include "enr/client/http.h"
 #include "enr/node/node.h"
-#include "enr/identity/rekey.h"
-#include "enr/net/interfaces.h"
-#include "enr/net/join.h"
+#include "enr/platform/identity/rekey.h"
+#include "enr/platform/net/interfaces.h"
+#include "enr/platform/net/join.h"
 #include "port.h"
 
 #include <signal.h>

@@ -7,9 +7,9 @@
 #include <cmocka.h>
 
 #include "enr/node/node.h"
-#include "enr/identity/actions.h"
-#include "enr/identity/rekey.h"
-#include "enr/identity/setup.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/rekey.h"
+#include "enr/platform/identity/setup.h"
 
 #include <signal.h>
 #include <stdio.h>

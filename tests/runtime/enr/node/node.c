@@ -8,11 +8,11 @@
 #include <cmocka.h>
 
 #include "../core/frames.h"
-#include "enr/net/datagram.h"
-#include "enr/net/inbox.h"
-#include "enr/os/files.h"
-#include "enr/storage/posix_disk.h"
-#include "enr/storage/wal.h"
+#include "enr/platform/net/datagram.h"
+#include "enr/platform/net/inbox.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/storage/posix_disk.h"
+#include "enr/platform/storage/wal.h"
 
 #include <economy/messages.h>
 

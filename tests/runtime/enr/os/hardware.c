@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "enr/os/hardware.h"
-#include "enr/tlog/files.h"
+#include "enr/base/os/hardware.h"
+#include "enr/platform/tlog/files.h"
 
 #include <stdlib.h>
 #include <string.h>

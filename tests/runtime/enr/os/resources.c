@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/os/resources.h"
+#include "enr/base/os/resources.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* Tests the flow control of relay.c. The links are stubs that count the messages sent on them. */
-#include "enr/paths/inner.h"
+#include "enr/cluster/paths/inner.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -37,7 +37,7 @@ typedef struct Fixture {
 #define host_take_datagram(host, route, data, len) ((void)0)
 #define host_timer_start(timer, delay_ms) ((void)(timer))
 
-#include "enr/paths/relay.c"
+#include "enr/cluster/paths/relay.c"
 
 #include <stdio.h>
 

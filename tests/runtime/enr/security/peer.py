@@ -29,7 +29,7 @@ def enumerators(header, name):
     return values
 
 
-TYPES = enumerators("net/messages.h", "node_StreamMessageType")
+TYPES = enumerators("platform/net/messages.h", "node_StreamMessageType")
 PURPOSES = enumerators("core/core.h", "core_Purpose")
 FORMAT = int(re.search(r"MESH_FORMAT = (\d+)", (SOURCES / "core/format.h").read_text()).group(1))
 STRANGER_ALPN = f"enr-stranger/{FORMAT}"

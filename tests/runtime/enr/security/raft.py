@@ -16,7 +16,7 @@ def raft_id(member, node):
 
 
 def send_raft(member, node, kind, term, rest=b""):
-    """Sends a message in the format of runtime/enr/consensus/src/codec.rs to region 0's group."""
+    """Sends a message in the format of base/consensus/src/codec.rs to region 0's group."""
     version, flags, group = 1, 0, 1
     numbers = [group, raft_id(member, node), term, 0, 0, 0, 0, 0]
     member.send(node, "RAFT", bytes([version, kind, flags]) + b"".join(map(varint, numbers)) + rest)

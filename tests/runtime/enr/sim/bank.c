@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 #include "settings.h"
 
 #include <node/node.h>

@@ -1,5 +1,5 @@
 /* Tests that suspend and wrong clocks leave no lasting damage in a simulated network. */
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <node/node.h>
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "enr/core/voter.h"
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #define FILL chaos_scenarios_ChaosAction_action_type_FillDisk
 enum { SEEDS = 5 };

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "settings.h"
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <node/status.h>
 

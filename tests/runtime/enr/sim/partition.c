@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "settings.h"
-#include "enr/sim/inner.h"
+#include "enr/dev/sim/inner.h"
 
 #include <node/node.h>
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 enum { NODES = 3, SEEDS = 3, STEP_MS = 10 };
 

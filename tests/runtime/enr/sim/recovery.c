@@ -8,7 +8,7 @@
 
 #include "enr/core/authorization.h"
 #include "enr/core/snapshots.h"
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <node/node.h>
 

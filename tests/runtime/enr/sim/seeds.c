@@ -3,7 +3,7 @@
    memory.
 
    usage: seeds COUNT */
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -9,9 +9,9 @@
 
 #include <cmocka.h>
 
-#include "enr/common/member_id.h"
+#include "enr/base/common/member_id.h"
 #include "enr/core/authorization.h"
-#include "enr/sim/inner.h"
+#include "enr/dev/sim/inner.h"
 
 #include <node/node.h>
 

@@ -1,5 +1,5 @@
 /* usage: escape CALL. Acts like a worker whose engine has been taken over. */
-#include "enr/os/confine.h"
+#include "enr/base/os/confine.h"
 
 #include <fcntl.h>
 #include <signal.h>

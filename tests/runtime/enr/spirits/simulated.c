@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/sim/sim.h"
+#include "enr/dev/sim/sim.h"
 
 #include <node/node.h>
 

@@ -1,4 +1,4 @@
-"""An independent client of enr-worker; see runtime/enr/sandbox/frame.h."""
+"""An independent client of enr-worker; see runtime/enr/platform/sandbox/frame.h."""
 import collections
 import os
 import pathlib
@@ -9,7 +9,8 @@ import subprocess
 LOAD, LOADED, RUN, PROGRESS, CALL, REPLY, DONE, FAILED = range(8)
 HEADER = struct.Struct("<2Q3q4Q")
 HOST_CALLS = re.findall(r"""^HOST_CALL\((\w+), "(\w*)", '(\w)'""",
-                        (pathlib.Path(os.environ["srcdir"]) / "runtime/enr/sandbox/host_calls.def").read_text(), re.M)
+                        (pathlib.Path(os.environ["srcdir"])
+                         / "runtime/enr/platform/sandbox/host_calls.def").read_text(), re.M)
 MEMORY = '(memory (export "memory") 1)'
 ALLOCATOR = '(func (export "dol_alloc") (param i32) (result i32) (i32.const 1024))'
 Frame = collections.namedtuple("Frame", "kind fuel text")

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "enr/storage/sql_export.h"
+#include "enr/platform/storage/sql_export.h"
 
 #include <node/status.h>
 

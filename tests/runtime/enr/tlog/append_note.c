@@ -1,7 +1,7 @@
 /* usage: append_note DATA_DIRECTORY JSON
 
    Calls chaos_forge_entry. */
-#include "enr/chaos/forge.h"
+#include "enr/dev/chaos/forge.h"
 
 #include <sodium.h>
 

@@ -2,8 +2,8 @@
 #ifndef TESTS_TLOG_CLUSTER_H
 #define TESTS_TLOG_CLUSTER_H
 
-#include "enr/tlog/inner.h"
-#include "enr/tlog/sync.h"
+#include "enr/platform/tlog/inner.h"
+#include "enr/platform/tlog/sync.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

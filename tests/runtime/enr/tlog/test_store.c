@@ -1,9 +1,9 @@
 /* Tests one store: trees, checkpoints, files, crashes, lives, export and verification. */
 #include "cluster.h"
-#include "enr/tlog/backup.h"
-#include "enr/common/text.h"
-#include "enr/tlog/chain.h"
-#include "enr/tlog/verify.h"
+#include "enr/platform/tlog/backup.h"
+#include "enr/base/common/text.h"
+#include "enr/platform/tlog/chain.h"
+#include "enr/platform/tlog/verify.h"
 
 #include <logs/policy.h>
 

@@ -1,6 +1,6 @@
 /* Tests replication between stores: partitions, forks, rollbacks, limits and hostile messages. */
 #include "cluster.h"
-#include "enr/tlog/witness.h"
+#include "enr/platform/tlog/witness.h"
 
 #include <logs/policy.h>
 

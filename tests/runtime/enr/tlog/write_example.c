@@ -2,7 +2,7 @@
 
    Writes a shared log whose entry i has the body "entry i", and a daily root, for other tools to
    verify. The first 1,000 entries get their own checkpoint, which is saved as DIRECTORY/old. */
-#include "enr/tlog/daily.h"
+#include "enr/platform/tlog/daily.h"
 
 #include <stdio.h>
 #include <stdlib.h>

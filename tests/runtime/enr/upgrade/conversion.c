@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "enr/core/authorization.h"
-#include "enr/sim/arbitrary.h"
+#include "enr/dev/sim/arbitrary.h"
 
 #include <node/config.h>
 #include <scheduler/subsystem.h>

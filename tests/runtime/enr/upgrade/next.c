@@ -6,8 +6,8 @@
    Its definitions of core_history and node_migrations keep the linker from using those of the
    libraries. */
 #include "enr/node/node.h"
-#include "enr/os/files.h"
-#include "enr/storage/directory_format.h"
+#include "enr/base/os/files.h"
+#include "enr/platform/storage/directory_format.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@ const node_Migration *real_node_migrations(void);
 #define core_history real_core_history
 #define node_migrations real_node_migrations
 #include "enr/core/history.c"
-#include "enr/storage/migrations.c"
+#include "enr/platform/storage/migrations.c"
 #undef core_history
 #undef node_migrations
 

@@ -11,7 +11,7 @@
 
 #include "enr/core/authorization.h"
 #include "enr/core/upgrade.h"
-#include "enr/sim/inner.h"
+#include "enr/dev/sim/inner.h"
 
 #include <node/node.h>
 

@@ -14,7 +14,7 @@ build() ( # directory
         chmod -R u+w "$1" && python3 runtime/enr/upgrade/next_format.py "$1" && cd "$1" &&
         ./configure --disable-shared CFLAGS=-O0 || exit
     # The changes do not affect the compiler or the Rust libraries.
-    for file in dolc runtime/enr/engines/libengines.a enr-worker; do
+    for file in dolc runtime/enr/base/engines/libengines.a enr-worker; do
         [ ! -f "$builddir/$file" ] || cp "$builddir/$file" "$file"
         set -- "$@" --old-file="$file"
     done

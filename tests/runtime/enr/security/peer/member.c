@@ -2,11 +2,11 @@
    --wrap=node_links_new and --wrap=node_send_frame, so the node itself needs no test hooks. */
 #include "peer.h"
 
-#include "enr/tlog/inner.h"
-#include "enr/identity/actions.h"
-#include "enr/identity/statements.h"
+#include "enr/platform/tlog/inner.h"
+#include "enr/platform/identity/actions.h"
+#include "enr/platform/identity/statements.h"
 #include "enr/node/signatures.h"
-#include "enr/tlog/store.h"
+#include "enr/platform/tlog/store.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

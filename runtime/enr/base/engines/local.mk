@@ -1,0 +1,30 @@
+# The Rust code, with the interfaces of consensus.h and crypto.h. Programs that use it are inside
+# "if CONSENSUS" and link $(ENGINE_LIBS).
+engine_sources = runtime/enr/base/engines/Cargo.toml runtime/enr/base/engines/Cargo.lock \
+    runtime/enr/base/engines/lib.rs $(consensus_sources) $(crypto_sources)
+EXTRA_DIST += runtime/enr/rustfmt.toml runtime/enr/base/engines/.cargo/audit.toml \
+    runtime/enr/base/consensus/consensus.h \
+    runtime/enr/base/crypto/crypto.h $(engine_sources)
+
+if CONSENSUS
+engine_needs = -lpthread -ldl -lm
+engine_library = runtime/enr/base/engines/libengines.a
+ENGINE_LIBS = $(engine_library) $(engine_needs)
+endif
+
+# cargo uses all cores by itself. configure has downloaded the crates. If CARGO_TARGET_DIR is set,
+# builds that run one after the other can share the results of cargo in that directory. CC and
+# CFLAGS are unset because aws-lc would otherwise be recompiled for each such build.
+cargo_build = $(AM_V_GEN)$(MKDIR_P) $(@D) && unset CC CFLAGS && \
+    target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/enr/base/engines/cargo} && \
+    MAKEFLAGS= $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
+        --manifest-path $(srcdir)/$(@D)/Cargo.toml && \
+    cp "$$target/release/$(@F)" $@
+runtime/enr/base/engines/libengines.a: $(engine_sources)
+	$(cargo_build)
+CLEANFILES += runtime/enr/base/engines/libengines.a
+
+clean-local: clean-engines
+clean-engines:
+	rm -rf runtime/enr/base/engines/cargo
+.PHONY: clean-engines

@@ -1,0 +1,186 @@
+#include "enr/base/os/files.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+enum { PATH_BYTES = 4096 };
+
+/* ---- durability ---- */
+
+bool os_sync(int fd)
+{
+    return fsync(fd) == 0;
+}
+
+bool os_sync_data(int fd)
+{
+    return fdatasync(fd) == 0;
+}
+
+bool os_sync_path(const char *path)
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool good = file >= 0 && os_sync(file);
+    if (file >= 0)
+        close(file);
+    return good;
+}
+
+bool os_sync_file_system(int fd)
+{
+    return syncfs(fd) == 0;
+}
+
+/* ---- whole files ---- */
+
+bool os_read_file(const char *path, size_t max_bytes, node_Bytes *bytes)
+{
+    struct stat info;
+    *bytes = (node_Bytes){0};
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return false;
+    bool good = fstat(file, &info) == 0;
+    if (good && (info.st_size < 0 || (uint64_t)info.st_size > max_bytes)) {
+        errno = EFBIG;
+        good = false;
+    }
+    size_t size = good ? (size_t)info.st_size : 0;
+    bytes->data = node_alloc(size + 1, 1); /* the trailing NUL makes it a C string */
+    bytes->cap = size + 1;
+    while (good && bytes->len < size) {
+        ssize_t n = read(file, bytes->data + bytes->len, size - bytes->len);
+        if (n == 0)
+            break;
+        if (n > 0)
+            bytes->len += (size_t)n;
+        else if (errno != EINTR)
+            good = false;
+    }
+    int saved_errno = errno;
+    close(file);
+    if (!good)
+        node_bytes_free(bytes);
+    errno = saved_errno;
+    return good;
+}
+
+bool os_sync_directory(const char *path)
+{
+    char directory[PATH_BYTES];
+    const char *slash = strrchr(path, '/');
+    snprintf(directory, sizeof directory, "%.*s", slash ? (int)(slash - path + 1) : 1,
+             slash ? path : ".");
+    return os_sync_path(directory);
+}
+
+bool os_finish_file(const char *temporary, const char *path, bool is_complete)
+{
+    if (is_complete && rename(temporary, path) == 0)
+        return true;
+    int saved_errno = errno;
+    unlink(temporary);
+    errno = saved_errno;
+    return false;
+}
+
+static bool replace_file(const char *path, const void *data, size_t len, unsigned mode, bool syncs)
+{
+    char temporary[PATH_BYTES];
+    const char *from = data;
+    if ((size_t)snprintf(temporary, sizeof temporary, "%s.new", path) >= sizeof temporary) {
+        errno = ENAMETOOLONG;
+        return false;
+    }
+    unlink(temporary); /* a leftover file would keep its old mode, and could be a symbolic link */
+    int file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, (mode_t)mode);
+    if (file < 0)
+        return false;
+    bool good = true;
+    while (good && len) {
+        ssize_t n = write(file, from, len);
+        good = n >= 0 || errno == EINTR;
+        from += n > 0 ? n : 0;
+        len -= n > 0 ? (size_t)n : 0;
+    }
+    good = good && (!syncs || os_sync(file));
+    int saved_errno = errno;
+    close(file);
+    errno = saved_errno;
+    return os_finish_file(temporary, path, good);
+}
+
+bool os_replace_file(const char *path, const void *data, size_t len, unsigned mode)
+{
+    return replace_file(path, data, len, mode, false);
+}
+
+bool os_write_file(const char *path, const void *data, size_t len, unsigned mode)
+{
+    return replace_file(path, data, len, mode, true) && os_sync_directory(path);
+}
+
+/* ---- large files ---- */
+
+bool os_preallocate(int fd, uint64_t size)
+{
+    return fallocate(fd, 0, 0, (off_t)size) == 0 || errno == EOPNOTSUPP;
+}
+
+void os_start_writeback(int fd, uint64_t offset, size_t len)
+{
+    sync_file_range(fd, (off_t)offset, (off_t)len, SYNC_FILE_RANGE_WRITE);
+}
+
+size_t os_copy_range(int from, int to, uint64_t offset, size_t len)
+{
+    off_t in = (off_t)offset, out = in;
+    ssize_t copied = copy_file_range(from, &in, to, &out, len, 0);
+    return copied > 0 ? (size_t)copied : 0;
+}
+
+/* ---- other ---- */
+
+static bool stamp_at(int directory, const char *path, int flags, os_FileStamp *stamp)
+{
+    struct statx info;
+    if (statx(directory, path, flags, STATX_INO | STATX_BTIME | STATX_CTIME, &info) != 0)
+        return false;
+    uint64_t born = info.stx_mask & STATX_BTIME
+                        ? (uint64_t)info.stx_btime.tv_sec * 1000000000 + info.stx_btime.tv_nsec
+                        : 0;
+    stamp->identity = info.stx_ino * UINT64_C(0x9e3779b97f4a7c15) ^ born;
+    stamp->changed_ms = (uint64_t)info.stx_ctime.tv_sec * 1000 + info.stx_ctime.tv_nsec / 1000000;
+    return true;
+}
+
+bool os_stamp_of_path(const char *path, os_FileStamp *stamp)
+{
+    return stamp_at(AT_FDCWD, path, 0, stamp);
+}
+
+bool os_stamp_of_file(int fd, os_FileStamp *stamp)
+{
+    return stamp_at(fd, "", AT_EMPTY_PATH, stamp);
+}
+
+bool os_has_same_mtime(const struct stat *one, const struct stat *other)
+{
+    return one->st_mtim.tv_sec == other->st_mtim.tv_sec &&
+           one->st_mtim.tv_nsec == other->st_mtim.tv_nsec;
+}
+
+ssize_t os_read(int fd, void *buffer, size_t size)
+{
+    return TEMP_FAILURE_RETRY(read(fd, buffer, size));
+}
+
+int os_anonymous_file(void)
+{
+    return memfd_create("enr", MFD_CLOEXEC);
+}

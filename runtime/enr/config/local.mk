@@ -1,4 +1,0 @@
-if NODE
-libnode_a_SOURCES += \
-    runtime/enr/config/config.c runtime/enr/config/config.h
-endif

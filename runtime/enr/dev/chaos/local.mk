@@ -1,0 +1,19 @@
+enr_SOURCES += \
+    runtime/enr/dev/chaos/cmd_chaos.c runtime/enr/dev/chaos/cmd_criteria.c runtime/enr/dev/chaos/cmd_sim.c \
+    runtime/enr/dev/chaos/faults.c runtime/enr/dev/chaos/topology.c runtime/enr/dev/chaos/sim_options.h \
+    runtime/enr/dev/chaos/user_scenarios.c \
+    runtime/enr/dev/chaos/history.c runtime/enr/dev/chaos/history.h \
+    runtime/enr/dev/chaos/history_sim.c \
+    runtime/enr/dev/chaos/report.c \
+    runtime/enr/dev/chaos/report_html.c \
+    runtime/enr/dev/chaos/runner.c runtime/enr/dev/chaos/runner.h
+if NODE
+enr_SOURCES += \
+    runtime/enr/dev/chaos/files_real.c \
+    runtime/enr/dev/chaos/forge.c runtime/enr/dev/chaos/forge.h \
+    runtime/enr/dev/chaos/history_real.c \
+    runtime/enr/dev/chaos/inject.c \
+    runtime/enr/dev/chaos/netns.c \
+    runtime/enr/dev/chaos/notes_real.c \
+    runtime/enr/dev/chaos/real.c runtime/enr/dev/chaos/real.h
+endif

@@ -1,0 +1,5 @@
+if NODE
+libnode_a_SOURCES += \
+    runtime/enr/platform/blobs/store.c \
+    runtime/enr/platform/blobs/store.h
+endif

@@ -1,0 +1,342 @@
+/* Connections, and the integration of libmicrohttpd with the event loop. */
+#include "enr/platform/http/server_internal.h"
+
+#include "enr/base/os/sockets.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum {
+    DEFAULT_TICK_MS = 1000,
+    CONNECTION_MEMORY_BYTES = 32768 /* also limits the size of a request's headers */
+};
+
+/* ---- connections ---- */
+
+static int socket_of(struct MHD_Connection *mhd)
+{
+    return MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+}
+
+static http_Connection *connection_of(struct MHD_Connection *mhd)
+{
+    return MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+}
+
+/* Removes a connection from its list and appends it to `to`, unless `to` is NULL. */
+static void move_connection(http_Connection *connection, http_ConnectionList *to)
+{
+    http_ConnectionList *from = connection->list;
+    if (from) {
+        *(connection->previous ? &connection->previous->next : &from->first) = connection->next;
+        *(connection->next ? &connection->next->previous : &from->last) = connection->previous;
+    }
+    connection->list = to;
+    if (to) {
+        connection->next = NULL;
+        connection->previous = to->last;
+        *(to->last ? &to->last->next : &to->first) = connection;
+        to->last = connection;
+    }
+}
+
+static void on_connection(void *user, struct MHD_Connection *mhd, void **slot,
+                          enum MHD_ConnectionNotificationCode event)
+{
+    http_Server *server = user;
+    if (event == MHD_CONNECTION_NOTIFY_CLOSED) {
+        move_connection(*slot, NULL);
+        free(*slot);
+        server->connection_count--;
+        return;
+    }
+    /* Eviction prevents a client that opens many idle connections from locking out the others. */
+    http_Connection *oldest = server->idle.first;
+    if (++server->connection_count > server->options.max_connections / 10 * 9 && oldest) {
+        move_connection(oldest, NULL);
+        shutdown(socket_of(oldest->mhd), SHUT_RDWR);
+    }
+    http_Connection *connection = *slot = node_alloc(1, sizeof *connection);
+    connection->mhd = mhd;
+    move_connection(connection, &server->idle);
+}
+
+/* ---- requests ---- */
+
+static http_Request *new_request(http_Server *server, struct MHD_Connection *mhd)
+{
+    http_Connection *connection = connection_of(mhd);
+    http_Request *request = connection->request = node_alloc(1, sizeof *request);
+    request->server = server;
+    request->mhd = mhd;
+    request->arrived_ms = uv_now(server->poll.loop);
+    move_connection(connection, &server->active);
+    return request;
+}
+
+static enum MHD_Result receive_body(http_Request *request, const char *data, size_t len)
+{
+    http_Server *server = request->server;
+    size_t max_total = server->options.max_total_body_bytes;
+    if (uv_now(server->poll.loop) - request->arrived_ms >
+        server->options.timeout_s * UINT64_C(1000)) {
+        /* Write the response to the socket directly, because libmicrohttpd cannot respond while it
+         * is still reading a body. */
+        static const char response[] = "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"
+                                       "Content-Length: 0\r\n\r\n";
+        if (!server->options.tls_key)
+            send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
+        return MHD_NO;
+    }
+    request->body_too_large |= request->body.len + len > request->max_body_bytes;
+    request->is_overloaded |= max_total && server->total_body_bytes + len > max_total;
+    if (request->body_too_large || request->is_overloaded || request->lacks_token)
+        node_bytes_free(&request->body);
+    else
+        node_bytes_append(&request->body, data, len);
+    server->total_body_bytes =
+        server->total_body_bytes - request->counted_bytes + request->body.len;
+    request->counted_bytes = request->body.len;
+    return MHD_YES;
+}
+
+/* libmicrohttpd calls this function after the headers, for each part of the body, and after the
+   body. It also calls it whenever it resumes a suspended request that has no response yet. */
+static enum MHD_Result on_request(void *user, struct MHD_Connection *mhd, const char *url,
+                                  const char *method, const char *version, const char *upload,
+                                  size_t *upload_len, void **slot)
+{
+    http_Server *server = user;
+    http_Request *request = *slot;
+    (void)version;
+    if (server->stopping && !(request && request->dispatched))
+        return MHD_NO;
+    if (!request) {
+        request = *slot = new_request(server, mhd);
+        request->method = method;
+        request->path = url;
+        http_authenticate(request);
+        /* Only a client that awaits "100 Continue" can read a response before it sends its body. */
+        if (!request->lacks_token || !http_header(request, "Expect"))
+            return MHD_YES;
+    }
+    if (*upload_len) {
+        size_t len = *upload_len;
+        *upload_len = 0;
+        return receive_body(request, upload, len);
+    }
+    if (!request->dispatched) {
+        request->dispatched = true;
+        node_bytes_append(&request->body, "", 1);
+        request->body.len--;
+        http_dispatch(request);
+    }
+    if (request->state != HTTP_PENDING && !request->holder)
+        return http_queue_response(request);
+    if (request->aborted)
+        return MHD_NO;
+    assert((request->on_close || request->holder) &&
+           "a handler that defers its response must call http_on_close");
+    http_suspend(request);
+    return MHD_YES;
+}
+
+static void on_completed(void *user, struct MHD_Connection *mhd, void **slot,
+                         enum MHD_RequestTerminationCode code)
+{
+    http_Server *server = user;
+    http_Request *request = *slot;
+    if (!request)
+        return;
+    http_Connection *connection = connection_of(mhd);
+    connection->request = NULL;
+    server->total_body_bytes -= request->counted_bytes;
+    move_connection(connection, &server->idle);
+    request->suspended = false;
+    if (request->holder)
+        *request->holder = NULL;
+    if (request->on_close)
+        request->on_close(request->close_data,
+                          code == MHD_REQUEST_TERMINATED_COMPLETED_OK && !request->aborted);
+    node_bytes_free(&request->body);
+    node_bytes_free(&request->headers);
+    node_bytes_free(&request->output);
+    free(request);
+    *slot = NULL;
+}
+
+/* ---- event loop ---- */
+
+static void on_run_soon(uv_idle_t *idle);
+
+static void schedule_run(http_Server *server)
+{
+    if (!server->stopping)
+        uv_idle_start(&server->run_soon, on_run_soon);
+}
+
+/* Runs libmicrohttpd once. If it then reports a timeout of 0, it has more work to do. No socket
+   event would trigger that work, so another run is scheduled. */
+static void run_daemon(http_Server *server)
+{
+    MHD_UNSIGNED_LONG_LONG timeout_ms;
+    MHD_run(server->daemon);
+    if (MHD_get_timeout(server->daemon, &timeout_ms) == MHD_YES && timeout_ms == 0)
+        schedule_run(server);
+}
+
+static void on_run_soon(uv_idle_t *idle)
+{
+    uv_idle_stop(idle);
+    run_daemon(idle->data);
+}
+
+static void on_readable(uv_poll_t *poll, int status, int events)
+{
+    (void)status;
+    (void)events;
+    run_daemon(poll->data);
+}
+
+void http_suspend(http_Request *request)
+{
+    assert(!request->suspended);
+    request->suspended = true;
+    MHD_suspend_connection(request->mhd);
+}
+
+void http_resume(http_Request *request)
+{
+    if (!request->suspended)
+        return;
+    request->suspended = false;
+    MHD_resume_connection(request->mhd);
+    schedule_run(request->server);
+}
+
+static bool is_disconnected(const http_Request *request)
+{
+    return os_has_peer_closed(socket_of(request->mhd));
+}
+
+/* Periodic timer. It is needed because libmicrohttpd does not watch suspended connections, and
+ * applies its timeouts only when it is run. */
+static void on_tick(uv_timer_t *timer)
+{
+    http_Server *server = timer->data;
+    if (server->options.disconnect_check_ms)
+        for (http_Connection *c = server->active.first; c; c = c->next)
+            if (c->request->suspended && is_disconnected(c->request))
+                http_abort(c->request);
+    run_daemon(server);
+}
+
+/* ---- start and stop ---- */
+
+static struct MHD_Daemon *start_daemon(http_Server *server)
+{
+    const http_Options *options = &server->options;
+    int listener = http_listen(options);
+    if (listener < 0)
+        return NULL;
+    const struct MHD_OptionItem tls[] = {
+        {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)options->tls_certificate},
+        {MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)options->tls_key},
+        {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)"NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"},
+        {MHD_OPTION_END, 0, NULL}};
+    struct MHD_Daemon *daemon = MHD_start_daemon(
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | (options->tls_key ? MHD_USE_TLS : 0), 0, NULL,
+        NULL, on_request, server, MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_NOTIFY_COMPLETED,
+        on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
+        MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s, MHD_OPTION_CONNECTION_LIMIT,
+        options->max_connections, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)CONNECTION_MEMORY_BYTES, MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
+        (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_ARRAY,
+        options->tls_key ? tls : &tls[DOL_COUNT(tls) - 1], MHD_OPTION_END);
+    errno = options->tls_key ? EPROTO : errno;
+    return daemon;
+}
+
+static void free_server(http_Server *server)
+{
+    for (http_RouteTable *table = server->tables, *next; table; table = next) {
+        next = table->next;
+        free(table);
+    }
+    dol_context_free(server->json);
+    free(server);
+}
+
+http_Server *http_start(uv_loop_t *loop, const http_Options *options)
+{
+    assert(options->send_error && options->timeout_s && options->max_connections);
+    http_Server *server = node_alloc(1, sizeof *server);
+    server->options = *options;
+    server->quiesced_socket = MHD_INVALID_SOCKET;
+    server->json = dol_context_new(NULL);
+    server->daemon = server->json ? start_daemon(server) : NULL;
+    if (!server->daemon) {
+        int error = errno;
+        free_server(server);
+        errno = error;
+        return NULL;
+    }
+    uv_poll_init(loop, &server->poll,
+                 MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
+    uv_idle_init(loop, &server->run_soon);
+    uv_timer_init(loop, &server->tick);
+    server->poll.data = server->run_soon.data = server->tick.data = server;
+    server->open_handles = 3;
+    unsigned tick_ms =
+        options->disconnect_check_ms ? options->disconnect_check_ms : DEFAULT_TICK_MS;
+    uv_poll_start(&server->poll, UV_READABLE, on_readable);
+    uv_timer_start(&server->tick, on_tick, tick_ms, tick_ms);
+    return server;
+}
+
+uint16_t http_port(const http_Server *server)
+{
+    return MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_BIND_PORT)->port;
+}
+
+void http_stop_accepting(http_Server *server)
+{
+    if (server->quiesced_socket != MHD_INVALID_SOCKET)
+        return;
+    server->quiesced_socket = MHD_quiesce_daemon(server->daemon);
+    /* Refuse new connections instead of leaving them in the backlog. */
+    shutdown(server->quiesced_socket, SHUT_RDWR);
+}
+
+static void on_handle_closed(uv_handle_t *handle)
+{
+    http_Server *server = handle->data;
+    if (--server->open_handles == 0)
+        free_server(server);
+}
+
+void http_stop(http_Server *server)
+{
+    if (!server)
+        return;
+    assert(!server->stopping);
+    server->stopping = true;
+    if (server->options.socket_directory)
+        http_unlink_socket(server->options.socket_directory);
+    uv_close((uv_handle_t *)&server->poll, on_handle_closed);
+    uv_close((uv_handle_t *)&server->run_soon, on_handle_closed);
+    uv_close((uv_handle_t *)&server->tick, on_handle_closed);
+    /* MHD_stop_daemon requires that no connection is suspended. */
+    for (http_Connection *c = server->active.first; c; c = c->next)
+        if (c->request->state == HTTP_PENDING || c->request->state == HTTP_STREAMING ||
+            c->request->holder)
+            http_abort(c->request);
+    MHD_run(server->daemon);
+    MHD_stop_daemon(server->daemon);
+    if (server->quiesced_socket != MHD_INVALID_SOCKET)
+        close(server->quiesced_socket);
+}

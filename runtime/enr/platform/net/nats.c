@@ -1,0 +1,167 @@
+#include "enr/platform/net/nats.h"
+
+#include <nats/nats.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Message layout: type (1 byte), sender's name, stream id (8 bytes), payload. */
+enum {
+    HEADER_BYTES = 1 + NODE_ID + 8,
+    MAX_CHUNK_BYTES = 256 << 10, /* below the NATS server's default limit of 1 MiB */
+    MAX_QUEUED_BYTES = 64 << 20, /* queued input beyond this is dropped */
+    SUBJECT_BYTES = 100
+};
+
+struct node_Bus {
+    natsConnection *connection;
+    natsSubscription *subscription;
+    char network[SUBJECT_BYTES - NODE_ID - 10], me[NODE_ID + 1];
+    node_BusHandler handler;
+    void *user;
+    uv_async_t arrived;
+    uv_mutex_t lock;    /* protects `waiting`, which a NATS thread appends to */
+    node_Bytes waiting; /* messages: length (4), bytes */
+};
+
+/* Runs in a thread of the NATS client. */
+static void on_message(natsConnection *connection, natsSubscription *subscription, natsMsg *message,
+                       void *closure)
+{
+    node_Bus *bus = closure;
+    size_t len = (size_t)natsMsg_GetDataLength(message);
+    uint8_t size[4];
+    (void)connection;
+    (void)subscription;
+    uv_mutex_lock(&bus->lock);
+    if (len >= HEADER_BYTES && bus->waiting.len < MAX_QUEUED_BYTES) {
+        node_store_le(size, len, 4);
+        node_bytes_append(&bus->waiting, size, 4);
+        node_bytes_append(&bus->waiting, natsMsg_GetData(message), len);
+    }
+    uv_mutex_unlock(&bus->lock);
+    uv_async_send(&bus->arrived);
+    natsMsg_Destroy(message);
+}
+
+static void on_arrived(uv_async_t *arrived)
+{
+    node_Bus *bus = arrived->data;
+    uv_mutex_lock(&bus->lock);
+    node_Bytes messages = bus->waiting;
+    bus->waiting = (node_Bytes){0};
+    uv_mutex_unlock(&bus->lock);
+    for (size_t at = 0; at < messages.len;) {
+        size_t len = node_load_le(messages.data + at, 4);
+        const uint8_t *message = messages.data + at + 4;
+        char from[NODE_ID + 1] = "";
+        memcpy(from, message + 1, NODE_ID);
+        /* Validate the sender's name. It becomes part of the NATS subject when this node replies,
+           so an arbitrary name could inject NATS protocol commands. */
+        if (strspn(from, "0123456789abcdef") == NODE_ID)
+            bus->handler(bus->user, (node_BusMessageType)message[0], from,
+                         node_load_le(message + 1 + NODE_ID, 8), message + HEADER_BYTES,
+                         len - HEADER_BYTES);
+        at += 4 + len;
+    }
+    node_bytes_free(&messages);
+}
+
+static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJECT_BYTES])
+{
+    snprintf(subject, SUBJECT_BYTES, "enr.%s.%.32s", bus->network, name);
+}
+
+/* Does nothing, but must be registered: without this callback, the NATS client does not retry its
+   first connection in the background. */
+static void on_connected(natsConnection *connection, void *closure)
+{
+    (void)connection;
+    (void)closure;
+}
+
+static natsStatus connect_to(node_Bus *bus, const char *server)
+{
+    natsOptions *options = NULL;
+    char subject[SUBJECT_BYTES];
+    subject_of(bus, bus->me, subject);
+    natsStatus status = natsOptions_Create(&options);
+    if (status == NATS_OK)
+        status = natsOptions_SetURL(options, server);
+    if (status == NATS_OK)
+        status = natsOptions_SetMaxReconnect(options, -1);
+    if (status == NATS_OK)
+        status = natsOptions_SetReconnectWait(options, 250);
+    if (status == NATS_OK)
+        status = natsOptions_SetSendAsap(options, true);
+    if (status == NATS_OK)
+        status = natsOptions_SetRetryOnFailedConnect(options, true, on_connected, NULL);
+    if (status == NATS_OK)
+        status = natsConnection_Connect(&bus->connection, options);
+    if (status == NATS_OK || status == NATS_NOT_YET_CONNECTED)
+        status =
+            natsConnection_Subscribe(&bus->subscription, bus->connection, subject, on_message, bus);
+    natsOptions_Destroy(options);
+    return status;
+}
+
+node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
+                        node_BusHandler handler, void *user, const char **why)
+{
+    node_Bus *bus = node_alloc(1, sizeof *bus);
+    bus->handler = handler;
+    bus->user = user;
+    snprintf(bus->network, sizeof bus->network, "%s", network);
+    snprintf(bus->me, sizeof bus->me, "%s", me);
+    uv_mutex_init(&bus->lock);
+    uv_async_init(loop, &bus->arrived, on_arrived);
+    bus->arrived.data = bus;
+    natsStatus status = connect_to(bus, server);
+    *why = status == NATS_OK ? NULL : natsStatus_GetText(status);
+    return bus;
+}
+
+void node_bus_close(node_Bus *bus)
+{
+    if (!bus)
+        return;
+    if (bus->connection)
+        natsConnection_FlushTimeout(bus->connection, 1000);
+    natsSubscription_Destroy(bus->subscription);
+    natsConnection_Destroy(bus->connection);
+    bus->subscription = NULL;
+    bus->connection = NULL;
+}
+
+void node_bus_free(node_Bus *bus)
+{
+    if (!bus)
+        return;
+    nats_Close(); /* stops the NATS client's threads */
+    uv_mutex_destroy(&bus->lock);
+    node_bytes_free(&bus->waiting);
+    free(bus);
+}
+
+void node_bus_send(node_Bus *bus, node_BusMessageType type, const char *to, uint64_t stream_id,
+                   const void *data, size_t len)
+{
+    char subject[SUBJECT_BYTES];
+    const uint8_t *from = data;
+    subject_of(bus, to, subject);
+    do {
+        size_t chunk = len < MAX_CHUNK_BYTES ? len : MAX_CHUNK_BYTES;
+        node_Bytes message = {0};
+        uint8_t number[8];
+        node_store_le(number, stream_id, 8);
+        node_bytes_append(&message, &(uint8_t){(uint8_t)type}, 1);
+        node_bytes_append(&message, bus->me, NODE_ID);
+        node_bytes_append(&message, number, sizeof number);
+        node_bytes_append(&message, from, chunk);
+        /* Errors are ignored: the protocols above this transport tolerate loss. */
+        (void)natsConnection_Publish(bus->connection, subject, message.data, (int)message.len);
+        node_bytes_free(&message);
+        from += chunk;
+        len -= chunk;
+    } while (len);
+}

@@ -1,0 +1,133 @@
+/* The routes /v1/fleet of the node's API. */
+#include "enr/workloads/fleet/inner.h"
+
+#include <fleet/changes.h>
+#include <node/api.h>
+
+/* An entry of the logs also has a kind and a clock. */
+enum { MAX_DECLARATION_BYTES = TLOG_MAX_ENTRY_BYTES - 1000 };
+
+fleet_status_World fleet_members(dol_Context *ctx, const Fleet *fleet)
+{
+    const node_Peers *peers = fleet->host->peers;
+    fleet_status_World world = {.ids.data = dol_alloc(ctx, peers->count * sizeof(dol_String)),
+                                .names.data = dol_alloc(ctx, peers->count * sizeof(dol_String))};
+    for (size_t i = 0; i < peers->count; i++) {
+        world.ids.data[world.ids.len++] = dol_str(peers->list[i]->id);
+        world.names.data[world.names.len++] = dol_str(peers->list[i]->name);
+    }
+    return world;
+}
+
+static fleet_status_World observe_world(dol_Context *ctx, const Fleet *fleet)
+{
+    const Host *host = fleet->host;
+    const node_node_Node *core = core_state(host->core);
+    const fleet_subsystem_State *state = fleet_state(fleet);
+    node_api_StatusResponse others = {0};
+    host_add_status(host, ctx, &others);
+    fleet_status_World world = fleet_members(ctx, fleet);
+    world.observed = fleet_subsystem_State_observed(ctx, state, host_now(host), &core->mesh);
+    world.chains = state->plan.chains;
+    world.controller = state->controller;
+    world.services = scheduler_subsystem_State_status(ctx, &core->subsystems.scheduler).services;
+    world.keys = others.api_keys.keys;
+    world.spirits = others.spirits;
+    world.partners = others.federation.partners;
+    return world;
+}
+
+static void get_status(void *state, const host_Request *request)
+{
+    Fleet *fleet = state;
+    fleet_refresh(request->ctx, fleet);
+    const fleet_status_World world = observe_world(request->ctx, fleet);
+    const fleet_status_FleetStatus status =
+        fleet_status_fleet_status(request->ctx, &fleet->desired, &world);
+    http_respond_json(request->http, 200, &fleet_status_FleetStatus_type, &status);
+}
+
+/* The functions below respond with an error if they return false. */
+
+static bool check_size(dol_Context *ctx, const fleet_desired_Declaration *wanted,
+                       http_Request *http)
+{
+    size_t len = dol_json_write(ctx, &fleet_desired_Declaration_type, wanted).len;
+    if (len > MAX_DECLARATION_BYTES)
+        http_fail(http, 400, "invalid_declaration",
+                  "the declaration has %zu bytes, but may have %d; divide it among managers", len,
+                  MAX_DECLARATION_BYTES);
+    return len <= MAX_DECLARATION_BYTES;
+}
+
+static bool check_effect(dol_Context *ctx, const Fleet *fleet,
+                         const fleet_desired_Declaration *wanted, http_Request *http)
+{
+    dol_Context *memory = core_new_memory();
+    fleet_desired_Desired after;
+    host_registry_evaluate(&fleet->entries, memory, &after);
+    bool has_effect = fleet_desired_Desired_contains(ctx, &after, wanted);
+    dol_context_free(memory);
+    if (!has_effect)
+        host_registry_fail_overridden(http);
+    return has_effect;
+}
+
+static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declaration *wanted,
+                   http_Request *http)
+{
+    for (uint32_t i = 0; i < wanted->models.len; i++) {
+        const fleet_model_DeclaredModel *model = NODE_ITEM(wanted->models, i);
+        files_Info file;
+        if (!fleet_find_file(ctx, fleet, model->file, &file)) {
+            http_fail(http, 400, "invalid_declaration",
+                      "the network does not have the file of the model %.*s; see 'enr file add'",
+                      FLEET_STRING(model->name));
+            return false;
+        }
+    }
+    if (fleet_desired_Desired_contains(ctx, &fleet->desired, wanted))
+        return true;
+    if (!host_registry_append(&fleet->entries, wanted, http) ||
+        !check_effect(ctx, fleet, wanted, http))
+        return false;
+    host_log_event(fleet->host, LOG_LEVEL_INFO, "fleet.applied",
+                   "The manager %.*s has changed the desired state.",
+                   FLEET_STRING(wanted->manager));
+    return true;
+}
+
+static void change(Fleet *fleet, const host_Request *request, bool is_apply)
+{
+    dol_Context *ctx = request->ctx;
+    fleet_refresh(ctx, fleet);
+    const fleet_status_World world = observe_world(ctx, fleet);
+    const fleet_desired_Declaration wanted =
+        fleet_desired_Desired_resolved(ctx, &fleet->desired, request->body);
+    const dol_Result_fleet_changes_FleetChanges_String changes =
+        fleet_changes_preview(ctx, host_wall_ms(fleet->host), &fleet->desired, &world, &wanted);
+    if (!changes.ok)
+        http_fail(request->http, 400, "invalid_declaration", "%.*s",
+                  FLEET_STRING(changes.as.error));
+    else if (check_size(ctx, &wanted, request->http) &&
+             (!is_apply || record(ctx, fleet, &wanted, request->http)))
+        http_respond_json(request->http, 200, &fleet_changes_FleetChanges_type, &changes.as.value);
+    fleet_refresh(ctx, fleet);
+}
+
+static void post_plan(void *fleet, const host_Request *request)
+{
+    change(fleet, request, false);
+}
+
+static void post_apply(void *fleet, const host_Request *request)
+{
+    change(fleet, request, true);
+}
+
+const host_Route fleet_routes[] = {
+    {"GET", "/v1/fleet", .handle = get_status, .is_on_page = true},
+    {"POST", "/v1/fleet/plan", .handle = post_plan, .body_type = &fleet_desired_Declaration_type},
+    {"POST", "/v1/fleet/apply", .handle = post_apply, .needs_admin = true,
+     .body_type = &fleet_desired_Declaration_type},
+    {0}};

@@ -1,0 +1,28 @@
+if NODE
+if SPIRITS
+libnode_a_SOURCES += \
+    runtime/enr/workloads/spirits/driver.c \
+    runtime/enr/workloads/spirits/filters.c \
+    runtime/enr/workloads/spirits/imports.c \
+    runtime/enr/workloads/spirits/inner.h \
+    runtime/enr/workloads/spirits/notes.c \
+    runtime/enr/workloads/spirits/outbound.c \
+    runtime/enr/workloads/spirits/registry.c \
+    runtime/enr/workloads/spirits/replication.c \
+    runtime/enr/workloads/spirits/routes.c \
+    runtime/enr/workloads/spirits/runs.c \
+    runtime/enr/workloads/spirits/storage.c \
+    runtime/enr/workloads/spirits/hosted.c \
+    runtime/enr/workloads/spirits/webhooks.c
+else
+libnode_a_SOURCES += runtime/enr/workloads/spirits/disabled.c
+endif
+endif
+
+if CONSENSUS
+unit_programs += tests/runtime/enr/spirits/simulated
+tests_runtime_enr_spirits_simulated_SOURCES = tests/runtime/enr/spirits/simulated.c
+tests_runtime_enr_spirits_simulated_CPPFLAGS = $(enr_cppflags)
+tests_runtime_enr_spirits_simulated_LDADD = $(sim_libs) $(CMOCKA_LIBS)
+enr_objects += $(tests_runtime_enr_spirits_simulated_OBJECTS)
+endif
