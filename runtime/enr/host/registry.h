@@ -9,9 +9,11 @@
 
 typedef struct host_Registry {
     Host *host;
-    const char *kind;
+    const char *kind;     /* of the entries: a lowercase word that no other driver uses */
     const dol_Type *type; /* of the statements */
-    /* Computes the registry. `statements` is a list of `type` that is parallel to `origins`. */
+    /* Computes the registry. `statements` is a list of `type` that is parallel to `origins`. All
+       come from admins, but some may be from revoked ones: sort them with keys.authority.in_order,
+       and check each origin's `may_grant` or `may_withdraw`. */
     void (*evaluate)(dol_Context *ctx, dol_List_keys_authority_Origin origins, dol_List statements,
                      void *registry);
     void *registry;
@@ -25,9 +27,9 @@ typedef struct host_Registry {
 
 /* Subscribes to the logs and computes the registry. The struct must not be moved afterwards. */
 void host_registry_begin(host_Registry *entries);
-void host_registry_end(host_Registry *entries);
+void host_registry_end(host_Registry *entries); /* call it in the driver's `stop` */
 /* Computes the registry again if necessary, which frees the previous one. Returns whether it did.
- */
+   It is cheap otherwise, so call it before each use. */
 bool host_registry_refresh(host_Registry *entries);
 
 /* Appends a statement, which counts only if this node is an admin. The caller's response to `http`,

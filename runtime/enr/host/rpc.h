@@ -43,7 +43,8 @@ void host_endpoint_free(host_Endpoint *endpoint);
 typedef void host_ResponseHandler(void *user, dol_Context *ctx, const void *response,
                                   const char *error);
 /* Calls `on_response`, which may be NULL, once from the event loop, unless the call is cancelled.
-   The call fails if the peer is not connected. */
+   The call fails if the peer is not connected, or is this node. Never returns NULL. If `user` is
+   an HTTP request, cancel the call when its client goes away; see http_on_close. */
 host_Rpc *host_rpc_start(host_Endpoint *endpoint, node_Peer *peer, const void *request,
                          host_ResponseHandler *on_response, void *user);
 /* Gives a call a shorter timeout than that of its service. */
