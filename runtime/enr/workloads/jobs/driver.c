@@ -131,8 +131,9 @@ static bool prepare_sandboxes(jobs_Jobs *jobs)
 static bool configure(jobs_Jobs *jobs)
 {
     dol_Context *memory = core_new_memory();
-    jobs_subsystem_Call call = {.tag = jobs_subsystem_Call_Configure,
-                                .as.Configure = {jobs->configs, host_budget(jobs->host)}};
+    jobs_subsystem_Call call = {
+        .tag = jobs_subsystem_Call_Configure,
+        .as.Configure = {.configs = jobs->configs, .budget = host_budget(jobs->host)}};
     randombytes_buf(&call.as.Configure.seed, sizeof call.as.Configure.seed);
     call.as.Configure.seed >>= 1;
     jobs->is_loaded = jobs_load(jobs, memory, &call.as.Configure.stored);

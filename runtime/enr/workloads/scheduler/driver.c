@@ -213,8 +213,9 @@ static void write_metrics(void *state, dol_Context *ctx, http_Metrics *metrics)
 static bool configure(Host *host)
 {
     const node_config_EnrConfig *settings = host->settings;
-    scheduler_subsystem_Call call = {.tag = scheduler_subsystem_Call_Configure,
-                                     .as.Configure = {settings->services, host_budget(host)}};
+    scheduler_subsystem_Call call = {
+        .tag = scheduler_subsystem_Call_Configure,
+        .as.Configure = {.services = settings->services, .capacity = host_budget(host)}};
     dol_Context *ctx = core_new_memory();
     for (uint32_t i = 0; i < settings->services.len; i++) {
         bool uses_gpu = false;
