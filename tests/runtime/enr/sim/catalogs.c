@@ -67,6 +67,7 @@ static void test_every_node_follows_a_catalog(void **state)
         sim_kill(world, sim_node(world, HOST));
         expect_everywhere(world, 60, 4);
         sim_start(world, sim_node(world, HOST)); /* without its model server */
+        expect_everywhere(world, 9, 4);          /* it might still find the server */
         expect_everywhere(world, 60, 0);
         publish(world, 2);
         expect_everywhere(world, 3, 2);
@@ -111,6 +112,9 @@ static void test_records_converge_after_any_history_and_then_fall_silent(void **
         expect_everywhere(world, 40, 9);
         publish(world, 0);
         expect_everywhere(world, 90, 0);
+        /* Each false suspicion on this network causes another exchange of digests. */
+        for (unsigned waited_s = 0; waited_s < 60 && count_active(world); waited_s++)
+            run_for(world, 1);
         assert_int_equal(count_active(world), 0);
         sim_free(world);
     }
