@@ -1,8 +1,8 @@
 /* Saves the signed logs on a worker thread, so that a slow disk does not block the event loop.
 
-   An entry takes effect on this node as soon as it is appended. Whoever reports it as done to a
-   client or a peer must first wait until it is durable, with one of these functions. This is the
-   "output gate" of Cloudflare's Durable Objects. */
+   An entry takes effect on this node as soon as it is appended. Before a driver acknowledges it to
+   a client or a peer, it must wait until the entry is durable, with one of these functions. This is
+   the "output gate" of Cloudflare's Durable Objects. */
 #ifndef ENR_HOST_DURABLE_H
 #define ENR_HOST_DURABLE_H
 
