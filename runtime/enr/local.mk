@@ -36,7 +36,8 @@ endif
 
 bin_PROGRAMS += enr
 enr_SOURCES =
-enr_CPPFLAGS = $(enr_cppflags) -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"'
+enr_CPPFLAGS = $(enr_cppflags) -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"' \
+    -DENR_LIBDIR='"$(pkglibdir)"'
 enr_LDADD = $(node_libs)
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
@@ -77,6 +78,8 @@ include runtime/enr/gateway/federation/local.mk
 include runtime/enr/workloads/spirits/local.mk
 include runtime/enr/workloads/jobs/local.mk
 include runtime/enr/workloads/fleet/local.mk
+include runtime/enr/dev/kernel/local.mk
+include runtime/enr/dev/shim/local.mk
 include runtime/enr/dev/chaos/local.mk
 include runtime/enr/client/local.mk
 include runtime/enr/cli/local.mk
@@ -88,7 +91,7 @@ $(enr_objects): | enr.gen/stamp
 # The modules whose functions the C code calls.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages economy/settlements \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
-    node/api node/reads node/status node/settings chaos/audit chaos/runner \
+    node/api node/reads node/status node/settings chaos/audit chaos/runner chaos/scenarios \
     mesh/records recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \

@@ -3,6 +3,7 @@
 #include "enr/base/common/bytes.h"
 #include "enr/dev/chaos/history.h"
 #include "enr/dev/chaos/runner.h"
+#include "enr/dev/kernel/kernel.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -17,10 +18,11 @@ static const char usage[] =
     "\n"
     "Runs the scenarios of specs/chaos/scenarios.dol in the simulator with many seeds, and checks\n"
     "the results. SCENARIO is a number, part of a name, or a .dol file that defines\n"
-    "'const SCENARIOS'. By default all built-in scenarios run.\n"
+    "'const SCENARIOS'. By default all built-in scenarios run, except for 'household', which runs\n"
+    "whole daemons on simulated machines and takes much longer.\n"
     "\n"
     "options:\n"
-    "  -a, --all               run all built-in scenarios (the default)\n"
+    "  -a, --all               also run 'household'\n"
     "  -s, --seeds N           runs per scenario (default: 10)\n"
     "      --seed N            run only this seed, and print a trace\n"
     "      --shrink            with --seed: reduce a failing run to the faults that it needs\n"
@@ -32,7 +34,6 @@ static const char usage[] =
     "      --history FILE      with --real and one scenario: make payments and reads, and record\n"
     "                          them for a linearizability checker\n"
     "      --regions N         with --history: number of regions (default: 1)\n"
-    "      --notes             with --real: also add and delete notes, and check the memory\n"
     "      --no-consensus      use a single writer per region instead of a Raft group\n"
     "      --json FILE         write the results as JSON\n"
     "      --junit FILE        write the results as JUnit XML\n"
@@ -46,7 +47,7 @@ enum { MAX_JOBS = 64, MAX_SHOWN_FAILURES = 3 };
 
 typedef struct Options {
     uint64_t seeds, first, jobs, nodes, regions;
-    bool single, shrink, real, notes, no_consensus, list, help;
+    bool all, single, shrink, real, no_consensus, list, help;
     const char *json, *junit, *html, *history; /* output paths, or NULL */
 } Options;
 
@@ -92,8 +93,7 @@ static int read_options(int argc, char **argv, Options *o)
         REAL,
         NODES,
         REGIONS,
-        HISTORY,
-        NOTES
+        HISTORY
     };
     static const struct option names[] = {{"all", no_argument, NULL, 'a'},
                                           {"seeds", required_argument, NULL, 's'},
@@ -106,7 +106,6 @@ static int read_options(int argc, char **argv, Options *o)
                                           {"nodes", required_argument, NULL, NODES},
                                           {"regions", required_argument, NULL, REGIONS},
                                           {"history", required_argument, NULL, HISTORY},
-                                          {"notes", no_argument, NULL, NOTES},
                                           {"shrink", no_argument, NULL, SHRINK},
                                           {"json", required_argument, NULL, JSON},
                                           {"junit", required_argument, NULL, JUNIT},
@@ -123,7 +122,7 @@ static int read_options(int argc, char **argv, Options *o)
     while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
         bool ok = true;
         switch (c) {
-        case 'a': break; /* all scenarios are the default */
+        case 'a': o->all = true; break;
         case 's': ok = read_range("seeds", 1, 1000000, &o->seeds); break;
         case SEED:
             ok = read_range("seed", 0, UINT64_MAX, &o->first);
@@ -136,7 +135,6 @@ static int read_options(int argc, char **argv, Options *o)
         case REAL: o->real = true; break;
         case NODES: ok = read_range("nodes", 3, 50, &o->nodes); break;
         case REGIONS: ok = read_range("regions", 1, 25, &o->regions); break;
-        case NOTES: o->notes = true; break;
         case HISTORY: o->history = optarg; break;
         case JSON: o->json = optarg; break;
         case JUNIT: o->junit = optarg; break;
@@ -150,8 +148,6 @@ static int read_options(int argc, char **argv, Options *o)
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink requires the --seed of a failing run");
-    if (o->notes && !o->real)
-        return enr_error("--notes requires --real, because the simulator has no signed logs");
     if (o->history && !o->real)
         return enr_error("--history requires --real; for the simulator, use 'enr sim --history'");
     if (o->regions > 1 && (!o->history || o->nodes < 2 * o->regions))
@@ -464,8 +460,8 @@ static int run_real(const Chaos *chaos)
     int code = ENR_EXIT_OK;
 #ifdef ENR_NODE
     const Options *o = &chaos->options;
-    const scenario_RealOptions options = {(uint32_t)o->nodes, (uint32_t)o->regions, o->history,
-                                          o->notes};
+    const scenario_RealOptions options = {
+        .nodes = (uint32_t)o->nodes, .regions = (uint32_t)o->regions, .history = o->history};
     if (o->history && (chaos->chosen_count != 1 || chaos->chosen->seconds > HISTORY_MAX_SECONDS))
         return enr_error("--history requires exactly one scenario, of at most %d s",
                          HISTORY_MAX_SECONDS);
@@ -506,10 +502,15 @@ int cmd_chaos(int argc, char **argv)
         return enr_error("out of memory");
     for (int i = optind; i < argc && !code; i++)
         code = choose(&chaos, argv[i]);
-    /* The last two built-in scenarios work only in the simulator. */
-    if (optind == argc &&
-        !add(&chaos, chaos.scenarios, chaos.scenario_count - (chaos.options.real ? 2 : 0)))
+    /* The household comes last. It and the two scenarios before it work only in the simulator. */
+    uint32_t omitted = chaos.options.real ? 3 : chaos.options.all || chaos.options.list ? 0 : 1;
+    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count - omitted))
         code = enr_error("out of memory");
+#ifdef ENR_NODE
+    kernel_World *world = code ? NULL : kernel_attach();
+    if (world)
+        exit(scenario_direct(world, chaos.chosen, chaos.chosen_count));
+#endif
     if (!code && chaos.options.list) {
         list(&chaos);
     } else if (!code && chaos.options.real) {

@@ -1,5 +1,5 @@
-/* Fault injection for enr chaos --real: applies the actions of specs/chaos/scenarios.dol to real
-   processes. */
+/* Applies the actions of specs/chaos/scenarios.dol to node processes. In the simulator, machines.c
+   takes over the faults of networks, disks, clocks and power. */
 #include "enr/cli/cli.h"
 #include "enr/dev/chaos/forge.h"
 #include "enr/dev/chaos/real.h"
@@ -256,7 +256,7 @@ static bool flip_bit(const up_Process *node)
     return ok;
 }
 
-static bool kill_node(Real *real, const real_Effect *effect, uint32_t node)
+bool real_kill(Real *real, const real_Effect *effect, uint32_t node)
 {
     real_Machine *machine = &real->machines[node];
     pid_t pid = machine->node->pid;
@@ -270,7 +270,7 @@ static bool kill_node(Real *real, const real_Effect *effect, uint32_t node)
     return done;
 }
 
-static uint64_t restart(Real *real, const real_Effect *effect, uint32_t node)
+uint64_t real_restart(Real *real, const real_Effect *effect, uint32_t node)
 {
     real_Machine *machine = &real->machines[node];
     (void)effect;
@@ -317,10 +317,10 @@ static bool save_image(Real *real, const real_Effect *effect, uint32_t node)
 
 static uint64_t restore_image(Real *real, const real_Effect *effect, uint32_t node)
 {
-    bool was_alive = kill_node(real, &(real_Effect){0}, node);
+    bool was_alive = real_kill(real, &(real_Effect){0}, node);
     real_run("cd %s && [ -d image ] && rm -rf " IMAGE_FILES " && mv image/* . && rmdir image",
              real->up.nodes[node].directory);
-    return was_alive ? restart(real, effect, node) : 0;
+    return was_alive ? real_restart(real, effect, node) : 0;
 }
 
 /* A running node notices a rollback before it contradicts itself, so both branches are signed while
@@ -330,15 +330,15 @@ static bool fork_log(Real *real, const real_Effect *effect, uint32_t node)
     const real_Effect none = {0};
     const up_Process *author = &real->up.nodes[node];
     uint32_t witness = untargeted_machine(real, effect, node);
-    real->machines[witness].has_fork = kill_node(real, &none, witness);
+    real->machines[witness].has_fork = real_kill(real, &none, witness);
     bool ok =
-        kill_node(real, &none, node) &&
+        real_kill(real, &none, node) &&
         real_run("cd %s && cp -a logs logs.before", author->directory) &&
         chaos_forge_entry(author->directory, "\"first\"") &&
         real_run("cd %s && cp -a logs/%s.*.shared %s/logs && rm -r logs && mv logs.before logs",
                  author->directory, author->id, real->up.nodes[witness].directory) &&
         chaos_forge_entry(author->directory, "\"second\"");
-    restart(real, &none, node);
+    real_restart(real, &none, node);
     return ok;
 }
 
@@ -348,7 +348,7 @@ static uint64_t restart_witness(Real *real, const real_Effect *effect, uint32_t 
     for (uint32_t i = 0; i < real->up.count; i++)
         if (real->machines[i].has_fork) {
             real->machines[i].has_fork = false;
-            restart(real, effect, i);
+            real_restart(real, effect, i);
         }
     return 0;
 }
@@ -456,8 +456,7 @@ bool real_fake_clocks(Real *real)
     return true;
 }
 
-/* Returns the clock error of a fault, limited so that the clock is not set before 1970. */
-static int64_t clock_error_s(const real_Effect *effect)
+int64_t real_clock_error_s(const real_Effect *effect)
 {
     int64_t error_s = (int64_t)effect->strength - (int64_t)effect->variance, min_s = -time(NULL);
     return error_s > min_s ? error_s : min_s;
@@ -466,7 +465,7 @@ static int64_t clock_error_s(const real_Effect *effect)
 static bool jump(Real *real, const real_Effect *effect, uint32_t node)
 {
     const up_Process *process = &real->up.nodes[node];
-    return set_clock(process, clock_error_s(effect)) &&
+    return set_clock(process, real_clock_error_s(effect)) &&
            real_run("grep -qs libfaketime /proc/%d/maps", (int)process->pid);
 }
 
@@ -479,9 +478,9 @@ static uint64_t jump_back(Real *real, const real_Effect *effect, uint32_t node)
 
 static bool boot_with_wrong_clock(Real *real, const real_Effect *effect, uint32_t node)
 {
-    bool ok = kill_node(real, &(real_Effect){0}, node) &&
-              set_clock(&real->up.nodes[node], clock_error_s(effect));
-    restart(real, effect, node);
+    bool ok = real_kill(real, &(real_Effect){0}, node) &&
+              set_clock(&real->up.nodes[node], real_clock_error_s(effect));
+    real_restart(real, effect, node);
     return ok;
 }
 
@@ -557,7 +556,7 @@ static const Injection injections[] = {
     [KIND(DropPackets)] = {"loses packets", "no longer loses packets", drop, remove_rules, true},
     [KIND(CorruptMessages)] = {"has a link that corrupts packets", "no longer corrupts packets",
                                corrupt, reset_link, true},
-    [KIND(KillNode)] = {"is killed", "restarts", kill_node, restart, false},
+    [KIND(KillNode)] = {"is killed", "restarts", real_kill, real_restart, false},
     [KIND(PauseNode)] = {"is paused", "resumes", pause_node, resume_node, false},
     [KIND(SlowNode)] = {"is slowed down", "runs at full speed again", slow, speed_up, true},
     [KIND(ExhaustMemory)] = {"has a memory limit", "no longer has a memory limit", limit_memory,
@@ -578,25 +577,36 @@ static const Injection injections[] = {
     [KIND(SuspendNode)] = {"is suspended", "wakes up", suspend, wake, true},
     [KIND(RestoreImage)] = {"is saved as a copy of files", "is restored to its saved state",
                             save_image, restore_image, false},
-    [KIND(CutPower)] = {"loses power", "has power again", kill_node, restart, false},
+    [KIND(CutPower)] = {"loses power", "has power again", real_kill, real_restart, false},
     [KIND(BootWithWrongClock)] = {"boots with a wrong clock", "has the correct time again",
                                   boot_with_wrong_clock, jump_back, true},
     [KIND(JumpClock)] = {"has a wrong clock", "has the correct time again", jump, jump_back, false},
     [KIND(ForkLog)] = {"forks its log", "has its fork revealed", fork_log, restart_witness, true},
     [KIND(CorruptChunk)] = {"has a damaged copy of a file", "has been asked for the file",
-                            real_corrupt_file, real_read_corrupt_file, false}};
+                            real_corrupt_file, real_read_corrupt_file, false},
+    [KIND(SlowDisk)] = {"has a slow disk", "has a fast disk again", NULL, NULL, true}};
+
+static Injection injection_of(const Real *real, const real_Effect *effect)
+{
+    Injection injection = injections[effect->kind];
+    if (real_is_simulated(real, effect)) {
+        injection.begin = real_begin_simulated;
+        injection.end = real_end_simulated;
+    }
+    return injection;
+}
 
 /* Reapplies the faults on `node` that were cancelled as a side effect of ending the fault `ended`.
    For example, resetting a link removes both its latency and its packet corruption. Faults with the
    same `end` function overlap in this way, unless they have their own nftables chains. */
 static void restart_overlapping(Real *real, const real_Effect *ended, uint32_t node)
 {
-    if (injections[ended->kind].end == remove_rules)
+    if (injections[ended->kind].end == remove_rules || real_is_simulated(real, ended))
         return;
     for (size_t k = 0; k < DOL_COUNT(real->effects); k++) {
         const real_Effect *other = &real->effects[k];
         for (uint32_t i = 0; other != ended && i < other->count; i++)
-            if (other->nodes[i] == node &&
+            if (other->nodes[i] == node && !real_is_simulated(real, other) &&
                 injections[other->kind].end == injections[ended->kind].end)
                 injections[other->kind].begin(real, other, node);
     }
@@ -604,14 +614,14 @@ static void restart_overlapping(Real *real, const real_Effect *ended, uint32_t n
 
 void real_heal(Real *real, real_Effect *effect)
 {
-    const Injection *injection = &injections[effect->kind];
-    for (uint32_t i = 0; injection->end && i < effect->count; i++) {
+    const Injection injection = injection_of(real, effect);
+    for (uint32_t i = 0; injection.end && i < effect->count; i++) {
         real_Machine *machine = &real->machines[effect->nodes[i]];
-        effect->done += injection->end(real, effect, effect->nodes[i]);
+        effect->done += injection.end(real, effect, effect->nodes[i]);
         restart_overlapping(real, effect, effect->nodes[i]);
-        atomic_fetch_sub(&machine->hindered, injection->hinders);
+        atomic_fetch_sub(&machine->hindered, injection.hinders);
         atomic_store(&machine->healed, real_now(real));
-        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->ended);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection.ended);
     }
     effect->count = 0;
 }
@@ -620,7 +630,6 @@ void real_inject_fault(Real *real, const chaos_runner_FaultInjection *fault)
 {
     assert(fault->action < real->action_count && (size_t)fault->kind < DOL_COUNT(injections));
     real_Effect *effect = &real->effects[fault->action];
-    const Injection *injection = &injections[fault->kind];
     if (fault->over) {
         real_heal(real, effect);
         return;
@@ -628,16 +637,17 @@ void real_inject_fault(Real *real, const chaos_runner_FaultInjection *fault)
     effect->kind = fault->kind;
     effect->strength = fault->strength;
     effect->variance = fault->variance;
+    const Injection injection = injection_of(real, effect);
     for (uint32_t k = 0; k < real->up.count; k++)
         for (uint32_t i = 0; i < fault->nodes.len; i++)
             if (!memcmp(real->up.nodes[k].id, fault->nodes.data[i].value.data, NODE_ID))
                 effect->nodes[effect->count++] = k;
     for (uint32_t i = 0; i < effect->count; i++) {
-        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->begun);
-        atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, injection->hinders);
-        bool done = injection->begin(real, effect, effect->nodes[i]);
+        real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection.begun);
+        atomic_fetch_add(&real->machines[effect->nodes[i]].hindered, injection.hinders);
+        bool done = injection.begin(real, effect, effect->nodes[i]);
         effect->done += done;
-        effect->pending[i] = !done && !injection->end;
+        effect->pending[i] = !done && !injection.end;
         if (effect->pending[i])
             real_trace(real, "the fault cannot be injected yet; retrying every second");
     }
@@ -647,11 +657,11 @@ void real_retry_pending(Real *real)
 {
     for (real_Effect *effect = real->effects; effect < real->effects + real->action_count; effect++)
         for (uint32_t i = 0; i < effect->count; i++) {
-            const Injection *injection = &injections[effect->kind];
-            if (!effect->pending[i] || !injection->begin(real, effect, effect->nodes[i]))
+            const Injection injection = injections[effect->kind];
+            if (!effect->pending[i] || !injection.begin(real, effect, effect->nodes[i]))
                 continue;
             effect->pending[i] = false;
             effect->done++;
-            real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection->begun);
+            real_trace(real, "%.8s %s", real->up.nodes[effect->nodes[i]].id, injection.begun);
         }
 }

@@ -12,8 +12,17 @@ enr_SOURCES += \
     runtime/enr/dev/chaos/files_real.c \
     runtime/enr/dev/chaos/forge.c runtime/enr/dev/chaos/forge.h \
     runtime/enr/dev/chaos/history_real.c \
+    runtime/enr/dev/chaos/household.c runtime/enr/dev/chaos/household.h \
+    runtime/enr/dev/chaos/household_clients.c \
+    runtime/enr/dev/chaos/household_notes.c \
     runtime/enr/dev/chaos/inject.c \
+    runtime/enr/dev/chaos/machines.c \
     runtime/enr/dev/chaos/netns.c \
-    runtime/enr/dev/chaos/notes_real.c \
     runtime/enr/dev/chaos/real.c runtime/enr/dev/chaos/real.h
+
+simulationdir = $(pkglibdir)
+simulation_PROGRAMS = enr-engine
+enr_engine_SOURCES = runtime/enr/dev/chaos/engine.c runtime/enr/dev/chaos/engine.h
+enr_engine_CPPFLAGS = -I$(top_srcdir)/runtime -D_GNU_SOURCE
+enr_engine_LDADD =
 endif

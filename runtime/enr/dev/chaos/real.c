@@ -1,9 +1,9 @@
-/* enr chaos --real: runs a scenario on real processes, each in its own network namespace. It uses
-   the same checker as the simulator. The checker receives the status that each node reports, along
-   with the ground truth: which processes are alive, which can reach each other, and which payments
-   succeeded. */
+/* Runs a scenario with node processes, and the same checker as for simulated cores. The checker
+   receives the status that each node reports, along with the ground truth: which processes are
+   alive, which can reach each other, and which payments succeeded. */
 #include "enr/cli/cli.h"
-#include "enr/dev/chaos/real.h"
+#include "enr/dev/chaos/engine.h"
+#include "enr/dev/chaos/household.h"
 
 #include <ledger/upkeep.h>
 
@@ -16,6 +16,8 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define KIND(name) chaos_scenarios_ChaosAction_action_type_##name
 
 enum {
     STARTUP_TIMEOUT_S = 32, /* time for one election and two leadership reviews */
@@ -66,7 +68,11 @@ bool real_run(const char *format, ...)
 
 bool real_enter(const Real *real, const real_Machine *machine)
 {
-    return setns(machine ? machine->netns : real->home, CLONE_NEWNET) == 0;
+    if (!real->world)
+        return setns(machine ? machine->netns : real->home, CLONE_NEWNET) == 0;
+    real->world->tasks[real->world->current].network =
+        machine ? KERNEL_HOME + 1 + (uint32_t)(machine - real->machines) : KERNEL_HOME;
+    return true;
 }
 
 /* ---- processes ---- */
@@ -107,6 +113,7 @@ static void restart_exited(Real *real)
         if (!machine->alive || waitpid(machine->node->pid, NULL, WNOHANG) != machine->node->pid)
             continue;
         real_trace(real, "%.8s exited unexpectedly and is restarted", machine->node->id);
+        real->exits++;
         if (real_enter(real, machine))
             up_start(machine->node);
         real_enter(real, NULL);
@@ -163,6 +170,7 @@ static void buy(void *data)
     Real *real = customer->real;
     real_Machine *buyer = customer->machine;
     uint32_t count = (uint32_t)real->up.count;
+    real_enter(real, buyer);
     while (!atomic_load(&real->over)) {
         usleep((PAY_INTERVAL_MS / 2 + randombytes_uniform(PAY_INTERVAL_MS)) * 1000);
         if (!buyer->alive || buyer->paused || atomic_load(&real->over))
@@ -194,8 +202,10 @@ static void fetch_statuses(Real *real, Observation *observation)
         const real_Machine *machine = &real->machines[i];
         if (!machine->alive || machine->paused)
             continue;
+        real_enter(real, machine);
         observation->statuses[i] = up_status(machine->node);
     }
+    real_enter(real, NULL);
 }
 
 /* Checks that replicas of a region with the same applied index have the same accounts hash.
@@ -329,6 +339,10 @@ static bool step(Real *real)
     observation.truth.epoch.ms = real->epoch;
     observation.truth.supply.amount = up_supply(&real->up);
     observation.truth.is_staggered = real->up.regions > 1;
+    for (uint32_t i = 0; real->world && i < real->up.count; i++)
+        observation.truth.daemons.blocking_syncs += real_simulated(real, i)->blocking_syncs;
+    if (real->household)
+        observation.truth.daemons.model_starts = household_count(real->household, ENGINE_STARTS);
     bool ok = dol_call(real->ctx, real->system, observe, &observation);
     if (ok) {
         for (uint32_t i = 0; i < observation.injections.len; i++)
@@ -408,12 +422,15 @@ static void trace_memory(const Real *real)
                    sum / count, max);
 }
 
-/* If `clients` is not NULL, they replace the buyers. */
-static void run_steps(Real *real, uint64_t seconds, real_Clients *clients)
+/* If `clients` is not NULL, they replace the buyers. Returns false if the checker has failed. */
+static bool run_steps(Real *real, uint64_t seconds, real_Clients *clients)
 {
     Buyer buyers[UP_MAX_NODES];
     uv_thread_t throttler;
-    uv_thread_create(&throttler, real_slow_down, real);
+    bool throttles = scenario_has_action(real->system, KIND(SlowNode)) ||
+                     scenario_has_action(real->system, KIND(SpikeCpu));
+    if (throttles)
+        uv_thread_create(&throttler, real_slow_down, real);
     if (clients)
         real_start_clients(clients);
     for (uint32_t i = 0; !clients && i < real->up.count; i++) {
@@ -433,56 +450,80 @@ static void run_steps(Real *real, uint64_t seconds, real_Clients *clients)
     atomic_store(&real->over, true);
     for (uint32_t i = 0; !clients && i < real->up.count; i++)
         uv_thread_join(&real->machines[i].customer);
-    uv_thread_join(&throttler);
+    if (throttles)
+        uv_thread_join(&throttler);
     /* End the remaining faults, because some of their effects are counted only when they end. */
     for (uint32_t i = 0; i < real->action_count; i++)
-        if (real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_KillNode &&
-            real->effects[i].kind != chaos_scenarios_ChaosAction_action_type_CutPower)
+        if (real->effects[i].kind != KIND(KillNode) && real->effects[i].kind != KIND(CutPower))
             real_heal(real, &real->effects[i]);
+    return ok;
+}
+
+static bool has_possible_actions(const Real *real)
+{
+    static const struct {
+        sim_FaultKind kind;
+        bool is_real, is_simulated; /* on which machines it works */
+    } limited[] = {{KIND(SendArbitraryMessages), false, false},
+                   {KIND(ChangeAddress), false, false},
+                   {KIND(FailPath), false, false},
+                   {KIND(AbuseApiKey), false, false},
+                   {KIND(ExhaustMemory), true, false},
+                   {KIND(SlowDisk), false, true}};
+    for (size_t i = 0; i < DOL_COUNT(limited); i++)
+        if (scenario_has_action(real->system, limited[i].kind) &&
+            !(real->world ? limited[i].is_simulated : limited[i].is_real))
+            return enr_error(
+                       real->world ? "%s does not work in a scenario that needs daemons"
+                                   : "%s works only in the simulator; omit --real",
+                       chaos_scenarios_ChaosAction_action_type_type.cases[limited[i].kind].name) ==
+                   ENR_EXIT_OK;
+    return !real->household || real->world ||
+           enr_error("a household works only in the simulator; omit --real") == ENR_EXIT_OK;
+}
+
+/* Gives each node a network namespace and a small disk. */
+static bool build_machines(Real *real)
+{
+    if (!real_build_machines(real))
+        return false;
+    for (uint32_t i = 0; i < real->up.count; i++)
+        if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
+                      real->up.directory, i + 1, DISK_MIB, real->up.directory, i + 1))
+            return enr_error("cannot mount a tmpfs for a node") == ENR_EXIT_OK;
+    return true;
 }
 
 /* Configures the nodes for the scenario's actions. If the scenario adds latency, the last node gets
    a low budget. Latency raises prices, so that node will then defer its purchases. */
 static bool prepare_nodes(Real *real)
 {
-    static const sim_FaultKind simulated[] = {
-        chaos_scenarios_ChaosAction_action_type_SendArbitraryMessages,
-        chaos_scenarios_ChaosAction_action_type_ChangeAddress,
-        chaos_scenarios_ChaosAction_action_type_FailPath,
-        chaos_scenarios_ChaosAction_action_type_AbuseApiKey};
-    for (size_t i = 0; i < DOL_COUNT(simulated); i++)
-        if (scenario_has_action(real->system, simulated[i]))
-            return enr_error(
-                       "%s works only in the simulator; omit --real",
-                       chaos_scenarios_ChaosAction_action_type_type.cases[simulated[i]].name) ==
-                   ENR_EXIT_OK;
-    if ((scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_JumpClock) ||
-         scenario_has_action(real->system,
-                             chaos_scenarios_ChaosAction_action_type_BootWithWrongClock)) &&
-        !real_fake_clocks(real))
+    bool moves_clocks = scenario_has_action(real->system, KIND(JumpClock)) ||
+                        scenario_has_action(real->system, KIND(BootWithWrongClock));
+    if ((moves_clocks && !real->world && !real_fake_clocks(real)) ||
+        (scenario_has_action(real->system, KIND(AddLatency)) &&
+         !real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", LOW_BUDGET,
+                   real->up.nodes[real->up.count - 1].config)) ||
+        (real->household && !household_configure(real->household)))
         return false;
-    return !scenario_has_action(real->system, chaos_scenarios_ChaosAction_action_type_AddLatency) ||
-           real_run("printf '[entropy]\\ndefault_budget = %s\\n' >>%s", LOW_BUDGET,
-                    real->up.nodes[real->up.count - 1].config);
+    for (uint32_t i = 0; real->world && i < real->up.count; i++)
+        snprintf(real_simulated(real, i)->disk, PATH_MAX, "%s", real->up.nodes[i].directory);
+    return true;
 }
 
-static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
+static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed, const bool *without)
 {
     struct timespec now;
     real->checker = scenario->checker;
     real->ctx = dol_context_new(NULL);
-    real->system = real->ctx ? scenario_new_system(real->ctx, scenario, seed, NULL, NULL) : NULL;
+    real->system = real->ctx ? scenario_new_system(real->ctx, scenario, seed, without, NULL) : NULL;
     if (!real->system)
         return enr_error("cannot start the scenario") == ENR_EXIT_OK;
     const chaos_runner_ScenarioRun *state = dol_system_state(real->system);
     real->action_count = state->scenario.chaos_actions.len;
-    if (!real_build_machines(real))
-        return false;
-    for (uint32_t i = 0; i < real->up.count; i++) /* one small disk per node */
-        if (!real_run("mkdir %s/node%u && mount -t tmpfs -o size=%dm,mode=700 enr %s/node%u",
-                      real->up.directory, i + 1, DISK_MIB, real->up.directory, i + 1))
-            return enr_error("cannot mount a tmpfs for a node") == ENR_EXIT_OK;
-    if (!build_network(real) || !prepare_nodes(real) || !start_nodes(real) || !await_nexus(real))
+    if (!has_possible_actions(real) || (!real->world && !build_machines(real)) ||
+        !build_network(real) || !prepare_nodes(real) || !start_nodes(real) ||
+        (real->household && !household_set_up(real->household)) || !await_nexus(real))
         return false;
     clock_gettime(CLOCK_MONOTONIC, &real->start);
     clock_gettime(CLOCK_REALTIME, &now);
@@ -490,21 +531,29 @@ static bool begin(Real *real, const scenario_Info *scenario, uint64_t seed)
     return true;
 }
 
-static bool run(Real *real, const scenario_Info *scenario, uint64_t seed,
-                const scenario_RealOptions *options)
+/* Runs the scenario, and stores the verdicts of the checker and of the clients. */
+static bool run(Real *real, const scenario_Info *scenario, const char *history,
+                scenario_Result *result)
 {
-    const char *history = options->history;
-    real_Clients *clients = history ? real_open_history(real, history, seed) : NULL;
+    uint64_t effects[SCENARIO_MAX_ACTIONS];
+    real_Clients *clients = history ? real_open_history(real, history, result->seed) : NULL;
     if (history && !clients)
         return false;
-    real_Notes *notes = options->notes ? real_start_notes(real) : NULL;
-    run_steps(real, scenario->seconds, clients);
-    if (notes)
-        real->note_violation = real_finish_notes(notes);
-    return !clients || real_finish_history(clients);
+    if (real->household)
+        household_start(real->household);
+    bool ok = run_steps(real, scenario->seconds, clients);
+    for (uint32_t i = 0; i < real->action_count; i++)
+        effects[i] = real->effects[i].done;
+    ok = ok && scenario_verdict(real->ctx, real->system, real->checker, effects, real->action_count,
+                                result);
+    if (real->household)
+        household_finish(real->household, result);
+    real_add_violation(result, "Files", real->file_violation);
+    real_add_violation(result, "Nodes", real->world && real->exits ? "a node has crashed" : NULL);
+    return (!clients || real_finish_history(clients)) && ok;
 }
 
-static void add_violation(const char *subject, const char *violation, scenario_Result *result)
+void real_add_violation(scenario_Result *result, const char *subject, const char *violation)
 {
     size_t len = strlen(result->text);
     if (!violation)
@@ -518,10 +567,12 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
                        const scenario_RealOptions *options, scenario_Result *result)
 {
     Real *real = node_alloc(1, sizeof *real);
-    uint64_t effects[SCENARIO_MAX_ACTIONS];
+    Household household = {.real = real};
     uint32_t nodes = options->nodes;
     bool ok = false;
     *result = (scenario_Result){.seed = seed};
+    real->world = options->world;
+    real->household = scenario->has_household ? &household : NULL;
     real->up.count = nodes;
     real->up.regions = options->regions;
     real->up.no_remote_balances = options->history != NULL;
@@ -537,18 +588,15 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
     }
     up_catch_interrupts();
     if (byzantine != MAP_FAILED && up_make_directory(&real->up)) {
-        ok = begin(real, scenario, seed) && run(real, scenario, seed, options);
+        ok = begin(real, scenario, seed, options->without) &&
+             run(real, scenario, options->history, result);
         if (up_interrupted)
             ok = enr_error("the run was interrupted") == ENR_EXIT_OK;
+        real->up.count += real->household != NULL; /* the partner */
         up_stop_nodes(&real->up);
-        real_remove_machines(real);
+        if (!real->world)
+            real_remove_machines(real);
     }
-    for (uint32_t i = 0; i < real->action_count; i++)
-        effects[i] = real->effects[i].done;
-    ok = ok && scenario_verdict(real->ctx, real->system, real->checker, effects, real->action_count,
-                                result);
-    add_violation("Memory", real->note_violation, result);
-    add_violation("Files", real->file_violation, result);
     for (uint32_t side = 0; side < 2; side++)
         if (ok && atomic_load(&real->done[side]))
             real_trace(real,
@@ -556,7 +604,10 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
                        " refused without a reachable ledger",
                        side ? "partitioned side" : "main side", atomic_load(&real->done[side]),
                        atomic_load(&real->failed[side]), atomic_load(&real->without_replica[side]));
-    up_remove_directory(&real->up);
+    if (options->keeps_failures && (!ok || result->findings))
+        printf("The nodes' data and journals are in %s.\n", real->up.directory);
+    else
+        up_remove_directory(&real->up);
     if (real->system)
         dol_system_free(real->system);
     if (real->ctx)

@@ -1,10 +1,12 @@
-/* Internals of enr chaos --real. real.c runs and observes the node processes, netns.c connects
-   them, and inject.c injects the faults. */
+/* Runs a scenario with daemons. real.c runs and observes the node processes, and inject.c injects
+   the faults. The machines are network namespaces with --real (netns.c), and otherwise those of the
+   simulated kernel (machines.c). */
 #ifndef ENR_CHAOS_REAL_H
 #define ENR_CHAOS_REAL_H
 
 #include "enr/dev/chaos/runner.h"
 #include "enr/cli/cmd_up.h"
+#include "enr/dev/kernel/kernel.h"
 
 #include <stdatomic.h>
 #include <time.h>
@@ -43,10 +45,13 @@ typedef struct real_Effect {
     bool pending[UP_MAX_NODES]; /* parallel to `nodes`; see real_retry_pending */
     uint64_t strength, variance;
     uint64_t done;
+    uint64_t counted[UP_MAX_NODES]; /* by node; see counter_of in machines.c */
 } real_Effect;
 
 typedef struct Real {
     up_Network up;
+    kernel_World *world;         /* NULL with --real */
+    struct Household *household; /* NULL unless the scenario has that workload */
     real_Machine machines[UP_MAX_NODES];
     int home;           /* file descriptor of the runner's own namespace */
     char faketime[200]; /* see up_Process */
@@ -68,7 +73,7 @@ typedef struct Real {
     atomic_bool writes[2];
     atomic_uint_least64_t writes_since[2]; /* ms since the start */
     uint64_t contradictions;
-    const char *note_violation; /* see real_finish_notes */
+    uint64_t exits;             /* of nodes that no fault has killed */
     const char *file_violation; /* see real_read_corrupt_file */
     struct {
         uint64_t region, applied;
@@ -84,6 +89,8 @@ __attribute__((format(printf, 1, 2))) bool real_run(const char *format, ...);
 /* Moves the calling thread into a machine's network namespace, or back into the runner's if
    `machine` is NULL. */
 bool real_enter(const Real *real, const real_Machine *machine);
+/* Adds a finding to the result, unless `violation` is NULL. */
+void real_add_violation(scenario_Result *result, const char *subject, const char *violation);
 
 /* ---- netns.c ---- */
 
@@ -106,14 +113,15 @@ void real_start_clients(real_Clients *clients);
    `clients`. Returns false after reporting an error. */
 bool real_finish_history(real_Clients *clients);
 
-/* ---- notes_real.c: clients of the memory ---- */
+/* ---- machines.c ---- */
 
-typedef struct real_Notes real_Notes;
-
-real_Notes *real_start_notes(Real *real);
-/* Call it once real->over is set and the faults have ended. Waits for the nodes to agree, and frees
-   `notes`. Returns a static description of a broken guarantee, or NULL. */
-const char *real_finish_notes(real_Notes *notes);
+/* Finds a file that only the simulator needs. Returns false after reporting an error. */
+bool real_find_file(const char *name, char path[PATH_MAX]);
+kernel_Machine *real_simulated(const Real *real, uint32_t node);
+/* Whether the simulated kernel injects this fault, through the next two functions. */
+bool real_is_simulated(const Real *real, const real_Effect *effect);
+bool real_begin_simulated(Real *real, const real_Effect *effect, uint32_t node);
+uint64_t real_end_simulated(Real *real, const real_Effect *effect, uint32_t node);
 
 /* ---- files_real.c: the start and the end of the action CorruptChunk ---- */
 
@@ -129,6 +137,12 @@ bool real_fake_clocks(Real *real);
 /* Starts a node in a forked child process, with hooks that let the runner turn on Byzantine
    behaviour. Call it before starting any thread. */
 bool real_start(Real *real, real_Machine *machine);
+/* Kills a node, and flips effect->strength bits of its log. Returns whether the node was running.
+ */
+bool real_kill(Real *real, const real_Effect *effect, uint32_t node);
+uint64_t real_restart(Real *real, const real_Effect *effect, uint32_t node); /* returns 0 */
+/* Returns the clock error of a fault, limited so that the clock is not set before 1970. */
+int64_t real_clock_error_s(const real_Effect *effect);
 /* Starts or ends a fault, as requested by the checker. */
 void real_inject_fault(Real *real, const chaos_runner_FaultInjection *what);
 /* Retries the one-shot faults that have not succeeded yet. For example, a wallet cannot be emptied

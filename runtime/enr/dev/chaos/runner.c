@@ -334,11 +334,6 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
         enr_error("cannot start the scenario");
         return false;
     }
-    if (scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_ForkLog) ||
-        scenario_has_action(run->system, chaos_scenarios_ChaosAction_action_type_CorruptChunk)) {
-        enr_error("ForkLog and CorruptChunk damage real files, so they need --real");
-        return false;
-    }
     sim_Config config = {
         .leaves = (uint32_t)cluster.leaf_count,
         .nexuses = (uint32_t)cluster.nexus_count,
@@ -379,6 +374,14 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
 bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_Options *options,
                   scenario_Result *result)
 {
+#if defined ENR_GATEWAY && defined ENR_SPIRITS
+    if (scenario->needs_daemons)
+        return scenario_run_daemons(scenario, seed, options, result);
+#endif
+    if (scenario->needs_daemons)
+        return enr_error("the scenario '%s' is not in this build; configure lists the missing "
+                         "libraries",
+                         scenario->name) == ENR_EXIT_OK;
     Run run = {.checker = scenario->checker, .tracing = options->trace};
     *result = (scenario_Result){.seed = seed};
     bool ok = prepare(&run, scenario, seed, options);
@@ -435,6 +438,8 @@ static void read_catalogue(dol_Context *ctx, void *data)
         snprintf(to->argument, sizeof to->argument, "%u", i + 1);
         copy_text(to->name, sizeof to->name, from->name);
         to->seconds = from->duration.ms / 1000;
+        to->has_household = from->workload == chaos_scenarios_Workload_Household;
+        to->needs_daemons = chaos_scenarios_ChaosScenario_needs_daemons(ctx, from);
         to->action_count = from->chaos_actions.len;
         for (uint32_t k = 0; k < to->action_count && k < SCENARIO_MAX_ACTIONS; k++) {
             const chaos_scenarios_ChaosAction *action = &from->chaos_actions.data[k];

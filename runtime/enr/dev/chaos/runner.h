@@ -41,6 +41,8 @@ typedef struct scenario_Info {
     char argument[80]; /* the command-line argument that selects it */
     char name[80];
     uint64_t seconds;
+    bool has_household;
+    bool needs_daemons; /* simulated cores cannot run it */
     uint32_t expectation_count;
     char expectations[SCENARIO_MAX_EXPECTATIONS][100];
     uint64_t within[SCENARIO_MAX_EXPECTATIONS]; /* limits in ms */
@@ -76,12 +78,21 @@ typedef struct scenario_RealOptions {
     /* If not NULL, the workload of history.h replaces the purchases, and is recorded in this file.
        It is required for more than one region. */
     const char *history;
-    bool notes; /* clients also use the memory, and check its guarantees */
+    struct kernel_World *world; /* if the machines are simulated; otherwise NULL */
+    const bool *without;        /* see scenario_new_system */
+    bool keeps_failures;        /* the nodes' directories are not removed after a failure */
 } scenario_RealOptions;
 
 /* Like scenario_run, but with real processes in network namespaces. Requires root. */
 bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
                        const scenario_RealOptions *options, scenario_Result *result);
+
+/* Implements scenario_run for a scenario that needs daemons. */
+bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
+                          const scenario_Options *options, scenario_Result *result);
+/* The main function of the process that scenario_run_daemons starts. `scenarios` are those that its
+   argument selects. Returns the exit status. */
+int scenario_direct(struct kernel_World *world, const scenario_Info *scenarios, uint32_t count);
 
 /* ---- shared by both kinds of runs ---- */
 

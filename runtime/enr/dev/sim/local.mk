@@ -14,6 +14,7 @@ libsim_a_SOURCES += \
     runtime/enr/dev/sim/market.c \
     runtime/enr/dev/sim/network.c \
     runtime/enr/dev/sim/paths.c \
+    runtime/enr/dev/sim/random.h \
     runtime/enr/dev/sim/recovery.c \
     runtime/enr/dev/sim/roster.c \
     runtime/enr/dev/sim/services.c \

@@ -6,6 +6,7 @@
 #define ENR_SIM_SIM_H
 
 #include "enr/core/holds.h"
+#include "enr/dev/sim/random.h"
 
 #include <chaos/scenarios.h>
 #include <paths/candidate.h>
@@ -81,10 +82,6 @@ typedef chaos_scenarios_ChaosAction_action_type sim_FaultKind;
 /* The direction in which a PartitionNetwork fault blocks the frames of the affected nodes. It is
    passed as the fault's `strength`. The order matches DIRECTIONS in specs/chaos/scenarios.dol. */
 typedef enum sim_Direction { SIM_BOTH_WAYS, SIM_INCOMING, SIM_OUTGOING } sim_Direction;
-
-typedef struct sim_Random {
-    uint64_t state;
-} sim_Random;
 
 typedef struct sim_World sim_World;
 
@@ -330,28 +327,5 @@ void sim_invert(enr_core_ResourceGradient *gradient);
    space. Returns false if the list is too long for the buffer. */
 bool sim_spread(dol_List_mesh_messages_Update *updates, const mesh_messages_Update *false_update,
                 mesh_messages_Update room[SIM_MAX_FALSE_UPDATES]);
-
-/* ---- random numbers: SplitMix64 ---- */
-
-static inline uint64_t sim_draw(sim_Random *random)
-{
-    uint64_t z = (random->state += UINT64_C(0x9e3779b97f4a7c15));
-    z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
-    z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
-    return z ^ (z >> 31);
-}
-
-/* Returns a uniformly distributed random integer below `n`. Inline, so that the compiler can
- * optimize the division if `n` is a constant. */
-static inline uint64_t sim_below(sim_Random *random, uint64_t n)
-{
-    assert(n > 0);
-    uint64_t drawn = sim_draw(random);
-    /* Avoid modulo bias by rejecting the lowest values, so that the number of accepted values is a
-       multiple of n. */
-    while (drawn < n && drawn < (UINT64_MAX - n + 1) % n)
-        drawn = sim_draw(random);
-    return drawn % n;
-}
 
 #endif

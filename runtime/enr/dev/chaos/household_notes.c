@@ -1,18 +1,13 @@
-/* The workload of --notes: a client on each node adds and deletes notes during the faults, and
-   checks the guarantees of the memory. See docs/enr/how-to/simulation.md. */
-#include "enr/dev/chaos/real.h"
-#include "enr/cli/cli.h"
+/* The household's clients of the memory, which add and delete notes. */
+#include "enr/dev/chaos/household.h"
 
 #include <stdlib.h>
-#include <unistd.h>
 
 enum {
     MAX_NOTES = 2000,
     PAGE_NOTES = 100, /* a listing must be one response, so that it shows one moment */
     KEPT_NOTES = 30,  /* a client that sees more deletes one */
-    ID_BYTES = 33,
-    PAUSE_MS = 500,
-    SETTLE_TIMEOUT_MS = 90000
+    ID_BYTES = 33
 };
 
 #define TEXT_FORMAT "chaos note <%u>"
@@ -24,20 +19,12 @@ typedef struct Note {
     uint32_t causes[PAGE_NOTES], cause_count; /* what the author had seen */
 } Note;
 
-typedef struct Writer {
-    real_Notes *all;
-    const real_Machine *machine;
-    uv_thread_t thread;
-} Writer;
-
-struct real_Notes {
+typedef struct Notes {
     Real *real;
-    Writer writers[UP_MAX_NODES];
-    uv_mutex_t lock; /* for the following fields */
     Note notes[MAX_NOTES];
     uint32_t count, additions, deletions;
     bool has_broken_order;
-};
+} Notes;
 
 /* The numbers of the notes with a text on one node. */
 typedef struct View {
@@ -66,7 +53,7 @@ static bool is_listed(const JsonValue *listed, const char *id)
     return false;
 }
 
-static bool follows_its_causes(const real_Notes *all, const Note *note, const JsonValue *listed)
+static bool follows_its_causes(const Notes *all, const Note *note, const JsonValue *listed)
 {
     for (uint32_t i = 0; i < note->cause_count; i++) {
         const Note *cause = &all->notes[note->causes[i]];
@@ -76,13 +63,12 @@ static bool follows_its_causes(const real_Notes *all, const Note *note, const Js
     return true;
 }
 
-static View look(real_Notes *all, const real_Machine *machine)
+static View look(Notes *all, const real_Machine *machine)
 {
     View view = {0};
     client_Response response = ask(machine, "GET", "?limit=100", NULL);
     const JsonValue *listed = client_array(response.json, "notes");
     uint64_t total = client_u64(response.json, "total");
-    uv_mutex_lock(&all->lock);
     for (uint32_t i = 0, number; i < listed->len && view.count < PAGE_NOTES; i++) {
         if (sscanf(client_string(&listed->items[i], "text"), TEXT_FORMAT, &number) != 1 ||
             number >= all->count)
@@ -91,7 +77,6 @@ static View look(real_Notes *all, const real_Machine *machine)
         snprintf(note->id, sizeof note->id, "%s", client_string(&listed->items[i], "id"));
         all->has_broken_order |= total == listed->len && !follows_its_causes(all, note, listed);
     }
-    uv_mutex_unlock(&all->lock);
     view.is_complete = response.status == 200 && total == view.count;
     client_response_free(&response);
     return view;
@@ -106,60 +91,40 @@ static bool succeeds(client_Response response)
     return ok;
 }
 
-/* Like delete_note, this is called with the lock, and releases it during the request. */
-static void add_note(real_Notes *all, const real_Machine *machine, const View *view)
+static void add_note(Notes *all, const real_Machine *machine, const View *view)
 {
     char body[60];
     Note *note = &all->notes[all->count];
     snprintf(body, sizeof body, "{\"text\":\"" TEXT_FORMAT "\"}", all->count++);
     memcpy(note->causes, view->notes, sizeof note->causes);
     note->cause_count = view->count;
-    uv_mutex_unlock(&all->lock);
     bool ok = succeeds(ask(machine, "POST", "", body));
-    uv_mutex_lock(&all->lock);
     note->added_by = ok ? machine : NULL;
     all->additions += ok;
 }
 
-static void delete_note(real_Notes *all, const real_Machine *machine, Note *note)
+static void delete_note(Notes *all, const real_Machine *machine, Note *note)
 {
     char suffix[1 + ID_BYTES];
     snprintf(suffix, sizeof suffix, "/%s", note->id);
     note->may_be_deleted = true;
-    uv_mutex_unlock(&all->lock);
     bool ok = succeeds(ask(machine, "DELETE", suffix, NULL));
-    uv_mutex_lock(&all->lock);
     if (ok)
         note->deleted_by = machine;
     all->deletions += ok;
 }
 
-static void write_notes(void *data)
+static const char *change_notes(Household *house, void *state, uint32_t node)
 {
-    const Writer *writer = data;
-    real_Notes *all = writer->all;
-    for (; !atomic_load(&all->real->over); usleep(PAUSE_MS * 1000)) {
-        View view = look(all, writer->machine);
-        uv_mutex_lock(&all->lock);
-        if (view.count > KEPT_NOTES)
-            delete_note(all, writer->machine,
-                        &all->notes[view.notes[randombytes_uniform(view.count)]]);
-        else if (view.is_complete && all->count < MAX_NOTES)
-            add_note(all, writer->machine, &view);
-        uv_mutex_unlock(&all->lock);
-    }
-}
-
-real_Notes *real_start_notes(Real *real)
-{
-    real_Notes *all = node_alloc(1, sizeof *all);
-    all->real = real;
-    uv_mutex_init(&all->lock);
-    for (uint32_t i = 0; i < real->up.count; i++) {
-        all->writers[i] = (Writer){.all = all, .machine = &real->machines[i]};
-        uv_thread_create(&all->writers[i].thread, write_notes, &all->writers[i]);
-    }
-    return all;
+    Notes *all = state;
+    const real_Machine *machine = &house->real->machines[node];
+    real_enter(all->real = house->real, machine);
+    View view = look(all, machine);
+    if (view.count > KEPT_NOTES)
+        delete_note(all, machine, &all->notes[view.notes[randombytes_uniform(view.count)]]);
+    else if (view.is_complete && all->count < MAX_NOTES)
+        add_note(all, machine, &view);
+    return all->has_broken_order ? "a note was visible before one that its author had seen" : NULL;
 }
 
 /* ---- the verdict ---- */
@@ -171,7 +136,7 @@ static bool survives(const real_Machine *machine)
 }
 
 /* Returns the guarantee that the running nodes do not meet at present, or NULL. */
-static const char *find_difference(real_Notes *all)
+static const char *find_difference(Notes *all)
 {
     uint32_t copies[MAX_NOTES] = {0}, nodes = 0;
     for (uint32_t i = 0; i < all->real->up.count; i++) {
@@ -194,7 +159,7 @@ static const char *find_difference(real_Notes *all)
     return NULL;
 }
 
-static bool keeps_deleted_text(const real_Notes *all, const real_Machine *machine)
+static bool keeps_deleted_text(const Notes *all, const real_Machine *machine)
 {
     char path[sizeof all->real->up.directory + 16];
     snprintf(path, sizeof path, "%s/deleted", all->real->up.directory);
@@ -206,29 +171,19 @@ static bool keeps_deleted_text(const real_Notes *all, const real_Machine *machin
            real_run("grep -rqsF -D skip -f %s %s", path, machine->node->directory);
 }
 
-static const char *find_violation(real_Notes *all)
+static const char *check_notes(Household *house, void *state)
 {
-    const Real *real = all->real;
-    const char *violation;
-    uint64_t deadline_ms = real_now(real) + SETTLE_TIMEOUT_MS;
-    while ((violation = find_difference(all)) && real_now(real) < deadline_ms && !up_interrupted)
-        usleep(PAUSE_MS * 1000);
-    for (uint32_t i = 0; !violation && i < real->up.count; i++)
+    Notes *all = state;
+    const Real *real = house->real;
+    const char *violation = find_difference(all);
+    for (uint32_t i = 0; !violation && all->deletions && i < real->up.count; i++)
         if (survives(&real->machines[i]) && keeps_deleted_text(all, &real->machines[i]))
             violation = "a deleted text is still on a disk";
-    if (all->has_broken_order)
-        return "a note was visible before one that its author had seen";
-    return all->additions ? violation : "no note could be added";
+    if (violation)
+        return violation;
+    real_trace(real, "notes: %u added, %u deleted", all->additions, all->deletions);
+    return all->additions ? NULL : "no note could be added";
 }
 
-const char *real_finish_notes(real_Notes *all)
-{
-    assert(atomic_load(&all->real->over));
-    for (uint32_t i = 0; i < all->real->up.count; i++)
-        uv_thread_join(&all->writers[i].thread);
-    const char *violation = find_violation(all);
-    real_trace(all->real, "notes: %u added, %u deleted", all->additions, all->deletions);
-    uv_mutex_destroy(&all->lock);
-    free(all);
-    return violation;
-}
+const household_Client household_notes = {"Memory", sizeof(Notes), 3000,
+                                          3,        change_notes,  check_notes};
