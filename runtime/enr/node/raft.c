@@ -461,6 +461,13 @@ void node_raft_request(node_Node *node, const mesh_messages_GroupRequest *propos
                        dol_String entry)
 {
     node_Raft *raft = node->raft;
+    if (proposal->tag == mesh_messages_GroupRequest_TransferLeadership) {
+        dol_String id = proposal->as.TransferLeadership.value;
+        const node_Peer *successor = node_peer_by_id(&node->peers, id.data, id.len);
+        node_log_event(node, LOG_LEVEL_INFO, "raft.leader_transfer",
+                       "Transferring leadership to node %s, which is better suited.",
+                       successor ? successor->name : "?");
+    }
     if (proposal->tag != mesh_messages_GroupRequest_Found) {
         core_voter_request(&raft->voter, proposal, entry);
         return;

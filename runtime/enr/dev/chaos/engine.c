@@ -172,7 +172,6 @@ static int hold_memory(char **argv)
 
 int main(int argc, char **argv)
 {
-    (void)argc;
     signal(SIGPIPE, SIG_IGN);
     if (option(argv, "--hold") && option(argv, "--in"))
         return hold_memory(argv);
@@ -180,6 +179,7 @@ int main(int argc, char **argv)
         run_worker(option(argv, "--port"));
     if (option(argv, "--port") && option(argv, "--in"))
         return run_server(argv);
-    fputs("enr-engine stands in for llama.cpp in 'enr chaos household'\n", stderr);
-    return 2;
+    /* A node looks for "--rpc" in the help. */
+    puts("enr-engine stands in for llama.cpp, also with --rpc, in 'enr chaos household'");
+    return argc == 2 && !strcmp(argv[1], "--help") ? 0 : 2;
 }

@@ -243,7 +243,7 @@ bool household_set_up(Household *house)
     household_Output invitation;
     real_enter(real, &real->machines[HOUSEHOLD_PARTNER]);
     up_start(&real->up.nodes[HOUSEHOLD_PARTNER]);
-    return insist(house, 0, NULL, "job run large --detach", "") &&
+    return insist(house, 0, NULL, "job run large --detach --on node1", "") &&
            insist(house, 0, NULL, "apply fleet.toml", "") &&
            insist(house, 0, NULL, "spirit deploy .", "") &&
            insist(house, 0, house->key, "key add household", "") &&
@@ -318,5 +318,9 @@ void household_finish(Household *house, scenario_Result *result)
     }
     if (household_count(house, ENGINE_OVERCOMMITS))
         real_add_violation(result, "Budget", "two programs of 80 MB ran in a budget of 100 MB");
+    if (real_run("cd %s && grep -E 'core.error|subsystem.failed|: too_large|: malformed' */journal",
+                 house->real->up.directory))
+        real_add_violation(result, "Nodes",
+                           "a node has had an internal error, or refused a peer's message");
     free(house->threads);
 }

@@ -5,7 +5,6 @@
 # NEEDS: enr:node namespaces nft
 """Nodes 2 and 3 are behind separate NATs that forward no port, and have the same private address.
 Only node 1 is reachable, and relays between them."""
-import re
 import time
 
 from paths.common import path_is
@@ -28,9 +27,12 @@ def is_relayed(source, target):
 
 
 def disturbances():
-    """Omits the public node, which is draining and may leave the Raft group at any time."""
-    return [(node.metric("raft_term"),
-             len(re.findall(r"member\.suspect|raft\.leader_lost", node.log()))) for node in hidden]
+    """Counts the elections and the suspicions. It omits the elections that a leader has asked for,
+    because the ranking of the voters follows their load. It also omits the public node, which is
+    draining and may leave the Raft group at any time."""
+    terms, logs = [node.metric("raft_term") for node in hidden], [node.log() for node in hidden]
+    return (max(terms) - sum(log.count("raft.leader_transfer") for log in logs),
+            sum(log.count("member.suspect") for log in logs))
 
 
 with scenario(on_machines=True) as lab:
@@ -71,11 +73,12 @@ with scenario(on_machines=True) as lab:
         return not any(doctor.runs() for doctor in doctors)
 
     lab.require("the measurements end", until(pay_while_measuring, 2 * TIMEOUT_S))
-    print(f"# terms and warnings: {calm} before, {disturbances()} after; "
+    after = disturbances()
+    print(f"# elections and suspicions: {calm} before, {after} after; "
           f"{payments.count(False)} failed payments")
     lab.verify(
         "byte streams that saturate the relay cause no suspicion, election or failed payment",
-        disturbances() == calm and all(payments))
+        after[0] <= calm[0] and after[1] == calm[1] and all(payments))
     lab.verify("enr doctor measures the throughput of a relayed path",
                all(doctor.result().says("^Throughput: [0-9.]* Mbit/s") for doctor in doctors))
     lab.verify("enr doctor names the relay", doctors[0].result().succeeds("relayed by"))
