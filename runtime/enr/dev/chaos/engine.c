@@ -123,8 +123,10 @@ static void *serve_client(void *data)
     if (is_complete && !strncmp(request, "POST", 4))
         answer(client->server, client->fd, request);
     else if (is_complete)
-        put(client->fd, HEAD("application/json") "{\"data\":[{\"id\":\"" ENGINE_MODEL
-                                                 "\",\"owned_by\":\"llamacpp\"}]}");
+        put(client->fd,
+            HEAD("application/json") "{\"data\":[{\"id\":\"" ENGINE_MODEL
+                                     "\",\"owned_by\":\"llamacpp\"}],"
+                                     "\"default_generation_settings\":{\"n_ctx\":4096}}");
     close(client->fd);
     free(client);
     return NULL;
