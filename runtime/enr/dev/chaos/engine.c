@@ -20,7 +20,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-enum { MAX_WORKERS = 8, REQUEST_BYTES = 8192, TOKEN_US = 200000 };
+enum { MAX_WORKERS = 8, REQUEST_BYTES = 8192, TOKEN_US = 400000 };
 
 #define HEAD(type) "HTTP/1.1 200 OK\r\nContent-Type: " type "\r\nConnection: close\r\n\r\n"
 #define CHUNK(delta, reason)                                                                           \

@@ -4,7 +4,7 @@
 
 #define ENGINE_MODEL "model"
 #define ENGINE_TOKEN "#%u;" /* an answer has the tokens 0 to ENGINE_TOKENS - 1 */
-enum { ENGINE_TOKENS = 40 };
+enum { ENGINE_TOKENS = 10 };
 
 /* The sizes of these files, in the directory of the option --in, count the starts of a model, and
    the processes that have found their memory in use. */

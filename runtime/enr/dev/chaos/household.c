@@ -299,7 +299,7 @@ static const char *await_recovery(const Thread *thread, uint64_t deadline_ms)
 {
     const char *violation;
     while ((violation = thread->client->check(thread->house, thread->state)) &&
-           real_now(thread->house->real) < deadline_ms)
+           real_now(thread->house->real) < deadline_ms && !up_interrupted)
         usleep(RETRY_MS * 1000);
     return violation;
 }

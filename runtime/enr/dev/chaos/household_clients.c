@@ -254,7 +254,9 @@ static const char *check_jobs(Household *house, void *state)
         if (!has_ended)
             return is_known ? "a job never ends" : "a confirmed job is lost";
     }
-    real_trace(house->real, "jobs: %u succeeded, %u failed", succeeded, jobs->count - succeeded);
+    if (succeeded)
+        real_trace(house->real, "jobs: %u succeeded, %u failed", succeeded,
+                   jobs->count - succeeded);
     return succeeded ? NULL : "no job has succeeded";
 }
 

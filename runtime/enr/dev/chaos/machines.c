@@ -53,7 +53,10 @@ bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
     memcpy(argument, scenario->argument, sizeof argument);
     if (!real_find_file("enr-shim.so", shim) || uv_exepath(self, &(size_t){sizeof self}) != 0)
         return false;
-    if (!kernel_run(&run))
+    void (*on_interrupt)(int) = signal(SIGINT, SIG_IGN); /* the first guest ends the run cleanly */
+    bool has_run = kernel_run(&run);
+    signal(SIGINT, on_interrupt);
+    if (!has_run)
         return enr_error("seed %" PRIu64 ": %s", seed, run.error) == ENR_EXIT_OK;
     *result = mailbox.result;
     result->hash = run.hash;

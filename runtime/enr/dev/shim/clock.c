@@ -1,7 +1,10 @@
 /* Clocks and sleeping. */
 #include "enr/dev/shim/shim.h"
 
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/time.h>
+#include <sys/timerfd.h>
 
 enum { BOOT_US = 10 * KERNEL_SECOND }; /* how long a machine has run before its first process */
 
@@ -12,7 +15,8 @@ static uint64_t read_us(clockid_t clock)
     switch (clock) {
     case CLOCK_REALTIME:
     case CLOCK_REALTIME_COARSE:
-        return KERNEL_EPOCH_S * KERNEL_SECOND + shim_world->now + (uint64_t)machine->faults.clock_error_us;
+        return KERNEL_EPOCH_S * KERNEL_SECOND + shim_world->now +
+               (uint64_t)machine->faults.clock_error_us;
     case CLOCK_BOOTTIME: return uptime_us;
     default: return uptime_us - machine->suspended_us;
     }
@@ -101,9 +105,44 @@ REPLACE(unsigned, sleep, unsigned seconds)
     return 0;
 }
 
-/* Such a timer would run in real time. */
-REPLACE(int, timerfd_create, int clock, int flags)
+/* ---- timer descriptors, which work only once, and only with poll ---- */
+
+/* The contents of the anonymous file that stands for a timer. */
+typedef struct Timer {
+    char tag[8];
+    clockid_t clock;
+    struct timespec expiry; /* zero if the timer is not armed */
+} Timer;
+
+#define TIMER_TAG "\0timerfd"
+
+static bool read_timer(int fd, Timer *timer)
 {
-    (void)clock, (void)flags;
-    return shim_fail(ENOSYS);
+    return pread(fd, timer, sizeof *timer, 0) == sizeof *timer &&
+           !memcmp(timer->tag, TIMER_TAG, sizeof timer->tag);
+}
+
+REPLACE(int, timerfd_create, clockid_t clock, int flags)
+{
+    Timer timer = {.clock = clock};
+    int fd = memfd_create("timer", flags & TFD_CLOEXEC ? MFD_CLOEXEC : 0);
+    memcpy(timer.tag, TIMER_TAG, sizeof timer.tag);
+    return REAL(pwrite)(fd, &timer, sizeof timer, 0) < 0 ? -1 : fd;
+}
+
+REPLACE(int, timerfd_settime, int fd, int flags, const struct itimerspec *time, const void *old)
+{
+    Timer timer;
+    if (!read_timer(fd, &timer) || flags != TFD_TIMER_ABSTIME || old)
+        return shim_fail(EINVAL);
+    timer.expiry = time->it_value;
+    return REAL(pwrite)(fd, &timer, sizeof timer, 0) < 0 ? -1 : 0;
+}
+
+uint64_t shim_timer_deadline(int fd)
+{
+    Timer timer;
+    if (!read_timer(fd, &timer))
+        return 0;
+    return shim_at(timer.clock, to_us(&timer.expiry) ? &timer.expiry : NULL);
 }

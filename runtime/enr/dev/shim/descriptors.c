@@ -13,10 +13,21 @@ typedef struct Poll {
     int result;
 } Poll;
 
+/* A timer is a file, which the real poll reports as always ready. */
 static bool has_events(void *data)
 {
     Poll *set = data;
-    return (set->result = REAL(poll)(set->fds, set->count, 0)) != 0;
+    set->result = REAL(poll)(set->fds, set->count, 0);
+    for (struct pollfd *at = set->fds; set->result > 0 && at < set->fds + set->count; at++) {
+        uint64_t deadline = at->revents ? shim_timer_deadline(at->fd) : 0;
+        if (deadline <= shim_world->now)
+            continue;
+        at->revents = 0;
+        set->result--;
+        if (deadline < shim_task->deadline)
+            shim_task->deadline = deadline;
+    }
+    return set->result != 0;
 }
 
 REPLACE(int, poll, struct pollfd *fds, nfds_t count, int timeout_ms)

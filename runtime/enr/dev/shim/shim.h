@@ -1,7 +1,8 @@
 /* The shim makes a process a guest of the simulated kernel (dev/kernel/). It is loaded through
    LD_PRELOAD, and replaces the functions of the C library that wait, or that read the time, draw
    random numbers or reach another machine. Shadow (Jansen et al., USENIX ATC 2022) works the same
-   way. A function that would block tries without blocking, and waits in the kernel between tries. */
+   way. A function that would block tries without blocking, and waits in the kernel between tries.
+ */
 #ifndef ENR_SHIM_SHIM_H
 #define ENR_SHIM_SHIM_H
 
@@ -13,16 +14,16 @@
 
 /* Starts the definition of a replacement for a function of the C library. Its own name in C is
    shim_NAME, so that it need not repeat the attributes of the library's declaration. */
-#define REPLACE(type, name, ...)                                                           \
+#define REPLACE(type, name, ...)                                                         \
     __attribute__((visibility("default"))) type shim_##name(__VA_ARGS__) __asm__(#name); \
     type shim_##name(__VA_ARGS__)
 /* Also replaces another name of a function, such as its variant for large files. */
-#define ALIAS(other, name)                                                   \
+#define ALIAS(other, name)                                      \
     extern __typeof__(shim_##name) shim_##other __asm__(#other) \
         __attribute__((alias(#name), visibility("default")))
 /* The function of the C library that has been replaced. */
-#define REAL(name)                                             \
-    __extension__({                                            \
+#define REAL(name)                                              \
+    __extension__({                                             \
         static __typeof__(&name) _Atomic next_;                 \
         if (!next_)                                             \
             next_ = (__typeof__(&name))dlsym(RTLD_NEXT, #name); \
@@ -49,8 +50,9 @@ static inline int shim_fail(int error)
 
 /* Passes the turn to the kernel, and returns when the task has it again. Preserves errno. */
 void shim_request(kernel_Request request);
-/* Waits with KERNEL_SLEEP, KERNEL_POLL or KERNEL_LOCK until `is_ready` returns true. Returns false if the
-   deadline comes first. `is_ready` may be NULL, and must have no effect when it returns false. */
+/* Waits with KERNEL_SLEEP, KERNEL_POLL or KERNEL_LOCK until `is_ready` returns true. Returns false
+   if the deadline comes first. `is_ready` may be NULL, and must have no effect when it returns
+   false, except that it may lower shim_task->deadline to be called again sooner. */
 bool shim_wait(kernel_Request request, uint64_t deadline, bool (*is_ready)(void *), void *data);
 
 /* ---- clock.c ---- */
@@ -59,6 +61,7 @@ bool shim_wait(kernel_Request request, uint64_t deadline, bool (*is_ready)(void 
 uint64_t shim_after_ms(int ms);
 uint64_t shim_after(const struct timespec *duration);
 uint64_t shim_at(clockid_t clock, const struct timespec *time);
+uint64_t shim_timer_deadline(int fd); /* returns 0 if the descriptor is no timer */
 
 /* ---- descriptors.c ---- */
 

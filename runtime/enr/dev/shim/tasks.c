@@ -21,9 +21,9 @@ enum {
 _Thread_local kernel_Task *shim_task;
 kernel_World *shim_world;
 
-#define EACH_TASK_OF(task, process)                                                       \
-    for (kernel_Task *task = shim_world->tasks;                                           \
-         task < shim_world->tasks + shim_world->task_count; task++)                       \
+#define EACH_TASK_OF(task, process)                                                                \
+    for (kernel_Task *task = shim_world->tasks; task < shim_world->tasks + shim_world->task_count; \
+         task++)                                                                                   \
         if (task->is_used && task->pid == (process))
 
 /* ---- turns ---- */
@@ -71,10 +71,11 @@ bool shim_wait(kernel_Request request, uint64_t deadline, bool (*is_ready)(void 
         shim_task->has_worked = true;
     }
     bool has_succeeded;
-    while (!(has_succeeded = is_ready && is_ready(data)) && shim_world->now < deadline) {
+    for (;; calls = 0) {
         shim_task->deadline = deadline;
+        if ((has_succeeded = is_ready && is_ready(data)) || shim_world->now >= deadline)
+            break;
         shim_request(request);
-        calls = 0;
     }
     shim_task->has_worked = true;
     return has_succeeded;
@@ -119,13 +120,13 @@ __attribute__((constructor)) static void attach(void)
     close(fd);
     kernel_Task *own = NULL;
     for (; !own && REAL(kill)(shim_world->pid, 0) == 0; sched_yield())
-        EACH_TASK_OF (task, getpid())
-            own = !own || atomic_load(&task->turn) ? task : own;
+        EACH_TASK_OF(task, getpid())
+    own = !own || atomic_load(&task->turn) ? task : own;
     if (!own)
         _exit(127);
     become(own);
-    EACH_TASK_OF (task, getpid()) /* exec has ended the other threads */
-        task->is_used = task == own;
+    EACH_TASK_OF(task, getpid()) /* exec has ended the other threads */
+    task->is_used = task == own;
 }
 
 /* ---- processes ---- */
@@ -195,8 +196,8 @@ REPLACE(int, posix_spawn, pid_t *pid, const char *path, const posix_spawn_file_a
 REPLACE(int, kill, pid_t pid, int number)
 {
     if (shim_task && (number == SIGSTOP || number == SIGCONT)) {
-        EACH_TASK_OF (task, pid)
-            task->is_stopped = number == SIGSTOP;
+        EACH_TASK_OF(task, pid)
+        task->is_stopped = number == SIGSTOP;
         number = 0;
     }
     int result = REAL(kill)(pid, number);
@@ -308,9 +309,9 @@ REPLACE(int, pthread_create, pthread_t *thread, const pthread_attr_t *attributes
 
 static bool has_ended(void *thread)
 {
-    EACH_TASK_OF (task, shim_task->pid)
-        if (task->start && pthread_equal(task->thread, *(pthread_t *)thread))
-            return false;
+    EACH_TASK_OF(task, shim_task->pid)
+    if (task->start && pthread_equal(task->thread, *(pthread_t *)thread))
+        return false;
     return true;
 }
 
@@ -364,19 +365,20 @@ REPLACE(int, pthread_cond_wait, pthread_cond_t *condition, pthread_mutex_t *mute
 REPLACE(int, pthread_cond_timedwait, pthread_cond_t *condition, pthread_mutex_t *mutex,
         const struct timespec *time)
 {
-    clockid_t clock = (uint64_t)time->tv_sec > KERNEL_EPOCH_S / 2 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+    clockid_t clock =
+        (uint64_t)time->tv_sec > KERNEL_EPOCH_S / 2 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
     return await_condition(condition, mutex, shim_at(clock, time));
 }
 
 static int wake_waiters(const pthread_cond_t *condition, unsigned count)
 {
     if (shim_task)
-        EACH_TASK_OF (task, shim_task->pid)
-            if (task->condition == condition && count) {
-                task->condition = NULL;
-                task->is_runnable = true;
-                count--;
-            }
+        EACH_TASK_OF(task, shim_task->pid)
+    if (task->condition == condition && count) {
+        task->condition = NULL;
+        task->is_runnable = true;
+        count--;
+    }
     return 0;
 }
 
