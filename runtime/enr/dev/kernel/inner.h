@@ -4,7 +4,7 @@
 
 #include "enr/dev/kernel/kernel.h"
 
-/* Makes the tasks runnable that poll for something that may have changed on a machine. */
+/* Makes tasks poll again, because something may have changed on a machine. */
 void kernel_wake_pollers(kernel_World *world, uint32_t machine);
 
 /* ---- network.c ---- */
@@ -20,7 +20,8 @@ typedef struct kernel_Network {
 
 bool kernel_network_open(kernel_Network *network, kernel_World *world); /* sets errno on failure */
 void kernel_network_close(kernel_Network *network);
-void kernel_network_send(kernel_Network *network, const kernel_Datagram *datagram);
+void kernel_network_send(
+    kernel_Network *network); /* sends kernel_World.datagram, if it is pending */
 /* Takes the new connections, and the bytes that guests have written to connections. */
 void kernel_network_collect(kernel_Network *network);
 void kernel_network_deliver(kernel_Network *network);

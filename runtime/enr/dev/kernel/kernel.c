@@ -18,7 +18,9 @@
 #include <sys/wait.h>
 
 enum {
-    MAX_TURN_US = 40,                  /* the virtual time that a task's work takes */
+    MAX_TURN_US = 40, /* the virtual time that a task's work takes */
+    POLL_DELAY_DIVISOR = 8,
+    MAX_POLL_DELAY_US = 200 * KERNEL_MS,
     WRITEBACK_US = 30 * KERNEL_SECOND, /* like Linux's vm.dirty_expire_centisecs */
     /* In real time: how often to check whether the running task has died, and when to give up. */
     CHECK_INTERVAL_NS = 5000000,
@@ -35,7 +37,7 @@ typedef struct Kernel {
     bool is_over;
 } Kernel;
 
-#define EACH_TASK(task, world)                                                              \
+#define EACH_TASK(task, world)                                                                    \
     for (kernel_Task *task = (world)->tasks; task < (world)->tasks + (world)->task_count; task++) \
         if (task->is_used)
 
@@ -52,10 +54,10 @@ __attribute__((format(printf, 2, 3))) static bool fail(Kernel *kernel, const cha
 
 void kernel_wake_pollers(kernel_World *world, uint32_t machine)
 {
-    EACH_TASK (task, world)
-        task->is_runnable |=
-            task->request == KERNEL_POLL &&
-            (task->network == machine || task->network == KERNEL_HOME || machine == KERNEL_HOME);
+    EACH_TASK(task, world)
+    if (task->request == KERNEL_POLL && task->deadline > task->next_poll &&
+        (task->network == machine || task->network == KERNEL_HOME || machine == KERNEL_HOME))
+        task->deadline = task->next_poll;
 }
 
 /* ---- turns ---- */
@@ -82,8 +84,8 @@ static bool give_turn(Kernel *kernel, kernel_Task *task)
         if (kernel_await_turn(&world->turn, &(struct timespec){0, CHECK_INTERVAL_NS}))
             return true;
         if (has_exited(pid)) {
-            EACH_TASK (other, world)
-                other->is_used = other->pid != pid;
+            EACH_TASK(other, world)
+            other->is_used = other->pid != pid;
             kernel->is_over |= pid == kernel->first_guest;
             return false;
         }
@@ -98,7 +100,8 @@ static void settle_signals(Kernel *kernel)
     kernel->world->is_probe = true;
     for (bool has_deaths = true; has_deaths && !kernel->is_over;) {
         has_deaths = false;
-        EACH_TASK (task, kernel->world) {
+        EACH_TASK(task, kernel->world)
+        {
             task->is_runnable = true;
             has_deaths |= !give_turn(kernel, task);
         }
@@ -112,7 +115,7 @@ static bool serve(Kernel *kernel, kernel_Task *task)
     kernel_World *world = kernel->world;
     const char *disk = world->machines[task->machine].disk;
     switch (task->request) {
-    case KERNEL_SEND: kernel_network_send(&kernel->network, &world->datagram); return true;
+    case KERNEL_SEND: kernel_network_send(&kernel->network); return true;
     case KERNEL_SIGNAL: settle_signals(kernel); return task->is_used;
     case KERNEL_SYNC:
         if (*disk)
@@ -126,21 +129,35 @@ static bool serve(Kernel *kernel, kernel_Task *task)
     return false;
 }
 
+/* Most events of a machine do not concern an idle task. So after a poll in vain, its next poll is
+   delayed by a fraction of the time that it has already waited. */
+static void back_off(kernel_Task *task, uint64_t now)
+{
+    uint64_t delay_us = (now - task->worked_at) / POLL_DELAY_DIVISOR;
+    task->next_poll = now + (delay_us < MAX_POLL_DELAY_US ? delay_us : MAX_POLL_DELAY_US);
+}
+
 /* Returns whether the task has done more than find that it must go on waiting. */
 static bool run_task(Kernel *kernel, kernel_Task *task)
 {
+    kernel_World *world = kernel->world;
     bool is_alive;
     task->has_worked = false;
     while ((is_alive = give_turn(kernel, task)) && serve(kernel, task))
         continue;
     if (!is_alive)
         settle_signals(kernel);
-    else if (!task->has_worked)
-        return task->is_runnable = false;
-    kernel_wake_pollers(kernel->world, task->network);
-    EACH_TASK (other, kernel->world)
-        other->is_runnable |= other->request == KERNEL_LOCK && other->pid == task->pid;
     task->is_runnable = false;
+    if (is_alive && !task->has_worked) {
+        back_off(task, world->now);
+        return false;
+    }
+    uint64_t deadline = task->deadline;
+    kernel_wake_pollers(world, task->network);
+    EACH_TASK(other, world)
+    other->is_runnable |= other->request == KERNEL_LOCK && other->pid == task->pid && other != task;
+    task->deadline = deadline; /* it has just polled */
+    task->worked_at = task->next_poll = world->now;
     return true;
 }
 
@@ -155,7 +172,8 @@ static kernel_Task *choose_task(kernel_World *world, uint64_t *next)
 {
     kernel_Task *ready[KERNEL_MAX_TASKS];
     size_t count = 0;
-    EACH_TASK (task, world) {
+    EACH_TASK(task, world)
+    {
         if (!may_run(world, task))
             continue;
         if (task->is_runnable || task->deadline <= world->now)
@@ -172,9 +190,9 @@ static void cut_power(Kernel *kernel, uint32_t index)
 {
     kernel_World *world = kernel->world;
     kernel_Machine *machine = &world->machines[index];
-    EACH_TASK (task, world)
-        if (task->machine == index)
-            kill(task->pid, SIGKILL);
+    EACH_TASK(task, world)
+    if (task->machine == index)
+        kill(task->pid, SIGKILL);
     settle_signals(kernel);
     if (*machine->disk)
         machine->torn_files +=
@@ -227,6 +245,7 @@ static void step(Kernel *kernel)
     } else if (run_task(kernel, task)) {
         sim_Random mixer = {kernel->run->hash ^ world->now ^ (uint64_t)(task - world->tasks) << 48};
         kernel->run->hash = sim_draw(&mixer);
+        kernel_network_send(&kernel->network);
         follow_machines(kernel);
         kernel_network_collect(&kernel->network);
         advance(kernel, 1 + sim_below(&world->random, MAX_TURN_US));
@@ -298,8 +317,8 @@ static bool start_first_guest(Kernel *kernel)
 static void end_guests(Kernel *kernel)
 {
     int status;
-    EACH_TASK (task, kernel->world)
-        kill(task->pid, SIGKILL);
+    EACH_TASK(task, kernel->world)
+    kill(task->pid, SIGKILL);
     for (pid_t pid; (pid = wait(&status)) > 0;)
         if (pid == kernel->first_guest)
             kernel->run->status = status;
@@ -310,7 +329,8 @@ bool kernel_run(kernel_Run *run)
     assert(run->mailbox_bytes <= KERNEL_MAILBOX_BYTES);
     Kernel kernel = {.run = run};
     cpu_set_t processors;
-    int fd = memfd_create("enr-simulation", MFD_CLOEXEC), self = (int)syscall(SYS_pidfd_open, getpid(), 0);
+    int fd = memfd_create("enr-simulation", MFD_CLOEXEC),
+        self = (int)syscall(SYS_pidfd_open, getpid(), 0);
     run->hash = 0;
     *run->error = 0;
     sched_getaffinity(0, sizeof processors, &processors);

@@ -12,7 +12,6 @@
 enum {
     LATENCY_US = 400,
     JITTER_US = 1000,
-    BYTES_PER_S = 12500000,
     SEGMENT_BYTES = 16 << 10,
     WINDOW_BYTES = 256 << 10,
     /* The limits of the retransmission timeout, and the time after which a connection is given up,
@@ -69,8 +68,8 @@ static bool is_lost(kernel_World *world, uint32_t from, uint32_t to)
     if (from == to || from == KERNEL_ROUTER || to == KERNEL_ROUTER)
         return from != to;
     const kernel_Faults *a = &world->machines[from].faults, *b = &world->machines[to].faults;
-    bool is_cut = !is_connected(a) || !is_connected(b) ||
-                  (a->side != b->side && (a->is_mute || b->is_deaf));
+    bool is_cut =
+        !is_connected(a) || !is_connected(b) || (a->side != b->side && (a->is_mute || b->is_deaf));
     if (!is_cut && sim_below(&world->random, 1000000) >= a->loss_ppm + b->loss_ppm)
         return false;
     world->machines[from].dropped_packets++;
@@ -113,9 +112,13 @@ static int reach(const kernel_World *world, const kernel_Name *name, int type)
 
 /* ---- datagrams ---- */
 
-void kernel_network_send(kernel_Network *network, const kernel_Datagram *datagram)
+void kernel_network_send(kernel_Network *network)
 {
     kernel_World *world = network->world;
+    kernel_Datagram *datagram = &world->datagram;
+    if (!datagram->is_pending)
+        return;
+    datagram->is_pending = false;
     uint32_t from = datagram->name.machine, to = destination_of(&datagram->name);
     if (is_lost(world, from, to))
         return;
@@ -145,13 +148,15 @@ static void deliver_datagrams(kernel_Network *network)
 
 /* ---- connections ---- */
 
+/* Unless the bandwidth is limited, time does not depend on sizes. They vary by a few bytes from run
+   to run, because the TLS library has a source of randomness that is not simulated. */
 static void enqueue(kernel_Network *network, End *from, const End *to, const void *data, size_t len)
 {
     kernel_World *world = network->world;
     uint64_t limit = world->machines[from->machine].faults.bytes_per_s;
     uint64_t *busy_until = &network->busy_until[from->machine];
     *busy_until = (*busy_until > world->now ? *busy_until : world->now) +
-                  len * KERNEL_SECOND / (limit ? limit : BYTES_PER_S);
+                  (limit ? len * KERNEL_SECOND / limit : 0);
     Packet *packet =
         new_packet(network, *busy_until + delay_us(world, from->machine, to->machine), data, len);
     *(from->first ? &from->last->next : &from->first) = packet;

@@ -27,7 +27,7 @@ enum {
     KERNEL_MS = 1000, /* all times are in microseconds */
     KERNEL_SECOND = 1000 * KERNEL_MS,
     KERNEL_MAX_TASKS = 1024,
-    KERNEL_MAX_MACHINES = 64,
+    KERNEL_MAX_MACHINES = 16,
     KERNEL_HOME = 0, /* the machine of the first guest, which directs the others */
     KERNEL_ROUTER = KERNEL_MAX_MACHINES, /* in a kernel_Name, stands for the kernel itself */
     KERNEL_MEMORY_MB = 8192,             /* of every machine */
@@ -74,7 +74,7 @@ typedef enum kernel_Request {
     KERNEL_SLEEP,  /* until its deadline, or until it is marked runnable */
     KERNEL_POLL,   /* the same, or until something happens on its `network` */
     KERNEL_LOCK,   /* the same, or until another thread of its process has run */
-    KERNEL_SEND,   /* sends kernel_World.datagram */
+    KERNEL_SEND,   /* it needs kernel_World.datagram for the next one */
     KERNEL_SYNC,   /* makes the file kernel_World.path durable, or the whole disk if it is "" */
     KERNEL_SIGNAL, /* it has sent a signal */
     KERNEL_EXIT    /* the thread has ended */
@@ -84,9 +84,10 @@ typedef struct kernel_Task {
     atomic_uint turn; /* a futex, which is 1 while the task may run */
     bool is_used, is_runnable, is_stopped;
     bool has_event_loop; /* it has waited in epoll */
-    bool has_worked; /* the program has run since the last turn, and not just the shim */
+    bool has_worked;     /* the program has run since the last turn, and not just the shim */
     kernel_Request request;
     uint64_t deadline;
+    uint64_t worked_at, next_poll; /* see back_off in kernel.c */
     pid_t pid;
     pthread_t thread;
     uint32_t machine;
@@ -94,7 +95,7 @@ typedef struct kernel_Task {
        to setns(2). Through pipes and Unix sockets, a task may talk only to processes on this
        machine, unless it is KERNEL_HOME. */
     uint32_t network;
-    const void *condition;                  /* the condition variable that it waits for, or NULL */
+    const void *condition;                   /* the condition variable that it waits for, or NULL */
     void *(*start)(void *), *start_argument; /* of a new thread */
 } kernel_Task;
 
@@ -114,6 +115,7 @@ typedef struct kernel_Name {
 } kernel_Name;
 
 typedef struct kernel_Datagram {
+    bool is_pending;  /* the kernel has yet to send it */
     kernel_Name name; /* of the sender, with the destination in `remote` */
     size_t len;
     char data[KERNEL_DATAGRAM_BYTES];

@@ -52,7 +52,8 @@ typedef struct Address {
 
 static bool is_name(const Address *address)
 {
-    const kernel_Name sample = kernel_name(shim_world, 0, (kernel_Endpoint){0}, (kernel_Endpoint){0});
+    const kernel_Name sample =
+        kernel_name(shim_world, 0, (kernel_Endpoint){0}, (kernel_Endpoint){0});
     return address->len == sizeof sample &&
            !memcmp(&address->name, &sample, offsetof(kernel_Name, machine));
 }
@@ -194,6 +195,8 @@ static ssize_t send_datagram(int fd, const struct msghdr *message)
     kernel_Datagram *datagram = &shim_world->datagram;
     kernel_Endpoint remote = endpoint_of(message->msg_name);
     size_t len = 0;
+    if (datagram->is_pending)
+        shim_request(KERNEL_SEND);
     for (size_t i = 0; i < message->msg_iovlen; len += message->msg_iov[i++].iov_len) {
         if (message->msg_iov[i].iov_len > sizeof datagram->data - len)
             return shim_fail(EMSGSIZE);
@@ -206,7 +209,7 @@ static ssize_t send_datagram(int fd, const struct msghdr *message)
     datagram->name = own.name;
     datagram->name.local.ip = source_for(remote);
     datagram->name.remote = remote;
-    shim_request(KERNEL_SEND);
+    datagram->is_pending = true;
     return (ssize_t)len;
 }
 
