@@ -125,6 +125,14 @@ void host_await_durable(Host *host, host_Waiter *waiter)
     host_timer_start(&host->saver->timer, 0); /* a waiter does not wait for the backoff */
 }
 
+bool host_put(Host *host, const char *space, const char *key, const void *value, size_t len)
+{
+    if (!node_local_put(host->local, space, key, value, len))
+        return false;
+    tlog_add_to_save(host->logs, node_local_log_path(host->local));
+    return true;
+}
+
 bool host_may_delete(host_Timer *retry)
 {
     const Host *host = retry->host;

@@ -25,6 +25,9 @@ void host_cancel_waiter(Host *host, host_Waiter *waiter); /* it need not be wait
 /* Holds back the response to a request in the same way, and replaces a success with an error if the
    save fails. Respond before returning to the event loop, or call this again when you do. */
 void host_respond_when_durable(Host *host, http_Request *request);
+/* Like node_local_put, but the next save also makes the value durable, so that the functions above
+   wait for it. */
+bool host_put(Host *host, const char *space, const char *key, const void *value, size_t len);
 /* Whether this node's entries are all durable. Deleting data because of an entry that a crash can
    undo would lose that data. If the result is false, `retry` is started. */
 bool host_may_delete(host_Timer *retry);

@@ -236,7 +236,7 @@ static bool await_model(Household *house)
     return is_complete || enr_error("the household's model does not start") == ENR_EXIT_OK;
 }
 
-/* The large job comes first, so that it is already running when the service is placed. */
+/* The large job comes first, so that it arrives while the service is still being placed. */
 bool household_set_up(Household *house)
 {
     Real *real = house->real;

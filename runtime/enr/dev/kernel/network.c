@@ -12,7 +12,7 @@
 enum {
     LATENCY_US = 400,
     JITTER_US = 1000,
-    SEGMENT_BYTES = 16 << 10,
+    SMALL_SEGMENT_BYTES = 1000,
     WINDOW_BYTES = 256 << 10,
     /* The limits of the retransmission timeout, and the time after which a connection is given up,
        are those of Linux; see tcp(7). */
@@ -200,17 +200,19 @@ static bool wants_bytes(const End *end)
     return end->fd >= 0 && !end->has_closed && end->queued_bytes < WINDOW_BYTES;
 }
 
+/* Everything that has been written becomes one segment. */
 static void read_segments(kernel_Network *network, End *from, const End *to)
 {
-    char data[SEGMENT_BYTES];
+    char data[WINDOW_BYTES];
     while (wants_bytes(from)) {
         ssize_t len = read(from->fd, data, sizeof data);
         if (len < 0 && errno == EAGAIN)
             break;
         from->has_closed = len <= 0;
         enqueue(network, from, to, data, len > 0 ? (size_t)len : 0);
+        if (len > SMALL_SEGMENT_BYTES) /* the socket may have been full */
+            kernel_wake_pollers(network->world, from->machine);
     }
-    kernel_wake_pollers(network->world, from->machine);
 }
 
 void kernel_network_collect(kernel_Network *network)

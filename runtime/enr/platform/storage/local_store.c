@@ -13,7 +13,7 @@
 
 struct node_LocalStore {
     sqlite3 *db; /* NULL until it is needed */
-    char path[PATH_MAX], error[200];
+    char path[PATH_MAX], log_path[PATH_MAX], error[200];
 };
 
 static const char schema[] = "PRAGMA busy_timeout = 200;"
@@ -25,7 +25,14 @@ node_LocalStore *node_local_open(const char *directory)
 {
     node_LocalStore *store = node_alloc(1, sizeof *store);
     snprintf(store->path, sizeof store->path, "%s/local.db", directory);
+    snprintf(store->log_path, sizeof store->log_path, "%s/local.db-wal", directory);
     return store;
+}
+
+/* SQLite has no locks on this file, so closing another descriptor of it releases none. */
+const char *node_local_log_path(const node_LocalStore *store)
+{
+    return store->log_path;
 }
 
 void node_local_close(node_LocalStore *store)

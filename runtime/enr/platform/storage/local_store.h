@@ -21,6 +21,8 @@ const char *node_local_error(const node_LocalStore *store);
 bool node_local_get(node_LocalStore *store, const char *space, const char *key, node_Bytes *value);
 bool node_local_put(node_LocalStore *store, const char *space, const char *key, const void *value,
                     size_t len);
+/* Returns the path of the file that must be synced to make the writes so far durable. */
+const char *node_local_log_path(const node_LocalStore *store);
 /* Writes a consistent copy into another directory, even while a node uses the store. */
 bool node_local_copy(node_LocalStore *store, const char *directory);
 

@@ -4,6 +4,7 @@
 
 #include "enr/core/json.h"
 #include "enr/host/driver.h"
+#include "enr/host/durable.h"
 #include "enr/host/process.h"
 
 #include <jobs/subsystem.h>

@@ -60,7 +60,9 @@ static void get_job(void *jobs, const host_Request *request)
 static void submit(const jobs_Jobs *jobs, const host_Request *request, uint64_t id,
                    const jobs_subsystem_Call *call)
 {
-    if (host_submit(jobs->host, CORE_CHANNEL_jobs, call))
+    bool ok = host_submit(jobs->host, CORE_CHANNEL_jobs, call);
+    host_respond_when_durable(jobs->host, request->http);
+    if (ok)
         respond_with_job(request, look_up(jobs, request, id));
     else
         http_fail(request->http, 500, "internal_error",

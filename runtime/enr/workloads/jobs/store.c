@@ -33,7 +33,7 @@ static bool update_index(jobs_Jobs *jobs, uint64_t id, bool is_listed)
     node_store_le(added, id, ID_BYTES);
     if (is_listed)
         node_bytes_append(&ids, added, ID_BYTES);
-    ok = ok && node_local_put(jobs->host->local, space, index_key, ids.data, ids.len);
+    ok = ok && host_put(jobs->host, space, index_key, ids.data, ids.len);
     node_bytes_free(&old);
     node_bytes_free(&ids);
     return check(jobs, ok);
@@ -43,9 +43,8 @@ bool jobs_save(jobs_Jobs *jobs, const jobs_record_Record *record)
 {
     char key[KEY_BYTES];
     node_Bytes json = {0};
-    bool ok =
-        core_append_json(jobs->scratch, &jobs_record_Record_type, record, &json) &&
-        node_local_put(jobs->host->local, space, key_of(record->id, key), json.data, json.len);
+    bool ok = core_append_json(jobs->scratch, &jobs_record_Record_type, record, &json) &&
+              host_put(jobs->host, space, key_of(record->id, key), json.data, json.len);
     dol_context_reset(jobs->scratch);
     node_bytes_free(&json);
     return check(jobs, ok);
@@ -60,7 +59,7 @@ void jobs_delete(jobs_Jobs *jobs, uint64_t id)
 {
     char key[KEY_BYTES];
     if (update_index(jobs, id, false))
-        check(jobs, node_local_put(jobs->host->local, space, key_of(id, key), NULL, 0));
+        check(jobs, host_put(jobs->host, space, key_of(id, key), NULL, 0));
 }
 
 /* A damaged record is skipped, so that it does not keep the node from starting. */
