@@ -12,7 +12,7 @@
 enum {
     LATENCY_US = 400,
     JITTER_US = 1000,
-    SMALL_SEGMENT_BYTES = 1000,
+    LARGE_SEGMENT_BYTES = 48 << 10,
     WINDOW_BYTES = 256 << 10,
     /* The limits of the retransmission timeout, and the time after which a connection is given up,
        are those of Linux; see tcp(7). */
@@ -210,7 +210,7 @@ static void read_segments(kernel_Network *network, End *from, const End *to)
             break;
         from->has_closed = len <= 0;
         enqueue(network, from, to, data, len > 0 ? (size_t)len : 0);
-        if (len > SMALL_SEGMENT_BYTES) /* the socket may have been full */
+        if (len > LARGE_SEGMENT_BYTES) /* the socket may have been full */
             kernel_wake_pollers(network->world, from->machine);
     }
 }
@@ -313,6 +313,10 @@ static void remove_connection(kernel_Network *network, Connection **link)
 
 void kernel_network_deliver(kernel_Network *network)
 {
+    bool has_full_window = false;
+    for (const Connection *at = network->connections; at; at = at->next)
+        has_full_window |=
+            at->ends[0].queued_bytes >= WINDOW_BYTES || at->ends[1].queued_bytes >= WINDOW_BYTES;
     deliver_datagrams(network);
     network->due = network->datagrams ? network->datagrams->due : KERNEL_NEVER;
     for (Connection **link = &network->connections; *link;)
@@ -320,7 +324,8 @@ void kernel_network_deliver(kernel_Network *network)
             link = &(*link)->next;
         else
             remove_connection(network, link);
-    kernel_network_collect(network); /* windows may have opened */
+    if (has_full_window) /* it may have opened */
+        kernel_network_collect(network);
 }
 
 bool kernel_network_open(kernel_Network *network, kernel_World *world)
