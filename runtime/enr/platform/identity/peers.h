@@ -13,7 +13,7 @@ enum {
     NODE_MAX_KNOWN = 4096  /* maximum number of members and former members */
 };
 
-enum { NODE_MAX_VERSION_BYTES = 24 };
+enum { NODE_MAX_VERSION_BYTES = 16 };
 
 enum { NODE_RIGHT_ADMIN = 1, NODE_RIGHT_INVITE = 2, NODE_RIGHT_VOTE = 4 };
 

@@ -20,7 +20,8 @@ enum {
     OLDEST_FORMAT = GENERATION + 8,
     NEWEST_FORMAT,
     VERSION,
-    HELLO_BYTES = VERSION + NODE_MAX_VERSION_BYTES
+    NONCE = VERSION + NODE_MAX_VERSION_BYTES,
+    HELLO_BYTES = NONCE + 8
 };
 
 enum {
@@ -266,6 +267,8 @@ static void send_hello(Connection *connection)
     hello[NEWEST_FORMAT] = own_format(link);
     _Static_assert(sizeof ENR_VERSION <= NODE_MAX_VERSION_BYTES, "the version fits in a hello");
     memcpy(hello + VERSION, ENR_VERSION, sizeof ENR_VERSION);
+    randombytes_buf(hello + NONCE, 8);
+    connection->tiebreak = node_load_le(hello + NONCE, 8);
     if (connection->lane == LANE_CONTROL)
         connection->keys = link_keys_new(link, connection->stream);
     node_stream_send(connection->stream, hello, sizeof hello);
@@ -355,9 +358,7 @@ static bool receive_hello(Connection *connection, const uint8_t *hello, size_t l
         connection->lane = (LaneId)hello[LANE];
         send_hello(connection);
     }
-    uint8_t tiebreak[8];
-    node_stream_export(stream, "EXPORTER-enr-tiebreak", tiebreak, sizeof tiebreak);
-    connection->tiebreak = node_load_le(tiebreak, sizeof tiebreak);
+    connection->tiebreak ^= node_load_le(hello + NONCE, 8);
     if (generation > connection->generation)
         connection->generation = generation;
     connection->generation++;

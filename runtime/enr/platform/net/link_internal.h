@@ -39,7 +39,7 @@ typedef struct Connection {
     ConnectionState state;
     uint64_t since; /* the tick at which `state` was entered */
     /* Both nodes compute the same generation and tiebreak, and use the connection with the highest
-       pair. Until the peer's hello arrives, `generation` is the value in this node's hello. */
+       pair. Until the peer's hello arrives, they are the values in this node's hello. */
     uint64_t generation, tiebreak;
     LinkKeys *keys; /* owned, or NULL; the link takes them when the connection becomes current */
 } Connection;
