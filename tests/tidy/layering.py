@@ -43,7 +43,9 @@ C_LAYERS = {
     "spirits": DRIVER + " blobs sandbox gateway memory",
     "fleet": DRIVER + " blobs files inference",
     "cli": DRIVER + " node client gateway recovery blobs files sandbox keys inference",
-    "chaos": DRIVER + " node sim client cli",
+    "kernel": "common os sim",
+    "shim": "kernel",
+    "chaos": DRIVER + " node sim kernel client cli",
     "main.c": "cli",
 }
 # A component that is not listed is a driver, which may include what DRIVER lists. So are these.
@@ -101,9 +103,9 @@ def tier(path):
 
 @check("only os/ has the calls that are specific to Linux or glibc")
 def platform_calls():
-    # `enr chaos --real` injects its faults through Linux's namespaces.
+    # `enr chaos --real` uses Linux's namespaces, and the simulated kernel imitates Linux.
     for path in files("runtime/enr", C):
-        if component(path) not in ("os", "chaos"):
+        if component(path) not in ("os", "chaos", "kernel", "shim"):
             found = PLATFORM_CALL.findall(code(path)) + re.findall(r'"(/proc|/sys)/', read(path))
             yield from (f"{path} uses {name}" for name in sorted(set(found)))
 

@@ -3,9 +3,7 @@ libsim_a_SOURCES += \
     runtime/enr/core/format.c runtime/enr/core/format.h \
     runtime/enr/core/history.c runtime/enr/core/history.def \
     runtime/enr/core/upgrade.c runtime/enr/core/upgrade.h \
-    runtime/enr/core/holds.c runtime/enr/core/holds.h \
     runtime/enr/core/json.c runtime/enr/core/json.h \
-    runtime/enr/core/runs.c runtime/enr/core/runs.h \
     runtime/enr/core/gossip.c \
     runtime/enr/core/channels.c runtime/enr/core/channels.h runtime/enr/core/subsystems.def \
     runtime/enr/core/effects.c runtime/enr/core/inner.h runtime/enr/core/signatures.c \

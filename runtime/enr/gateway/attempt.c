@@ -472,16 +472,16 @@ static void attempt_unfunded(Attempt *attempt, unsigned status, const char *why)
     requests_retry(provider->gateway, provider);
 }
 
-void attempt_on_hold(void *owner, core_HoldEvent event, const char *why)
+void attempt_on_hold(void *owner, host_HoldEvent event, const char *why)
 {
     Attempt *attempt = owner;
     char advice[MESSAGE_BYTES];
-    if (event == CORE_HOLD_RESERVED) {
+    if (event == HOST_HOLD_RESERVED) {
         attempt_funded(attempt);
-    } else if (event == CORE_HOLD_UNAFFORDABLE) {
+    } else if (event == HOST_HOLD_UNAFFORDABLE) {
         node_format(advice, sizeof advice, "%s, or lower max_tokens", why);
         attempt_unfunded(attempt, 402, advice);
-    } else if (event == CORE_HOLD_FAILED) {
+    } else if (event == HOST_HOLD_FAILED) {
         attempt_unfunded(attempt, 503, why);
     } else if (attempt->provider->peer) {
         feedback_renew_hold(attempt);

@@ -138,18 +138,17 @@ static void hold_open(Attempt *attempt, uint64_t credits)
 {
     const Request *request = attempt->request;
     assert(attempt->provider->peer && !attempt->hold);
-    attempt->hold =
-        core_hold_open(request->gateway->host->holds, dol_str(attempt->provider->peer->id), credits,
-                       attempt_on_hold, attempt);
+    attempt->hold = host_hold_open(request->gateway->host, dol_str(attempt->provider->peer->id),
+                                   credits, attempt_on_hold, attempt);
     const Model *model = provider_match(attempt->provider, request);
     if (model)
-        core_hold_set_price(attempt->hold, model->original_name, attempt->price);
+        host_hold_set_price(attempt->hold, model->original_name, attempt->price);
 }
 
 static void hold_close(Attempt *attempt, uint64_t credits)
 {
     if (attempt->hold)
-        core_hold_close(attempt->hold, credits);
+        host_hold_close(attempt->hold, credits);
     attempt->hold = NULL;
 }
 

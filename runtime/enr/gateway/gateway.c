@@ -198,7 +198,7 @@ static bool drain(void *state)
     gateway_fail_requests(gateway);
     if (!gateway->idle_ms)
         gateway->idle_ms = now;
-    return (!gateway->first && !gateway->host->holds->first) ||
+    return (!gateway->first && !host_has_holds(gateway->host)) ||
            now - gateway->idle_ms > SETTLEMENT_GRACE_MS;
 }
 

@@ -16,6 +16,7 @@
 #include "enr/gateway/seal.h"
 #include "enr/base/common/text.h"
 #include "enr/host/driver.h"
+#include "enr/host/holds.h"
 #include "enr/platform/sandbox/pool.h"
 #include "util/json.h"
 
@@ -355,11 +356,11 @@ struct Attempt {
     uint64_t allowance;       /* the most tokens that are charged */
     uint64_t expected_tokens; /* counts towards the client's limits until the attempt ends */
     uint64_t settled;         /* the credits that earlier holds have paid */
-    core_Hold *hold;          /* set if another node is paid */
+    host_Hold *hold;          /* set if another node is paid */
 };
 
 void attempt_start(Request *request, Provider *provider);
-core_HoldHandler attempt_on_hold;
+host_HoldHandler attempt_on_hold;
 bool attempts_are_running(const Request *request);
 void attempts_stop(Request *request);  /* aborts all attempts of the request */
 void attempts_tick(Request *request);  /* fails attempts that have been silent for too long */

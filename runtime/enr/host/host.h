@@ -9,7 +9,7 @@
 
 #include "enr/base/common/log.h"
 #include "enr/platform/config/config.h"
-#include "enr/core/holds.h"
+#include "enr/core/core.h"
 #include "enr/host/router.h"
 #include "enr/platform/http/server.h"
 #include "enr/platform/identity/roster.h"
@@ -57,7 +57,6 @@ struct Host {
     uv_loop_t *loop;
     const log_Logger *logger; /* for what is too frequent for host_log_event */
     core_Node *core;          /* read it with core_state */
-    core_Holds *holds;
     node_Peers *peers;
     const node_Roster *roster; /* its `version` changes with the peers' membership and rights */
     tlog_Store *logs;
@@ -79,6 +78,7 @@ struct Host {
     void *node;
     uint64_t requests; /* the latest number of a request to the core */
     struct host_Events *events;
+    struct host_Holds *holds;
     struct host_Saver *saver;
     struct host_Processes *processes;
     struct host_Drivers *drivers;

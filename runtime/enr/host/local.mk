@@ -2,6 +2,7 @@ if NODE
 libnode_a_SOURCES += \
     runtime/enr/host/driver.c runtime/enr/host/driver.h \
     runtime/enr/host/durable.c runtime/enr/host/durable.h \
+    runtime/enr/host/holds.c runtime/enr/host/holds.h \
     runtime/enr/host/host.c runtime/enr/host/host.h \
     runtime/enr/host/process.c runtime/enr/host/process.h \
     runtime/enr/host/registry.c runtime/enr/host/registry.h \

@@ -77,7 +77,6 @@ void node_host_begin(node_Node *node, const char *config_path)
                         .network = &node->network,
                         .loop = &node->loop,
                         .logger = &node->logger,
-                        .holds = &node->holds,
                         .peers = &node->peers,
                         .roster = &node->roster,
                         .bus = &node->transport,

@@ -17,7 +17,7 @@ libnode_a_SOURCES += \
     runtime/enr/node/host.c runtime/enr/node/host.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
-    runtime/enr/node/holds.c runtime/enr/node/payments.c \
+    runtime/enr/node/payments.c \
     runtime/enr/node/raft.c \
     runtime/enr/node/receive.c \
     runtime/enr/node/roster_calls.c runtime/enr/node/roster_calls.h \

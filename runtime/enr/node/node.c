@@ -379,6 +379,7 @@ static bool begin(node_Node *node, const char *path)
         return false;
     node->host.logs = node->logs;
     host_saver_begin(&node->host);
+    host_holds_begin(&node->host);
     node_links_begin(node);
     node->reported = node_alloc(NODE_MAX_KNOWN, sizeof *node->reported);
     if (!start_core(node) || !node_open_sockets(node) || !open_bus(node) || !node_api_begin(node) ||
@@ -389,7 +390,6 @@ static bool begin(node_Node *node, const char *path)
     node_replication_begin(node);
     node_raft_start(node);
     start_timers(node);
-    node_holds_begin(node);
     return node_start_drivers(node);
 }
 
@@ -428,8 +428,8 @@ static void end(node_Node *node)
         node_write_end(node->record, node->mesh);
     if (node->record)
         fclose(node->record);
+    host_holds_end(&node->host);
     host_end(&node->host);
-    core_holds_free(&node->holds);
     core_node_free(node->mesh);
     core_context_free(node->core);
     while (node->payments) {

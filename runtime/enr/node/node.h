@@ -5,7 +5,7 @@
 
 #include "enr/base/common/log.h"
 #include "enr/base/consensus/consensus.h"
-#include "enr/core/holds.h"
+#include "enr/host/holds.h"
 #include "enr/platform/config/config.h"
 #include "enr/platform/identity/roster.h"
 #include "enr/platform/net/datagram.h"
@@ -137,8 +137,6 @@ typedef struct node_Node {
     /* frames that the node has sent to itself, each prefixed with its 4-byte length */
     node_Bytes loopback;
     node_Payment *payments;
-    core_Holds holds;
-    uv_timer_t holds_timer;
     const node_Peer *grantee; /* whose grant is being paid, or NULL; see node/grants.h */
     bool has_no_grants;
     node_Counts counts;
@@ -214,9 +212,8 @@ void node_send_stream(node_Node *node, node_Peer *peer, node_StreamMessageType t
 /* Stops the node after the current callback, and starts it again in the same process. */
 void node_restart(node_Node *node);
 
-/* ---- payments, market orders and prices: payments.c, holds.c ---- */
+/* ---- payments, market orders and prices: payments.c ---- */
 
-void node_holds_begin(node_Node *node); /* call it when the core is running */
 /* Makes a local call on the core. `call` is a value of the channel's call_type. Returns false if
    the call failed, in which case nothing has changed. Must not be called from an effect. */
 bool node_submit(node_Node *node, core_ChannelId channel, const void *call);

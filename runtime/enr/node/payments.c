@@ -77,7 +77,7 @@ static void log_fill(node_Node *node, const enr_accounts_Fill *fill)
 
 void node_on_payment_result(node_Node *node, uint64_t request, economy_calls_PaymentResult result)
 {
-    if (core_holds_on_result(&node->holds, request, &result))
+    if (host_holds_on_result(&node->host, request, &result))
         return;
     node_Payment *payment = take_payment(node, request, NULL);
     bool traded = result.tag == economy_calls_PaymentResult_Traded;

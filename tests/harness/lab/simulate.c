@@ -1,17 +1,39 @@
 /* usage: simulate SHIM SEED PROGRAM [ARGUMENT]...
+          simulate --fault NAME VALUE
 
-   Runs a program as the first guest of the simulated kernel, and exits with its status. */
+   The first form runs a program as the first guest of the simulated kernel, and exits with its
+   status. With the second, a guest sets a field of the kernel_Faults of its own machine. */
 #include "enr/dev/kernel/kernel.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/wait.h>
+
+static int set_fault(const char *name, int64_t value)
+{
+    kernel_World *world = kernel_attach();
+    if (!world)
+        return 2;
+    kernel_Faults *faults = &world->machines[KERNEL_HOME].faults;
+    if (!strcmp(name, "clock_error_us"))
+        faults->clock_error_us = value;
+    else if (!strcmp(name, "is_disk_full"))
+        faults->is_disk_full = value;
+    else if (!strcmp(name, "sync_us"))
+        faults->sync_us = (uint64_t)value;
+    else
+        return 2;
+    return 0;
+}
 
 int main(int argc, char **argv)
 {
     if (argc < 4)
         return 2;
+    if (!strcmp(argv[1], "--fault"))
+        return set_fault(argv[2], strtoll(argv[3], NULL, 10));
     kernel_Run run = {.shim = argv[1], .seed = strtoull(argv[2], NULL, 10), .argv = argv + 3};
     if (!kernel_run(&run)) {
         fprintf(stderr, "simulate: %s\n", run.error);

@@ -41,6 +41,11 @@ class Build:
             return PRIVATE_NETWORK
         return PRIVATE_PROCESSES if works(*PRIVATE_PROCESSES) else []
 
+    def simulator(self):
+        """Returns the prefix that runs a command on the simulated kernel, in virtual time."""
+        return [self.directory / "tests/harness/lab/simulate", self.directory / ".libs/enr-shim.so",
+                os.environ.get("SEED", "1")]
+
     def lacks(self, need):
         """Returns why something that a test needs is not available, or None if it is."""
         if need in PARTS:

@@ -6,7 +6,7 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]  # tests/
 SUFFIXES = (".c", ".dol", ".py", ".sh")
-FLAGS = ("DOWNLOADS", "LONG", "SLOW", "WAITS")
+FLAGS = ("DOWNLOADS", "LONG", "SIMULATED", "SLOW", "WAITS")
 MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
 # A line that was probably meant as a marker, wherever it is and however it is spelled.
 ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b"

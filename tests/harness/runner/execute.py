@@ -159,6 +159,8 @@ class Executor:
             unfinished.touch()
             finish = f"command -p rm {shlex.quote(str(unfinished))}"
             command = ["sh", "-c", f'. "./$0"; set -- $?; {finish}; exit "$1"', path]
+        if "SIMULATED" in test.flags:
+            command = [*self.build.simulator(), *command]
         ended = self.spawn(test, command, directory, private, environment)
         output, omission, is_slow = output_in(private), omissions(private), self.is_slow(test)
         if ended.code == results.SKIP_CODE:  # the reason is the last line of stdout

@@ -31,9 +31,6 @@ static const char usage[] =
     "      --loss PERCENT      frame loss rate (default: 1)\n"
     "      --trade N           each node places a market order about every N seconds\n"
     "      --service N         have the scheduler keep N replicas of a service running\n"
-    "      --models N          have the last N nodes share a model, which all nodes use\n"
-    "      --spirit N          have the last node schedule a Spirit every N seconds\n"
-    "      --price N           charge N credits for 1,000 tokens or 10^9 fuel (default: 0)\n"
     "      --speed-spread N    make the slowest machine N times slower than the fastest\n"
     "      --network NODES@MS  link nodes such as n00,n01 with this latency; if the option is\n"
     "                          used, only nodes that share a network have a direct path\n"
@@ -111,8 +108,7 @@ static const struct {
     [ENR_HOSTILE] = {"hostile", KIND(SendArbitraryMessages), 0, "sending arbitrary messages", 0}};
 
 typedef struct Options {
-    uint64_t nodes, regions, seconds, seed, loss, trade, service, models, spirit, price,
-        speed_spread, days;
+    uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread, days;
     bool quiet, help, no_consensus, cost, household;
     const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
@@ -199,7 +195,7 @@ static bool suits_history(const Options *o)
     for (uint32_t i = 0; i < o->fault_count; i++)
         if (o->faults[i].kind == ENR_HOSTILE)
             return false;
-    return !o->trade && !o->price && !o->spirit && o->seconds <= HISTORY_MAX_SECONDS;
+    return !o->trade && o->seconds <= HISTORY_MAX_SECONDS;
 }
 
 static int read_options(int argc, char **argv, Options *o)
@@ -229,9 +225,6 @@ static int read_options(int argc, char **argv, Options *o)
         COST,
         HISTORY,
         TRADE,
-        MODELS,
-        PRICE,
-        SPIRIT,
         SERVICE
     };
     static const struct option names[] = {
@@ -242,9 +235,6 @@ static int read_options(int argc, char **argv, Options *o)
         {"loss", required_argument, NULL, LOSS},
         {"trade", required_argument, NULL, TRADE},
         {"service", required_argument, NULL, SERVICE},
-        {"models", required_argument, NULL, MODELS},
-        {"price", required_argument, NULL, PRICE},
-        {"spirit", required_argument, NULL, SPIRIT},
         {"kill", required_argument, NULL, KILL},
         {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
         {"partition-in", required_argument, NULL, PARTITION_IN},
@@ -284,9 +274,6 @@ static int read_options(int argc, char **argv, Options *o)
         case LOSS: code = read_integer("loss", 100, &o->loss); break;
         case TRADE: code = read_integer("trade", 1000000, &o->trade); break;
         case SERVICE: code = read_integer("service", 10000, &o->service); break;
-        case MODELS: code = read_integer("models", SIM_MAX_MODELS, &o->models); break;
-        case PRICE: code = read_integer("price", 1000000, &o->price); break;
-        case SPIRIT: code = read_integer("spirit", 1000000, &o->spirit); break;
         case KILL: code = add_fault(o, ENR_KILL, optarg); break;
         case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
         case RESTORE_IMAGE: code = add_fault(o, ENR_RESTORE_IMAGE, optarg); break;
@@ -322,10 +309,8 @@ static int read_options(int argc, char **argv, Options *o)
         code = enr_error("--days requires --household, and must be at least 1");
     if (!code && o->history && !suits_history(o))
         code = enr_error("--history records only its own payments, so it excludes --trade, "
-                         "--price, --spirit, --hostile and runs of more than %d seconds",
+                         "--hostile and runs of more than %d seconds",
                          HISTORY_MAX_SECONDS);
-    if (!code && o->models > o->nodes)
-        code = enr_error("--models must not exceed --nodes");
     if (!code && !o->regions)
         o->regions = o->nodes < 12 ? 1 : o->nodes < 90 ? 3 : o->nodes / 30;
     if (!code && o->nodes < o->regions * 2)
@@ -561,16 +546,6 @@ static bool report(Simulation *run)
         printf("service   %" PRIu32 " of %" PRIu32 " replicas running, %" PRIu64 " started\n",
                sim_service_replicas(world), sim_config(world)->service_replicas,
                counts->service_starts);
-    if (sim_config(world)->models)
-        printf("streams   %" PRIu64 " completed, %" PRIu64 " failed, %" PRIu64
-               " moved, longest pause %.1f s, %" PRIu64 " credits\n",
-               counts->models.completed, counts->models.failed, counts->models.moved,
-               (double)counts->models.longest_pause / SIM_SECOND, counts->models.credits);
-    if (sim_config(world)->spirit_every_s)
-        printf("runs      %" PRIu64 " started, %" PRIu64 " counted, %" PRIu64
-               " counted twice, %" PRIu64 " credits\n",
-               counts->spirits.started, counts->spirits.counted, counts->spirits.repeated,
-               counts->spirits.credits);
     printf("credits   %" PRIu64 " issued, %" PRIu64 " in the ledger%s\n", issued, found,
            ok ? "" : ": MISMATCH");
     printf("frames    %" PRIu64 " sent, %" PRIu64 " lost, largest %" PRIu64 " bytes\n",
@@ -583,7 +558,7 @@ static bool report(Simulation *run)
     if (counts->faults)
         printf("errors    %" PRIu64 "\n", counts->faults);
     printf("state     %016" PRIx64 "\n", sim_hash(world));
-    return ok && !counts->faults && !counts->spirits.repeated;
+    return ok && !counts->faults;
 }
 
 static void simulate(Simulation *run, uint32_t *nodes)
@@ -676,9 +651,6 @@ int cmd_sim(int argc, char **argv)
     config.seed = o->seed;
     config.trade_every = o->trade * SIM_SECOND;
     config.service_replicas = (uint32_t)o->service;
-    config.models = (uint32_t)o->models;
-    config.spirit_every_s = (uint32_t)o->spirit;
-    config.price = o->price;
     config.link.loss = (uint32_t)o->loss * PERCENT;
     config.speed_spread = (uint32_t)o->speed_spread;
     config.networks = networks_for(o);

@@ -7,16 +7,12 @@
 
 #include <paths/subsystem.h>
 #include <scheduler/subsystem.h>
-#include <spirits/subsystem.h>
 
 typedef enum sim_Kind {
     SIM_FRAME,        /* a frame arrives */
     SIM_WAKE,         /* the timers of a node are due */
     SIM_BUY,          /* a node makes its next purchase */
     SIM_TRADE,        /* a node places its next market order */
-    SIM_HOLDS,        /* the holds of a node are due */
-    SIM_GATEWAY,      /* a request for a model makes progress */
-    SIM_SPIRITS,      /* a run of a Spirit makes progress */
     SIM_SERVICE_WORK, /* the scheduler's driver has a call to make */
     SIM_DRAIN,        /* a wallet is emptied */
     SIM_HOSTILE,      /* a hostile node sends its next message */
@@ -163,7 +159,6 @@ struct sim_World {
     sim_Traffic traffic[2];
     sim_Time cut_at; /* when the latest partition began */
     struct sim_Auditor *auditor;
-    node_Bytes counted_slots; /* of the scheduled Spirit */
     uint64_t drains;
     mesh_messages_Update false_updates[SIM_MAX_FALSE_UPDATES]; /* see sim_spread */
     sim_Purchase *deals;
@@ -247,21 +242,6 @@ void sim_run_service(sim_Node *node);
 /* Returns false for the result of any other call than a claim of the service's lease. */
 bool sim_on_claim(sim_Node *node, uint64_t request, const economy_calls_PaymentResult *result);
 void sim_on_scheduler_action(sim_Node *node, const scheduler_subsystem_Action *action);
-
-/* The drivers of the holds and of the gateway, which must be started whenever a node has started.
- */
-void sim_start_holds(sim_Node *node);
-void sim_run_holds(sim_Node *node);
-void sim_start_gateway(sim_World *world, sim_Node *node);
-void sim_run_gateway(sim_World *world, sim_Node *node);
-void sim_stop_gateway(sim_Node *node);
-
-/* The driver of Spirits. sim_on_lease returns false for the result of any other call. */
-void sim_start_spirits(sim_World *world, sim_Node *node);
-void sim_on_spirits_action(sim_Node *node, const spirits_subsystem_Action *action);
-bool sim_on_lease(sim_Node *node, uint64_t request, const economy_calls_PaymentResult *result);
-void sim_run_spirits(sim_Node *node);
-void sim_stop_spirits(sim_Node *node);
 
 /* The driver of the signed snapshots. A node saves them when it stops, and restores them whenever
    it has started. */

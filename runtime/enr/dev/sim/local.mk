@@ -4,8 +4,6 @@ libsim_a_SOURCES += \
     runtime/enr/dev/sim/disk.c runtime/enr/dev/sim/disk.h \
     runtime/enr/dev/sim/events.c \
     runtime/enr/dev/sim/faults.c \
-    runtime/enr/dev/sim/gateway.c \
-    runtime/enr/dev/sim/holds.c \
     runtime/enr/dev/sim/hostile.c \
     runtime/enr/dev/sim/household.c runtime/enr/dev/sim/household.h \
     runtime/enr/dev/sim/inner.h \
@@ -19,7 +17,6 @@ libsim_a_SOURCES += \
     runtime/enr/dev/sim/roster.c \
     runtime/enr/dev/sim/services.c \
     runtime/enr/dev/sim/sim.h \
-    runtime/enr/dev/sim/spirits.c \
     runtime/enr/dev/sim/trade.c \
     runtime/enr/dev/sim/world.c \
     runtime/enr/dev/sim/writer.c

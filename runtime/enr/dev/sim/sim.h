@@ -5,7 +5,7 @@
 #ifndef ENR_SIM_SIM_H
 #define ENR_SIM_SIM_H
 
-#include "enr/core/holds.h"
+#include "enr/core/core.h"
 #include "enr/dev/sim/random.h"
 
 #include <chaos/scenarios.h>
@@ -32,7 +32,7 @@ typedef struct sim_Link {
     uint32_t loss, twice;
 } sim_Link;
 
-enum { SIM_MAX_NETWORKS = 4, SIM_MAX_MODELS = 32 };
+enum { SIM_MAX_NETWORKS = 4 };
 
 typedef struct sim_Config {
     uint32_t leaves, nexuses, poteau_mitans; /* there is one region for each nexus */
@@ -57,10 +57,6 @@ typedef struct sim_Config {
     uint32_t service_replicas; /* how many replicas of a service the scheduler keeps; 0 for none */
     bool service_primary;      /* the service's setting `primary` */
     scheduler_replication_Replication service_replication;
-    uint32_t models;         /* how many of the last nodes share a model, at most SIM_MAX_MODELS */
-    uint64_t price;          /* of 1,000 tokens, and of 10^9 fuel */
-    uint32_t spirit_every_s; /* the interval of a scheduled Spirit; 0 for none */
-    sim_Time requests_until; /* clients start no request after this time */
     /* The number of separate networks between each pair of nodes, at most SIM_MAX_NETWORKS. With 0,
        each pair has one implicit path, and path selection does not run. */
     uint32_t networks;
@@ -164,10 +160,6 @@ typedef struct sim_Node {
     /* number of service replicas in the node's latest AddressesChanged action */
     uint32_t service_addresses;
     sim_Service service;
-    core_Holds holds;
-    sim_Time holds_due;
-    struct sim_Gateway *gateway; /* NULL unless sim_Config.models is set */
-    struct sim_Spirits *spirits; /* NULL unless sim_Config.spirit_every_s is set */
 } sim_Node;
 
 typedef struct sim_Counts {
@@ -179,15 +171,6 @@ typedef struct sim_Counts {
     /* market totals: orders placed, trades made, credits traded and fees paid */
     uint64_t offers, fills, traded, fees;
     uint64_t service_starts;
-    struct {
-        uint64_t completed, failed, moved; /* streams */
-        uint64_t credits;
-        sim_Time longest_pause; /* between two tokens */
-    } models;
-    struct {
-        uint64_t started, counted, repeated; /* runs; a repeated run counts for a slot again */
-        uint64_t credits;
-    } spirits;
     uint64_t path_probes, handshakes; /* 0 unless sim_Config.networks is set */
     uint64_t ended[economy_calls_PaymentResult_case_count]; /* purchases by result */
 } sim_Counts;

@@ -36,8 +36,7 @@ static void on_ended(void *user, uint64_t request, economy_calls_PaymentResult e
 {
     sim_Node *node = user;
     const sim_Listener *listener = &node->world->listener;
-    if (core_holds_on_result(&node->holds, request, &end) || sim_on_lease(node, request, &end) ||
-        sim_on_claim(node, request, &end))
+    if (sim_on_claim(node, request, &end))
         return;
     if (listener->ended)
         listener->ended(listener->user, node->world, node->index, request, &end);
@@ -65,8 +64,6 @@ static void on_notify(void *user, core_ChannelId channel, const void *action)
         sim_on_scheduler_action(user, action);
     else if (channel == CORE_CHANNEL_paths)
         sim_on_paths_action(user, action);
-    else if (channel == CORE_CHANNEL_spirits)
-        sim_on_spirits_action(user, action);
 }
 
 static void report_fault(sim_World *world, const sim_Node *node, dol_String error)
@@ -237,9 +234,6 @@ static void happen(sim_World *world, const sim_Event *event)
         break;
     case SIM_PATH: sim_on_path_event(world, node, event); break;
     case SIM_REPORT_CLOCK: sim_report_clock(world, node); break;
-    case SIM_HOLDS: sim_run_holds(node); break;
-    case SIM_GATEWAY: sim_run_gateway(world, node); break;
-    case SIM_SPIRITS: sim_run_spirits(node); break;
     case SIM_SERVICE_WORK: sim_run_service(node); break;
     case SIM_BUY: sim_buy(world, node); break;
     case SIM_TRADE: sim_trade(world, node); break;
@@ -338,16 +332,6 @@ static void start_drivers(sim_World *world, sim_Node *node)
     sim_start_paths(world, node);
     sim_configure_services(world, node);
     sim_restore_snapshots(world, node);
-    sim_start_holds(node);
-    sim_start_gateway(world, node);
-    sim_start_spirits(world, node);
-}
-
-static void free_drivers(sim_Node *node)
-{
-    sim_stop_gateway(node);
-    sim_stop_spirits(node);
-    core_holds_free(&node->holds);
 }
 
 void sim_kill(sim_World *world, sim_Node *node)
@@ -358,7 +342,6 @@ void sim_kill(sim_World *world, sim_Node *node)
     save_voters(node);
     sim_save_snapshots(node);
     sim_stop_paths(world, node);
-    free_drivers(node);
     sim_abandon(world, node);
     sim_abandon_trade(world, node);
     if (has_later_replica(node)) {
@@ -403,7 +386,6 @@ sim_Config sim_default_config(uint32_t nodes, uint32_t regions)
         .reserve = 1000,
         .pay_every = 10 * SIM_SECOND,
         .link = {.latency = 5 * SIM_MS, .jitter = 20 * SIM_MS, .loss = 10000, .twice = 1000},
-        .requests_until = SIM_NEVER,
         .skew = 200,
         .drift = 50};
 }
@@ -556,14 +538,12 @@ void sim_free(sim_World *world)
 {
     if (!world)
         return;
-    node_bytes_free(&world->counted_slots);
     free(world->deals);
     free(world->faults);
     for (uint32_t i = 0; i < world->region_count; i++)
         free(world->logs[i].hashes);
     free(world->logs);
     for (uint32_t i = 0; world->nodes && i < world->count; i++) {
-        free_drivers(&world->nodes[i]);
         core_node_free(world->nodes[i].mesh);
         core_node_free(world->nodes[i].remains);
         free(world->nodes[i].saved_voters);

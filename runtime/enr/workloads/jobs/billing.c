@@ -6,34 +6,34 @@ typedef struct jobs_Payment {
     jobs_Jobs *jobs;
     uint64_t job, credits;
     char payee[NODE_ID + 1];
-    core_Hold *hold; /* NULL if it has failed */
+    host_Hold *hold; /* NULL if it has failed */
 } Payment;
 
 /* ---- the owner ---- */
 
-static void on_hold_event(void *owner, core_HoldEvent event, const char *why);
+static void on_hold_event(void *owner, host_HoldEvent event, const char *why);
 
 static void open_hold(Payment *payment)
 {
-    payment->hold = core_hold_open(payment->jobs->host->holds, dol_str(payment->payee),
-                                   payment->credits, on_hold_event, payment);
+    payment->hold = host_hold_open(payment->jobs->host, dol_str(payment->payee), payment->credits,
+                                   on_hold_event, payment);
 }
 
-static void on_hold_event(void *owner, core_HoldEvent event, const char *why)
+static void on_hold_event(void *owner, host_HoldEvent event, const char *why)
 {
     Payment *payment = owner;
     jobs_subsystem_Call call = {
         .tag = jobs_subsystem_Call_ReservationFailed,
-        .as.ReservationFailed = {payment->job, event == CORE_HOLD_UNAFFORDABLE, dol_str(why)}};
-    if (event == CORE_HOLD_RESERVED) {
+        .as.ReservationFailed = {payment->job, event == HOST_HOLD_UNAFFORDABLE, dol_str(why)}};
+    if (event == HOST_HOLD_RESERVED) {
         call = (jobs_subsystem_Call){
             .tag = jobs_subsystem_Call_Reserved,
-            .as.Reserved = {payment->job, core_hold_reservation(payment->hold)}};
+            .as.Reserved = {payment->job, host_hold_reservation(payment->hold)}};
     } else {
-        core_hold_close(payment->hold, 0);
+        host_hold_close(payment->hold, 0);
         payment->hold = NULL;
     }
-    if (event == CORE_HOLD_EXPIRING)
+    if (event == HOST_HOLD_EXPIRING)
         open_hold(payment);
     else
         host_submit(payment->jobs->host, CORE_CHANNEL_jobs, &call);
@@ -53,7 +53,7 @@ static void close_payment(Payment **at, uint64_t credits)
     Payment *payment = *at;
     *at = payment->next;
     if (payment->hold)
-        core_hold_close(payment->hold, credits);
+        host_hold_close(payment->hold, credits);
     free(payment);
 }
 
@@ -66,7 +66,7 @@ void jobs_settle(jobs_Jobs *jobs, uint64_t job, enr_types_NodeId payee,
     if (*at)
         close_payment(at, credits);
     else if (reservation.some)
-        core_holds_settle_orphan(jobs->host->holds, payee.value, reservation.value, credits);
+        host_holds_settle_orphan(jobs->host, payee.value, reservation.value, credits);
 }
 
 /* ---- the worker ---- */

@@ -5,6 +5,7 @@
 #include "enr/core/json.h"
 #include "enr/host/driver.h"
 #include "enr/host/durable.h"
+#include "enr/host/holds.h"
 #include "enr/host/process.h"
 
 #include <jobs/subsystem.h>

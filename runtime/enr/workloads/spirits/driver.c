@@ -84,7 +84,7 @@ static void work(void *user, dol_Context *ctx)
     filters_work(spirits);
     runs_work(spirits);
     hosted_runs_work(spirits);
-    core_runs_work(&spirits->core);
+    actions_work(spirits);
 }
 
 void spirits_wake(void *user)
@@ -103,20 +103,22 @@ static void on_action(void *state, dol_Context *ctx, const void *action)
 {
     Spirits *spirits = state;
     (void)ctx;
-    core_runs_on_action(&spirits->core, action);
+    actions_add(spirits, action);
     spirits_wake(spirits);
 }
 
 static void on_lease(void *user, const economy_calls_PaymentResult *result)
 {
     Spirits *spirits = user;
-    core_runs_on_result(&spirits->core, result);
-    spirits_wake(spirits);
+    if (result->tag == economy_calls_PaymentResult_Leased)
+        host_defer(spirits->host, CORE_CHANNEL_spirits,
+                   &(spirits_subsystem_Call){
+                       .tag = spirits_subsystem_Call_Leased,
+                       .as.Leased = {result->as.Leased.claim, result->as.Leased.lease}});
 }
 
-static void perform(void *user, const spirits_subsystem_Action *action)
+void spirits_perform(Spirits *spirits, const spirits_subsystem_Action *action)
 {
-    Spirits *spirits = user;
     if (action->tag == spirits_subsystem_Action_Lease) {
         economy_calls_EconomyCall call = {.tag = economy_calls_EconomyCall_Lease,
                                           .as.Lease.lease = action->as.Lease};
@@ -173,8 +175,7 @@ static bool start(void *state, Host *host)
                          .scratch = core_new_memory(),
                          .memory = core_new_memory(),
                          .soon = {.host = host, .fire = work, .user = spirits},
-                         .pool = {.loop = host->loop, .wake = spirits_wake, .user = spirits},
-                         .core = {.holds = host->holds, .perform = perform, .user = spirits}};
+                         .pool = {.loop = host->loop, .wake = spirits_wake, .user = spirits}};
     configure(spirits);
     registry_begin(spirits);
     replication_begin(spirits);
@@ -192,7 +193,7 @@ static bool drain(void *state)
     if (!spirits->shutdown_ms)
         spirits->shutdown_ms = now;
     bool is_busy = spirits->runs || spirits->executing_hosted ||
-                   (spirits->list && spirits->host->holds->first);
+                   (spirits->list && host_has_holds(spirits->host));
     return !is_busy || now - spirits->shutdown_ms > SHUTDOWN_GRACE_MS + SETTLEMENT_GRACE_MS;
 }
 
@@ -205,7 +206,7 @@ static void stop(void *state)
     replication_end(spirits);
     registry_end(spirits);
     sandbox_clear(&spirits->pool);
-    core_runs_free(&spirits->core);
+    actions_end(spirits);
     host_forget_payments(spirits->host, spirits);
     dol_context_free(spirits->scratch);
     dol_context_free(spirits->memory);

@@ -6,15 +6,16 @@
 #define ENR_SPIRITS_INNER_H
 
 #include "enr/platform/blobs/store.h"
+#include "enr/host/holds.h"
 #include "enr/host/rpc.h"
 #include "enr/platform/net/buffered.h"
 #include "enr/core/json.h"
-#include "enr/core/runs.h"
 #include "enr/gateway/extension.h"
 #include "enr/base/common/text.h"
 #include "enr/memory/memory.h"
 #include "enr/platform/sandbox/pool.h"
 
+#include <spirits/subsystem.h>
 #include <spirits/storage.h>
 
 #include <assert.h>
@@ -201,7 +202,9 @@ struct Spirits {
     bool has_new_entries, has_garbage;
     host_Endpoint *packages, *storages;
     sandbox_Pool pool;
-    core_Runs core;
+    node_Bytes actions;         /* queued values of spirits_subsystem_Action */
+    dol_Context *action_memory; /* of `actions`, or NULL */
+    struct RunHold *holds;
     Run *runs;
     struct Chain *chains;
     struct HostedRun *hosted_runs;
@@ -213,6 +216,7 @@ struct Spirits {
 };
 
 void spirits_wake(void *spirits);
+void spirits_perform(Spirits *spirits, const spirits_subsystem_Action *action);
 void spirits_on_stream(void *spirits, node_ByteStream *stream); /* calls spirits_wake */
 void spirits_submit(Spirits *spirits, const spirits_subsystem_Call *call);
 const spirits_subsystem_State *spirits_state(const Spirits *spirits);
@@ -223,5 +227,11 @@ void spirits_report_machine(Spirits *spirits);
 bool spirits_save(Spirits *spirits, const char *key, const dol_Type *type, const void *value);
 /* Leaves `value` unchanged if the key is missing. The value lives in `scratch`. */
 bool spirits_load(Spirits *spirits, const char *key, const dol_Type *type, void *value);
+
+/* ---- actions.c ---- */
+
+void actions_add(Spirits *spirits, const spirits_subsystem_Action *action);
+void actions_work(Spirits *spirits); /* passes all but Hold and Settle to spirits_perform */
+void actions_end(Spirits *spirits);
 
 #endif

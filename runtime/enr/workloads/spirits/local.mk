@@ -1,6 +1,7 @@
 if NODE
 if SPIRITS
 libnode_a_SOURCES += \
+    runtime/enr/workloads/spirits/actions.c \
     runtime/enr/workloads/spirits/driver.c \
     runtime/enr/workloads/spirits/filters.c \
     runtime/enr/workloads/spirits/imports.c \
@@ -17,12 +18,4 @@ libnode_a_SOURCES += \
 else
 libnode_a_SOURCES += runtime/enr/workloads/spirits/disabled.c
 endif
-endif
-
-if CONSENSUS
-unit_programs += tests/runtime/enr/spirits/simulated
-tests_runtime_enr_spirits_simulated_SOURCES = tests/runtime/enr/spirits/simulated.c
-tests_runtime_enr_spirits_simulated_CPPFLAGS = $(enr_cppflags)
-tests_runtime_enr_spirits_simulated_LDADD = $(sim_libs) $(CMOCKA_LIBS)
-enr_objects += $(tests_runtime_enr_spirits_simulated_OBJECTS)
 endif

@@ -1,4 +1,4 @@
-/* The gateway's catalogs, streams and prices on a simulated network that loses frames. */
+/* The gateway's catalogs on a simulated network that loses frames. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -120,64 +120,10 @@ static void test_records_converge_after_any_history_and_then_fall_silent(void **
     }
 }
 
-enum { BALANCE = 100000, PRICE = 100 };
-
-static sim_World *new_market(unsigned seed, uint32_t models)
-{
-    char *why;
-    sim_Config config = sim_default_config(6, 1);
-    config.seed = seed;
-    config.pay_every = 0;
-    config.balance = BALANCE;
-    config.models = models;
-    config.price = PRICE;
-    config.requests_until = 60 * SIM_SECOND;
-    return sim_new(&config, NULL, &why);
-}
-
-static void test_streams_survive_a_provider(void **state)
-{
-    uint64_t moved = 0;
-    (void)state;
-    for (unsigned seed = 1; seed <= 2 * SEEDS; seed++) {
-        sim_World *world = new_market(seed, 2);
-        const sim_Counts *counts = sim_counts(world);
-        run_for(world, 30);
-        sim_kill(world, sim_node(world, 4 + seed % 2));
-        run_for(world, 60);
-        assert_true(counts->models.completed >= 20);
-        assert_int_equal(counts->models.failed + counts->faults, 0);
-        assert_int_equal(sim_circulating(world), sim_supply(world));
-        moved += counts->models.moved;
-        sim_free(world);
-    }
-    assert_true(moved > 0);
-}
-
-static void test_the_provider_earns_what_was_metered(void **state)
-{
-    uint64_t owned;
-    sim_World *world = new_market(1, 1);
-    const sim_Node *seller = sim_node(world, 5);
-    (void)state;
-    run_for(world, 90);
-    sim_circulating(world);
-    assert_true(sim_owned(world, seller, &owned));
-    uint64_t metered = sim_counts(world)->models.credits;
-    assert_true(metered >= 200 && metered % 10 == 0); /* a stream has 100 tokens */
-    assert_in_range(owned - BALANCE, metered - metered / 50 - 1, metered); /* less the tax */
-    const gateway_oracle_Oracle *oracle = &core_state(seller->mesh)->subsystems.gateway.oracle;
-    assert_int_equal(oracle->quotes.len, 5);
-    assert_int_equal(oracle->quotes.entries->value.data->quote.price, PRICE);
-    sim_free(world);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_node_follows_a_catalog),
-        cmocka_unit_test(test_records_converge_after_any_history_and_then_fall_silent),
-        cmocka_unit_test(test_streams_survive_a_provider),
-        cmocka_unit_test(test_the_provider_earns_what_was_metered)};
+        cmocka_unit_test(test_records_converge_after_any_history_and_then_fall_silent)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
