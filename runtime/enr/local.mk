@@ -91,12 +91,12 @@ $(enr_objects): | enr.gen/stamp
 # The modules whose functions the C code calls.
 enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messages economy/settlements \
     ledger/region_size mesh/authorization mesh/formats mesh/clocks mesh/wall_clock node/streams \
-    node/api node/reads node/status node/settings chaos/audit chaos/runner chaos/scenarios \
+    node/api node/reads node/status node/settings chaos/audit chaos/engine chaos/runner chaos/scenarios \
     mesh/records recovery/merge recovery/snapshot \
     gateway/balancer gateway/breaker gateway/estimate gateway/openai gateway/presence \
     gateway/billing gateway/catalog gateway/config gateway/health gateway/rates gateway/sharing \
     gateway/ollama gateway/oracle gateway/retry gateway/status logs/audit logs/policy \
-    inference/commands inference/supervision \
+    inference/commands inference/head inference/supervision \
     keys/alerts keys/authority keys/capability keys/caveats keys/registry keys/status keys/usage \
     federation/directory federation/protocol federation/registry federation/status \
     files/registry files/status files/view \

@@ -9,6 +9,8 @@
  */
 #include "enr/dev/chaos/engine.h"
 
+#include "enr/core/json.h"
+
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <pthread.h>
@@ -23,9 +25,6 @@
 enum { MAX_WORKERS = 8, REQUEST_BYTES = 8192, TOKEN_US = 400000 };
 
 #define HEAD(type) "HTTP/1.1 200 OK\r\nContent-Type: " type "\r\nConnection: close\r\n\r\n"
-#define CHUNK(delta, reason)                                                                           \
-    "data: {\"id\":\"a\",\"object\":\"chat.completion.chunk\",\"created\":0,\"model\":\"" ENGINE_MODEL \
-    "\",\"choices\":[{\"index\":0,\"delta\":{" delta "},\"finish_reason\":" reason "}]}\n\n"
 
 typedef struct Server {
     pthread_mutex_t slot;
@@ -35,6 +34,8 @@ typedef struct Server {
 typedef struct Client {
     Server *server;
     int fd;
+    const char *body;
+    dol_Context *memory; /* of the parsed request */
 } Client;
 
 static const char *option(char **argv, const char *name)
@@ -68,23 +69,24 @@ static int open_socket(const char *port, bool listens)
     return fd;
 }
 
-static bool put(int fd, const char *text)
+static bool put(int fd, dol_String text)
 {
-    return write(fd, text, strlen(text)) == (ssize_t)strlen(text);
+    return write(fd, text.data, text.len) == (ssize_t)text.len;
 }
 
 /* ---- llama-server ---- */
 
-static bool read_request(int fd, char text[REQUEST_BYTES])
+/* Returns the body, or NULL. */
+static const char *read_request(int fd, char text[REQUEST_BYTES])
 {
     for (size_t len = 0;;) {
         ssize_t part = read(fd, text + len, REQUEST_BYTES - 1 - len);
         if (part <= 0)
-            return false;
+            return NULL;
         text[len += (size_t)part] = 0;
         const char *body = strstr(text, "\r\n\r\n"), *length = strcasestr(text, "Content-Length:");
         if (body && (!length || strlen(body + 4) >= strtoul(strchr(length, ':') + 1, NULL, 10)))
-            return true;
+            return body + 4;
     }
 }
 
@@ -97,36 +99,47 @@ static void compute(const Server *server)
             _exit(134);
 }
 
-static void answer(Server *server, int fd, const char *request)
+static void answer(dol_Context *ctx, const Client *client, const chaos_engine_Request *request)
 {
-    const char *last = strrchr(request, *ENGINE_TOKEN);
-    unsigned next = 0;
-    if (last && sscanf(last, ENGINE_TOKEN, &next) == 1)
-        next++;
-    pthread_mutex_lock(&server->slot);
-    bool is_open = put(fd, HEAD("text/event-stream"));
-    for (; is_open && next < ENGINE_TOKENS; next++) {
-        char chunk[300];
-        compute(server);
-        snprintf(chunk, sizeof chunk, CHUNK("\"content\":\"" ENGINE_TOKEN "\"", "null"), next);
-        is_open = put(fd, chunk);
+    int fd = client->fd;
+    bool is_open = put(fd, dol_str(HEAD("text/event-stream")));
+    for (uint64_t next = chaos_engine_Request_first_token(ctx, request);
+         is_open && next <= chaos_engine_TOKENS; next++) {
+        const chaos_engine_Chunk chunk = chaos_engine_chunk(ctx, next);
+        compute(client->server);
+        is_open = put(fd, dol_str("data: ")) &&
+                  put(fd, dol_json_write(ctx, &chaos_engine_Chunk_type, &chunk)) &&
+                  put(fd, dol_str("\n\n"));
     }
-    put(fd, CHUNK("", "\"stop\"") "data: [DONE]\n\n");
-    pthread_mutex_unlock(&server->slot);
+    put(fd, dol_str("data: [DONE]\n\n"));
+}
+
+static void respond(dol_Context *ctx, void *data)
+{
+    const Client *client = data;
+    const chaos_engine_Listing listing = chaos_engine_listing(ctx);
+    chaos_engine_Request request;
+    if (!*client->body) {
+        put(client->fd, dol_str(HEAD("application/json")));
+        put(client->fd, dol_json_write(ctx, &chaos_engine_Listing_type, &listing));
+    } else if (core_read_json(client->memory, &chaos_engine_Request_type, dol_str(client->body),
+                              &request)) {
+        pthread_mutex_lock(&client->server->slot);
+        answer(ctx, client, &request);
+        pthread_mutex_unlock(&client->server->slot);
+    }
 }
 
 static void *serve_client(void *data)
 {
     Client *client = data;
     char request[REQUEST_BYTES];
-    bool is_complete = read_request(client->fd, request);
-    if (is_complete && !strncmp(request, "POST", 4))
-        answer(client->server, client->fd, request);
-    else if (is_complete)
-        put(client->fd,
-            HEAD("application/json") "{\"data\":[{\"id\":\"" ENGINE_MODEL
-                                     "\",\"owned_by\":\"llamacpp\"}],"
-                                     "\"default_generation_settings\":{\"n_ctx\":4096}}");
+    dol_Context *ctx = core_new_memory();
+    client->memory = core_new_memory();
+    if ((client->body = read_request(client->fd, request)))
+        dol_call(ctx, NULL, respond, client);
+    dol_context_free(ctx);
+    dol_context_free(client->memory);
     close(client->fd);
     free(client);
     return NULL;
@@ -145,7 +158,7 @@ static int run_server(char **argv)
         Client *client = malloc(sizeof *client);
         if (!client)
             return 2;
-        *client = (Client){&server, accept(listener, NULL, NULL)};
+        *client = (Client){.server = &server, .fd = accept(listener, NULL, NULL)};
         if (pthread_create(&thread, NULL, serve_client, client) || pthread_detach(thread))
             return 2;
     }
@@ -182,6 +195,6 @@ int main(int argc, char **argv)
     if (option(argv, "--port") && option(argv, "--in"))
         return run_server(argv);
     /* A node looks for "--rpc" in the help. */
-    puts("enr-engine stands in for llama.cpp, also with --rpc, in 'enr chaos household'");
+    puts("enr-engine imitates llama.cpp, also with --rpc, in 'enr chaos household'");
     return argc == 2 && !strcmp(argv[1], "--help") ? 0 : 2;
 }

@@ -1,10 +1,8 @@
-/* What the household's clients know about enr-engine. */
+/* What the household's clients know about enr-engine. See also specs/chaos/engine.dol. */
 #ifndef ENR_CHAOS_ENGINE_H
 #define ENR_CHAOS_ENGINE_H
 
-#define ENGINE_MODEL "model"
-#define ENGINE_TOKEN "#%u;" /* an answer has the tokens 0 to ENGINE_TOKENS - 1 */
-enum { ENGINE_TOKENS = 10 };
+#include <chaos/engine.h>
 
 /* The sizes of these files, in the directory of the option --in, count the starts of a model, and
    the processes that have found their memory in use. */

@@ -159,7 +159,7 @@ static bool write_files(const Household *house)
     static const char spirit[] = "name = \"echo\"\nversion = \"1\"\nsource = \"echo.wasm\"\n"
                                  "entry = \"run\"\n[triggers]\nschedule = \"every 20s\"\n";
     static const char fleet[] =
-        "[[models]]\nname = \"" ENGINE_MODEL "\"\nfile = \"model.gguf\"\nreplicas = 2\n"
+        "[[models]]\nname = \"model\"\nfile = \"model.gguf\"\nreplicas = 2\n"
         "max_latency_ms = 3000\n";
     return write_model(house) && write_text(house, "echo.wasm", echo, sizeof echo - 1) &&
            write_text(house, "spirit.toml", spirit, strlen(spirit)) &&
@@ -247,7 +247,7 @@ bool household_set_up(Household *house)
            insist(house, 0, NULL, "apply fleet.toml", "") &&
            insist(house, 0, NULL, "spirit deploy .", "") &&
            insist(house, 0, house->key, "key add household", "") &&
-           insist(house, 1, invitation, "share partner --models ", ENGINE_MODEL) &&
+           insist(house, 1, invitation, "share partner --models model", "") &&
            insist(house, HOUSEHOLD_PARTNER, NULL, "federate --name household ", invitation) &&
            insist(house, HOUSEHOLD_PARTNER, house->partner_key, "key add partner --partners ",
                   "household") &&

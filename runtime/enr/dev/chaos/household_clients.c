@@ -3,6 +3,7 @@
 
 #include "enr/base/os/files.h"
 #include "enr/base/os/sockets.h"
+#include "enr/core/json.h"
 #include "enr/dev/chaos/engine.h"
 
 #include <inttypes.h>
@@ -39,22 +40,48 @@ static int ask_gateway(const Household *house, uint32_t node, const char *key, c
     return sscanf(response, "HTTP/1.%*d %d", &status) == 1 ? status : 0;
 }
 
+/* Appends the text of the chunks to `text`. Returns whether the stream has ended without an error.
+ */
+static bool read_events(dol_Context *memory, char *response, node_Bytes *text)
+{
+    for (char *line; (line = strsep(&response, "\n"));) {
+        chaos_engine_Chunk chunk;
+        if (strncmp(line, "data: ", strlen("data: ")) != 0)
+            continue;
+        line += strlen("data: ");
+        if (!core_read_json(memory, &chaos_engine_Chunk_type, dol_str(line), &chunk))
+            return !strcmp(line, "[DONE]");
+        if (chunk.choices.len)
+            node_bytes_append(text, chunk.choices.data->delta.content.data,
+                              chunk.choices.data->delta.content.len);
+    }
+    return false;
+}
+
 const char *household_stream(const Household *house, uint32_t node, bool *is_complete)
 {
+    const char *key = node == HOUSEHOLD_PARTNER ? house->partner_key : house->key;
     char response[RESPONSE_BYTES];
-    unsigned count = 0, token;
-    int status =
-        ask_gateway(house, node, node == HOUSEHOLD_PARTNER ? house->partner_key : house->key,
-                    "/v1/chat/completions",
-                    "{\"model\":\"" ENGINE_MODEL "\",\"stream\":true,\"messages\":"
-                    "[{\"role\":\"user\",\"content\":\"Count.\"}]}",
-                    response);
-    *is_complete = status == 200 && strstr(response, "[DONE]") && !strstr(response, "\"error\"");
-    for (const char *at = response; status == 200 && (at = strchr(at, *ENGINE_TOKEN)); at++)
-        if (sscanf(at, ENGINE_TOKEN, &token) == 1 && token != count++)
-            return "an answer repeats or skips a token";
-    return *is_complete && count != ENGINE_TOKENS ? "a part of an answer is passed off as whole"
-                                                  : NULL;
+    dol_Context *memory = core_new_memory();
+    chaos_engine_Request request;
+    dol_String answer;
+    node_Bytes body = {0}, text = {0};
+    if (!chaos_engine_request_try(memory, &request) || !chaos_engine_answer_try(memory, &answer) ||
+        !core_append_json(memory, &chaos_engine_Request_type, &request, &body))
+        abort(); /* out of memory */
+    node_bytes_append(&body, "", 1);
+    *is_complete =
+        ask_gateway(house, node, key, "/v1/chat/completions", (char *)body.data, response) == 200 &&
+        read_events(memory, response, &text);
+    const char *violation =
+        text.len > answer.len || (text.len && memcmp(text.data, answer.data, text.len))
+            ? "an answer repeats or skips a token"
+        : *is_complete && text.len < answer.len ? "a part of an answer is passed off as whole"
+                                                : NULL;
+    node_bytes_free(&body);
+    node_bytes_free(&text);
+    dol_context_free(memory);
+    return violation;
 }
 
 typedef struct Streams {

@@ -23,6 +23,7 @@ enr_SOURCES += \
 simulationdir = $(pkglibdir)
 simulation_PROGRAMS = enr-engine
 enr_engine_SOURCES = runtime/enr/dev/chaos/engine.c runtime/enr/dev/chaos/engine.h
-enr_engine_CPPFLAGS = -I$(top_srcdir)/runtime -D_GNU_SOURCE
-enr_engine_LDADD =
+enr_engine_CPPFLAGS = $(enr_cppflags)
+enr_engine_LDADD = $(sim_libs)
+enr_objects += $(enr_engine_OBJECTS)
 endif

@@ -1,6 +1,6 @@
 /* The scheduler, which passes the turn to one task after another, and advances the clock when all
    of them wait. */
-#include "enr/base/common/bytes.h"
+#include "enr/base/os/files.h"
 #include "enr/dev/kernel/inner.h"
 
 #include <assert.h>
@@ -24,7 +24,7 @@ enum {
     WRITEBACK_US = 30 * KERNEL_SECOND, /* like Linux's vm.dirty_expire_centisecs */
     /* In real time: how often to check whether the running task has died, and when to give up. */
     CHECK_INTERVAL_NS = 5000000,
-    MAX_CHECKS = 24000
+    MAX_CHECKS = 12000
 };
 
 typedef struct Kernel {
@@ -90,7 +90,13 @@ static bool give_turn(Kernel *kernel, kernel_Task *task)
             return false;
         }
     }
-    return fail(kernel, "process %d spins, or blocks in a call that is not simulated", (int)pid);
+    char path[40];
+    node_Bytes command = {0};
+    snprintf(path, sizeof path, "/proc/%d/cmdline", (int)pid);
+    fail(kernel, "%s spins, or blocks in a call that is not simulated",
+         os_read_file(path, PATH_MAX, &command) ? (char *)command.data : "a process");
+    node_bytes_free(&command);
+    return false;
 }
 
 /* A process dies of SIGKILL without having the turn. This waits for all such deaths, so that no
@@ -280,11 +286,12 @@ static bool create_world(Kernel *kernel, int fd)
     kernel_World *world = kernel->world;
     world->pid = getpid();
     world->random.state = run->seed;
-    snprintf(world->shim, sizeof world->shim, "%s", run->shim);
-    snprintf(world->file, sizeof world->file, "/proc/%d/fd/%d", (int)world->pid, fd);
+    snprintf(world->preload, sizeof world->preload, "LD_PRELOAD=%s", run->shim);
+    snprintf(world->variable, sizeof world->variable, KERNEL_VARIABLE "=/proc/%d/fd/%d",
+             (int)world->pid, fd);
     if (run->mailbox)
         memcpy(world->mailbox, run->mailbox, run->mailbox_bytes);
-    return true;
+    return getentropy(&world->id, sizeof world->id) == 0;
 }
 
 /* Only one process runs at a time, and a switch is several times faster on one processor. */
@@ -301,8 +308,8 @@ static bool start_first_guest(Kernel *kernel)
     kernel_World *world = kernel->world;
     fflush(NULL);
     if ((kernel->first_guest = fork()) == 0) {
-        setenv(KERNEL_VARIABLE, world->file, 1);
-        setenv("LD_PRELOAD", world->shim, 1);
+        putenv(world->variable);
+        putenv(world->preload);
         setenv("TZ", "UTC0", 1);
         execvp(kernel->run->argv[0], kernel->run->argv);
         perror(kernel->run->argv[0]);

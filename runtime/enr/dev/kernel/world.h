@@ -108,7 +108,7 @@ typedef struct kernel_Endpoint {
 typedef struct kernel_Name {
     sa_family_t family;
     char tag[6];    /* starts with a NUL */
-    uint32_t world; /* kernel_World.pid */
+    uint32_t world; /* kernel_World.id */
     uint32_t machine;
     kernel_Endpoint local;
     kernel_Endpoint remote; /* only for the active end of a connection */
@@ -125,7 +125,9 @@ typedef struct kernel_World {
     atomic_uint turn; /* a futex, which is 1 while the kernel may run */
     bool is_probe;    /* the task is only to show that it is alive, by passing the turn back */
     pid_t pid;        /* of the kernel */
-    char shim[PATH_MAX], file[PATH_MAX];
+    uint32_t id;      /* keeps apart the sockets of simulations that run at the same time */
+    /* The two variables of a guest's environment, as NAME=VALUE. */
+    char preload[PATH_MAX + 20], variable[100];
     uint64_t now;
     sim_Random random;
     uint32_t current;    /* the index of the task that runs */
@@ -140,7 +142,7 @@ typedef struct kernel_World {
 static inline kernel_Name kernel_name(const kernel_World *world, uint32_t machine,
                                       kernel_Endpoint local, kernel_Endpoint remote)
 {
-    return (kernel_Name){AF_UNIX, "\0enr", (uint32_t)world->pid, machine, local, remote};
+    return (kernel_Name){AF_UNIX, "\0enr", world->id, machine, local, remote};
 }
 
 static inline void kernel_pass_turn(atomic_uint *from, atomic_uint *to)

@@ -96,8 +96,8 @@ static void wait_for_disk(void)
     shim_machine()->syncs++;
     shim_machine()->blocking_syncs += shim_task->has_event_loop;
     shim_wait(KERNEL_SLEEP,
-              shim_world->now + mean_us / 2 + sim_below(&shim_world->random, mean_us + 1),
-              NULL, NULL);
+              shim_world->now + mean_us / 2 + sim_below(&shim_world->random, mean_us + 1), NULL,
+              NULL);
 }
 
 REPLACE(int, fsync, int fd)

@@ -113,7 +113,8 @@ REPLACE(DIR *, opendir, const char *path)
     return is_hidden(path) ? NULL : REAL(opendir)(path);
 }
 
-REPLACE(int, glob, const char *pattern, int flags, int (*on_error)(const char *, int), glob_t *found)
+REPLACE(int, glob, const char *pattern, int flags, int (*on_error)(const char *, int),
+        glob_t *found)
 {
     return is_hidden(pattern) ? GLOB_NOMATCH : REAL(glob)(pattern, flags, on_error, found);
 }

@@ -149,37 +149,34 @@ REPLACE(pid_t, fork, void)
 }
 ALIAS(vfork, fork);
 
-typedef struct Environment {
-    char *variables[MAX_VARIABLES + 3];
-    char preload[PATH_MAX + 20], world[PATH_MAX + 20];
-} Environment;
+typedef char *Environment[MAX_VARIABLES + 3];
 
 /* A program that starts with an environment of its own must still become a guest. */
-static char *const *for_guest(char *const *variables, Environment *environment)
+static char *const *for_guest(char *const *variables, Environment environment)
 {
-    char **end = environment->variables;
+    char **end = environment;
     if (!shim_task)
         return variables;
-    strcat(strcpy(*end++ = environment->preload, "LD_PRELOAD="), shim_world->shim);
-    strcat(strcpy(*end++ = environment->world, KERNEL_VARIABLE "="), shim_world->file);
+    *end++ = shim_world->preload;
+    *end++ = shim_world->variable;
     for (size_t i = 0; variables && variables[i] && i < MAX_VARIABLES; i++)
         if (strncmp(variables[i], "LD_PRELOAD=", strlen("LD_PRELOAD=")) &&
-            strcmp(variables[i], environment->world))
+            strcmp(variables[i], shim_world->variable))
             *end++ = variables[i];
     *end = NULL;
-    return environment->variables;
+    return environment;
 }
 
 REPLACE(int, execve, const char *path, char *const *argv, char *const *variables)
 {
     Environment environment;
-    return REAL(execve)(path, argv, for_guest(variables, &environment));
+    return REAL(execve)(path, argv, for_guest(variables, environment));
 }
 
 REPLACE(int, execvpe, const char *name, char *const *argv, char *const *variables)
 {
     Environment environment;
-    return REAL(execvpe)(name, argv, for_guest(variables, &environment));
+    return REAL(execvpe)(name, argv, for_guest(variables, environment));
 }
 
 REPLACE(int, posix_spawn, pid_t *pid, const char *path, const posix_spawn_file_actions_t *files,
@@ -187,7 +184,7 @@ REPLACE(int, posix_spawn, pid_t *pid, const char *path, const posix_spawn_file_a
 {
     Environment environment;
     int error =
-        REAL(posix_spawn)(pid, path, files, attributes, argv, for_guest(variables, &environment));
+        REAL(posix_spawn)(pid, path, files, attributes, argv, for_guest(variables, environment));
     if (!error && shim_task)
         new_task(*pid, shim_task->network);
     return error;

@@ -1,22 +1,15 @@
-/* Runs the chains of which this node is the head. A chain starts and fails as one unit: the head
-   leases its workers, starts llama-server with a tunnel to each, and offers it to the gateway. */
+/* Runs the chains of which this node is the head: leases the workers, starts llama-server with a
+   tunnel to each, and offers it to the gateway. specs/inference/head.dol decides when. */
 #include "enr/workloads/inference/inner.h"
 
 #include "enr/base/os/sockets.h"
 
 #include <inference/commands.h>
-#include <inference/supervision.h>
+#include <inference/head.h>
 
 #include <fcntl.h>
 #include <stdarg.h>
 #include <sys/socket.h>
-
-typedef enum Phase {
-    STOPPED, /* waits for the file, or for the delay after a failure */
-    LEASING,
-    LOADING,
-    SERVING
-} Phase;
 
 /* The head's end of one worker. */
 typedef struct Remote {
@@ -38,9 +31,7 @@ struct Head {
     inference_Inference *inference;
     inference_Chain chain;
     inference_Status status;
-    Phase phase;
-    uint64_t delay_s; /* until the next start */
-    uint64_t quiet_s; /* without progress, while there is work */
+    inference_head_Head policy;
     bool has_progress;
     Remote remotes[INFERENCE_MAX_SHARDS];
     size_t remote_count;
@@ -67,8 +58,7 @@ static void stop(Head *head)
         if (remote->lease)
             node_bytestream_close(remote->lease);
     }
-    head->provider = head->remote_count = head->quiet_s = 0;
-    head->phase = STOPPED;
+    head->provider = head->remote_count = 0;
 }
 
 __attribute__((format(printf, 2, 3))) static void fail(Head *head, const char *format, ...)
@@ -82,8 +72,8 @@ __attribute__((format(printf, 2, 3))) static void fail(Head *head, const char *f
     stop(head);
     status->state = INFERENCE_FAILED;
     node_format(status->message, sizeof status->message, "%s", why);
-    head->delay_s =
-        inference_supervision_restart_delay_s(head->inference->scratch, ++status->failures);
+    inference_head_Head_fail_try(head->inference->scratch, &head->policy);
+    status->failures = head->policy.failures;
     host_log_event(head->inference->host, LOG_LEVEL_WARN, "inference.failed",
                    "Model %s has failed: %s.", head->chain.model, status->message);
 }
@@ -161,8 +151,6 @@ static void load(Head *head)
         fail(head, "%s", error);
         return;
     }
-    head->phase = LOADING;
-    head->quiet_s = 0;
     head->provider = gateway_add_server(inference->gateway, head->port);
     gateway_set_standby(inference->gateway, head->provider, head->chain.standby);
     report_wait(head, "loading the model", "");
@@ -176,17 +164,9 @@ static void load(Head *head)
 static void become_ready(Head *head)
 {
     EACH_REMOTE (remote, head) {
-        if (!remote->relays.first) {
-            fail(head,
-                 "llama-server does not use the worker on node %s; install the same version "
-                 "of llama.cpp on both",
-                 remote->peer->name);
-            return;
-        }
         watch_free(remote->listener);
         remote->listener = NULL;
     }
-    head->phase = SERVING;
     head->status = (inference_Status){.state = INFERENCE_READY};
     host_log_event(head->inference->host, LOG_LEVEL_INFO, "inference.ready", "Model %s is ready.",
                    head->chain.model);
@@ -208,13 +188,25 @@ static void read_notices(Remote *remote)
             }
 }
 
-/* Returns a worker that is not ready, or NULL. */
-static const Remote *find_missing(Head *head)
+static dol_List_inference_head_WorkerView view_workers(Head *head, inference_head_WorkerView *views)
 {
     EACH_REMOTE (remote, head)
-        if (!remote->is_ready)
-            return remote;
-    return NULL;
+        views[remote - head->remotes] =
+            (inference_head_WorkerView){.is_ready = remote->is_ready,
+                                        .is_lost = peer_is_lost(head->inference, remote->peer),
+                                        .is_connected = remote->relays.first != NULL,
+                                        .was_disconnected = remote->relays.is_broken};
+    return (dol_List_inference_head_WorkerView){views, (uint32_t)head->remote_count, 0};
+}
+
+static void load_if_ready(Head *head)
+{
+    inference_head_WorkerView views[INFERENCE_MAX_SHARDS];
+    inference_head_Command command;
+    if (inference_head_Head_on_worker_ready_try(head->inference->scratch, &head->policy,
+                                                view_workers(head, views), &command) &&
+        command.tag == inference_head_Command_Load)
+        load(head);
 }
 
 /* A node refuses the lease until it has learned of the placement, so a refusal is retried. */
@@ -228,11 +220,10 @@ static void on_lease(void *user, node_ByteStream *stream)
         node_bytestream_write(stream, id + remote->id_sent, sizeof id - remote->id_sent);
     read_notices(remote);
     if (!node_bytestream_at_end(stream) && !node_bytestream_error(stream)) {
-        if (head->phase == LEASING && !find_missing(head))
-            load(head);
+        load_if_ready(head);
     } else if (remote->has_failed) {
         fail(head, "the worker on node %s: %s", remote->peer->name, remote->failure);
-    } else if (head->phase != LEASING) {
+    } else if (head->policy.phase != inference_head_Phase_Leasing) {
         fail(head, "node %s has stopped its worker, or has lost its link", remote->peer->name);
     } else {
         node_bytestream_close(stream);
@@ -242,16 +233,6 @@ static void on_lease(void *user, node_ByteStream *stream)
 
 static void lease_workers(Head *head)
 {
-    const Remote *missing = find_missing(head);
-    if (!missing) {
-        load(head);
-        return;
-    }
-    if (head->quiet_s++ >= inference_supervision_WORKER_START_S) {
-        fail(head, "node %s has not started its worker; see its log", missing->peer->name);
-        return;
-    }
-    report_wait(head, "waiting for the worker on node ", missing->peer->name);
     EACH_REMOTE (remote, head)
         if (!remote->lease) {
             remote->lease = node_bytestream_open(head->inference->host->bytestreams, remote->peer,
@@ -260,7 +241,7 @@ static void lease_workers(Head *head)
         }
 }
 
-static void start(Head *head)
+static void prepare(Head *head)
 {
     const inference_Chain *chain = &head->chain;
     inference_Inference *inference = head->inference;
@@ -283,69 +264,89 @@ static void start(Head *head)
         head->remotes[head->remote_count++] =
             (Remote){.head = head, .peer = peer, .layers = at->layers};
     }
-    head->phase = LEASING;
+    load_if_ready(head);
     lease_workers(head);
 }
 
 /* ---- supervision ---- */
 
-/* Returns false if the chain has failed. A worker is blamed first, because llama-server aborts
-   when it loses one. */
-static bool check_processes(Head *head)
+static bool take_progress(Head *head, uint64_t output_ms)
 {
-    char how[INFERENCE_MESSAGE_BYTES];
-    EACH_REMOTE (remote, head) {
-        bool is_lost = peer_is_lost(head->inference, remote->peer);
-        if (is_lost || (remote->relays.is_broken && head->phase == SERVING)) {
-            fail(head, "the worker on node %s is %s", remote->peer->name,
-                 is_lost ? "down with its node" : "no longer connected");
-            return false;
-        }
-    }
-    if (program_has_exited(&head->program, how))
-        fail(head, "llama-server %s", how);
-    return head->phase != STOPPED;
-}
-
-static void check_progress(Head *head)
-{
-    const inference_Inference *inference = head->inference;
-    gateway_ServerState server = gateway_server_state(inference->gateway, head->provider);
-    bool has_work = head->phase == LOADING || server.is_awaited || !server.is_up;
-    bool has_progress = program_is_busy(&head->program) || head->has_progress ||
-                        server.output_ms != head->output_ms;
+    bool has_progress =
+        program_is_busy(&head->program) || head->has_progress || output_ms != head->output_ms;
     EACH_REMOTE (remote, head) {
         has_progress |= remote->relays.has_traffic;
         remote->relays.has_traffic = false;
     }
     head->has_progress = false;
-    head->output_ms = server.output_ms;
-    head->quiet_s = has_work && !has_progress ? head->quiet_s + 1 : 0;
-    if (head->phase == LOADING && server.is_up)
-        become_ready(head);
-    else if (inference_supervision_is_stalled(inference->scratch, head->phase == LOADING,
-                                              head->quiet_s, &inference->config->stall_timeout))
-        fail(head,
-             "its processes have made no progress for %" PRIu64 " s; see "
-             "inference.stall_timeout",
-             head->quiet_s);
+    head->output_ms = output_ms;
+    return has_progress;
 }
 
-/* A new process waits until the killed ones have released their memory. */
+/* `how` describes the exit of llama-server. */
+static void obey(Head *head, const inference_head_Command *command, const char *how)
+{
+#define WORKER(tag) head->remotes[command->as.tag].peer->name
+    switch (command->tag) {
+    case inference_head_Command_Wait: break;
+    case inference_head_Command_AwaitFile:
+        report_wait(head, "waiting for the model's file", "");
+        break;
+    case inference_head_Command_Prepare: prepare(head); break;
+    case inference_head_Command_Lease:
+        report_wait(head, "waiting for the worker on node ", WORKER(Lease));
+        lease_workers(head);
+        break;
+    case inference_head_Command_Load: load(head); break;
+    case inference_head_Command_Serve: become_ready(head); break;
+    case inference_head_Command_WorkerNotStarted:
+        fail(head, "node %s has not started its worker; see its log", WORKER(WorkerNotStarted));
+        break;
+    case inference_head_Command_WorkerLost:
+        fail(head, "the worker on node %s is down with its node", WORKER(WorkerLost));
+        break;
+    case inference_head_Command_WorkerDisconnected:
+        fail(head, "the worker on node %s is no longer connected", WORKER(WorkerDisconnected));
+        break;
+    case inference_head_Command_WorkerUnused:
+        fail(head,
+             "llama-server does not use the worker on node %s; install the same version of "
+             "llama.cpp on both",
+             WORKER(WorkerUnused));
+        break;
+    case inference_head_Command_Exited: fail(head, "llama-server %s", how); break;
+    case inference_head_Command_Stalled:
+        fail(head,
+             "its processes have made no progress for %" PRIu64 " s; see inference.stall_timeout",
+             head->policy.quiet_s);
+        break;
+    }
+#undef WORKER
+}
+
 static void supervise(Head *head)
 {
-    if (head->phase == STOPPED) {
-        head->delay_s -= head->delay_s > 0;
-        if (!*head->chain.path)
-            report_wait(head, "waiting for the model's file", "");
-        else if (!head->delay_s && !host_has_dying_processes(head->inference->host))
-            start(head);
-    } else if (check_processes(head)) {
-        if (head->phase == LEASING)
-            lease_workers(head);
-        else
-            check_progress(head);
-    }
+    inference_Inference *inference = head->inference;
+    inference_head_WorkerView views[INFERENCE_MAX_SHARDS];
+    inference_head_Command command;
+    char how[INFERENCE_MESSAGE_BYTES];
+    gateway_ServerState server = {0};
+    if (head->provider)
+        server = gateway_server_state(inference->gateway, head->provider);
+    const inference_head_Observation seen = {
+        .has_file = *head->chain.path,
+        .has_dying_processes = host_has_dying_processes(inference->host),
+        .workers = view_workers(head, views),
+        .has_exited = program_has_exited(&head->program, how),
+        .is_up = server.is_up,
+        .is_awaited = server.is_awaited,
+        .has_progress = head->provider && take_progress(head, server.output_ms)};
+    dol_context_reset(inference->scratch);
+    if (inference_head_Head_every_second_try(inference->scratch, &head->policy, &seen,
+                                             &inference->config->stall_timeout, &command))
+        obey(head, &command, how);
+    else
+        fail(head, "an internal error: %s", dol_error(inference->scratch)->name);
 }
 
 void heads_every_second(inference_Inference *inference)

@@ -61,7 +61,8 @@ static int await_timer(void)
 {
     uint64_t due_s = os_uptime_ms() / 1000 + 100;
     int fd = timerfd_create(CLOCK_BOOTTIME, 0);
-    timerfd_settime(fd, TFD_TIMER_ABSTIME, &(struct itimerspec){.it_value = {(time_t)due_s, 0}}, NULL);
+    timerfd_settime(fd, TFD_TIMER_ABSTIME, &(struct itimerspec){.it_value = {(time_t)due_s, 0}},
+                    NULL);
     return poll(&(struct pollfd){fd, POLLIN, 0}, 1, -1) != 1 || os_uptime_ms() / 1000 != due_s;
 }
 
@@ -151,8 +152,9 @@ static int fill(int fd, char letter, bool syncs)
 {
     char contents[FILE_BYTES];
     memset(contents, letter, sizeof contents);
-    return pwrite(fd, contents, sizeof contents, 0) == FILE_BYTES && (!syncs || os_sync(fd)) ? 0
-                                                                                            : errno;
+    return pwrite(fd, contents, sizeof contents, 0) == FILE_BYTES && (!syncs || os_sync(fd))
+               ? 0
+               : errno;
 }
 
 static int write_twice(void)

@@ -5,6 +5,7 @@ import pathlib
 import re
 import struct
 import subprocess
+import tempfile
 
 LOAD, LOADED, RUN, PROGRESS, CALL, REPLY, DONE, FAILED = range(8)
 HEADER = struct.Struct("<2Q3q4Q")
@@ -17,8 +18,11 @@ Frame = collections.namedtuple("Frame", "kind fuel text")
 
 
 def wasm(*parts):
-    return subprocess.run(["wat2wasm", "-", "--output=-"], input=f"(module {' '.join(parts)})".encode(),
-                          stdout=subprocess.PIPE, check=True).stdout
+    with tempfile.TemporaryFile("w+") as source:  # a simulated process cannot fread from a pipe
+        source.write(f"(module {' '.join(parts)})")
+        source.seek(0)
+        return subprocess.run(["wat2wasm", "-", "--output=-"], stdin=source, stdout=subprocess.PIPE,
+                              check=True).stdout
 
 
 def entry(body):
