@@ -7,7 +7,7 @@ from .conditions import expect
 
 
 def set_fault(name, value):
-    result = run(os.environ["builddir"] + "/tests/harness/lab/simulate", "--fault", name, int(value))
+    result = run(os.environ["SIMULATE"], "--fault", name, int(value))
     expect(result.succeeds(), result.output)
 
 

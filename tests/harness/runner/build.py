@@ -42,9 +42,12 @@ class Build:
         return PRIVATE_PROCESSES if works(*PRIVATE_PROCESSES) else []
 
     def simulator(self):
-        """Returns the prefix that runs a command on the simulated kernel, in virtual time."""
-        return [self.directory / "tests/harness/lab/simulate", self.directory / ".libs/enr-shim.so",
-                os.environ.get("SEED", "1")]
+        """Returns the prefix that runs a command on the simulated kernel, in virtual time. It
+        bypasses libtool's wrapper scripts, whose pipelines the kernel cannot run."""
+        libraries = self.directory / ".libs"
+        return [self.directory / "tests/harness/lab/simulate", libraries / "enr-shim.so",
+                os.environ.get("SEED", "1"), "env", f"PATH={libraries}:{self.path}",
+                f"SIMULATE={self.directory}/tests/harness/lab/.libs/simulate"]
 
     def lacks(self, need):
         """Returns why something that a test needs is not available, or None if it is."""
