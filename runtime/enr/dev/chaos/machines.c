@@ -37,7 +37,7 @@ bool real_find_file(const char *name, char path[PATH_MAX])
     }
     snprintf(path, PATH_MAX, "%s/%s", ENR_LIBDIR, name);
     return access(path, R_OK) == 0 ||
-           enr_error("%s is missing; install enr again", path) == ENR_EXIT_OK;
+           enr_error("%s is missing; 'make install' installs it", path) == ENR_EXIT_OK;
 }
 
 bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
