@@ -166,25 +166,36 @@ static bool write_files(const Household *house)
            write_text(house, "fleet.toml", fleet, strlen(fleet));
 }
 
+/* Returns the position of a node in the order of the ids, as Target::Index counts them. */
+static uint32_t rank_of(const Household *house, uint32_t node)
+{
+    const up_Process *nodes = house->real->up.nodes;
+    uint32_t rank = 0;
+    for (uint32_t other = 0; other < HOUSEHOLD_NODES; other++)
+        rank += node == HOUSEHOLD_PARTNER || strcmp(nodes[other].id, nodes[node].id) < 0;
+    return rank;
+}
+
 /* The first node has memory for its service or for its large job, but not for both. The second runs
    only small jobs. The next two must split the model, and the last can run it alone. */
 static bool configure_node(const Household *house, uint32_t node)
 {
     static const unsigned memory_mb[] = {100, 1, 90, 90, 200, 1};
+    uint32_t rank = rank_of(house, node);
     const char *engine = house->engine, *directory = house->real->up.directory;
     FILE *file = append_to(house, house->real->up.nodes[node].config);
     fprintf(file,
             "\n[gateway]\ndiscover_ports = []\n[budget]\nmemory_mb = %u\n"
             "[[jobs]]\nname = \"small\"\ncommand = [\"sleep\", \"8\"]\nisolate = false\n",
-            memory_mb[node]);
-    for (int is_job = 0; node == 0 && is_job < 2; is_job++)
+            memory_mb[rank]);
+    for (int is_job = 0; rank == 0 && is_job < 2; is_job++)
         fprintf(
             file,
             "[[%s]]\nname = \"large\"\ncommand = [\"%s\", \"--hold\", \"%d\", \"--in\", \"%s\"]\n"
             "memory_mb = 80\nisolate = false\n%s",
             is_job ? "jobs" : "services", engine, is_job ? 20 : 86400, directory,
             is_job ? "" : "port = 9000\n");
-    if (node >= 2 && node < HOUSEHOLD_NODES)
+    if (rank >= 2 && rank < HOUSEHOLD_NODES)
         fprintf(file,
                 "[inference]\nserver = \"%s\"\nworker = \"%s\"\narguments = [\"--in\", \"%s\"]\n"
                 "isolate = false\n",
@@ -241,9 +252,12 @@ bool household_set_up(Household *house)
 {
     Real *real = house->real;
     household_Output invitation;
+    uint32_t first = 0;
+    while (rank_of(house, first))
+        first++;
     real_enter(real, &real->machines[HOUSEHOLD_PARTNER]);
     up_start(&real->up.nodes[HOUSEHOLD_PARTNER]);
-    return insist(house, 0, NULL, "job run large --detach --on node1", "") &&
+    return insist(house, first, NULL, "job run large --detach --on ", real->up.nodes[first].id) &&
            insist(house, 0, NULL, "apply fleet.toml", "") &&
            insist(house, 0, NULL, "spirit deploy .", "") &&
            insist(house, 0, house->key, "key add household", "") &&
