@@ -37,8 +37,9 @@ typedef struct enr_ModuleSpec {
 } enr_ModuleSpec;
 
 /* Compiles a DOL file and loads it as a shared library, which is never unloaded. Returns the dlopen
-   handle, or NULL after reporting an error. */
-void *enr_load(const char *path, const enr_ModuleSpec *wanted);
+   handle, or NULL after reporting an error. Unless `fd` is NULL, it receives a descriptor of the
+   library's file. */
+void *enr_load(const char *path, const enr_ModuleSpec *wanted, int *fd);
 
 /* ---- fault options: --kill nexus@30, --pause n07@60+10, --partition 50%@30+270 ---- */
 

@@ -42,7 +42,7 @@ static bool load_rule(const char *path, dol_Fun *rule)
     static const enr_ModuleSpec spec = {"gateway/balancer.dol", "rule",
                                         "fun rule(input: RoutingInput) -> Decision"};
     dol_Fun (*value)(dol_Context *);
-    void *library = enr_load(path, &spec),
+    void *library = enr_load(path, &spec, NULL),
          *symbol = library ? dlsym(library, "expressions_e1") : NULL;
     if (!symbol)
         return false;

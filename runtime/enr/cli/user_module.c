@@ -6,6 +6,7 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -60,7 +61,7 @@ static bool compile(const char *path, const char *directory, const enr_ModuleSpe
     return true;
 }
 
-void *enr_load(const char *path, const enr_ModuleSpec *spec)
+void *enr_load(const char *path, const enr_ModuleSpec *spec, int *fd)
 {
     char directory[MAX_PATH_BYTES], file[MAX_PATH_BYTES + 20];
     void *library = NULL;
@@ -72,6 +73,8 @@ void *enr_load(const char *path, const enr_ModuleSpec *spec)
     if (compile(path, directory, spec)) {
         snprintf(file, sizeof file, "%s/user.so", directory);
         library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+        if (library && fd)
+            *fd = open(file, O_RDONLY | O_CLOEXEC);
         if (!library)
             enr_error("cannot load the library compiled from %s: %s", path, dlerror());
     }

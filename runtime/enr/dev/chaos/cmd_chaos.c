@@ -490,6 +490,11 @@ static int run_real(const Chaos *chaos)
 
 int cmd_chaos(int argc, char **argv)
 {
+#ifdef ENR_NODE
+    kernel_World *world = argc == 1 ? kernel_attach() : NULL;
+    if (world)
+        return scenario_direct(world);
+#endif
     Chaos chaos = {0};
     int code = read_options(argc, argv, &chaos.options);
     if (code || chaos.options.help) {
@@ -506,11 +511,6 @@ int cmd_chaos(int argc, char **argv)
     uint32_t omitted = chaos.options.real ? 3 : chaos.options.all || chaos.options.list ? 0 : 1;
     if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count - omitted))
         code = enr_error("out of memory");
-#ifdef ENR_NODE
-    kernel_World *world = code ? NULL : kernel_attach();
-    if (world)
-        exit(scenario_direct(world, chaos.chosen, chaos.chosen_count));
-#endif
     if (!code && chaos.options.list) {
         list(&chaos);
     } else if (!code && chaos.options.real) {

@@ -15,6 +15,7 @@ enum { SATURATED_BYTES_PER_S = 30000 };
 
 /* What the runner and the first guest tell each other. */
 typedef struct Mailbox {
+    char library[40];  /* the path of a user's compiled scenarios, or "" */
     uint32_t scenario; /* scenario_Info.number */
     scenario_Options options;
     scenario_Result result;
@@ -43,14 +44,16 @@ bool real_find_file(const char *name, char path[PATH_MAX])
 bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
                           const scenario_Options *options, scenario_Result *result)
 {
-    char shim[PATH_MAX], self[PATH_MAX], command[] = "chaos", argument[sizeof scenario->argument];
+    char shim[PATH_MAX], self[PATH_MAX], command[] = "chaos";
     Mailbox mailbox = {.scenario = scenario->number, .options = *options, .result = {.seed = seed}};
     kernel_Run run = {.seed = seed,
                       .shim = shim,
-                      .argv = (char *[]){self, command, argument, NULL},
+                      .argv = (char *[]){self, command, NULL},
                       .mailbox = &mailbox,
                       .mailbox_bytes = sizeof mailbox};
-    memcpy(argument, scenario->argument, sizeof argument);
+    if (scenario->checker != &scenario_builtin_checker)
+        snprintf(mailbox.library, sizeof mailbox.library, "/proc/%d/fd/%d", (int)getpid(),
+                 scenario->checker->library_fd);
     if (!real_find_file("enr-shim.so", shim) || uv_exepath(self, &(size_t){sizeof self}) != 0)
         return false;
     void (*on_interrupt)(int) = signal(SIGINT, SIG_IGN); /* the first guest ends the run cleanly */
@@ -64,19 +67,24 @@ bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
            enr_error("the simulation of seed %" PRIu64 " has failed", seed) == ENR_EXIT_OK;
 }
 
-int scenario_direct(kernel_World *world, const scenario_Info *scenarios, uint32_t count)
+int scenario_direct(kernel_World *world)
 {
     Mailbox mailbox;
+    scenario_Checker checker = scenario_builtin_checker;
+    uint32_t count;
     memcpy(&mailbox, world->mailbox, sizeof mailbox);
     const scenario_RealOptions options = {.nodes = HOUSEHOLD_NODES,
                                           .regions = 1,
                                           .world = world,
                                           .without = mailbox.options.without,
                                           .keeps_failures = mailbox.options.trace};
-    if (!mailbox.options.trace && !freopen("/dev/null", "w", stdout))
+    if ((!mailbox.options.trace && !freopen("/dev/null", "w", stdout)) ||
+        (*mailbox.library && !scenario_load_library(mailbox.library, &checker)))
         return ENR_EXIT_ERROR;
-    bool ok = scenario_run_real(&scenarios[count > 1 ? mailbox.scenario : 0], mailbox.result.seed,
-                                &options, &mailbox.result);
+    scenario_Info *scenarios = scenario_list(&checker, &count);
+    bool ok = scenarios && scenario_run_real(&scenarios[mailbox.scenario], mailbox.result.seed,
+                                             &options, &mailbox.result);
+    free(scenarios);
     memcpy(world->mailbox, &mailbox, sizeof mailbox);
     return ok ? ENR_EXIT_OK : ENR_EXIT_ERROR;
 }

@@ -14,7 +14,7 @@ const scenario_Checker scenario_builtin_checker = {
     &chaos_runner_ScenarioRun_type,  &chaos_checker_Finding_type,
     chaos_runner_ScenarioRun_with,   chaos_runner_ScenarioRun_step,
     chaos_runner_ScenarioRun_sights, chaos_runner_ScenarioRun_findings,
-    chaos_runner_scenarios};
+    chaos_runner_scenarios,          -1};
 
 enum { BALANCE_GRACE_US = 10 * SIM_SECOND };
 

@@ -32,6 +32,7 @@ typedef struct scenario_Checker {
     dol_List_chaos_checker_Finding (*findings)(dol_Context *, const chaos_runner_ScenarioRun *,
                                                dol_List_UInt64 effects);
     dol_List_chaos_scenarios_ChaosScenario (*scenarios)(dol_Context *);
+    int library_fd; /* the library's file, which has no other name; or -1 */
 } scenario_Checker;
 
 /* The properties of a scenario that are known without running it. */
@@ -64,6 +65,8 @@ bool scenario_has_action(const dol_System *run, chaos_scenarios_ChaosAction_acti
 /* Compiles a user's DOL file, which must define the constant SCENARIOS, and loads the resulting
    library. The library is never unloaded. Returns false after reporting an error. */
 bool scenario_load(const char *path, scenario_Checker *checker);
+bool scenario_load_library(const char *path,
+                           scenario_Checker *checker); /* that is already compiled */
 
 /* Returns all scenarios of a checker, or NULL if memory runs out. The caller frees the array. */
 scenario_Info *scenario_list(const scenario_Checker *checker, uint32_t *count);
@@ -90,9 +93,8 @@ bool scenario_run_real(const scenario_Info *scenario, uint64_t seed,
 /* Implements scenario_run for a scenario that needs daemons. */
 bool scenario_run_daemons(const scenario_Info *scenario, uint64_t seed,
                           const scenario_Options *options, scenario_Result *result);
-/* The main function of the process that scenario_run_daemons starts. `scenarios` are those that its
-   argument selects. Returns the exit status. */
-int scenario_direct(struct kernel_World *world, const scenario_Info *scenarios, uint32_t count);
+/* The main function of the process that scenario_run_daemons starts. Returns the exit status. */
+int scenario_direct(struct kernel_World *world);
 
 /* ---- shared by both kinds of runs ---- */
 

@@ -30,9 +30,16 @@ bool scenario_load(const char *path, scenario_Checker *checker)
 {
     static const enr_ModuleSpec spec = {"chaos/runner.dol", "SCENARIOS",
                                         "const SCENARIOS: List<ChaosScenario>"};
-    void *library = enr_load(path, &spec);
+    void *library = enr_load(path, &spec, &checker->library_fd);
     bool ok = library && resolve_symbols(library, checker);
     if (library && !ok)
         enr_error("the library compiled from %s lacks a symbol: %s", path, dlerror());
     return ok;
+}
+
+bool scenario_load_library(const char *path, scenario_Checker *checker)
+{
+    void *library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+    return (library && resolve_symbols(library, checker)) ||
+           enr_error("cannot load the compiled scenarios: %s", dlerror()) == ENR_EXIT_OK;
 }
