@@ -15,6 +15,15 @@ static bool run_file_command(const Real *real, uint32_t node, const char *comman
                     real->up.nodes[node].config, rest);
 }
 
+/* A node may not have heard of a file that another node has just added. */
+static bool await_file(const Real *real, uint32_t node, uint32_t target)
+{
+    for (int second = 0; second < TIMEOUT_S; second++, sleep(1))
+        if (run_file_command(real, node, "get", target, ">/dev/null 2>&1"))
+            return true;
+    return false;
+}
+
 bool real_corrupt_file(Real *real, const real_Effect *effect, uint32_t node)
 {
     uint32_t other = node ? 0 : 1; /* keeps an intact copy; the first node is the admin */
@@ -22,7 +31,7 @@ bool real_corrupt_file(Real *real, const real_Effect *effect, uint32_t node)
     if (real->up.count > 2 &&
         real_run("head -c %d /dev/urandom >%s/chaos%u", FILE_BYTES, real->up.directory, node) &&
         run_file_command(real, 0, "add", node, "--copies 2 >/dev/null") &&
-        run_file_command(real, other, "get", node, ">/dev/null"))
+        await_file(real, other, node) && await_file(real, node, node))
         run_file_command(real, node, "get", node,
                          ">$file.path && chmod u+w $(cat $file.path) && "
                          "tr '\\0-\\377' '\\1-\\377\\0' <$file 1<>$(cat $file.path)");

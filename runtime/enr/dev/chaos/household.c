@@ -19,7 +19,8 @@ enum {
     RETRY_MS = 2000,
     SETUP_TIMEOUT_MS = 120000,
     RECOVERY_TIMEOUT_MS = 180000,
-    MAX_THREADS = 16
+    MAX_THREADS = 16,
+    SERVICE_RANK = 1
 };
 
 /* ---- commands ---- */
@@ -176,11 +177,12 @@ static uint32_t rank_of(const Household *house, uint32_t node)
     return rank;
 }
 
-/* The first node has memory for its service or for its large job, but not for both. The second runs
-   only small jobs. The next two must split the model, and the last can run it alone. */
+/* The first node is the fleet's controller, but has no memory for a model. The second has memory
+   for its service or for its large job, but not for both. The next two must split the model, and
+   the last can run it alone. */
 static bool configure_node(const Household *house, uint32_t node)
 {
-    static const unsigned memory_mb[] = {100, 1, 90, 90, 200, 1};
+    static const unsigned memory_mb[] = {1, 100, 90, 90, 200, 1};
     uint32_t rank = rank_of(house, node);
     const char *engine = house->engine, *directory = house->real->up.directory;
     FILE *file = append_to(house, house->real->up.nodes[node].config);
@@ -188,14 +190,14 @@ static bool configure_node(const Household *house, uint32_t node)
             "\n[gateway]\ndiscover_ports = []\n[budget]\nmemory_mb = %u\n"
             "[[jobs]]\nname = \"small\"\ncommand = [\"sleep\", \"8\"]\nisolate = false\n",
             memory_mb[rank]);
-    for (int is_job = 0; rank == 0 && is_job < 2; is_job++)
+    for (int is_job = 0; rank == SERVICE_RANK && is_job < 2; is_job++)
         fprintf(
             file,
             "[[%s]]\nname = \"large\"\ncommand = [\"%s\", \"--hold\", \"%d\", \"--in\", \"%s\"]\n"
             "memory_mb = 80\nisolate = false\n%s",
             is_job ? "jobs" : "services", engine, is_job ? 20 : 86400, directory,
             is_job ? "" : "port = 9000\n");
-    if (rank >= 2 && rank < HOUSEHOLD_NODES)
+    if (rank != SERVICE_RANK && rank < HOUSEHOLD_NODES)
         fprintf(file,
                 "[inference]\nserver = \"%s\"\nworker = \"%s\"\narguments = [\"--in\", \"%s\"]\n"
                 "isolate = false\n",
@@ -252,12 +254,12 @@ bool household_set_up(Household *house)
 {
     Real *real = house->real;
     household_Output invitation;
-    uint32_t first = 0;
-    while (rank_of(house, first))
-        first++;
+    uint32_t server = 0;
+    while (rank_of(house, server) != SERVICE_RANK)
+        server++;
     real_enter(real, &real->machines[HOUSEHOLD_PARTNER]);
     up_start(&real->up.nodes[HOUSEHOLD_PARTNER]);
-    return insist(house, first, NULL, "job run large --detach --on ", real->up.nodes[first].id) &&
+    return insist(house, server, NULL, "job run large --detach --on ", real->up.nodes[server].id) &&
            insist(house, 0, NULL, "apply fleet.toml", "") &&
            insist(house, 0, NULL, "spirit deploy .", "") &&
            insist(house, 0, house->key, "key add household", "") &&
