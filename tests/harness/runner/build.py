@@ -44,10 +44,10 @@ class Build:
     def simulator(self):
         """Returns the prefix that runs a command on the simulated kernel, in virtual time. It
         bypasses libtool's wrapper scripts, whose pipelines the kernel cannot run."""
-        libraries = self.directory / ".libs"
-        return [self.directory / "tests/harness/lab/simulate", libraries / "enr-shim.so",
-                os.environ.get("SEED", "1"), "env", f"PATH={libraries}:{self.path}",
-                f"SIMULATE={self.directory}/tests/harness/lab/.libs/simulate"]
+        libraries, lab = self.directory / ".libs", self.directory / "tests/harness/lab"
+        return ["env", f"PATH={libraries}:{lab}/.libs:{lab}:{self.path}",
+                f"LD_LIBRARY_PATH={libraries}", "simulate", self.directory / "enr-shim.so",
+                os.environ.get("SEED", "1")]
 
     def lacks(self, need):
         """Returns why something that a test needs is not available, or None if it is."""

@@ -20,8 +20,7 @@ enr_SOURCES += \
     runtime/enr/dev/chaos/netns.c \
     runtime/enr/dev/chaos/real.c runtime/enr/dev/chaos/real.h
 
-simulationdir = $(pkglibdir)
-simulation_PROGRAMS = enr-engine
+simulation_PROGRAMS += enr-engine
 enr_engine_SOURCES = runtime/enr/dev/chaos/engine.c runtime/enr/dev/chaos/engine.h
 enr_engine_CPPFLAGS = $(enr_cppflags)
 enr_engine_LDADD = $(sim_libs)

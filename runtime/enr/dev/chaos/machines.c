@@ -23,7 +23,7 @@ typedef struct Mailbox {
 
 /* ---- starting the guest ---- */
 
-/* In a build directory, the program and the libraries are in libtool's subdirectory. */
+/* In a build directory, the program may be in libtool's subdirectory. */
 bool real_find_file(const char *name, char path[PATH_MAX])
 {
     size_t len = PATH_MAX - strlen(name) - 1;

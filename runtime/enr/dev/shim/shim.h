@@ -27,7 +27,7 @@
         static __typeof__(&name) _Atomic next_;                 \
         if (!next_)                                             \
             next_ = (__typeof__(&name))dlsym(RTLD_NEXT, #name); \
-        next_;                                                  \
+        (__typeof__(&name))next_;                               \
     })
 
 /* The calling thread's task. While it is NULL, the replacements call the real functions. That is

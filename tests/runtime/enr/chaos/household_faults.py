@@ -45,8 +45,9 @@ def first_seed(enr, finding):
 scratch = pathlib.Path(os.environ["scratch"])
 variants = Variants(scratch)
 os.environ["LD_LIBRARY_PATH"] = str(BUILD / ".libs")
-for path in ".libs/enr-shim.so", ".libs/enr-engine", "enr-worker":
-    (scratch / os.path.basename(path)).symlink_to(BUILD / path)
+for name in "enr-shim.so", "enr-engine", "enr-worker":
+    inner = BUILD / ".libs" / name  # exists if the file in BUILD is libtool's wrapper script
+    (scratch / name).symlink_to(inner if inner.exists() else BUILD / name)
 for name, (finding, edits) in FAULTS.items():
     if not any(part in name for part in sys.argv[1:] or [""]):
         continue

@@ -207,7 +207,7 @@ static void test_a_disk_can_be_full_or_slow(void **state)
 static int start_again(char **argv)
 {
     char shim[PATH_MAX];
-    kernel_Run run = {.seed = 1, .shim = realpath(".libs/enr-shim.so", shim), .argv = argv};
+    kernel_Run run = {.seed = 1, .shim = realpath("enr-shim.so", shim), .argv = argv};
     if (!run.shim || !kernel_run(&run))
         fprintf(stderr, "%s\n", run.shim ? run.error : "the shim is not built");
     return !run.shim || *run.error || run.status;
