@@ -148,6 +148,9 @@ static int read_options(int argc, char **argv, Options *o)
     }
     if (o->shrink && !o->single)
         return enr_error("--shrink requires the --seed of a failing run");
+    if ((o->json || o->junit || o->html) && (o->single || o->real))
+        return enr_error(
+            "reports exclude --seed and --real; for one seed, use --first N --seeds 1");
     if (o->history && !o->real)
         return enr_error("--history requires --real; for the simulator, use 'enr sim --history'");
     if (o->regions > 1 && (!o->history || o->nodes < 2 * o->regions))

@@ -374,6 +374,9 @@ static bool prepare(Run *run, const scenario_Info *scenario, uint64_t seed,
 bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_Options *options,
                   scenario_Result *result)
 {
+    if (scenario->needs_daemons && options->no_consensus)
+        return enr_error("the scenario '%s' runs whole daemons, which need consensus",
+                         scenario->name) == ENR_EXIT_OK;
 #if defined ENR_GATEWAY && defined ENR_SPIRITS
     if (scenario->needs_daemons)
         return scenario_run_daemons(scenario, seed, options, result);

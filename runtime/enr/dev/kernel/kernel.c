@@ -1,6 +1,5 @@
 /* The scheduler, which passes the turn to one task after another, and advances the clock when all
    of them wait. */
-#include "enr/base/os/files.h"
 #include "enr/dev/kernel/inner.h"
 
 #include <assert.h>
@@ -90,13 +89,10 @@ static bool give_turn(Kernel *kernel, kernel_Task *task)
             return false;
         }
     }
-    char path[40];
-    node_Bytes command = {0};
-    snprintf(path, sizeof path, "/proc/%d/cmdline", (int)pid);
-    fail(kernel, "%s spins, or blocks in a call that is not simulated",
-         os_read_file(path, PATH_MAX, &command) ? (char *)command.data : "a process");
-    node_bytes_free(&command);
-    return false;
+    char link[40], program[PATH_MAX] = "";
+    snprintf(link, sizeof link, "/proc/%d/exe", (int)pid);
+    return fail(kernel, "%s spins, or blocks in a call that is not simulated",
+                readlink(link, program, sizeof program - 1) > 0 ? program : "a process");
 }
 
 /* A process dies of SIGKILL without having the turn. This waits for all such deaths, so that no

@@ -124,8 +124,9 @@ typedef struct kernel_Datagram {
 typedef struct kernel_World {
     atomic_uint turn; /* a futex, which is 1 while the kernel may run */
     bool is_probe;    /* the task is only to show that it is alive, by passing the turn back */
-    pid_t pid;        /* of the kernel */
-    uint32_t id;      /* keeps apart the sockets of simulations that run at the same time */
+    atomic_bool is_spawning; /* a new process may not have a task yet */
+    pid_t pid;               /* of the kernel */
+    uint32_t id;             /* keeps apart the sockets of simulations that run at the same time */
     /* The two variables of a guest's environment, as NAME=VALUE. */
     char preload[PATH_MAX + 20], variable[100];
     uint64_t now;

@@ -3,6 +3,8 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -43,6 +45,13 @@ REPLACE(int, __poll_chk, struct pollfd *fds, nfds_t count, int timeout_ms, size_
 {
     (void)size;
     return shim_poll(fds, count, timeout_ms);
+}
+
+/* It would wait in real time, without any sign. */
+REPLACE(int, select, void)
+{
+    fputs("the simulated kernel does not support select\n", stderr);
+    abort();
 }
 
 typedef struct Epoll {

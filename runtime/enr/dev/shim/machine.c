@@ -54,6 +54,12 @@ REPLACE(int, prctl, int option, unsigned long a, unsigned long b, unsigned long 
     return option == PR_SET_SECCOMP ? 0 : REAL(prctl)(option, a, b, c, d);
 }
 
+/* gcc's AddressSanitizer is a shared library, and would refuse to be loaded after the shim. */
+REPLACE(const char *, __asan_default_options, void)
+{
+    return "verify_asan_link_order=0";
+}
+
 /* ---- /proc and /sys ---- */
 
 static bool starts_with(const char *text, const char *prefix)
@@ -116,5 +122,8 @@ REPLACE(DIR *, opendir, const char *path)
 REPLACE(int, glob, const char *pattern, int flags, int (*on_error)(const char *, int),
         glob_t *found)
 {
-    return is_hidden(pattern) ? GLOB_NOMATCH : REAL(glob)(pattern, flags, on_error, found);
+    if (!is_hidden(pattern))
+        return REAL(glob)(pattern, flags, on_error, found);
+    *found = (glob_t){0};
+    return GLOB_NOMATCH;
 }

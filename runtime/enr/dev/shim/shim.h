@@ -31,7 +31,8 @@
     })
 
 /* The calling thread's task. While it is NULL, the replacements call the real functions. That is
-   so in the constructors of other libraries, and after a thread has returned. */
+   so in the constructors of other libraries, after a thread has returned, and in a process that is
+   no guest. */
 extern _Thread_local kernel_Task *shim_task;
 extern kernel_World *shim_world;
 

@@ -107,7 +107,8 @@ static void become(kernel_Task *task)
 }
 
 /* After exec, the process still has the turn. After posix_spawn, it has not had it yet, and its
-   parent may not even have recorded its pid. */
+   parent may not even have recorded its pid. A process that no replacement has started, such as a
+   sanitizer's symbolizer, does not become a guest. */
 __attribute__((constructor)) static void attach(void)
 {
     const char *path = getenv(KERNEL_VARIABLE);
@@ -119,11 +120,12 @@ __attribute__((constructor)) static void attach(void)
     }
     close(fd);
     kernel_Task *own = NULL;
-    for (; !own && REAL(kill)(shim_world->pid, 0) == 0; sched_yield())
-        EACH_TASK_OF(task, getpid())
+    while (atomic_load(&shim_world->is_spawning) && REAL(kill)(shim_world->pid, 0) == 0)
+        sched_yield();
+    EACH_TASK_OF(task, getpid())
     own = !own || atomic_load(&task->turn) ? task : own;
     if (!own)
-        _exit(127);
+        return;
     become(own);
     EACH_TASK_OF(task, getpid()) /* exec has ended the other threads */
     task->is_used = task == own;
@@ -179,15 +181,41 @@ REPLACE(int, execvpe, const char *name, char *const *argv, char *const *variable
     return REAL(execvpe)(name, argv, for_guest(variables, environment));
 }
 
+REPLACE(int, execv, const char *path, char *const *argv)
+{
+    return shim_execve(path, argv, environ);
+}
+
+REPLACE(int, execvp, const char *name, char *const *argv)
+{
+    return shim_execvpe(name, argv, environ);
+}
+
+static int spawn(__typeof__(posix_spawn) *real, pid_t *pid, const char *path,
+                 const posix_spawn_file_actions_t *files, const posix_spawnattr_t *attributes,
+                 char *const *argv, char *const *variables)
+{
+    Environment environment;
+    if (!shim_task)
+        return real(pid, path, files, attributes, argv, variables);
+    atomic_store(&shim_world->is_spawning, true);
+    int error = real(pid, path, files, attributes, argv, for_guest(variables, environment));
+    if (!error)
+        new_task(*pid, shim_task->network);
+    atomic_store(&shim_world->is_spawning, false);
+    return error;
+}
+
 REPLACE(int, posix_spawn, pid_t *pid, const char *path, const posix_spawn_file_actions_t *files,
         const posix_spawnattr_t *attributes, char *const *argv, char *const *variables)
 {
-    Environment environment;
-    int error =
-        REAL(posix_spawn)(pid, path, files, attributes, argv, for_guest(variables, environment));
-    if (!error && shim_task)
-        new_task(*pid, shim_task->network);
-    return error;
+    return spawn(REAL(posix_spawn), pid, path, files, attributes, argv, variables);
+}
+
+REPLACE(int, posix_spawnp, pid_t *pid, const char *name, const posix_spawn_file_actions_t *files,
+        const posix_spawnattr_t *attributes, char *const *argv, char *const *variables)
+{
+    return spawn(REAL(posix_spawnp), pid, name, files, attributes, argv, variables);
 }
 
 REPLACE(int, kill, pid_t pid, int number)
@@ -201,6 +229,11 @@ REPLACE(int, kill, pid_t pid, int number)
     if (shim_task && number)
         shim_request(KERNEL_SIGNAL);
     return result;
+}
+
+REPLACE(int, killpg, pid_t group, int number)
+{
+    return shim_kill(-group, number);
 }
 
 typedef struct Child {
@@ -250,6 +283,12 @@ REPLACE(pid_t, waitpid, pid_t pid, int *status, int options)
     return shim_wait4(pid, status, options, NULL);
 }
 
+/* REPLACE would name it shim_wait, which is taken. */
+__attribute__((visibility("default"))) pid_t wait(int *status)
+{
+    return shim_wait4(-1, status, 0, NULL);
+}
+
 /* It may return without a signal, which its callers must expect anyway. */
 REPLACE(int, sigsuspend, const sigset_t *mask)
 {
@@ -279,15 +318,28 @@ REPLACE(int, system, const char *command)
 
 /* ---- threads ---- */
 
+static void end_thread(kernel_Task *task)
+{
+    block_signals();
+    task->request = KERNEL_EXIT;
+    shim_task = NULL;
+    kernel_pass_turn(&task->turn, &shim_world->turn);
+}
+
 static void *run_thread(void *task)
 {
     become(task);
     void *result = shim_task->start(shim_task->start_argument);
-    block_signals();
-    shim_task->request = KERNEL_EXIT;
-    shim_task = NULL;
-    kernel_pass_turn(&((kernel_Task *)task)->turn, &shim_world->turn);
+    end_thread(task);
     return result;
+}
+
+REPLACE(void, pthread_exit, void *result)
+{
+    void (*exit_thread)(void *) = REAL(pthread_exit);
+    if (shim_task)
+        end_thread(shim_task);
+    exit_thread(result);
 }
 
 REPLACE(int, pthread_create, pthread_t *thread, const pthread_attr_t *attributes,
@@ -355,13 +407,16 @@ static int await_condition(pthread_cond_t *condition, pthread_mutex_t *mutex, ui
 
 REPLACE(int, pthread_cond_wait, pthread_cond_t *condition, pthread_mutex_t *mutex)
 {
-    return await_condition(condition, mutex, KERNEL_NEVER);
+    return shim_task ? await_condition(condition, mutex, KERNEL_NEVER)
+                     : REAL(pthread_cond_wait)(condition, mutex);
 }
 
 /* A condition variable does not reveal its clock, but the two clocks are decades apart. */
 REPLACE(int, pthread_cond_timedwait, pthread_cond_t *condition, pthread_mutex_t *mutex,
         const struct timespec *time)
 {
+    if (!shim_task)
+        return REAL(pthread_cond_timedwait)(condition, mutex, time);
     clockid_t clock =
         (uint64_t)time->tv_sec > KERNEL_EPOCH_S / 2 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
     return await_condition(condition, mutex, shim_at(clock, time));
@@ -369,8 +424,7 @@ REPLACE(int, pthread_cond_timedwait, pthread_cond_t *condition, pthread_mutex_t 
 
 static int wake_waiters(const pthread_cond_t *condition, unsigned count)
 {
-    if (shim_task)
-        EACH_TASK_OF(task, shim_task->pid)
+    EACH_TASK_OF(task, shim_task->pid)
     if (task->condition == condition && count) {
         task->condition = NULL;
         task->is_runnable = true;
@@ -381,12 +435,13 @@ static int wake_waiters(const pthread_cond_t *condition, unsigned count)
 
 REPLACE(int, pthread_cond_signal, pthread_cond_t *condition)
 {
-    return wake_waiters(condition, 1);
+    return shim_task ? wake_waiters(condition, 1) : REAL(pthread_cond_signal)(condition);
 }
 
 REPLACE(int, pthread_cond_broadcast, pthread_cond_t *condition)
 {
-    return wake_waiters(condition, KERNEL_MAX_TASKS);
+    return shim_task ? wake_waiters(condition, KERNEL_MAX_TASKS)
+                     : REAL(pthread_cond_broadcast)(condition);
 }
 
 static bool takes_semaphore(void *semaphore)
@@ -396,10 +451,17 @@ static bool takes_semaphore(void *semaphore)
 
 REPLACE(int, sem_clockwait, sem_t *semaphore, clockid_t clock, const struct timespec *time)
 {
+    if (!shim_task)
+        return REAL(sem_clockwait)(semaphore, clock, time);
     return takes_semaphore(semaphore) ||
                    shim_wait(KERNEL_LOCK, shim_at(clock, time), takes_semaphore, semaphore)
                ? 0
                : shim_fail(ETIMEDOUT);
+}
+
+REPLACE(int, sem_timedwait, sem_t *semaphore, const struct timespec *time)
+{
+    return shim_sem_clockwait(semaphore, CLOCK_REALTIME, time);
 }
 
 REPLACE(int, sem_wait, sem_t *semaphore)

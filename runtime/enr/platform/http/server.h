@@ -99,7 +99,7 @@ struct sockaddr_in6 http_client_address(const http_Request *request);
  * if the client disconnected or the response was aborted. The callback runs from the event loop or
  * from http_stop, never from within another http_ function. */
 void http_on_close(http_Request *request, void (*on_close)(void *data, bool completed), void *data);
-void http_cancel_on_close(http_Request *request);
+void http_cancel_on_close(http_Request *request); /* unregisters that function */
 
 /* ---- responses: each request gets one ---- */
 

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 5
+# CHECKS: 6
 # SLOW
 # NEEDS: enr:spirits make
 """`enr chaos household` fails if faults that the daemon once had are put back."""
@@ -27,6 +27,8 @@ FAULTS = {
          "mesh.members.is_alive(node) or mesh.members.state(node) != Dead and now.saturating_sub(")]),
     "a-job-is-confirmed-before-it-is-durable": ("a confirmed job is lost", [
         ("runtime/enr/host/durable.c", "tlog_add_to_save(host->logs, node_local_log_path(host->local));", "")]),
+    "a-signature-exceeds-the-limit-of-its-message": ("refused a peer's message", [
+        ("specs/pulse/subsystem.dol", "32 + MAX_PROOF_BYTES", "MAX_PROOF_BYTES - 1")]),
 }
 SEEDS = range(1, 9)
 
