@@ -140,9 +140,11 @@ static void update_machine(Real *real, uint32_t node, const real_Effect *ended)
         for (uint32_t i = 0; at != ended && i < at->count; i++)
             if (at->nodes[i] == node)
                 apply(&faults, at);
-    real_simulated(real, node)->faults = faults;
+    kernel_Machine *machine = real_simulated(real, node);
+    if (faults.is_suspended != machine->faults.is_suspended) /* PauseNode also sets this flag */
+        real->machines[node].paused = faults.is_suspended;
+    machine->faults = faults;
     real->machines[node].side = faults.side;
-    real->machines[node].paused = faults.is_suspended;
     usleep(1); /* lets the kernel act on it */
 }
 
