@@ -21,7 +21,6 @@ typedef struct kernel_File {
 typedef struct Walk {
     kernel_Disk *disk;
     sim_Random *random; /* NULL to sync the files, and otherwise to tear them */
-    uint64_t torn_files;
 } Walk;
 
 static void remove_file(File **link)
@@ -101,7 +100,6 @@ static void visit_file(Walk *walk, const char *path, const struct stat *info)
         /* A file draws one number, so that the length of a log with a pid in it changes nothing. */
         sim_Random random = {sim_draw(walk->random)};
         node_Bytes mixed = mix(&file->durable, &contents, &random);
-        walk->torn_files += !is_same(&mixed, &contents);
         overwrite(path, info->st_mode & ALLPERMS, &mixed);
         node_bytes_free(&contents);
         contents = mixed;
@@ -137,11 +135,9 @@ void kernel_disk_sync(kernel_Disk *disk, const char *path)
     visit(&(Walk){.disk = disk}, path);
 }
 
-uint64_t kernel_disk_tear(kernel_Disk *disk, const char *directory, sim_Random *random)
+void kernel_disk_tear(kernel_Disk *disk, const char *directory, sim_Random *random)
 {
-    Walk walk = {.disk = disk, .random = random};
-    visit(&walk, directory);
-    return walk.torn_files;
+    visit(&(Walk){.disk = disk, .random = random}, directory);
 }
 
 void kernel_disk_free(kernel_Disk *disk)

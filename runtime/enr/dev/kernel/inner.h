@@ -35,9 +35,8 @@ typedef struct kernel_Disk {
 
 /* Makes a file durable, or all files below a directory. */
 void kernel_disk_sync(kernel_Disk *disk, const char *path);
-/* Replaces each file below `directory` with a mix of its durable and its current sectors. Returns
-   the number of files that have changed. */
-uint64_t kernel_disk_tear(kernel_Disk *disk, const char *directory, sim_Random *random);
+/* Replaces each file below `directory` with a mix of its durable and its current sectors. */
+void kernel_disk_tear(kernel_Disk *disk, const char *directory, sim_Random *random);
 void kernel_disk_free(kernel_Disk *disk);
 
 #endif

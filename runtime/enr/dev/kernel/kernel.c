@@ -197,8 +197,7 @@ static void cut_power(Kernel *kernel, uint32_t index)
         kill(task->pid, SIGKILL);
     settle_signals(kernel);
     if (*machine->disk)
-        machine->torn_files +=
-            kernel_disk_tear(&kernel->disks[index], machine->disk, &world->random);
+        kernel_disk_tear(&kernel->disks[index], machine->disk, &world->random);
 }
 
 static void follow_machines(Kernel *kernel)

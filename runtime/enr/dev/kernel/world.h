@@ -1,8 +1,8 @@
 /* The memory that the simulated kernel shares with its guests. See docs/enr/design/simulation.md.
 
    A guest is an ordinary process that has loaded the shim (dev/shim/). Each of its threads is a
-   task. Only one task runs at a time, and only while the kernel waits for it, so whoever runs may
-   read and write all of this memory without locks. */
+   task. Only one task runs at a time, and only while the kernel waits for it, so the running
+   task may read and write all of this memory without locks. */
 #ifndef ENR_KERNEL_WORLD_H
 #define ENR_KERNEL_WORLD_H
 
@@ -62,7 +62,7 @@ typedef struct kernel_Machine {
     char disk[PATH_MAX];
 
     /* The kernel and the shim maintain the remaining fields. */
-    uint64_t dropped_packets, refused_writes, syncs, torn_files;
+    uint64_t dropped_packets, refused_writes, syncs;
     uint64_t blocking_syncs; /* by a thread that also runs an event loop */
     bool was_off, had_disk;
     uint64_t boots, booted_at, suspended_us;

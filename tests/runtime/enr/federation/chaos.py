@@ -6,24 +6,14 @@
 """Kills and pauses the nodes of two federated networks at random. $SEED selects the faults."""
 import os
 import random
-import signal
 
 from federation.partners import await_state, federate, share
 from gateway.household import engine, machine
 from lab import check, expect, main
+from lab.faults import kill, pause
 from keys.clients import add_key, await_key, status_of, succeeds
 
 ROUNDS = 8
-
-
-def kill(node):
-    node.kill()
-    return node.start
-
-
-def pause(node):
-    node.process.send_signal(signal.SIGSTOP)
-    return lambda: node.process.send_signal(signal.SIGCONT)
 
 
 @check

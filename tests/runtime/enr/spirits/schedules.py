@@ -6,10 +6,10 @@
 """A scheduled Spirit on nodes that fail at random steps of its runs."""
 import os
 import random
-import signal
 import time
 
 from lab import check, expect, main, until
+from lab.faults import kill, pause
 from lab.kernel import set_clock_error
 from spirits.projects import await_spirits, deploy, project, runs
 from spirits.worker import ALLOCATOR, MEMORY, entry, wasm
@@ -38,16 +38,6 @@ def counted(nodes):
     """Returns the slots of the runs that have succeeded."""
     records = {record["run"]: record for node in nodes for record in runs(node, "job")}
     return sorted(record["slot"] for record in records.values() if record["ending"] == "Succeeded")
-
-
-def kill(node):
-    node.kill()
-    return node.start
-
-
-def pause(node):
-    node.process.send_signal(signal.SIGSTOP)
-    return lambda: node.process.send_signal(signal.SIGCONT)
 
 
 @check
