@@ -256,5 +256,9 @@ AS_IF([$CLANG --target=wasm32-wasi conftest.c -o conftest.wasm >&AS_MESSAGE_LOG_
        why_no_playground=" (install clang, lld, wasi-libc and libclang-rt-14-dev-wasm32)"])
 rm -f conftest.c conftest.wasm
 AC_MSG_RESULT([$have_playground])
+AC_ARG_VAR([JS_YAML], [the file js-yaml.min.js, with which the playground reads YAML])
+: "${JS_YAML=/usr/share/nodejs/js-yaml/dist/js-yaml.min.js}"
+AS_IF([test "$have_playground" = yes && test ! -r "$JS_YAML"],
+      [have_playground=no why_no_playground=" (install node-js-yaml)"])
 AC_SUBST([why_no_playground])
 ])

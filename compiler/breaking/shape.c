@@ -46,7 +46,7 @@ bool is_object_key(const Program *p, Type *t)
 bool same_key(const FieldInfo *f, const FieldInfo *g)
 {
     if (f->json_rest || g->json_rest)
-        return f->json_rest == g->json_rest;
+        return f->json_rest == g->json_rest && f->json_rest_rank == g->json_rest_rank;
     return strcmp(sema_json_key(f), sema_json_key(g)) == 0;
 }
 
@@ -95,8 +95,10 @@ Type *case_payload(Case k)
 static void find_rest(Object *o)
 {
     for (uint32_t i = 0; i < o->count; i++)
-        if (o->fields[i].json_rest)
+        if (o->fields[i].json_rest) {
+            o->has_several_rests = o->rest != NULL;
             o->rest = o->types[i];
+        }
 }
 
 bool object_of_type(const Program *p, Type *t, Object *o)
@@ -154,7 +156,8 @@ bool object_takes_anything(const Object *o)
 {
     if (!o->rest)
         return o->open;
-    return o->rest->args.data[0]->kind == TY_STRING && sema_is_json(o->rest->args.data[1]->def);
+    return !o->has_several_rests && o->rest->args.data[0]->kind == TY_STRING &&
+           sema_is_json(o->rest->args.data[1]->def);
 }
 
 bool is_omitted(bool omit_none, const FieldInfo *f)

@@ -30,6 +30,17 @@ static unsigned first_argument_places(const Type *t)
     return t->kind == TY_SET ? PLACE_UNIQUE : t->kind == TY_OPTION ? PLACE_OPTION : 0;
 }
 
+static void add_selectors(Search *s, Type *owner, const FieldInfo *fields, uint32_t n)
+{
+    const FieldInfo *earlier = NULL;
+    for (const FieldInfo *f = fields; f < fields + n; f++) {
+        if (f->json_rest && earlier)
+            add(s, sema_member_type(s->program->types, owner, earlier->type)->args.data[0],
+                PLACE_SELECTOR);
+        earlier = f->json_rest ? f : earlier;
+    }
+}
+
 static void add_parts(Search *s, Use u)
 {
     const Program *p = s->program;
@@ -44,6 +55,10 @@ static void add_parts(Search *s, Use u)
     for (uint32_t i = 0; info && i < info->fields.len; i++)
         if (info->fields.data[i].type)
             add(s, sema_member_type(p->types, t, info->fields.data[i].type), inside);
+    if (info)
+        add_selectors(s, t, info->fields.data, info->fields.len);
+    for (uint32_t i = 0; e && i < e->variants.len; i++)
+        add_selectors(s, t, e->variants.data[i].fields.data, e->variants.data[i].fields.len);
     for (uint32_t i = 0; e && i < e->variants.len; i++)
         for (uint32_t k = 0; k < e->variants.data[i].fields.len; k++)
             add(s, sema_payload_type(p, t, &e->variants.data[i], k), inside);
@@ -84,4 +99,8 @@ void compare_containers(const Comparison *c, Type *old, Type *new, Sym name, Spa
     if (needs_some(c->before, old) != needs_some(c->after, new) &&
         type_places(c->before, old->def) & PLACE_OPTION)
         change(c, CHANGE_OPTION_FORM, name, was, is, NULL);
+    if (named_inner(c->before, old) && named_inner(c->after, new) &&
+        is_object_key(c->before, old) && wire_genes(c, old->def, new->def) &&
+        type_places(c->before, old->def) & PLACE_SELECTOR)
+        change(c, CHANGE_KEY_SELECTION, name, was, is, NULL);
 }

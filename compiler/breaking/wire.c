@@ -50,12 +50,22 @@ static bool reads(Flow *f, Type *w, Type *r);
 
 /* ---- objects ---- */
 
+/* Whether field `k` of `r` takes the same keys as the writer's field of the type `written`. A rest
+   map that takes more keys than before takes them from the rest maps after it. */
+static bool takes_same_keys(Flow *f, const Type *written, const Object *r, uint32_t k)
+{
+    return !r->has_several_rests || !r->fields[k].json_rest || r->types[k] == r->rest ||
+           !wire_types(&f->c, written->args.data[0], r->types[k]->args.data[0]);
+}
+
 /* Whether the reader accepts what is written for field `i` of `w`. */
 static bool accepts_member(Flow *f, const Object *w, uint32_t i, const Object *r)
 {
     uint32_t k = object_find(r, &w->fields[i]);
     if (k < r->count)
-        return reads(f, w->types[i], r->types[k]);
+        return reads(f, w->types[i], r->types[k]) && takes_same_keys(f, w->types[i], r, k);
+    if (r->has_several_rests)
+        return false;
     if (!r->rest) /* set elements that differ only in a skipped key would be duplicates */
         return r->open && !(type_places(f->c.after, r->owner) & PLACE_UNIQUE);
     return r->rest->args.data[0]->kind == TY_STRING && reads(f, w->types[i], r->rest->args.data[1]);
@@ -69,7 +79,8 @@ static bool supplies_member(Flow *f, const Object *w, const Object *r, uint32_t 
     if (field->json_rest)
         return true;
     if (i == w->count) /* the key can still occur among the writer's undeclared keys */
-        return has_default(field) && (!w->rest || reads(f, w->rest->args.data[1], r->types[k]));
+        return has_default(field) && !w->has_several_rests &&
+               (!w->rest || reads(f, w->rest->args.data[1], r->types[k]));
     const FieldInfo *written = &w->fields[i];
     bool may_lack = f->any_document ? has_default(written) : is_omitted(w->omit_none, written);
     return !may_lack || (has_default(field) && same_default(&f->c, written, field));

@@ -39,7 +39,8 @@ typedef enum TypePlace {
     PLACE_MAP_KEY = 1, /* the key of a map, whose form depends on it */
     PLACE_OPTION = 2,  /* the value of an Option, whose form depends on it */
     PLACE_UNIQUE = 4,  /* a part of a map key or a set element, which must differ from the others */
-    PLACE_ANY = 7
+    PLACE_SELECTOR = 8, /* the key of a rest map that has another one after it */
+    PLACE_ANY = 15
 } TypePlace;
 
 /* Returns the TypePlace bits of the type `d`, from all fields, payloads and signatures of `p`. */
@@ -55,9 +56,10 @@ typedef struct Object {
     const FieldInfo *fields;
     Type **types; /* of the fields, with the type arguments substituted */
     uint32_t count;
-    Type *rest;           /* the map that takes the undeclared keys, or NULL */
-    const TypeInfo *gene; /* the record, whose rules apply; NULL for the fields of a variant */
-    const Def *owner;     /* the record or the enumeration */
+    Type *rest;             /* the map that takes the undeclared keys, or NULL */
+    bool has_several_rests; /* `rest` is the last one */
+    const TypeInfo *gene;   /* the record, whose rules apply; NULL for the fields of a variant */
+    const Def *owner;       /* the record or the enumeration */
     bool open, omit_none;
 } Object;
 

@@ -38,6 +38,10 @@ void data_check_file(const DataCheck *c, const char *path, DataFormat format);
    copied. */
 void data_check_text(const DataCheck *c, const char *path, const char *text, size_t len);
 
+/* Returns the only document of a YAML file, in the session's arena, or NULL after reporting an
+   error. */
+const JsonValue *data_read_yaml(Session *s, SourceFile *f);
+
 /* --- for the readers of formats */
 
 /* A batch of values that share one evaluator and one arena. Both are freed when the batch ends,

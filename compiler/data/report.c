@@ -148,6 +148,11 @@ static void report_violation(const DataCheck *c, Span at, const EvalJsonError *e
     facts.len--; /* the closing brace */
     note_values(b, d, v);
     note_place(c, d, e, &facts);
+    for (uint32_t i = 0; i < v->of->conjuncts.len; i++) {
+        const HConjunct *j = &v->of->conjuncts.data[i];
+        if (j->text == v->conjunct && j->has_own_message)
+            diag_note(b, d, "%s", j->message);
+    }
     if (v->of->doc)
         diag_note(b, d, "%s", v->of->doc);
     for (uint32_t i = 0; i < e->notes.len; i++)

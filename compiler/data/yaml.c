@@ -4,20 +4,25 @@
 
 #include "data/data.h"
 
-static void report_unavailable(const DataCheck *c, const char *path, const char *why,
-                               const char *remedy)
+static void report_unavailable(Session *s, const char *path, const char *why, const char *remedy)
 {
-    DiagBag *b = c->session->diags;
+    DiagBag *b = s->diags;
     diag_note(b, diag_add(b, DIAG_YAML_UNAVAILABLE, (Span){0, 0}, path, why), "%s", remedy);
 }
 
 #ifndef HAVE_LIBYAML
 
-void data_check_yaml(const DataCheck *c, const char *path)
+const JsonValue *data_read_yaml(Session *s, SourceFile *f)
 {
     report_unavailable(
-        c, path, "this dolc was built without it",
+        s, f->path, "this dolc was built without it",
         "install its header (Debian: libyaml-dev), and configure and build dolc again");
+    return NULL;
+}
+
+void data_check_yaml(const DataCheck *c, const char *path)
+{
+    data_read_yaml(c->session, &(SourceFile){.path = path});
 }
 
 #else
@@ -61,6 +66,7 @@ typedef struct Node {
 
 typedef struct Composer {
     Libyaml lib;
+    void *handle; /* of the library */
     yaml_parser_t parser;
     yaml_event_t event; /* the current event */
     Session *session;
@@ -419,28 +425,8 @@ static void check_documents(Composer *c, DataBatch *b)
         data_check_value(b, &text, &(JsonValue){.kind = JSON_NULL});
 }
 
-static void check_stream(Composer *c, const DataCheck *check)
-{
-    const SourceFile *f = c->file;
-    if (!c->lib.parser_initialize(&c->parser)) {
-        diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, f->path, "out of memory");
-        return;
-    }
-    c->cursor.offset = c->start = f->len >= 3 && memcmp(f->text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
-    c->file->is_personal |= check->type->has_personal;
-    c->may_repeat = (uint64_t)MAX_REPEATED + f->len;
-    c->lib.parser_set_input_string(&c->parser, (const unsigned char *)f->text + c->start,
-                                   f->len - c->start);
-    c->lib.parser_set_encoding(&c->parser, YAML_UTF8_ENCODING);
-    DataBatch b;
-    data_batch_begin(&b, check);
-    check_documents(c, &b);
-    data_batch_end(&b);
-    c->lib.event_delete(&c->event);
-    c->lib.parser_delete(&c->parser);
-}
-
-void data_check_yaml(const DataCheck *check, const char *path)
+/* Loads libyaml and starts to parse c->file. Returns false after reporting an error. */
+static bool begin_stream(Composer *c)
 {
     static const char *const names[] = {"libyaml-0.so.2", "libyaml-0.2.dylib", "libyaml.so", NULL};
     static const LoadFunction functions[] = {
@@ -448,19 +434,71 @@ void data_check_yaml(const DataCheck *check, const char *path)
         LIBYAML_FUNCTIONS(F)
 #undef F
     };
+    const SourceFile *f = c->file;
+    const char *why;
+    c->handle =
+        load_library(names, functions, sizeof functions / sizeof *functions, &c->lib, false, &why);
+    if (!c->handle) {
+        report_unavailable(c->session, f->path, why, "install it (Debian: libyaml-0-2)");
+        return false;
+    }
+    if (!c->lib.parser_initialize(&c->parser)) {
+        diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, f->path, "out of memory");
+        dlclose(c->handle);
+        return false;
+    }
+    c->cursor.offset = c->start = f->len >= 3 && memcmp(f->text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+    c->may_repeat = (uint64_t)MAX_REPEATED + f->len;
+    c->lib.parser_set_input_string(&c->parser, (const unsigned char *)f->text + c->start,
+                                   f->len - c->start);
+    c->lib.parser_set_encoding(&c->parser, YAML_UTF8_ENCODING);
+    return true;
+}
+
+static void end_stream(Composer *c)
+{
+    c->lib.event_delete(&c->event);
+    c->lib.parser_delete(&c->parser);
+    dlclose(c->handle);
+}
+
+void data_check_yaml(const DataCheck *check, const char *path)
+{
     Composer c = {.session = check->session,
                   .file = session_load(check->session, path, (Span){0, 0})};
-    if (!c.file)
+    if (!c.file || !begin_stream(&c))
         return;
-    const char *why;
-    void *handle =
-        load_library(names, functions, sizeof functions / sizeof *functions, &c.lib, false, &why);
-    if (!handle) {
-        report_unavailable(check, path, why, "install it (Debian: libyaml-0-2)");
-        return;
-    }
-    check_stream(&c, check);
-    dlclose(handle);
+    c.file->is_personal |= check->type->has_personal;
+    DataBatch b;
+    data_batch_begin(&b, check);
+    check_documents(&c, &b);
+    data_batch_end(&b);
+    end_stream(&c);
+}
+
+static const JsonValue *only_document(Composer *c)
+{
+    if (!advance(c) || !advance(c)) /* skip the start of the stream */
+        return NULL;
+    const Node *root = NULL;
+    if (c->event.type == YAML_DOCUMENT_START_EVENT &&
+        !(advance(c) && (root = compose(c, 0)) && advance(c) && advance(c)))
+        return NULL;
+    if (root && c->event.type == YAML_STREAM_END_EVENT)
+        return &root->value;
+    diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, c->file->path,
+             "it must have exactly one YAML document");
+    return NULL;
+}
+
+const JsonValue *data_read_yaml(Session *s, SourceFile *f)
+{
+    Composer c = {.session = s, .file = f, .arena = s->arena};
+    if (!begin_stream(&c))
+        return NULL;
+    const JsonValue *document = only_document(&c);
+    end_stream(&c);
+    return document;
 }
 
 #endif

@@ -1,5 +1,6 @@
 #include "driver/output.h"
 
+#include "data/data.h"
 #include "fmt/fmt.h"
 #include "import/import.h"
 
@@ -12,11 +13,11 @@ static const char *stem(Arena *a, const char *path)
     return strcmp(path, "-") == 0 ? "schema" : arena_strndup(a, name, strcspn(name, "."));
 }
 
-static int refuse(Driver *d, SourceFile *f, const JsonError *e, const char *advice)
+static int refuse(Driver *d, SourceFile *f, const JsonError *e)
 {
     LineCol at = source_linecol(f, f->base + e->offset);
-    const char *line = arena_printf(d->arena, "%s:%u:%u: error: %s%s", f->path, at.line, at.column,
-                                    e->message, advice);
+    const char *line =
+        arena_printf(d->arena, "%s:%u:%u: error: %s", f->path, at.line, at.column, e->message);
     out_escaped(&d->err, line, strlen(line), OUT_ESCAPE_LINE);
     out_char(&d->err, '\n');
     return EXIT_INPUT;
@@ -47,13 +48,14 @@ int cmd_IMPORT(Driver *d)
     if (!f)
         return driver_report(d);
     ImportResult r;
-    const JsonValue *document = json_parse(a, f->text, f->len, MAX_NESTING, &r.error);
-    bool yaml = !strcmp(output_suffix(path), ".yaml") || !strcmp(output_suffix(path), ".yml");
+    bool is_yaml = data_format_of_file(path) == DATA_YAML;
+    const JsonValue *document = is_yaml ? data_read_yaml(d->session, f)
+                                        : json_parse(a, f->text, f->len, MAX_NESTING, &r.error);
     if (!document)
-        return refuse(d, f, &r.error, yaml ? "; convert YAML to JSON first" : "");
+        return is_yaml ? driver_report(d) : refuse(d, f, &r.error);
     import_schema(a, document, stem(a, strcmp(output, "-") ? output : path), stem(a, path), &r);
     if (!r.source)
-        return refuse(d, f, &r.error, "");
+        return refuse(d, f, &r.error);
     int code = write_module(d, r.source, output);
     if (code == EXIT_FINE && r.marks)
         out_printf(&d->err, "dolc: %u keyword%s not imported; see the comments `// not imported`\n",

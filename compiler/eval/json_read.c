@@ -197,7 +197,7 @@ typedef struct Object {
     bool open;
     const char *tag; /* a key that the caller has read, or NULL */
     bool *seen;
-    uint32_t rest; /* the index of the rest map, or parts.count */
+    uint32_t rest; /* the index of the first rest map, or parts.count */
     Lost lost;
 } Object;
 
@@ -235,19 +235,42 @@ static void unknown_field(JsonReader *r, const Parts *p, const JsonValue *key)
                       ev_json_shown(r, key), field_suggestion(r, p, key));
 }
 
+static bool accepts_key(JsonReader *r, const HType *map, const JsonValue *key)
+{
+    JsonReader outer = *r;
+    r->errors = NULL;
+    r->checks = true;
+    convert(r, map->key, key, ev_alloc(r->ev, ev_words(r->ev, map->key) * sizeof(Word)));
+    bool good = r->failures == outer.failures;
+    *r = outer;
+    return good;
+}
+
+/* Returns the index of the first rest map that accepts `key`, or else that of the last one. */
+static uint32_t rest_for(JsonReader *r, const Object *o, const JsonValue *key)
+{
+    const Parts *p = &o->parts;
+    uint32_t i = o->rest, next;
+    while ((next = json_next_rest(p->fields, i + 1, p->count)) < p->count &&
+           !accepts_key(r, p->fields[i].type, key))
+        i = next;
+    return i;
+}
+
 static void rest_entry(JsonReader *r, Object *o, const JsonValue *key)
 {
-    const HField *f = &o->parts.fields[o->rest];
+    uint32_t i = rest_for(r, o, key);
+    const HField *f = &o->parts.fields[i];
     JsonStep s = {.kind = STEP_FIELD, .field = f};
     uint64_t losses = r->losses, failures = r->failures;
     enter(r, &s);
-    map_entry(r, f->type, key, (JsonStep){.key = key}, o->words + o->parts.offsets[o->rest]);
+    map_entry(r, f->type, key, (JsonStep){.key = key}, o->words + o->parts.offsets[i]);
     /* A key that the rest map rejects is often a misspelt field. */
     const char *near = r->failures == failures ? "" : field_suggestion(r, &o->parts, key);
     if (*near)
         ev_json_note(r, key, arena_printf(r->ev->tables, "there is no such field%s", near));
     leave(r);
-    o->lost |= r->losses == losses ? 0 : hir_field_bit(o->rest);
+    o->lost |= r->losses == losses ? 0 : hir_field_bit(i);
 }
 
 /* Reads the member of the object `j` whose key is `key`. */
@@ -309,10 +332,10 @@ static Lost object(JsonReader *r, const HType *t, const HType *tagged, const Jso
         return LOST_ALL;
     }
     o.seen = ARENA_ARRAY(r->ev->tables, bool, o.parts.count);
-    while (o.rest < o.parts.count && !o.parts.fields[o.rest].json_rest)
-        o.rest++;
-    if (o.rest < o.parts.count)
-        start_sequence(r, o.parts.fields[o.rest].type, v + o.parts.offsets[o.rest]);
+    o.rest = json_next_rest(o.parts.fields, 0, o.parts.count);
+    for (uint32_t i = o.rest; i < o.parts.count; i++)
+        if (o.parts.fields[i].json_rest)
+            start_sequence(r, o.parts.fields[i].type, v + o.parts.offsets[i]);
     for (uint32_t i = 0; i < j->len; i++)
         member(r, &o, j, &j->items[2 * (size_t)i]);
     missing_fields(r, &o, j);

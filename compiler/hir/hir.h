@@ -50,7 +50,8 @@ typedef struct HField {
     HConst *absent;  /* default used when the input data omits the field, or NULL */
     /* the field's key in JSON, or NULL if that is `name`; use json_field_name */
     const char *json_name;
-    /* @json(rest): a map with text keys, whose entries are the undeclared keys of the object */
+    /* @json(rest): a map with text keys, whose entries are the undeclared keys of the object.
+       Of several, a key belongs to the first whose key type accepts it, or else to the last. */
     bool json_rest;
     /* @json(optional): an Option whose None is an absent key, and whose Some is its payload */
     bool json_optional;
@@ -94,9 +95,10 @@ typedef struct HConjunct {
     /* the field that a violation is attributed to ("recycled_credits.amount"), or "" for the whole
        value */
     const char *path;
-    const char *message; /* for end users; NULL if there is only `text` */
-    const char *limit;   /* a JSON object such as {"minimum":18}, or NULL */
-    HFunc *holds;        /* (value) -> Bool */
+    const char *message;  /* for end users; NULL if there is only `text` */
+    bool has_own_message; /* it comes from `#[message]` */
+    const char *limit;    /* a JSON object such as {"minimum":18}, or NULL */
+    HFunc *holds;         /* (value) -> Bool */
     /* functions (value) -> T that compute the operands shown in a violation report */
     SLICE(HFunc *) values;
     SLICE(const char *) labels; /* the source text of each operand in `values` */

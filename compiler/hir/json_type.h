@@ -56,6 +56,18 @@ static inline JsonKeyKind json_key_kind(const HType *t)
                                                                                : JSON_KEY_NONE;
 }
 
+/* The name of the implicit constraint that each undeclared key is in the rest map that a reader
+   would put it into. No constraint in a program can have this name. */
+#define JSON_REST_ORDER "rest.order"
+
+/* Returns the index of the first rest map in fields[from, n), or n. */
+static inline uint32_t json_next_rest(const HField *fields, uint32_t from, uint32_t n)
+{
+    while (from < n && !fields[from].json_rest)
+        from++;
+    return from;
+}
+
 /* Returns the key of a named field, which does not apply to a field with `json_rest`. */
 static inline const char *json_field_name(const HField *f)
 {

@@ -610,3 +610,34 @@ HExpr *fn_choose(Fn *fn, HExpr *cond, Side *a, Side *b, Span at)
     l->mutable_ = false;
     return hx_local(fn, l, at);
 }
+
+HExpr *hx_holds_all(Fn *fn, HExpr *value, Span at)
+{
+    const HType *t = value->type;
+    HExpr *all = NULL;
+    if (t->kind == HT_RECORD)
+        all = hx_holds_all(fn, hx_field(fn, hx_clone(fn, value), 0, at), at);
+    for (uint32_t i = 0; i < t->constraints.len; i++) {
+        HExpr *arg = hx_clone(fn, value);
+        all = hx_and(fn, all, hx_call(fn, t->constraints.data[i].holds, &arg, 1, at));
+    }
+    return all;
+}
+
+/* Returns the Option that parse() yields before constraints are checked. */
+
+HExpr *fn_enter_items(Fn *fn, const HExpr *items, Scope *outer)
+{
+    Span at = items->span;
+    HType *u64 = hir_type(fn->hp, HT_U64);
+    HTypeKind kind = items->type->kind;
+    HPrim len = kind == HT_LIST ? HP_LIST_LEN : kind == HT_SET ? HP_SET_LEN : HP_MAP_LEN;
+    HStmt *s = hir_stmt(fn->hp, HS_RANGE, at);
+    s->range.label = fn_label(fn);
+    s->range.local = fn_local(fn, HL_VAR, "i", u64, at);
+    s->range.lo = hx_u64(fn, 0, at);
+    s->range.hi = hx_prim1(fn, len, u64, hx_clone(fn, items), at);
+    fn_emit(fn, s);
+    *outer = fn_enter(fn, &s->range.body);
+    return hx_local(fn, s->range.local, at);
+}

@@ -305,22 +305,6 @@ HExpr *lw_text(Fn *fn, HExpr *v, Span at)
     return hx_prim1(fn, HP_TO_STRING, hir_type(fn->hp, HT_STRING), v, at);
 }
 
-/* Returns an expression that is true if `value` satisfies all constraints of its named type. The
-   constraints of the underlying type are tested first. */
-static HExpr *holds_all(Fn *fn, HExpr *value, Span at)
-{
-    const HType *t = value->type;
-    HExpr *all = NULL;
-    if (t->kind == HT_RECORD)
-        all = holds_all(fn, hx_field(fn, hx_clone(fn, value), 0, at), at);
-    for (uint32_t i = 0; i < t->constraints.len; i++) {
-        HExpr *arg = hx_clone(fn, value);
-        all = hx_and(fn, all, hx_call(fn, t->constraints.data[i].holds, &arg, 1, at));
-    }
-    return all;
-}
-
-/* Returns the Option that parse() yields before constraints are checked. */
 static HExpr *parsed(Fn *fn, HType *option, HExpr *text, Span at)
 {
     const HType *t = option->cases.data[1].fields.data[0].type;
@@ -342,7 +326,7 @@ static HExpr *parse(Fn *fn, Expr *e)
     if (!has_checks(fn->lw, option))
         return read;
     read = fn_temp(fn, read);
-    HExpr *good = holds_all(fn, hx_payload(fn, hx_clone(fn, read), 1, 0, e->span), e->span);
+    HExpr *good = hx_holds_all(fn, hx_payload(fn, hx_clone(fn, read), 1, 0, e->span), e->span);
     good = hx_and(fn, hx_is(fn, hx_clone(fn, read), 1, e->span), good);
     return hx_select(fn, good, read, hx_none(fn, option, e->span), e->span);
 }

@@ -338,6 +338,7 @@ static void lower_conjunct(const Conjuncts *c, HConjunct *out, Expr *e, uint32_t
     const char *own = sema_message(lw->a, attributes_of(c->info));
     lower_message(lw, e, field_at(c, out->path), out);
     out->message = own ? own : out->message;
+    out->has_own_message = own != NULL;
     const char *name = arena_printf(lw->a, "%s.%u", c->name, index + 1);
     Part p = {c->type, c->base, c->info->fun, c->info->field, e, c->law, c->is_foreign, false};
     out->holds =

@@ -5,23 +5,6 @@
 
 #include <string.h>
 
-/* Emits `for i in 0..len` over a list, set or map, and enters its body. Returns i. */
-static HExpr *enter_loop(Fn *fn, const HExpr *items, Scope *outer)
-{
-    Span at = items->span;
-    HType *u64 = hir_type(fn->hp, HT_U64);
-    HTypeKind kind = items->type->kind;
-    HPrim len = kind == HT_LIST ? HP_LIST_LEN : kind == HT_SET ? HP_SET_LEN : HP_MAP_LEN;
-    HStmt *s = hir_stmt(fn->hp, HS_RANGE, at);
-    s->range.label = fn_label(fn);
-    s->range.local = fn_local(fn, HL_VAR, "i", u64, at);
-    s->range.lo = hx_u64(fn, 0, at);
-    s->range.hi = hx_prim1(fn, len, u64, hx_clone(fn, items), at);
-    fn_emit(fn, s);
-    *outer = fn_enter(fn, &s->range.body);
-    return hx_local(fn, s->range.local, at);
-}
-
 /* ---- the values of a parameter --------------------------------------------------------------- */
 
 typedef struct Collector {
@@ -38,7 +21,7 @@ static void collect_items(Fn *fn, Collector *c, HLocal *list, const HExpr *items
     Span at = items->span;
     const HType *t = items->type;
     Scope outer;
-    HExpr *i = enter_loop(fn, items, &outer), *same = hx_clone(fn, items);
+    HExpr *i = fn_enter_items(fn, items, &outer), *same = hx_clone(fn, items);
     if (t->kind == HT_LIST) {
         collect(fn, c, list, hx_elem(fn, same, i, true, at));
     } else if (t->kind == HT_SET) {
@@ -134,7 +117,7 @@ void lw_gene_law(Fn *fn, AppliedLaw law, HExpr *before, HExpr *self)
         args[i] = values_of(fn, f->locals.data[i], before, self);
     Scope body = {fn->block, fn->dead}, inner;
     for (uint32_t i = 0; i < n; i++)
-        args[i] = hx_elem(fn, args[i], enter_loop(fn, args[i], &inner), true, at);
+        args[i] = hx_elem(fn, args[i], fn_enter_items(fn, args[i], &inner), true, at);
     if (before)
         args[n++] = hx_clone(fn, before);
     args[n++] = hx_clone(fn, self);

@@ -204,6 +204,9 @@ HExpr *hx_swap_flag(Fn *fn, HFlag flag, uint8_t value, Span at);
 HExpr *hx_is(Fn *fn, HExpr *e, uint32_t case_, Span at);
 HExpr *hx_clone(Fn *fn, const HExpr *e);
 HExpr *hx_and(Fn *fn, HExpr *l, HExpr *r); /* NULL means true */
+/* Returns whether `value` satisfies all constraints of its named type, or NULL if it has none. The
+   constraints of the underlying type are tested first. */
+HExpr *hx_holds_all(Fn *fn, HExpr *value, Span at);
 /* Whether `e` can be duplicated and reordered freely: a constant, a parameter, a variable that is
    no longer mutated, or a part of one of these. */
 bool hx_is_cheap(const HExpr *e);
@@ -239,6 +242,8 @@ typedef struct Scope {
 Scope fn_enter(Fn *fn, HBlock *b);
 /* Ends a nested block. Returns true if the end of the block is unreachable. */
 bool fn_leave(Fn *fn, Scope outer);
+/* Emits `for i in 0..len` over a list, set or map, and enters its body. Returns i. */
+HExpr *fn_enter_items(Fn *fn, const HExpr *items, Scope *outer);
 void fn_splice(Fn *fn, HBlock *b);          /* appends the statements of b */
 HStmt *fn_if(Fn *fn, HExpr *cond, Span at); /* appends an `if` with empty branches */
 /* One branch of a conditional value: the statements that must run first, and the value. */

@@ -15,6 +15,8 @@ typedef struct RestMap {
     uint32_t field;
     const char **keys;
     uint32_t nkeys;
+    const uint32_t *earlier; /* the rest maps before it, whose key types must refuse its keys */
+    uint32_t nearlier;
 } RestMap;
 
 static HExpr *rest_map(Fn *fn, const RestMap *m, Span at)
@@ -26,12 +28,12 @@ static HExpr *rest_map(Fn *fn, const RestMap *m, Span at)
     return m->inlined ? hx_field(fn, payload, m->field, at) : payload;
 }
 
-/* Builds a key of the type `t`, which is String or a named type over it. The key is only compared,
-   so it need not satisfy the constraints of `t`. */
-static HExpr *key_of(Fn *fn, HType *t, const char *text, Span at)
+/* Turns a string into a key of the type `t`, which is String or a named type over it, without
+   checking the constraints of `t`. */
+static HExpr *key_of(Fn *fn, HType *t, HExpr *text, Span at)
 {
     if (t->kind == HT_STRING)
-        return hx_str(fn, text, (uint32_t)strlen(text), at);
+        return text;
     HExpr *inner = key_of(fn, t->fields.data[0].type, text, at);
     return hx_make(fn, t, &inner, 1, at);
 }
@@ -40,6 +42,23 @@ static void return_if(Fn *fn, HExpr *cond, bool result, Span at)
 {
     Scope outer = fn_enter(fn, &fn_if(fn, cond, at)->if_.then);
     fn_return(fn, hx_bool(fn, result, at), at);
+    fn_leave(fn, outer);
+}
+
+static void refuse_keys_of_earlier_maps(Fn *fn, const RestMap *m, Span at)
+{
+    Scope outer;
+    HExpr *map = rest_map(fn, m, at), *i = fn_enter_items(fn, map, &outer);
+    HExpr *text = hx_prim2(fn, HP_MAP_KEY_AT, map->type->key, map, i, at);
+    while (text->type->kind != HT_STRING)
+        text = hx_field(fn, text, 0, at);
+    for (uint32_t k = 0; k < m->nearlier; k++) {
+        RestMap other = *m;
+        other.field = m->earlier[k];
+        HExpr *key = key_of(fn, rest_map(fn, &other, at)->type->key, hx_clone(fn, text), at);
+        HExpr *accepts = hx_holds_all(fn, fn_temp(fn, key), at);
+        return_if(fn, accepts ? accepts : hx_bool(fn, true, at), false, at);
+    }
     fn_leave(fn, outer);
 }
 
@@ -55,10 +74,13 @@ static void run_rest(Lower *lw, Job *job)
     }
     for (uint32_t i = 0; i < m->nkeys; i++) {
         HExpr *map = rest_map(&fn, m, at);
+        HExpr *text = hx_str(&fn, m->keys[i], (uint32_t)strlen(m->keys[i]), at);
         HExpr *index = hx_prim2(&fn, HP_MAP_FIND, hir_type(lw->hp, HT_I64), map,
-                                key_of(&fn, map->type->key, m->keys[i], at), at);
+                                key_of(&fn, map->type->key, text, at), at);
         return_if(&fn, hx_binary(&fn, HB_GE, index, hx_i64(&fn, 0, at), at), false, at);
     }
+    if (m->nearlier)
+        refuse_keys_of_earlier_maps(&fn, m, at);
     fn_return(&fn, hx_bool(&fn, true, at), at);
     fn_close(&fn);
 }
@@ -91,7 +113,7 @@ static const char *lacks_key_text(Lower *lw, const FieldInfo *f, const char *key
 static HConstraint rest_constraint(Lower *lw, RestMap m, const FieldInfo *f)
 {
     Span at = f->def->span;
-    const char *name = arena_printf(lw->a, "%s.json_rest%u", m.owner->name, m.case_);
+    const char *name = arena_printf(lw->a, "%s.json_rest%u_%u", m.owner->name, m.case_, m.field);
     HConstraint c = {.name = f->name->text,
                      .doc = "An undeclared key must differ from the declared keys.",
                      .holds = rest_fun(lw, name, m, at),
@@ -112,22 +134,52 @@ static HConstraint rest_constraint(Lower *lw, RestMap m, const FieldInfo *f)
     return c;
 }
 
-/* Adds the constraint of the rest map among `fields`, if there is one. An inlined gene already
-   keeps its own keys out of the map. */
+static HConstraint order_constraint(Lower *lw, RestMap m, const FieldInfo *f)
+{
+    Span at = f->def->span;
+    const char *name = arena_printf(lw->a, "%s.json_order%u_%u", m.owner->name, m.case_, m.field);
+    HConstraint c = {.name = JSON_REST_ORDER,
+                     .doc = "An undeclared key belongs to the first rest map that accepts it.",
+                     .holds = rest_fun(lw, name, m, at),
+                     .span = at};
+    c.conjuncts.data = ARENA_NEW(lw->a, HConjunct);
+    c.conjuncts.len = 1;
+    *c.conjuncts.data = (HConjunct){
+        .text = arena_printf(lw->a, "no earlier rest map accepts a key of %s", f->name->text),
+        .message = "a key must be in the first map that accepts it",
+        .path = f->name->text,
+        .holds = rest_fun(lw, arena_printf(lw->a, "%s.1", name), m, at),
+        .span = at};
+    return c;
+}
+
+/* Adds the constraints of the rest maps among `fields`, without which a value could not be read
+   back. An inlined gene has its own, which lack only the tag. */
 static void add_rest(Lower *lw, Constraints *all, RestMap m, const FieldInfo *fields, uint32_t n)
 {
+    RestMap ordered = m;
     while (m.field < n && !fields[m.field].json_rest)
         m.field++;
     if (m.field == n)
         return;
+    uint32_t *earlier = ARENA_ARRAY(lw->a, uint32_t, n);
+    ordered.earlier = earlier;
     m.keys = ARENA_ARRAY(lw->a, const char *, n);
     if (m.owner->json.tag)
         m.keys[m.nkeys++] = m.owner->json.tag;
     for (uint32_t i = 0; i < n && !m.inlined; i++)
-        if (i != m.field)
+        if (!fields[i].json_rest)
             m.keys[m.nkeys++] = sema_json_key(&fields[i]);
-    if (m.nkeys)
-        vec_push(lw->a, all, rest_constraint(lw, m, &fields[m.field]));
+    for (uint32_t i = 0; i < n; i++) {
+        if (!fields[i].json_rest)
+            continue;
+        m.field = ordered.field = i;
+        if (m.nkeys)
+            vec_push(lw->a, all, rest_constraint(lw, m, &fields[i]));
+        if (ordered.nearlier && !m.inlined)
+            vec_push(lw->a, all, order_constraint(lw, ordered, &fields[i]));
+        earlier[ordered.nearlier++] = i;
+    }
 }
 
 void lower_rest_constraints(Lower *lw, Constraints *all, HType *t, Type *closed)

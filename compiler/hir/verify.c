@@ -315,13 +315,11 @@ static void constraint(Verify *v, const HType *t, const HConstraint *c)
 
 static bool has_valid_rest(const HField *fields, uint32_t n)
 {
-    uint32_t count = 0;
     for (uint32_t i = 0; i < n; i++) {
         const HType *t = fields[i].type;
         if (fields[i].json_optional && !json_is_option(t))
             return false;
-        if (fields[i].json_rest &&
-            (++count > 1 || t->kind != HT_MAP || json_named(t->key)->kind != HT_STRING))
+        if (fields[i].json_rest && (t->kind != HT_MAP || json_named(t->key)->kind != HT_STRING))
             return false;
     }
     return true;

@@ -1,5 +1,6 @@
 /* Writes the gene or the map for a case of objects. */
 #include "import/inner.h"
+#include "regex/language.h"
 
 typedef struct Object {
     Importer *im;
@@ -11,7 +12,6 @@ typedef struct Object {
     bool sees_presence; /* a rule asks whether a key is there, so null and defaults must not hide it
                          */
     bool faithful;
-    Text selector; /* see selective_map */
 } Object;
 
 static void add_key(Object *o, Text key)
@@ -166,9 +166,20 @@ static bool same_text(Importer *im, const Schema *a, const Schema *b)
     return strcmp(x.data, y.data) == 0;
 }
 
+/* Whether no key matches two patterns with different schemas. */
+static bool are_disjoint(Importer *im, const Schema *s)
+{
+    FOR_EACH (Property, p, s->patterns)
+        for (const Property *q = s->patterns.data; q < p; q++)
+            if (!same_text(im, p->schema, q->schema) &&
+                !regex_excludes((RegexTest){p->regex, false}, (RegexTest){q->regex, false}))
+                return false;
+    return true;
+}
+
 /* Returns the schema for the values of undeclared keys, or NULL for any value, and sets *rule to
-   the condition on those keys. A map has one type of value, so patterns cannot choose among
-   several. */
+   the condition on those keys. If the patterns choose among several schemas, sets *selective
+   instead, unless it is set already. */
 static Schema *rest_schema(Importer *im, Schema *s, Text *rule, Schema **selective)
 {
     if (!s->patterns.len)
@@ -186,8 +197,9 @@ static Schema *rest_schema(Importer *im, Schema *s, Text *rule, Schema **selecti
     if (same && (closed || total ||
                  (s->additional ? same_text(im, first, s->additional) : accepts_all(first))))
         return first;
-    if (same && accepts_all(s->additional) && !*selective) {
+    if (!*selective && are_disjoint(im, s)) {
         *selective = s;
+        *rule = "";
         return NULL;
     }
     import_mark(im, any->keyword, s);
@@ -216,43 +228,35 @@ static Text both(Importer *im, Text a, Text b)
     return *a && *b ? TEXT("(%s) and (%s)", a, b) : *a ? a : b;
 }
 
-/* For patterns that restrict the values of only some keys: any value can be read, and o->selector
-   says which keys need the first variant. */
-static Text selective_map(Object *o, const Schema *s, Text key_type)
+/* Returns the type of a map whose keys satisfy `rules`, and whose values satisfy `values` and also
+   `own` unless that is NULL. */
+static Text map_type(Object *o, Text rules, Schemas values, Schema *own)
 {
     Importer *im = o->im;
-    Type t = import_type(im, import_one(im, s->patterns.data[0].schema), TEXT("%sValue", o->name));
-    Text name = import_unique(im, &im->taken, TEXT("%sEntry", o->name));
-    vec_push(im->arena, &im->declarations,
-             TEXT("@json(untagged, strict)\nenum %s {\nValid(%s),\nOther(Json),\n}", name,
-                  t.nullable ? TEXT("Option<%s>", t.text) : t.text));
-    Text subject = strcmp(key_type, "String") ? "key.value" : "key";
-    o->selector = "";
-    FOR_EACH (Property, p, s->patterns)
-        o->selector = import_join(im, o->selector, " or ", import_matches(im, subject, p->key));
-    o->faithful = false;
-    return TEXT("Map<%s, %s>", key_type, name);
+    Schemas all = {0};
+    FOR_EACH (SchemaRef, s, values)
+        vec_push(im->arena, &all, *s);
+    if (!accepts_all(own))
+        vec_push(im->arena, &all, own);
+    Type key = {.text = "String"}, value = import_type(im, all, TEXT("%sValue", o->name));
+    if (*rules)
+        key = import_restrict(im, key, TEXT("%sKey", o->name), rules);
+    o->faithful &= value.faithful;
+    return TEXT(value.nullable ? "Map<%s, Option<%s>>" : "Map<%s, %s>", key.text, value.text);
 }
 
-static Text selection_rule(Object *o, Text map)
-{
-    Importer *im = o->im;
-    return !o->selector ? ""
-                        : TEXT("forall key in %s.keys(): %s implies match %s.get(key) "
-                               "{ Some(Valid(_)) => true, _ => false }",
-                               map, o->selector, map);
-}
-
-/* Returns the type of the map of undeclared keys, or NULL if there can be no such keys. */
-static Text rest_type(Object *o)
+/* Returns the types of the maps that take the undeclared keys, in the order in which they are
+   tried. There is none if there can be no such keys. */
+static Texts rest_types(Object *o)
 {
     Importer *im = o->im;
     Schema *selective = NULL;
     Schemas values = {0};
+    Texts maps = {0};
     Text rules = "";
     FOR_EACH (SchemaRef, part, o->c->parts)
         if (!(*part)->patterns.len && (*part)->additional && !(*part)->additional->kinds)
-            return NULL;
+            return maps;
     FOR_EACH (SchemaRef, part, o->c->parts) {
         Text rule = "";
         Schema *s = rest_schema(im, *part, &rule, &selective);
@@ -261,17 +265,18 @@ static Text rest_type(Object *o)
         rules =
             both(im, both(im, rules, rule), (*part)->names ? names_rule(im, (*part)->names) : "");
     }
-    Type key = {.text = "String"}, value = import_type(im, values, TEXT("%sValue", o->name));
-    if (*rules)
-        key = import_restrict(im, key, TEXT("%sKey", o->name), rules);
-    if (selective && !values.len)
-        return selective_map(o, selective, key.text);
-    if (selective)
-        import_mark(im, "patternProperties", selective);
-    o->faithful &= value.faithful;
-    return TEXT(value.nullable ? "Map<%s, Option<%s>>" : "Map<%s, %s>", key.text, value.text);
+    for (uint32_t i = 0; selective && i < selective->patterns.len; i++) {
+        const Property *p = &selective->patterns.data[i];
+        Text keys = both(im, rules, import_matches(im, "value", p->key));
+        vec_push(im->arena, &maps, map_type(o, keys, values, p->schema));
+    }
+    Schema *others = selective ? selective->additional : NULL;
+    if (!others || others->kinds)
+        vec_push(im->arena, &maps, map_type(o, rules, values, others));
+    return maps;
 }
 
+/* `rest` is the number of undeclared keys, or "". */
 static void write_constraints(Object *o, Text rest, Out *body)
 {
     Importer *im = o->im;
@@ -287,7 +292,7 @@ static void write_constraints(Object *o, Text rest, Out *body)
     FOR_EACH (Text, key, o->keys)
         all = import_join(im, all, ", ", present(o, *key));
     Text count = import_join(im, *all ? TEXT("[%s].filter(|has_key| has_key).len()", all) : "0",
-                             " + ", rest ? TEXT("this.%s.len()", rest) : "");
+                             " + ", rest);
     Text rules = import_rules(im, o->c, "", "count");
     if (*rules)
         out_printf(body, "\nconstraint %s {\nlet count: UInt64 = %s\n%s\n}\n",
@@ -304,18 +309,18 @@ Text import_object(Importer *im, const Case *c, Text name, Text tag, Type *type)
     FOR_EACH (Text, key, o.keys)
         if (!tag || strcmp(*key, tag) != 0)
             out_str(&body, field(&o, *key));
-    Text map = rest_type(&o), rest = NULL;
+    Texts maps = rest_types(&o);
     *type = (Type){.faithful = o.faithful};
-    if (map && !o.keys.len) {
-        type->text = map;
-        return import_join(im, import_rules(im, c, "value", "value.len()"), " and ",
-                           selection_rule(&o, "value"));
+    if (maps.len == 1 && !o.keys.len) {
+        type->text = maps.data[0];
+        return import_rules(im, c, "value", "value.len()");
     }
-    bool open = map && !o.counts && strcmp(map, "Map<String, Json>") == 0;
-    if (map && !open) {
-        rest = import_unique(im, &o.taken, "others");
-        out_printf(&body, "%s@json(rest) has %s: %s\n", import_take_marks(im), rest,
-                   import_join(im, map, " where ", selection_rule(&o, TEXT("this.%s", rest))));
+    bool open = maps.len == 1 && !o.counts && strcmp(maps.data[0], "Map<String, Json>") == 0;
+    Text rest = "";
+    for (uint32_t i = 0; !open && i < maps.len; i++) {
+        Text map = import_unique(im, &o.taken, i + 1 < maps.len ? "matching" : "others");
+        out_printf(&body, "%s@json(rest) has %s: %s\n", import_take_marks(im), map, maps.data[i]);
+        rest = import_join(im, rest, " + ", TEXT("this.%s.len()", map));
     }
     type->faithful &= !open;
     write_constraints(&o, rest, &body);

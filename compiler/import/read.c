@@ -290,7 +290,7 @@ static bool read_keyword(Importer *im, Schema *s, Text k, JsonValue *v)
         s->unique = true;
         s->asserted |= K_ARRAY;
     } else if (is(k, "format") && v->kind == JSON_STRING &&
-               among(im, v->text, " email uuid date date-time ")) {
+               among(im, v->text, " email uuid date date-time regex ")) {
         s->format = import_pascal(im, v->text, "");
         s->asserted |= K_STRING;
     } else if (is(k, "description") && v->kind == JSON_STRING) {
@@ -311,6 +311,63 @@ static bool is_too_new(Importer *im, Text k)
            (im->draft < 7 && is(k, "if")) ||
            (im->draft < 2019 && among(im, k, " dependentRequired dependentSchemas ")) ||
            (im->draft < 2020 && is(k, "prefixItems"));
+}
+
+/* Returns the values of the discriminating property that select the schema `ref` (OpenAPI 3.1,
+   section 4.8.25): those that `mapping` gives it, or else its name. */
+static JsonValue *discriminating_values(Importer *im, const JsonValue *mapping, Text ref)
+{
+    Text name = strrchr(ref, '/') ? strrchr(ref, '/') + 1 : ref;
+    uint32_t n = mapping && mapping->kind == JSON_OBJECT ? mapping->len : 0;
+    JsonValue *list = ARENA_NEW(im->arena, JsonValue);
+    *list = (JsonValue){.kind = JSON_ARRAY, .items = ARENA_ARRAY(im->arena, JsonValue, n + 1)};
+    for (uint32_t i = 0; i < n; i++) {
+        const JsonValue *target = &mapping->items[2 * i + 1];
+        if (target->kind == JSON_STRING && (is(target->text, ref) || is(target->text, name)))
+            list->items[list->len++] = mapping->items[2 * i];
+    }
+    if (!list->len)
+        list->items[list->len++] =
+            (JsonValue){.kind = JSON_STRING, .text = name, .len = (uint32_t)strlen(name)};
+    return list;
+}
+
+/* Makes each alternative of `choice` require the value that selects it. Returns false, and changes
+   nothing, unless all are references. */
+static bool discriminate(Importer *im, Schema *choice, const JsonValue *discriminator)
+{
+    const JsonValue *key = json_get(discriminator, "propertyName");
+    if (!key || key->kind != JSON_STRING)
+        return false;
+    FOR_EACH (SchemaRef, sub, choice->subs) {
+        const JsonValue *ref = json_get((*sub)->json, "$ref");
+        if (!ref || ref->kind != JSON_STRING)
+            return false;
+    }
+    FOR_EACH (SchemaRef, sub, choice->subs) {
+        Schema *selected = import_node(im, *sub, OP_ALL, K_OBJECT);
+        Property tag = {.key = key->text, .schema = import_node(im, *sub, OP_ALL, K_ALL)};
+        read_values(im, tag.schema, "discriminator",
+                    discriminating_values(im, json_get(discriminator, "mapping"),
+                                          json_get((*sub)->json, "$ref")->text));
+        selected->keyword = "discriminator";
+        selected->asserted = K_OBJECT;
+        vec_push(im->arena, &selected->properties, tag);
+        vec_push(im->arena, &selected->required, tag.key);
+        vec_push(im->arena, &selected->subs, *sub);
+        *sub = selected;
+    }
+    return true;
+}
+
+static void read_discriminator(Importer *im, Schema *s, const JsonValue *discriminator)
+{
+    bool applied = false;
+    FOR_EACH (SchemaRef, sub, s->subs)
+        if (((*sub)->op == OP_ONE || (*sub)->op == OP_ANY) && (*sub)->json == s->json)
+            applied |= discriminate(im, *sub, discriminator);
+    if (!applied && !json_get(s->json, "oneOf") && !json_get(s->json, "anyOf"))
+        vec_push(im->arena, &s->dropped, "discriminator");
 }
 
 static void allow_null(Importer *im, Schema *s)
@@ -354,6 +411,8 @@ static void read_schema(Importer *im, Schema *s)
         /* Without all patterns, it is not known which keys are additional. */
         s->additional = all_patterns ? member(im, s, "additionalProperties", K_OBJECT) : NULL;
     }
+    if (json_get(im->document, "openapi") && json_get(v, "discriminator") && !only_ref)
+        read_discriminator(im, s, json_get(v, "discriminator"));
     if (im->has_nullable && nullable && nullable->kind == JSON_TRUE)
         allow_null(im, s);
 }

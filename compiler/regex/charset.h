@@ -18,5 +18,8 @@ void charset_normalize(CharSet *s);
 CharSet charset_complement(Arena *a, const CharSet *s);
 /* Returns the normalized set of a class escape (one of the letters dDsSwW), or of '.'. */
 CharSet charset_named(Arena *a, char name);
+/* Stores the normalized set of `\p{text}`, such as "L" or "Script=Greek". Returns false unless
+   text[0, len) names a general category or a script. */
+bool charset_property(Arena *a, const char *text, size_t len, CharSet *set);
 
 #endif

@@ -3,6 +3,10 @@
 
 #include <string.h>
 
+enum {
+    PROPERTY_STEPS = 20000
+}; /* the work of building a set of \p, and the memory that it takes */
+
 static int hex_value(int c)
 {
     if (rx_is_digit(c))
@@ -54,11 +58,6 @@ static void skip_argument(RxParser *p, char open, char close)
 
 static bool refuse(RxParser *p, uint32_t lo, uint32_t c, bool in_class)
 {
-    if (c == 'p' || c == 'P') {
-        skip_argument(p, '{', '}');
-        return rx_fail(p, REGEX_UNSUPPORTED, lo, "Unicode properties",
-                       "list the ranges in a class, such as `[A-Za-z\\u00c0-\\u024f]`");
-    }
     if (!in_class && (c == 'k' || (c >= '1' && c <= '9'))) {
         if (c == 'k')
             skip_argument(p, '<', '>');
@@ -105,6 +104,23 @@ static bool character_escape(RxParser *p, uint32_t lo, uint32_t c, bool in_class
     return true;
 }
 
+/* Reads the argument of the escape \p or \P that starts at `lo`. */
+static bool property_escape(RxParser *p, uint32_t lo, bool negated, CharSet *set)
+{
+    uint32_t open = p->at;
+    skip_argument(p, '{', '}');
+    if (p->at - open <= 2)
+        return rx_fail(p, REGEX_INVALID, lo, "`\\p` needs a property in braces",
+                       "write `\\p{L}` for a letter");
+    if (!charset_property(p->c->arena, p->source + open + 1, p->at - open - 2, set))
+        return rx_fail(p, REGEX_UNSUPPORTED, lo,
+                       "Unicode properties other than general categories and scripts",
+                       "write a category such as `\\p{Lu}`, or a script as in `\\p{Script=Greek}`");
+    if (negated)
+        *set = charset_complement(p->c->arena, set);
+    return rx_charge(p->c, PROPERTY_STEPS);
+}
+
 bool rx_atom(RxParser *p, bool in_class, RxAtom *out)
 {
     uint32_t lo = p->at;
@@ -115,7 +131,9 @@ bool rx_atom(RxParser *p, bool in_class, RxAtom *out)
         return rx_fail(p, REGEX_INVALID, lo, "nothing follows this backslash",
                        "a backslash itself is written `\\\\`");
     uint32_t c = rx_take(p);
-    out->is_set = is_one_of(c, "dDsSwW");
+    out->is_set = is_one_of(c, "dDsSwWpP");
+    if (c == 'p' || c == 'P')
+        return property_escape(p, lo, c == 'P', &out->set);
     if (out->is_set)
         out->set = charset_named(p->c->arena, (char)c);
     return out->is_set || character_escape(p, lo, c, in_class, &out->character);

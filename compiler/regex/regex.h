@@ -2,7 +2,7 @@
 
    The syntax and the meaning are those of ECMA-262 (14th edition, section 22.2) with the `u` flag
    and no other, as in JSON Schema: a pattern accepts a string if it matches any part of it.
-   Look-around, back-references and Unicode properties are refused.
+   Look-around and back-references are refused.
 
    The stages are parse.c, alphabet.c, nfa.c, determinize.c, minimize.c and table.c. */
 #ifndef DOLC_REGEX_REGEX_H

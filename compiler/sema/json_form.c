@@ -145,9 +145,10 @@ static bool name_fields(Sema *sm, FieldInfo *fields, uint32_t n, NameStyle style
         f->json_rest = args.at[JSON_REST].lo && !f->is_partial && check_rest(sm, f, &args);
         f->json_name = f->json_rest ? NULL : renamed(sm, f->name, &args, style);
         any_renamed |= f->json_name != NULL;
-        if (f->json_rest && rest)
+        f->json_rest_rank = f->json_rest && rest ? rest->json_rest_rank + 1 : 0;
+        if (f->json_rest && rest && rest->type->args.data[0]->kind == TY_STRING)
             conflict(sm, args.at[JSON_REST], "`rest`", rest->def->span, "another `rest`",
-                     "this field already takes the undeclared keys");
+                     "this field takes every undeclared key; give its keys a type with a rule");
         if (f->json_rest)
             rest = f;
     }
@@ -259,6 +260,10 @@ static void form_record(Sema *sm, Def *d)
         if (f->json_rest && open.lo)
             conflict(sm, open, "`open`", f->def->span, "`rest`",
                      "this field takes the undeclared keys; remove `open`");
+        if (f->json_rest && info->is_projection)
+            diag_note(sm->d, diag_add(sm->d, DIAG_JSON_PLACE, d->span, "`rest`", "a projection"),
+                      "`%s` would take the keys of the fields that are left out; leave it out too",
+                      f->name->text);
         if (f->inline_enum && f->def->parent == d)
             name_variants(sm, f->inline_enum, &(JsonForm){0});
     }
@@ -325,7 +330,8 @@ static bool shadows(Sema *sm, const VariantInfo *first, const VariantInfo *later
         return false;
     if (t == other || sema_is_json(t->def))
         return true;
-    return t->kind == TY_STRING && (!later->fields.len || (other && is_text(sm, other)));
+    return t->kind == TY_STRING &&
+           (!later->fields.len || (other && (is_text(sm, other) || sema_is_decimal(other))));
 }
 
 static void check_reachable(Sema *sm, const EnumInfo *e, const VariantInfo *v)

@@ -74,10 +74,11 @@ typedef struct FieldInfo {
     Def *def; /* DEF_FIELD */
     /* the enumeration declared inline, as in `has state is enum { … }`, or NULL */
     EnumInfo *inline_enum;
-    const char *json_name; /* the field's key in JSON, or NULL if that is `name` */
-    bool json_rest;        /* @json(rest) */
-    bool json_optional;    /* @json(optional), or `is_partial` */
-    bool is_partial;       /* `#[partial]` has wrapped the inherited type in an Option */
+    const char *json_name;   /* the field's key in JSON, or NULL if that is `name` */
+    bool json_rest;          /* @json(rest) */
+    uint32_t json_rest_rank; /* of a rest map: the number of rest maps before it */
+    bool json_optional;      /* @json(optional), or `is_partial` */
+    bool is_partial;         /* `#[partial]` has wrapped the inherited type in an Option */
 } FieldInfo;
 
 typedef struct VariantInfo {

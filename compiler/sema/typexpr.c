@@ -129,7 +129,7 @@ static void explain_type(Sema *sm, Diag *d, Sym name, Span at)
 /* Returns the module of a type that models often need, or NULL. It may not have been loaded. */
 static const char *standard_module_of(const char *type)
 {
-    static const char *const formats[] = {"Date", "DateTime", "Email", "Uri", "Uuid"};
+    static const char *const formats[] = {"Date", "DateTime", "Email", "Regex", "Uri", "Uuid"};
     for (size_t i = 0; i < sizeof formats / sizeof *formats; i++)
         if (strcmp(type, formats[i]) == 0)
             return "formats";

@@ -1,8 +1,8 @@
 #!/bin/sh
-# bundle.sh SRCDIR MODULE VERSION: prints the playground as one HTML file that needs no network.
+# bundle.sh SRCDIR MODULE VERSION JS_YAML: prints the playground as one self-contained HTML file.
 # Each line "<!-- bundle: PART -->" of page/index.html is replaced by the function part_PART.
 set -eu
-src=$1 module=$2 version=$3
+src=$1 module=$2 version=$3 js_yaml=$4
 page=$src/editors/playground/page
 work=$(mktemp -d "${TMPDIR:-/tmp}/dol-playground-XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -46,7 +46,8 @@ part_data() {
 
 part_scripts() {
     echo '<script type="text/plain" id="worker">' && scripts wasi worker && echo '</script>'
-    echo '<script>' && scripts encoding runner highlight editor output main && echo '</script>'
+    echo '<script>' && cat "$js_yaml" && echo '</script>'
+    echo '<script>' && scripts encoding yaml runner highlight editor output main && echo '</script>'
 }
 
 while IFS= read -r line; do

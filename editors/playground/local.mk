@@ -7,6 +7,8 @@ playground_replaced = compiler/emit/llvm/% compiler/emit/wasm/% compiler/lsp/% \
     runtime/util/stack.c
 playground_sources = $(filter-out $(playground_replaced),$(filter %.c,$(libdolc_sources) \
     $(nodist_libdolc_core_la_SOURCES) $(libdol_core_la_SOURCES) $(libutil_core_la_SOURCES))) \
+    compiler/emit/wasm/api.c compiler/emit/wasm/dts.c compiler/emit/wasm/dts_types.c \
+    compiler/emit/wasm/js_names.c editors/playground/wasi/typescript.c \
     compiler/driver/main.c editors/playground/wasi/escape.c editors/playground/wasi/libc.c \
     editors/playground/wasi/platform.c
 playground_objects = $(playground_sources:%.c=playground/objects/%.o)
@@ -26,7 +28,7 @@ playground-tools:
 	@test -z "$(why_no_playground)" || \
 	    { echo "the playground is off$(why_no_playground), then run configure again" >&2; exit 1; }
 
-playground/objects/%.o: %.c | playground-tools $(BUILT_SOURCES)
+playground/objects/%.o: %.c | playground-tools $(BUILT_SOURCES) compiler/emit/wasm/dts_files.h
 	$(AM_V_CC)$(MKDIR_P) $(@D) && \
 	    $(CLANG) $(playground_flags) $(PLAYGROUND_CFLAGS) -MMD -MP -c $< -o $@
 -include $(wildcard $(playground_objects:.o=.d))
@@ -40,7 +42,7 @@ playground/index.html: playground/dolc.wasm $(top_srcdir)/editors/playground/bun
     $(wildcard $(top_srcdir)/editors/playground/page/* $(top_srcdir)/stdlib/*.dol \
     $(top_srcdir)/editors/playground/examples/*)
 	$(AM_V_GEN)$(SHELL) $(top_srcdir)/editors/playground/bundle.sh $(top_srcdir) \
-	    playground/dolc.wasm $(PACKAGE_VERSION) >$@.tmp && mv $@.tmp $@
+	    playground/dolc.wasm $(PACKAGE_VERSION) $(JS_YAML) >$@.tmp && mv $@.tmp $@
 
 playground: playground/index.html
 	@echo "open $(abs_top_builddir)/playground/index.html in a browser"

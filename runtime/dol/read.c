@@ -149,9 +149,8 @@ typedef struct Object {
     bool open, has_tag; /* `has_tag` is set once the tag of an enumeration has been read */
     char *out;
     const char *at;
-    uint64_t *seen;        /* a bit for each field that has been read */
-    const dol_Field *rest; /* the field for undeclared keys, once there is such a key */
-    Entries extra;         /* those keys and their values */
+    uint64_t *seen; /* a bit for each field that has been read */
+    Entries *extra; /* for each field that is a rest map; NULL until there is an undeclared key */
     Step step;
 } Object;
 
@@ -198,6 +197,31 @@ static bool reject_member(Reader *r, dol_IssueCode code, const char *at, const c
     return dol_goes_on(r) && skip_member(r);
 }
 
+/* Returns the first rest map that accepts the key o->step.key, or else the last one, or NULL. */
+static const dol_Field *rest_for(Reader *r, const Object *o)
+{
+    const dol_Field *rest = NULL;
+    for (const dol_Field *f = o->fields; f < o->fields + o->count; f++) {
+        if (!(f->flags & DOL_REST))
+            continue;
+        /* A named type over String has the layout of a string. */
+        if (rest && dol_is_valid(r->ctx, r->replay, rest->type->key, &o->step.key))
+            break;
+        rest = f;
+    }
+    return rest;
+}
+
+static Entries *entries_of(Reader *r, Object *o, const dol_Field *rest)
+{
+    size_t size = o->count * sizeof *o->extra;
+    if (!o->extra)
+        o->extra = memset(dol_alloc(r->ctx, size), 0, size);
+    Entries *e = &o->extra[rest - o->fields];
+    e->type = rest->type;
+    return e;
+}
+
 /* Reads a member whose key, o->step.key, belongs to no field. */
 static DOL_APART bool read_undeclared(Reader *r, Object *o, const char *at)
 {
@@ -210,16 +234,10 @@ static DOL_APART bool read_undeclared(Reader *r, Object *o, const char *at)
         o->has_tag = true;
         return skip_member(r);
     }
-    for (uint32_t i = 0; i < o->count && !o->rest; i++) {
-        if (o->fields[i].flags & DOL_REST) {
-            o->rest = &o->fields[i];
-            o->extra = (Entries){.type = o->rest->type};
-        }
-    }
     o->step.kind = STEP_KEY;
-    o->step.field = o->rest;
-    if (o->rest)
-        return dol_read_member(r, &o->extra, at);
+    o->step.field = rest_for(r, o);
+    if (o->step.field)
+        return dol_read_member(r, entries_of(r, o, o->step.field), at);
     if (o->open || (tagged && r->tagged.open))
         return skip_member(r);
     return reject_member(r, DOL_ISSUE_UNKNOWN_KEY, at, "unknown field", "");
@@ -230,6 +248,14 @@ static DOL_APART bool read_present(Reader *r, const dol_Type *option, char *out)
     memset(out, 0, option->size);
     dol_set_tag(option, out, 1);
     return dol_read_part(r, option->elem, out + option->offset);
+}
+
+/* Whether a blank input sets a field of a partial gene to its zero value, instead of leaving it as
+   it is. */
+static bool can_be_cleared(const dol_Type *t)
+{
+    t = dol_named(t);
+    return t->kind == DOL_KIND_OPTION || t->kind == DOL_KIND_STRING;
 }
 
 /* Reads one member. Sets *index to its field, or to o->count if no field has received it. On entry,
@@ -255,11 +281,16 @@ static inline bool read_field(Reader *r, Object *o, uint32_t *index)
     }
     if (!dol_expect(r, ':'))
         return false;
-    if (r->from_strings && dol_skip_blank(r, f)) {
+    bool is_blank = r->from_strings && dol_skip_blank(r, f);
+    if (is_blank && !(f->flags & DOL_OMISSIBLE && can_be_cleared(f->type->elem))) {
         *index = o->count;
         return true;
     }
     o->seen[i / 64] |= UINT64_C(1) << (i % 64);
+    if (is_blank) {
+        dol_set_tag(f->type, memset(o->out + f->offset, 0, f->type->size), 1);
+        return true;
+    }
     return f->flags & DOL_OMISSIBLE ? read_present(r, f->type, o->out + f->offset)
                                     : read_inner(r, f->type, o->out + f->offset);
 }
@@ -272,8 +303,8 @@ static bool fill_missing(Reader *r, Object *o, const dol_Field *f)
     char *out = o->out + f->offset;
     o->step.kind = STEP_FIELD;
     o->step.field = f;
-    if (f == o->rest)
-        return dol_finish_entries(r, &o->extra, out);
+    if (o->extra && o->extra[f - o->fields].type)
+        return dol_finish_entries(r, &o->extra[f - o->fields], out);
     if (!f->absent || f->flags & DOL_REST) {
         memset(out, 0, f->type->size);
         return f->type->kind == DOL_KIND_OPTION || f->flags & DOL_REST ||
@@ -306,7 +337,7 @@ static inline bool read_fields(Reader *r, Object *o)
         if ((!first && !dol_expect(r, ',')) || !read_field(r, o, &i))
             return false;
         if (r->lost != before)
-            lost |= dol_field_bit(i < o->count ? i : (uint32_t)(o->rest - o->fields));
+            lost |= dol_field_bit((uint32_t)(o->step.field - o->fields));
         if (i < o->count) {
             filled++;
             next = i + 1;
@@ -331,7 +362,7 @@ bool dol_read_object(Reader *r, const dol_Field *f, uint32_t count, bool open, c
     o.out = out;
     o.at = r->p;
     o.seen = &seen;
-    o.rest = NULL;
+    o.extra = NULL;
     o.step.up = r->path;
     if (count > 64) {
         size_t size = (count + 63u) / 64u * sizeof seen;

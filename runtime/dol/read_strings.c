@@ -8,6 +8,8 @@ static bool is_number(const dol_Type *t)
 
 bool dol_needs_conversion(Reader *r, const dol_Type *type)
 {
+    if (type->kind == DOL_KIND_BOOL && dol_is_at(r, '['))
+        return true;
     return (is_number(type) || type->flags & DOL_NUMERIC || type->kind == DOL_KIND_BOOL ||
             type->kind == DOL_KIND_LIST || type->kind == DOL_KIND_SET) &&
            dol_is_at(r, '"');
@@ -16,11 +18,12 @@ bool dol_needs_conversion(Reader *r, const dol_Type *type)
 bool dol_skip_blank(Reader *r, const dol_Field *f)
 {
     /* A form sends an empty input as the empty string. Only a required text can take that. */
-    bool is_text = dol_named(f->type)->kind == DOL_KIND_STRING;
-    if (is_text || !dol_is_at(r, '"') || r->end - r->p < 2 || r->p[1] != '"')
+    const dol_Type *t = dol_named(f->type);
+    if (t->kind == DOL_KIND_STRING)
         return false;
-    r->p += 2;
-    return true;
+    /* React Hook Form gives `false` for a group of checkboxes of which none is ticked. */
+    return dol_accept_word(r, "\"\"") ||
+           ((t->kind == DOL_KIND_LIST || t->kind == DOL_KIND_SET) && dol_accept_word(r, "false"));
 }
 
 static bool is_word(dol_String text, const char *lower)
@@ -42,6 +45,19 @@ static bool read_bool(Reader *r, dol_String text, const char *at, bool *out)
             return true;
     }
     return dol_fail(r, DOL_ISSUE_TYPE, at, "expected true or false", "");
+}
+
+/* A hidden input before a checkbox of the same name sends a value for when it is not ticked. */
+static bool read_last_bool(Reader *r, void *out)
+{
+    bool good = dol_open(r, '[');
+    for (bool first = true; good && (first || !dol_closes(r, ']')); first = false) {
+        dol_String text;
+        const char *at = r->p;
+        good = (first || dol_expect(r, ',')) && dol_scan_string(r, &text) &&
+               read_bool(r, text, at, out);
+    }
+    return good;
 }
 
 /* A key that is not repeated gives a list one item. */
@@ -66,6 +82,8 @@ bool dol_read_converted(Reader *r, const dol_Type *type, void *out)
     int64_t number;
     if (dol_has_items(type))
         return read_single(r, type, out);
+    if (dol_is_at(r, '['))
+        return read_last_bool(r, out);
     if (!dol_scan_string(r, &text))
         return false;
     if (type->kind == DOL_KIND_BOOL)

@@ -39,18 +39,59 @@ def _line_error(issue: Issue) -> dict[str, Any]:
     }
 
 
+@cache
+def _schema_of(cls: type[Value]) -> dict[str, Any]:
+    return cls.json_schema()
+
+
+def _selected(data: Any, schema: Any, definitions: dict[str, Any], is_instance: bool) -> Any:
+    """Returns `data` without those fields of the instances in it that `schema` does not declare."""
+    if isinstance(data, Record):
+        data, is_instance = data.to_dict(), True
+    if not isinstance(data, (dict, list, tuple)) or not isinstance(schema, dict):
+        return data
+    others = [s for s in schema.get("anyOf", ()) if s != {"type": "null"}]
+    if "$ref" in schema or len(others) == 1:
+        inner = definitions[schema["$ref"].removeprefix(_DEFS)] if "$ref" in schema else others[0]
+        return _selected(data, inner, definitions, is_instance)
+    if not isinstance(data, dict):
+        return [_selected(item, schema.get("items"), definitions, is_instance) for item in data]
+    declared, other = schema.get("properties", {}), schema.get("additionalProperties")
+    drops = is_instance and other is False and "patternProperties" not in schema
+    return {
+        key: _selected(item, declared.get(key, other), definitions, is_instance)
+        for key, item in data.items()
+        if key in declared or not drops
+    }
+
+
 def _validate(cls: type[Value], lax: bool, data: object) -> Value:
     if isinstance(data, cls):
         return data
-    # As in pydantic, `response_model` selects its fields from an instance of another class.
-    if isinstance(data, Record) and issubclass(cls, Record) and data._dol_keys and cls._dol_keys:
-        data = {key: item for key, item in data.to_dict().items() if key in cls._dol_keys}
-    # Parameters in a path, a query or a header are strings, which pydantic's lax mode converts.
     try:
-        return cls._dol_read(data, lax and isinstance(data, str), _MAX_DEPTH)
+        try:
+            # Parameters in a path, a query or a header are strings, which the lax mode converts.
+            return cls._dol_read(data, lax and isinstance(data, str), _MAX_DEPTH)
+        except ValidationError as error:
+            if all(issue.code != "unknown_key" for issue in error.issues):
+                raise
+        # As in pydantic, `response_model` selects its fields from instances of other classes.
+        schema = _schema_of(cls)
+        return cls._dol_read(_selected(data, schema, schema.get("$defs", {}), False), False)
     except ValidationError as error:
         lines = [_line_error(issue) for issue in error.issues]
     raise _core.ValidationError.from_exception_data(cls.__name__, lines)
+
+
+def _validator(cls: type[Value], lax: bool) -> Any:
+    # For a union, the function's name becomes a part of `loc`.
+    function: Any = partial(_validate, cls, lax)
+    function.__name__ = cls.__name__
+    return _core.core_schema.no_info_plain_validator_function(function)
+
+
+def _is_null(value: object) -> bool:
+    return value is None or isinstance(value, _runtime.Some) and value.value is None
 
 
 def _may_omit_fields(value: Any, info: Any) -> bool:
@@ -64,7 +105,7 @@ def _may_omit_fields(value: Any, info: Any) -> bool:
         parts = [getattr(value, name) for name in value.__slots__]
     else:
         return isinstance(value, System)
-    if isinstance(value, Record) and info.exclude_none and None in parts:
+    if isinstance(value, Record) and info.exclude_none and any(map(_is_null, parts)):
         return True
     if isinstance(value, Record) and omits_defaults and value.__new__.__kwdefaults__:
         return True
@@ -79,7 +120,7 @@ def _field_keys(value: Record, info: Any) -> dict[str, str]:
     for name, key in keys.items():
         if key not in keys and key in (info.exclude or ()):
             raise TypeError(f"cannot exclude the JSON key {key!r}; name the attribute {name!r}")
-    return {n: k for n, k in keys.items() if not info.exclude_none or getattr(value, n) is not None}
+    return {n: k for n, k in keys.items() if not (info.exclude_none and _is_null(getattr(value, n)))}
 
 
 def _map_key(key: Any) -> str:
@@ -123,9 +164,11 @@ _DICT = _core.SchemaSerializer(_core.core_schema.dict_schema(values_schema=_PAIR
 
 def _serialization(cls: type[Value]) -> Any:
     def write(value: Any, info: Any) -> Any:
-        # A date or a Decimal is no instance of its class.
-        index = value._dol_index if isinstance(value, Value) else cls._dol_index
-        return _filtered((value, json.loads(_runtime.binding.encode(index, value))), info)
+        # Writing another class could show the fields that this one omits. In a union, the error
+        # makes pydantic try the next member.
+        if isinstance(value, Record) and not isinstance(value, cls):
+            raise TypeError(f"expected {cls.__qualname__}, not {type(value).__qualname__}")
+        return _filtered((value, json.loads(_runtime.binding.encode(cls._dol_index, value))), info)
 
     return _serializer(write)
 
@@ -139,10 +182,9 @@ def core_schema(cls: type[Value]) -> Any:
     # With a reference, pydantic does not repeat the JSON Schema at each use. The class of a case
     # gets none: it shares the schema of its enumeration, but must not share the validator.
     name = cls.json_schema()["$ref"].removeprefix(_DEFS) if "_dol_index" in vars(cls) else None
-    validator = _core.core_schema.no_info_plain_validator_function
     return _core.core_schema.lax_or_strict_schema(
-        lax_schema=validator(partial(_validate, cls, True)),
-        strict_schema=validator(partial(_validate, cls, False)),
+        lax_schema=_validator(cls, True),
+        strict_schema=_validator(cls, False),
         ref=name and _reference(name),
         serialization=_serialization(cls),
     )

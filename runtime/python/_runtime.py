@@ -31,6 +31,7 @@ _classes: dict[int, type[Value]] = {}
 _host_names: Sequence[str] = ()
 _clock: tuple[int, Callable[..., object]] | None = None  # the index of `now`, and Timestamp
 _host: object = None
+_losses = 0  # how many texts `_to_native` has converted with a loss
 
 
 class _Default:
@@ -102,9 +103,20 @@ def _decimal_of(micros: int) -> Decimal:
     return Decimal(f"{'-' * (micros < 0)}{whole}.{fraction:06}".rstrip("0"))
 
 
+def _kept(kind: type, text: str) -> str:
+    """Returns `text` without what the class `kind` cannot hold.
+
+    A UUID has no case. A datetime has microseconds, and a leap second becomes the moment before it.
+    """
+    if kind is UUID:
+        return text.lower()
+    if kind is not datetime or len(text) < 27 and text[17:19] != "60":
+        return text
+    return re.sub(r"(?<=\.\d{6})\d+", "", re.sub(r"(?<=[Tt].{6})60(\.\d+)?", "59.999999", text))
+
+
 def _datetime_of(text: str) -> datetime:
-    """Drops the digits after the microseconds. A leap second becomes the moment before it."""
-    return datetime.fromisoformat(re.sub(r"(?<=T.{6})60(\.\d+)?", "59.999999", text.upper()))
+    return datetime.fromisoformat(text.upper())
 
 
 # For the types that Python has a class for: that class, and the conversions to and from the one
@@ -123,13 +135,17 @@ def _from_native(cls: type[Value], value: object) -> object:
     if isinstance(value, kind) or kind is Decimal and type(value) in (str, int):
         return convert(value)
     if isinstance(value, str):
-        return value
+        return _kept(kind, value)
     return (f"expected {kind.__name__}, not {type(value).__name__}",)
 
 
 def _to_native(cls: type[Value], field: object) -> object:
+    global _losses
+    kind, _, convert = _NATIVE[cls._dol_name]
+    if isinstance(field, str) and field != (field := _kept(kind, field)):
+        _losses += 1
     try:
-        return _NATIVE[cls._dol_name][2](field)
+        return convert(field)
     except ValueError:
         raise _errors.mismatch(cls._dol_name, (), "range", "the year must be 1 or later") from None
 
@@ -198,7 +214,10 @@ class Value:
 
     @classmethod
     def _dol_decode(cls, text: str | bytes | bytearray | memoryview, has_strings: bool) -> Self:
+        losses = _losses
         value: Self = binding.decode(cls._dol_index, text, has_strings)
+        if _losses != losses:  # the rules must hold for what is left, and encoding checks them
+            binding.encode(cls._dol_index, value)
         return value
 
     def to_json(self) -> str:
@@ -218,7 +237,14 @@ class Value:
         elif hasattr(strings, "getlist"):  # Django, Flask
             lists: Any = strings
             strings = [(key, value) for key in lists for value in lists.getlist(key)]
-        return cls._dol_read(strings if isinstance(strings, Mapping) else _grouped(strings), True)
+        data = strings if isinstance(strings, Mapping) else _grouped(strings)
+        if keys := getattr(cls, "_dol_keys", None):
+            # The other members are skipped or refused. In the environment, they need not be UTF-8.
+            data = {
+                key.encode(errors="replace").decode(): value if key in keys else ""
+                for key, value in data.items()
+            }
+        return cls._dol_read(data, True)
 
     @classmethod
     def _dol_read(cls, data: object, has_strings: bool, max_depth: int = 0) -> Self:
@@ -337,7 +363,7 @@ class Variant(Record):
     @classmethod
     def _dol_decode(cls, text: str | bytes | bytearray | memoryview, has_strings: bool) -> Self:
         """The class of a case accepts only that case."""
-        value = binding.decode(cls._dol_index, text, has_strings)
+        value: object = super()._dol_decode(text, has_strings)
         if isinstance(value, cls):
             return value
         message = f"expected {cls.__qualname__}, not {type(value).__qualname__}"

@@ -285,7 +285,8 @@ static bool option(Conversion *c, const Plan *p, PyObject *o, char *out)
 {
     if (!(WRITE(bool, out) = o != Py_None))
         return true;
-    if (!dol_py_needs_some(p->type))
+    if (!dol_py_needs_some(p->type) ||
+        (p->type->elem->kind == DOL_KIND_OPTION && !is_a(c, o, HELPER_SOME)))
         return convert(c, p->elem, o, out + p->type->offset);
     return is_a(c, o, HELPER_SOME) ? unwrap(c, p->elem, o, out + p->type->offset)
                                    : expected(c, "Some or None", o);

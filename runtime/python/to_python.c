@@ -95,6 +95,19 @@ static PyObject *list(Binding *b, const Plan *p, dol_List l, uint32_t depth)
     return out;
 }
 
+/* Returns `o`, a set or a dict, if it has all `count` keys. Keys that differ as text can be equal
+   in Python, such as one UUID in both cases, or one instant with two offsets. */
+static PyObject *complete(Binding *b, const Plan *p, PyObject *o, uint32_t count)
+{
+    if (!o || PyObject_Size(o) == (Py_ssize_t)count)
+        return o;
+    Py_DECREF(o);
+    const dol_Type *key = p->type->kind == DOL_KIND_MAP ? p->type->key : p->type->elem;
+    dol_py_raise(PyObject_CallFunction(dol_py_helper(b, HELPER_MISMATCH), "s()ss", key->name,
+                                       "duplicate_key", "has two spellings of the same value"));
+    return NULL;
+}
+
 static PyObject *map(Binding *b, const Plan *p, dol_List l, uint32_t depth)
 {
     PyTypeObject *cls = (PyTypeObject *)dol_py_helper(b, HELPER_FROZEN_DICT);
@@ -110,7 +123,7 @@ static PyObject *map(Binding *b, const Plan *p, dol_List l, uint32_t depth)
         Py_XDECREF(key);
         Py_XDECREF(item);
     }
-    return out;
+    return complete(b, p, out, l.len);
 }
 
 static PyObject *native(Binding *b, const Plan *p, const char *value, uint32_t depth)
@@ -138,7 +151,7 @@ static PyObject *collection(Binding *b, const Plan *p, const char *value, uint32
         return items;
     PyObject *set = PyFrozenSet_New(items);
     Py_DECREF(items);
-    return set;
+    return complete(b, p, set, dol_list_load(value).len);
 }
 
 static PyObject *wrapped(Binding *b, Helper cls, const Plan *p, const char *value, uint32_t depth)

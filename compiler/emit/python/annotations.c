@@ -47,7 +47,10 @@ static const char *option_or_result(PyWriter *w, const HType *t, PyDirection d)
         return arena_printf(a, "_dol.Ok[%s] | _dol.Err[%s]",
                             py_annotation(w, t->cases.data[0].fields.data[0].type, d), text);
     bool may_be_none = second->kind == HT_UNIT || json_is_option(second);
-    return arena_printf(a, may_be_none ? "_dol.Some[%s] | None" : "%s | None", text);
+    if (!may_be_none)
+        return arena_printf(a, "%s | None", text);
+    return arena_printf(a, "_dol.Some[%s] | %s", text,
+                        d != PY_RESULT && json_is_option(second) ? text : "None");
 }
 
 static const char *collection(PyWriter *w, const HType *t, PyDirection d)

@@ -102,10 +102,9 @@ static void write_imports(PyWriter *w)
     py_line(w, "\nfrom . import _runtime as _dol");
     for (uint32_t i = 1; i < py->modules.len; i++) {
         const char *name = py->modules.data[i]->name;
-        if (!w->module->name) {
-            py_line(w, "from . import %s", name);
-            vec_push(py->arena, &w->module->exported, name);
-        }
+        /* Not in __all__, where `decimal` or `time` would hide Python's own module. */
+        if (!w->module->name)
+            py_line(w, "from . import %s as %s", name, name);
         if (w->module->imports[i])
             py_line(w, "from . import %s as _dol_module_%s", name, name);
     }

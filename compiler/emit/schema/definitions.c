@@ -7,11 +7,9 @@
 static const struct {
     const char *type, *format;
     bool in_strict;
-} formats[] = {{"formats.Email", "email", true},
-               {"formats.Uri", "uri", false},
-               {"formats.Uuid", "uuid", true},
-               {"formats.Date", "date", true},
-               {"formats.DateTime", "date-time", true}};
+} formats[] = {{"formats.Email", "email", true},        {"formats.Uri", "uri", false},
+               {"formats.Uuid", "uuid", true},          {"formats.Date", "date", true},
+               {"formats.DateTime", "date-time", true}, {"formats.Regex", "regex", false}};
 
 static bool is_name_char(char c)
 {

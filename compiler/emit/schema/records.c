@@ -3,6 +3,7 @@
 
 #include "eval/json.h"
 #include "hir/json_type.h"
+#include "regex/language.h"
 
 /* Record types from the prelude that libdol's JSON reader also accepts in string form (see
    runtime/dol/read_time.c). */
@@ -100,33 +101,87 @@ static bool excludes_declared_key(Schema *s, const Cond *c, const Part *rest,
     return strlen(key) == c->constant->str.len && node_get(properties, key);
 }
 
-/* Describes the undeclared keys of `object` by the field with @json(rest), the subject `v`. */
-static void add_rest(Schema *s, Node *object, Node *properties, Subject v)
+/* Returns the schema of the rest map `v` as if it were an object of its own, or NULL if its type is
+   not to be described. */
+static const Node *rest_map(Schema *s, const Node *properties, Subject v)
 {
-    Arena *a = s->arena;
     /* The number of keys, and whether one is present, would include the declared keys. */
-    Conds conjuncts = cond_operands(a, v.cond, COND_AND);
+    Conds conjuncts = cond_operands(s->arena, v.cond, COND_AND);
     v.cond = cond_bool(true);
     for (uint32_t i = 0; i < conjuncts.len; i++) {
         const Cond *c = conjuncts.data[i];
         if (c->kind == COND_ALL && !c->negated && v.typed)
-            v.cond = cond_and(a, v.cond, c);
+            v.cond = cond_and(s->arena, v.cond, c);
         else if (!excludes_declared_key(s, c, v.part, properties))
             cond_drop(c);
     }
-    if (!v.typed || s->strict)
-        return;
-    const Node *map = schema_collection(s, v);
-    node_set(a, object, "additionalProperties", node_get(map, "additionalProperties"));
-    if (!node_get(map, "propertyNames"))
-        return;
-    Node *declared = node_array(a), *alternatives = node_array(a);
+    return v.typed && !s->strict ? schema_collection(s, v) : NULL;
+}
+
+/* Returns the pattern that is the only rule of the keys of the rest map `v`, or NULL. */
+static const HExpr *key_pattern(Schema *s, Subject v)
+{
+    const Cond *c = schema_constraints(s, part_root(s->arena, v.part->type->key));
+    bool is_plain = c->kind == COND_MATCHES && !c->negated &&
+                    !c->part->parent->parent; /* else an underlying type may have rules too */
+    return is_plain && strlen(c->constant->str.text) == c->constant->str.len ? c->constant : NULL;
+}
+
+/* Whether `patternProperties` sorts the keys into rests[0, n) as DOL does. It applies to declared
+   keys too, and applies every pattern that matches. */
+static bool patterns_select(Schema *s, const Node *properties, const Subject *rests, uint32_t n)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        const HExpr *pattern = key_pattern(s, rests[i]);
+        if (!pattern)
+            return false;
+        for (uint32_t k = 0; k < properties->members.len; k++) {
+            const char *key = properties->members.data[k].key;
+            if (regex_matches(pattern->str.regex, key, strlen(key)))
+                return false;
+        }
+        for (uint32_t k = 0; k < i; k++)
+            if (!regex_excludes((RegexTest){pattern->str.regex, false},
+                                (RegexTest){key_pattern(s, rests[k])->str.regex, false}))
+                return false;
+    }
+    return true;
+}
+
+/* Describes the undeclared keys of `object` by the `n` fields with @json(rest). */
+static void add_rests(Schema *s, Node *object, const Node *properties, const Subject *rests,
+                      uint32_t n)
+{
+    Arena *a = s->arena;
+    Node *patterns = node_object(a), *values = node_array(a);
+    Node *declared = node_array(a), *names = node_array(a);
+    bool is_exact = patterns_select(s, properties, rests, n - 1), limits_names = true;
     for (uint32_t i = 0; i < properties->members.len; i++)
         node_append(a, declared, node_string(a, properties->members.data[i].key));
     if (declared->members.len)
-        node_append(a, alternatives, node_with(a, "enum", declared));
-    node_append(a, alternatives, node_get(map, "propertyNames"));
-    node_set(a, object, "propertyNames", schema_any_of(s, alternatives));
+        node_append(a, names, node_with(a, "enum", declared));
+    for (uint32_t i = 0; i < n; i++) {
+        const Node *map = rest_map(s, properties, rests[i]);
+        if (!map)
+            continue;
+        Node *value = node_get(map, "additionalProperties"), *name = node_get(map, "propertyNames");
+        if (is_exact && i + 1 < n)
+            node_set(a, patterns, key_pattern(s, rests[i])->str.text, value);
+        else
+            node_append(a, values, value);
+        limits_names &= name != NULL;
+        if (name)
+            node_append(a, names, name);
+    }
+    if (!values->members.len)
+        return;
+    if (!is_exact)
+        schema_drop_rest_order(s, rests->part->parent->type);
+    if (patterns->members.len)
+        node_set(a, object, "patternProperties", patterns);
+    node_set(a, object, "additionalProperties", schema_any_of(s, values));
+    if (limits_names)
+        node_set(a, object, "propertyNames", schema_any_of(s, names));
 }
 
 /* Describes the payload of the Option `v`, whose None is an absent key. */
@@ -157,7 +212,7 @@ Node *schema_object(Schema *s, Subject v, Fields fields)
     Split split = split_by_field(s, v, fields);
     Node *n = schema_type(s, v.typed, "object");
     Node *properties = node_object(a), *required = node_array(a);
-    Subject rest = {0};
+    VEC(Subject) rests = {0};
     if (fields.tag) {
         node_set(a, properties, fields.tag, schema_name(s, fields.case_name));
         node_append(a, required, node_string(a, fields.tag));
@@ -165,7 +220,7 @@ Node *schema_object(Schema *s, Subject v, Fields fields)
     for (uint32_t i = 0; i < fields.len; i++) {
         Subject field = {part_child(a, v.part, fields.first_step + i), split.by_field[i], v.typed};
         if (fields.data[i].json_rest)
-            rest = field;
+            vec_push(a, &rests, field);
         else
             add_field(s, properties, required, &fields.data[i], field);
     }
@@ -175,8 +230,8 @@ Node *schema_object(Schema *s, Subject v, Fields fields)
         node_set(a, n, "required", required);
     if (v.typed && (!fields.open || s->strict))
         node_set(a, n, "additionalProperties", node_literal(a, "false"));
-    if (rest.part)
-        add_rest(s, n, properties, rest);
+    if (rests.len)
+        add_rests(s, n, properties, rests.data, rests.len);
     add_cross_field(s, n, v, fields, split.others, schema_object);
     return n;
 }

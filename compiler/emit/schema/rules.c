@@ -1,6 +1,8 @@
 /* Finds the conditions of a type's constraints, and lists the rules that the schema leaves out. */
 #include "emit/schema/schema.h"
 
+#include "hir/json_type.h"
+
 static Rule *rule_of(Schema *s, const HConjunct *conjunct)
 {
     Rule *rule = map_get(&s->rules, map_key(conjunct));
@@ -17,6 +19,8 @@ const Cond *schema_constraints(Schema *s, Part *part)
     const Cond *all = cond_bool(true);
     for (uint32_t i = 0; i < part->type->constraints.len; i++) {
         const HConstraint *c = &part->type->constraints.data[i];
+        if (strcmp(c->name, JSON_REST_ORDER) == 0)
+            continue; /* see schema_drop_rest_order */
         for (uint32_t j = 0; j < c->conjuncts.len; j++) {
             Rule *rule = rule_of(s, &c->conjuncts.data[j]);
             const Cond *cond = cond_of_rule(s->program, rule, part);
@@ -28,6 +32,13 @@ const Cond *schema_constraints(Schema *s, Part *part)
         }
     }
     return all;
+}
+
+void schema_drop_rest_order(Schema *s, const HType *t)
+{
+    for (uint32_t i = 0; i < t->constraints.len; i++)
+        if (strcmp(t->constraints.data[i].name, JSON_REST_ORDER) == 0)
+            rule_of(s, t->constraints.data[i].conjuncts.data)->unchecked = true;
 }
 
 /* Appends to `list` the laws that a state of type `t` must satisfy when it is read. */

@@ -52,6 +52,8 @@ Node *schema_document(Schema *s, Node *n, const char *doc);
 /* ---- rules.c ---- */
 /* Returns the condition that the constraints of the part's type put on it. */
 const Cond *schema_constraints(Schema *s, Part *part);
+/* Records that the schema lets an undeclared key of `t` have the value of any of its rest maps. */
+void schema_drop_rest_order(Schema *s, const HType *t);
 /* Returns the type's documentation, and a Markdown list of its rules that the schema does not
    check; or NULL if it has neither. Call it after the type has been described. */
 const char *schema_description(Schema *s, const HType *t);

@@ -36,14 +36,14 @@ static void signature(Out *o, const HFunc *f, const char *arrow)
     out_str(o, muts ? "]" : "");
 }
 
-static void declare_system(WGen *g, Out *o, const HType *state)
+static void declare_system(WApi api, Out *o, const HType *state)
 {
     dts_begin(o, state, DTS_OUTPUT, "interface");
     out_str(o, " {\n");
     bool has_free = false;
-    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        const HFunc *f = g->hp->funcs.data[i];
-        if (!wasm_is_shown(g, f) || f->kind != HF_SYSTEM || f->locals.data[0]->type != state)
+    for (uint32_t i = 0; i < api.hp->funcs.len; i++) {
+        const HFunc *f = api.hp->funcs.data[i];
+        if (!wasm_is_shown(api, f) || f->kind != HF_SYSTEM || f->locals.data[0]->type != state)
             continue;
         dts_doc(o, f->doc, 4);
         const char *name = strrchr(f->name, '.') + 1;
@@ -88,7 +88,7 @@ static void schema(Out *o, const JsEntry *entries, uint32_t n)
 /* Declares `n` entries as nested objects, so that `a.b.f` becomes member `f` of object `b` in
    object `a`. The entries must be sorted by name, and their names must share the first `at`
    bytes. */
-static void tree(WGen *g, Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned indent)
+static void tree(WApi api, Out *o, const JsEntry *e, uint32_t n, size_t at, unsigned indent)
 {
     for (uint32_t count; n; e += count, n -= count) {
         const char *part = e->name + at;
@@ -100,7 +100,7 @@ static void tree(WGen *g, Out *o, const JsEntry *e, uint32_t n, size_t at, unsig
         if (leaf)
             dts_doc(o, e->doc, indent);
         out_repeat(o, ' ', indent);
-        dts_key(o, arena_strndup(g->arena, part, len));
+        dts_key(o, arena_strndup(api.hp->arena, part, len));
         out_str(o, ": ");
         if (leaf && e->type) {
             schema(o, e, count);
@@ -111,7 +111,7 @@ static void tree(WGen *g, Out *o, const JsEntry *e, uint32_t n, size_t at, unsig
         }
         if (inner) {
             out_str(o, leaf ? " & {\n" : "{\n");
-            tree(g, o, e + leaf, count - leaf, at + len + 1, indent + 2);
+            tree(api, o, e + leaf, count - leaf, at + len + 1, indent + 2);
             out_repeat(o, ' ', indent);
             out_char(o, '}');
         }
@@ -121,9 +121,9 @@ static void tree(WGen *g, Out *o, const JsEntry *e, uint32_t n, size_t at, unsig
 
 /* ---- host functions ---- */
 
-static const HHost *import_at(const WGen *g, uint32_t i)
+static const HHost *import_at(WApi api, uint32_t i)
 {
-    return (const HHost *)(uintptr_t)g->imports.entries[i].key;
+    return (const HHost *)(uintptr_t)api.imports->entries[i].key;
 }
 
 static void host(Out *o, const HHost *h)
@@ -147,28 +147,28 @@ static void host(Out *o, const HHost *h)
     out_char(o, '\n');
 }
 
-static bool is_first_of_module(const WGen *g, uint32_t i)
+static bool is_first_of_module(WApi api, uint32_t i)
 {
     for (uint32_t j = 0; j < i; j++)
-        if (strcmp(import_at(g, j)->module, import_at(g, i)->module) == 0)
+        if (strcmp(import_at(api, j)->module, import_at(api, i)->module) == 0)
             return false;
     return true;
 }
 
-static void hosts(WGen *g, Out *o)
+static void hosts(WApi api, Out *o)
 {
     out_str(o, "\n/** The functions that the module imports from the host. */\n"
                "export interface Hosts {\n");
-    for (uint32_t i = 0; i < g->imports.len; i++) {
-        if (!is_first_of_module(g, i))
+    for (uint32_t i = 0; i < api.imports->len; i++) {
+        if (!is_first_of_module(api, i))
             continue;
-        const char *module = import_at(g, i)->module;
+        const char *module = import_at(api, i)->module;
         out_str(o, "  ");
         dts_key(o, module);
         out_str(o, "?: {\n");
-        for (uint32_t j = i; j < g->imports.len; j++)
-            if (strcmp(import_at(g, j)->module, module) == 0)
-                host(o, import_at(g, j));
+        for (uint32_t j = i; j < api.imports->len; j++)
+            if (strcmp(import_at(api, j)->module, module) == 0)
+                host(o, import_at(api, j));
         out_str(o, "  }\n");
     }
     out_str(o, "}\n");
@@ -179,24 +179,24 @@ static void hosts(WGen *g, Out *o)
 typedef VEC(const HType *) Types;
 
 /* Declares the types that the host can see, and returns them. */
-static Types declare_types(WGen *g, Out *o, const JsEntries *entries)
+static Types declare_types(WApi api, Out *o, const JsEntries *entries)
 {
     Types declared = {0};
-    bool *shown = wasm_shown_types(g);
+    bool *shown = wasm_shown_types(api);
     for (uint32_t i = 0; i < entries->len; i++)
         if (entries->data[i].type)
-            wasm_show_type(g, shown, entries->data[i].type);
-    for (uint32_t i = 0; i < g->hp->types.len; i++) {
-        HType *t = g->hp->types.data[i];
-        if (wasm_is_state(g->hp, t)) {
-            declare_system(g, o, t);
+            wasm_show_type(api, shown, entries->data[i].type);
+    for (uint32_t i = 0; i < api.hp->types.len; i++) {
+        HType *t = api.hp->types.data[i];
+        if (wasm_is_state(api.hp, t)) {
+            declare_system(api, o, t);
         } else if (shown[i] && wasm_has_name(t) && !t->json.box) {
             dts_declare(o, t, DTS_OUTPUT);
             dts_declare(o, t, DTS_INPUT);
         } else {
             continue;
         }
-        vec_push(g->arena, &declared, t);
+        vec_push(api.hp->arena, &declared, t);
     }
     return declared;
 }
@@ -221,7 +221,7 @@ static void declare_export(Out *o, const JsExport *e, const Types *declared)
         out_printf(o, "export { %s$ as %s }\n", e->name, e->name);
 }
 
-static void declare_loader(WGen *g, const char *name, EmitFiles *files)
+static void declare_loader(WApi api, const char *name, EmitFiles *files)
 {
     Out o = {0};
     out_printf(&o,
@@ -231,26 +231,26 @@ static void declare_loader(WGen *g, const char *name, EmitFiles *files)
                "export type { DolInput, DolIssue, DolJson, DolResult, DolSchema, Hosts, Module } "
                "from './%s.js'\n",
                name, name, name);
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.loader.d.ts", name), &o);
+    wasm_add_file(api, files, arena_printf(api.hp->arena, "%s.loader.d.ts", name), &o);
 }
 
-void wasm_dts(WGen *g, const char *name, EmitFiles *files)
+void wasm_dts(WApi api, const char *name, EmitFiles *files)
 {
     Out o = {0};
     out_printf(&o, "// Types of %s.js, made by dolc.\n", name);
-    JsEntries entries = js_entries(g);
-    Types declared = declare_types(g, &o, &entries);
+    JsEntries entries = js_entries(api);
+    Types declared = declare_types(api, &o, &entries);
     out_str(&o, "\nexport interface Module {\n");
-    tree(g, &o, entries.data, entries.len, 0, 2);
+    tree(api, &o, entries.data, entries.len, 0, 2);
     out_str(&o, "}\n\n");
-    JsExports exports = js_exports(g, &entries);
+    JsExports exports = js_exports(api, &entries);
     for (uint32_t i = 0; i < exports.len; i++)
         declare_export(&o, &exports.data[i], &declared);
-    hosts(g, &o);
+    hosts(api, &o);
     out_bytes(&o, dts_files[0].bytes, dts_files[0].len);
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.d.ts", name), &o);
+    wasm_add_file(api, files, arena_printf(api.hp->arena, "%s.d.ts", name), &o);
     EmitFile for_require = files->data[files->len - 1];
-    for_require.path = arena_printf(g->arena, "%s.d.cts", name);
-    vec_push(g->arena, files, for_require);
-    declare_loader(g, name, files);
+    for_require.path = arena_printf(api.hp->arena, "%s.d.cts", name);
+    vec_push(api.hp->arena, files, for_require);
+    declare_loader(api, name, files);
 }

@@ -203,6 +203,8 @@ static void index_signature(Out *o, const Members *m, const HField *rest, DtsFor
         if (!m->fields[i].json_rest)
             fill(o, json_is_safe_integer(&m->fields[i]) ? " | 1 | number" : " | 1",
                  m->fields[i].type, NULL, form);
+        else if (&m->fields[i] != rest)
+            fill(o, " | 1", json_named(m->fields[i].type)->elem, NULL, form);
 }
 
 /* `indent` is that of the closing brace. */
@@ -218,6 +220,8 @@ static void object(Out *o, const Members *m, DtsForm form, unsigned indent)
     }
     for (uint32_t i = 0; i < m->count; i++) {
         const HField *f = &m->fields[i];
+        if (f->json_rest && i != json_next_rest(m->fields, 0, m->count))
+            continue; /* one index signature serves all rest maps */
         dts_doc(o, f->doc, indent + 2);
         out_repeat(o, ' ', indent + 2);
         if (f->json_rest)

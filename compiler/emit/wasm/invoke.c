@@ -8,23 +8,6 @@
 
 enum { FUNCTION_SIZE = 24, PARAM_SIZE = 12, MODULE_SIZE = 24 };
 
-/* Whether `f` is a function of the standard library that a JavaScript package merely uses. */
-static bool is_library_helper(const WGen *g, const HFunc *f)
-{
-    if (!(g->options->beside & (BESIDE_JS | BESIDE_DTS)) || g->options->with_main || !f->span.lo)
-        return false;
-    const SourceFile *file = sources_find(&g->session->sources, f->span.lo);
-    return file && file->is_std && !hir_is_requested(g->hp, f->module);
-}
-
-bool wasm_is_shown(const WGen *g, const HFunc *f)
-{
-    bool selected = !g->options->export_count && !is_library_helper(g, f);
-    for (uint32_t i = 0; i < g->options->export_count; i++)
-        selected |= strcmp(g->options->exports[i], f->name) == 0;
-    return selected && emit_can_export(f);
-}
-
 /* ---- dol_Function descriptors ---- */
 
 /* Generates the adapter dol_Function.invoke for `fn`, and returns its index in the function table.
@@ -83,14 +66,6 @@ static void put_row(WGen *g, uint32_t at, const HFunc *fn)
 }
 
 /* ---- exports ---- */
-
-bool wasm_is_state(const HProgram *p, const HType *t)
-{
-    for (uint32_t i = 0; i < p->systems.len; i++)
-        if (p->systems.data[i]->state == t)
-            return true;
-    return false;
-}
 
 static WExpr slot_address(WFunc *f, uint32_t offset)
 {
@@ -265,11 +240,6 @@ static void export_runtime(WGen *g, const char *name)
                             arena_printf(g->arena, "dol_%s", name));
 }
 
-bool wasm_is_listed(const WGen *g, const HType *t)
-{
-    return !g->options->export_count && layout_is_public(t) && hir_is_requested(g->hp, t->module);
-}
-
 /* Exports dol_types, a table with the address of each public type's descriptor, and the functions
    that take such an address. JavaScript also needs those for the arguments of functions. */
 static void export_types(WGen *g)
@@ -278,7 +248,7 @@ static void export_types(WGen *g)
     VEC(uint32_t) types = {0};
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
         HType *t = g->hp->types.data[i];
-        if (wasm_is_listed(g, t))
+        if (wasm_is_listed(wasm_api(g), t))
             vec_push(g->arena, &types, wasm_descriptor(g, t));
     }
     uint32_t rows = wasm_data_space(g, (size_t)types.len * 4, 4);
@@ -320,11 +290,11 @@ void wasm_exports(WGen *g)
                                          "error_at", "error_text", "abandon"};
     uint32_t n = 0, next = 0;
     for (uint32_t i = 0; i < g->hp->funcs.len; i++)
-        n += wasm_is_shown(g, g->hp->funcs.data[i]);
+        n += wasm_is_shown(wasm_api(g), g->hp->funcs.data[i]);
     uint32_t rows = wasm_data_space(g, (size_t)n * FUNCTION_SIZE, 4);
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
         HFunc *fn = g->hp->funcs.data[i];
-        if (!wasm_is_shown(g, fn))
+        if (!wasm_is_shown(wasm_api(g), fn))
             continue;
         uint32_t row = rows + FUNCTION_SIZE * next++;
         put_row(g, row, fn);

@@ -2,7 +2,7 @@
 #ifndef DOLC_EMIT_WASM_JS_H
 #define DOLC_EMIT_WASM_JS_H
 
-#include "emit/wasm/wasm.h"
+#include "emit/wasm/api.h"
 
 /* ---- js_names.c ---- */
 
@@ -13,7 +13,7 @@ typedef struct JsEntry {
     const HType *type;
 } JsEntry;
 typedef VEC(JsEntry) JsEntries;
-JsEntries js_entries(WGen *g); /* sorted by name */
+JsEntries js_entries(WApi api); /* sorted by name */
 
 /* A named export of the package, which is the node of the tree with the qualified name `node`. */
 typedef struct JsExport {
@@ -22,7 +22,7 @@ typedef struct JsExport {
 typedef VEC(JsExport) JsExports;
 /* Returns an export for the first component of each module's name, and one for each top-level item
    of a requested module whose name is not otherwise taken. */
-JsExports js_exports(WGen *g, const JsEntries *entries);
+JsExports js_exports(WApi api, const JsEntries *entries);
 /* Writes a qualified name as a chain of subscripts, as in ["shop"]["Order"]. */
 void js_subscripts(Out *o, const char *name);
 

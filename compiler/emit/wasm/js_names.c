@@ -52,18 +52,18 @@ static int compare_entries(const void *a, const void *b)
     return strcmp(((const JsEntry *)a)->name, ((const JsEntry *)b)->name);
 }
 
-JsEntries js_entries(WGen *g)
+JsEntries js_entries(WApi api)
 {
     JsEntries all = {0};
-    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        const HFunc *f = g->hp->funcs.data[i];
-        if (wasm_is_shown(g, f) && f->kind != HF_SYSTEM)
-            vec_push(g->arena, &all, ((JsEntry){f->name, f->module, f->doc, f, NULL}));
+    for (uint32_t i = 0; i < api.hp->funcs.len; i++) {
+        const HFunc *f = api.hp->funcs.data[i];
+        if (wasm_is_shown(api, f) && f->kind != HF_SYSTEM)
+            vec_push(api.hp->arena, &all, ((JsEntry){f->name, f->module, f->doc, f, NULL}));
     }
-    for (uint32_t i = 0; i < g->hp->types.len; i++) {
-        const HType *t = g->hp->types.data[i];
-        if (wasm_is_listed(g, t) && !t->has_fun && !wasm_is_state(g->hp, t))
-            vec_push(g->arena, &all, ((JsEntry){t->name, t->module, t->doc, NULL, t}));
+    for (uint32_t i = 0; i < api.hp->types.len; i++) {
+        const HType *t = api.hp->types.data[i];
+        if (wasm_is_listed(api, t) && !t->has_fun && !wasm_is_state(api.hp, t))
+            vec_push(api.hp->arena, &all, ((JsEntry){t->name, t->module, t->doc, NULL, t}));
     }
     if (all.len)
         qsort(all.data, all.len, sizeof *all.data, compare_entries);
@@ -85,13 +85,14 @@ static bool is_taken(const char *name)
 }
 
 /* Adds an export for the component of `name` that starts at byte `at`. */
-static void add_export(WGen *g, JsExports *all, const char *name, size_t at)
+static void add_export(WApi api, JsExports *all, const char *name, size_t at)
 {
     size_t n = strcspn(name + at, ".");
-    Out id = {.arena = g->arena};
+    Out id = {.arena = api.hp->arena};
     js_identifier(&id, name + at, n);
     if (id.data && !is_taken(id.data))
-        vec_push(g->arena, all, ((JsExport){id.data, arena_strndup(g->arena, name, at + n)}));
+        vec_push(api.hp->arena, all,
+                 ((JsExport){id.data, arena_strndup(api.hp->arena, name, at + n)}));
 }
 
 /* Sorts by name. Among equal names, a module's comes first. */
@@ -104,16 +105,16 @@ static int compare_exports(const void *left, const void *right)
     return order ? order : strcmp(a->node, b->node);
 }
 
-JsExports js_exports(WGen *g, const JsEntries *entries)
+JsExports js_exports(WApi api, const JsEntries *entries)
 {
     JsExports all = {0}, unique = {0};
     for (uint32_t i = 0; i < entries->len; i++) {
         const JsEntry *e = &entries->data[i];
         size_t n = strlen(e->module);
-        add_export(g, &all, e->name, 0);
-        if (hir_is_requested(g->hp, e->module) && strncmp(e->name, e->module, n) == 0 &&
+        add_export(api, &all, e->name, 0);
+        if (hir_is_requested(api.hp, e->module) && strncmp(e->name, e->module, n) == 0 &&
             e->name[n] == '.')
-            add_export(g, &all, e->name, n + 1);
+            add_export(api, &all, e->name, n + 1);
     }
     if (all.len)
         qsort(all.data, all.len, sizeof *all.data, compare_exports);
@@ -122,7 +123,7 @@ JsExports js_exports(WGen *g, const JsEntries *entries)
         for (end = i + 1; end < all.len && strcmp(all.data[end].name, first.name) == 0;)
             end++;
         if (!strchr(first.node, '.') || strcmp(first.node, all.data[end - 1].node) == 0)
-            vec_push(g->arena, &unique, first);
+            vec_push(api.hp->arena, &unique, first);
     }
     return unique;
 }

@@ -104,7 +104,7 @@ void wasm_layout_json(WGen *g, const char *name, EmitFiles *files)
     Out o = {0};
     const char *sep = "\n";
     out_str(&o, "{\n  \"types\": {");
-    const bool *shown = wasm_shown_types(g);
+    const bool *shown = wasm_shown_types(wasm_api(g));
     for (uint32_t i = 0; i < g->hp->types.len; i++) {
         if (!shown[i])
             continue;
@@ -115,12 +115,12 @@ void wasm_layout_json(WGen *g, const char *name, EmitFiles *files)
     out_str(&o, "\n  },\n  \"functions\": {");
     sep = "\n";
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        if (!wasm_is_shown(g, g->hp->funcs.data[i]))
+        if (!wasm_is_shown(wasm_api(g), g->hp->funcs.data[i]))
             continue;
         out_str(&o, sep);
         function(g, &o, g->hp->funcs.data[i]);
         sep = ",\n";
     }
     out_str(&o, "\n  }\n}\n");
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.layout.json", name), &o);
+    wasm_add_file(wasm_api(g), files, arena_printf(g->arena, "%s.layout.json", name), &o);
 }

@@ -1,6 +1,7 @@
 # Sources of emit/wasm/: add each .c and .h here, sorted.
 if BINARYEN
 libdolc_sources += \
+    compiler/emit/wasm/api.c compiler/emit/wasm/api.h \
     compiler/emit/wasm/arith.c compiler/emit/wasm/binaryen.c compiler/emit/wasm/binaryen.h \
     compiler/emit/wasm/call.c compiler/emit/wasm/check.c compiler/emit/wasm/consts.c \
     compiler/emit/wasm/data.c compiler/emit/wasm/dts.c compiler/emit/wasm/dts_types.c \
@@ -19,10 +20,11 @@ unit_programs += tests/compiler/emit/wasm/test_wasm
 tests_compiler_emit_wasm_test_wasm_SOURCES = tests/compiler/emit/wasm/test_wasm.c
 endif
 wasm_js_runtime = \
-    compiler/emit/wasm/js/call.js compiler/emit/wasm/js/errors.js compiler/emit/wasm/js/hints.js \
-    compiler/emit/wasm/js/hosts.js compiler/emit/wasm/js/instance.js compiler/emit/wasm/js/load.js \
-    compiler/emit/wasm/js/memory.js compiler/emit/wasm/js/objects.js compiler/emit/wasm/js/read.js \
-    compiler/emit/wasm/js/schema.js compiler/emit/wasm/js/types.js compiler/emit/wasm/js/write.js
+    compiler/emit/wasm/js/call.js compiler/emit/wasm/js/dates.js compiler/emit/wasm/js/errors.js \
+    compiler/emit/wasm/js/hints.js compiler/emit/wasm/js/hosts.js compiler/emit/wasm/js/instance.js \
+    compiler/emit/wasm/js/load.js compiler/emit/wasm/js/memory.js compiler/emit/wasm/js/objects.js \
+    compiler/emit/wasm/js/read.js compiler/emit/wasm/js/schema.js compiler/emit/wasm/js/types.js \
+    compiler/emit/wasm/js/write.js
 EXTRA_DIST += $(wasm_js_runtime) compiler/emit/wasm/js/common.d.ts
 
 # The files that --emit js and --emit dts copy are built in.

@@ -97,14 +97,12 @@ static bool write_module(WGen *g, EmitFiles *files)
 
 static bool write_beside(WGen *g, EmitFiles *files)
 {
-    static const struct {
-        unsigned flag;
-        void (*write)(WGen *g, const char *name, EmitFiles *files);
-    } all[] = {
-        {BESIDE_JS, wasm_package}, {BESIDE_DTS, wasm_dts}, {BESIDE_LAYOUT, wasm_layout_json}};
-    for (size_t i = 0; i < sizeof all / sizeof *all; i++)
-        if (g->options->beside & all[i].flag)
-            all[i].write(g, base_name(g), files);
+    if (g->options->beside & BESIDE_JS)
+        wasm_package(g, base_name(g), files);
+    if (g->options->beside & BESIDE_DTS)
+        wasm_dts(wasm_api(g), base_name(g), files);
+    if (g->options->beside & BESIDE_LAYOUT)
+        wasm_layout_json(g, base_name(g), files);
     return !(g->options->beside & BESIDE_WIT) || wasm_wit(g, base_name(g), files);
 }
 

@@ -1,18 +1,11 @@
 /* Writes the JavaScript package, whose runtime is in js/. Also finds the types visible to the host,
    which the files generated alongside the module (such as the .d.ts and .wit files) describe. */
 #include "emit/wasm/js.h"
+#include "emit/wasm/wasm.h"
 
 #include "emit/wasm/js_files.h"
 
 #include <string.h>
-
-void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text)
-{
-    EmitFile f = {path, arena_strndup(g->arena, text->data ? text->data : "", text->len),
-                  text->len};
-    vec_push(g->arena, files, f);
-    out_free(text);
-}
 
 /* Writes base64 without padding (RFC 4648, section 4). */
 static void write_base64(Out *o, const EmitFile *file)
@@ -47,15 +40,15 @@ static void write_main(WGen *g, const char *name, EmitFiles *files)
     out_str(&o, "')\n\nexport const load = async (source = embedded, hosts) =>\n"
                 "  instantiate(await compile(source), hosts)\n\n"
                 "const tree = instantiate(embedded)\n");
-    JsEntries entries = js_entries(g);
-    JsExports exports = js_exports(g, &entries);
+    JsEntries entries = js_entries(wasm_api(g));
+    JsExports exports = js_exports(wasm_api(g), &entries);
     for (uint32_t i = 0; i < exports.len; i++) {
         const JsExport *e = &exports.data[i];
         out_printf(&o, "const %s$ = tree", e->name);
         js_subscripts(&o, e->node);
         out_printf(&o, "\nexport { %s$ as %s }\n", e->name, e->name);
     }
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.js", name), &o);
+    wasm_add_file(wasm_api(g), files, arena_printf(g->arena, "%s.js", name), &o);
 }
 
 /* Appends a file of the runtime without its imports and without the word `export`. */
@@ -79,9 +72,9 @@ static void write_inline(Out *o, const char *path)
    same name, and each must come after those that it imports. */
 static void write_common_js(WGen *g, const char *name, EmitFiles *files)
 {
-    static const char *const parts[] = {"errors.js",   "objects.js", "memory.js", "types.js",
-                                        "hints.js",    "read.js",    "write.js",  "hosts.js",
-                                        "instance.js", "schema.js",  "call.js",   "load.js"};
+    static const char *const parts[] = {
+        "errors.js", "objects.js", "dates.js",    "memory.js", "types.js", "hints.js", "read.js",
+        "write.js",  "hosts.js",   "instance.js", "schema.js", "call.js",  "load.js"};
     Out o = {0};
     out_printf(&o, "// %s.js as CommonJS. Made by dolc.\n'use strict'\n", name);
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
@@ -94,14 +87,14 @@ static void write_common_js(WGen *g, const char *name, EmitFiles *files)
         "Object.assign(exports, { free, restore, snapshot, DolError, DolTrap, ValidationError })\n"
         "exports.load = async (source = embedded, hosts) =>\n"
         "  instantiate(await compile(source), hosts)\n");
-    JsEntries entries = js_entries(g);
-    JsExports exports = js_exports(g, &entries);
+    JsEntries entries = js_entries(wasm_api(g));
+    JsExports exports = js_exports(wasm_api(g), &entries);
     for (uint32_t i = 0; i < exports.len; i++) {
         out_printf(&o, "exports.%s = tree", exports.data[i].name);
         js_subscripts(&o, exports.data[i].node);
         out_char(&o, '\n');
     }
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.cjs", name), &o);
+    wasm_add_file(wasm_api(g), files, arena_printf(g->arena, "%s.cjs", name), &o);
 }
 
 static void write_loader(WGen *g, const char *name, EmitFiles *files)
@@ -113,7 +106,7 @@ static void write_loader(WGen *g, const char *name, EmitFiles *files)
                "export const load = async (source = new URL('./%s.wasm', import.meta.url), hosts) "
                "=>\n  instantiate(await compile(source), hosts)\n",
                name, common, name);
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.loader.js", name), &o);
+    wasm_add_file(wasm_api(g), files, arena_printf(g->arena, "%s.loader.js", name), &o);
 }
 
 static const char *version(const WGen *g)
@@ -161,7 +154,7 @@ static void write_package(WGen *g, const char *name, EmitFiles *files)
                    name);
     out_printf(&o, "    \"%s.wasm\"\n  ],\n  \"engines\": {\n    \"node\": \">=18\"\n  }\n}\n",
                name);
-    wasm_add_file(g, files, "package.json", &o);
+    wasm_add_file(wasm_api(g), files, "package.json", &o);
 }
 
 void wasm_package(WGen *g, const char *name, EmitFiles *files)
@@ -173,46 +166,4 @@ void wasm_package(WGen *g, const char *name, EmitFiles *files)
         vec_push(g->arena, files,
                  ((EmitFile){arena_printf(g->arena, "dol/%s", f->path), f->bytes, f->len}));
     write_package(g, name, files);
-}
-
-void wasm_show_type(const WGen *g, bool *shown, const HType *t)
-{
-    if (shown[t->id] || wasm_is_state(g->hp, t)) /* the host sees a system only as a handle */
-        return;
-    shown[t->id] = true;
-    if (t->elem)
-        wasm_show_type(g, shown, t->elem);
-    if (t->key)
-        wasm_show_type(g, shown, t->key);
-    for (uint32_t i = 0; i < t->fields.len; i++)
-        wasm_show_type(g, shown, t->fields.data[i].type);
-    for (uint32_t i = 0; i < t->cases.len; i++)
-        for (uint32_t j = 0; j < t->cases.data[i].fields.len; j++)
-            wasm_show_type(g, shown, t->cases.data[i].fields.data[j].type);
-}
-
-bool wasm_has_name(const HType *t)
-{
-    return t->kind == HT_RECORD ? t->origin != HR_TUPLE
-                                : t->kind == HT_VARIANT && t->variant_origin == HV_ENUM;
-}
-
-bool *wasm_shown_types(WGen *g)
-{
-    bool *shown = ARENA_ARRAY(g->arena, bool, g->hp->types.len + 1);
-    for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
-        const HFunc *f = g->hp->funcs.data[i];
-        if (!wasm_is_shown(g, f))
-            continue;
-        for (uint32_t j = 0; j < f->nparams; j++)
-            wasm_show_type(g, shown, f->locals.data[j]->type);
-        wasm_show_type(g, shown, f->result);
-    }
-    for (uint32_t i = 0; i < g->imports.len; i++) {
-        const HHost *h = (const HHost *)(uintptr_t)g->imports.entries[i].key;
-        for (uint32_t j = 0; j < h->params.len; j++)
-            wasm_show_type(g, shown, h->params.data[j].type);
-        wasm_show_type(g, shown, h->result);
-    }
-    return shown;
 }

@@ -108,7 +108,7 @@ static void export_section(WGen *g)
     for (uint32_t i = 0; i < g->hp->funcs.len; i++) {
         const HFunc *f = g->hp->funcs.data[i];
         Out types = {.arena = g->arena};
-        if (!wasm_is_shown(g, f))
+        if (!wasm_is_shown(wasm_api(g), f))
             continue;
         for (uint32_t k = 0; k < f->nparams; k++)
             out_printf(&types, "%s%s%s", k ? ", " : "",

@@ -15,6 +15,7 @@
 
 #include "emit/layout.h"
 #include "emit/targets.h"
+#include "emit/wasm/api.h"
 #include "emit/wasm/binaryen.h"
 #include "hir/hir.h"
 
@@ -290,22 +291,16 @@ static inline bool wasm_has_reflection(const WGen *g)
 {
     return g->options->beside || g->options->with_main;
 }
-bool wasm_is_shown(const WGen *g, const HFunc *f);     /* whether `f` is exported to the host */
-bool wasm_is_listed(const WGen *g, const HType *t);    /* whether `t` is in the table dol_types */
-bool wasm_is_state(const HProgram *p, const HType *t); /* whether `t` is the state of a system */
+static inline WApi wasm_api(const WGen *g)
+{
+    return (WApi){g->hp, g->options, &g->imports};
+}
 
-/* ---- package.c, dts.c, wit.c, layout_json.c: companion files (EmitOptions.beside) ---- */
+/* ---- package.c, wit.c, layout_json.c: companion files (EmitOptions.beside) ---- */
 /* Adds the JavaScript package to `files`. */
 void wasm_package(WGen *g, const char *name, EmitFiles *files);
-void wasm_add_file(WGen *g, EmitFiles *files, const char *path, Out *text); /* frees `text` */
-void wasm_dts(WGen *g, const char *name, EmitFiles *files);
 bool wasm_wit(WGen *g, const char *name, EmitFiles *files); /* false after an error */
 void wasm_layout_json(WGen *g, const char *name, EmitFiles *files);
-bool wasm_has_name(const HType *t); /* whether `t` is a declared record or enumeration */
-/* Returns an array of flags, indexed by HType.id, that marks the types visible to the host: those
-   in the signatures of exported and imported functions, and all types that they contain. */
-bool *wasm_shown_types(WGen *g);
-void wasm_show_type(const WGen *g, bool *shown, const HType *t); /* marks `t` and its parts too */
 
 /* ---- stack.c, trim.c, optimize.c: these need the complete module ---- */
 bool wasm_stack_suffices(WGen *g); /* whether no call can overflow the shadow stack */

@@ -204,7 +204,7 @@ static void resource(Wit *w, const HSystem *s)
         const HFunc *f = w->g->hp->funcs.data[i];
         bool method = f->kind == HF_SYSTEM && f->locals.data[0]->type == s->state;
         bool makes = f->kind != HF_SYSTEM && f->result == s->state;
-        if (!wasm_is_shown(w->g, f) || (!method && !makes))
+        if (!wasm_is_shown(wasm_api(w->g), f) || (!method && !makes))
             continue;
         out_str(w->o, "    ");
         id(w->o, claim(w->g, &taken, strrchr(f->name, '.') + 1, "function"));
@@ -287,7 +287,7 @@ static bool none_holds_itself(const Wit *w)
 static void name_types(Wit *w)
 {
     HProgram *p = w->g->hp;
-    const bool *shown = wasm_shown_types(w->g);
+    const bool *shown = wasm_shown_types(wasm_api(w->g));
     w->names = ARENA_ARRAY(w->g->arena, const char *, p->types.len);
     for (uint32_t i = 0; i < p->types.len; i++)
         if (shown[i] && wasm_has_name(p->types.data[i]))
@@ -314,7 +314,8 @@ static void interface(Wit *w)
         resource(w, p->systems.data[i]);
     for (uint32_t i = 0; i < p->funcs.len; i++) {
         const HFunc *f = p->funcs.data[i];
-        if (!wasm_is_shown(w->g, f) || f->kind == HF_SYSTEM || wasm_is_state(p, f->result))
+        if (!wasm_is_shown(wasm_api(w->g), f) || f->kind == HF_SYSTEM ||
+            wasm_is_state(p, f->result))
             continue;
         out_str(w->o, "  ");
         id(w->o, claim(w->g, &w->taken, f->name, "function"));
@@ -339,6 +340,6 @@ bool wasm_wit(WGen *g, const char *name, EmitFiles *files)
     out_str(&o, " {");
     hosts(&w);
     out_str(&o, "\n  export api;\n}\n");
-    wasm_add_file(g, files, arena_printf(g->arena, "%s.wit", name), &o);
+    wasm_add_file(wasm_api(g), files, arena_printf(g->arena, "%s.wit", name), &o);
     return true;
 }

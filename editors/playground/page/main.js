@@ -3,6 +3,7 @@ import { Editor, element } from './editor.js'
 import { embedded, fromFragment, toFragment } from './encoding.js'
 import { crashText, notice, renderProblem, renderResult } from './output.js'
 import { Runner } from './runner.js'
+import { asJson } from './yaml.js'
 
 const FILE = 'playground.dol'
 const DOCUMENT = 'document.json'
@@ -18,6 +19,7 @@ const COMMANDS = {
   c: () => ['compile', FILE, '--target', 'c', '-o', 'out'],
   schema: () => ['compile', FILE, '--target', 'json-schema', '-o', '-'],
   python: () => ['compile', FILE, '--target', 'python', '-o', 'out'],
+  typescript: () => ['compile', FILE, '--target', 'wasm', '--emit', 'dts', '-o', 'out/playground.wasm'],
   rust: () => ['compile', FILE, '--target', 'rust', '-o', 'out'],
   format: () => ['fmt', FILE],
   validate: ({ type }) => ['check', FILE, '--data', DOCUMENT, ...(type ? ['--as', type] : [])],
@@ -127,7 +129,13 @@ class Playground {
     const args = COMMANDS[name]({ expression, type: byId('type').value.trim() })
     const line = `$ dolc ${args.map(quoted).join(' ')}`
     this.#show(line, 'running')
-    const files = { [FILE]: source, [DOCUMENT]: byId('document').value }
+    const files = { [FILE]: source }
+    try {
+      if (args.includes(DOCUMENT)) files[DOCUMENT] = asJson(byId('document').value)
+    } catch (error) {
+      this.#runner.cancel()
+      return this.#show(line, 'failed', notice(`Cannot read the YAML document: ${error.message}`))
+    }
     const result = await this.#runner.run([...args, '--color', 'always'], files)
     if (number !== this.#latestCommand) return
     if (!result) return this.#show(line, 'stopped')

@@ -42,7 +42,9 @@ function spell(c, inClass) {
 // A part of a pattern is its text and a function that returns a string that may match it.
 const part = (text, example = character) => ({ text, example });
 const literal = (c, inClass) => part(spell(c, inClass), () => c);
-const named = () => part(`\\${pick('dDwWsS')}`);
+const PROPERTIES = ['L', 'Lu', 'Ll', 'LC', 'Letter', 'N', 'Nd', 'P', 'Pd', 'S', 'Sc', 'Z', 'Zs', 'C', 'Cc',
+  'Cf', 'Co', 'Cn', 'gc=So', 'General_Category=Punctuation', 'sc=Latn', 'Script=Common', 'sc=Ogham'];
+const named = () => part(below(3) ? `\\${pick('dDwWsS')}` : `\\${pick('pP')}{${pick(PROPERTIES)}}`);
 
 function classItem() {
   const ends = [character(), character()].sort((a, b) => a.codePointAt(0) - b.codePointAt(0));
@@ -197,7 +199,8 @@ function addDolAnswers(cases) {
 // Versions of Node differ on flags in groups, and on two groups with one name.
 function isLeftOut({ pattern, answer }) {
   if (answer === 'unsupported')
-    return /\(\?(<?[=!]|[ims-]|<[\w$]*[^ -[\]-~])|\\[1-9kpP]/.test(pattern);
+    return /\(\?(<?[=!]|[ims-]|<[\w$]*[^ -[\]-~])|\\[1-9k]/.test(pattern) ||
+      [...pattern.matchAll(/\\[pP]{([^}]*)}/g)].some(([, name]) => !PROPERTIES.includes(name));
   return answer === 'too large' || (answer === 'invalid' && /(\(\?<\w+>)[^]*\1/.test(pattern));
 }
 

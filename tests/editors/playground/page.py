@@ -144,7 +144,12 @@ def a_schema_is_imported_and_a_document_is_validated(page):
     paste("document", '{"age": 17}')
     state, output = page.command("validate")
     assert state == "failed" and "value >= 18" in output, output
-    for language, declaration in ("python", "class Person"), ("rust", "pub struct Person"):
+    for yaml, wanted in (("age: 18", "succeeded"), ("age: 17", "failed"), ("age: [", "failed"),
+                         ("age: 9007199254740993", "failed")):
+        paste("document", yaml)
+        assert page.command("validate")[0] == wanted, yaml
+    for language, declaration in (("python", "class Person"), ("rust", "pub struct Person"),
+                                  ("typescript", "export type Person")):
         state, output = page.command(language)
         assert state == "succeeded" and declaration in output and "dol_fail(" not in output, output
     page.picture("imported")

@@ -3,10 +3,23 @@
 export const MAX_ISSUES = 100 // DOL_MAX_ISSUES in dol.h
 const ISSUES_IN_MESSAGE = 10
 
-export class DolError extends Error {}
+const KINDS = Symbol.for('dol.errorKinds')
+
+// A program can load a package twice, with `import` and with `require`. `instanceof` therefore
+// compares names, not prototypes.
+export class DolError extends Error {
+  static get [KINDS]() { return ['DolError'] }
+
+  static [Symbol.hasInstance](value) {
+    if (!Object.hasOwn(this, KINDS)) return Function.prototype[Symbol.hasInstance].call(this, value)
+    return value?.constructor?.[KINDS]?.includes(this[KINDS][0]) ?? false
+  }
+}
 
 // A call ended with a trap. `at` is "file.dol:line:column".
 export class DolTrap extends DolError {
+  static get [KINDS]() { return ['DolTrap', 'DolError'] }
+
   constructor({ kind, at, message, values = [], violations = [] }, options) {
     super(`${kind}${at ? ` at ${at}` : ''}${message ? `: ${message}` : ''}`, options)
     this.name = 'DolTrap'
@@ -16,6 +29,8 @@ export class DolTrap extends DolError {
 
 // A text or a value is not valid for its type. `truncated` means that there are more issues.
 export class ValidationError extends DolError {
+  static get [KINDS]() { return ['ValidationError', 'DolError'] }
+
   constructor({ issues, truncated, cause }) {
     super(summary(issues, truncated), cause === undefined ? undefined : { cause })
     this.name = 'ValidationError'

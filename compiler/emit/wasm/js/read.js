@@ -1,6 +1,7 @@
 // Converts a value in the module's memory to JavaScript. The result is what JSON.parse returns for
 // the value's JSON, except that 64-bit integers without safe limits are BigInts, that all floats are
 // numbers, and that a DateTime is a Date.
+import { dateOf } from './dates.js'
 import { put } from './objects.js'
 import {
   BOOL, BOX, CHAR, DECIMAL, ENUM, F32, F64, I16, I32, I64, I8, INSTANT, JSON_TEXT, LIST, MAP, NAMED,
@@ -45,10 +46,6 @@ const decimalText = (micros) => {
   const digits = `${micros < 0 ? -micros : micros}`.padStart(7, '0')
   return `${micros < 0 ? '-' : ''}${digits.slice(0, -6)}.${digits.slice(-6)}`.replace(/\.?0*$/, '')
 }
-
-// A Date has milliseconds, and no leap seconds.
-const dateOf = (text) => new Date(text.toUpperCase().replace(/(?<=T.{6})60(\.\d+)?/, '59.999')
-  .replace(/\.\d+/, (fraction) => fraction.padEnd(4, '0').slice(0, 4)))
 
 const readFields = (memory, { fields }, at, object) => {
   for (let i = 0; i < fields.length; i++) {

@@ -1,6 +1,7 @@
 // Writes a JavaScript value as JSON in UTF-8, for the module to decode. The module decides whether
 // the value is valid. The writer only reports the parts that JSON cannot represent, where
 // JSON.stringify would throw, drop them or change them silently.
+import { textOf } from './dates.js'
 import { MAX_ISSUES, messageOf, pointerOf } from './errors.js'
 import { MAX_BYTES, encoder } from './memory.js'
 import { classOf } from './objects.js'
@@ -168,7 +169,8 @@ export class Writer {
     if (ArrayBuffer.isView(value) && name !== 'DataView') return this.#array(hints, value)
     if (name === 'Date' && Number.isNaN(value.getTime()))
       return this.#refuse('this Date is invalid')
-    const text = typeof value.toJSON === 'function' ? value.toJSON() : null // Date, URL
+    if (name === 'Date') return this.#value(hints, textOf(value))
+    const text = typeof value.toJSON === 'function' ? value.toJSON() : null // URL
     if (typeof text === 'string') return this.#value(hints, text)
     if (name !== 'Object' && name !== 'Module') return this.#refuse(`a ${name} object is not data`)
     // The fields of a class instance may be getters of its prototype.
