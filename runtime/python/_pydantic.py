@@ -20,6 +20,7 @@ from ._runtime import Record, System, Value
 # Imported by name, so that type checkers do not need pydantic either.
 _core: Any = importlib.import_module("pydantic_core")
 _DEFS = "#/$defs/"
+_HAS_ALIAS_DEFAULT = tuple(map(int, _core.__version__.split(".")[:2])) >= (2, 33)
 # pydantic cannot serialize 255 levels. The rest is left for what a response wraps around a value.
 _MAX_DEPTH = 200
 
@@ -94,10 +95,15 @@ def _is_null(value: object) -> bool:
     return value is None or isinstance(value, _runtime.Some) and value.value is None
 
 
-def _may_omit_fields(value: Any, info: Any) -> bool:
-    """Whether exclude_none, exclude_unset or exclude_defaults concerns a field within `value`."""
+def _wants_names(info: Any) -> bool:
+    """Whether the caller has passed `by_alias=False`. Before pydantic 2.11, that was the default."""
+    return info.by_alias is False and _HAS_ALIAS_DEFAULT
+
+
+def _is_affected(value: Any, info: Any) -> bool:
+    """Whether by_alias or one of the options exclude_… concerns a field within `value`."""
     omits_defaults = info.exclude_unset or info.exclude_defaults
-    if not info.exclude_none and not omits_defaults:
+    if not info.exclude_none and not omits_defaults and not _wants_names(info):
         return False
     if isinstance(value, (Mapping, tuple, frozenset)):
         parts = list(value.items() if isinstance(value, Mapping) else value)
@@ -109,7 +115,9 @@ def _may_omit_fields(value: Any, info: Any) -> bool:
         return True
     if isinstance(value, Record) and omits_defaults and value.__new__.__kwdefaults__:
         return True
-    return any(_may_omit_fields(part, info) for part in parts)
+    if isinstance(value, Record) and _wants_names(info) and value._dol_keys not in (None, value.__slots__):
+        return True
+    return any(_is_affected(part, info) for part in parts)
 
 
 def _field_keys(value: Record, info: Any) -> dict[str, str]:
@@ -138,7 +146,7 @@ def _filtered(pair: tuple[Any, Any], info: Any) -> Any:
     `__all__`, negative indexes and the like.
     """
     value, data = pair
-    is_filtered = info.include is not None or info.exclude or _may_omit_fields(value, info)
+    is_filtered = info.include is not None or info.exclude or _is_affected(value, info)
     if not is_filtered or not isinstance(data, (dict, list)):
         return data
     options = {name: getattr(info, name) for name in _OPTIONS}
@@ -150,12 +158,13 @@ def _filtered(pair: tuple[Any, Any], info: Any) -> Any:
     elif isinstance(value, Record) and value._dol_keys is not None and isinstance(data, dict):
         keys = _field_keys(value, info)
         pairs = {n: (getattr(value, n), data[key]) for n, key in keys.items() if key in data}
+        keys = {name: name for name in keys} if _wants_names(info) else keys
     else:
         raise TypeError(f"cannot include or exclude parts of a {type(value).__qualname__}")
     return {keys[name]: item for name, item in _DICT.to_python(pairs, **options).items()}
 
 
-_OPTIONS = ("include", "exclude", "exclude_none", "exclude_unset", "exclude_defaults")
+_OPTIONS = ("include", "exclude", "exclude_none", "exclude_unset", "exclude_defaults", "by_alias")
 _serializer = partial(_core.core_schema.plain_serializer_function_ser_schema, info_arg=True)
 _PAIR = _core.core_schema.any_schema(serialization=_serializer(_filtered))
 _LIST = _core.SchemaSerializer(_core.core_schema.list_schema(_PAIR))

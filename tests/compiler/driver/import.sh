@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 49
+# CHECKS: 62
 # An imported module gives the verdicts of its schema, and marks what it leaves out.
 cd "$scratch" || exit 2
 
@@ -105,6 +105,33 @@ import api 0 <<'EOF'
 EOF
 valid User '{"if": null}'
 invalid User '{"if": 1}'
+
+import paths 0 <<'EOF'
+{"type": "object", "additionalProperties": false, "maxProperties": 2,
+ "patternProperties": {"^/": {"type": "integer"}, "^x-": {"type": "string", "format": "regex"}}}
+EOF
+valid Paths '{"/a": 1, "x-a": "(?=a)"}'
+invalid Paths '{"/a": "a"}'
+invalid Paths '{"x-a": 1}'
+invalid Paths '{"x-a": "("}'
+invalid Paths '{"a": "a"}'
+invalid Paths '{"/a": 1, "/b": 1, "x-a": ""}'
+
+import ambiguous 1 <<'EOF'
+{"type": "object", "patternProperties": {"a": {"type": "integer"}, "b": {"minimum": 1}}}
+EOF
+
+import pets 0 <<'EOF'
+{"openapi": "3.1.0", "components": {"schemas": {
+  "Pet": {"oneOf": [{"$ref": "#/components/schemas/Cat"}, {"$ref": "#/components/schemas/Dog"}],
+          "discriminator": {"propertyName": "kind", "mapping": {"dog": "#/components/schemas/Dog"}}},
+  "Cat": {"type": "object", "properties": {"kind": {"type": "string"}}},
+  "Dog": {"type": "object", "properties": {"kind": {"type": "string"}, "bark": {"type": "boolean"}}}}}}
+EOF
+has '@json(tag = "kind")'
+valid Pet '{"kind": "Cat", "bark": 1}'
+invalid Pet '{"kind": "dog", "bark": 1}'
+invalid Pet '{"kind": "Dog"}'
 
 import partial 3 <<'EOF'
 {"type": "object", "properties": {

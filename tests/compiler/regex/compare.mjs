@@ -196,11 +196,30 @@ function addDolAnswers(cases) {
   valid.forEach((c, i) => (c.answer = JSON.stringify(answers[i])));
 }
 
+// `formats.Regex` must accept what Node does. It does not know which properties and names exist.
+function wrongFormats(cases) {
+  const extended = (pattern) => edit(pattern, pick(['(?=a)', '(?<!a)', '\\1', '\\2', '\\k<g0>', '{2,1}']));
+  const patterns = cases.flatMap(({ pattern }) => [pattern, extended(pattern)]).filter((pattern) =>
+    !hasOtherProperty(pattern) &&
+    !/\(\?[ims-]|\(\?<[\w$]*[^ -[\]-~]|(\(\?<\w+>)[^]*\1/.test(pattern));
+  const file = `${directory}/patterns.jsonl`;
+  writeFileSync(file, patterns.map((pattern) => `${JSON.stringify(pattern)}\n`).join(''));
+  writeFileSync(`${directory}/p.dol`, 'module p\nuse formats.Regex\ntype P = Regex\n');
+  const { stdout } = spawnSync('dolc', ['check', `${directory}/p.dol`, '--data', file, '--as', 'p.P',
+    '--format', 'json'], { encoding: 'utf8', maxBuffer: 1 << 28 });
+  const refused = new Set(JSON.parse(stdout).diagnostics.map((d) => d.start.line - 1));
+  return patterns.filter((pattern, i) =>
+    refused.has(i) !== (nodeAnswer({ pattern, inputs: [] }) === 'invalid'));
+}
+
+const hasOtherProperty = (pattern) =>
+  [...pattern.matchAll(/\\[pP]{([^}]*)}/g)].some(([, name]) => !PROPERTIES.includes(name));
+
 // Versions of Node differ on flags in groups, and on two groups with one name.
 function isLeftOut({ pattern, answer }) {
   if (answer === 'unsupported')
     return /\(\?(<?[=!]|[ims-]|<[\w$]*[^ -[\]-~])|\\[1-9k]/.test(pattern) ||
-      [...pattern.matchAll(/\\[pP]{([^}]*)}/g)].some(([, name]) => !PROPERTIES.includes(name));
+      hasOtherProperty(pattern);
   return answer === 'too large' || (answer === 'invalid' && /(\(\?<\w+>)[^]*\1/.test(pattern));
 }
 
@@ -209,6 +228,8 @@ while (totals.patterns < count) {
   const cases = several(Math.min(BATCH, count - totals.patterns), newCase);
   addDolAnswers(cases);
   addNodeAnswers(cases);
+  for (const pattern of wrongFormats(cases))
+    if (totals.wrong++ < 10) console.log(`formats.Regex is wrong about ${JSON.stringify(pattern)}`);
   for (const c of cases) {
     totals.patterns++;
     if (!c.expected || isLeftOut(c)) totals['left out']++;

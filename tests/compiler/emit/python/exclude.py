@@ -84,5 +84,10 @@ class Filters(unittest.TestCase):
         dump = pydantic.TypeAdapter(f.Open).dump_python
         self.assertEqual(dump(f.Open.from_dict(data), exclude_none=True), data)
 
+    def test_by_alias(self):
+        team = f.Team.from_dict(TEAM)
+        self.assertEqual(pydantic.TypeAdapter(f.Team).dump_python(team, by_alias=False, mode="json"),
+                         Team(**TEAM).model_dump(by_alias=False, mode="json"))
+
 
 unittest.main()

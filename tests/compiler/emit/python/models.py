@@ -48,7 +48,25 @@ assert m.Search.from_strings([("tags", "a"), ("tags", "b")]).tags == ("a", "b")
 for key, value in ("limit", "5x"), ("limit", "1.5"), ("limit", "0"), ("archived", "maybe"), ("level", "2"):
     assert issue_of(lambda: m.Search.from_strings({key: value})).path == (key,)
 
+assert m.Search.from_strings([("archived", "0"), ("archived", "1")]).archived
+assert m.Search.from_strings({"tags": False}).tags == ()
+assert m.UserPatch.from_strings({"mail": "", "age": ""}).to_json() == '{"mail":null}'
+assert issue_of(lambda: m.UserPatch.from_strings({"name": ""})).limit == {"minLength": 2}
+assert issue_of(lambda: m.Search.from_strings({"limit": "1", "other": "\udce9"})).code == "unknown_key"
+assert m.UserPatch(mail="a@b.c").to_json() == '{"mail":"a@b.c"}' and "decimal" not in m.__all__
+
+# The rules hold for the values that Python has, not only for their texts.
+a, b = "aaaaaaaa-0000-0000-0000-000000000000", "bbbbbbbb-0000-0000-0000-000000000000"
+review = {"author": a, "approvers": [b.upper()], "opened": "2026-01-01T00:00:00.0000001Z",
+          "closed": "2026-01-02T00:00:00Z"}
+assert m.Review.from_dict(review).approvers == {UUID(b)}
+for change, code in [({"approvers": [b, b.upper()]}, "duplicate_key"), ({"approvers": [a.upper()]}, "constraint"),
+                     ({"closed": "2026-01-01T00:00:00.0000002Z"}, "constraint")]:
+    assert issue_of(lambda: m.Review.from_dict(review | change)).code == code
+assert issue_of(lambda: m.Review(**review | {"approvers": {a.upper()}})).code == "constraint"
+
 if sys.argv[1:] == ["web"]:
+    import pydantic
     from fastapi import Depends, FastAPI
     from fastapi.testclient import TestClient
 
@@ -78,7 +96,19 @@ if sys.argv[1:] == ["web"]:
     def echo(category: m.Category) -> m.Category:
         return category
 
+    @app.get("/directory", response_model=m.Directory)
+    def directory():
+        return {"users": {"a": [user, None]}}
+
     client = TestClient(app)
+    public, none = client.get("/directory").json()["users"]["a"]
+    assert public["name"] == user.name and "password_hash" not in public and none is None
+    try:
+        raise AssertionError(pydantic.TypeAdapter(m.PublicUser | None).dump_json(user))
+    except ValueError as error:
+        assert "expected PublicUser, not User" in str(error)
+    assert b"password_hash" in pydantic.TypeAdapter(m.PublicUser | m.User).dump_json(user)
+    assert pydantic.TypeAdapter(m.UserPatch).dump_python(m.UserPatch(mail=m.Some(None)), exclude_none=True) == {}
     for depth, status in (200, 200), (300, 422):
         category = None
         for _ in range(depth):

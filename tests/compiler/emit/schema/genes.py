@@ -4,6 +4,7 @@ Constants and values come from the same small pools, so that values often lie on
 values need not be valid: DOL's verdict is the expected answer.
 """
 import json
+import re
 
 TEXTS = ["", "a", "b", "ab", "a.b", "é", "éé", "😀", "a😀", "abc", "(a", "7", "ba", "abcde"]
 PATTERNS = ["^[a-z]+$", "b", "^a", r"^(?:a|é)*$", r"^a\.b$", "^.{2}$", r"^\d$", "^a|b$"]
@@ -233,17 +234,32 @@ class Named(Type):
         return self.inner.atom(f"{x}.value")
 
 
+class Matching(Type):
+    """The keys of a rest map that has another one after it."""
+
+    def __init__(self, module, pattern):
+        super().__init__(module, module.fresh("Key"))
+        self.texts = [text for text in TEXTS if re.search(pattern, text)]
+        module.declare(f"type {self.name} = String where value.matches({quoted(pattern)})")
+
+    def value(self):
+        return self.random.choice(self.texts)
+
+
 class Gene(Type):
     def __init__(self, module, depth):
         super().__init__(module, module.fresh("Gene"))
         options = [option for option in ("open", "omit_none", 'case = "kebab"')
                    if self.random.random() < 0.4]
-        self.fields, self.keys, self.rest, lines = {}, {}, None, []
+        self.fields, self.keys, self.rests, lines = {}, {}, [], []
         for _ in range(self.random.randint(1, 3)):
             lines.append(self.add_field(depth, 'case = "kebab"' in options))
         if "open" not in options and self.random.random() < 0.3:
-            self.rest = Map(module, module.text_key(), module.type(0))
-            lines.append(f"@json(rest) has rest: {self.rest.name}" + self.where(self.rest, "rest"))
+            patterns = self.random.sample(PATTERNS, self.random.choice([0, 0, 1, 2]))
+            for key in [*(Matching(module, pattern) for pattern in patterns), module.text_key()]:
+                name, rest = module.fresh("rest"), Map(module, key, module.type(0))
+                self.rests.append(rest)
+                lines.append(f"@json(rest) has {name}: {rest.name}" + self.where(rest, name))
         rule = self.condition("this") if self.random.random() < 0.5 else None
         lines += [f"constraint whole {{ {rule} }}"] if rule else []
         module.declare(attribute(options) + f"gene {self.name} {{\n" + "\n".join(lines) + "\n}")
@@ -264,8 +280,9 @@ class Gene(Type):
     def value(self):
         members = {self.keys[name]: self.module.value(field) for name, field in self.fields.items()
                    if self.random.random() > (0.02 if self.module.strict else 0.15)}
-        extra = self.rest.value() if self.rest else {"extra": 1} if self.module.errs() else {}
-        return {**members, **extra}
+        for rest in self.rests:
+            members.update(rest.value())
+        return members | {"extra": 1} if not self.rests and self.module.errs() else members
 
     def atom(self, x):
         name, field = self.random.choice(list(self.fields.items()))

@@ -1,8 +1,8 @@
 # RUN
-# CHECKS: 10
+# CHECKS: 11
 # SLOW
 # NEEDS: node npm chromium python3
-# Installs a generated package with npm, and uses it with tsc, Hono, esbuild, webpack and Vite.
+# Installs a generated package with npm, and uses it with tsc, Hono, React Hook Form and bundlers.
 set -u
 . "$srcdir/tests/harness/wasm.sh"
 . "$srcdir/tests/harness/browser.inc"
@@ -17,13 +17,17 @@ verdict() { # NAME COMMAND...
 }
 
 dolc compile "$here/forms.dol" --target wasm -O0 --emit js,dts -o forms/forms.wasm || exit 1
+dolc compile "$srcdir/tests/compiler/data/models.dol" --target wasm -O0 --emit js,dts \
+    -o models/models.wasm || exit 1
 npm install --prefer-offline --no-audit --no-fund --ignore-scripts >npm.log 2>&1 ||
     { echo "npm cannot install the tools"; exit 77; }
 # --install-links packs the folder as `npm publish` would, so a file that "files" omits is missed.
-npm install --prefer-offline --no-audit --no-fund --ignore-scripts --install-links ./forms || exit 1
+npm install --prefer-offline --no-audit --no-fund --ignore-scripts --install-links ./forms ./models ||
+    exit 1
 
 verdict "tsc --strict" node_modules/.bin/tsc
 verdict Hono node server.mjs
+verdict "React Hook Form" node form.mjs
 verdict "the bundlers build without warnings" node bundle.mjs
 
 echo '<!doctype html><body>' >out/index.html

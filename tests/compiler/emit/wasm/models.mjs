@@ -7,7 +7,12 @@ const folder = process.argv[2], require = createRequire(import.meta.url)
 const id = '00000000-0000-0000-0000-000000000000', eq = { op: 'eq', field: 'a' }
 assert.equal(require(`${folder}/package.json`).name, '@shop/rules')
 
-for (const m of [await import(pathToFileURL(`${folder}/models.js`)), require(folder)]) {
+const copies = [await import(pathToFileURL(`${folder}/models.js`)), require(folder)]
+const error = copies[0].Level.safeCheck(2).error
+assert.deepEqual(['DolError', 'ValidationError', 'DolTrap'].map((name) => error instanceof copies[1][name]),
+  [true, true, false])
+
+for (const m of copies) {
   const issueOf = (type, value) => type.safeCheck(value).error.issues[0]
   const kept = (type, value) => assert.deepEqual(type.check(value), value)
   kept(m.Category, { name: 'a', parent: { name: 'b', parent: null } })
@@ -22,6 +27,10 @@ for (const m of [await import(pathToFileURL(`${folder}/models.js`)), require(fol
   const user = m.User.check({ name: 'Al', id, password_hash: 'x', seen: '2026-01-31t12:00:00.5+02:00' })
   assert.deepEqual(user.seen, new Date(Date.UTC(2026, 0, 31, 10, 0, 0, 500)))
   assert.deepEqual(m.User.parse(JSON.stringify(user)), user)
+  assert.match(m.User.stringify(user), /"2026-01-31t12:00:00.5\+02:00"/)
+  user.seen.setUTCMilliseconds(0)
+  assert.match(m.User.stringify(user), /"2026-01-31T10:00:00.000Z"/)
+  kept(m.Routes, { filter: '(a)\\1', 'x-a': [], '/b': 1 })
   assert.equal(m.User.greeting(user), 'Hi Al')
 
   assert.deepEqual([m.Level.variants, m.Filter.variants], [[1, 5], ['eq', 'not', 'both']])
