@@ -41,8 +41,8 @@ def _line_error(issue: Issue) -> dict[str, Any]:
 
 
 @cache
-def _schema_of(cls: type[Value]) -> dict[str, Any]:
-    return cls.json_schema()
+def _schema_of(index: int) -> dict[str, Any]:
+    return _runtime._classes[index].json_schema()
 
 
 def _selected(data: Any, schema: Any, definitions: dict[str, Any], is_instance: bool) -> Any:
@@ -77,7 +77,7 @@ def _validate(cls: type[Value], lax: bool, data: object) -> Value:
             if all(issue.code != "unknown_key" for issue in error.issues):
                 raise
         # As in pydantic, `response_model` selects its fields from instances of other classes.
-        schema = _schema_of(cls)
+        schema = _schema_of(cls._dol_index)
         return cls._dol_read(_selected(data, schema, schema.get("$defs", {}), False), False)
     except ValidationError as error:
         lines = [_line_error(issue) for issue in error.issues]

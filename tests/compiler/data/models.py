@@ -44,7 +44,7 @@ ROWS = [
     ("Search", '{"limit":0}', ("/limit", "must be from 1 to 100", {"minimum": 1, "maximum": 100})),
     ("Routes", '{"filter":"^(?!a)[b-c]","x-a":[],"/b":1,"é":2}', SAME),
     ("Routes", '{"x-a":"","xa":""}', ("/xa", "expected an integer, found a string", None)),
-    ("Routes", '{"É":1}', ("/É", "must have the required format", {"pattern": "^[/\\p{Ll}]"})),
+    ("Routes", '{"É":1}', ("/É", r'must match the pattern "^[/\\p{Ll}]"', {"pattern": "^[/\\p{Ll}]"})),
     ("Routes", '{"x-a":1,"/b":1,"x-a":1}', ("/x-a", "duplicate key", None)),
     ("Routes", '{"filter":"[c-b]"}', ("/filter", "must be a regular expression", None)),
     ("Price", "12.50", '"12.5"'),
