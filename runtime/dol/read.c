@@ -308,7 +308,9 @@ static bool fill_missing(Reader *r, Object *o, const dol_Field *f)
     if (!f->absent || f->flags & DOL_REST) {
         memset(out, 0, f->type->size);
         return f->type->kind == DOL_KIND_OPTION || f->flags & DOL_REST ||
-               dol_fail(r, DOL_ISSUE_MISSING_KEY, o->at, "missing field ", f->key);
+               (r->from_strings
+                    ? dol_fail(r, DOL_ISSUE_MISSING_KEY, o->at, "is required", "")
+                    : dol_fail(r, DOL_ISSUE_MISSING_KEY, o->at, "missing field ", f->key));
     }
     memcpy(out, f->absent, f->type->size);
     return true;

@@ -45,10 +45,12 @@ def _documentation(cls: type[Record]) -> Any:
     document = cls.json_schema()
     schema = _inlined({"$ref": document["$ref"]}, document["$defs"])
     fields = {
-        f"field{i}": (Any, _pydantic.Field(None, alias=key, json_schema_extra=field))
+        f"field{i}": (Any, _pydantic.Field(field.get("default"), alias=key, json_schema_extra=field))
         for i, (key, field) in enumerate(schema.get("properties", {}).items())
     }
-    return _pydantic.create_model(cls.__name__ + "Strings", **fields)
+    # Required fields would make FastAPI report their absence itself, and echo the whole form.
+    config = {"json_schema_extra": {"required": schema.get("required", [])}}
+    return _pydantic.create_model(cls.__name__ + "Strings", __config__=config, **fields)
 
 
 def dependency(cls: type[Record], is_form: bool) -> Any:

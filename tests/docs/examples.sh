@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 48
+# CHECKS: 49
 # Every ```dol block of the documentation must compile without any diagnostic and be formatted. A
 # block that is only a part of a file is marked ```dol fragment. The pages of docs/diagnostics/ have
 # their own test.

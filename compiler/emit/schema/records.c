@@ -118,31 +118,36 @@ static const Node *rest_map(Schema *s, const Node *properties, Subject v)
     return v.typed && !s->strict ? schema_collection(s, v) : NULL;
 }
 
-/* Returns the pattern that is the only rule of the keys of the rest map `v`, or NULL. */
-static const HExpr *key_pattern(Schema *s, Subject v)
+/* Returns the pattern that says the same as the rules of the keys of the rest map `v`, or NULL. */
+static const char *key_pattern(Schema *s, Subject v)
 {
     const Cond *c = schema_constraints(s, part_root(s->arena, v.part->type->key));
-    bool is_plain = c->kind == COND_MATCHES && !c->negated &&
-                    !c->part->parent->parent; /* else an underlying type may have rules too */
-    return is_plain && strlen(c->constant->str.text) == c->constant->str.len ? c->constant : NULL;
+    if (c->kind < COND_PREFIX || c->kind > COND_MATCHES || c->negated ||
+        c->part->parent->parent) /* an underlying named type may have rules too */
+        return NULL;
+    const Node *keywords = schema_scalar_atom(s, c);
+    const Node *pattern = keywords ? node_get(keywords, "pattern") : NULL;
+    return pattern && strlen(pattern->text) == pattern->len ? pattern->text : NULL;
 }
 
 /* Whether `patternProperties` sorts the keys into rests[0, n) as DOL does. It applies to declared
    keys too, and applies every pattern that matches. */
 static bool patterns_select(Schema *s, const Node *properties, const Subject *rests, uint32_t n)
 {
+    RegexTest *tests = ARENA_ARRAY(s->arena, RegexTest, n + 1);
     for (uint32_t i = 0; i < n; i++) {
-        const HExpr *pattern = key_pattern(s, rests[i]);
-        if (!pattern)
+        const char *pattern = key_pattern(s, rests[i]);
+        RegexError error;
+        if (!pattern ||
+            !(tests[i].regex = regex_compile(s->arena, pattern, strlen(pattern), &error)))
             return false;
         for (uint32_t k = 0; k < properties->members.len; k++) {
             const char *key = properties->members.data[k].key;
-            if (regex_matches(pattern->str.regex, key, strlen(key)))
+            if (regex_matches(tests[i].regex, key, strlen(key)))
                 return false;
         }
         for (uint32_t k = 0; k < i; k++)
-            if (!regex_excludes((RegexTest){pattern->str.regex, false},
-                                (RegexTest){key_pattern(s, rests[k])->str.regex, false}))
+            if (!regex_excludes(tests[i], tests[k]))
                 return false;
     }
     return true;
@@ -166,7 +171,7 @@ static void add_rests(Schema *s, Node *object, const Node *properties, const Sub
             continue;
         Node *value = node_get(map, "additionalProperties"), *name = node_get(map, "propertyNames");
         if (is_exact && i + 1 < n)
-            node_set(a, patterns, key_pattern(s, rests[i])->str.text, value);
+            node_set(a, patterns, key_pattern(s, rests[i]), value);
         else
             node_append(a, values, value);
         limits_names &= name != NULL;

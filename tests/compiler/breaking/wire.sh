@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 69
+# CHECKS: 70
 # LONG
 # NEEDS: python3
 # What `dolc breaking` says about old writers and old readers must be what happens when one version

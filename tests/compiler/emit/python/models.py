@@ -49,6 +49,7 @@ for key, value in ("limit", "5x"), ("limit", "1.5"), ("limit", "0"), ("archived"
     assert issue_of(lambda: m.Search.from_strings({key: value})).path == (key,)
 
 assert m.Search.from_strings([("archived", "0"), ("archived", "1")]).archived
+assert issue_of(lambda: m.Line.from_strings({"price": "1", "quantity": ""})).message == "is required"
 assert m.Search.from_strings({"tags": False}).tags == ()
 assert m.UserPatch.from_strings({"mail": "", "age": ""}).to_json() == '{"mail":null}'
 assert issue_of(lambda: m.UserPatch.from_strings({"name": ""})).limit == {"minLength": 2}
@@ -127,3 +128,5 @@ if sys.argv[1:] == ["web"]:
     assert changed["mail"] is None and changed["born"] == "1990-02-03" and "password_hash" not in changed
     parameters = app.openapi()["paths"]["/query"]["get"]["parameters"]
     assert [one["name"] for one in parameters] == ["limit", "after", "archived", "tags", "level"]
+    assert parameters[0]["schema"]["default"] == 20
+    assert app.openapi()["components"]["schemas"]["LineStrings"]["required"] == ["price", "quantity"]

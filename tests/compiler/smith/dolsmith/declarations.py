@@ -87,6 +87,7 @@ class Declarations(Maker):
     def gene(self):
         make = self.pick((self.record_gene, self.record_gene, self.enum_gene, self.named_gene))
         make()
+        self.palette += [t for t in self.genes[-2:] if kinds.is_recursive(t)]
 
     def record_gene(self):
         t = Gene(self.name("G"), "record")
@@ -99,13 +100,26 @@ class Declarations(Maker):
                 tail = [f" where {name} <= {p.usual[1]}"]
             elif self.chance(0.15):
                 tail = [" = ", self.literal(p, True) or self.source(p)]
-            rows.append(Stmt(f"{self.json_name(t, name)}has {name}: {p}", *tail))
+            optional = "" if tail else self.json_optional(t, name, p)
+            rows.append(Stmt(f"{optional}{self.json_name(t, name)}has {name}: {p}", *tail))
+        if self.chance(self.RECURSIVE):
+            name, (p, link) = self.name("g"), self.link(t)
+            t.fields.append((name, p := option_of(p)))
+            t.extras["link"] = f"{t} {{ {name}: Some({link}), .. }}"
+            rows.append(Stmt(f"{self.json_optional(t, name, p)}has {name}: {p}"))
         options = [o for o in ("open", "omit_none") if self.chance(self.FOREIGN)]
         if "open" not in options and self.chance(self.FOREIGN):
-            name, p = self.name("g"), kinds.map_of(STRING, self.type(0, kinds.has_json))
-            t.fields.append((name, p))
-            t.json["rest"] = name
-            rows.append(Stmt(f"@json(rest) has {name}: {p}"))
+            keys = [(STRING, range(99))]  # with the lengths of the keys that a reader puts there
+            if self.chance(0.5):
+                short = Gene(self.name("G"), "named")
+                object.__setattr__(short, "inner", STRING)
+                self.declare(Stmt(f"type {short} = String where value.char_count() < 3"))
+                keys = [(short, range(3)), (STRING, range(3, 99))]
+            for key, lengths in keys:
+                name, p = self.name("g"), kinds.map_of(key, self.type(0, kinds.has_json))
+                t.fields.append((name, p))
+                t.json.setdefault("rest", []).append((name, lengths))
+                rows.append(Stmt(f"@json(rest) has {name}: {p}"))
         with self.inner(*[Variable(f"this.{n}", p) for n, p in t.fields], pure=True):
             if self.chance(self.CONSTRAINED):
                 rows.append(Stmt(f"constraint {self.name('c')} ", Block([self.condition(t)])))
@@ -116,8 +130,26 @@ class Declarations(Maker):
         self.genes.append(t)
         attribute = f"@json({', '.join(options)}) " if options else ""
         self.declare(Stmt(f"{attribute}gene {t} ", Block(rows)))
-        if self.chance(0.2):
+        if self.chance(0.4):
             self.extension(t)
+
+    RECURSIVE = 0.3  # the probability that a gene contains itself
+
+    def link(self, t):
+        """A type that contains t without a collection, and a pattern for it with `@` for the t."""
+        other, how = self.type(0, kinds.has_json), self.rng.random()
+        if how < 0.55:
+            return t, "@"
+        if how < 0.7:
+            return kinds.tuple_of(other, t), "(_, @)"
+        if how < 0.8:
+            return option_of(t), "Some(@)"
+        # This gene stays out of `genes`, or a constraint of t could construct a t without end.
+        between = Gene(self.name("G"), "record")
+        between.fields.extend([(self.name("g"), other), (self.name("g"), t)])
+        self.declare(Stmt(f"gene {between} ",
+                          Block([Stmt(f"has {n}: {p}") for n, p in between.fields])))
+        return between, f"{between} {{ {between.fields[1][0]}: @, .. }}"
 
     FOREIGN = 0.2  # the probability of each use of `@json`
 
@@ -127,6 +159,12 @@ class Declarations(Maker):
             return ""
         t.renamed[name] = self.pick(("$", "é-", "a/~")) + str(len(t.renamed))
         return f'@json("{t.renamed[name]}") '
+
+    def json_optional(self, t, name, p):
+        if not is_form(p, "Option") or not self.chance(2 * self.FOREIGN):
+            return ""
+        t.json.setdefault("optional", []).append((name, p))
+        return "@json(optional) "
 
     def json_tagging(self, t):
         """An attribute that changes how the enumeration `t` is tagged, or an empty string."""
@@ -140,15 +178,27 @@ class Declarations(Maker):
         return ""
 
     def extension(self, base):
-        """A gene with the fields and constraints of another, and one more field."""
+        """A gene with the fields and constraints of another, and one more field. A projection
+        has only some of the fields, or has them as Options, and inherits no methods."""
         t = Gene(self.name("G"), "record")
         name, p = self.name("g"), self.type(1, kinds.has_json)
-        t.fields.extend([*base.fields, (name, p)])
+        fields, head = base.fields, ""
         t.extras["extends"] = base
         t.json.update(base.json)
         t.renamed.update(base.renamed)
+        if "rest" not in t.json and len(fields) > 1 and self.chance(0.5):
+            fields = [f for f in fields if self.chance(0.5)][:len(fields) - 1] or fields[:1]
+            word = self.pick(("pick", "omit"))
+            listed = [f[0] for f in base.fields if (f in fields) == (word == "pick")]
+            head = f"#[{word}({', '.join(listed)})] "
+        t.json["optional"] = [f for f in t.json.get("optional", ()) if f in fields]
+        if "rest" not in t.json and self.chance(0.3):
+            t.json["optional"] = fields = [(n, option_of(u)) for n, u in fields]
+            head += "#[partial] "
+        t.fields.extend([*fields, (name, p)])
+        t.methods.extend([] if head else base.methods)
         self.genes.append(t)
-        self.declare(Stmt(f"gene {t} extends {base} ", Block([Stmt(f"has {name}: {p}")])))
+        self.declare(Stmt(f"{head}gene {t} extends {base} ", Block([Stmt(f"has {name}: {p}")])))
 
     CONSTRAINED = 0.4  # the probability that a gene has a constraint
     SHORT = 20  # the usual limit for the length of texts and lists
@@ -190,23 +240,33 @@ class Declarations(Maker):
         t = Gene(self.name("G"), "enum")
         rows = []
         bare = self.chance(0.3)
-        for _ in range(self.rng.randint(2, 4)):
+        count, numbered = self.rng.randint(2, 4), bare and self.chance(0.6)
+        numbers = self.rng.sample((0, 1, 2, 5, 255, 256, 70000), count)
+        for i in range(count):
             name, payload = self.name("E"), []
-            if not bare and self.chance(0.6):
-                named = self.chance(0.3)
+            if numbered:
+                t.json.setdefault("numbers", {})[name] = numbers[i]
+            elif not bare and i == count - 1 and self.chance(2 * self.RECURSIVE):
+                # Only the last variant contains t, so that the others can end a value.
+                (p, link), field = self.link(t), self.pick((None, self.name("g")))
+                payload = [(field, p), (field and self.name("g"), self.pick((t, U64, STRING)))]
+                t.extras["link"] = (f"{name} {{ {field}: {link}, .. }}" if field
+                                    else f"{name}({link}, _)")
+            elif not bare and self.chance(0.6):
+                named = self.chance(0.5)
                 payload = [(self.name("g") if named else None, self.type(1, kinds.has_json))
                            for _ in range(self.rng.randint(1, 2))]
                 if self.chance(0.15):  # two fields of the same type
                     part = kinds.list_of(self.type(0, kinds.has_json))
                     payload = [(payload[0][0], part), (payload[0][0] and self.name("g"), part)]
             t.cases.append((name, payload))
-            inner = ", ".join(f"{self.json_name(t, n)}{n}: {p}" if n else str(p)
-                              for n, p in payload)
+            inner = ", ".join(f"{self.json_name(t, n)}{n}: {p}{self.where_clause(p, n)}" if n
+                              else str(p) for n, p in payload)
             braces = "{  }" if payload and payload[0][0] else "()"
-            rows.append(Stmt(self.json_name(t, name) + name
+            rows.append(Stmt(f"{name} = {numbers[i]}" if numbered else self.json_name(t, name) + name
                              + (f"{braces[0]} {inner} {braces[-1]}" if payload else "")))
         self.genes.append(t)
-        self.declare(Stmt(f"{self.json_tagging(t)}gene {t} ",
+        self.declare(Stmt(f"{'' if numbered else self.json_tagging(t)}gene {t} ",
                           Block([Stmt("type: enum ", Block(rows, "arms"))])))
 
     def named_gene(self):
@@ -219,14 +279,14 @@ class Declarations(Maker):
         else:
             self.declare(Stmt(f"gene {t} ", Block([Stmt(f"type: {wrapped}")])))
 
-    def where_clause(self, inner):
-        """The `where` clause of a named type over `inner`, or an empty string."""
+    def where_clause(self, inner, name="value"):
+        """The `where` clause of a named type or a field of the type `inner`, or an empty string."""
         if not self.chance(self.CONSTRAINED):
             return ""
         if isinstance(inner, Int):
-            return f" where value <= {self.limit(inner.usual[1], 12)}"
+            return f" where {name} <= {self.limit(inner.usual[1], 12)}"
         if inner is STRING:
-            return f" where value.char_count() <= {self.limit(self.SHORT, 2)}"
+            return f" where {name}.char_count() <= {self.limit(self.SHORT, 2)}"
         return ""
 
     # ---- constants, functions ----
@@ -502,7 +562,10 @@ class Declarations(Maker):
                 self.budget = 24
                 self.depth = 0
                 make(self)
-        m = Module(name, WORLD if self.uses_world or self.uses_module else "", self.declarations)
+        head = WORLD if self.uses_world or self.uses_module else ""
+        if any("Decimal" in d.text() for d in self.declarations):
+            head += "use decimal.Decimal\n"
+        m = Module(name, head, self.declarations)
         m.calls = [[(f"{name}.{f}", params) for f, params in group] for group in self.calls]
         return m
 

@@ -37,8 +37,8 @@ def form(*names):
 def ordered(t):
     """Whether `ord` certainly accepts the type: numbers, text, enumerations without payload, and
     tuples of these."""
-    return kinds.every(t, lambda p: is_number(p) or p in (STRING, CHAR) or isinstance(p, Tuple)
-                       or isinstance(p, Gene) and p.bare)
+    return kinds.every(t, lambda p: is_number(p) or p in (STRING, CHAR, kinds.DECIMAL)
+                       or isinstance(p, Tuple) or isinstance(p, Gene) and p.bare)
 
 
 def inside(t, lo, hi):
@@ -414,7 +414,7 @@ def code_of_char(g, t, known):
     return Expr(t, g.receiver(CHAR), ".code()", range=(0, 0x10FFFF))
 
 
-@makes(lambda t: is_number(t), 3)
+@makes(lambda t: is_number(t) or t is kinds.DECIMAL, 3)
 def total(g, t, known):
     """A sum over a list. The summands are kept small."""
     xs = g.sequence(keyed=True)
@@ -481,6 +481,23 @@ def of_another_module(g, t, known):
     if g.chance(0.3):
         return Expr(t, "MIDDLE", range=(21, 21))
     return Expr(t, "mirrored(", g.expr(I64), ")", range=(t.lo, t.hi))
+
+
+# ---- Decimal ----
+
+@makes(exactly(kinds.DECIMAL), 12)
+def exact_decimal(g, t, known):
+    op = g.pick("+-*%")
+    b = g.expr(I64 if op == "*" else t) if op != "%" or g.risk() else "0.75"
+    return Expr(t, "(", g.receiver(t), f" {op} ", b, ")")
+
+
+@makes(exactly(kinds.DECIMAL), 12)
+def rounded_decimal(g, t, known):
+    divisor = g.expr(t) if g.risk(3) else g.pick(kinds.DECIMALS[1:])
+    call = g.pick(((".round(",), (".mul(", g.expr(t), ", "), (".div(", divisor, ", ")))
+    mode = g.pick(("HalfEven", "HalfUp", "Down", "Up", "Floor", "Ceiling"))
+    return Expr(t, g.receiver(t), *call, g.small(kinds.U8, 6), f", {mode})")
 
 
 # ---- Bool ----

@@ -33,6 +33,11 @@ class Generator(Declarations):
                                      "(-2.5)", "0.1", "16777217.0", "1.0e38", *FLOAT_EDGES[t.bits]))
             sure = known or t.bits == 64
             return Expr(t, v, evident=t.bits == 64) if sure else Expr(t, f"({v} as {t})")
+        if t is kinds.DECIMAL:
+            v = self.pick(kinds.DECIMALS)
+            if known:
+                return Expr(t, f"({v})" if v[0] == "-" else v, evident=False)
+            return Expr(t, f"Decimal {{ micros: {round(float(v) * 1e6)} }}")
         if t is BOOL:
             return Expr(t, self.rng.choice(("true", "false")))
         if t is CHAR:
@@ -88,7 +93,8 @@ class Generator(Declarations):
             maker = t.extras["system"].maker
             return Expr(t, f"{t}::{maker.prefix}(", self.arguments(maker.params), ")")
         plain = [c for c in t.cases if not c[1]]
-        return self.variant(t, *self.pick(plain or t.cases), depth=0)
+        finite = t.cases[:-1] if kinds.is_recursive(t) else t.cases
+        return self.variant(t, *self.pick(plain or finite), depth=0)
 
     def record(self, t, depth=None):
         return self.record_of(t, t.fields, depth=depth)

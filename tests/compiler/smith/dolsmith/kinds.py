@@ -95,7 +95,7 @@ class Gene(Type):
         object.__setattr__(self, "inner", None)
         object.__setattr__(self, "methods", [])  # Function
         object.__setattr__(self, "extras", {})   # "operator": the operator that the gene declares
-        # The options of `@json` ("tag", "untagged", "rest"), and the names that it gives to members.
+        # The form in JSON ("tag", "untagged", "rest", "optional", "numbers"), and renamed members.
         object.__setattr__(self, "json", {})
         object.__setattr__(self, "renamed", {})
         object.__setattr__(self, "extern", False)   # whether it is declared in another module
@@ -120,6 +120,7 @@ U8, U32, U64 = INTS["UInt8"], INTS["UInt32"], INTS["UInt64"]
 I32, I64 = INTS["Int32"], INTS["Int64"]
 F32, F64 = Float("Float32", 32), Float("Float64", 64)
 BOOL, CHAR, STRING, UNIT = Type("Bool"), Type("Char"), Type("String"), Type("Void")
+DECIMAL = Type("Decimal")
 # The type of a parameter that limits recursion. Its values are always small. It equals UInt64, so
 # it must be recognised by object identity.
 FUEL = Int("UInt64", 64, False)
@@ -171,9 +172,14 @@ def is_number(t):
     return isinstance(t, (Int, Float))
 
 
-def every(t, test: Callable[[Type], bool]) -> bool:
+def every(t, test: Callable[[Type], bool], outer=()) -> bool:
     """Whether the test is true for t and all types in it."""
-    return test(t) and all(every(p, test) for p in t.parts)
+    return t in outer or test(t) and all(every(p, test, (*outer, t)) for p in t.parts)
+
+
+def is_recursive(t):
+    """Whether t is a gene that contains itself. Its "link" is a pattern for the inner value."""
+    return isinstance(t, Gene) and "link" in t.extras
 
 
 def comparable(t):
@@ -186,7 +192,7 @@ def is_system(t):
 
 def is_key(t):
     """Whether the type can be a key of a map or set."""
-    return every(t, lambda p: isinstance(p, (Int, Tuple)) or p in (BOOL, CHAR, STRING)
+    return every(t, lambda p: isinstance(p, (Int, Tuple)) or p in (BOOL, CHAR, STRING, DECIMAL)
                  or isinstance(p, Gene) and not p.extern
                  or is_form(p, "Option", "List", "Result"))
 
@@ -199,7 +205,7 @@ def shown(t):
     """Whether the type has to_string."""
     if isinstance(t, Gene) and not t.extern:
         return t.bare or t.form != "enum" and len(t.parts) == 1 and shown(t.parts[0])
-    return t in SCALARS
+    return t in (*SCALARS, DECIMAL)
 
 
 # ---- values as JSON ----
@@ -210,6 +216,7 @@ CHARS = ("a", "Z", "7", " ", "é", "日", ",")
 FLOATS = (0, -0.0, 1, 0.5, -2.25, 3.0, 1e10, 0.1, -7.75, 100, 0, 1, 3.0, 0.5, -7.75, 100, 2.5e-7,
           -1e-20, 16777217, 0.30000000000000004, 3.4e38, 9007199254740993, 9007199254740995,
           4503599627370497.5)
+DECIMALS = ("0", "1", "-3", "0.5", "2.5", "-1.25", "12.50", "0.19", "0.000001", "-99999.999995")
 
 
 def number(rng, t):
@@ -227,7 +234,7 @@ def is_text_key(t):
     while isinstance(t, Gene) and t.form == "named":
         t = t.inner
     return isinstance(t, Int) or t is STRING or isinstance(t, Gene) and t.bare \
-        and "tag" not in t.json
+        and "tag" not in t.json and "numbers" not in t.json
 
 
 def value(rng, t, depth=3):
@@ -251,23 +258,32 @@ def value(rng, t, depth=3):
         return rng.choice(CHARS)
     if t is STRING:
         return rng.choice(TEXTS)
+    if t is DECIMAL:
+        if rng.random() < 0.06:
+            return rng.choice(("9223372036854.775807", "-9223372036854.775808", "1e-7", 1e9))
+        return rng.choice((str, float))(rng.choice(DECIMALS))
     if t is UNIT:
         return None
     if isinstance(t, Tuple):
         return [inner(p) for p in t.parts]
     if isinstance(t, Gene):
-        return gene_value(rng, t, inner)
+        return gene_value(rng, t, inner, depth)
     return container_value(rng, t, inner, depth)
 
 
-def gene_value(rng, t, inner):
+def gene_value(rng, t, inner, depth):
     if t.form == "named":
         return inner(t.inner)
     if t.form == "record":
         made = members(t, t.fields, inner)
-        return {**made.pop(t.json["rest"]), **made} if "rest" in t.json else made
-    name, payload = rng.choice(t.cases)
-    name = t.renamed.get(name, name)
+        for name, p in t.json.get("optional", ()):  # None is an absent key, and Some has no wrapper
+            if made.pop(key := t.renamed.get(name, name)) is not None:
+                made[key] = inner(p.elem)
+        rest = {k: v for name, lengths in t.json.get("rest", ())
+                for k, v in made.pop(name).items() if len(k) in lengths}
+        return {**rest, **made}
+    name, payload = t.cases[0] if depth < 0 and is_recursive(t) else rng.choice(t.cases)
+    name = t.json.get("numbers", t.renamed).get(name, name)
     if "tag" in t.json:
         return {**members(t, payload, inner), t.json["tag"]: name}
     if not payload:
@@ -292,7 +308,7 @@ def nullable(t):
 
 def container_value(rng, t, inner, depth):
     if t.form == "Option":
-        if rng.random() < 0.3:
+        if rng.random() < 0.3 or depth < -6:  # the limit ends values that contain themselves
             return None
         v = inner(t.elem)
         return {"Some": v} if nullable(t.elem) else v

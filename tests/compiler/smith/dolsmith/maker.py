@@ -214,6 +214,8 @@ class Maker:
         pick = self.rng.random()
         if pick < 0.22 and self.genes:
             return self.rng.choice(self.genes)
+        if 0.22 <= pick < 0.26:
+            return kinds.DECIMAL
         if depth <= 0 or pick < 0.6:
             return self.rng.choice(kinds.SCALARS + (kinds.I64, kinds.U64, kinds.STRING, kinds.BOOL))
         part = self.any_type(depth - 1)

@@ -276,6 +276,17 @@ def changed_copy(g, place):
     return only_if("true", rows)
 
 
+@changes(12, kinds.is_recursive)
+def nested_or_unnested(g, place):
+    """Replaces a value by its own part, or the reverse. Source and target overlap in memory."""
+    name = g.name("v")
+    bound, row = g.pick(((name, f"{place.text} = {name}"),
+                         (f"mut {name}", f"{name} = {name}_whole")))
+    link = place.type.extras["link"].replace("@", bound)
+    return [Stmt(f"let {name}_whole = {place.text}"),
+            Stmt(f"if let {link} = {place.text} ", Block([Stmt(row)]))]
+
+
 @changes(8, kinds.is_number)
 def counted(g, place):
     t = place.type
