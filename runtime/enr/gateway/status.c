@@ -145,6 +145,7 @@ static gateway_status_ProviderStatus provider_status(dol_Context *ctx, const Pro
                         : gateway_presence_Member_presence(ctx, member),
         .healthy = provider->seen.healthy,
         .in_flight = in_flight(provider),
+        .own_in_flight = provider->seen.busy,
         .slots = provider->seen.slots,
         .expected_ms = provider->seen.speed.latency,
         .requests = provider->requests,
