@@ -25,6 +25,7 @@ static const char usage[] =
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
     "  -j, --json          print the node's response as JSON (ignored by top)\n"
+    "      --login         (status) print a link that unlocks the status page's controls\n"
     "  -h, --help          show this help\n"
     "\n"
     "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n";
@@ -408,8 +409,31 @@ static int show_status(int argc, char **argv, StatusPrinter *print)
     return code;
 }
 
+static int print_login_link(int argc, char **argv)
+{
+    enr_Request request;
+    char link[ENR_LINK_BYTES];
+    int code;
+    if (!enr_begin(argc, argv, usage, 0, 0, &request, &code))
+        return code;
+    code = enr_request(&request, "POST", "/v1/login");
+    enr_page_link(request.config.directory, &request.config.http, link);
+    if (!code && request.json)
+        fputs(request.response.body, stdout);
+    else if (!code)
+        log_print_line("Open this link within two minutes. It works once: %s&login=%s", link,
+                       client_string(request.response.json, "token"));
+    client_response_free(&request.response);
+    return code;
+}
+
 int cmd_status(int argc, char **argv)
 {
+    for (int i = 1; i < argc; i++)
+        if (!strcmp(argv[i], "--login")) {
+            memmove(argv + i, argv + i + 1, (size_t)(argc - i) * sizeof *argv);
+            return print_login_link(argc - 1, argv);
+        }
     return show_status(argc, argv, print_status);
 }
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 struct host_Binding {
-    http_Route http;
+    http_Route on_socket, on_page;
     const host_Route *route;
     Host *host;
     void *state;
@@ -61,20 +61,31 @@ static void run_handler(dol_Context *ctx, void *data)
     exchange->binding->route->handle(exchange->binding->state, &exchange->request);
 }
 
-static void handle(http_Request *http, void *user)
+static void handle(http_Request *http, const host_Binding *binding, bool is_from_page)
 {
-    const host_Binding *binding = user;
     const host_Route *route = binding->route;
     if (route->needs_admin && !check_admin(binding->host, http))
         return;
     dol_Context *memory = route->body_type ? core_new_memory() : NULL;
-    Exchange exchange = {
-        binding, {.http = http, .body = memory ? node_alloc(1, route->body_type->size) : NULL}};
+    Exchange exchange = {binding,
+                         {.http = http,
+                          .body = memory ? node_alloc(1, route->body_type->size) : NULL,
+                          .is_from_page = is_from_page}};
     if ((!memory || read_body(memory, route, &exchange.request)) &&
         !host_call(binding->host, run_handler, &exchange) && !http_has_response(http))
         http_fail(http, 500, "internal_error", "the request has failed; see the node's log");
     free(exchange.request.body);
     dol_context_free(memory);
+}
+
+static void handle_on_socket(http_Request *http, void *binding)
+{
+    handle(http, binding, false);
+}
+
+static void handle_on_page(http_Request *http, void *binding)
+{
+    handle(http, binding, true);
 }
 
 host_Binding *host_bind_routes(Host *host, const host_Route *routes, void *state)
@@ -86,12 +97,16 @@ host_Binding *host_bind_routes(Host *host, const host_Route *routes, void *state
     for (size_t i = 0; i < count; i++) {
         const host_Route *route = &routes[i];
         host_Binding *binding = &bindings[i];
-        assert(!route->is_on_page || !strcmp(route->method, "GET"));
-        *binding = (host_Binding){{route->method, route->path, true, handle}, route, host, state};
-        http_add_routes(host->api, &binding->http, 1, binding);
-        http_limit_bodies(host->api, &binding->http, route->max_body_bytes);
+        assert(!route->is_on_page || !strcmp(route->method, "GET") || route->needs_admin);
+        *binding = (host_Binding){{route->method, route->path, true, handle_on_socket},
+                                  {route->method, route->path, true, handle_on_page},
+                                  route,
+                                  host,
+                                  state};
+        http_add_routes(host->api, &binding->on_socket, 1, binding);
+        http_limit_bodies(host->api, &binding->on_socket, route->max_body_bytes);
         if (route->is_on_page)
-            http_add_routes(host->page, &binding->http, 1, binding);
+            http_add_routes(host->page, &binding->on_page, 1, binding);
     }
     return bindings;
 }

@@ -8,7 +8,8 @@
 typedef struct host_Request {
     dol_Context *ctx;
     http_Request *http;
-    void *body; /* a valid value of the route's `body_type`, until the handler returns */
+    void *body;        /* a valid value of the route's `body_type`, until the handler returns */
+    bool is_from_page; /* it has come over TCP, not from the node's user on the socket */
 } host_Request;
 
 typedef struct host_Route {
@@ -21,7 +22,9 @@ typedef struct host_Route {
     /* Whether the node must be an admin. A success is then sent only once the node's entries are
        durable, even if the handler appends none, because an earlier attempt may have. */
     bool needs_admin;
-    bool is_on_page; /* a GET route that the holder of the status page's token may also use */
+    /* Whether the status page may also use the route: a GET route with the page's token, and any
+       other with a session. The latter must have `needs_admin`. */
+    bool is_on_page;
 } host_Route;
 
 /* Returns the value of a query parameter, or an empty string if it is absent or not UTF-8. A NUL

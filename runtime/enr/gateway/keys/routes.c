@@ -30,6 +30,11 @@ static void add(void *state, const host_Request *request)
     keys_Keys *keys = state;
     const keys_status_NewKey *wanted = request->body;
     dol_String name = wanted->name;
+    if (request->is_from_page && wanted->caveats.len) { /* they can grant notes and Spirits */
+        http_fail(request->http, 403, "not_permitted",
+                  "the status page adds only keys with the default limits; use 'enr key add'");
+        return;
+    }
     dol_Result_List_String_String caveats = keys_registry_Registry_draft(
         request->ctx, keys_registry(keys), name, wanted->caveats, host_wall_ms(keys->host));
     if (!caveats.ok) {
@@ -212,7 +217,7 @@ static void report(void *state, const host_Request *request)
 const host_Route keys_routes[] = {
     {"GET", "/v1/api-keys", .handle = respond_with_list},
     {"POST", "/v1/api-keys/add", .handle = add, .needs_admin = true,
-     .body_type = &keys_status_NewKey_type},
+     .body_type = &keys_status_NewKey_type, .is_on_page = true},
     {"POST", "/v1/api-keys/block", .handle = block, .needs_admin = true},
     {"POST", "/v1/api-keys/unblock", .handle = unblock, .needs_admin = true},
     {"POST", "/v1/api-keys/remove", .handle = remove_key, .needs_admin = true},

@@ -1,6 +1,7 @@
 /* The node's two HTTP servers. The Unix socket in the data directory serves the whole API, and its
    file mode is the access control. The TCP port, which every user of the machine can reach, serves
-   only the read-only routes that browsers and monitoring systems need. */
+   the read-only routes that browsers and monitoring systems need, and the status page's controls,
+   which need a session from login.c. */
 #include "enr/node/api/api_internal.h"
 
 #include "enr/base/os/files.h"
@@ -19,6 +20,7 @@ enum {
     MAX_CONNECTIONS = 1000,
     /* Low, so that other users of the machine cannot exhaust the node's file descriptors. */
     MAX_WEB_CONNECTIONS = 100,
+    MAX_WEB_BODY_BYTES = 4096,
     MAX_BODY_BYTES = 1 << 16 /* enough for the longest body of /v1/payments */
 };
 
@@ -70,15 +72,23 @@ static bool admit(http_Request *request, void *user)
 }
 
 /* Compares hashes, so that the time taken does not depend on the token. */
-static bool authenticate(http_Request *request, http_Refusal *refusal, void *user)
+static bool has_token(const node_Api *api, const http_Request *request)
 {
-    const node_Api *api = user;
     const char *token = http_token(request);
     uint8_t hash[sizeof api->token_hash];
-    (void)refusal;
     return token &&
            !crypto_generichash(hash, sizeof hash, (const uint8_t *)token, strlen(token), NULL, 0) &&
            !sodium_memcmp(hash, api->token_hash, sizeof hash);
+}
+
+/* The method decides, so that no route can let the read-only token change something. */
+static bool authenticate(http_Request *request, http_Refusal *refusal, void *user)
+{
+    if (!strcmp(http_method(request), "GET"))
+        return has_token(user, request);
+    snprintf(refusal->message, sizeof refusal->message,
+             "this needs a login; open the link that 'enr status --login' prints");
+    return api_has_session(user, request);
 }
 
 static void get_page(http_Request *request, void *user)
@@ -149,6 +159,7 @@ static bool start_web_server(node_Api *api)
     const struct sockaddr_in6 *address = &api->node->config.http;
     node_show_address(address, api->host, sizeof api->host);
     api->web = http_start(&api->node->loop, &(http_Options){.address = *address,
+                                                            .max_body_bytes = MAX_WEB_BODY_BYTES,
                                                             .timeout_s = TIMEOUT_S,
                                                             .max_connections = MAX_WEB_CONNECTIONS,
                                                             .authenticate = authenticate,
@@ -162,6 +173,7 @@ static bool start_web_server(node_Api *api)
         return false;
     }
     http_add_routes(api->web, web_routes, DOL_COUNT(web_routes), api);
+    api_add_login_routes(api);
     api->node->host.page = api->web;
     /* An open page sends its token to whichever process listens on the port while the node is down,
        so a token must not outlive the node's process. */

@@ -9,6 +9,14 @@
 
 typedef struct api_Read api_Read;
 
+enum { API_MAX_LOGINS = 8 };
+
+/* A ticket or a session of the status page. */
+typedef struct api_Secret {
+    uint8_t hash[crypto_generichash_BYTES];
+    uint64_t expires_at; /* on the clock of node_now */
+} api_Secret;
+
 struct node_Api {
     node_Node *node;
     http_Server *server; /* on the Unix socket */
@@ -17,12 +25,17 @@ struct node_Api {
     api_Read *reads;     /* the requests that wait for a linearizable read */
     char host[80];       /* the TCP address as it appears in a Host header */
     uint8_t token_hash[crypto_generichash_BYTES]; /* of the status page's token */
+    api_Secret tickets[API_MAX_LOGINS], sessions[API_MAX_LOGINS];
 };
+
+/* Returns whether the request's bearer token is a current session of the status page. */
+bool api_has_session(node_Api *api, const http_Request *request);
 
 /* ---- routes: each handler receives the node_Api ---- */
 
 void api_add_admin_routes(node_Api *api);
 void api_add_identity_routes(node_Api *api);
+void api_add_login_routes(node_Api *api); /* to both servers */
 void api_add_message_routes(node_Api *api);
 void api_add_path_routes(node_Api *api);
 void api_add_payment_routes(node_Api *api);

@@ -7,6 +7,7 @@ libnode_a_SOURCES += \
     runtime/enr/node/api/idempotency.c runtime/enr/node/api/idempotency.h \
     runtime/enr/node/api/identity_routes.c \
     runtime/enr/node/api/api.c runtime/enr/node/api/api_internal.h \
+    runtime/enr/node/api/login.c \
     runtime/enr/node/api/message_routes.c \
     runtime/enr/node/api/metrics.c \
     runtime/enr/node/api/parameters.c \

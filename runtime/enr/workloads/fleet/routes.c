@@ -108,6 +108,51 @@ static bool record(dol_Context *ctx, Fleet *fleet, const fleet_desired_Declarati
     return true;
 }
 
+static bool has_only_models(dol_Context *ctx, const fleet_desired_Declaration *declaration)
+{
+    return fleet_desired_Declaration_resources(ctx, declaration).len == declaration->models.len;
+}
+
+/* A session may do what `enr run` does. In particular, it can neither start nor stop a service. */
+static bool check_page_limits(dol_Context *ctx, const Fleet *fleet,
+                              const fleet_desired_Declaration *wanted, http_Request *http)
+{
+    static const char prefix[] = "run-";
+    const fleet_desired_Declaration before =
+        fleet_desired_Desired_of(ctx, &fleet->desired, wanted->manager);
+    bool is_allowed = wanted->manager.len > strlen(prefix) &&
+                      !memcmp(wanted->manager.data, prefix, strlen(prefix)) &&
+                      wanted->models.len <= 1 && has_only_models(ctx, wanted) &&
+                      has_only_models(ctx, &before);
+    if (!is_allowed)
+        http_fail(http, 403, "not_permitted",
+                  "the status page can only start or stop one model; use 'enr apply'");
+    return is_allowed;
+}
+
+/* A browser cannot read the model's file, so the node does. */
+static bool read_shape(dol_Context *ctx, const Fleet *fleet, fleet_model_DeclaredModel *model,
+                       http_Request *http)
+{
+    char error[INFERENCE_MESSAGE_BYTES] = "this node has no copy of its file; use 'enr run'";
+    files_Info info;
+    bool ok = files_find_hash(ctx, fleet->files, model->file, &info) && *info.path &&
+              inference_read_shape(info.path, info.size, &model->shape, error);
+    if (!ok)
+        http_fail(http, 400, "invalid_declaration", "cannot start %.*s: %s",
+                  FLEET_STRING(model->name), error);
+    return ok;
+}
+
+static bool accept_from_page(Fleet *fleet, const host_Request *request)
+{
+    const fleet_desired_Declaration *wanted = request->body;
+    fleet_refresh(request->ctx, fleet);
+    return check_page_limits(request->ctx, fleet, wanted, request->http) &&
+           (!wanted->models.len ||
+            read_shape(request->ctx, fleet, wanted->models.data, request->http));
+}
+
 static void change(Fleet *fleet, const host_Request *request, bool is_apply)
 {
     dol_Context *ctx = request->ctx;
@@ -134,7 +179,8 @@ static void post_plan(void *fleet, const host_Request *request)
 
 static void post_apply(void *fleet, const host_Request *request)
 {
-    change(fleet, request, true);
+    if (!request->is_from_page || accept_from_page(fleet, request))
+        change(fleet, request, true);
 }
 
 static void post_load(void *state, const host_Request *request)
@@ -152,5 +198,5 @@ const host_Route fleet_routes[] = {
     {"GET", "/v1/fleet", .handle = get_status, .is_on_page = true},
     {"POST", "/v1/fleet/plan", .handle = post_plan, .body_type = &fleet_desired_Declaration_type},
     {"POST", "/v1/fleet/apply", .handle = post_apply, .needs_admin = true,
-     .body_type = &fleet_desired_Declaration_type},
+     .body_type = &fleet_desired_Declaration_type, .is_on_page = true},
     {0}};

@@ -1,4 +1,5 @@
 #include "enr/workloads/inference/gguf.h"
+#include "enr/workloads/inference/inference.h"
 
 #include "enr/base/common/bytes.h"
 
@@ -397,4 +398,19 @@ bool gguf_measure(const gguf_Model *model, fleet_model_Shape *shape, char error[
     measure_weights(model, shape);
     measure_buffers(model, shape);
     return true;
+}
+
+bool inference_read_shape(const char *path, uint64_t size, fleet_model_Shape *shape,
+                          char error[INFERENCE_MESSAGE_BYTES])
+{
+    FILE *file = fopen(path, "re");
+    if (!file) {
+        snprintf(error, INFERENCE_MESSAGE_BYTES, "its file cannot be opened");
+        return false;
+    }
+    gguf_Model *model = gguf_new();
+    bool ok = gguf_add_part(model, file, size, error) && gguf_measure(model, shape, error);
+    free(model);
+    fclose(file);
+    return ok;
 }

@@ -39,4 +39,9 @@ bool inference_health(const inference_Inference *inference, uint64_t id,
                       fleet_chain_Health *health);
 inference_Abilities inference_abilities(const inference_Inference *inference);
 
+/* Reads the header of a model that is one GGUF file of `size` bytes. On failure, returns false and
+   stores the cause in `error`. */
+bool inference_read_shape(const char *path, uint64_t size, fleet_model_Shape *shape,
+                          char error[INFERENCE_MESSAGE_BYTES]);
+
 #endif

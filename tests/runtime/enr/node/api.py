@@ -297,6 +297,7 @@ def keys_files_fleet_and_partners():
 def services_and_health():
     call("GET", "/")
     call("GET", "/v1/openapi.json")
+    call("POST", "/v1/session", headers={"Authorization": "Bearer " + post("/v1/login")["token"]})
     call("GET", "/v1/services")
     approval = {"service": "db", "change_request": "CRQ-7"}
     report("approve a change request",

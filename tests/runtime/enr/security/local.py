@@ -92,6 +92,7 @@ def tcp_serves_only_the_page_and_monitoring(lab):
     expect(until(lambda: b"1000000" in node.request("GET", "/v1/status")[1]), "no balance is shown")
     public = {"/", "/metrics", "/v1/openapi.json", "/v1/health", "/v1/services/check"}
     of_the_page = {("GET", path) for path in ("/v1/status", "/v1/fleet", "/v1/files", "/v1/jobs")}
+    behind_a_login = {"/v1/session", "/v1/api-keys/add", "/v1/fleet/apply"}
     for path, methods in json.loads(node.request("GET", "/v1/openapi.json")[1])["paths"].items():
         for method in map(str.upper, methods):
             code, body, _ = request(node.http, method, path)
@@ -100,6 +101,8 @@ def tcp_serves_only_the_page_and_monitoring(lab):
             codes = code, with_token(node, token_of(node), path, method)
             if path in public:
                 expect(code not in (401, 404), f"{path}: {code}")
+            elif path in behind_a_login:
+                expect(codes == (401, 401), f"{path} without and with the token: {codes}")
             else:
                 expected = (401, 200) if (method, path) in of_the_page else (404, 404)
                 expect(codes == expected, f"{method} {path} without and with the token: {codes}")
