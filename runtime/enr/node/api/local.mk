@@ -1,4 +1,5 @@
-EXTRA_DIST += runtime/enr/node/api/openapi.in.json runtime/enr/node/api/page.html
+EXTRA_DIST += runtime/enr/node/api/openapi.in.json runtime/enr/node/api/page.html \
+    runtime/enr/node/api/page.js
 if NODE
 libnode_a_SOURCES += \
     runtime/enr/node/api/admin_routes.c \
@@ -38,11 +39,15 @@ enr.gen/node/openapi.json: runtime/enr/node/api/openapi.in.json enr.gen/stamp
 	    $(srcdir)/runtime/enr/node/api/openapi.in.json >$@.tmp && \
 	rm $@.schema $@.defs && mv $@.tmp $@
 
+enr.gen/node/page.html: runtime/enr/node/api/page.html runtime/enr/node/api/page.js
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && sed '/^<script>$$/r $(srcdir)/runtime/enr/node/api/page.js' \
+	    $(srcdir)/runtime/enr/node/api/page.html >$@.tmp && mv $@.tmp $@
+
 # Embeds the files that the node serves as the arrays node_page and node_openapi.
-enr.gen/node/page.h: runtime/enr/node/api/page.html enr.gen/node/openapi.json
+enr.gen/node/page.h: enr.gen/node/page.html enr.gen/node/openapi.json
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && for file in $^; do \
 	    name=`basename $$file | sed 's/\..*//'` && \
 	    echo "static const unsigned char node_$$name[] = {" && \
 	    od -An -v -tu1 $$file | sed 's/^ *//; s/  */,/g; s/$$/,/' && echo "};" || exit 1; \
 	done >$@.tmp && mv $@.tmp $@
-CLEANFILES += enr.gen/node/openapi.json enr.gen/node/page.h
+CLEANFILES += enr.gen/node/openapi.json enr.gen/node/page.h enr.gen/node/page.html

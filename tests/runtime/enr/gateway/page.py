@@ -1,80 +1,187 @@
 # RUN
-# CHECKS: 1
+# CHECKS: 3
 # LONG
 # WAITS
 # NEEDS: enr:gateway chromium
-"""Uses the gateway's part of the status page in a browser. If $SCREENSHOTS names a directory, it
-receives a screenshot of each state."""
-import itertools
-import os
+"""Uses the overview, the tabs and the controls of the status page in a browser."""
+import json
+import pathlib
 import re
 
-from gateway.browser import Browser
-from gateway.household import await_providers, engine, machine, reload
-from lab import check, expect, main, until
-from lab.models import TEXT
+from files import stores
+from gateway.client import chat
+from gateway.household import await_providers, await_status, engine, machine, read_words, reload, send, stalling
+from gateway.page_browser import Page, link_of
+from inference import machines
+from keys.clients import models_of
+from lab import check, expect, main, request, until
+from lab.machines import build_faults
+
+HOSTILE = "<img/src=x/onerror=hacked=1>" + "long" * 12
+# A stub of POST /v1/pairing. Another route checks the session: it gets as far as the missing body.
+PAIRING = """const realFetch = fetch;
+fetch = async (path, options) => path !== '/v1/pairing' ? realFetch(path, options) : Response.json(
+  {code: (await realFetch('/v1/api-keys/add', options)).status === 400 && '123456', expires_in_s: 600})"""
+# The network of a test has only the loopback interface.
+ON_A_LAN = """const realRender = render;
+render = () => (known.status.gateway.lan_url = 'http://192.0.2.1:1/v1', realRender()); render()"""
 
 
-def text(browser, element):
-    return browser.evaluate(f"document.getElementById('{element}').innerText") or ""
+def expect_plain_overview(page):
+    expect(page.evaluate("document.documentElement.scrollHeight <= 800"), "the overview needs scrolling")
+    for tab in "Models", "Keys", "Work", "Notes", "Overview":
+        page.click(tab)
+        text = page.evaluate("document.body.innerText")
+        expect(not re.search(r"\b(credit|entropy|gate|term|region)s?\b", text, re.I), f"jargon in {tab}: {text}")
 
 
-def await_text(browser, element, expected):
-    expect(until(lambda: expected in text(browser, element)),
-           lambda: f"#{element} lacks {expected!r}: {text(browser, element)}")
-
-
-def chat_until(browser, expected):
-    """Asks again if the answer is another, because any node may be suspected for a moment."""
-    def is_answered():
-        if browser.evaluate("chat.running !== null"):
-            return False
-        return expected in text(browser, "transcript") or browser.evaluate(
-            "$('model').value = 'm'; $('prompt').value = 'Count.'; $('send').click()")
-    expect(until(is_answered), lambda: text(browser, "transcript"))
-
-
-def expect_fit(browser, state):
-    for width, scheme in itertools.product((1100, 360), ("light", "dark")):
-        browser.emulate(width, 1300, scheme)
-        if directory := os.environ.get("SCREENSHOTS"):
-            browser.screenshot(f"{directory}/{state}-{width}-{scheme}.png")
-        expect(until(lambda: browser.evaluate("document.documentElement.scrollWidth <= innerWidth")),
-               f"the {state} page is wider than {width} pixels")
+def use_the_keyboard(page):
+    page.evaluate("document.querySelector('[role=tab]').focus()")
+    expect(page.evaluate("$('advanced').innerHTML") == "", "the last tab is rendered before it is opened")
+    for key, panel in ("ArrowRight", "models-tab"), ("Home", "overview"), ("ArrowLeft", "advanced"):
+        page.press(key)
+        page.await_true(f"$('{panel}').checkVisibility() && "
+                        f"document.activeElement.matches('[aria-controls={panel}][aria-selected=true]')")
 
 
 @check
-def the_page_shows_models_answers_and_failures(lab):
-    hostile = "<img/src=x>" + "long" * 15
+def the_page_shows_machines_requests_and_failures(lab):
+    answer, released = stalling(lab)
     client = machine(lab, "laptop")
-    host = machine(lab, "tower", engine(lab, models=["m", hostile]))
-    await_providers(client, 1)
-    browser = Browser(f"{client.directory}-browser")
-    lab.cleanups.append(browser.close)
-    browser.call("Page.navigate", url=re.search(r"http\S+#token=\w+", client.enr("status").stdout)[0])
-    await_text(browser, "url", f"http://127.0.0.1:{client.gateway}/v1")
-    await_text(browser, "models", hostile)
-    await_text(browser, "providers", "GiB")
-    chat_until(browser, TEXT.strip())
-    await_text(browser, "transcript", "tower/llama")
-    await_text(browser, "recent", "tokens in")
+    host = machine(lab, "tower", engine(lab, answer, models=["m", HOSTILE]))
+    pi = machine(lab, "pi", engine(lab, models=["small"]), engine(lab, models=["tiny"], owner="library"))
+    await_providers(client, 3)
+    page = Page(lab, link_of(client))
+    page.await_text("url", f"http://127.0.0.1:{client.gateway}/v1")
+    page.await_true(f"$('chat').href === 'http://127.0.0.1:{client.gateway}/chat'")
+    page.await_text("machines", HOSTILE, "GiB", "small", "tiny", "Serves no models")
+    page.await_true("[...$('machines').children].map(card => card.dataset.name).join() === 'laptop,pi,tower'")
+    for _ in range(6):
+        await_status(client, 200, model="small")
+    stream = send(client, chat(stream=True))
+    read_words(stream)
+    page.await_text("machines", "1 of 4 slots busy")
+    page.await_text("latest", "laptop → pi")
+    page.await_true("$('flows').querySelectorAll('g').length === 2 && !!$('flows').querySelector('.live')")
+    page.expect_fit("busy")
+    expect_plain_overview(page)
+    released.set()
+    stream.read()
+
+    page.click("Models")
+    page.await_text("models", HOSTILE)
+    page.await_text("providers", "GiB")
+    page.await_text("recent", "tokens in", "tower/llama")
+    page.expect_fit("models")
     if client.enr("spirit", "new", lab.directory + "/hello").returncode == 0:
         client.enr("spirit", "deploy", lab.directory + "/hello", "--key", client.directory + "/node.key")
         client.enr("spirit", "run", "hello")
-        await_text(browser, "spirits", "/spirits/hello")
-        await_text(browser, "runs", "Succeeded in")
-    expect_fit(browser, "healthy")
+        page.click("Work")
+        page.await_text("spirits", "/spirits/hello")
+        page.await_text("runs", "Succeeded in")
+        page.expect_fit("spirits")
+    use_the_keyboard(page)
+    expect(page.text("nodes") and not page.text("credits"), "the ledger is shown although nothing has a price")
+    expect(page.evaluate("!window.hacked && !document.images.length"), "a name is taken for markup")
 
-    shows_ledger = "$('credits').checkVisibility()"
-    expect(browser.evaluate(shows_ledger) is False, "the ledger is shown although nothing has a price")
+    host.kill(), pi.kill()
+    page.click("Models")
+    page.await_text("models", "Unavailable")
+    await_status(client, 503)
+    page.await_text("recent", "status 503", "No provider")
+    page.click("Overview")
+    page.await_text("findings", "No provider is working")
+    page.expect_fit("broken")
+    expect_plain_overview(page)
+
+    host.start()
     reload(host, "price_per_1k_tokens = 5")
-    expect(until(lambda: browser.evaluate(shows_ledger)), "a price does not reveal the ledger")
+    page.await_text("machines", "5 credits for 1,000 tokens")
+    page.click("Advanced")
+    page.await_text("credits", "Available")
+    page.expect_fit("advanced")
 
-    host.kill()
-    await_text(browser, "models", "Unavailable")
-    chat_until(browser, "No provider")
-    await_text(browser, "recent", "status 503")
-    expect_fit(browser, "broken")
+
+@check
+def an_admin_uses_the_controls(lab):
+    machines.install(lab)
+    node = machines.machine(lab, machines.WHOLE_MB, gateway="require_key = true")
+    page = Page(lab, link_of(node))
+    page.expect_fit("empty")
+    for label in "Invite a machine", "Add a key", "Start a model":
+        page.click(label)
+        page.await_text("dialog", "enr status --login")
+        page.click("Close")
+    stores.run(node, "add", lab.model)
+    page.call("Page.navigate", url=(link := link_of(node, "--login")))
+    page.await_true("!!session && !location.href.includes('login') && !document.cookie")
+
+    page.evaluate(PAIRING)
+    page.click("Invite a machine"), page.click("Get a code")
+    page.await_text("dialog", "enr join 123456", "10 minutes")
+    page.evaluate(ON_A_LAN)
+    page.click("Close"), page.click("Add a key")
+    for name, result in ("Anna!", "refusal"), ("anna", "fields"):
+        page.evaluate(f"$('key-name').value = '{name}'")
+        page.click("Add")
+        page.await_text(result, "name" if result == "refusal" else "cannot be shown again")
+    key = page.evaluate("$('fields').querySelector('code').textContent")
+    page.await_text("fields", f"http://192.0.2.1:1/chat#key={key}")
+    page.expect_fit("key")
+    page.click("Close")
+    page.await_true(f"!document.body.innerHTML.includes('{key}')")
+
+    for stop in lambda: (page.click("Stop"), page.click("Stop")), lambda: node.enr("run", "--stop", "m"):
+        page.await_true("known.files.length > 0")
+        page.click("Start a model"), page.click("Start")
+        page.await_text("placements", "Ready", "6 layers")
+        expect(until(lambda: models_of(node, key) == ["m"]), "the key does not work")
+        stop()
+        page.await_true("$('fleet-section').hidden")
+    page.call("Page.navigate", url=link)
+    page.await_text("dialog", "has been used")
+
+
+def post(node, path, secret, body=None, **headers):
+    """Returns the status, and the token in the response."""
+    headers |= {"Authorization": f"Bearer {secret}"} if secret else {}
+    status, text, _ = request(node.http, "POST", path, body and json.dumps(body), headers)
+    return status, json.loads(text).get("token")
+
+
+def ticket_of(node):
+    return node.json("status", "--login")["token"]
+
+
+@check
+def the_controls_need_a_current_session_and_an_admin(lab):
+    node = lab.found(start=False)
+    node.start(environment={**build_faults(lab.directory), "MACHINE": f"{lab.directory}/faults"})
+    token, ticket, late = node.read("api.token").decode(), ticket_of(node), ticket_of(node)
+    expect(post(node, "/v1/login", token)[0] == 404, "a ticket is issued over TCP")
+    expect(post(node, "/v1/session", ticket, Origin="http://evil.example")[0] == 403, "another site logs in")
+    session = post(node, "/v1/session", ticket)[1]
+    for secret in None, token, ticket, session:
+        expect(post(node, "/v1/session", secret)[0] == 401, "a session is issued without a fresh ticket")
+
+    member = lab.member(node)
+    members_session = post(member, "/v1/session", ticket_of(member))[1]
+    for path, body in ("/v1/api-keys/add", {"name": "anna"}), ("/v1/fleet/apply", {"manager": "run-m"}):
+        codes = [post(node, path, secret, body)[0] for secret in (None, token, ticket, late, members_session)]
+        codes += [post(node, path, session, body, **{header: "http://evil.example"})[0] for header in ("Origin", "Host")]
+        codes += [post(member, path, members_session, body)[0], post(node, path, session, body)[0]]
+        expect(codes == [401] * 5 + [403] * 3 + [200], f"{path}: {codes}")
+    expect(post(node, "/v1/api-keys/add", session, {"name": "b", "caveats": ["spaces = *"]})[0] == 403, "a session reaches notes")
+    services = {"services": [{"name": "db", "replicas": 1}]}
+    node.request("POST", "/v1/fleet/apply", json.dumps({"manager": "run-db", **services}))
+    for body in {"manager": "default"}, {"manager": "run-db"}, {"manager": "run-m", "partners": ["p"]}, {"manager": "run-m", **services}:
+        expect(post(node, "/v1/fleet/apply", session, body)[0] == 403, f"a session may declare {body}")
+
+    for seconds, status in (120, 200), (1800, 401):
+        pathlib.Path(lab.directory, "faults.skipped").write_text(str(seconds))
+        expect(until(lambda: node.status()["up_ms"] > 1000 * seconds), "the clock does not advance")
+        expect(post(node, "/v1/session", late)[0] == 401, "a ticket does not expire")
+        expect(post(node, "/v1/fleet/apply", session, {"manager": "run-m"})[0] == status, f"no {status} after {seconds} s")
 
 
 main()

@@ -2,30 +2,31 @@
 # CHECKS: 3
 # WAITS
 # NEEDS: enr:node chromium
-"""Renders a node's status page in a browser. The content must fit wide and narrow windows, and a
-stopped node must appear with a closed gate."""
+"""Renders the last tab of a node's status page. The content must fit wide and narrow windows,
+and a stopped node must appear with a closed gate."""
 import os
 import pathlib
 import re
 import signal
 
-from lab import ENR, TIMEOUT_S, run, scenario, until
+from gateway.page_browser import Page
+from lab import ENR, TIMEOUT_S, scenario, until
 
 HEALTHY = [
-    r"3 of 3 nodes are alive\. The leader is node[123]\.", "Leader of the region",
+    "(?<!of )3 machines online", r"The leader is node[123]\.", "Leader of the region",
     # The pool has its reserve of 100,000 credits, and the 2 % tax on the funding of two nodes.
     r"In the pool</td><td><svg.*<td>104,\d+</td>", "Network entropy",
-    '<th scope="row">node[123]</th>.*<td>udp [0-9.]* ms</td>', 'data-fits="yes"']
+    '<th scope="row">node[123]</th>.*<td>udp [0-9.]* ms</td>']
 CLOSED_GATE = ['<line [^>]*class="gate"', r"Gate closed\.[^<]*</td>",
                "The gate towards node[123] is closed"]
 
 
 def shows(width, patterns):
-    """Renders the page until it matches; the founder may still be handing over the leadership."""
-    return until(lambda: run(
-        "chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--dump-dom",
-        f"--user-data-dir={lab.path('browser')}", f"--window-size={width},900",
-        "--virtual-time-budget=5000", page).says(*patterns), 3 * TIMEOUT_S)
+    """Waits until the page matches; the founder may still be handing over the leadership."""
+    page.emulate(width, 900, "light")
+    page.await_true("document.documentElement.scrollWidth <= innerWidth")
+    return until(lambda: all(re.search(pattern, page.evaluate("document.querySelector('main').innerHTML + $('summary').innerText"))
+                             for pattern in patterns), 3 * TIMEOUT_S)
 
 
 def child_for(name):
@@ -38,12 +39,14 @@ with scenario() as lab:
     port = lab.port()
     up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600,
                    environment={"TMPDIR": lab.directory})
-    page = lab.require("enr up prints the address of a page",
+    link = lab.require("enr up prints the address of a page",
                        until(lambda: up.result().find(r"(http://[0-9.:]*/#token=[0-9a-f]*)")))
+    page = Page(lab, link)
+    page.click("Advanced")
     for width in 1100, 500:
         lab.verify(f"the page at {width} pixels", shows(width, HEALTHY))
 
-    shown = (int(re.search(r":(\d+)/", page)[1]) - port + 1) // 2  # the node that serves the page
+    shown = (int(re.search(r":(\d+)/", link)[1]) - port + 1) // 2  # the node that serves the page
     [journal] = lab.path(".").glob(f"enr-up-*/node{shown}/journal")
     name = f"node{shown % 3 + 1}"
     stopped = child_for(name)
