@@ -17,7 +17,7 @@ from keys.clients import models_of
 from lab import check, expect, main, request, until
 from lab.machines import build_faults
 
-HOSTILE = "<img/src=x/onerror=hacked=1>" + "long" * 12
+HOSTILE = "<img/src='x'onerror='hacked=1'>" + "long" * 12
 # A stub of POST /v1/pairing. Another route checks the session: it gets as far as the missing body.
 PAIRING = """const realFetch = fetch;
 fetch = async (path, options) => path !== '/v1/pairing' ? realFetch(path, options) : Response.json(
