@@ -20,6 +20,12 @@ if GATEWAY
 enr_cppflags += -DENR_GATEWAY
 endif
 
+# The recipe for a header that embeds its prerequisites: page.html becomes the array page_html.
+enr_embed = $(MKDIR_P) $(@D) && for file in $^; do \
+	    echo "static const unsigned char `basename $$file | tr . _`[] = {" && \
+	    od -An -v -tu1 $$file | sed 's/^ *//; s/  */,/g; s/$$/,/' && echo "};" || exit 1; \
+	done >$@.tmp && mv $@.tmp $@
+
 noinst_LIBRARIES = libsim.a
 libsim_a_SOURCES =
 libsim_a_CPPFLAGS = $(enr_cppflags)

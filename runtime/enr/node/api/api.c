@@ -88,13 +88,13 @@ static void get_page(http_Request *request, void *user)
                     "default-src 'none'; connect-src 'self' http: https:; img-src data:; "
                     "style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
                     "frame-ancestors 'none'");
-    http_respond(request, 200, "text/html; charset=utf-8", node_page, sizeof node_page);
+    http_respond(request, 200, "text/html; charset=utf-8", page_html, sizeof page_html);
 }
 
 static void get_openapi(http_Request *request, void *user)
 {
     (void)user;
-    http_respond(request, 200, "application/json", node_openapi, sizeof node_openapi);
+    http_respond(request, 200, "application/json", openapi_json, sizeof openapi_json);
 }
 
 /* The routes that both servers have. On TCP, a route that returns private data needs the token. */

@@ -37,11 +37,6 @@ enr.gen/node/openapi.json: runtime/enr/node/api/openapi.in.json enr.gen/stamp
 	    $(srcdir)/runtime/enr/node/api/openapi.in.json >$@.tmp && \
 	rm $@.schema $@.defs && mv $@.tmp $@
 
-# Embeds the files that the node serves as the arrays node_page and node_openapi.
 enr.gen/node/page.h: runtime/enr/node/api/page.html enr.gen/node/openapi.json
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && for file in $^; do \
-	    name=`basename $$file | sed 's/\..*//'` && \
-	    echo "static const unsigned char node_$$name[] = {" && \
-	    od -An -v -tu1 $$file | sed 's/^ *//; s/  */,/g; s/$$/,/' && echo "};" || exit 1; \
-	done >$@.tmp && mv $@.tmp $@
+	$(AM_V_GEN)$(enr_embed)
 CLEANFILES += enr.gen/node/openapi.json enr.gen/node/page.h
