@@ -118,6 +118,7 @@ DOLC_CHECK_PLAYGROUND
 DOLC_CHECK_CONSENSUS([1.85])
 DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
+DOLC_CHECK_CHAT
 DOLC_CHECK_SPIRITS([1.86])
 
 # --- needed only by the tests
@@ -153,6 +154,8 @@ AC_MSG_NOTICE([
     enr node            $have_node$why_no_node
     NATS as a bus       $have_nats$why_no_nats
     gateway             $have_gateway$why_no_gateway
+    chat page           $have_chat$why_no_chat
+    QR codes            $have_qr$why_no_qr
     enr spirit          $have_spirits$why_no_spirits
     unit tests          $have_cmocka (cmocka)
 ])

@@ -219,6 +219,41 @@ AC_SUBST([GATEWAY_LIBS])
 AM_CONDITIONAL([GATEWAY], [test "$have_gateway" = yes])
 ])
 
+# DOLC_FIND_SCRIPT(VARIABLE, FILE, PACKAGE): sets VARIABLE to the path of a JavaScript library, or
+# adds its package to dolc_missing.
+AC_DEFUN([DOLC_FIND_SCRIPT], [
+AC_MSG_CHECKING([for $2])
+$1=no
+for dolc_directory in ${SCRIPT_DIRS-/usr/share/javascript/marked /usr/share/nodejs/dompurify/dist}; do
+    AS_IF([test -f "$dolc_directory/$2"], [$1=$dolc_directory/$2; break])
+done
+AC_MSG_RESULT([$$1])
+AS_IF([test "$$1" = no], [dolc_missing="$dolc_missing $3"])
+AC_SUBST([$1])
+])
+
+# DOLC_CHECK_CHAT: finds the libraries of the gateway's chat page, and of the QR code that opens it.
+# Sets have_chat, why_no_chat, have_qr, why_no_qr and QR_LIBS.
+AC_DEFUN([DOLC_CHECK_CHAT], [
+AC_ARG_VAR([SCRIPT_DIRS], [directories with marked.min.js and purify.min.js, for the chat page])
+dolc_missing=
+DOLC_FIND_SCRIPT([MARKED_JS], [marked.min.js], [libjs-marked])
+DOLC_FIND_SCRIPT([PURIFY_JS], [purify.min.js], [node-dompurify])
+have_chat=no
+why_no_chat=
+AS_IF([test "$have_gateway" = no], [why_no_chat=" (it needs the gateway)"],
+      [test -n "$dolc_missing"], [why_no_chat=" (install$dolc_missing)"], [have_chat=yes])
+have_qr=no
+why_no_qr=
+QR_LIBS=
+AC_CHECK_HEADER([qrcodegen/qrcodegen.h],
+                [AC_CHECK_LIB([qrcodegen], [qrcodegen_encodeText], [have_qr=yes QR_LIBS=-lqrcodegen])])
+AS_IF([test "$have_qr" = no], [why_no_qr=" (install libqrcodegen-dev)"])
+AC_SUBST([QR_LIBS])
+AM_CONDITIONAL([CHAT], [test "$have_chat" = yes])
+AM_CONDITIONAL([QR], [test "$have_qr" = yes])
+])
+
 # DOLC_CHECK_SPIRITS(VERSION): finds out whether Spirits can run, which needs the gateway, this version
 # of Rust, and a processor that the worker's seccomp filter knows. Sets have_spirits and why_no_spirits.
 AC_DEFUN([DOLC_CHECK_SPIRITS], [

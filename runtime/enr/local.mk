@@ -19,6 +19,12 @@ endif
 if GATEWAY
 enr_cppflags += -DENR_GATEWAY
 endif
+if CHAT
+enr_cppflags += -DENR_CHAT
+endif
+if QR
+enr_cppflags += -DENR_QR
+endif
 
 # The recipe for a header that embeds its prerequisites: page.html becomes the array page_html.
 enr_embed = $(MKDIR_P) $(@D) && for file in $^; do \
@@ -44,7 +50,7 @@ bin_PROGRAMS += enr
 enr_SOURCES =
 enr_CPPFLAGS = $(enr_cppflags) -DENR_DATADIR='"$(pkgdatadir)"' -DENR_INCLUDEDIR='"$(includedir)"' \
     -DENR_LIBDIR='"$(pkglibdir)"'
-enr_LDADD = $(node_libs)
+enr_LDADD = $(node_libs) $(QR_LIBS)
 enr_DEPENDENCIES = $(filter-out -%,$(enr_LDADD))
 # A user's compiled scenarios and routing rules call the functions of libdol in this program.
 enr_LDFLAGS = $(AM_LDFLAGS) -export-dynamic

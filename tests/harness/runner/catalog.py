@@ -12,8 +12,8 @@ MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
 ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b"
                      r"|(?i:run$|needs: |checks: \d+$))")
 # The optional parts of the build that a test can need, with their Automake conditionals.
-PARTS = {"enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY", "enr:nats": "NATS",
-         "enr:node": "NODE", "enr:spirits": "SPIRITS"}
+PARTS = {"enr:chat": "CHAT", "enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY",
+         "enr:nats": "NATS", "enr:node": "NODE", "enr:qr": "QR", "enr:spirits": "SPIRITS"}
 
 
 def ci_packages():
