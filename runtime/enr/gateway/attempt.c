@@ -84,11 +84,19 @@ static void take_head(Attempt *attempt)
                                                              : "text/event-stream");
 }
 
+static void name_provider(Request *request, const Provider *provider)
+{
+    const node_Peer *machine;
+    snprintf(request->provider, sizeof request->provider, "%s", provider->name);
+    node_format(request->serving_machine, sizeof request->serving_machine, "%s",
+                privacy_machine(provider, 0, &machine));
+}
+
 /* Moves the attempt's response status and headers to the request. */
 static void adopt_head(Attempt *attempt)
 {
     Request *request = attempt->request;
-    snprintf(request->provider, sizeof request->provider, "%s", attempt->provider->name);
+    name_provider(request, attempt->provider);
     request->is_refused_by_partner = attempt->provider->origin == PARTNER;
     node_bytes_free(&request->head.fields);
     request->head = attempt->transfer.head;
@@ -115,7 +123,7 @@ static void forward(Attempt *attempt)
     from->len = 0;
 }
 
-/* The head of the response has been sent, so a comment names the further machines. */
+/* The head of the response has been sent, so comments name the further machines. */
 static void announce_machines(Request *request)
 {
     node_Bytes comment = {0};
@@ -123,6 +131,7 @@ static void announce_machines(Request *request)
         return;
     node_appendf(&comment, ": " MACHINES_HEADER ": %.*s\n\n", (int)request->machines.len,
                  (char *)request->machines.data);
+    node_appendf(&comment, ": " SERVING_HEADER ": %s\n\n", request->serving_machine);
     request->responder->write(request, &comment);
     node_bytes_free(&comment);
 }
@@ -143,7 +152,7 @@ static void start_streaming(Attempt *attempt)
     } else {
         node_format(request->reason, sizeof request->reason, "%s continued the response of %s.",
                     attempt->provider->name, request->provider);
-        snprintf(request->provider, sizeof request->provider, "%s", attempt->provider->name);
+        name_provider(request, attempt->provider);
         if (!request->client || !request->client->is_partner)
             announce_machines(request);
     }

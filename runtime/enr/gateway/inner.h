@@ -57,6 +57,7 @@ enum {
 #define HOPS_HEADER "X-Enr-Gateway"
 /* Names the machines that have seen a prompt. */
 #define MACHINES_HEADER "X-Enr-Machines"
+#define SERVING_HEADER "X-Enr-Serving-Machine"
 
 #define NEEDS_KEY_ADVICE "list it in gateway.providers with a valid key_file"
 
@@ -615,7 +616,7 @@ struct Request {
     Attempt attempts[MAX_ATTEMPTS];
     /* The response to the client: */
     Attempt *from; /* the attempt being streamed, or NULL */
-    char provider[PROVIDER_NAME_BYTES];
+    char provider[PROVIDER_NAME_BYTES], serving_machine[PROVIDER_NAME_BYTES];
     node_Bytes machines;        /* the names of those that it was sent to, separated by ", " */
     char reason[MESSAGE_BYTES]; /* for the latest routing decision */
     char error[MESSAGE_BYTES];  /* of the latest failed attempt, or of the whole request */
@@ -725,6 +726,7 @@ bool server_begin(Gateway *gateway);
 bool server_listen(Gateway *gateway, const Settings *settings);
 /* Whether a browser has sent the request for a page that gateway.allowed_origins does not list. */
 bool server_is_from_unlisted_page(const Gateway *gateway, const http_Request *http);
+void chat_page_handle(http_Request *http, void *user);
 
 bool inbound_accept(void *gateway, node_ByteStream *stream, node_Peer *peer);
 bool inbound_accept_partner(void *gateway, node_ByteStream *stream, node_Peer *peer);

@@ -1,3 +1,13 @@
+chat_files = runtime/enr/gateway/chat/index.html runtime/enr/gateway/chat/chat.css \
+    runtime/enr/gateway/chat/chat.js
+EXTRA_DIST += $(chat_files)
+CLEANFILES += enr.gen/gateway/chat_files.h
+if CHAT
+$(libnode_a_OBJECTS): | enr.gen/gateway/chat_files.h
+enr.gen/gateway/chat_files.h: $(chat_files) $(MARKED_JS) $(PURIFY_JS)
+	$(AM_V_GEN)$(enr_embed)
+endif
+
 if NODE
 libnode_a_SOURCES += runtime/enr/gateway/lifecycle.c
 libnode_a_SOURCES += runtime/enr/gateway/seal.c runtime/enr/gateway/seal.h
@@ -12,6 +22,7 @@ libnode_a_SOURCES += \
     runtime/enr/gateway/body.h \
     runtime/enr/gateway/cache.c \
     runtime/enr/gateway/calibrate.c \
+    runtime/enr/gateway/chat_page.c \
     runtime/enr/gateway/clients.c \
     runtime/enr/gateway/decisions.c \
     runtime/enr/gateway/demand.c \

@@ -165,6 +165,8 @@ static void set_headers(const Request *request)
     }
     if (*request->provider)
         http_set_header(http, "X-Enr-Provider", request->provider);
+    if (*request->serving_machine)
+        http_set_header(http, SERVING_HEADER, request->serving_machine);
     if (*request->reason && request->head.status == 200)
         http_set_header(http, "X-Enr-Reason", request->reason);
 }
@@ -229,8 +231,12 @@ static void handle_inference(http_Request *http, void *user)
 static void handle_root(http_Request *http, void *user)
 {
     static const char text[] = "enr is running\n";
+    const char *accept = http_header(http, "Accept");
+    bool is_browser = accept && strstr(accept, "text/html");
     (void)user;
-    http_respond(http, 200, "text/plain", text, strlen(text));
+    if (is_browser)
+        http_set_header(http, "Location", "/chat");
+    http_respond(http, is_browser ? 302 : 200, "text/plain", text, strlen(text));
 }
 
 static void handle_version(http_Request *http, void *user)
@@ -277,6 +283,8 @@ static const http_Route routes[] = {
     {"DELETE", "/api/delete", true, refuse_change},
     {"GET", "/", false, handle_root},
     {"HEAD", "/", false, handle_root},
+    {"GET", "/chat", false, chat_page_handle},
+    {"GET", "/chat/*", false, chat_page_handle},
     {"GET", "/health", false, status_handle_health},
     {"GET", "/status", true, status_handle_status},
     {"GET", "/status.txt", true, status_handle_summary},
