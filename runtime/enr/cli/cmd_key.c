@@ -1,11 +1,14 @@
 /* enr key: adds, lists, narrows and blocks API keys. */
 #include "enr/cli/access.h"
+#include "enr/cli/json_writer.h"
+#include "enr/cli/qr.h"
 
 #include "util/out.h"
 
 #include <keys/status.h>
 
 #include <inttypes.h>
+#include <unistd.h>
 
 static const char usage[] =
     "usage: enr key add NAME [LIMIT]...\n"
@@ -20,6 +23,7 @@ static const char usage[] =
     "shows those limits. Both need no node, and read the key from standard input if KEY is -.\n"
     "'block' and 'remove' also affect all narrowed copies. 'report' blocks for ten minutes, and\n"
     "is the only change that needs no admin. ADDRESS is the IP address of a client.\n"
+    "'add' also prints a link to the chat page, and on a terminal its QR code.\n"
     "\n"
     "limits (LIST has names or patterns such as 'qwen*', separated by commas):\n"
     "      --models LIST        only these models\n"
@@ -48,10 +52,11 @@ static const char usage[] =
 
 /* ---- with a node ---- */
 
+enum { DEFAULT_GATEWAY_PORT = 7948 };
+
 /* Only the key goes to standard output, so that a script can capture it. */
-static void print_added(const AccessCommand *command, const JsonValue *added)
+static void print_added(const JsonValue *added)
 {
-    (void)command;
     fprintf(stderr, "Added the key %s: ", client_string(added, "name"));
     access_print_caveats(stderr, client_array(added, "caveats"));
     fputs(".\nCopy it now; it cannot be shown again.\n", stderr);
@@ -61,11 +66,76 @@ static void print_added(const AccessCommand *command, const JsonValue *added)
     puts(client_string(added, "key"));
 }
 
+#ifdef ENR_CHAT
+enum { HAS_CHAT_PAGE = true };
+#else
+enum { HAS_CHAT_PAGE = false };
+#endif
+
+/* Returns NULL if other devices cannot open the page. A browser sends no fragment to the server. */
+static const char *chat_link(Arena *arena, const JsonValue *gateway, const char *key)
+{
+    const char *url = client_string(gateway, "lan_url"), *path = strrchr(url, '/');
+    return HAS_CHAT_PAGE && path
+               ? arena_printf(arena, "%.*s/chat#key=%s", (int)(path - url), url, key)
+               : NULL;
+}
+
+static void print_link(const JsonValue *gateway, const char *link)
+{
+    const char *port = strrchr(client_string(gateway, "url"), ':');
+    fflush(stdout);
+    if (link)
+        fprintf(stderr, "\nTo chat, open this link, which contains the key:\n%s\n", link);
+    else if (HAS_CHAT_PAGE)
+        fprintf(stderr,
+                "\nOther devices cannot reach the chat page yet. To let them in, run\n"
+                "  enr config gateway.address 0.0.0.0:%lu\n"
+                "Then open the address that it prints, with /chat for /v1, and paste the key.\n",
+                port ? strtoul(port + 1, NULL, 10) : DEFAULT_GATEWAY_PORT);
+    else
+        fputs("The chat page is not in this build; configure lists what to install.\n", stderr);
+    if (link && isatty(STDERR_FILENO))
+        qr_print(stderr, link);
+}
+
+static void print_added_json(const JsonValue *added, const char *link)
+{
+    jw_Writer writer = {.out = stdout};
+    jw_begin_object(&writer, NULL);
+    for (uint32_t i = 0; i < added->len; i++)
+        jw_value(&writer, added->items[2 * i].text, &added->items[2 * i + 1]);
+    jw_string(&writer, "link", link ? link : "");
+    jw_end_object(&writer);
+}
+
+static void print_key(const AccessCommand *command, const JsonValue *gateway)
+{
+    const JsonValue *added = command->request.response.json;
+    const char *link = chat_link(command->arena, gateway, client_string(added, "key"));
+    if (command->request.json) {
+        print_added_json(added, link);
+    } else {
+        print_added(added);
+        print_link(gateway, link);
+    }
+}
+
+/* The status comes first, so that nothing can fail once the key exists. */
 static int add(AccessCommand *command)
 {
     const keys_status_NewKey key = {dol_str(command->args[0]),
                                     {command->caveats, command->caveat_count, 0}};
-    return access_post(command, "/v1/api-keys/add", &keys_status_NewKey_type, &key, print_added);
+    int code = access_ask(command, "GET", "/v1/status", NULL);
+    if (code)
+        return code;
+    client_Response status = command->request.response;
+    command->request.response = (client_Response){0};
+    code = access_post(command, "/v1/api-keys/add", &keys_status_NewKey_type, &key, NULL);
+    if (!code)
+        print_key(command, client_member(status.json, "gateway"));
+    client_response_free(&status);
+    return code;
 }
 
 static void print_list(const AccessCommand *command, const JsonValue *list)

@@ -21,6 +21,7 @@ enr_SOURCES += \
     runtime/enr/cli/file_import.h runtime/enr/cli/file_ollama.c runtime/enr/cli/file_url.c \
     runtime/enr/cli/model_files.c runtime/enr/cli/model_files.h runtime/enr/cli/model_fit.c \
     runtime/enr/cli/progress.c runtime/enr/cli/progress.h \
+    runtime/enr/cli/qr.c runtime/enr/cli/qr.h \
     runtime/enr/cli/cmd_job.c \
     runtime/enr/cli/cmd_fleet.c \
     runtime/enr/cli/cmd_key.c \
