@@ -192,7 +192,8 @@ static bool check_args(Run *r, const HFunc *f, const EvalValue *args, Out *o)
         EvalViolations violations = {0};
         if (!f->locals.data[i]->type->validated)
             continue;
-        if (!eval_validate(r->eval, args[i], &violations)) {
+        /* As in `dolc run`, violations take precedence over a later trap on the invalid value. */
+        if (!eval_validate(r->eval, args[i], &violations) && !violations.items.len) {
             eval_trap_json(o, eval_trap(r->eval));
             return false;
         }

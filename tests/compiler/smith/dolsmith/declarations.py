@@ -263,8 +263,8 @@ class Declarations(Maker):
             inner = ", ".join(f"{self.json_name(t, n)}{n}: {p}{self.where_clause(p, n)}" if n
                               else str(p) for n, p in payload)
             braces = "{  }" if payload and payload[0][0] else "()"
-            rows.append(Stmt(f"{name} = {numbers[i]}" if numbered else self.json_name(t, name) + name
-                             + (f"{braces[0]} {inner} {braces[-1]}" if payload else "")))
+            head = f"{name} = {numbers[i]}" if numbered else self.json_name(t, name) + name
+            rows.append(Stmt(head + (f"{braces[0]} {inner} {braces[-1]}" if payload else "")))
         self.genes.append(t)
         self.declare(Stmt(f"{'' if numbered else self.json_tagging(t)}gene {t} ",
                           Block([Stmt("type: enum ", Block(rows, "arms"))])))
