@@ -7,14 +7,15 @@ EXTRA_DIST += docs/README.md docs/enr docs/errata.md docs/glossary.md docs/inter
 bashcompletiondir = $(datadir)/bash-completion/completions
 zshcompletiondir = $(datadir)/zsh/site-functions
 fishcompletiondir = $(datadir)/fish/vendor_completions.d
-dist_zshcompletion_DATA = docs/completions/_dolc
-dist_fishcompletion_DATA = docs/completions/dolc.fish
-EXTRA_DIST += docs/completions/dolc.bash
+dist_zshcompletion_DATA = docs/completions/_dolc docs/completions/_enr
+dist_fishcompletion_DATA = docs/completions/dolc.fish docs/completions/enr.fish
+EXTRA_DIST += docs/completions/dolc.bash docs/completions/enr.bash
 install-data-hook:
 	$(MKDIR_P) "$(DESTDIR)$(bashcompletiondir)"
 	$(INSTALL_DATA) $(srcdir)/docs/completions/dolc.bash "$(DESTDIR)$(bashcompletiondir)/dolc"
+	$(INSTALL_DATA) $(srcdir)/docs/completions/enr.bash "$(DESTDIR)$(bashcompletiondir)/enr"
 uninstall-hook:
-	rm -f "$(DESTDIR)$(bashcompletiondir)/dolc"
+	rm -f "$(DESTDIR)$(bashcompletiondir)/dolc" "$(DESTDIR)$(bashcompletiondir)/enr"
 
 # --- docs/examples/enr-demo: the demonstration of specs/enr as a C program
 EXTRA_DIST += docs/examples

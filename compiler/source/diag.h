@@ -78,6 +78,7 @@ Diag *diag_add_text(DiagBag *b, DiagCode c, const char *text, Span at, ...)
 #define D(name, code, sev, group, text) \
     static const char DIAG_##name##_TEXT[] __attribute__((unused)) = text;
 #include "source/diag.def"
+#include "util/spelling.h"
 #undef D
 /* Copies the diagnostic `from` and its notes from another bag into `b`, with the new location `at`.
    Related locations and fixes are not copied, because they refer to the other bag's source
@@ -123,9 +124,5 @@ const char *diag_group(uint32_t n);
 void diags_allow(DiagBag *b, Span range, const char *group, Span at);
 /* Removes suppressed warnings and reports unused suppressions. Call once, after all stages. */
 void diags_apply_allows(DiagBag *b);
-
-/* Returns the entry of `names` with the smallest edit distance to `name`. Returns NULL if even that
-   distance exceeds a third of the length of `name`. */
-const char *did_you_mean(const char *name, const char *const *names, uint32_t n);
 
 #endif

@@ -13,6 +13,7 @@ libutil_core_la_SOURCES = \
     runtime/util/pages.c runtime/util/pages.h \
     runtime/util/process.c runtime/util/process.h \
     runtime/util/sha256.c runtime/util/sha256.h \
+    runtime/util/spelling.c runtime/util/spelling.h \
     runtime/util/stack.c runtime/util/stack.h \
     runtime/util/toml.c runtime/util/toml.h runtime/util/toml_value.c runtime/util/toml_value.h \
     runtime/util/utf8.c runtime/util/utf8.h \

@@ -7,5 +7,5 @@
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 echo "an idle follower of three, per hour:"
-"$build/enr" up --help >/dev/null 2>&1 || { echo "  skipped, enr node is not built"; exit 0; }
+"$build/enr" dev up --help >/dev/null 2>&1 || { echo "  skipped, enr node is not built"; exit 0; }
 ENR=$build/enr PYTHONPATH=$src/tests/harness python3 -B "$src/tests/bench/idle.py"

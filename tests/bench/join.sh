@@ -3,5 +3,5 @@
 # fails if that takes two seconds.
 # usage: join.sh BUILDDIR SRCDIR
 set -eu
-"$1/enr" up --help >/dev/null 2>&1 || { echo "join: skipped, enr node is not built"; exit 0; }
+"$1/enr" dev up --help >/dev/null 2>&1 || { echo "join: skipped, enr node is not built"; exit 0; }
 ENR=$1/enr PYTHONPATH=$2/tests/harness python3 -B "$2/tests/bench/join.py"

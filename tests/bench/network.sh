@@ -2,11 +2,11 @@
 # Measures how fast enr simulates a network, and how much memory its nodes need.
 # usage: network.sh BUILDDIR SRCDIR
 set -eu
-measure() { # name, arguments of enr sim
+measure() { # name, arguments of enr dev sim
     name=$1
     shift
     printf '%-34s ' "$name"
-    "$build/enr" sim --quiet --cost "$@" 2>&1 >/dev/null
+    "$build/enr" dev sim --quiet --cost "$@" 2>&1 >/dev/null
 }
 build=$1
 measure "24 nodes, ten hours" --seconds 36000

@@ -9,7 +9,7 @@
 set -eu
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 connections=${BENCH_CONNECTIONS:-4}
-"$build/enr" up --help >/dev/null 2>&1 || { echo "payments: skipped, enr node is not built"; exit 0; }
+"$build/enr" dev up --help >/dev/null 2>&1 || { echo "payments: skipped, enr node is not built"; exit 0; }
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 export TMPDIR="$work"

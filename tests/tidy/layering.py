@@ -105,7 +105,7 @@ def tier(path):
 
 @check("only os/ has the calls that are specific to Linux or glibc")
 def platform_calls():
-    # `enr chaos --real` uses Linux's namespaces, and the simulated kernel imitates Linux.
+    # `enr dev chaos --real` uses Linux's namespaces, and the simulated kernel imitates Linux.
     for path in files("runtime/enr", C):
         if component(path) not in ("os", "chaos", "kernel", "shim"):
             found = PLATFORM_CALL.findall(code(path)) + re.findall(r'"(/proc|/sys)/', read(path))

@@ -20,8 +20,8 @@ def is_test(name, aliases, cases):
 
 
 def is_command(name):
-    commands = re.findall(r"^COMMAND\((\w+),", read("runtime/enr/cli/commands.def"), re.M)
-    return name.startswith("enr ") and name.split()[1] in commands
+    commands = re.findall(r'^COMMAND\("(\w*)", (\w+),', read("runtime/enr/cli/commands.def"), re.M)
+    return any(f"{name} ".startswith(" ".join(f"enr {group} {word}".split()) + " ") for group, word in commands)
 
 
 @check("every requirement names a test")

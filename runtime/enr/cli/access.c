@@ -1,69 +1,37 @@
 #include "enr/cli/access.h"
 
 #include "enr/base/os/clock.h"
-#include "util/fs.h"
 #include "util/out.h"
-#include "util/utf8.h"
 
 #include <keys/caveats.h>
 
-#include <getopt.h>
+#include <limits.h>
 #include <sodium.h>
 
 /* ---- options ---- */
 
-/* An option of the kind CAVEAT has the name of its caveat. */
-enum { CAVEAT = 256, UNTIL, CLOUD, NO_CLOUD, NAME, TIER, CROSS_TIER, BLOCKS, OWN, DIRECTION };
-enum { TOKEN_FILE = 512 };
-
-static const struct option options[] = {{"models", required_argument, NULL, CAVEAT},
-                                        {"machines", required_argument, NULL, CAVEAT},
-                                        {"only", required_argument, NULL, CAVEAT},
-                                        {"spaces", required_argument, NULL, CAVEAT},
-                                        {"spirits", required_argument, NULL, CAVEAT},
-                                        {"partners", required_argument, NULL, CAVEAT},
-                                        {"tiers", required_argument, NULL, CAVEAT},
-                                        {"tokens-per-day", required_argument, NULL, CAVEAT},
-                                        {"credits-per-day", required_argument, NULL, CAVEAT},
-                                        {"until", required_argument, NULL, UNTIL},
-                                        {"cloud", no_argument, NULL, CLOUD},
-                                        {"no-cloud", no_argument, NULL, NO_CLOUD},
-                                        {"name", required_argument, NULL, NAME},
-                                        {"tier", required_argument, NULL, TIER},
-                                        {"cross-tier", no_argument, NULL, CROSS_TIER},
-                                        {"blocks", no_argument, NULL, BLOCKS},
-                                        {"accept-blocks", no_argument, NULL, BLOCKS},
-                                        {"own", no_argument, NULL, OWN},
-                                        {"lending", no_argument, NULL, DIRECTION},
-                                        {"borrowing", no_argument, NULL, DIRECTION},
-                                        {"token-file", required_argument, NULL, TOKEN_FILE},
-                                        {"config", required_argument, NULL, 'c'},
-                                        {"json", no_argument, NULL, 'j'},
-                                        {"help", no_argument, NULL, 'h'},
-                                        {NULL, 0, NULL, 0}};
-
-typedef struct Option {
+typedef struct Caveat {
     AccessCommand *command;
-    const struct option *row;
-    int code;
-} Option;
+    const enr_Option *option; /* most have the name of their caveat */
+    bool is_valid;
+} Caveat;
 
 static void add_caveat(dol_Context *ctx, void *data)
 {
-    Option *option = data;
-    AccessCommand *command = option->command;
-    int kind = option->row->val;
-    dol_Option_String text =
-        kind == UNTIL ? keys_caveats_expiry_caveat(ctx, dol_str(optarg), os_system_time_ms())
-                      : (dol_Option_String){
-                            true, dol_str(kind == CAVEAT  ? arena_printf(command->arena, "%s = %s",
-                                                                         option->row->name, optarg)
-                                          : kind == CLOUD ? "cloud = yes"
-                                                          : "cloud = no")};
+    Caveat *caveat = data;
+    AccessCommand *command = caveat->command;
+    const char *name = caveat->option->name, *value = caveat->option->value;
+    dol_Option_String text = {true,
+                              dol_str(!strcmp(name, "cloud") ? "cloud = yes"
+                                      : !strcmp(name, "no-cloud")
+                                          ? "cloud = no"
+                                          : arena_printf(command->arena, "%s = %s", name, value))};
+    if (!strcmp(name, "until"))
+        text = keys_caveats_expiry_caveat(ctx, dol_str(value), os_system_time_ms());
     if (!text.some) {
         enr_error("--until %s: expected a duration such as 30d (s, m, h, d or w), a date such as "
                   "2027-01-31, or a time in RFC 3339",
-                  optarg);
+                  value);
         return;
     }
     dol_Result_keys_caveats_Caveat_String parsed = keys_caveats_parse_caveat(ctx, text.value);
@@ -72,92 +40,64 @@ static void add_caveat(dol_Context *ctx, void *data)
         return;
     }
     command->caveats[command->caveat_count++] = text.value;
-    option->code = ENR_EXIT_OK;
+    caveat->is_valid = true;
 }
 
-static int apply_option(AccessCommand *command, const struct option *row)
+static bool read_caveats(AccessCommand *command)
 {
-    Option option = {command, row, ENR_EXIT_ERROR};
-    switch (row->val) {
-    case NAME: command->name = (dol_Option_String){true, dol_str(optarg)}; break;
-    case TIER: command->tier = (dol_Option_String){true, dol_str(optarg)}; break;
-    case CROSS_TIER: command->crosses_tier = true; break;
-    case BLOCKS: command->with_blocks = true; break;
-    case OWN: command->is_own = true; break;
-    case DIRECTION:
-        command->direction = command->direction ? "" : *row->name == 'l' ? "lends" : "borrows";
-        break;
-    case TOKEN_FILE: command->token_file = optarg; break;
-    case 'c': snprintf(command->config, sizeof command->config, "%s", optarg); break;
-    case 'j': command->request.json = true; break;
-    case 'h': break;
-    default: dol_call(command->memory, NULL, add_caveat, &option); return option.code;
+    static const char names[] =
+        " models machines only spaces spirits partners tiers tokens-per-day "
+        "credits-per-day until cloud no-cloud ";
+    const enr_Args *args = &command->request.args;
+    for (const enr_Option *o = args->options; o < args->options + args->option_count; o++) {
+        Caveat caveat = {command, o, false};
+        if (!strstr(names, arena_printf(command->arena, " %s ", o->name)))
+            continue;
+        for (const enr_Option *earlier = args->options; earlier < o; earlier++)
+            if (!strcmp(earlier->name, o->name))
+                return !enr_error("--%s is given twice; separate several values with commas",
+                                  o->name);
+        dol_call(command->memory, NULL, add_caveat, &caveat);
+        if (!caveat.is_valid)
+            return false;
     }
-    return ENR_EXIT_OK;
+    return true;
 }
 
-static int read_options(int argc, char **argv, AccessCommand *command, bool given[])
+static dol_Option_String optional(const char *text)
 {
-    enr_default_config(command->config);
-    for (int i = 1; i < argc; i++)
-        if (!utf8_is_valid(argv[i], strlen(argv[i])))
-            return enr_error("argument %d is not valid UTF-8", i);
-    for (int c, index = -1; (c = getopt_long(argc, argv, "c:jh", options, &index)) != -1;
-         index = -1) {
-        if (c == '?')
-            return ENR_EXIT_ERROR;                   /* getopt has reported the error */
-        while (index < 0 || options[index].val != c) /* a short option */
-            index++;
-        if (given[index] && c >= CAVEAT)
-            return enr_error("--%s is given twice; separate several values with commas",
-                             options[index].name);
-        given[index] = true;
-        if (apply_option(command, &options[index]))
-            return ENR_EXIT_ERROR;
-    }
-    return ENR_EXIT_OK;
+    return (dol_Option_String){text != NULL, dol_str(text ? text : "")};
 }
 
-/* ---- subcommands ---- */
-
-static int dispatch(AccessCommand *command, const char *name, const AccessSubcommand *subcommand,
-                    const bool given[])
+static void read_other_options(AccessCommand *command)
 {
-    int count = 0;
-    while (command->args[count])
-        count++;
-    for (size_t i = 0; options[i].name; i++)
-        if (given[i] && options[i].val >= CAVEAT &&
-            !strstr(subcommand->options, arena_printf(command->arena, " %s ", options[i].name)))
-            return enr_error("--%s does not apply here; see 'enr %s --help'", options[i].name,
-                             name);
-    if (count < subcommand->min_args || count > subcommand->max_args)
-        return enr_error("wrong number of arguments%s; see 'enr %s --help'",
-                         count > subcommand->max_args && command->caveat_count
-                             ? " (put a pattern in quotes, as in 'qwen*')"
-                             : "",
-                         name);
-    return subcommand->run(command);
+    const enr_Args *args = &command->request.args;
+    bool lends = enr_option(args, "lending"), borrows = enr_option(args, "borrowing");
+    command->args = args->words;
+    command->name = optional(enr_option(args, "name"));
+    command->tier = optional(enr_option(args, "tier"));
+    command->crosses_tier = enr_option(args, "cross-tier");
+    command->with_blocks = enr_option(args, "blocks") || enr_option(args, "accept-blocks");
+    command->is_own = enr_option(args, "own");
+    command->direction = lends && borrows ? "" : lends ? "lends" : borrows ? "borrows" : NULL;
+    command->token_file = enr_option(args, "token-file");
 }
 
 static int run(AccessCommand *command, int argc, char **argv, const char *usage,
                const AccessSubcommand *subcommands, size_t count)
 {
-    bool given[DOL_COUNT(options)] = {false};
-    if (read_options(argc, argv, command, given))
+    const enr_Syntax *first = &subcommands->syntax;
+    enr_Args *args = &command->request.args;
+    if (!enr_are_utf8(argc, argv))
         return ENR_EXIT_ERROR;
-    bool wants_help = given[DOL_COUNT(options) - 2];
-    if (wants_help || (optind == argc && (subcommands->name || !command->token_file))) {
-        fputs(usage, wants_help ? stdout : stderr);
-        return wants_help ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    }
-    for (const AccessSubcommand *one = subcommands; one < subcommands + count; one++)
-        if (!one->name || !strcmp(argv[optind], one->name)) {
-            command->args = argv + optind + (one->name != NULL);
-            return dispatch(command, argv[0], one, given);
-        }
-    return enr_error("unknown command '%s %s'; see 'enr %s --help'", argv[0], argv[optind],
-                     argv[0]);
+    if (!enr_parse_request(argc, argv, usage, first->name ? 0 : first->min_words,
+                           first->name ? INT_MAX : first->max_words, &command->request))
+        return args->code;
+    int i = first->name ? enr_subcommand(args, first, count, sizeof *subcommands) : 0;
+    if (i < 0 || !read_caveats(command))
+        return ENR_EXIT_ERROR;
+    read_other_options(command);
+    return subcommands[i].run(command);
 }
 
 int access_run(int argc, char **argv, const char *usage, const AccessSubcommand *subcommands,
@@ -180,10 +120,7 @@ static int send_request(AccessCommand *command, const char *method, const char *
                         const node_Bytes *body, AccessPrinter *print)
 {
     enr_Request *request = &command->request;
-    if (!fs_exists(command->config))
-        return enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'",
-                         command->config);
-    if (!node_read_config(command->config, &request->config))
+    if (!enr_read_config(&command->request.args, &request->config))
         return ENR_EXIT_ERROR;
     int code = enr_request_with_body(request, method, path, body->data, body->len);
     if (!code && print && request->json)

@@ -1,4 +1,5 @@
-/* The command line that `enr access`, `key`, `share`, `federate` and `partner` have in common. */
+/* The command line that `enr admin access`, `key`, `share`, `federate` and `partner` have in
+ * common. */
 #ifndef ENR_CLI_ACCESS_H
 #define ENR_CLI_ACCESS_H
 
@@ -11,7 +12,6 @@ typedef struct AccessCommand {
     enr_Request request;
     Arena *arena;
     dol_Context *memory;
-    char config[NODE_PATH];
     char **args; /* positional, NULL-terminated */
     /* The caveats that the options stand for. They are valid. */
     dol_String caveats[MACAROON_MAX_CAVEATS];
@@ -22,10 +22,8 @@ typedef struct AccessCommand {
 } AccessCommand;
 
 typedef struct AccessSubcommand {
-    const char *name; /* NULL if the command has no subcommands */
+    enr_Syntax syntax; /* its name is NULL if the command has no subcommands */
     int (*run)(AccessCommand *command);
-    int min_args, max_args;
-    const char *options; /* the names of those that it has, each between spaces */
 } AccessSubcommand;
 
 /* Parses the command line, and runs one of the subcommands. Returns the exit status. */

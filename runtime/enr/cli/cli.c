@@ -2,10 +2,12 @@
 #include "enr/cli/cli.h"
 
 #include "util/out.h"
+#include "util/utf8.h"
 
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 int enr_error(const char *format, ...)
 {
@@ -35,4 +37,25 @@ bool enr_read_number(const char *text, uint64_t max, uint64_t *number)
         return false;
     *number = n;
     return true;
+}
+
+bool enr_are_utf8(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++)
+        if (!utf8_is_valid(argv[i], strlen(argv[i])))
+            return !enr_error("argument %d is not valid UTF-8", i);
+    return true;
+}
+
+bool enr_is_interactive(void)
+{
+    return isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
+}
+
+bool enr_agrees(const char *question, bool by_default)
+{
+    char answer[80];
+    fprintf(stderr, "%s [%s] ", question, by_default ? "Y/n" : "y/N");
+    return fgets(answer, sizeof answer, stdin) &&
+           (*answer == 'y' || *answer == 'Y' || (by_default && *answer == '\n'));
 }

@@ -3,6 +3,7 @@
 #define ENR_CLI_CLI_H
 
 #include "enr/base/common/bytes.h"
+#include "enr/cli/options.h"
 #include "enr/core/core.h"
 
 #include <stdio.h>
@@ -19,13 +20,22 @@ __attribute__((format(printf, 1, 2))) int enr_error(const char *format, ...);
 
 /* Entry points of the commands. argv[0] is the command name. Each returns the exit status. */
 #define SECTION(heading)
-#define COMMAND(name, requires, summary) int cmd_##name(int argc, char **argv);
+#define GROUP(name, summary)
+#define COMMAND(group, name, requires, summary, examples) int cmd_##name(int argc, char **argv);
 #include "enr/cli/commands.def"
 #undef COMMAND
+#undef GROUP
 #undef SECTION
 
 /* Parses an unsigned decimal integer. Returns false if `text` is not one, or exceeds `max`. */
 bool enr_read_number(const char *text, uint64_t max, uint64_t *number);
+
+/* Returns whether all arguments are UTF-8, as strings in JSON must be, or reports an error. */
+bool enr_are_utf8(int argc, char **argv);
+
+bool enr_is_interactive(void); /* whether a person at a terminal can be asked */
+/* Asks a question on standard error. An empty answer means `by_default`, and end of input no. */
+bool enr_agrees(const char *question, bool by_default);
 
 /* ---- user-supplied DOL modules ---- */
 
@@ -40,7 +50,5 @@ typedef struct enr_ModuleSpec {
    handle, or NULL after reporting an error. Unless `fd` is NULL, it receives a descriptor of the
    library's file. */
 void *enr_load(const char *path, const enr_ModuleSpec *wanted, int *fd);
-
-/* ---- fault options: --kill nexus@30, --pause n07@60+10, --partition 50%@30+270 ---- */
 
 #endif

@@ -1,4 +1,4 @@
-/* enr access: shows the roles of the nodes, and changes the access rules. */
+/* enr admin access: shows the roles of the nodes, and changes the access rules. */
 #include "enr/cli/access.h"
 
 #include <node/access.h>
@@ -6,9 +6,9 @@
 #include <string.h>
 
 static const char usage[] =
-    "usage: enr access list\n"
-    "       enr access space|file|model NAME NODE[,NODE]...|all\n"
-    "       enr access serve NODE yes|no\n"
+    "usage: enr admin access list\n"
+    "       enr admin access space|file|model NAME NODE[,NODE]...|all\n"
+    "       enr admin access serve NODE yes|no\n"
     "\n"
     "By default, every member stores all notes and files, and may receive any prompt. An admin\n"
     "can limit that. Set the limit on a space or a file before you add the data: the other nodes\n"
@@ -28,17 +28,18 @@ static const char usage[] =
 static void print_nodes(const JsonValue *status)
 {
     const JsonValue *peers = client_array(status, "peers");
-    int width = enr_column_width(peers, "name", "NODE");
-    printf("%-*s  ROLE    SERVES  INVITES  INVITED BY\n", width, "NODE");
+    enr_Table table = enr_table("NODE|ROLE|SERVES|INVITES|INVITED BY");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
-        const char *inviter = client_string(peer, "inviter");
-        if (!client_is_true(peer, "revoked"))
-            printf("%-*s  %-8s%-8s%-9s%s\n", width, client_string(peer, "name"), enr_role_of(peer),
-                   enr_has_right(peer, "serve") ? "yes" : "no",
-                   enr_has_right(peer, "invite") ? "yes" : "no",
-                   *inviter ? enr_name_of(status, inviter) : "-");
+        if (client_is_true(peer, "revoked"))
+            continue;
+        enr_cell(&table, client_string(peer, "name"));
+        enr_cell(&table, enr_role_of(peer));
+        enr_cell(&table, enr_has_right(peer, "serve") ? "yes" : "no");
+        enr_cell(&table, enr_has_right(peer, "invite") ? "yes" : "no");
+        enr_cell(&table, enr_name_of(status, client_string(peer, "inviter")));
     }
+    enr_print_table(&table);
 }
 
 static void print_limits(const JsonValue *status, const char *kind, const JsonValue *limits)
@@ -107,7 +108,7 @@ static int serve(AccessCommand *command)
 {
     bool is_allowed = !strcmp(command->args[1], "yes");
     if (!is_allowed && strcmp(command->args[1], "no") != 0)
-        return enr_error("'enr access serve' expects a node, and yes or no");
+        return enr_error("'enr admin access serve' expects a node, and yes or no");
     return post(command,
                 (node_access_Statement){.tag = node_access_Statement_Serve,
                                         .as.Serve = {dol_str(command->args[0]), is_allowed}});
@@ -115,10 +116,10 @@ static int serve(AccessCommand *command)
 
 int cmd_access(int argc, char **argv)
 {
-    static const AccessSubcommand subcommands[] = {{"list", list, 0, 0, ""},
-                                                   {"space", limit_space, 2, 2, ""},
-                                                   {"file", limit_file, 2, 2, ""},
-                                                   {"model", limit_model, 2, 2, ""},
-                                                   {"serve", serve, 2, 2, ""}};
+    static const AccessSubcommand subcommands[] = {{{"list", 0, 0, ""}, list},
+                                                   {{"space", 2, 2, ""}, limit_space},
+                                                   {{"file", 2, 2, ""}, limit_file},
+                                                   {{"model", 2, 2, ""}, limit_model},
+                                                   {{"serve", 2, 2, ""}, serve}};
     return access_run(argc, argv, usage, subcommands, DOL_COUNT(subcommands));
 }

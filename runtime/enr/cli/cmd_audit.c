@@ -1,5 +1,5 @@
-/* enr audit: lists and verifies the signed logs. It reads the data directory, so the node need not
-   be running. */
+/* enr admin audit: lists and verifies the signed logs. It reads the data directory, so the node
+   need not be running. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/core/json.h"
@@ -10,21 +10,20 @@
 #include "util/out.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 #include <uv.h>
 
 static const char usage[] =
-    "usage: enr audit [OPTION]...\n"
-    "       enr audit verify [--json] [--config FILE]\n"
-    "       enr audit verify PROOFS\n"
+    "usage: enr admin audit [OPTION]...\n"
+    "       enr admin audit verify [--json] [--config FILE]\n"
+    "       enr admin audit verify PROOFS\n"
     "\n"
     "Lists the entries of the signed logs that this node stores, oldest first: the shared log of\n"
-    "every node, its own audit log, and the audit logs that it witnesses. 'enr audit verify'\n"
+    "every node, its own audit log, and the audit logs that it witnesses. 'enr admin audit verify'\n"
     "checks their trees, signatures, cosignatures and daily roots. The node may be stopped.\n"
-    "With PROOFS, it checks the output of 'enr audit --proof' instead, on any machine.\n"
+    "With PROOFS, it checks the output of 'enr admin audit --proof' instead, on any machine.\n"
     "\n"
     "options:\n"
     "      --log TYPE     only entries of the 'shared' or of the 'audit' logs\n"
@@ -43,7 +42,6 @@ static const char usage[] =
 enum { TIME_BYTES = 40 };
 
 typedef struct Options {
-    char config[NODE_PATH];
     const char *log, *author, *kind;
     uint64_t since_ms, until_ms;
     bool is_json, has_filter, prints_proofs;
@@ -66,42 +64,19 @@ typedef struct Listing {
 /* ---- options ---- */
 
 /* Returns false if the command must exit at once, with the exit status in *code. */
-static bool parse_options(int argc, char **argv, Options *options, int *code)
+static bool read_options(const enr_Args *args, Options *options)
 {
-    enum { LOG = 256, AUTHOR, KIND, SINCE, UNTIL, PROOF };
-    static const struct option names[] = {
-        {"log", required_argument, NULL, LOG},     {"author", required_argument, NULL, AUTHOR},
-        {"kind", required_argument, NULL, KIND},   {"since", required_argument, NULL, SINCE},
-        {"until", required_argument, NULL, UNTIL}, {"proof", no_argument, NULL, PROOF},
-        {"json", no_argument, NULL, 'j'},          {"config", required_argument, NULL, 'c'},
-        {"help", no_argument, NULL, 'h'},          {NULL, 0, NULL, 0}};
-    bool ok = true;
-    *code = ENR_EXIT_ERROR;
-    enr_default_config(options->config);
-    for (int c; ok && (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
-        options->has_filter |= c >= LOG;
-        switch (c) {
-        case LOG: options->log = optarg; break;
-        case AUTHOR: options->author = optarg; break;
-        case KIND: options->kind = optarg; break;
-        case SINCE: ok = enr_read_time(optarg, &options->since_ms); break;
-        case UNTIL: ok = enr_read_time(optarg, &options->until_ms); break;
-        case PROOF: options->prints_proofs = true; break;
-        case 'j': options->is_json = true; break;
-        case 'c': snprintf(options->config, NODE_PATH, "%s", optarg); break;
-        case 'h':
-            fputs(usage, stdout);
-            *code = ENR_EXIT_OK;
-            return false;
-        default: return false;
-        }
-    }
-    if (ok && options->log && strcmp(options->log, "shared") != 0 &&
-        strcmp(options->log, "audit") != 0) {
-        enr_error("invalid --log '%s': expected shared or audit", options->log);
-        return false;
-    }
-    return ok;
+    const char *since = enr_option(args, "since"), *until = enr_option(args, "until");
+    options->has_filter = enr_option_outside(args, "");
+    options->log = enr_option(args, "log");
+    options->author = enr_option(args, "author");
+    options->kind = enr_option(args, "kind");
+    options->prints_proofs = enr_option(args, "proof");
+    options->is_json = enr_option(args, "json");
+    if (options->log && strcmp(options->log, "shared") != 0 && strcmp(options->log, "audit") != 0)
+        return !enr_error("invalid --log '%s': expected shared or audit", options->log);
+    return (!since || enr_read_time(since, &options->since_ms)) &&
+           (!until || enr_read_time(until, &options->until_ms));
 }
 
 /* ---- listing ---- */
@@ -206,7 +181,7 @@ static const char *find_author(const node_Peers *peers, const char *text)
     if (peer)
         enr_error("'%s' matches both %s and %s; give more of the id", text, peer->id, other->id);
     else
-        enr_error("no node has the name or id '%s'; 'enr members' lists the nodes", text);
+        enr_error("no node has the name or id '%s'; 'enr status members' lists the nodes", text);
     return NULL;
 }
 
@@ -240,7 +215,7 @@ static int list(const node_Roster *roster, const Options *options)
     }
     node_bytes_free(&listing.rows);
     TLOG_EACH_NAME(label, store->damaged)
-    enr_error("logs/%s is damaged and is not listed; run 'enr audit verify'", label);
+    enr_error("logs/%s is damaged and is not listed; run 'enr admin audit verify'", label);
     return code;
 }
 
@@ -400,18 +375,19 @@ int cmd_audit(int argc, char **argv)
     Options options = {.until_ms = UINT64_MAX};
     node_Config config;
     node_RosterCopy copy;
-    int code;
-    if (!parse_options(argc, argv, &options, &code))
-        return code;
-    bool verifies = optind < argc && !strcmp(argv[optind], "verify");
-    if (verifies && optind + 2 == argc && !options.has_filter && !options.is_json)
-        return sodium_init() < 0 ? ENR_EXIT_ERROR : verify_proofs(argv[optind + 1]);
-    if (optind + verifies < argc)
-        return enr_error("unexpected argument '%s'; see 'enr audit --help'",
-                         argv[optind + verifies]);
+    enr_Args args;
+    int code = ENR_EXIT_ERROR;
+    if (!enr_parse(argc, argv, usage, 0, 2, &args) || !read_options(&args, &options))
+        return args.code;
+    bool verifies = args.count && !strcmp(*args.words, "verify");
+    if (verifies && args.count == 2 && !options.has_filter && !options.is_json)
+        return sodium_init() < 0 ? ENR_EXIT_ERROR : verify_proofs(args.words[1]);
+    if (args.count > verifies)
+        return enr_error("unexpected argument '%s'; see 'enr admin audit --help'",
+                         args.words[verifies]);
     if (verifies && options.has_filter)
-        return enr_error("'enr audit verify' checks all logs and takes no filter");
-    if (sodium_init() < 0 || !node_read_config(options.config, &config))
+        return enr_error("'enr admin audit verify' checks all logs and takes no filter");
+    if (sodium_init() < 0 || !enr_read_config(&args, &config))
         return ENR_EXIT_ERROR;
     if (read_logs(&config, verifies, &copy))
         code = verifies ? verify(&config, &copy.roster, options.is_json)

@@ -1,4 +1,5 @@
-/* enr backup and enr restore: copy a node's data directory, and restore it from a copy. */
+/* enr admin backup and enr admin restore: copy a node's data directory, and restore it from a copy.
+ */
 #include "enr/cli/cli.h"
 #include "enr/cli/checksums.h"
 #include "enr/cli/copy.h"
@@ -20,7 +21,6 @@
 #include "enr/platform/tlog/files.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
@@ -32,12 +32,12 @@
 #define MAX_FILE_BYTES ((size_t)4 << 30)
 
 static const char backup_usage[] =
-    "usage: enr backup DIR [--without-files] [--config FILE]\n"
+    "usage: enr admin backup DIR [--without-files] [--config FILE]\n"
     "\n"
     "Copies everything that the node has to the new directory DIR: its key, settings, notes, API\n"
     "keys, files, Spirits, partners and ledger. The node may be running. The backup contains the\n"
     "private key, so protect it like the node itself. It does not contain root.key and audit.key,\n"
-    "which belong on another machine. 'enr restore' brings it back.\n"
+    "which belong on another machine. 'enr admin restore' brings it back.\n"
     "\n"
     "options:\n"
     "      --without-files  omit the contents of the network's files, such as models\n"
@@ -45,7 +45,7 @@ static const char backup_usage[] =
     "  -h, --help           show this help\n";
 
 static const char restore_usage[] =
-    "usage: enr restore DIR [--force] [--config FILE]\n"
+    "usage: enr admin restore DIR [--force] [--config FILE]\n"
     "\n"
     "Restores a node from the backup in DIR. On a new machine, where the data directory is\n"
     "missing or empty, it restores everything. The node then catches up with its peers.\n"
@@ -138,21 +138,6 @@ static bool copy_replica(const char *from, const char *to, uint64_t region, node
 
 /* Parses the single directory argument. Returns false if the command must exit at once, with the
    exit status in *code. */
-static bool parse_arguments(int argc, char **argv, const char *usage, char path[NODE_PATH],
-                            const char **directory, int *code)
-{
-    int arg_count = enr_read_config_option(argc, argv, usage, path, NULL);
-    *code = arg_count == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    if (arg_count != 1) {
-        if (arg_count != -1)
-            enr_error(
-                "'enr %s' expects one directory; write a name that starts with '-' as ./-name",
-                argv[0]);
-        return false;
-    }
-    *directory = argv[optind];
-    return sodium_init() >= 0;
-}
 
 static bool has_key(const char *directory, const char *name, const node_PublicKey *key)
 {
@@ -283,14 +268,13 @@ static bool write_backup(Backup *backup, const char *to)
 
 int cmd_backup(int argc, char **argv)
 {
-    char path[NODE_PATH];
-    const char *to;
-    int code;
-    Backup backup = {.config_path = path,
-                     .omits_large_files = enr_take_flag(&argc, argv, "--without-files")};
-    if (!parse_arguments(argc, argv, backup_usage, path, &to, &code))
-        return code;
-    bool ok = node_read_config(path, &backup.config) && write_backup(&backup, to);
+    enr_Args args;
+    if (!enr_parse(argc, argv, backup_usage, 1, 1, &args) || sodium_init() < 0)
+        return args.code;
+    const char *to = *args.words;
+    Backup backup = {.config_path = args.config,
+                     .omits_large_files = enr_option(&args, "without-files")};
+    bool ok = enr_read_config(&args, &backup.config) && write_backup(&backup, to);
     if (ok && backup.last_record)
         printf("Backed up the node to %s, with its ledger up to record %" PRIu64 ".\n", to,
                backup.last_record);
@@ -400,7 +384,7 @@ static int restore_ledger(const node_Config *config, const char *from)
     /* One of two voters can evict the other, which is revoked. */
     if (count_voters(from, region) > 2)
         return enr_error("the ledger in %s needs a majority of voters that are gone; nothing was "
-                         "changed. Use a later backup, or 'enr recover'",
+                         "changed. Use a later backup, or 'enr admin recover'",
                          from);
     /* The ledger comes last, because the command refuses to run again once that is intact. */
     if (!remove_derived_files(config))
@@ -532,8 +516,8 @@ static int restore_everything(const char *path, const char *from, bool is_forced
     if (is_only_voter && !is_forced)
         return enr_error(
             "this node was the only voter, so starting it from the backup would undo all later "
-            "payments; nothing was changed. To keep them, run 'enr recover' on the other machine, "
-            "repeat this command with --force, and run 'enr follow' here before you start the "
+            "payments; nothing was changed. To keep them, run 'enr admin recover' on the other machine, "
+            "repeat this command with --force, and run 'enr admin follow' here before you start the "
             "node. If the other machine is lost too, just use --force");
     char parent[NODE_PATH];
     snprintf(parent, sizeof parent, "%s", directory);
@@ -552,21 +536,21 @@ static int restore_everything(const char *path, const char *from, bool is_forced
            directory, path);
     if (!is_alone(directory))
         puts("It accepts no API key until it has caught up with its peers. If "
-             "they are all lost, run\n'enr drain off'.");
+             "they are all lost, run\n'enr admin drain off'.");
     if (is_only_voter)
-        puts("If you have run 'enr recover' on the other machine, run 'enr follow' here first.");
+        puts(
+            "If you have run 'enr admin recover' on the other machine, run 'enr admin follow' here first.");
     return ENR_EXIT_OK;
 }
 
 int cmd_restore(int argc, char **argv)
 {
-    char path[NODE_PATH];
-    const char *from;
+    enr_Args args;
     struct stat info;
-    int code;
-    bool is_forced = enr_take_flag(&argc, argv, "--force");
-    if (!parse_arguments(argc, argv, restore_usage, path, &from, &code))
-        return code;
+    if (!enr_parse(argc, argv, restore_usage, 1, 1, &args) || sodium_init() < 0)
+        return args.code;
+    const char *path = args.config, *from = *args.words;
+    bool is_forced = enr_option(&args, "force");
     if (!enr_verify_checksums(from))
         return ENR_EXIT_ERROR;
     return stat(path, &info) != 0 && errno == ENOENT ? restore_everything(path, from, is_forced)

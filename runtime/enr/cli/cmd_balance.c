@@ -1,12 +1,11 @@
-/* enr balance, and the options and the request that it shares with enr market. */
+/* enr credits balance, and the options and the request that it shares with enr market. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 
 static const char usage[] =
-    "usage: enr balance [NODE] [--region N] [--stale] [--config FILE] [--json]\n"
+    "usage: enr credits balance [NODE] [--region N] [--stale] [--config FILE] [--json]\n"
     "\n"
     "Lists the balances in a region's ledger, or only the balance of NODE. The result includes\n"
     "every payment that ended before the command started. It works on any node, but needs a\n"
@@ -34,47 +33,20 @@ void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES])
 
 /* Appends the query string that the options ask for to `path`. Returns false if the command must
    exit at once, with the exit status in *code. */
-static bool read_options(int argc, char **argv, const enr_ReadCommand *command,
-                         enr_Request *request, char *path, size_t size, int *code)
+static bool write_path(const enr_Args *args, const char *route, char *path, size_t size)
 {
-    enum { REGION = 256, STALE };
-    static const struct option names[] = {{"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"region", required_argument, NULL, REGION},
-                                          {"stale", no_argument, NULL, STALE},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    char config[NODE_PATH], region[40] = "";
-    bool is_stale = false;
-    uint64_t number;
-    enr_default_config(config);
-    *code = ENR_EXIT_ERROR;
-    for (int c; (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
-        switch (c) {
-        case 'c': snprintf(config, sizeof config, "%s", optarg); break;
-        case 'j': request->json = true; break;
-        case STALE: is_stale = true; break;
-        case REGION:
-            if (!enr_read_number(optarg, UINT64_MAX, &number))
-                return enr_error("--region must be an integer, not '%s'", optarg) == ENR_EXIT_OK;
-            snprintf(region, sizeof region, "&region=%" PRIu64, number);
-            break;
-        case 'h':
-            fputs(command->usage, stdout);
-            *code = ENR_EXIT_OK;
-            return false;
-        default: return false; /* getopt has reported the error */
-        }
-    }
-    const char *node = optind < argc ? argv[optind] : "";
-    if (argc - optind > command->takes_node)
-        return enr_error("wrong number of arguments; see 'enr %s --help'", argv[0]) == ENR_EXIT_OK;
-    if (optind < argc && !enr_is_node(node))
-        return enr_error("'%s' is not the name or id of a node; see 'enr members'", node) ==
-               ENR_EXIT_OK;
-    snprintf(path, size, "%s?stale=%s%s%s%s", command->route, is_stale ? "true" : "false", region,
-             *node ? "&node=" : "", node);
-    return node_read_config(config, &request->config);
+    char region[40] = "";
+    uint64_t number = 0;
+    const char *node = args->count ? *args->words : "";
+    if (!enr_number_option(args, "region", 0, UINT64_MAX, &number))
+        return false;
+    if (args->count && !enr_is_node(node))
+        return !enr_error("'%s' is not the name or id of a node; see 'enr status members'", node);
+    if (enr_option(args, "region"))
+        snprintf(region, sizeof region, "&region=%" PRIu64, number);
+    snprintf(path, size, "%s?stale=%s%s%s%s", route, enr_option(args, "stale") ? "true" : "false",
+             region, *node ? "&node=" : "", node);
+    return true;
 }
 
 static int print_reading(enr_Request *request, const enr_ReadCommand *command)
@@ -98,7 +70,8 @@ int enr_run_read(int argc, char **argv, const enr_ReadCommand *command)
     char path[200];
     enr_Request request = {0};
     int code;
-    if (!read_options(argc, argv, command, &request, path, sizeof path, &code))
+    if (!enr_begin(argc, argv, command->usage, 0, command->takes_node, &request, &code) ||
+        !write_path(&request.args, command->route, path, sizeof path))
         return code;
     code = enr_request(&request, "GET", path);
     if (!strcmp(client_string(client_member(request.response.json, "error"), "code"),

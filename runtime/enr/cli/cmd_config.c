@@ -8,7 +8,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <getopt.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,11 +34,6 @@ static const char usage[] =
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
-    "\n"
-    "examples:\n"
-    "  enr config gateway.address 0.0.0.0:7948            let other devices in, with API keys\n"
-    "  enr config gateway.ollama_address 127.0.0.1:11434  also answer at Ollama's address\n"
-    "  enr config gateway.max_ollama_context 32768        give long prompts a larger context\n"
     "\n"
     "Exit status: 0 on success, 2 on an error. After an error, no setting has changed.\n";
 
@@ -313,16 +307,16 @@ int cmd_config(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, usage, 1, MAX_ARGUMENTS, &request, &code))
         return code;
-    for (int i = optind; i < argc; i += 2) {
+    for (int i = (int)(request.args.words - argv); i < argc; i += 2) {
         const char *name = argv[i];
         if (!*name || strlen(name) >= NAME_BYTES || name[strspn(name, KEY_CHARS ".:/")])
             return enr_error("'%s' is not the name of a setting, such as gateway.address", name);
-        if (request.arg_count > 1 && (code = check_change(&request, name, argv[i + 1])))
+        if (request.args.count > 1 && (code = check_change(&request, name, argv[i + 1])))
             return code;
     }
-    if (!realpath(request.config_path, path))
-        return enr_error("%s: %s", request.config_path, strerror(errno));
-    if (request.arg_count == 1)
-        return print_setting(path, argv[optind]);
-    return change_exclusively(&request, path, argv + optind);
+    if (!realpath(request.args.config, path))
+        return enr_error("%s: %s", request.args.config, strerror(errno));
+    if (request.args.count == 1)
+        return print_setting(path, *request.args.words);
+    return change_exclusively(&request, path, request.args.words);
 }

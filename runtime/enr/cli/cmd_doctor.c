@@ -3,7 +3,6 @@
 #include "enr/cli/node_commands.h"
 
 #include <ctype.h>
-#include <getopt.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -281,7 +280,7 @@ int cmd_doctor(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, usage, 0, 1, &request, &code))
         return code;
-    code = examine(&request, request.arg_count ? argv[optind] : NULL);
+    code = examine(&request, request.args.count ? *request.args.words : NULL);
     client_Response report = request.response;
     request.response = (client_Response){0};
     if (!code && request.json)
@@ -290,7 +289,7 @@ int cmd_doctor(int argc, char **argv)
         print_report(request.response.json, report.json);
     if (!code && (has_unreachable_peer(report.json) || client_array(report.json, "findings")->len))
         code = ENR_EXIT_VIOLATION;
-    if (!code && request.arg_count && !request.json)
+    if (!code && request.args.count && !request.json)
         code = measure_throughput(&request, report.json);
     client_response_free(&report);
     client_response_free(&request.response);

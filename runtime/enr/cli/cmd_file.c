@@ -7,7 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <getopt.h>
+#include <limits.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
@@ -126,24 +126,21 @@ static int get(Command *command)
     return ENR_EXIT_OK;
 }
 
-static void print_row(const Command *command, const JsonValue *file, int width)
+static void add_row(enr_Table *table, const JsonValue *file)
 {
     const JsonValue *holders = client_array(file, "holders");
     const JsonValue *transfer = client_member(file, "transfer");
     uint64_t size = client_u64(file, "size");
     char text[ENR_SIZE_BYTES];
-    const char *here = *client_string(file, "path") ? "yes" : "no";
+    enr_cell(table, client_string(file, "name"));
+    enr_cellf(table, "%.12s", client_string(file, "sha256"));
+    enr_cell(table, enr_show_size(size, text));
+    enr_cellf(table, "%" PRIu32 "/%" PRIu64, holders->len, client_u64(file, "copies"));
     if (transfer && transfer->kind == JSON_OBJECT && size)
-        here = arena_printf(command->arena, "%" PRIu64 "%%",
-                            client_u64(transfer, "received") * 100 / size);
-    printf("%-*s  %-12.12s  %10s  %6s  %-4s  %s", width, client_string(file, "name"),
-           client_string(file, "sha256"), enr_show_size(size, text),
-           arena_printf(command->arena, "%" PRIu32 "/%" PRIu64, holders->len,
-                        client_u64(file, "copies")),
-           here, holders->len ? "" : "none is reachable");
-    for (uint32_t i = 0; i < holders->len; i++)
-        printf("%s%s", i ? ", " : "", holders->items[i].text);
-    putchar('\n');
+        enr_cellf(table, "%" PRIu64 "%%", client_u64(transfer, "received") * 100 / size);
+    else
+        enr_cell(table, *client_string(file, "path") ? "yes" : "no");
+    enr_list_cell(table, holders, "none is reachable");
 }
 
 static void print_trash(const JsonValue *trash)
@@ -170,15 +167,15 @@ static int list(Command *command)
         return code;
     const JsonValue *response = command->request.response.json,
                     *files = client_array(response, "files");
-    int width = enr_column_width(files, "name", "NAME");
     if (!files->len) {
         puts("The network has no files. 'enr file add SOURCE' adds one.");
         print_trash(client_array(response, "trash"));
         return ENR_EXIT_OK;
     }
-    printf("%-*s  %-12s  %10s  COPIES  HERE  HOLDERS\n", width, "NAME", "SHA-256", "SIZE");
+    enr_Table table = enr_table("NAME|SHA-256|>SIZE|>COPIES|HERE|HOLDERS");
     for (uint32_t i = 0; i < files->len; i++)
-        print_row(command, &files->items[i], width);
+        add_row(&table, &files->items[i]);
+    enr_print_table(&table);
     print_trash(client_array(response, "trash"));
     printf("\nThis node uses %s of its disk budget of %s.\n",
            enr_show_size(client_u64(response, "used"), used),
@@ -257,64 +254,30 @@ static int restore(Command *command)
 }
 
 /* Returns false if the command must exit at once, with the exit status in *code. */
-static bool read_options(int argc, char **argv, Command *command, char config[NODE_PATH], int *code)
-{
-    enum { NAME = 256, COPIES, PURGE };
-    static const struct option options[] = {
-        {"name", required_argument, NULL, NAME},  {"copies", required_argument, NULL, COPIES},
-        {"purge", no_argument, NULL, PURGE},      {"output", required_argument, NULL, 'o'},
-        {"config", required_argument, NULL, 'c'}, {"json", no_argument, NULL, 'j'},
-        {"help", no_argument, NULL, 'h'},         {NULL, 0, NULL, 0}};
-    *code = ENR_EXIT_ERROR;
-    for (int c; (c = getopt_long(argc, argv, "o:c:jh", options, NULL)) != -1;) {
-        switch (c) {
-        case NAME: command->name = optarg; break;
-        case COPIES:
-            if (enr_read_number(optarg, files_registry_MAX_COPIES, &command->copies) &&
-                command->copies)
-                break;
-            enr_error("--copies %s: expected a number from 1 to 1000", optarg);
-            return false;
-        case PURGE: command->purges = true; break;
-        case 'o': command->output = optarg; break;
-        case 'c': snprintf(config, NODE_PATH, "%s", optarg); break;
-        case 'j': command->request.json = true; break;
-        case 'h':
-            fputs(usage, stdout);
-            *code = ENR_EXIT_OK;
-            return false;
-        default: return false; /* getopt has reported the error */
-        }
-    }
-    if (optind == argc)
-        fputs(usage, stderr);
-    return optind < argc;
-}
 
 static int run(Command *command, int argc, char **argv)
 {
-    char config[NODE_PATH];
-    int code;
-    enr_default_config(config);
-    if (!read_options(argc, argv, command, config, &code))
-        return code;
-    const char *verb = argv[optind];
-    int (*action)(Command *) = !strcmp(verb, "add")       ? add
-                               : !strcmp(verb, "get")     ? get
-                               : !strcmp(verb, "list")    ? list
-                               : !strcmp(verb, "remove")  ? remove_file
-                               : !strcmp(verb, "restore") ? restore
-                                                          : NULL;
-    if (!action)
-        return enr_error("unknown command 'file %s'; see 'enr file --help'", verb);
-    if (argc - optind != (action == list ? 1 : 2))
-        return enr_error("wrong number of arguments; see 'enr file --help'");
-    if ((command->name && action != add && action != restore) ||
-        (command->copies && action != add) || (command->purges && action != remove_file) ||
-        (command->output && action != get))
-        return enr_error("an option does not apply to 'file %s'; see 'enr file --help'", verb);
-    command->argument = argv[optind + 1];
-    return node_read_config(config, &command->request.config) ? action(command) : ENR_EXIT_ERROR;
+    static const struct {
+        enr_Syntax syntax;
+        int (*run)(Command *command);
+    } subcommands[] = {{{"add", 1, 1, " name copies "}, add},
+                       {{"get", 1, 1, " output "}, get},
+                       {{"list", 0, 0, ""}, list},
+                       {{"remove", 1, 1, " purge "}, remove_file},
+                       {{"restore", 1, 1, " name "}, restore}};
+    enr_Args *args = &command->request.args;
+    if (!enr_parse_request(argc, argv, usage, 0, INT_MAX, &command->request))
+        return args->code;
+    int i = ENR_SUBCOMMAND(args, subcommands);
+    if (i < 0 ||
+        !enr_number_option(args, "copies", 1, files_registry_MAX_COPIES, &command->copies) ||
+        !enr_read_config(args, &command->request.config))
+        return ENR_EXIT_ERROR;
+    command->argument = *args->words;
+    command->name = enr_option(args, "name");
+    command->output = enr_option(args, "output");
+    command->purges = enr_option(args, "purge");
+    return subcommands[i].run(command);
 }
 
 int cmd_file(int argc, char **argv)

@@ -1,20 +1,15 @@
-/* enr apply, enr plan and enr fleet: declare the desired state, and show how far it is reached. */
+/* enr apply and enr status fleet: declare the desired state, and show how far it is reached. */
 #include "enr/cli/apply.h"
 
 #include "enr/cli/cli.h"
-#include "util/fs.h"
 #include "util/out.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 
 #define COMMON_OPTIONS                                                                \
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
     "  -j, --json          print the result as JSON\n"                                \
     "  -h, --help          show this help\n"
-#define APPLY_OPTIONS \
-    "options:\n"      \
-    "      --manager NAME  the owner of the declarations (default: default)\n" COMMON_OPTIONS
 
 static const char apply_usage[] =
     "usage: enr apply FILE [OPTION]...\n"
@@ -22,7 +17,7 @@ static const char apply_usage[] =
     "Declares what the network should run. FILE is TOML, or JSON if its name ends in .json or is\n"
     "-. It replaces all that the same manager has declared, so what it omits is removed. Applying\n"
     "it again changes nothing. Run the command on an admin. It does not wait for the models to\n"
-    "start; 'enr fleet' shows them.\n"
+    "start; 'enr status fleet' shows them.\n"
     "\n"
     "  [[models]]    name, file, replicas, standby, context, embeddings, max_latency_ms,\n"
     "                keep_alive, projector, options\n"
@@ -30,19 +25,15 @@ static const char apply_usage[] =
     "  [[keys]]      name, and the limits of 'enr key add', such as models or tokens_per_day\n"
     "  [[spirits]]   package, author\n"
     "  [[partners]]  name, invitation\n"
-    "\n" APPLY_OPTIONS "\n"
-    "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n";
-
-static const char plan_usage[] =
-    "usage: enr plan FILE [OPTION]...\n"
     "\n"
-    "Shows what 'enr apply FILE' would change and why, where it would place the models, and why a\n"
-    "model would not fit. It declares nothing, and reads only the header of a remote model.\n"
-    "\n" APPLY_OPTIONS "\n"
+    "options:\n"
+    "      --dry-run       show what would change and why, where the models would run, and why\n"
+    "                      one would not fit; it reads only the header of a remote model\n"
+    "      --manager NAME  the owner of the declarations (default: default)\n" COMMON_OPTIONS "\n"
     "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n";
 
 static const char fleet_usage[] =
-    "usage: enr fleet [OPTION]...\n"
+    "usage: enr status fleet [OPTION]...\n"
     "\n"
     "Shows what 'enr apply' has declared, whether it is ready, where the models run, and the\n"
     "budgets of the nodes that may run them.\n"
@@ -50,7 +41,7 @@ static const char fleet_usage[] =
     "options:\n" COMMON_OPTIONS "\n"
     "Exit status: 0 on success, 2 on an error.\n";
 
-/* ---- enr apply and enr plan ---- */
+/* ---- enr apply ---- */
 
 /* The result is not a response of the node, so its strings have not been escaped. */
 static const char *shown(Arena *arena, const JsonValue *object, const char *key)
@@ -100,12 +91,10 @@ static int show_result(const node_Bytes *result, bool as_json, bool is_plan)
     return ENR_EXIT_OK;
 }
 
-static int apply_file(enr_Request *request, const char *config, const enr_ApplyOptions *options)
+static int apply_file(enr_Request *request, const enr_ApplyOptions *options)
 {
     node_Bytes result = {0};
-    if (!fs_exists(config))
-        return enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'", config);
-    if (!node_read_config(config, &request->config))
+    if (!enr_read_config(&request->args, &request->config))
         return ENR_EXIT_ERROR;
     int code = enr_apply(request, options, &result);
     if (result.len && show_result(&result, request->json, options->is_plan))
@@ -115,43 +104,19 @@ static int apply_file(enr_Request *request, const char *config, const enr_ApplyO
     return code;
 }
 
-static int run_apply(int argc, char **argv, const char *usage, bool is_plan)
-{
-    static const struct option names[] = {{"manager", required_argument, NULL, 'M'},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    enr_ApplyOptions options = {.manager = "default", .is_plan = is_plan};
-    enr_Request request = {0};
-    char config[NODE_PATH];
-    enr_default_config(config);
-    for (int c; (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
-        switch (c) {
-        case 'M': options.manager = optarg; break;
-        case 'c': snprintf(config, sizeof config, "%s", optarg); break;
-        case 'j': request.json = true; break;
-        case 'h': fputs(usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
-        }
-    }
-    if (argc - optind != 1)
-        return enr_error("give one file; see 'enr %s --help'", argv[0]);
-    options.path = argv[optind];
-    return apply_file(&request, config, &options);
-}
-
 int cmd_apply(int argc, char **argv)
 {
-    return run_apply(argc, argv, apply_usage, false);
+    enr_Request request = {0};
+    const enr_Args *args = &request.args;
+    if (!enr_parse_request(argc, argv, apply_usage, 1, 1, &request))
+        return args->code;
+    enr_ApplyOptions options = {.path = *args->words,
+                                .manager = enr_option_or(args, "manager", "default"),
+                                .is_plan = enr_option(args, "dry-run")};
+    return apply_file(&request, &options);
 }
 
-int cmd_plan(int argc, char **argv)
-{
-    return run_apply(argc, argv, plan_usage, true);
-}
-
-/* ---- enr fleet ---- */
+/* ---- enr status fleet ---- */
 
 static void print_placement(const JsonValue *placement)
 {
@@ -185,20 +150,24 @@ static uint32_t print_resources(const JsonValue *list, const char *kind)
 
 static void print_nodes(const JsonValue *nodes)
 {
-    int width = enr_column_width(nodes, "name", "NODE");
-    printf("\n%-*s  %17s  %17s  PRESSURE  STATE\n", width, "NODE", "MEMORY (MB)", "VRAM (MB)");
+    enr_Table table = enr_table("NODE|>MEMORY (MB)|>VRAM (MB)|>PRESSURE|STATE");
     for (uint32_t i = 0; i < nodes->len; i++) {
         const JsonValue *node = &nodes->items[i];
         const char *message = client_string(node, "message");
-        printf("%-*s  %7s / %7s  %7s / %7s  %7" PRIu64 "%%  %s%s%s%s%s%s%s\n", width,
-               client_string(node, "name"), client_string(node, "memory_used_mb"),
-               client_string(node, "memory_mb"), client_string(node, "vram_used_mb"),
-               client_string(node, "vram_mb"), client_u64(node, "pressure") / 10,
-               client_string(node, "reason"), *message ? ", " : "", message,
-               client_is_true(node, "reserved_for_embeddings") ? ", reserved for embeddings" : "",
-               client_is_true(node, "is_controller") ? ", controller" : "",
-               *client_string(node, "engine") ? ", llama.cpp " : "", client_string(node, "engine"));
+        enr_cell(&table, client_string(node, "name"));
+        enr_cellf(&table, "%s / %s", client_string(node, "memory_used_mb"),
+                  client_string(node, "memory_mb"));
+        enr_cellf(&table, "%s / %s", client_string(node, "vram_used_mb"),
+                  client_string(node, "vram_mb"));
+        enr_cellf(&table, "%" PRIu64 "%%", client_u64(node, "pressure") / 10);
+        enr_cellf(
+            &table, "%s%s%s%s%s%s%s", client_string(node, "reason"), *message ? ", " : "", message,
+            client_is_true(node, "reserved_for_embeddings") ? ", reserved for embeddings" : "",
+            client_is_true(node, "is_controller") ? ", controller" : "",
+            *client_string(node, "engine") ? ", llama.cpp " : "", client_string(node, "engine"));
     }
+    putchar('\n');
+    enr_print_table(&table);
 }
 
 static void print_hardware(const JsonValue *fleet)

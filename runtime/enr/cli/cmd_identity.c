@@ -1,11 +1,10 @@
-/* enr rekey and leave: the commands with which a node changes its own membership. */
+/* enr admin rekey and leave: the commands with which a node changes its own membership. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/base/common/private.h"
 #include "enr/platform/identity/setup.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -13,25 +12,25 @@
 enum { RESTART_TIMEOUT_S = 60 };
 
 static const char rekey_usage[] =
-    "usage: enr rekey [--config FILE] [--json]\n"
+    "usage: enr admin rekey [--config FILE] [--json]\n"
     "\n"
     "Replaces the local node's key, for example after a leak. The node keeps its id, name, rights\n"
     "and credits, and restarts by itself. The old key and its unused invitations become void.\n"
     "Earlier backups contain the old key, so make a new backup afterwards.\n";
 
 static const char leave_usage[] =
-    "usage: enr leave [--force] [--config FILE] [--json]\n"
+    "usage: enr admin leave [--force] [--config FILE] [--json]\n"
     "\n"
     "Drains the local node, removes it from the network for good, and stops it. The nodes that it\n"
     "admitted stay. Its credits cannot be spent afterwards, so pay them to another node first.\n"
     "Without --force, the command refuses if the node has credits in any region, is the last\n"
     "admin or the only connected reader of a space or a file, or cannot read its balances. It\n"
-    "ignores up to 12 credits, which 'enr pay' cannot spend.\n"
+    "ignores up to 12 credits, which 'enr credits pay' cannot spend.\n"
     "\n"
     "Exit status: 0 on success, 1 if it refuses or no other node can take over the node's roles,\n"
     "2 on a usage error or if the node does not respond.\n";
 
-/* ---- enr rekey ---- */
+/* ---- enr admin rekey ---- */
 
 /* The restarted node has installed KEY.new by the time that it serves requests again. */
 static bool await_restart(const node_Config *config)
@@ -68,14 +67,14 @@ int cmd_rekey(int argc, char **argv)
     return code;
 }
 
-/* ---- enr leave ---- */
+/* ---- enr admin leave ---- */
 
-/* `enr pay` must leave the minimum balance in the wallet, and reserves the tax rounded up. It
-   therefore cannot empty a wallet. */
+/* `enr credits pay` must leave the minimum balance in the wallet, and reserves the tax rounded up.
+   It therefore cannot empty a wallet. */
 #define MAX_REMAINDER_CREDITS (enr_accounts_MIN_BALANCE + 2)
 
-/* Returns an amount that `enr pay` can pay from a larger balance than MAX_REMAINDER_CREDITS. It
-   leaves 4% for the tax and the surcharge. */
+/* Returns an amount that `enr credits pay` can pay from a larger balance than
+   MAX_REMAINDER_CREDITS. It leaves 4% for the tax and the surcharge. */
 static uint64_t payable_credits(uint64_t balance)
 {
     uint64_t spendable = balance - enr_accounts_MIN_BALANCE - 1;
@@ -83,7 +82,7 @@ static uint64_t payable_credits(uint64_t balance)
 }
 
 /* Reads the node's balance in one region, and reports an error if leaving would lose credits. The
-   remainder that `enr pay` cannot spend does not count. */
+   remainder that `enr credits pay` cannot spend does not count. */
 static bool is_wallet_empty(const enr_Request *status, const char *region)
 {
     char path[200];
@@ -107,7 +106,7 @@ static bool is_wallet_empty(const enr_Request *status, const char *region)
                   "or pass --force",
                   credits);
     else if (credits && is_home)
-        enr_error("the node's %" PRIu64 " credits would be lost; run 'enr pay NODE %" PRIu64
+        enr_error("the node's %" PRIu64 " credits would be lost; run 'enr credits pay NODE %" PRIu64
                   "' and repeat this command, or pass --force",
                   credits, payable_credits(credits));
     else if (credits)
@@ -185,7 +184,7 @@ static bool may_leave(const enr_Request *request, bool is_forced)
     }
     if (!connected) {
         enr_error("%s", others ? "no other node is connected, so none would learn that this node "
-                                 "has left; stop this node and run 'enr retire' on an admin"
+                                 "has left; stop this node and run 'enr admin retire' on an admin"
                                : "this is the network's only node; to end the network, stop the "
                                  "node and delete its data directory");
         return false;
@@ -197,8 +196,9 @@ static bool may_leave(const enr_Request *request, bool is_forced)
         return false;
     bool has_no_credits = are_wallets_empty(request);
     if (is_last_admin)
-        enr_error("the node is the last admin; appoint another with 'enr promote NODE --root-key "
-                  "FILE', or pass --force");
+        enr_error(
+            "the node is the last admin; appoint another with 'enr admin promote NODE --root-key "
+            "FILE', or pass --force");
     return has_no_credits && !is_last_admin;
 }
 
@@ -207,11 +207,10 @@ int cmd_leave(int argc, char **argv)
     enr_Request request;
     const char *blocker = NULL;
     int code;
-    bool is_forced = enr_take_flag(&argc, argv, "--force");
     if (!enr_begin(argc, argv, leave_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/status");
-    if (!code && !may_leave(&request, is_forced))
+    if (!code && !may_leave(&request, enr_option(&request.args, "force")))
         code = ENR_EXIT_VIOLATION;
     if (!code)
         code = enr_request(&request, "POST", "/v1/drain");

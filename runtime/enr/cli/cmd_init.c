@@ -1,335 +1,212 @@
-/* enr init, invite and join: the commands that create a network and add nodes to it. */
+/* enr init and enr join: the commands that set up the node of a machine. */
 #include "enr/base/common/text.h"
-#include "enr/core/core.h"
 #include "enr/cli/cli.h"
-#include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
+#include "enr/cli/systemd.h"
+#include "enr/node/node.h"
 #include "enr/platform/net/interfaces.h"
 #include "enr/platform/net/join.h"
-#include "enr/node/node.h"
+#include "enr/platform/net/pairing.h"
 #include "util/fs.h"
 #include "util/utf8.h"
 
 #include <ctype.h>
-#include <getopt.h>
-#include <signal.h>
 #include <inttypes.h>
+#include <pwd.h>
+#include <signal.h>
 #include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
-#define SETUP_OPTIONS                                                                   \
-    "  -d, --data-dir DIR      data directory (default: ~/.enr)\n"                      \
-    "  -n, --name NAME         name of the node (default: the host name)\n"             \
-    "  -a, --address HOST:PORT address for peers (default: all addresses, port 7946)\n" \
-    "      --run-models        let the network run models with llama.cpp and Ollama\n"  \
-    "      --http HOST:PORT    status page and metrics (default: 127.0.0.1:7947)\n"
+#define SETUP_OPTIONS                                                                      \
+    "      --service           install the node as a service without asking\n"             \
+    "      --no-start          write the data directory, but do not run the node\n"        \
+    "      --run-models        let the network run models with llama.cpp and Ollama\n"     \
+    "  -n, --name NAME         name of the node (default: the host name)\n"                \
+    "  -d, --data-dir DIR      data directory (default: ~/.enr; the package's for root)\n" \
+    "  -a, --address HOST:PORT address for peers (default: all addresses, port 7946)\n"    \
+    "      --http HOST:PORT    status page and metrics (default: 127.0.0.1:7947)\n"        \
+    "  -h, --help              show this help\n"                                           \
+    "\n"                                                                                   \
+    "options for large networks:\n"
 
 static const char init_usage[] =
     "usage: enr init [OPTION]...\n"
     "\n"
-    "Creates a network: writes its root key, and enr.toml and a key for its first node, which is\n"
-    "an admin. Prints the command that joins another machine to the network.\n"
+    "Creates a network whose first node, an admin, is this machine. At a terminal, it offers to\n"
+    "install the node as a service, and otherwise runs it. Add machines with 'enr invite'.\n"
     "\n"
     "options:\n" SETUP_OPTIONS "      --region N          id of the first region (default: 0)\n"
     "      --balance N         initial credits of the first node (default: 1000000)\n"
     "      --max-leaves N      split a region with more nodes besides its leader (default: 50)\n"
     "      --min-leaves N      merge a split-off region with fewer such nodes (default: 5)\n"
-    "      --merge-delay S     seconds for which the region must be too small (default: 3600)\n"
-    "  -h, --help              show this help\n";
+    "      --merge-delay S     seconds for which the region must be too small (default: 3600)\n";
 
 static const char join_usage[] =
-    "usage: enr join ADDRESS TOKEN [OPTION]...\n"
+    "usage: enr join CODE [OPTION]...\n"
+    "       enr join ADDRESS CODE|TOKEN [OPTION]...\n"
     "       enr join ADDRESS --token-file FILE [OPTION]...\n"
     "\n"
-    "Joins this machine to a network and runs its node. Run 'enr invite' on an existing node to\n"
-    "get the address and a token. If the command fails before it has joined, it can be repeated.\n"
-    "It needs a new token only if the inviting node has crashed in the middle.\n"
-    "\n"
-    "options:\n" SETUP_OPTIONS "      --region N          region to join (default: 0)\n"
-    "      --new-region        create that region and its ledger; it must not exist yet\n"
-    "      --token-file FILE   read the token from FILE (- for standard input), so that other\n"
-    "                          users cannot see it in the list of processes\n"
-    "      --no-start          write the data directory, but do not run the node\n"
-    "  -h, --help              show this help\n";
-
-static const char invite_usage[] =
-    "usage: enr invite [--guest | --admin] [OPTION]...\n"
-    "\n"
-    "Prints the command that joins another machine to the network as a member. A member uses and\n"
-    "serves models, and shares notes, files and programs. The token is single-use and expires\n"
-    "after an hour. Run the command on an admin, or on a member that was given --may-invite.\n"
+    "Joins this machine to a network, with the code that 'enr invite' shows on a member. Without\n"
+    "an ADDRESS, it finds that member on the local network. It then offers to install the node\n"
+    "as a service, and otherwise runs it. If it fails before it has joined, it can be repeated.\n"
     "\n"
     "options:\n"
-    "      --guest         the new node can use the network's local models, and nothing else\n"
-    "      --models LIST   a guest can use only these models, as in 'llama3,qwen*'\n"
-    "      --no-serve      the new member receives no prompts of other machines\n"
-    "      --may-invite    the new member can invite 20 members or guests\n"
-    "      --admin         the new node can also invite, revoke, and set rules and API keys\n"
-    "      --credits N     this node pays the new node N credits once it runs\n"
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
-    "  -j, --json          print a JSON object with the members address and token\n"
-    "  -h, --help          show this help\n";
+    "      --token-file FILE   read the token from FILE (- for standard input), so that other\n"
+    "                          users cannot see it in the list of processes\n" SETUP_OPTIONS
+    "      --region N          region to join (default: 0)\n"
+    "      --new-region        create that region and its ledger; it must not exist yet\n";
 
 typedef struct SetupOptions {
+    enr_Args args;
     node_Setup setup; /* points to the following arrays */
     char directory[NODE_PATH - 100], config[NODE_PATH], settings[NODE_ADDRESS_SETTINGS_BYTES];
-    const char *address, *token_file;
     uint64_t balance;
-    bool no_start, runs_models;
 } SetupOptions;
 
-/* A split needs five voters that stay and three nodes that leave, so eight nodes. */
-enum { MIN_MAX_LEAVES = 6 };
+/* ---- options ---- */
 
-/* Reads `optarg` as one of the settings for splits and merges. Reports an error on failure. */
-static bool read_size(bool joins, uint32_t *size)
+static bool read_sizes(const enr_Args *args, node_RegionSizes *sizes)
 {
-    uint64_t number;
-    if (joins || !enr_read_number(optarg, UINT32_MAX, &number)) {
-        enr_error(
-            "invalid value '%s': --max-leaves, --min-leaves and --merge-delay take an integer, "
-            "and only with 'enr init'",
-            optarg);
+    /* A split needs five voters that stay and three nodes that leave, so eight nodes. */
+    enum { MIN_MAX_LEAVES = 6 };
+    const ledger_region_size_RegionSizes defaults = core_default_region_sizes();
+    uint64_t min = defaults.min_leaves, max = defaults.max_leaves,
+             delay_s = defaults.merge_delay.ms / 1000;
+    if (!enr_number_option(args, "min-leaves", 0, UINT32_MAX, &min) ||
+        !enr_number_option(args, "max-leaves", 0, UINT32_MAX, &max) ||
+        !enr_number_option(args, "merge-delay", 0, UINT32_MAX, &delay_s))
         return false;
-    }
-    *size = (uint32_t)number;
+    *sizes = (node_RegionSizes){(uint32_t)min, (uint32_t)max, (uint32_t)delay_s};
+    if (max < MIN_MAX_LEAVES || max / 2 < min)
+        return !enr_error(
+            "--max-leaves must be at least %d and at least twice --min-leaves (%" PRIu64
+            "), so that both halves of a split are large enough",
+            MIN_MAX_LEAVES, min);
     return true;
 }
 
-/* Returns an exit status, or -1 after printing the help. */
-static int parse_setup_options(int argc, char **argv, bool joins, SetupOptions *options)
+static void choose_directory(SetupOptions *options)
 {
-    enum { HTTP = 256, BALANCE, NO_START, TOKEN_FILE, REGION, NEW_REGION, RUN_MODELS };
-    enum { MAX_LEAVES = 512, MIN_LEAVES, MERGE_DELAY };
-    static const struct option names[] = {{"data-dir", required_argument, NULL, 'd'},
-                                          {"name", required_argument, NULL, 'n'},
-                                          {"address", required_argument, NULL, 'a'},
-                                          {"http", required_argument, NULL, HTTP},
-                                          {"balance", required_argument, NULL, BALANCE},
-                                          {"no-start", no_argument, NULL, NO_START},
-                                          {"run-models", no_argument, NULL, RUN_MODELS},
-                                          {"token-file", required_argument, NULL, TOKEN_FILE},
-                                          {"region", required_argument, NULL, REGION},
-                                          {"new-region", no_argument, NULL, NEW_REGION},
-                                          {"max-leaves", required_argument, NULL, MAX_LEAVES},
-                                          {"min-leaves", required_argument, NULL, MIN_LEAVES},
-                                          {"merge-delay", required_argument, NULL, MERGE_DELAY},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    const char *home = getenv("HOME");
+    const char *given = enr_option(&options->args, "data-dir"), *home = getenv("HOME");
+    /* Root can choose another directory by HOME, like any user. */
+    const struct passwd *root = geteuid() == 0 ? getpwuid(0) : NULL;
+    bool is_packaged =
+        root && (!home || !strcmp(home, root->pw_dir)) && fs_is_dir(ENR_PACKAGE_DIRECTORY);
+    if (given || is_packaged)
+        node_format(options->directory, sizeof options->directory, "%s",
+                    given ? given : ENR_PACKAGE_DIRECTORY);
+    else
+        node_format(options->directory, sizeof options->directory, "%s/.enr", home ? home : ".");
+    snprintf(options->config, sizeof options->config, "%s/enr.toml", options->directory);
+}
+
+static bool read_options(SetupOptions *options)
+{
+    const enr_Args *args = &options->args;
     node_Setup *setup = &options->setup;
-    *options = (SetupOptions){.balance = 1000000};
+    struct sockaddr_in6 http;
+    choose_directory(options);
+    options->balance = 1000000;
     *setup = (node_Setup){.directory = options->directory,
                           .address_settings = options->settings,
-                          .http = "127.0.0.1:7947"};
-    const ledger_region_size_RegionSizes defaults = core_default_region_sizes();
-    node_RegionSizes *sizes = &setup->sizes;
-    *sizes = (node_RegionSizes){(uint32_t)defaults.min_leaves, (uint32_t)defaults.max_leaves,
-                                (uint32_t)(defaults.merge_delay.ms / 1000)};
-    snprintf(options->directory, sizeof options->directory, "%s/.enr", home ? home : ".");
-    for (int c; (c = getopt_long(argc, argv, "d:n:a:h", names, NULL)) != -1;) {
-        switch (c) {
-        case 'd': snprintf(options->directory, sizeof options->directory, "%s", optarg); break;
-        case 'n': setup->name = optarg; break;
-        case 'a': options->address = optarg; break;
-        case HTTP: setup->http = optarg; break;
-        case BALANCE:
-            if (joins || !enr_read_number(optarg, UINT64_C(1) << 53, &options->balance))
-                return enr_error("invalid --balance '%s': expected an integer up to 2^53, and only "
-                                 "with 'enr init'",
-                                 optarg);
-            break;
-        case REGION:
-            if (!enr_read_number(optarg, UINT32_MAX, &setup->region))
-                return enr_error("invalid --region '%s': expected a region number", optarg);
-            break;
-        case MAX_LEAVES:
-        case MIN_LEAVES:
-        case MERGE_DELAY:
-            if (!read_size(joins, c == MAX_LEAVES   ? &sizes->max_leaves
-                                  : c == MIN_LEAVES ? &sizes->min_leaves
-                                                    : &sizes->merge_delay_s))
-                return ENR_EXIT_ERROR;
-            break;
-        case NEW_REGION: setup->founds_region = true; break;
-        case RUN_MODELS: options->runs_models = true; break;
-        case NO_START: options->no_start = true; break;
-        case TOKEN_FILE: options->token_file = optarg; break;
-        case 'h': fputs(joins ? join_usage : init_usage, stdout); return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (sizes->max_leaves < MIN_MAX_LEAVES || sizes->max_leaves / 2 < sizes->min_leaves)
-        return enr_error(
-            "--max-leaves must be at least %d and at least twice --min-leaves (%" PRIu32
-            "), so that both halves of a split are large enough",
-            MIN_MAX_LEAVES, sizes->min_leaves);
-    snprintf(options->config, sizeof options->config, "%s/enr.toml", options->directory);
-    return ENR_EXIT_OK;
+                          .http = enr_option_or(args, "http", "127.0.0.1:7947"),
+                          .name = enr_option(args, "name"),
+                          .founds_region = enr_option(args, "new-region")};
+    if (!node_read_address(setup->http, &http) || !node_is_loopback(&http))
+        return !enr_error("invalid --http '%s': expected a loopback address such as 127.0.0.1:7947",
+                          setup->http);
+    if (enr_option(args, "service") && enr_option(args, "no-start"))
+        return !enr_error("--service and --no-start contradict each other");
+    if (enr_option(args, "service") && !enr_has_systemd())
+        return !enr_error("--service needs systemd, which is not running for this user");
+    return enr_number_option(args, "balance", 0, UINT64_C(1) << 53, &options->balance) &&
+           enr_number_option(args, "region", 0, UINT32_MAX, &setup->region) &&
+           read_sizes(args, &setup->sizes) && sodium_init() >= 0;
 }
 
-/* Checks the addresses, and generates the settings for them. `seeds` may be NULL. */
-static int prepare_addresses(SetupOptions *options, const char *seeds)
+/* Generates the settings for the addresses. `seeds` may be NULL. */
+static bool prepare_addresses(SetupOptions *options, const char *seeds)
 {
-    struct sockaddr_in6 http;
-    if (!node_read_address(options->setup.http, &http) || !node_is_loopback(&http))
-        return enr_error("invalid --http '%s': expected a loopback address such as 127.0.0.1:7947",
-                         options->setup.http);
-    const char *error = node_address_settings(options->address, seeds, options->settings);
-    if (error)
-        return enr_error("%s", error);
-    return sodium_init() < 0 ? ENR_EXIT_ERROR : ENR_EXIT_OK;
+    const char *error =
+        node_address_settings(enr_option(&options->args, "address"), seeds, options->settings);
+    return !error || !enr_error("%s", error);
 }
 
-/* Only a running node knows that its peers refuse it. Reports an error in that case. */
-static bool is_refused(const node_Config *config)
-{
-    client_Response response = client_send(&(client_Request){
-        .directory = config->directory, .method = "GET", .path = "/v1/status", .timeout_s = 5});
-    bool refused = response.status == 200 && enr_finding(response.json, "not_a_member");
-    client_response_free(&response);
-    if (refused)
-        enr_error("this node is no longer a member of the network; run 'enr invite' on a member");
-    return refused;
-}
+/* ---- both commands ---- */
 
-/* Whether this node is an admin, and a node of an earlier generation has not followed yet. */
-static bool may_admit_successors(const char *directory)
+static bool finish_setup(const SetupOptions *options, const char *verb)
 {
     node_RosterCopy copy;
-    bool may = false;
-    if (node_read_roster(directory, &copy) && node_self(&copy.peers)->rights & NODE_RIGHT_ADMIN)
-        for (size_t i = 0; i < copy.network.successor_count; i++)
-            may |= !node_peer_by_id(&copy.peers, copy.network.successors[i].id, NODE_ID) &&
-                   !node_is_revoked_in_advance(&copy.roster, copy.network.successors[i].id);
-    node_close_roster(&copy);
-    return may;
-}
-
-static void print_invitation_json(const char *addresses, const char *token)
-{
-    jw_Writer w = {.out = stdout};
-    jw_begin_object(&w, NULL);
-    jw_string(&w, "address", addresses);
-    jw_string(&w, "token", token);
-    jw_end_object(&w);
-}
-
-static int print_invitation(const char *config_path, node_Invitation invitation, bool json)
-{
-    char addresses[NODE_INVITE_BYTES];
-    node_Config config;
-    char *token = node_read_config(config_path, &config) && enr_act_as_owner(config.directory) &&
-                          !is_refused(&config)
-                      ? node_issue_invitation(config.directory, invitation)
-                      : NULL;
-    if (!token)
-        return ENR_EXIT_ERROR;
-    node_invite_endpoints(&config, addresses);
-    if (json)
-        print_invitation_json(addresses, token);
-    else
-        printf("To add a machine, run this command on it. The token is single-use and "
-               "expires in an hour:\n\n    enr join %s %s\n\n",
-               addresses, token);
-    if (!json && may_admit_successors(config.directory))
-        printf("On a node of the previous generation, stop the node and run this command "
-               "instead:\n\n    enr follow %s %s\n\n",
-               addresses, token);
-    free(token);
-    return ENR_EXIT_OK;
-}
-
-/* Prints the name and id of a new node, and the command that starts it. */
-static int print_node(const SetupOptions *options, const char *verb, const char *instruction)
-{
-    node_RosterCopy copy;
+    if (enr_offer_engines(options->config, enr_option(&options->args, "run-models")))
+        return false;
     bool good = node_read_roster(options->directory, &copy);
     if (good)
-        printf("%s node %s (%s). %s:\n\n    enr node --config %s\n\n", verb,
-               node_self(&copy.peers)->name, copy.me.id, instruction, options->config);
+        printf("%s node %s (%s).\n", verb, node_self(&copy.peers)->name, copy.me.id);
     node_close_roster(&copy);
-    return good ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    return good;
+}
+
+/* Root must write the package's directory as its owner, and must stay root to start the service. */
+static bool as_owner(SetupOptions *options, bool (*set_up)(SetupOptions *options))
+{
+    int status;
+    if (geteuid() != 0 || strcmp(options->directory, ENR_PACKAGE_DIRECTORY) != 0)
+        return set_up(options);
+    pid_t child = fork();
+    if (!child)
+        exit(!(enr_act_as_owner(options->directory) && set_up(options)));
+    return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+}
+
+/* `next` says what to do once the node runs. */
+static int start(const SetupOptions *options, bool runs, const char *next)
+{
+    const enr_Args *args = &options->args;
+    bool may_start = !enr_option(args, "no-start");
+    fflush(stdout);
+    if (enr_option(args, "service") ||
+        (may_start && enr_is_interactive() && enr_has_systemd() &&
+         enr_agrees("Install the node as a service, so that it keeps running?", true))) {
+        int code = enr_install_service(options->config);
+        puts(code ? "The node is set up; 'enr node install' tries again." : next);
+        return code;
+    }
+    runs = runs && may_start;
+    const char *given = enr_option(args, "data-dir");
+    printf("%s:\n\n    enr node%s%s\n\n%s\n",
+           runs ? "It runs now, until you press Ctrl-C. To start it again, run" : "Start it with",
+           given ? " --config " : "", given ? options->config : "", next);
+    fflush(stdout);
+    if (!runs)
+        return ENR_EXIT_OK;
+    return enr_act_as_owner(options->directory)
+               ? node_run(options->config, getenv("ENR_RECORD"), NULL, &(log_Logger){0})
+               : ENR_EXIT_ERROR;
+}
+
+/* ---- enr init ---- */
+
+static bool found_network(SetupOptions *options)
+{
+    return prepare_addresses(options, NULL) &&
+           node_found_network(&options->setup, options->balance, options->balance) &&
+           finish_setup(options, "Created");
 }
 
 int cmd_init(int argc, char **argv)
 {
     SetupOptions options;
-    int code = parse_setup_options(argc, argv, false, &options);
-    if (code)
-        return code == -1 ? ENR_EXIT_OK : code;
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr init --help'", argv[optind]);
-    if (options.token_file)
-        return enr_error("--token-file applies only to 'enr join'");
-    if (prepare_addresses(&options, NULL) ||
-        !node_found_network(&options.setup, options.balance, options.balance) ||
-        enr_offer_engines(options.config, options.runs_models) ||
-        print_node(&options, "Created", "Start it with"))
-        return ENR_EXIT_ERROR;
+    if (!enr_parse(argc, argv, init_usage, 0, 0, &options.args) || !read_options(&options) ||
+        !as_owner(&options, found_network))
+        return options.args.code;
     printf("Move %s/root.key to a safe place off this machine. No node needs it, but it\n"
-           "can revoke any node, including this one.\n\n",
+           "can remove any node, including this one.\n",
            options.directory);
-    return print_invitation(options.config, (node_Invitation){.rights = NODE_DEFAULT_RIGHTS},
-                            false);
+    return start(&options, enr_is_interactive(), "To add a machine, run 'enr invite' here.");
 }
 
-/* Returns an exit status. `flags` has the NODE_RIGHT_ flag that each option has changed. */
-static int set_terms(node_Invitation *invitation, bool is_guest, unsigned flags, const char *models)
-{
-    if (is_guest ? flags != 0 : flags & NODE_RIGHT_ADMIN && flags & NODE_RIGHT_SERVE)
-        return enr_error("these options contradict each other; see 'enr invite --help'");
-    if (models && !is_guest)
-        return enr_error("--models needs --guest, because a member can use all models");
-    if (models && (!models[strspn(models, ",")] || strchr(models, ' ') ||
-                   !node_is_printable(models) || strlen(models) >= NODE_MODELS_BYTES - 1))
-        return enr_error("--models expects names or patterns, separated by commas without spaces");
-    invitation->rights = is_guest ? 0 : NODE_DEFAULT_RIGHTS ^ flags;
-    node_format(invitation->models, sizeof invitation->models, "%s", models ? models : "");
-    return ENR_EXIT_OK;
-}
-
-int cmd_invite(int argc, char **argv)
-{
-    enum { GUEST = 256, ADMIN, NO_SERVE, MAY_INVITE, MODELS, CREDITS };
-    static const struct option names[] = {{"guest", no_argument, NULL, GUEST},
-                                          {"admin", no_argument, NULL, ADMIN},
-                                          {"no-serve", no_argument, NULL, NO_SERVE},
-                                          {"may-invite", no_argument, NULL, MAY_INVITE},
-                                          {"models", required_argument, NULL, MODELS},
-                                          {"credits", required_argument, NULL, CREDITS},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    char path[NODE_PATH];
-    bool guest = false, json = false;
-    unsigned flags = 0;
-    const char *models = NULL;
-    node_Invitation invitation = {0};
-    enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "c:jh", names, NULL)) != -1;) {
-        switch (c) {
-        case GUEST: guest = true; break;
-        case ADMIN: flags |= NODE_RIGHT_ADMIN; break;
-        case NO_SERVE: flags |= NODE_RIGHT_SERVE; break;
-        case MAY_INVITE: flags |= NODE_RIGHT_INVITE; break;
-        case MODELS: models = optarg; break;
-        case CREDITS:
-            if (!enr_read_number(optarg, UINT64_C(1) << 53, &invitation.credits))
-                return enr_error("invalid --credits '%s': expected an integer up to 2^53", optarg);
-            break;
-        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
-        case 'j': json = true; break;
-        case 'h': fputs(invite_usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr invite --help'", argv[optind]);
-    if (set_terms(&invitation, guest, flags, models) || sodium_init() < 0)
-        return ENR_EXIT_ERROR;
-    return print_invitation(path, invitation, json);
-}
+/* ---- enr join ---- */
 
 char *enr_remove_white_space(char *text)
 {
@@ -357,13 +234,51 @@ char *enr_read_token(Arena *arena, const char *path)
     return NULL;
 }
 
-static bool join(SetupOptions *options, const char *addresses, char *argument)
+static bool is_digits(const char *text, size_t min, size_t max)
 {
+    size_t len = strspn(text, "0123456789");
+    return !text[len] && min <= len && len <= max;
+}
+
+static bool pair(const SetupOptions *options, const char *addresses, const char *code,
+                 node_Paired *paired)
+{
+    node_Identity me;
+    char name[NODE_NAME_MAX + 1];
+    if (!is_digits(code, NODE_CODE_DIGITS, NODE_CODE_DIGITS))
+        return !enr_error("expected the code of six digits that 'enr invite' shows, as in "
+                          "'enr join 482913'; a token needs an address before it");
+    if (!node_choose_name(&options->setup, name))
+        return false;
+    bool good = node_begin_setup(&options->setup, &me) && node_pair(&me, addresses, code, paired);
+    node_identity_end(&me);
+    return good;
+}
+
+static bool join_with(SetupOptions *options, const char *addresses, const char *secret)
+{
+    node_Paired paired;
+    bool is_code = !addresses || is_digits(secret, 1, 2 * NODE_CODE_DIGITS);
+    if (!prepare_addresses(options, addresses) ||
+        (is_code && !pair(options, addresses, secret, &paired)))
+        return false;
+    addresses = addresses ? addresses : paired.address;
+    return prepare_addresses(options, addresses) &&
+           node_join(&options->setup, addresses, is_code ? paired.token : secret);
+}
+
+static bool join(SetupOptions *options)
+{
+    const enr_Args *args = &options->args;
+    const char *file = enr_option(args, "token-file");
+    if (file && args->count != 1)
+        return !enr_error("with --token-file, give only the address");
     Arena *arena = arena_new(0, NULL, NULL);
-    const char *token =
-        argument ? enr_remove_white_space(argument) : enr_read_token(arena, options->token_file);
-    bool good = token && !prepare_addresses(options, addresses) &&
-                node_join(&options->setup, addresses, token);
+    const char *addresses = file || args->count == 2 ? enr_remove_white_space(*args->words) : NULL;
+    const char *secret =
+        file ? enr_read_token(arena, file) : enr_remove_white_space(args->words[args->count - 1]);
+    bool good = secret && join_with(options, addresses, secret) &&
+                finish_setup(options, "Joined the network as");
     arena_free(arena);
     return good;
 }
@@ -371,21 +286,9 @@ static bool join(SetupOptions *options, const char *addresses, char *argument)
 int cmd_join(int argc, char **argv)
 {
     SetupOptions options;
-    int code = parse_setup_options(argc, argv, true, &options);
-    if (code)
-        return code == -1 ? ENR_EXIT_OK : code;
-    if (argc - optind != (options.token_file ? 1 : 2))
-        return enr_error("'enr join' expects an address and a token, as printed by 'enr invite'%s",
-                         options.token_file ? "; with --token-file, give only the address" : "");
     signal(SIGPIPE, SIG_IGN);
-    if (!join(&options, enr_remove_white_space(argv[optind]), argv[optind + 1]) ||
-        enr_offer_engines(options.config, options.runs_models))
-        return ENR_EXIT_ERROR;
-    if (options.no_start)
-        return print_node(&options, "Joined the network as", "Start it with");
-    /* The token is used up even if the node now fails to start, so report the join first. */
-    if (print_node(&options, "Joined the network as", "It starts now. To restart it, run"))
-        return ENR_EXIT_ERROR;
-    fflush(stdout);
-    return node_run(options.config, getenv("ENR_RECORD"), NULL, &(log_Logger){0});
+    if (!enr_parse(argc, argv, join_usage, 1, 2, &options.args) || !read_options(&options) ||
+        !as_owner(&options, join))
+        return options.args.code;
+    return start(&options, true, "'enr status' shows the machines and their models.");
 }

@@ -8,7 +8,7 @@
 #include <jobs/record.h>
 
 #include <errno.h>
-#include <getopt.h>
+#include <limits.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
@@ -46,16 +46,9 @@ enum { FIRST_POLL_MS = 50, MAX_POLL_MS = 500 };
 typedef struct Command {
     enr_Request request;
     Arena *arena;
-    char config[NODE_PATH];
-    char given[16]; /* the letters of the options */
-    char **args;    /* those after the subcommand, NULL-terminated */
+    char **args; /* those after the subcommand, NULL-terminated */
     jobs_record_Submission submission;
 } Command;
-
-static bool has_option(const Command *command, char letter)
-{
-    return strchr(command->given, letter);
-}
 
 /* ---- printing ---- */
 
@@ -152,7 +145,7 @@ static int await_job(Command *command)
 {
     const char *id = arena_printf(command->arena, "%s", client_string(job_of(command), "id"));
     const char *shown = "";
-    if (has_option(command, 'd')) {
+    if (enr_option(&command->request.args, "detach")) {
         if (!print_json(command))
             puts(id);
         return ENR_EXIT_OK;
@@ -195,7 +188,7 @@ static int run(Command *command)
     submission->name = dol_str(command->args[0]);
     for (char **argument = command->args + 1; *argument; argument++)
         submission->arguments.data[submission->arguments.len++] = dol_str(*argument);
-    if (has_option(command, 'i') && read_input(command))
+    if (enr_option(&command->request.args, "stdin") && read_input(command))
         return ENR_EXIT_ERROR;
     node_Bytes json = {0};
     dol_Context *memory = core_new_memory();
@@ -224,29 +217,28 @@ static int cancel(Command *command)
 
 static int list(Command *command)
 {
-    bool only_dead = has_option(command, 'D');
+    bool only_dead = enr_option(&command->request.args, "dead");
     int code =
         enr_request(&command->request, "GET", only_dead ? "/v1/jobs?state=dead" : "/v1/jobs");
     if (code || print_json(command))
         return code;
     const JsonValue *jobs = client_array(command->request.response.json, "jobs");
-    int name = enr_column_width(jobs, "name", "NAME"),
-        node = enr_column_width(jobs, "node", "NODE");
-    if (jobs->len)
-        printf("%5s  %-*s  %-9s  %-*s  ATTEMPTS  PRICE  REASON\n", "ID", name, "NAME", "STATE",
-               node, "NODE");
-    else
+    enr_Table table = enr_table(">ID|NAME|STATE|NODE|>ATTEMPTS|>PRICE|REASON?");
+    if (!jobs->len)
         puts(only_dead ? "The dead-letter list is empty."
                        : "This node has no jobs. 'enr job run NAME' starts one.");
     for (uint32_t i = 0; i < jobs->len; i++) {
         const JsonValue *job = &jobs->items[i];
-        const char *reason = client_string(job, "reason");
-        printf("%5s  %-*s  %-9s  %-*s  %3s of %s  %5s%s%s\n", client_string(job, "id"), name,
-               client_string(job, "name"), client_string(job, "state"), node,
-               client_string(job, "node"), client_string(job, "attempts"),
-               client_string(job, "max_attempts"), client_string(job, "price"), *reason ? "  " : "",
-               reason);
+        enr_cell(&table, client_string(job, "id"));
+        enr_cell(&table, client_string(job, "name"));
+        enr_cell(&table, client_string(job, "state"));
+        enr_cell(&table, client_string(job, "node"));
+        enr_cellf(&table, "%s of %s", client_string(job, "attempts"),
+                  client_string(job, "max_attempts"));
+        enr_cell(&table, client_string(job, "price"));
+        enr_cell(&table, client_string(job, "reason"));
     }
+    enr_print_table(&table);
     return ENR_EXIT_OK;
 }
 
@@ -279,89 +271,45 @@ static int show(Command *command)
 
 /* ---- the command line ---- */
 
-static const struct option options[] = {
-    {"attempts", required_argument, NULL, 'A'}, {"max-price", required_argument, NULL, 'P'},
-    {"on", required_argument, NULL, 'O'},       {"stdin", no_argument, NULL, 'i'},
-    {"detach", no_argument, NULL, 'd'},         {"dead", no_argument, NULL, 'D'},
-    {"config", required_argument, NULL, 'c'},   {"json", no_argument, NULL, 'j'},
-    {"help", no_argument, NULL, 'h'},           {NULL, 0, NULL, 0}};
-
-static int apply_option(Command *command, int letter)
+static bool read_submission(Command *command)
 {
+    const enr_Args *args = &command->request.args;
     jobs_record_Submission *submission = &command->submission;
-    uint64_t attempts;
-    switch (letter) {
-    case 'A':
-        if (!enr_read_number(optarg, MAX_ATTEMPTS, &attempts) || !attempts)
-            return enr_error("--attempts: expected a number from 1 to %d", MAX_ATTEMPTS);
-        submission->max_attempts = (uint32_t)attempts;
-        break;
-    case 'P':
-        if (!enr_read_number(optarg, jobs_config_MAX_PRICE, &submission->max_price))
-            return enr_error("--max-price: expected a number from 0 to %" PRIu64,
-                             (uint64_t)jobs_config_MAX_PRICE);
-        break;
-    case 'O': submission->nodes.data[submission->nodes.len++] = dol_str(optarg); break;
-    case 'c': snprintf(command->config, sizeof command->config, "%s", optarg); break;
-    case 'j': command->request.json = true; break;
-    case '?': return enr_error("see 'enr job --help'; put a job's own options after --");
-    }
-    if (!has_option(command, (char)letter))
-        command->given[strlen(command->given)] = (char)letter;
-    return ENR_EXIT_OK;
-}
-
-static int dispatch(Command *command, const char *name, int count)
-{
-    static const struct {
-        const char *name;
-        int (*run)(Command *command);
-        int min_args, max_args;
-        const char *options;
-    } subcommands[] = {{"run", run, 1, INT_MAX, "cjAPOid"},
-                       {"list", list, 0, 0, "cjD"},
-                       {"show", show, 1, 1, "cj"},
-                       {"cancel", cancel, 1, 1, "cj"},
-                       {"retry", retry, 1, 1, "cjd"}};
-    size_t i = 0;
-    while (i < DOL_COUNT(subcommands) && strcmp(name, subcommands[i].name) != 0)
-        i++;
-    if (i == DOL_COUNT(subcommands))
-        return enr_error("unknown command 'job %s'; see 'enr job --help'", name);
-    for (const struct option *one = options; one->name; one++)
-        if (has_option(command, (char)one->val) && !strchr(subcommands[i].options, one->val))
-            return enr_error("--%s does not apply here; see 'enr job --help'", one->name);
-    if (count < subcommands[i].min_args || count > subcommands[i].max_args)
-        return enr_error("wrong number of arguments; see 'enr job --help'");
-    if (access(command->config, F_OK) != 0)
-        return enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'",
-                         command->config);
-    if (!node_read_config(command->config, &command->request.config))
-        return ENR_EXIT_ERROR;
-    return subcommands[i].run(command);
+    uint64_t attempts = DEFAULT_ATTEMPTS;
+    *submission = (jobs_record_Submission){
+        .arguments.data = ARENA_ARRAY(command->arena, dol_String, args->count + 1),
+        .input = dol_str(""),
+        .nodes.data = ARENA_ARRAY(command->arena, dol_String, ENR_MAX_OPTIONS)};
+    for (size_t i = 0; i < args->option_count; i++)
+        if (!strcmp(args->options[i].name, "on"))
+            submission->nodes.data[submission->nodes.len++] = dol_str(args->options[i].value);
+    bool ok =
+        enr_number_option(args, "attempts", 1, MAX_ATTEMPTS, &attempts) &&
+        enr_number_option(args, "max-price", 0, jobs_config_MAX_PRICE, &submission->max_price);
+    submission->max_attempts = (uint32_t)attempts;
+    return ok;
 }
 
 static int parse_and_run(Command *command, int argc, char **argv)
 {
-    size_t list_bytes = (size_t)argc * sizeof(dol_String);
-    command->submission =
-        (jobs_record_Submission){.arguments.data = arena_alloc(command->arena, list_bytes),
-                                 .input = dol_str(""),
-                                 .max_attempts = DEFAULT_ATTEMPTS,
-                                 .nodes.data = arena_alloc(command->arena, list_bytes)};
-    enr_default_config(command->config);
-    for (int i = 1; i < argc; i++)
-        if (!utf8_is_valid(argv[i], strlen(argv[i])))
-            return enr_error("argument %d is not valid UTF-8", i);
-    for (int letter; (letter = getopt_long(argc, argv, "c:dijh", options, NULL)) != -1;)
-        if (apply_option(command, letter))
-            return ENR_EXIT_ERROR;
-    if (has_option(command, 'h') || optind == argc) {
-        fputs(usage, has_option(command, 'h') ? stdout : stderr);
-        return has_option(command, 'h') ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    }
-    command->args = argv + optind + 1;
-    return dispatch(command, argv[optind], argc - optind - 1);
+    static const struct {
+        enr_Syntax syntax;
+        int (*run)(Command *command);
+    } subcommands[] = {{{"run", 1, INT_MAX, " attempts max-price on stdin detach "}, run},
+                       {{"list", 0, 0, " dead "}, list},
+                       {{"show", 1, 1, ""}, show},
+                       {{"cancel", 1, 1, ""}, cancel},
+                       {{"retry", 1, 1, " detach "}, retry}};
+    enr_Args *args = &command->request.args;
+    if (!enr_are_utf8(argc, argv))
+        return ENR_EXIT_ERROR;
+    if (!enr_parse_request(argc, argv, usage, 0, INT_MAX, &command->request))
+        return args->code;
+    int i = ENR_SUBCOMMAND(args, subcommands);
+    if (i < 0 || !read_submission(command) || !enr_read_config(args, &command->request.config))
+        return ENR_EXIT_ERROR;
+    command->args = args->words;
+    return subcommands[i].run(command);
 }
 
 int cmd_job(int argc, char **argv)

@@ -191,9 +191,9 @@ static int inspect(AccessCommand *command)
 int cmd_key(int argc, char **argv)
 {
     static const AccessSubcommand subcommands[] = {
-        {"add", add, 1, 1, LIMITS "cloud "}, {"list", list, 0, 0, ""},
-        {"narrow", narrow, 1, 1, LIMITS},    {"inspect", inspect, 1, 1, ""},
-        {"block", change, 1, 1, ""},         {"unblock", change, 1, 1, ""},
-        {"report", change, 1, 1, ""},        {"remove", change, 1, 1, ""}};
+        {{"add", 1, 1, LIMITS "cloud "}, add}, {{"list", 0, 0, ""}, list},
+        {{"narrow", 1, 1, LIMITS}, narrow},    {{"inspect", 1, 1, ""}, inspect},
+        {{"block", 1, 1, ""}, change},         {{"unblock", 1, 1, ""}, change},
+        {{"report", 1, 1, ""}, change},        {{"remove", 1, 1, ""}, change}};
     return access_run(argc, argv, usage, subcommands, DOL_COUNT(subcommands));
 }

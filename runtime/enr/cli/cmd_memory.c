@@ -2,7 +2,6 @@
 #include "enr/cli/memory.h"
 #include "util/fs.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <string.h>
@@ -241,73 +240,39 @@ static int import_notes(MemoryCommand *command)
 /* ---- the command line ---- */
 
 typedef struct Subcommand {
-    const char *name;
+    enr_Syntax syntax;
     int (*run)(MemoryCommand *command);
-    int min_args, max_args;
-    const char *options; /* their values in `names` below, besides --config and --json */
 } Subcommand;
 
-static const Subcommand subcommands[] = {
-    {"add", add, 2, INT_MAX, ""},       {"search", search, 2, INT_MAX, "mn"},
-    {"list", list, 0, 1, "nOD"},        {"get", get, 2, 2, ""},
-    {"delete", delete_note, 2, 2, "P"}, {"restore", restore, 2, 2, ""},
-    {"export", export_notes, 1, 1, ""}, {"import", import_notes, 1, 1, ""}};
-
-static const struct option names[] = {{"mode", required_argument, NULL, 'm'},
-                                      {"limit", required_argument, NULL, 'n'},
-                                      {"offset", required_argument, NULL, 'O'},
-                                      {"deleted", no_argument, NULL, 'D'},
-                                      {"purge", no_argument, NULL, 'P'},
-                                      {"config", required_argument, NULL, 'c'},
-                                      {"json", no_argument, NULL, 'j'},
-                                      {"help", no_argument, NULL, 'h'},
-                                      {NULL, 0, NULL, 0}};
-
-static int dispatch(const Subcommand *subcommand, MemoryCommand *command, const char *config,
-                    const bool given[UCHAR_MAX], int count)
-{
-    for (const struct option *option = names; option->name; option++)
-        if (given[option->val] && !strchr("cj", option->val) &&
-            !strchr(subcommand->options, option->val))
-            return enr_error("'enr memory %s' has no option --%s", subcommand->name, option->name);
-    if (count < subcommand->min_args || count > subcommand->max_args)
-        return enr_error("wrong number of arguments; see 'enr memory --help'");
-    if (!node_read_config(config, &command->request.config))
-        return ENR_EXIT_ERROR;
-    if (!(command->arena = arena_new(0, NULL, NULL)))
-        return enr_error("out of memory");
-    int code = subcommand->run(command);
-    client_response_free(&command->request.response);
-    arena_free(command->arena);
-    return code;
-}
+static const Subcommand subcommands[] = {{{"add", 2, INT_MAX, ""}, add},
+                                         {{"search", 2, INT_MAX, " mode limit "}, search},
+                                         {{"list", 0, 1, " limit offset deleted "}, list},
+                                         {{"get", 2, 2, ""}, get},
+                                         {{"delete", 2, 2, " purge "}, delete_note},
+                                         {{"restore", 2, 2, ""}, restore},
+                                         {{"export", 1, 1, ""}, export_notes},
+                                         {{"import", 1, 1, ""}, import_notes}};
 
 int cmd_memory(int argc, char **argv)
 {
     MemoryCommand command = {0};
-    bool given[UCHAR_MAX] = {false};
-    char config[NODE_PATH];
-    enr_default_config(config);
-    for (int c; (c = getopt_long(argc, argv, "m:n:c:jh", names, NULL)) != -1; given[c] = true) {
-        switch (c) {
-        case 'm': command.mode = optarg; break;
-        case 'n': command.limit = optarg; break;
-        case 'O': command.offset = optarg; break;
-        case 'D': command.flag = "deleted"; break;
-        case 'P': command.flag = "purge"; break;
-        case 'c': snprintf(config, sizeof config, "%s", optarg); break;
-        case 'j': command.request.json = true; break;
-        case 'h': break;
-        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
-        }
-    }
-    if (given['h'] || optind == argc) {
-        fputs(usage, given['h'] ? stdout : stderr);
-        return given['h'] ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    }
-    command.args = argv + optind + 1;
-    for (size_t i = 0; i < DOL_COUNT(subcommands); i++)
-        if (!strcmp(argv[optind], subcommands[i].name))
-            return dispatch(&subcommands[i], &command, config, given, argc - optind - 1);
-    return enr_error("unknown command 'memory %s'; see 'enr memory --help'", argv[optind]);
+    enr_Args *args = &command.request.args;
+    if (!enr_parse_request(argc, argv, usage, 0, INT_MAX, &command.request))
+        return args->code;
+    int i = ENR_SUBCOMMAND(args, subcommands);
+    if (i < 0 || !enr_read_config(args, &command.request.config))
+        return ENR_EXIT_ERROR;
+    command.args = args->words;
+    command.mode = enr_option(args, "mode");
+    command.limit = enr_option(args, "limit");
+    command.offset = enr_option(args, "offset");
+    command.flag = enr_option(args, "deleted") ? "deleted"
+                   : enr_option(args, "purge") ? "purge"
+                                               : NULL;
+    if (!(command.arena = arena_new(0, NULL, NULL)))
+        return enr_error("out of memory");
+    int code = subcommands[i].run(&command);
+    client_response_free(&command.request.response);
+    arena_free(command.arena);
+    return code;
 }

@@ -2,33 +2,28 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/cli/node_commands.h"
+#include "enr/cli/systemd.h"
 #include "enr/platform/storage/wal.h"
 #include "enr/base/common/private.h"
 #include "enr/node/node.h"
 #include "enr/platform/storage/posix_disk.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
-
-void enr_default_config(char path[NODE_PATH])
-{
-    const char *from_env = getenv("ENR_CONFIG"), *home = getenv("HOME");
-    if (from_env && *from_env)
-        snprintf(path, NODE_PATH, "%s", from_env);
-    else
-        snprintf(path, NODE_PATH, "%s/.enr/enr.toml", home ? home : ".");
-}
 #include <unistd.h>
 
 /* ---- enr node ---- */
 
 static const char node_usage[] =
     "usage: enr node [OPTION]...\n"
+    "       enr node install|uninstall\n"
     "\n"
     "Runs a node and its gateway until it receives SIGTERM or SIGINT. SIGHUP reloads the\n"
     "gateway's settings. 'enr init' and 'enr join' write the configuration.\n"
+    "\n"
+    "'install' makes the node a systemd service that starts with the machine, and starts it.\n"
+    "'uninstall' stops and removes that service, and keeps the node's data.\n"
     "\n"
     "options:\n"
     "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
@@ -36,78 +31,40 @@ static const char node_usage[] =
     "      --log-level L   debug, info (default), warn or error\n"
     "  -h, --help          show this help\n"
     "\n"
-    "If ENR_RECORD names a file, the node records its input there for 'enr replay'.\n";
+    "If ENR_RECORD names a file, the node records its input there for 'enr dev replay'.\n";
 
-bool enr_take_flag(int *argc, char **argv, const char *flag)
+static int run_node(const enr_Args *args)
 {
-    int count = *argc;
-    *argc = 0;
-    for (int i = 0; i < count; i++)
-        if (strcmp(argv[i], flag) != 0)
-            argv[(*argc)++] = argv[i];
-    return *argc < count;
-}
-
-int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
-                           bool *json)
-{
-    static const struct option names[] = {{"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    int c;
-    enr_default_config(path);
-    while ((c = getopt_long(argc, argv, json ? "c:jh" : "c:h", names, NULL)) != -1) {
-        if (c == 'h') {
-            fputs(usage, stdout);
-            return -1;
-        }
-        if (c == 'c')
-            snprintf(path, NODE_PATH, "%s", optarg);
-        else if (c == 'j' && json)
-            *json = true;
-        else
-            return -2;
-    }
-    return argc - optind;
+    log_Logger logger = {0};
+    const char *format = enr_option(args, "log-format"), *level = enr_option(args, "log-level");
+    if (format && !log_parse_format(format, &logger.format))
+        return enr_error("invalid --log-format '%s': expected text or json", format);
+    if (level && !log_parse_level(level, &logger.min_level))
+        return enr_error("invalid --log-level '%s': expected debug, info, warn or error", level);
+    return enr_has_config(args) ? node_run(args->config, getenv("ENR_RECORD"), NULL, &logger)
+                                : ENR_EXIT_ERROR;
 }
 
 int cmd_node(int argc, char **argv)
 {
-    enum { LOG_FORMAT = 256, LOG_LEVEL };
-    static const struct option options[] = {{"config", required_argument, NULL, 'c'},
-                                            {"log-format", required_argument, NULL, LOG_FORMAT},
-                                            {"log-level", required_argument, NULL, LOG_LEVEL},
-                                            {"help", no_argument, NULL, 'h'},
-                                            {NULL, 0, NULL, 0}};
-    char path[NODE_PATH];
-    log_Logger logger = {0};
-    enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "c:h", options, NULL)) != -1;) {
-        switch (c) {
-        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
-        case LOG_FORMAT:
-            if (!log_parse_format(optarg, &logger.format))
-                return enr_error("invalid --log-format '%s': expected text or json", optarg);
-            break;
-        case LOG_LEVEL:
-            if (!log_parse_level(optarg, &logger.min_level))
-                return enr_error("invalid --log-level '%s': expected debug, info, warn or error",
-                                 optarg);
-            break;
-        case 'h': fputs(node_usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr node --help'", argv[optind]);
-    return node_run(path, getenv("ENR_RECORD"), NULL, &logger);
+    static const struct {
+        enr_Syntax syntax;
+        int (*run)(const char *config_path);
+    } subcommands[] = {{{"install", 0, 0, ""}, enr_install_service},
+                       {{"uninstall", 0, 0, ""}, enr_uninstall_service}};
+    enr_Args args;
+    if (!enr_parse(argc, argv, node_usage, 0, 1, &args))
+        return args.code;
+    if (!args.count)
+        return run_node(&args);
+    int i = ENR_SUBCOMMAND(&args, subcommands);
+    return i < 0 || !enr_has_config(&args) ? ENR_EXIT_ERROR : subcommands[i].run(args.config);
 }
 
-/* ---- enr replay ---- */
+/* ---- enr dev replay ---- */
 
 static const char replay_usage[] =
-    "usage: enr replay FILE\n"
+    "usage: enr dev replay FILE\n"
     "\n"
     "Replays the input that a node recorded (see ENR_RECORD in 'enr node --help'), and compares\n"
     "the final state with the recorded state.\n"
@@ -117,24 +74,21 @@ static const char replay_usage[] =
 
 int cmd_replay(int argc, char **argv)
 {
-    if (argc == 2 && (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h"))) {
-        fputs(replay_usage, stdout);
-        return ENR_EXIT_OK;
-    }
-    return argc == 2 ? node_replay(argv[1]) : enr_error("'enr replay' expects one file");
+    enr_Args args;
+    return enr_parse(argc, argv, replay_usage, 1, 1, &args) ? node_replay(*args.words) : args.code;
 }
 
-/* ---- enr log verify ---- */
+/* ---- enr admin log verify ---- */
 
 static const char log_usage[] =
-    "usage: enr log verify [--config FILE] [--json]\n"
-    "       enr log trust [--config FILE]\n"
+    "usage: enr admin log verify [--config FILE] [--json]\n"
+    "       enr admin log trust [--config FILE]\n"
     "\n"
     "Verifies the length, checksum and sequence of every record in the node's write-ahead log.\n"
     "The node may be running.\n"
     "\n"
     "A node whose data directory was copied or restored does not vote until enough other voters\n"
-    "have responded. If they are lost, stop the node and run 'enr log trust' to declare that the\n"
+    "have responded. If they are lost, stop the node and run 'enr admin log trust' to declare that the\n"
     "copy is current. If it is not, confirmed payments can be lost.\n"
     "\n"
     "Exit status: 0 on success, 1 if the log is damaged, 2 if it is unreadable or was written by\n"
@@ -177,7 +131,7 @@ static int trust_logs(const char *directory, const uint64_t *regions, size_t cou
     }
     close(lock);
     if (!has_log)
-        return enr_error("this node has no intact log; see 'enr log verify'");
+        return enr_error("this node has no intact log; see 'enr admin log verify'");
     if (!code)
         puts("The log counts as current. Start the node.");
     return code;
@@ -197,17 +151,16 @@ static void check_logs(const char *directory, const uint64_t *regions, size_t co
 
 int cmd_log(int argc, char **argv)
 {
-    char path[NODE_PATH];
+    enr_Args args;
     node_Config config;
     node_LogReport report;
-    bool json = false;
-    int arg_count = enr_read_config_option(argc, argv, log_usage, path, &json);
-    if (arg_count == -1)
-        return ENR_EXIT_OK;
-    bool trusts = arg_count == 1 && !strcmp(argv[optind], "trust");
-    if (!trusts && (arg_count != 1 || strcmp(argv[optind], "verify") != 0))
-        return enr_error("expected 'enr log verify' or 'enr log trust'; see 'enr log --help'");
-    if (sodium_init() < 0 || !node_read_config(path, &config))
+    if (!enr_parse(argc, argv, log_usage, 0, 1, &args))
+        return args.code;
+    bool json = enr_option(&args, "json"), trusts = args.count && !strcmp(*args.words, "trust");
+    if (!trusts && (!args.count || strcmp(*args.words, "verify") != 0))
+        return enr_error(
+            "expected 'enr admin log verify' or 'enr admin log trust'; see 'enr admin log --help'");
+    if (sodium_init() < 0 || !enr_read_config(&args, &config))
         return ENR_EXIT_ERROR;
     uint64_t regions[NODE_MAX_LOGS];
     size_t count = node_log_regions(config.directory, config.record.region.value, regions);

@@ -1,4 +1,4 @@
-/* enr operator: its options, and the loop that lists, applies and watches. */
+/* enr admin operator: its options, and the loop that lists, applies and watches. */
 #include "enr/cli/cli.h"
 #include "enr/cli/operator.h"
 #include "enr/base/common/backoff.h"
@@ -7,7 +7,6 @@
 #include "util/out.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -16,7 +15,7 @@
 #define ACCOUNT_DIRECTORY "/var/run/secrets/kubernetes.io/serviceaccount/"
 
 static const char usage[] =
-    "usage: enr operator [OPTION]...\n"
+    "usage: enr admin operator [OPTION]...\n"
     "\n"
     "Applies the Model, Key and Partner resources of one Kubernetes namespace to the network of\n"
     "the local node, which must be an admin, and reports their state in the condition Ready. It\n"
@@ -215,59 +214,30 @@ static int complete_options(Operator *op, Arena *arena)
 }
 
 /* Returns an exit status, or -1 after printing the help. */
-static int parse_options(int argc, char **argv, Operator *op, char *path, uint64_t *resync_s)
+static bool read_options(const enr_Args *args, Operator *op, uint64_t *resync_s)
 {
-    enum { SERVER = 256, CA_FILE, TOKEN_FILE, NAMESPACE, MANAGER, RESYNC, LOG_FORMAT };
-    static const struct option names[] = {{"server", required_argument, NULL, SERVER},
-                                          {"ca-file", required_argument, NULL, CA_FILE},
-                                          {"token-file", required_argument, NULL, TOKEN_FILE},
-                                          {"namespace", required_argument, NULL, NAMESPACE},
-                                          {"manager", required_argument, NULL, MANAGER},
-                                          {"resync", required_argument, NULL, RESYNC},
-                                          {"log-format", required_argument, NULL, LOG_FORMAT},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
-        switch (c) {
-        case SERVER: op->kube.server = optarg; break;
-        case CA_FILE: op->kube.ca_file = optarg; break;
-        case TOKEN_FILE: op->kube.token_file = optarg; break;
-        case NAMESPACE: op->namespace_name = optarg; break;
-        case MANAGER: op->manager = optarg; break;
-        case RESYNC:
-            if (!enr_read_number(optarg, MAX_RESYNC_S, resync_s) || !*resync_s)
-                return enr_error("invalid --resync '%s': expected 1 to %d seconds", optarg,
-                                 MAX_RESYNC_S);
-            break;
-        case LOG_FORMAT:
-            if (!log_parse_format(optarg, &op->logger.format))
-                return enr_error("invalid --log-format '%s': expected text or json", optarg);
-            break;
-        case 'c': snprintf(path, NODE_PATH, "%s", optarg); break;
-        case 'h': fputs(usage, stdout); return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr operator --help'", argv[optind]);
-    return ENR_EXIT_OK;
+    const char *format = enr_option(args, "log-format");
+    op->kube.server = enr_option(args, "server");
+    op->kube.ca_file = enr_option_or(args, "ca-file", ACCOUNT_DIRECTORY "ca.crt");
+    op->kube.token_file = enr_option_or(args, "token-file", ACCOUNT_DIRECTORY "token");
+    op->namespace_name = enr_option(args, "namespace");
+    op->manager = enr_option(args, "manager");
+    if (format && !log_parse_format(format, &op->logger.format))
+        return !enr_error("invalid --log-format '%s': expected text or json", format);
+    return enr_number_option(args, "resync", 1, MAX_RESYNC_S, resync_s);
 }
 
 int cmd_operator(int argc, char **argv)
 {
-    Operator op = {
-        .kube = {.ca_file = ACCOUNT_DIRECTORY "ca.crt", .token_file = ACCOUNT_DIRECTORY "token"}};
-    char path[NODE_PATH];
+    Operator op = {0};
+    enr_Args args;
     uint64_t resync_s = 60;
-    enr_default_config(path);
-    int code = parse_options(argc, argv, &op, path, &resync_s);
-    if (code)
-        return code == -1 ? ENR_EXIT_OK : code;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args) || !read_options(&args, &op, &resync_s))
+        return args.code;
     Arena *arena = arena_new(0, NULL, NULL);
-    code = complete_options(&op, arena) || !node_read_config(path, &op.config)
-               ? ENR_EXIT_ERROR
-               : run_until_signal(&op, arena, 1000 * (int64_t)resync_s);
+    int code = complete_options(&op, arena) || !enr_read_config(&args, &op.config)
+                   ? ENR_EXIT_ERROR
+                   : run_until_signal(&op, arena, 1000 * (int64_t)resync_s);
     arena_free(arena);
     return code;
 }

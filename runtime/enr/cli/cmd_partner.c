@@ -1,4 +1,5 @@
-/* enr share, enr federate and enr partner: lend to and borrow from other networks. */
+/* enr partner share, enr partner federate and enr partner: lend to and borrow from other networks.
+ */
 #include "enr/cli/access.h"
 
 #include <federation/status.h>
@@ -14,7 +15,7 @@
     "Exit status: 0 on success, 2 on an error, 3 if the node has not responded.\n"
 
 static const char share_usage[] =
-    "usage: enr share NAME [--models LIST] [--spaces LIST] [--blocks] [OPTION]...\n"
+    "usage: enr partner share NAME [--models LIST] [--spaces LIST] [--blocks] [OPTION]...\n"
     "\n"
     "Prints an invitation with which another network can use some of this network's resources,\n"
     "without becoming a member. NAME is your name for that partner. The invitation can be used\n"
@@ -33,10 +34,10 @@ static const char share_usage[] =
     "      --cross-tier         allow the share although the tiers differ\n" COMMON_OPTIONS;
 
 static const char federate_usage[] =
-    "usage: enr federate INVITATION [OPTION]...\n"
-    "       enr federate --token-file FILE [OPTION]...\n"
+    "usage: enr partner federate INVITATION [OPTION]...\n"
+    "       enr partner federate --token-file FILE [OPTION]...\n"
     "\n"
-    "Accepts an invitation that 'enr share' has printed in another network. Its models then\n"
+    "Accepts an invitation that 'enr partner share' has printed in another network. Its models then\n"
     "appear at every node of this network. The partner can read the prompts, so only API keys\n"
     "that were added with --partners reach it. Run the command on an admin.\n"
     "\n"
@@ -53,7 +54,7 @@ static const char partner_usage[] =
     "       enr partner tier NAME TIER\n"
     "       enr partner tier --own TIER\n"
     "\n"
-    "Lists and ends the partnerships that 'enr share' and 'enr federate' have begun. A tier is a\n"
+    "Lists and ends the partnerships that 'enr partner share' and 'enr partner federate' have begun. A tier is a\n"
     "label that you give to a partner or to your own network. Traffic with a partner in another\n"
     "tier needs a share with --cross-tier, or an API key with --tiers.\n"
     "\n"
@@ -64,7 +65,7 @@ static const char partner_usage[] =
 
 enum { OFFER_TIMEOUT_MS = 5000, OFFER_INTERVAL_MS = 100 };
 
-/* ---- enr share ---- */
+/* ---- enr partner share ---- */
 
 static void print_invitation(const AccessCommand *command, const JsonValue *invited)
 {
@@ -72,7 +73,7 @@ static void print_invitation(const AccessCommand *command, const JsonValue *invi
     access_print_caveats(stderr, client_array(invited, "caveats"));
     fprintf(stderr, "%s.\nWithin 24 hours, run this on an admin of the other network:\n",
             command->with_blocks ? "; the block list" : "");
-    printf("enr federate %s\n", client_string(invited, "invitation"));
+    printf("enr partner federate %s\n", client_string(invited, "invitation"));
 }
 
 static int share(AccessCommand *command)
@@ -89,9 +90,7 @@ static int share(AccessCommand *command)
 
 int cmd_share(int argc, char **argv)
 {
-    static const AccessSubcommand only = {
-        NULL, share, 1, 1,
-        " models spaces blocks tokens-per-day credits-per-day until only tier cross-tier "};
+    static const AccessSubcommand only = {{NULL, 1, 1, ""}, share};
     return access_run(argc, argv, share_usage, &only, 1);
 }
 
@@ -114,7 +113,7 @@ static void print_partner(const JsonValue *partner)
            client_string(partner, "name"), client_string(partner, "tier"),
            client_string(partner, "state"), *problem ? ": " : "", problem);
     if (lends) {
-        fputs("  Terms: ", stdout);
+        fputs("  Limits: ", stdout);
         access_print_caveats(stdout, client_array(partner, "caveats"));
         printf("%s\n  Tokens today: %" PRIu64 "\n",
                client_is_true(partner, "with_blocks") ? "; the block list" : "",
@@ -135,12 +134,12 @@ static void print_list(const AccessCommand *command, const JsonValue *list)
     const JsonValue *partners = client_array(list, "partners");
     (void)command;
     printf("This network is in the tier %s%s\n", client_string(list, "tier"),
-           partners->len ? "." : ", and has no partners. See 'enr share --help'.");
+           partners->len ? "." : ", and has no partners. See 'enr partner share --help'.");
     for (uint32_t i = 0; i < partners->len; i++)
         print_partner(&partners->items[i]);
 }
 
-/* ---- enr federate ---- */
+/* ---- enr partner federate ---- */
 
 static const JsonValue *find_lender(const JsonValue *list, const char *name)
 {
@@ -169,7 +168,8 @@ static const JsonValue *await_offer(AccessCommand *command, const char *name)
 static int federate(AccessCommand *command)
 {
     if (command->token_file && command->args[0])
-        return enr_error("give either an invitation or --token-file; see 'enr federate --help'");
+        return enr_error(
+            "give either an invitation or --token-file; see 'enr partner federate --help'");
     const char *invitation = command->token_file
                                  ? enr_read_token(command->arena, command->token_file)
                                  : enr_remove_white_space(command->args[0]);
@@ -206,8 +206,7 @@ static int federate(AccessCommand *command)
 
 int cmd_federate(int argc, char **argv)
 {
-    static const AccessSubcommand only = {NULL, federate, 0, 1,
-                                          " name tier accept-blocks token-file "};
+    static const AccessSubcommand only = {{NULL, 0, 1, ""}, federate};
     return access_run(argc, argv, federate_usage, &only, 1);
 }
 
@@ -254,8 +253,8 @@ static int tier(AccessCommand *command)
 
 int cmd_partner(int argc, char **argv)
 {
-    static const AccessSubcommand subcommands[] = {{"list", list, 0, 0, ""},
-                                                   {"end", end, 1, 1, " lending borrowing "},
-                                                   {"tier", tier, 1, 2, " own "}};
+    static const AccessSubcommand subcommands[] = {{{"list", 0, 0, ""}, list},
+                                                   {{"end", 1, 1, " lending borrowing "}, end},
+                                                   {{"tier", 1, 2, " own "}, tier}};
     return access_run(argc, argv, partner_usage, subcommands, DOL_COUNT(subcommands));
 }

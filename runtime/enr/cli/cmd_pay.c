@@ -1,8 +1,7 @@
-/* enr pay, reserve, payment, price and drain: clients of the local node's HTTP API. */
+/* enr credits pay, reserve, payment, price and drain: clients of the local node's HTTP API. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -15,15 +14,15 @@ bool enr_is_node(const char *text)
     return len && len <= NODE_NAME_MAX && strspn(text, ENR_NODE_CHARS) == len;
 }
 
-/* ---- enr pay, enr reserve ---- */
+/* ---- enr credits pay, enr credits reserve ---- */
 
 static const char pay_usage[] =
-    "usage: enr pay NODE AMOUNT [OPTION]...\n"
-    "       enr reserve NODE AMOUNT [OPTION]...\n"
-    "       enr pay RESERVATION [OPTION]...\n"
+    "usage: enr credits pay NODE AMOUNT [OPTION]...\n"
+    "       enr credits reserve NODE AMOUNT [OPTION]...\n"
+    "       enr credits pay RESERVATION [OPTION]...\n"
     "\n"
-    "'enr pay' pays another node for work. 'enr reserve' reserves the credits at the current\n"
-    "price; the reservation expires after five minutes unless it is spent with 'enr pay'.\n"
+    "'enr credits pay' pays another node for work. 'enr credits reserve' reserves the credits at the current\n"
+    "price; the reservation expires after five minutes unless it is spent with 'enr credits pay'.\n"
     "NODE is a node's name, its id, or at least four leading digits of its id.\n"
     "The payer also pays a surcharge and a 2% tax, and 10 credits must remain in its wallet.\n"
     "The command retries until the outcome is known, and never pays twice.\n"
@@ -36,7 +35,7 @@ static void print_success(const JsonValue *response)
     if (!strcmp(outcome, "paid"))
         printf("Paid %s %s.\n", price, NODE_PLURAL(client_u64(response, "price"), "credit"));
     else
-        printf("Reserved %s %s for five minutes. To spend them:\n\n    enr pay %s\n", price,
+        printf("Reserved %s %s for five minutes. To spend them:\n\n    enr credits pay %s\n", price,
                NODE_PLURAL(client_u64(response, "price"), "credit"),
                client_string(response, "reservation"));
 }
@@ -49,15 +48,15 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
     int code;
     if (!enr_begin_payment(argc, argv, pay_usage, pays ? 1 : 2, 2, &request, &code))
         return code;
-    char **args = argv + optind;
-    bool ok = enr_read_number(args[request.arg_count - 1], UINT64_MAX, &number);
-    if (request.arg_count == 1)
+    char **args = request.args.words;
+    bool ok = enr_read_number(args[request.args.count - 1], UINT64_MAX, &number);
+    if (request.args.count == 1)
         snprintf(path, sizeof path, "/v1/pay?reservation=%" PRIu64, number);
     else
         snprintf(path, sizeof path, "/v1/%s?to=%.63s&amount=%" PRIu64, argv[0], args[0], number);
-    if (pays && request.arg_count == 2)
+    if (pays && request.args.count == 2)
         request.payment.purchase = number;
-    if (!ok || (request.arg_count == 2 && !enr_is_node(args[0])))
+    if (!ok || (request.args.count == 2 && !enr_is_node(args[0])))
         code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
         code = enr_send_payment(&request, path);
@@ -77,10 +76,10 @@ int cmd_reserve(int argc, char **argv)
     return pay_or_reserve(argc, argv, false);
 }
 
-/* ---- enr payment ---- */
+/* ---- enr credits payment ---- */
 
 static const char payment_usage[] =
-    "usage: enr payment KEY [--timeout S] [--config FILE] [--json]\n"
+    "usage: enr credits payment KEY [--timeout S] [--config FILE] [--json]\n"
     "\n"
     "Looks up the outcome of this node's payment, reservation or order with an idempotency key.\n"
     "If no request has used the key, the ledger blocks it, so that no delayed request can pay.\n"
@@ -114,10 +113,10 @@ int cmd_payment(int argc, char **argv)
     if (!enr_begin_payment(argc, argv, payment_usage, 1, 1, &request, &code))
         return code;
     if (*request.payment.key)
-        return enr_error("'enr payment' takes the key as its argument, not with --key");
-    if (!client_is_key(argv[optind]))
+        return enr_error("'enr credits payment' takes the key as its argument, not with --key");
+    if (!client_is_key(*request.args.words))
         return enr_error("invalid key: %s", CLIENT_KEY_SYNTAX);
-    snprintf(request.payment.key, sizeof request.payment.key, "%s", argv[optind]);
+    snprintf(request.payment.key, sizeof request.payment.key, "%s", *request.args.words);
     code = enr_send_payment(&request, NULL);
     if (!code && !request.json)
         print_outcome(request.response.json);
@@ -125,10 +124,10 @@ int cmd_payment(int argc, char **argv)
     return code;
 }
 
-/* ---- enr price ---- */
+/* ---- enr credits price ---- */
 
 static const char price_usage[] =
-    "usage: enr price BUYER SELLER [AMOUNT] [--config FILE] [--json]\n"
+    "usage: enr credits price BUYER SELLER [AMOUNT] [--config FILE] [--json]\n"
     "\n"
     "Quotes what BUYER would currently pay SELLER for work worth AMOUNT credits (default: 100).\n"
     "The surcharge depends on the network entropy that the buyer measures.\n"
@@ -144,13 +143,13 @@ int cmd_price(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, price_usage, 2, 3, &request, &code))
         return code;
-    char **args = argv + optind;
+    char **args = request.args.words;
     snprintf(path, sizeof path, "/v1/price?from=%.63s&to=%.63s&amount=%s", args[0], args[1],
-             request.arg_count == 3 ? args[2] : "100");
+             request.args.count == 3 ? args[2] : "100");
     if (!enr_is_node(args[0]) || !enr_is_node(args[1]) ||
-        (request.arg_count == 3 && !enr_read_number(args[2], UINT64_MAX / 100, &amount)))
+        (request.args.count == 3 && !enr_read_number(args[2], UINT64_MAX / 100, &amount)))
         code = enr_error(
-            "'enr price' expects two node names and, optionally, an integer number of credits");
+            "'enr credits price' expects two node names and, optionally, an integer number of credits");
     else
         code = enr_request(&request, "GET", path);
     if (!code) {
@@ -172,13 +171,13 @@ int cmd_price(int argc, char **argv)
     return code;
 }
 
-/* ---- enr drain ---- */
+/* ---- enr admin drain ---- */
 
 static const char drain_usage[] =
-    "usage: enr drain [off] [--config FILE] [--json]\n"
+    "usage: enr admin drain [off] [--config FILE] [--json]\n"
     "\n"
     "Prepares the local node for maintenance and waits until it is safe to stop: other nodes take\n"
-    "over as leader and voter, and the node accepts no new work. 'enr drain off' or a restart\n"
+    "over as leader and voter, and the node accepts no new work. 'enr admin drain off' or a restart\n"
     "returns the node to service.\n"
     "\n"
     "Exit status: 0 on success, 1 if the node has not drained after a minute, 2 on a usage error\n"
@@ -236,9 +235,9 @@ int cmd_drain(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, drain_usage, 0, 1, &request, &code))
         return code;
-    bool off = request.arg_count == 1 && !strcmp(argv[optind], "off");
-    if (request.arg_count == 1 && !off)
-        code = enr_error("the only argument of 'enr drain' is 'off'");
+    bool off = request.args.count == 1 && !strcmp(*request.args.words, "off");
+    if (request.args.count == 1 && !off)
+        code = enr_error("the only argument of 'enr admin drain' is 'off'");
     else
         code = enr_request(&request, "POST", off ? "/v1/drain?on=false" : "/v1/drain");
     if (!code && !off)

@@ -1,4 +1,5 @@
-/* enr recover and follow: the commands that move a node to the next generation of its network. */
+/* enr admin recover and follow: the commands that move a node to the next generation of its
+ * network. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 #include "enr/base/os/files.h"
@@ -12,7 +13,6 @@
 #include "enr/platform/net/join.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@
 enum { MAX_CONFIG_BYTES = 1 << 20 };
 
 static const char recover_usage[] =
-    "usage: enr recover [OPTION]...\n"
+    "usage: enr admin recover [OPTION]...\n"
     "\n"
     "Starts the next generation of the network from this node's signed snapshots. Use it when a\n"
     "region has lost its quorum for good, because a majority of its voters is destroyed or\n"
@@ -29,7 +29,7 @@ static const char recover_usage[] =
     "\n"
     "Stop the node first, and run the command on one node only. That node becomes the only member\n"
     "and gets a new root key. It keeps the notes, API keys, files, Spirits, partners and models.\n"
-    "The other nodes keep their credits if they run 'enr follow'. The old ledger and logs are\n"
+    "The other nodes keep their credits if they run 'enr admin follow'. The old ledger and logs are\n"
     "kept in the subdirectory generation-N.\n"
     "\n"
     "options:\n"
@@ -44,9 +44,9 @@ static const char recover_usage[] =
     "Exit status: 0 on success, 1 if you decline, 2 on an error.\n";
 
 static const char follow_usage[] =
-    "usage: enr follow ADDRESS TOKEN [--force] [--config FILE]\n"
+    "usage: enr admin follow ADDRESS TOKEN [--force] [--config FILE]\n"
     "\n"
-    "Moves this node to the generation that another node has started with 'enr recover'. Stop the\n"
+    "Moves this node to the generation that another node has started with 'enr admin recover'. Stop the\n"
     "node first. Run 'enr invite' on an admin of the new generation for the address and a token.\n"
     "The node keeps its key, id, name and settings, and gets its recovered credits. The old files\n"
     "are kept in the subdirectory generation-N. If the command fails, it can be repeated.\n"
@@ -89,45 +89,31 @@ static int lock_directory(const Options *options, int *code)
     return -1;
 }
 
-/* ---- enr recover ---- */
+/* ---- enr admin recover ---- */
 
 /* Returns an exit status, or -1 after printing the help. */
-static int parse_recover(int argc, char **argv, Options *options, recovery_Plan *plan)
+static bool read_options(const enr_Args *args, Options *options)
 {
-    enum { DRY_RUN = 256, SKIP_REGION, FORCE };
-    static const struct option names[] = {{"dry-run", no_argument, NULL, DRY_RUN},
-                                          {"yes", no_argument, NULL, 'y'},
-                                          {"skip-region", required_argument, NULL, SKIP_REGION},
-                                          {"force", no_argument, NULL, FORCE},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    enr_default_config(options->path);
-    for (int c; (c = getopt_long(argc, argv, "yjc:h", names, NULL)) != -1;) {
-        switch (c) {
-        case DRY_RUN: options->is_dry_run = true; break;
-        case 'y': options->is_confirmed = true; break;
-        case SKIP_REGION:
-            if (plan->skipped_count == RECOVERY_MAX_SKIPPED ||
-                !enr_read_number(optarg, UINT64_MAX, &plan->skipped[plan->skipped_count++]))
-                return enr_error("invalid --skip-region '%s': expected a region number, at most "
-                                 "%d times",
-                                 optarg, RECOVERY_MAX_SKIPPED);
-            break;
-        case FORCE: options->is_forced = true; break;
-        case 'j': options->is_json = true; break;
-        case 'c': snprintf(options->path, sizeof options->path, "%s", optarg); break;
-        case 'h': fputs(recover_usage, stdout); return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr recover --help'", argv[optind]);
+    snprintf(options->path, sizeof options->path, "%s", args->config);
+    options->is_dry_run = enr_option(args, "dry-run");
+    options->is_confirmed = enr_option(args, "yes");
+    options->is_forced = enr_option(args, "force");
+    options->is_json = enr_option(args, "json");
     if (options->is_json && !options->is_dry_run && !options->is_confirmed)
-        return enr_error("--json cannot ask for confirmation; add --dry-run or --yes");
-    return sodium_init() >= 0 && node_read_config(options->path, &options->config) ? ENR_EXIT_OK
-                                                                                   : ENR_EXIT_ERROR;
+        return !enr_error("--json cannot ask for confirmation; add --dry-run or --yes");
+    return sodium_init() >= 0 && enr_read_config(args, &options->config);
+}
+
+static bool read_skipped_regions(const enr_Args *args, recovery_Plan *plan)
+{
+    for (const enr_Option *o = args->options; o < args->options + args->option_count; o++)
+        if (!strcmp(o->name, "skip-region") &&
+            (plan->skipped_count == RECOVERY_MAX_SKIPPED ||
+             !enr_read_number(o->value, UINT64_MAX, &plan->skipped[plan->skipped_count++])))
+            return !enr_error(
+                "invalid --skip-region '%s': expected a region number, at most %d times", o->value,
+                RECOVERY_MAX_SKIPPED);
+    return true;
 }
 
 /* Repeats the entries of the old generation in the staged logs of the next one. */
@@ -197,7 +183,7 @@ static int start_generation(const Options *options, recovery_Plan *plan, enr_Est
         printf("\nStarted generation %" PRIu64 ". The old files are in %s.\n\n"
                "1. Start this node: enr node --config %s\n"
                "2. Run 'enr invite' here, once for each surviving or new machine. On a surviving\n"
-               "   node, stop it and run the printed 'enr follow' command.\n"
+               "   node, stop it and run the printed 'enr admin follow' command.\n"
                "3. Move %s/root.key to a safe place off this machine. The old root key is void.\n",
                plan->next.recoveries + 1, archive, options->path, options->config.directory);
     return ENR_EXIT_OK;
@@ -242,15 +228,18 @@ static int recover(const Options *options, recovery_Plan *plan)
 int cmd_recover(int argc, char **argv)
 {
     Options options = {0};
+    enr_Args args;
+    if (!enr_parse(argc, argv, recover_usage, 0, 0, &args))
+        return args.code;
     recovery_Plan *plan = node_alloc(1, sizeof *plan);
-    int code = parse_recover(argc, argv, &options, plan);
-    if (!code)
-        code = recover(&options, plan);
+    int code = read_skipped_regions(&args, plan) && read_options(&args, &options)
+                   ? recover(&options, plan)
+                   : ENR_EXIT_ERROR;
     free(plan);
-    return code == -1 ? ENR_EXIT_OK : code;
+    return code;
 }
 
-/* ---- enr follow ---- */
+/* ---- enr admin follow ---- */
 
 /* Returns the first line of the table [node] that sets `region`, or NULL. */
 static const char *find_region_setting(const char *text)
@@ -297,8 +286,8 @@ static bool stage_config(const Options *options, const char *staging, uint64_t r
     return good;
 }
 
-/* Whether `next` has what `enr recover` copies from the old generation. A founder that is only a
-   guest could otherwise pose as another node. */
+/* Whether `next` has what `enr admin recover` copies from the old generation. A founder that is
+   only a guest could otherwise pose as another node. */
 static bool is_faithful(const node_RosterCopy *old, const node_Peer *founder,
                         const node_Network *next)
 {
@@ -311,7 +300,7 @@ static bool is_faithful(const node_RosterCopy *old, const node_Peer *founder,
                          !strncmp(next->founder_name, founder->name, strlen(next->founder_name))));
 }
 
-/* Anybody can run `enr recover` on a copy of a data directory, including a thief. */
+/* Anybody can run `enr admin recover` on a copy of a data directory, including a thief. */
 static bool check_lineage(const Options *options, const node_RosterCopy *old,
                           const node_Network *next)
 {
@@ -398,33 +387,18 @@ static bool follow(const Options *options, node_RosterCopy *old, const char *add
 
 int cmd_follow(int argc, char **argv)
 {
-    enum { FORCE = 256 };
-    static const struct option names[] = {{"force", no_argument, NULL, FORCE},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
     Options options = {0};
-    enr_default_config(options.path);
-    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
-        switch (c) {
-        case FORCE: options.is_forced = true; break;
-        case 'c': snprintf(options.path, sizeof options.path, "%s", optarg); break;
-        case 'h': fputs(follow_usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (argc - optind != 2)
-        return enr_error("'enr follow' expects an address and a token, as printed by 'enr invite'");
-    if (sodium_init() < 0 || !node_read_config(options.path, &options.config))
-        return ENR_EXIT_ERROR;
+    enr_Args args;
+    if (!enr_parse(argc, argv, follow_usage, 2, 2, &args) || !read_options(&args, &options))
+        return args.code;
     int code, lock = lock_directory(&options, &code);
     if (lock < 0)
         return code;
     signal(SIGPIPE, SIG_IGN);
     node_RosterCopy old;
     bool good = node_read_roster(options.config.directory, &old) &&
-                follow(&options, &old, enr_remove_white_space(argv[optind]),
-                       enr_remove_white_space(argv[optind + 1]));
+                follow(&options, &old, enr_remove_white_space(args.words[0]),
+                       enr_remove_white_space(args.words[1]));
     node_close_roster(&old);
     close(lock);
     return good ? ENR_EXIT_OK : ENR_EXIT_ERROR;

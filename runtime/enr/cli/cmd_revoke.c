@@ -1,4 +1,4 @@
-/* enr retire, revoke and promote: the commands that change the membership of another node. */
+/* enr admin retire, revoke and promote: the commands that change the membership of another node. */
 #include "enr/cli/cli.h"
 #include "enr/base/common/text.h"
 #include "enr/cli/node_commands.h"
@@ -10,7 +10,6 @@
 #include "enr/platform/identity/setup.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -28,23 +27,23 @@ enum { MAX_UNDO_BYTES = 1000, MAX_NODE_BYTES = 128 };
     "error, if this node lacks the right, or if it does not respond.\n"
 
 static const char retire_usage[] =
-    "usage: enr retire NODE[,NODE]... [OPTION]...\n"
+    "usage: enr admin retire NODE[,NODE]... [OPTION]...\n"
     "\n"
     "Removes a machine that is dead or sold. Its notes and its invitees stay, and so do the API\n"
     "keys, files, Spirits, partners and models that it has set up as an admin. Its credits are\n"
-    "lost. If somebody else may have its key, use 'enr revoke'. The same nodes may run both.\n"
+    "lost. If somebody else may have its key, use 'enr admin revoke'. The same nodes may run both.\n"
     "A space or a file that was limited to this machine alone is lost with it.\n"
     "\n"
     "options:\n" COMMON_OPTIONS;
 
 static const char revoke_usage[] =
-    "usage: enr revoke NODE[,NODE]... [--since TIME] [OPTION]...\n"
+    "usage: enr admin revoke NODE[,NODE]... [--since TIME] [OPTION]...\n"
     "\n"
     "Removes a machine that is stolen, and voids what it has signed since the theft. Without\n"
     "--since, all API keys, files, Spirits, partners and models that it has set up are removed.\n"
     "So are the nodes that it has invited, unless this node is one of them.\n"
     "If that removes anything, the command lists it and asks first. For a dead machine, use\n"
-    "'enr retire'.\n"
+    "'enr admin retire'.\n"
     "\n"
     "An admin can revoke any node, and any node can revoke its own invitees. On a voter, the\n"
     "command also casts a vote: a majority of the voters can revoke any node.\n"
@@ -62,7 +61,7 @@ static const char revoke_usage[] =
     "                       comma-separated nodes, and all its later statements\n" COMMON_OPTIONS;
 
 static const char promote_usage[] =
-    "usage: enr promote NODE --root-key FILE [--config FILE] [--json]\n"
+    "usage: enr admin promote NODE --root-key FILE [--config FILE] [--json]\n"
     "\n"
     "Makes NODE an admin and renews its certificate. Use it when the network has lost its last\n"
     "admin. FILE is the root key that 'enr init' wrote.\n";
@@ -96,60 +95,31 @@ static bool is_node_list(const char *list)
 }
 
 /* Returns an exit status, or -1 after printing the help. */
-static int parse_options(int argc, char **argv, Options *options, enr_Request *request)
+static bool read_options(const enr_Args *args, Options *options)
 {
-    enum { WITH_INVITEES = 256, KEEP_INVITEES, UNDO, SINCE, ROOT_KEY };
-    static const struct option names[] = {{"with-invitees", no_argument, NULL, WITH_INVITEES},
-                                          {"keep-invitees", no_argument, NULL, KEEP_INVITEES},
-                                          {"undo", required_argument, NULL, UNDO},
-                                          {"since", required_argument, NULL, SINCE},
-                                          {"yes", no_argument, NULL, 'y'},
-                                          {"root-key", required_argument, NULL, ROOT_KEY},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    bool retires = options->scope == trust_statements_Scope_Retirement;
-    const struct option *accepted = names + (options->promotes ? 5 : retires ? 4 : 0);
-    char path[NODE_PATH];
-    enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "yc:jh", accepted, NULL)) != -1;) {
-        switch (c) {
-        case WITH_INVITEES:
-        case KEEP_INVITEES: options->with_invitees = (node_Choice){true, c == WITH_INVITEES}; break;
-        case UNDO: options->undo = optarg; break;
-        case SINCE:
-            if (!enr_read_time(optarg, &options->since_ms))
-                return ENR_EXIT_ERROR;
-            if (options->since_ms > os_system_time_ms())
-                return enr_error("--since %s lies in the future; dates and times are in UTC",
-                                 optarg);
-            options->scope = trust_statements_Scope_LaterEntries;
-            break;
-        case 'y': options->is_confirmed = true; break;
-        case ROOT_KEY: options->root_key = optarg; break;
-        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
-        case 'j': request->json = true; break;
-        case 'h':
-            fputs(options->promotes ? promote_usage
-                  : retires         ? retire_usage
-                                    : revoke_usage,
-                  stdout);
-            return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    options->node = argv[optind];
-    if (argc - optind != 1 || !is_node_list(options->node) ||
-        (options->promotes && strchr(options->node, ',')))
-        return enr_error("'enr %s' expects the name or id of one node", argv[0]);
+    const char *since = enr_option(args, "since");
+    bool keeps = enr_option(args, "keep-invitees"), removes = enr_option(args, "with-invitees");
+    options->node = *args->words;
+    options->with_invitees = (node_Choice){keeps || removes, removes};
+    options->undo = enr_option(args, "undo");
+    options->is_confirmed = enr_option(args, "yes");
+    options->root_key = enr_option(args, "root-key");
+    if (since)
+        options->scope = trust_statements_Scope_LaterEntries;
+    if (since && !enr_read_time(since, &options->since_ms))
+        return false;
+    if (options->since_ms > os_system_time_ms())
+        return !enr_error("--since %s lies in the future; dates and times are in UTC", since);
+    if (keeps && removes)
+        return !enr_error("--keep-invitees and --with-invitees contradict each other");
+    if (!is_node_list(options->node) || (options->promotes && strchr(options->node, ',')))
+        return !enr_error("'enr admin %s' expects the name or id of one node", args->name);
     if (options->undo && (strlen(options->undo) > MAX_UNDO_BYTES ||
                           options->undo[strspn(options->undo, ENR_NODE_CHARS ",")]))
-        return enr_error("--undo expects names or ids of nodes, separated by commas");
+        return !enr_error("--undo expects names or ids of nodes, separated by commas");
     if (options->promotes && !options->root_key)
-        return enr_error("'enr promote' needs --root-key FILE");
-    return sodium_init() >= 0 && node_read_config(path, &request->config) ? ENR_EXIT_OK
-                                                                          : ENR_EXIT_ERROR;
+        return !enr_error("'enr admin promote' needs --root-key FILE");
+    return sodium_init() >= 0;
 }
 
 /* `unlisted` is the buffer for a node that the roster lacks. */
@@ -167,7 +137,7 @@ static const char *draft(const Options *options, node_Roster *roster, node_Peer 
         node_unlisted_peer(options->node, strlen(options->node), unlisted))
         revoke.target = unlisted;
     if (!revoke.target || other)
-        return "the node is unknown or ambiguous; 'enr members' lists the nodes";
+        return "the node is unknown or ambiguous; 'enr status members' lists the nodes";
     const trust_roster_Member *member = revoke.target->member;
     /* The root overrules an earlier revocation, so it must repeat that revocation's scope. */
     if (revoke.by_root && revoke.scope == trust_statements_Scope_Grants && member &&
@@ -227,10 +197,11 @@ static int ask_about(const Options *options, const enr_Request *request, const h
     enr_print_titles(out, "This removes:", &losses->removed);
     enr_print_titles(out, "This undoes the removal of:", &losses->restored);
     if (options->scope == trust_statements_Scope_Grants && !options->is_confirmed)
-        fprintf(out,
-                "\nIf %s is dead and not stolen, run 'enr retire %s' instead. If you know when it\n"
-                "was stolen, add --since, which keeps what it had set up as an admin before.\n",
-                options->node, options->node);
+        fprintf(
+            out,
+            "\nIf %s is dead and not stolen, run 'enr admin retire %s' instead. If you know when it\n"
+            "was stolen, add --since, which keeps what it had set up as an admin before.\n",
+            options->node, options->node);
     if (options->is_confirmed)
         return ENR_EXIT_OK;
     if (request->json)
@@ -306,7 +277,7 @@ static void print_outcome(const Options *options, const JsonValue *response)
         printf("The revocation also removes these nodes, which it admitted: %s.\n", invitees);
     if (*victims && !options->promotes && options->scope != trust_statements_Scope_Retirement)
         printf("It has revoked these nodes, whose votes count only if that is undone: %s.\n"
-               "If a thief did that, run this here%s:\n\n    enr revoke %s --undo %s%s%s%s\n",
+               "If a thief did that, run this here%s:\n\n    enr admin revoke %s --undo %s%s%s%s\n",
                victims, options->root_key ? "" : " and on the other voters that are still members",
                options->node, victims,
                !options->with_invitees.some   ? ""
@@ -347,7 +318,7 @@ static int finalize(const char *ids, const enr_Request *original)
         fprintf(stderr,
                 "enr: warning: the voters that this node has revoked could still vote it out, as\n"
                 "they could a thief. To make their revocations final, run:\n\n"
-                "    enr revoke %s --root-key FILE\n",
+                "    enr admin revoke %s --root-key FILE\n",
                 ids);
         return ENR_EXIT_OK;
     }
@@ -367,9 +338,13 @@ static int change_membership(int argc, char **argv, Options options)
 {
     enr_Request request = {0};
     char node[MAX_NODE_BYTES];
-    int code = parse_options(argc, argv, &options, &request);
-    if (code)
-        return code == -1 ? ENR_EXIT_OK : code;
+    const char *help = options.promotes                                     ? promote_usage
+                       : options.scope == trust_statements_Scope_Retirement ? retire_usage
+                                                                            : revoke_usage;
+    if (!enr_parse_request(argc, argv, help, 1, 1, &request) ||
+        !read_options(&request.args, &options) || !enr_read_config(&request.args, &request.config))
+        return request.args.code;
+    int code = ENR_EXIT_OK;
     for (const char *rest = options.node; !code && rest;) {
         rest = split_node(rest, node);
         options.node = node;

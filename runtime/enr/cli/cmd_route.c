@@ -1,4 +1,5 @@
-/* enr route: replays a gateway's decision log with the built-in or a user-supplied routing rule. */
+/* enr dev route: replays a gateway's decision log with the built-in or a user-supplied routing
+ * rule. */
 #include "enr/cli/cli.h"
 #include "util/out.h"
 #ifdef ENR_NODE
@@ -7,12 +8,11 @@
 
 #include <dlfcn.h>
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 static const char usage[] =
-    "usage: enr route --replay FILE [--with RULE.dol]\n"
+    "usage: enr dev route --replay FILE [--with RULE.dol]\n"
     "\n"
     "Replays the decision log of a gateway (gateway.decision_log), verifies its signatures and\n"
     "reports the decisions that differ. Without --with, every decision must be reproduced.\n"
@@ -183,23 +183,13 @@ static void print_counts(const Replay *replay)
 
 int cmd_route(int argc, char **argv)
 {
-    static const struct option names[] = {{"replay", required_argument, NULL, 'r'},
-                                          {"with", required_argument, NULL, 'w'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    const char *with = NULL;
-    Replay replay = {0};
-    int c;
-    while ((c = getopt_long(argc, argv, "r:w:h", names, NULL)) != -1) {
-        switch (c) {
-        case 'r': replay.path = optarg; break;
-        case 'w': with = optarg; break;
-        case 'h': fputs(usage, stdout); return ENR_EXIT_OK;
-        default: return ENR_EXIT_ERROR;
-        }
-    }
-    if (optind < argc || !replay.path)
-        return enr_error("'enr route' expects --replay FILE; see 'enr route --help'");
+    enr_Args args;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args))
+        return args.code;
+    const char *with = enr_option(&args, "with");
+    Replay replay = {.path = enr_option(&args, "replay")};
+    if (!replay.path)
+        return enr_error("'enr dev route' expects --replay FILE; see 'enr dev route --help'");
     if (with && !load_rule(with, &replay.rule))
         return ENR_EXIT_ERROR;
     int code = replay_file(&replay);

@@ -10,7 +10,7 @@
 #include <fleet/manifest.h>
 
 #include <ctype.h>
-#include <getopt.h>
+#include <limits.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -123,7 +123,7 @@ static int stop(Run *run)
     if (code)
         return code;
     if (!model)
-        return enr_error("the fleet has no model %s; see 'enr fleet'", run->name);
+        return enr_error("the fleet has no model %s; see 'enr status fleet'", run->name);
     if (strcmp(client_string(model, "manager"), manager_of(run)) != 0)
         return enr_error("the manager %s declares %s; remove it there, and use 'enr apply'",
                          client_string(model, "manager"), run->name);
@@ -308,61 +308,41 @@ static int add_option(Run *run, const char *text)
 }
 
 /* Returns an exit status, or -1 after printing the help. */
-static int parse_options(int argc, char **argv, Run *run)
+static int read_options(Run *run)
 {
-    enum { CONTEXT = 256, STOP, PROJECTOR, OPTION };
-    static const struct option names[] = {{"name", required_argument, NULL, 'n'},
-                                          {"context", required_argument, NULL, CONTEXT},
-                                          {"projector", required_argument, NULL, PROJECTOR},
-                                          {"option", required_argument, NULL, OPTION},
-                                          {"detach", no_argument, NULL, 'd'},
-                                          {"stop", no_argument, NULL, STOP},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    char path[NODE_PATH];
-    enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "n:dc:jh", names, NULL)) != -1;)
-        switch (c) {
-        case 'n': run->name = optarg; break;
-        case CONTEXT:
-            if (!enr_read_number(optarg, UINT32_MAX, &run->context))
-                return enr_error("invalid --context '%s': expected a number of tokens", optarg);
-            break;
-        case PROJECTOR: run->projector = optarg; break;
-        case OPTION:
-            if (add_option(run, optarg))
-                return ENR_EXIT_ERROR;
-            break;
-        case 'd': run->detaches = true; break;
-        case STOP: run->stops = true; break;
-        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
-        case 'j': run->json = true; break;
-        case 'h': fputs(usage, stdout); return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-    if (optind == argc)
-        return enr_error("name a model; see 'enr run --help'");
-    run->model = argv[optind++];
-    if (optind < argc && (run->detaches || run->stops))
+    const enr_Args *args = &run->request.args;
+    run->model = *args->words;
+    run->projector = enr_option_or(args, "projector", "");
+    run->detaches = enr_option(args, "detach");
+    run->stops = enr_option(args, "stop");
+    run->json = enr_option(args, "json");
+    if (!enr_number_option(args, "context", 0, UINT32_MAX, &run->context))
+        return ENR_EXIT_ERROR;
+    for (const enr_Option *o = args->options; o < args->options + args->option_count; o++)
+        if (!strcmp(o->name, "option") && add_option(run, o->value))
+            return ENR_EXIT_ERROR;
+    if (args->count > 1 && (run->detaches || run->stops))
         return enr_error("--detach and --stop take no prompt");
-    if (!run->name)
+    if (!(run->name = enr_option(args, "name")))
         run->name = run->stops ? run->model : default_name(run);
-    return node_read_config(path, &run->request.config) ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    return enr_read_config(args, &run->request.config) ? ENR_EXIT_OK : ENR_EXIT_ERROR;
 }
 
 int cmd_run(int argc, char **argv)
 {
-    Run run = {.arena = arena_new(0, NULL, NULL), .memory = core_new_memory(), .projector = ""};
+    Run run = {0};
+    if (!enr_parse(argc, argv, usage, 1, INT_MAX, &run.request.args))
+        return run.request.args.code;
+    run.arena = arena_new(0, NULL, NULL);
+    run.memory = core_new_memory();
     run.options.data = ARENA_ARRAY(run.arena, dol_String, argc);
-    int code = parse_options(argc, argv, &run);
+    int code = read_options(&run);
     if (!code)
         code = run.stops ? stop(&run) : start(&run);
     if (!code && !run.stops && !run.detaches)
-        code = talk(&run, argv + optind);
+        code = talk(&run, run.request.args.words + 1);
     client_response_free(&run.request.response);
     dol_context_free(run.memory);
     arena_free(run.arena);
-    return code == -1 ? ENR_EXIT_OK : code;
+    return code;
 }

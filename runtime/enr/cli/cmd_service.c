@@ -33,35 +33,25 @@ static bool is_true(const JsonValue *object, const char *key)
     return member && member->kind == JSON_TRUE;
 }
 
-static const char *or_dash(const char *text)
-{
-    return *text ? text : "-";
-}
-
 static void print_list(const AccessCommand *command, const JsonValue *status)
 {
     const JsonValue *services = client_array(status, "services");
-    int width = enr_column_width(services, "name", "NAME");
-    int primary_width = enr_column_width(services, "primary", "PRIMARY");
+    enr_Table table = enr_table("NAME|PATTERN|>REPLICAS|HERE|PRIMARY|>TOKEN|CHANGE REQUEST");
     (void)command;
-    if (services->len)
-        printf("%-*s  %-12s  REPLICAS  HERE  %-*s  %8s  CHANGE REQUEST\n", width, "NAME", "PATTERN",
-               primary_width, "PRIMARY", "TOKEN");
-    else
+    if (!services->len)
         puts("This node has no services. Add a [[services]] table to its enr.toml.");
     for (uint32_t i = 0; i < services->len; i++) {
         const JsonValue *service = &services->items[i];
-        char replicas[48], token[24] = "-";
-        snprintf(replicas, sizeof replicas, "%" PRIu32 "/%" PRIu64,
-                 client_array(service, "addresses")->len, client_u64(service, "replicas"));
-        if (client_u64(service, "token"))
-            snprintf(token, sizeof token, "%" PRIu64, client_u64(service, "token"));
-        printf("%-*s  %-12s  %8s  %-4s  %-*s  %8s  %s\n", width, client_string(service, "name"),
-               client_string(service, "replication"), replicas,
-               is_true(service, "runs_here") ? "yes" : "no", primary_width,
-               or_dash(client_string(service, "primary")), token,
-               or_dash(client_string(service, "change_request")));
+        enr_cell(&table, client_string(service, "name"));
+        enr_cell(&table, client_string(service, "replication"));
+        enr_cellf(&table, "%" PRIu32 "/%" PRIu64, client_array(service, "addresses")->len,
+                  client_u64(service, "replicas"));
+        enr_cell(&table, is_true(service, "runs_here") ? "yes" : "no");
+        enr_cell(&table, client_string(service, "primary"));
+        enr_cell(&table, client_u64(service, "token") ? client_string(service, "token") : "");
+        enr_cell(&table, client_string(service, "change_request"));
     }
+    enr_print_table(&table);
     for (uint32_t i = 0; i < services->len; i++)
         if (*client_string(&services->items[i], "waiting"))
             printf("\n%s cannot have its primary here: %s.\n",
@@ -158,10 +148,10 @@ static int withdraw(AccessCommand *command)
 
 int cmd_service(int argc, char **argv)
 {
-    static const AccessSubcommand subcommands[] = {{"list", list, 0, 0, ""},
-                                                   {"address", address, 1, 1, ""},
-                                                   {"check", check, 2, 2, ""},
-                                                   {"approve", approve, 2, 2, ""},
-                                                   {"withdraw", withdraw, 1, 1, ""}};
+    static const AccessSubcommand subcommands[] = {{{"list", 0, 0, ""}, list},
+                                                   {{"address", 1, 1, ""}, address},
+                                                   {{"check", 2, 2, ""}, check},
+                                                   {{"approve", 2, 2, ""}, approve},
+                                                   {{"withdraw", 1, 1, ""}, withdraw}};
     return access_run(argc, argv, usage, subcommands, DOL_COUNT(subcommands));
 }

@@ -1,7 +1,7 @@
 /* enr spirit: the command line, and the subcommands that talk to a node. */
 #include "enr/cli/spirit.h"
 
-#include <getopt.h>
+#include <limits.h>
 
 static const char usage[] =
     "usage: enr spirit new NAME [--language dol|c]\n"
@@ -42,10 +42,7 @@ enum { RUN_TIMEOUT_S = 1000, MAX_NESTING = 16 };
 
 static bool connect_to_node(SpiritCommand *command)
 {
-    if (!fs_exists(command->config))
-        return enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'",
-                         command->config) == ENR_EXIT_OK;
-    return node_read_config(command->config, &command->request.config);
+    return enr_read_config(&command->request.args, &command->request.config);
 }
 
 /* Parses the body again, because enr_request has escaped the line breaks in logs and outputs. */
@@ -219,91 +216,58 @@ static int remove_spirit(SpiritCommand *command)
 /* ---- the command line ---- */
 
 typedef struct Subcommand {
-    const char *name;
+    enr_Syntax syntax;
     int (*run)(SpiritCommand *command);
-    int min_args, max_args;
-    const char *options; /* their values in `names` below */
 } Subcommand;
 
 static const Subcommand subcommands[] = {
-    {"new", spirit_new, 1, 1, "cL"},      {"build", build, 0, 1, "coK"},
-    {"run", run, 1, INT_MAX, "cjKiEHNB"}, {"inspect", inspect, 1, 1, "cjK"},
-    {"deploy", deploy, 0, 1, "cjKA"},     {"list", list, 0, 0, "cj"},
-    {"logs", logs, 1, 1, "cj"},           {"remove", remove_spirit, 1, 1, "cj"}};
+    {{"new", 1, 1, " language "}, spirit_new},
+    {{"build", 0, 1, " output key "}, build},
+    {{"run", 1, INT_MAX, " key input entry allow-host on budget "}, run},
+    {{"inspect", 1, 1, " key "}, inspect},
+    {{"deploy", 0, 1, " key author "}, deploy},
+    {{"list", 0, 0, ""}, list},
+    {{"logs", 1, 1, ""}, logs},
+    {{"remove", 1, 1, ""}, remove_spirit}};
 
-static const struct option names[] = {{"language", required_argument, NULL, 'L'},
-                                      {"output", required_argument, NULL, 'o'},
-                                      {"key", required_argument, NULL, 'K'},
-                                      {"author", required_argument, NULL, 'A'},
-                                      {"input", required_argument, NULL, 'i'},
-                                      {"entry", required_argument, NULL, 'E'},
-                                      {"allow-host", required_argument, NULL, 'H'},
-                                      {"on", required_argument, NULL, 'N'},
-                                      {"budget", required_argument, NULL, 'B'},
-                                      {"config", required_argument, NULL, 'c'},
-                                      {"json", no_argument, NULL, 'j'},
-                                      {"help", no_argument, NULL, 'h'},
-                                      {NULL, 0, NULL, 0}};
-
-static int read_options(int argc, char **argv, SpiritCommand *command, bool given[UCHAR_MAX])
+static bool read_options(SpiritCommand *command)
 {
-    enr_default_config(command->config);
-    for (int c; (c = getopt_long(argc, argv, "o:i:c:jh", names, NULL)) != -1; given[c] = true) {
-        switch (c) {
-        case 'L': command->language = optarg; break;
-        case 'o': command->output = optarg; break;
-        case 'K': command->key = optarg; break;
-        case 'A': command->author = optarg; break;
-        case 'i': command->input = optarg; break;
-        case 'E': command->entry = optarg; break;
-        case 'N': command->node = optarg; break;
-        case 'B': command->budget = optarg; break;
-        case 'c': snprintf(command->config, sizeof command->config, "%s", optarg); break;
-        case 'j': command->request.json = true; break;
-        case 'h': break;
-        case 'H':
-            if (command->host_count == SPIRIT_MAX_HOSTS)
-                return enr_error("--allow-host may be given %d times", SPIRIT_MAX_HOSTS);
-            command->hosts[command->host_count++] = dol_str(optarg);
-            break;
-        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
-        }
+    const enr_Args *args = &command->request.args;
+    command->language = enr_option(args, "language");
+    command->output = enr_option(args, "output");
+    command->key = enr_option(args, "key");
+    command->author = enr_option(args, "author");
+    command->input = enr_option(args, "input");
+    command->entry = enr_option(args, "entry");
+    command->node = enr_option(args, "on");
+    command->budget = enr_option(args, "budget");
+    for (size_t i = 0; i < args->option_count; i++) {
+        if (strcmp(args->options[i].name, "allow-host") != 0)
+            continue;
+        if (command->host_count == SPIRIT_MAX_HOSTS)
+            return !enr_error("--allow-host may be given %d times", SPIRIT_MAX_HOSTS);
+        command->hosts[command->host_count++] = dol_str(args->options[i].value);
     }
-    return ENR_EXIT_OK;
-}
-
-static int dispatch(const Subcommand *subcommand, SpiritCommand *command,
-                    const bool given[UCHAR_MAX], int count, char **args)
-{
-    for (const struct option *option = names; option->name; option++)
-        if (given[option->val] && !strchr(subcommand->options, option->val))
-            return enr_error("'enr spirit %s' has no option --%s", subcommand->name, option->name);
-    if (count < subcommand->min_args || count > subcommand->max_args)
-        return enr_error("wrong number of arguments; see 'enr spirit --help'");
-    if (sodium_init() < 0 || !(command->arena = arena_new(0, NULL, NULL)))
-        return enr_error("out of memory");
-    command->memory = core_new_memory();
-    command->target = count ? *args++ : subcommand->max_args ? "." : NULL;
-    command->words = args;
-    int code = subcommand->run(command);
-    client_response_free(&command->request.response);
-    dol_context_free(command->memory);
-    arena_free(command->arena);
-    return code;
+    return true;
 }
 
 int cmd_spirit(int argc, char **argv)
 {
     SpiritCommand command = {0};
-    bool given[UCHAR_MAX] = {false};
-    if (read_options(argc, argv, &command, given))
+    enr_Args *args = &command.request.args;
+    if (!enr_parse_request(argc, argv, usage, 0, INT_MAX, &command.request))
+        return args->code;
+    int i = ENR_SUBCOMMAND(args, subcommands);
+    if (i < 0 || !read_options(&command))
         return ENR_EXIT_ERROR;
-    if (given['h'] || optind == argc) {
-        fputs(usage, given['h'] ? stdout : stderr);
-        return given['h'] ? ENR_EXIT_OK : ENR_EXIT_ERROR;
-    }
-    for (size_t i = 0; i < DOL_COUNT(subcommands); i++)
-        if (!strcmp(argv[optind], subcommands[i].name))
-            return dispatch(&subcommands[i], &command, given, argc - optind - 1, argv + optind + 1);
-    return enr_error("unknown command 'spirit %s'; see 'enr spirit --help'", argv[optind]);
+    if (sodium_init() < 0 || !(command.arena = arena_new(0, NULL, NULL)))
+        return enr_error("out of memory");
+    command.memory = core_new_memory();
+    command.words = args->words;
+    command.target = args->count ? *command.words++ : subcommands[i].syntax.max_words ? "." : NULL;
+    int code = subcommands[i].run(&command);
+    client_response_free(&command.request.response);
+    dol_context_free(command.memory);
+    arena_free(command.arena);
+    return code;
 }

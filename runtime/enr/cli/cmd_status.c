@@ -9,25 +9,35 @@
 #include <assert.h>
 #include <ctype.h>
 #include <errno.h>
-#include <getopt.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
 
-static const char usage[] =
-    "usage: enr status|members|gates|models|top [--config FILE] [--json]\n"
-    "\n"
-    "Queries the running node on this machine. 'enr top' repeats that until you press q.\n"
-    "\n"
-    "options:\n"
-    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n"
-    "  -j, --json          print the node's response as JSON (ignored by top)\n"
-    "  -h, --help          show this help\n"
-    "\n"
-    "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n";
+#define STATUS_OPTIONS                                                                \
+    "  -c, --config FILE   configuration (default: $ENR_CONFIG or ~/.enr/enr.toml)\n" \
+    "  -j, --json          print the node's response as JSON\n"                       \
+    "  -h, --help          show this help\n"                                          \
+    "\n"                                                                              \
+    "Exit status: 0 on success, 2 on a usage error or if the node does not respond.\n"
+#define VERBOSE "  -v, --verbose       also show the ledger, the election and other internals\n"
+#define USAGE(command, text, options) \
+    "usage: enr " command " [OPTION]...\n\n" text "\n\noptions:\n" options STATUS_OPTIONS
+
+static const char status_usage[] =
+    USAGE("status", "Shows what needs attention, the machines of the network, and their models.",
+          VERBOSE);
+static const char members_usage[] =
+    USAGE("status members", "Lists the members of the network, including former ones.", VERBOSE);
+static const char gates_usage[] =
+    USAGE("status gates",
+          "Lists the nodes that are isolated, or that this node does not trade with.", "");
+static const char models_usage[] =
+    USAGE("models", "Lists the language models, the model servers and their load.", "");
+static const char top_usage[] =
+    "usage: enr status top [--config FILE]\n\n"
+    "Shows the models, the latest requests and the machines, until you press q.\n";
 
 /* Returns the balance of a node in the local copy of the ledger, or NULL if there is no copy or no
    such wallet. */
@@ -56,23 +66,14 @@ bool enr_peer_is(const JsonValue *status, const char *id, const char *property)
     return false;
 }
 
-/* Prints the gateway's providers and queued requests, if the node runs a gateway. */
-static void print_gateway(const JsonValue *status)
+static void print_providers(const JsonValue *gateway)
 {
-    const JsonValue *gateway = client_member(status, "gateway");
-    const JsonValue *providers = client_member(gateway, "providers");
-    const JsonValue *waiting = client_member(gateway, "waiting");
-    if (!providers)
-        return;
-    putchar('\n');
-    log_print_line("%s", client_string(gateway, "message"));
+    const JsonValue *providers = client_array(gateway, "providers");
+    if (client_member(gateway, "providers"))
+        printf("\n%s\n", client_string(gateway, "message"));
     for (uint32_t i = 0; i < providers->len; i++)
         log_print_line("  %-19s %s", client_string(&providers->items[i], "name"),
                        client_string(&providers->items[i], "presence"));
-    for (uint32_t i = 0; waiting && i < waiting->len; i++)
-        log_print_line("  A request for %s is queued. %s",
-                       client_string(&waiting->items[i], "model"),
-                       client_string(&waiting->items[i], "reason"));
 }
 
 static void print_formats(const JsonValue *formats)
@@ -94,7 +95,7 @@ static void print_entropy(const JsonValue *entropy)
         atof(client_string(entropy, "storage")), atof(client_string(entropy, "temporal")));
 }
 
-static int print_status(const JsonValue *status)
+static void print_internals(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "node"),
                     *log = client_member(status, "log");
@@ -102,14 +103,7 @@ static int print_status(const JsonValue *status)
                     *events = client_array(status, "events");
     const char *name = client_string(status, "id"), *credits = credits_of(status, name);
     char age[ENR_AGE_BYTES];
-    puts(name);
-    enr_print_findings(status);
-    const JsonValue *notices = client_array(client_member(status, "gateway"), "notices");
-    for (uint32_t i = 0; i < notices->len; i++)
-        printf("NOTICE: %s\n", notices->items[i].text);
-    printf("  Its name is %s.\n", client_string(status, "name"));
-    if (client_is_true(node_status, "draining"))
-        puts("  It is draining ('enr drain').");
+    printf("\nThis node is %s (%s).\n", client_string(status, "name"), name);
     printf("  It %s.\n", client_is_true(status, "is_leader")  ? "leads its region and is a voter"
                          : client_is_true(status, "is_voter") ? "is a voter"
                                                               : "is not a voter");
@@ -131,17 +125,8 @@ static int print_status(const JsonValue *status)
     print_entropy(client_member(node_status, "entropy"));
     for (uint32_t i = events->len > 5 ? events->len - 5 : 0; i < events->len; i++)
         log_print_line("  - %s", client_string(&events->items[i], "text"));
-    print_gateway(status);
+    print_providers(client_member(status, "gateway"));
     enr_print_matrix(status);
-    return ENR_EXIT_OK;
-}
-
-static bool is_narrow_terminal(void)
-{
-    enum { MIN_WIDE_COLUMNS = 128 }; /* columns needed for the full member table */
-    struct winsize size;
-    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col &&
-           size.ws_col < MIN_WIDE_COLUMNS;
 }
 
 static bool contains_string(const JsonValue *array, const char *text)
@@ -164,47 +149,79 @@ const char *enr_role_of(const JsonValue *peer)
                                                : "guest";
 }
 
-static const char *or_dash(const JsonValue *peer, const char *key)
+static void add_state(enr_Table *table, const JsonValue *status, const JsonValue *peer)
 {
-    return *client_string(peer, key) ? client_string(peer, key) : "-";
+    bool is_former = client_is_true(peer, "revoked");
+    const char *state = client_string(peer, is_former ? "membership" : "state");
+    if (!is_former && !strcmp(client_string(peer, "id"), client_string(status, "id")) &&
+        enr_finding(status, "not_a_member"))
+        state = "refused";
+    enr_cellf(table, "%c%s", *state ? toupper((unsigned char)*state) : '-', state + !!*state);
 }
 
-/* A `narrow` table abbreviates ids to 8 digits and omits addresses and versions. */
-static void print_member_table(const JsonValue *status, bool narrow)
+static int print_members(const JsonValue *status, bool is_verbose)
 {
     const JsonValue *peers = client_array(status, "peers");
-    int name_width = 4, id_width = narrow ? 8 : 32, address = narrow ? 0 : 24,
-        version = narrow ? 0 : 10;
-    for (uint32_t i = 0; i < peers->len; i++) {
-        int len = (int)strlen(client_string(&peers->items[i], "name"));
-        name_width = len > name_width ? len : name_width;
-    }
-    char age[ENR_AGE_BYTES];
+    char age[ENR_AGE_BYTES], headings[ENR_AGE_BYTES + 80];
     enr_describe_age(client_member(status, "ledger"), age);
-    printf("%-*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8sCREDITS (%s)\n", id_width, "ID", name_width,
-           "NAME", "STATE", "ROLE", address, narrow ? "" : "ADDRESS", version,
-           narrow ? "" : "VERSION", "FORMAT", "REGION", age);
+    snprintf(headings, sizeof headings,
+             "ID|NAME|STATE|ROLE|ADDRESS|VERSION|FORMAT|REGION|CREDITS (%s)", age);
+    enr_Table table = enr_table(is_verbose ? headings : "ID|NAME|STATE|ROLE|ADDRESS|VERSION");
     for (uint32_t i = 0; i < peers->len; i++) {
         const JsonValue *peer = &peers->items[i];
         const char *id = client_string(peer, "id"), *credits = credits_of(status, id);
-        char state[16];
-        snprintf(state, sizeof state, "%s",
-                 client_string(peer, client_is_true(peer, "revoked") ? "membership" : "state"));
-        if (!client_is_true(peer, "revoked") && !strcmp(id, client_string(status, "id")) &&
-            enr_finding(status, "not_a_member"))
-            snprintf(state, sizeof state, "%s", "refused");
-        state[0] = (char)toupper((unsigned char)state[0]);
-        printf("%.*s  %-*s  %-10s%-8s%-*s%-*s%-8s%-8s%s\n", id_width, id, name_width,
-               client_string(peer, "name"), state, enr_role_of(peer), address,
-               narrow ? "" : client_string(peer, "address"), version,
-               narrow ? "" : or_dash(peer, "version"), or_dash(peer, "format"),
-               or_dash(peer, "region"), credits ? credits : "-");
+        enr_cell(&table, id);
+        enr_cell(&table, client_string(peer, "name"));
+        add_state(&table, status, peer);
+        enr_cell(&table, enr_role_of(peer));
+        enr_cell(&table, client_string(peer, "address"));
+        enr_cell(&table, client_string(peer, "version"));
+        if (!is_verbose)
+            continue;
+        enr_cell(&table, client_string(peer, "format"));
+        enr_cell(&table, client_string(peer, "region"));
+        enr_cell(&table, credits ? credits : "");
     }
+    enr_print_table(&table);
+    return ENR_EXIT_OK;
 }
 
-static int print_members(const JsonValue *status)
+static void print_machines(const JsonValue *status)
 {
-    print_member_table(status, false);
+    const JsonValue *peers = client_array(status, "peers");
+    enr_Table table = enr_table("MACHINE|STATE|ROLE|ADDRESS");
+    for (uint32_t i = 0; i < peers->len; i++) {
+        const JsonValue *peer = &peers->items[i];
+        bool is_own = !strcmp(client_string(peer, "id"), client_string(status, "id"));
+        if (client_is_true(peer, "revoked") && !is_own)
+            continue;
+        enr_cell(&table, client_string(peer, "name"));
+        add_state(&table, status, peer);
+        enr_cell(&table, enr_role_of(peer));
+        enr_cell(&table, is_own ? "this machine" : client_string(peer, "address"));
+    }
+    enr_print_table(&table);
+}
+
+static void print_attention(const JsonValue *status)
+{
+    const JsonValue *notices = client_array(client_member(status, "gateway"), "notices");
+    enr_print_findings(status);
+    for (uint32_t i = 0; i < notices->len; i++)
+        printf("NOTICE: %s\n", notices->items[i].text);
+    if (client_is_true(client_member(status, "node"), "draining"))
+        puts("NOTICE: This node is draining; 'enr admin drain off' ends that.");
+}
+
+static int print_status(const JsonValue *status, bool is_verbose)
+{
+    print_attention(status);
+    print_machines(status);
+    if (client_array(status, "peers")->len == 1)
+        puts("To add a machine, run 'enr invite'.");
+    enr_print_model_summary(client_member(status, "gateway"));
+    if (is_verbose)
+        print_internals(status);
     return ENR_EXIT_OK;
 }
 
@@ -223,8 +240,9 @@ static void print_phase(const char *phase)
 }
 
 /* Omits former members, whose gates never open again. */
-static int print_gates(const JsonValue *status)
+static int print_gates(const JsonValue *status, bool is_verbose)
 {
+    (void)is_verbose;
     const JsonValue *node_status = client_member(status, "node"),
                     *peers = client_array(status, "peers");
     bool all_open = true;
@@ -248,38 +266,38 @@ static int print_gates(const JsonValue *status)
 
 /* ---- requests ---- */
 
-/* Returns the first argument that is a negative number, or NULL. getopt would misreport such an
-   argument as an unknown option. */
-static const char *find_negative(int argc, char **argv)
+bool enr_parse_request(int argc, char **argv, const char *help, int min_args, int max_args,
+                       enr_Request *request)
 {
-    for (int i = 1; i < argc; i++)
-        if (argv[i][0] == '-' && argv[i][1] >= '0' && argv[i][1] <= '9')
-            return argv[i];
-    return NULL;
+    bool goes_on = enr_parse(argc, argv, help, min_args, max_args, &request->args);
+    request->json = enr_option(&request->args, "json");
+    return goes_on;
+}
+
+bool enr_has_config(const enr_Args *args)
+{
+    if (access(args->config, R_OK) == 0 || (errno != ENOENT && errno != EACCES))
+        return true;
+    if (errno == EACCES)
+        enr_error("no permission to read %s; repeat the command with sudo", args->config);
+    else
+        enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'", args->config);
+    return false;
+}
+
+bool enr_read_config(const enr_Args *args, node_Config *config)
+{
+    return enr_has_config(args) && node_read_config(args->config, config);
 }
 
 bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
                enr_Request *request, int *code)
 {
-    assert(0 <= min_args && min_args <= max_args);
-    const char *negative = max_args ? find_negative(argc, argv) : NULL;
     *request = (enr_Request){0};
-    *code = ENR_EXIT_ERROR;
-    if (negative) {
-        enr_error("'%s': an amount cannot be negative", negative);
-        return false;
-    }
-    request->arg_count =
-        enr_read_config_option(argc, argv, help, request->config_path, &request->json);
-    if (request->arg_count == -1)
-        *code = ENR_EXIT_OK;
-    if (request->arg_count < 0)
-        return false;
-    if (request->arg_count < min_args || request->arg_count > max_args) {
-        enr_error("wrong number of arguments; see 'enr %s --help'", argv[0]);
-        return false;
-    }
-    return node_read_config(request->config_path, &request->config);
+    bool goes_on = enr_parse_request(argc, argv, help, min_args, max_args, request) &&
+                   enr_read_config(&request->args, &request->config);
+    *code = request->args.code;
+    return goes_on;
 }
 
 /* Escapes every string and key, so that no command can print a peer's control characters. */
@@ -386,9 +404,9 @@ void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
 }
 
 /* Prints part of a /v1/status response and returns the exit status. */
-typedef int StatusPrinter(const JsonValue *status);
+typedef int StatusPrinter(const JsonValue *status, bool is_verbose);
 
-static int show_status(int argc, char **argv, StatusPrinter *print)
+static int show_status(int argc, char **argv, const char *usage, StatusPrinter *print)
 {
     enr_Request request;
     int code;
@@ -398,10 +416,11 @@ static int show_status(int argc, char **argv, StatusPrinter *print)
     if (!code && request.json)
         fputs(request.response.body, stdout);
     else if (!code)
-        code = print(request.response.json);
+        code = print(request.response.json, enr_option(&request.args, "verbose"));
     if (!code && !request.json && print == print_status) {
         char link[ENR_LINK_BYTES];
         enr_page_link(request.config.directory, &request.config.http, link);
+        putchar('\n');
         log_print_line("Status page: %s", link);
     }
     client_response_free(&request.response);
@@ -410,21 +429,22 @@ static int show_status(int argc, char **argv, StatusPrinter *print)
 
 int cmd_status(int argc, char **argv)
 {
-    return show_status(argc, argv, print_status);
+    return show_status(argc, argv, status_usage, print_status);
 }
 
 int cmd_members(int argc, char **argv)
 {
-    return show_status(argc, argv, print_members);
+    return show_status(argc, argv, members_usage, print_members);
 }
 
 int cmd_gates(int argc, char **argv)
 {
-    return show_status(argc, argv, print_gates);
+    return show_status(argc, argv, gates_usage, print_gates);
 }
 
-static int print_models(const JsonValue *status)
+static int print_models(const JsonValue *status, bool is_verbose)
 {
+    (void)is_verbose;
     enr_print_models(client_member(status, "gateway"));
     puts("\nTo connect Claude Code, Codex, OpenCode, Continue, Open WebUI or Home Assistant, see\n"
          "docs/enr/how-to/clients.md.");
@@ -433,10 +453,10 @@ static int print_models(const JsonValue *status)
 
 int cmd_models(int argc, char **argv)
 {
-    return show_status(argc, argv, print_models);
+    return show_status(argc, argv, models_usage, print_models);
 }
 
-/* ---- enr top ---- */
+/* ---- enr status top ---- */
 
 /* Waits for a second. Returns true if the user has pressed q or Ctrl-C. Signals are held back
    meanwhile, so that none can leave the terminal without its echo. */
@@ -471,7 +491,7 @@ static void print_screen(const JsonValue *status)
     enr_print_models(gateway);
     enr_print_recent(gateway, SHOWN_REQUESTS);
     putchar('\n');
-    print_member_table(status, is_narrow_terminal());
+    print_machines(status);
     fflush(stdout);
 }
 
@@ -479,7 +499,7 @@ int cmd_top(int argc, char **argv)
 {
     enr_Request request;
     int code;
-    if (!enr_begin(argc, argv, usage, 0, 0, &request, &code))
+    if (!enr_begin(argc, argv, top_usage, 0, 0, &request, &code))
         return code;
     while ((code = enr_request(&request, "GET", "/v1/status")) == ENR_EXIT_OK) {
         print_screen(request.response.json);

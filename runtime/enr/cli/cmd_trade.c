@@ -2,15 +2,14 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* ---- enr bid, enr ask ---- */
+/* ---- enr market bid, enr market ask ---- */
 
 static const char trade_usage[] =
-    "usage: enr bid RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
-    "       enr ask RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
+    "usage: enr market bid RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
+    "       enr market ask RESOURCE UNITS PRICE [SECONDS] [OPTION]...\n"
     "\n"
     "Places a limit order to buy (bid) or sell (ask) units of cpu, memory, gpu, storage or\n"
     "bandwidth at PRICE credits per unit or better. Unfilled units stay in the order book for\n"
@@ -18,7 +17,7 @@ static const char trade_usage[] =
     "seller pays the tax, and a fee of 0.5% to 2.5%.\n"
     "\n"
     "The price of a trade stays in escrow until the buyer confirms delivery. It returns to the\n"
-    "buyer after 24 hours without a confirmation. See 'enr confirm --help'.\n"
+    "buyer after 24 hours without a confirmation. See 'enr market confirm --help'.\n"
     "\n" ENR_PAYMENT_OPTIONS;
 
 static const char *unit_of(const char *count)
@@ -46,7 +45,7 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
         printf("%s %s: %s %s for %s %s each.\n", buys ? "Bought from" : "Sold to",
                enr_name_of(status, client_string(trade, "with")), count, unit_of(count),
                client_string(trade, "price"), credit_of(client_string(trade, "price")));
-        printf(buys ? "  The price is in escrow. After delivery, run: enr confirm %s\n"
+        printf(buys ? "  The price is in escrow. After delivery, run: enr market confirm %s\n"
                     : "  The price is in escrow until the buyer confirms trade %s.\n",
                client_string(trade, "id"));
         dropped -= client_u64(trade, "units");
@@ -61,8 +60,8 @@ static void print_trades(const JsonValue *response, const JsonValue *status, boo
         printf("%" PRIu64 " unfilled %s dropped: the order book already has 100 better orders.\n",
                dropped, dropped == 1 ? "unit was" : "units were");
     if (strcmp(open_units, "0") != 0)
-        printf("%s %s open in the market. To cancel the order:\n\n    enr cancel %s\n", open_units,
-               strcmp(open_units, "1") ? "units are" : "unit is", order);
+        printf("%s %s open in the market. To cancel the order:\n\n    enr market cancel %s\n",
+               open_units, strcmp(open_units, "1") ? "units are" : "unit is", order);
 }
 
 /* Whether `text` needs no escaping in a URL. The node validates the resource name itself. */
@@ -79,10 +78,10 @@ static int place_order(int argc, char **argv, bool buys)
     int code;
     if (!enr_begin_payment(argc, argv, trade_usage, 3, 4, &request, &code))
         return code;
-    char **args = argv + optind;
+    char **args = request.args.words;
     bool ok = is_lowercase(args[0]) && enr_read_number(args[1], UINT64_MAX, &units) &&
               enr_read_number(args[2], UINT64_MAX, &price) &&
-              (request.arg_count == 3 || enr_read_number(args[3], UINT64_MAX, &seconds));
+              (request.args.count == 3 || enr_read_number(args[3], UINT64_MAX, &seconds));
     snprintf(path, sizeof path,
              "/v1/%s?resource=%.20s&units=%" PRIu64 "&price=%" PRIu64 "&seconds=%" PRIu64, argv[0],
              args[0], ok ? units : 0, ok ? price : 0, seconds);
@@ -115,23 +114,23 @@ int cmd_ask(int argc, char **argv)
     return place_order(argc, argv, false);
 }
 
-/* ---- enr cancel, confirm, refund and dispute ---- */
+/* ---- enr market cancel, confirm, refund and dispute ---- */
 
 static const char cancel_usage[] =
-    "usage: enr cancel ORDER [OPTION]...\n"
+    "usage: enr market cancel ORDER [OPTION]...\n"
     "\n"
     "Cancels a market order and releases the credits reserved for it.\n"
     "\n" ENR_PAYMENT_OPTIONS;
 
 static const char escrow_usage[] =
-    "usage: enr confirm TRADE [OPTION]...\n"
-    "       enr refund TRADE [OPTION]...\n"
-    "       enr dispute TRADE [OPTION]...\n"
+    "usage: enr market confirm TRADE [OPTION]...\n"
+    "       enr market refund TRADE [OPTION]...\n"
+    "       enr market dispute TRADE [OPTION]...\n"
     "\n"
-    "The price of a market trade stays in escrow until the buyer runs 'enr confirm', which pays\n"
-    "the seller. It returns to the buyer if the seller runs 'enr refund', or after 24 hours.\n"
+    "The price of a market trade stays in escrow until the buyer runs 'enr market confirm', which pays\n"
+    "the seller. It returns to the buyer if the seller runs 'enr market refund', or after 24 hours.\n"
     "\n"
-    "A seller that has delivered but is not paid can run 'enr dispute' within those 24 hours.\n"
+    "A seller that has delivered but is not paid can run 'enr market dispute' within those 24 hours.\n"
     "This adds a bond equal to the price to the escrow. A confirmation or a refund returns the\n"
     "bond. If neither happens within 7 days, the buyer loses the price and the seller the bond.\n"
     "\n"
@@ -147,12 +146,13 @@ static int amend(int argc, char **argv, const char *usage, const char *noun, con
     int code;
     if (!enr_begin_payment(argc, argv, usage, 1, 1, &request, &code))
         return code;
-    if (enr_read_number(argv[optind], INT64_MAX, &id)) {
+    if (enr_read_number(*request.args.words, INT64_MAX, &id)) {
         snprintf(path, sizeof path, "/v1/%s?%s=%" PRIu64, argv[0], noun, id);
         code = enr_send_payment(&request, path);
     } else {
-        code = enr_error("'enr %s' expects %s %s number, as printed by 'enr bid' or 'enr ask'",
-                         argv[0], *noun == 'o' ? "an" : "a", noun);
+        code = enr_error(
+            "'enr %s' expects %s %s number, as printed by 'enr market bid' or 'enr market ask'",
+            argv[0], *noun == 'o' ? "an" : "a", noun);
     }
     if (!code && !request.json)
         puts(success);
@@ -232,7 +232,7 @@ static void print_order_books(const JsonValue *status, const JsonValue *markets)
     }
     if (!markets->len)
         puts(
-            "This region has no orders or trades yet. Place an order with 'enr bid' or 'enr ask'.");
+            "This region has no orders or trades yet. Place an order with 'enr market bid' or 'enr market ask'.");
 }
 
 static void print_open_trades(const JsonValue *status, const JsonValue *trades)

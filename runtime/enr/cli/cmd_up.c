@@ -1,5 +1,5 @@
-/* enr up: runs a demo cluster on this machine. Each node is an ordinary process, with its data in a
-   temporary directory that is removed on exit. */
+/* enr dev up: runs a demo cluster on this machine. Each node is an ordinary process, with its data
+   in a temporary directory that is removed on exit. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/base/common/log.h"
@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <ftw.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/wait.h>
@@ -15,7 +14,7 @@
 #include <unistd.h>
 
 static const char usage[] =
-    "usage: enr up [OPTION]...\n"
+    "usage: enr dev up [OPTION]...\n"
     "\n"
     "Starts a small cluster on this machine, runs random payments between its nodes and prints\n"
     "the events. Its gateway serves the model servers of this machine, and a demo provider.\n"
@@ -267,7 +266,7 @@ static void print_entry_points(const up_Network *up)
     const char *url = client_string(client_member(status.json, "gateway"), "url");
     if (*url)
         printf("Base URL for this machine's models, and for the fake model 'demo': %s\n", url);
-    printf("To watch the cluster, run: enr top --config %s\n", up->nodes[0].config);
+    printf("To watch the cluster, run: enr status top --config %s\n", up->nodes[0].config);
     fflush(stdout);
     client_response_free(&status);
 }
@@ -309,60 +308,38 @@ static int run(up_Network *up)
 
 /* ---- the command line ---- */
 
-static int read_options(int argc, char **argv, up_Network *up, bool *keep)
+static int read_options(const enr_Args *args, up_Network *up)
 {
-    enum { KEEP = 256, KILL, IDLE, BALANCE };
-    static const struct option names[] = {{"nodes", required_argument, NULL, 'n'},
-                                          {"regions", required_argument, NULL, 'r'},
-                                          {"seconds", required_argument, NULL, 't'},
-                                          {"port", required_argument, NULL, 'p'},
-                                          {"quiet", no_argument, NULL, 'q'},
-                                          {"kill", required_argument, NULL, KILL},
-                                          {"keep", no_argument, NULL, KEEP},
-                                          {"idle", no_argument, NULL, IDLE},
-                                          {"balance", required_argument, NULL, BALANCE},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    int c;
-    while ((c = getopt_long(argc, argv, "n:r:t:p:qh", names, NULL)) != -1) {
-        bool ok = true;
-        switch (c) {
-        case 'n': ok = enr_read_number(optarg, UP_MAX_NODES, &up->count) && up->count > 1; break;
-        case 'r': ok = enr_read_number(optarg, UP_MAX_NODES, &up->regions) && up->regions; break;
-        case 't': ok = enr_read_number(optarg, UINT32_MAX, &up->seconds); break;
-        case 'p': ok = enr_read_number(optarg, 65000, &up->port) && up->port; break;
-        case 'q': up->quiet = true; break;
-        case KILL: ok = enr_read_number(optarg, 1000000, &up->kills); break;
-        case KEEP: *keep = true; break;
-        case BALANCE: ok = enr_read_number(optarg, UINT64_C(1) << 40, &up->balance); break;
-        case IDLE: up->idle = true; break;
-        case 'h': fputs(usage, stdout); return -1;
-        default: return ENR_EXIT_ERROR;
-        }
-        if (!ok)
-            return enr_error("'%s' is not an integer in the allowed range; see 'enr up --help'",
-                             optarg);
-    }
+    up->quiet = enr_option(args, "quiet");
+    up->idle = enr_option(args, "idle");
+    if (!enr_number_option(args, "nodes", 2, UP_MAX_NODES, &up->count) ||
+        !enr_number_option(args, "regions", 1, UP_MAX_NODES, &up->regions) ||
+        !enr_number_option(args, "seconds", 0, UINT32_MAX, &up->seconds) ||
+        !enr_number_option(args, "port", 1, 65000, &up->port) ||
+        !enr_number_option(args, "kill", 0, 1000000, &up->kills) ||
+        !enr_number_option(args, "balance", 0, UINT64_C(1) << 40, &up->balance))
+        return ENR_EXIT_ERROR;
     if (up->regions > up->count)
         return enr_error("there cannot be more regions than nodes");
-    if (up->kills && up->regions > 1)
-        return enr_error("--kill supports only one region");
-    return optind < argc ? enr_error("unexpected argument '%s'; see 'enr up --help'", argv[optind])
-                         : ENR_EXIT_OK;
+    return up->kills && up->regions > 1 ? enr_error("--kill supports only one region")
+                                        : ENR_EXIT_OK;
 }
 
 int cmd_up(int argc, char **argv)
 {
+    enr_Args args;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args))
+        return args.code;
     up_Network *up = node_alloc(1, sizeof *up);
-    bool keep = false;
+    bool keep = enr_option(&args, "keep");
     up->count = 5;
     up->regions = 1;
     up->port = 7950;
     up->balance = 100000;
-    int code = read_options(argc, argv, up, &keep);
+    int code = read_options(&args, up);
     if (code || sodium_init() < 0) {
         free(up);
-        return code == -1 ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+        return ENR_EXIT_ERROR;
     }
     up_catch_interrupts();
     if (!up_make_directory(up)) {

@@ -1,4 +1,5 @@
-/* A local cluster of node processes, used by enr up, its crash test and enr chaos --real. */
+/* A local cluster of node processes, used by enr dev up, its crash test and enr dev chaos --real.
+ */
 #ifndef ENR_CLI_CMD_UP_H
 #define ENR_CLI_CMD_UP_H
 

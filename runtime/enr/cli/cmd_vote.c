@@ -1,15 +1,14 @@
-/* enr vote: chooses the voter of a network of two machines. */
+/* enr admin vote: chooses the voter of a network of two machines. */
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <getopt.h>
 #include <string.h>
 #include <unistd.h>
 
 enum { TIMEOUT_MS = 60000, POLL_MS = 200 };
 
 static const char usage[] =
-    "usage: enr vote NODE [--config FILE] [--json]\n"
+    "usage: enr admin vote NODE [--config FILE] [--json]\n"
     "\n"
     "Of two machines only one votes, so that it keeps working while the other sleeps. By default\n"
     "that is the one without a battery, and otherwise the older member. This command makes NODE\n"
@@ -49,14 +48,14 @@ int cmd_vote(int argc, char **argv)
     int code;
     if (!enr_begin(argc, argv, usage, 1, 1, &request, &code))
         return code;
-    if (!enr_is_node(argv[optind]))
-        return enr_error("'enr vote' expects the name or id of one node");
+    if (!enr_is_node(*request.args.words))
+        return enr_error("'enr admin vote' expects the name or id of one node");
     enr_Request status = {.config = request.config};
-    snprintf(path, sizeof path, "/v1/vote?node=%.128s", argv[optind]);
+    snprintf(path, sizeof path, "/v1/vote?node=%.128s", *request.args.words);
     code = enr_request(&status, "GET", "/v1/status");
     if (!code && count_candidates(status.response.json) > 2)
         code = enr_error("more than two machines may vote here, so the network chooses its voters "
-                         "itself; 'enr drain' takes the vote from a machine");
+                         "itself; 'enr admin drain' takes the vote from a machine");
     if (!code)
         code = enr_request(&request, "POST", path);
     if (!code)

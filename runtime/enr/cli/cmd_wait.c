@@ -3,14 +3,13 @@
 #include "enr/cli/node_commands.h"
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <unistd.h>
 
 static const char usage[] =
     "usage: enr wait [CONDITION]... [OPTION]...\n"
     "\n"
-    "Waits until the local node responds, its region has a leader, and all conditions hold. The\n"
+    "Waits until the local node responds, a leader is elected, and all conditions hold. The\n"
     "node need not be running yet.\n"
     "\n"
     "conditions (each can be given several times):\n"
@@ -63,7 +62,7 @@ static const char *check_node(const Report *report, const char *argument)
             return client_string(enr_finding(report->status, obstacles[i]), "problem");
     return *client_string(client_member(report->status, "node"), "nexus")
                ? NULL
-               : "the region has no leader";
+               : "the voters have not elected a leader";
 }
 
 static const char *check_members(const Report *report, const char *argument)
@@ -175,41 +174,25 @@ static int poll_once(const Wait *wait, bool is_last)
 }
 
 /* Returns an exit status, or -1 after printing the help. */
-static int parse_options(int argc, char **argv, Wait *wait)
+static bool read_options(const enr_Args *args, Wait *wait)
 {
-    enum { MEMBERS = 256, MODEL, FILE_NAME, PARTNER, TIMEOUT };
-    static Check *const checks[] = {check_members, check_model, check_file, check_partner};
-    static const struct option names[] = {{"members", required_argument, NULL, MEMBERS},
-                                          {"model", required_argument, NULL, MODEL},
-                                          {"file", required_argument, NULL, FILE_NAME},
-                                          {"partner", required_argument, NULL, PARTNER},
-                                          {"timeout", required_argument, NULL, TIMEOUT},
-                                          {"config", required_argument, NULL, 'c'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
-    char path[NODE_PATH];
+    static const struct {
+        const char *option;
+        Check *check;
+    } kinds[] = {{"members", check_members},
+                 {"model", check_model},
+                 {"file", check_file},
+                 {"partner", check_partner}};
     uint64_t members;
-    enr_default_config(path);
-    for (int c; (c = getopt_long(argc, argv, "c:h", names, NULL)) != -1;) {
-        if (c == MEMBERS && !enr_read_number(optarg, UINT32_MAX, &members))
-            return enr_error("invalid --members '%s': expected a number of nodes", optarg);
-        wait->needs_fleet |= c == MODEL;
-        wait->needs_files |= c == FILE_NAME;
-        switch (c) {
-        case TIMEOUT:
-            if (!enr_read_number(optarg, MAX_TIMEOUT_S, &wait->timeout_s))
-                return enr_error("invalid --timeout '%s': expected seconds, up to %d", optarg,
-                                 MAX_TIMEOUT_S);
-            break;
-        case 'c': snprintf(path, sizeof path, "%s", optarg); break;
-        case 'h': fputs(usage, stdout); return -1;
-        case '?': return ENR_EXIT_ERROR;
-        default: wait->conditions[wait->count++] = (Condition){checks[c - MEMBERS], optarg};
-        }
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr wait --help'", argv[optind]);
-    return node_read_config(path, &wait->config) ? ENR_EXIT_OK : ENR_EXIT_ERROR;
+    for (const enr_Option *o = args->options; o < args->options + args->option_count; o++)
+        for (size_t i = 0; i < DOL_COUNT(kinds); i++)
+            if (!strcmp(o->name, kinds[i].option))
+                wait->conditions[wait->count++] = (Condition){kinds[i].check, o->value};
+    wait->needs_fleet = enr_option(args, "model");
+    wait->needs_files = enr_option(args, "file");
+    return enr_number_option(args, "members", 0, UINT32_MAX, &members) &&
+           enr_number_option(args, "timeout", 0, MAX_TIMEOUT_S, &wait->timeout_s) &&
+           enr_read_config(args, &wait->config);
 }
 
 static int await_conditions(const Wait *wait)
@@ -223,12 +206,13 @@ static int await_conditions(const Wait *wait)
 
 int cmd_wait(int argc, char **argv)
 {
+    enr_Args args;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args))
+        return args.code;
     Arena *arena = arena_new(0, NULL, NULL);
     Wait wait = {.conditions = ARENA_ARRAY(arena, Condition, argc), .timeout_s = 60};
     wait.conditions[wait.count++] = (Condition){check_node, NULL};
-    int code = parse_options(argc, argv, &wait);
-    if (!code)
-        code = await_conditions(&wait);
+    int code = read_options(&args, &wait) ? await_conditions(&wait) : ENR_EXIT_ERROR;
     arena_free(arena);
-    return code == -1 ? ENR_EXIT_OK : code;
+    return code;
 }

@@ -21,14 +21,13 @@ static bool find(const char *name, char path[PATH_MAX])
 
 static bool agrees(bool has_llama, bool has_ollama)
 {
-    char answer[16];
-    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO) || !(has_llama || has_ollama))
-        return false;
-    fprintf(stderr, "This machine has %s. May the network's admins run models on it? [y/N] ",
-            !has_ollama ? "llama.cpp"
-            : has_llama ? "llama.cpp and Ollama"
-                        : "Ollama");
-    return fgets(answer, sizeof answer, stdin) && (*answer == 'y' || *answer == 'Y');
+    char question[120];
+    snprintf(question, sizeof question,
+             "This machine has %s. May the network's admins run models on it?",
+             !has_ollama ? "llama.cpp"
+             : has_llama ? "llama.cpp and Ollama"
+                         : "Ollama");
+    return (has_llama || has_ollama) && enr_is_interactive() && enr_agrees(question, false);
 }
 
 static void add_setting(node_Bytes *toml, const char *key, const char *value)

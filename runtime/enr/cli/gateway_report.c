@@ -118,10 +118,41 @@ static void print_provider(const JsonValue *provider, int width)
         printf("  Credits for 1,000 tokens: %s\n", client_string(provider, "price_per_1k_tokens"));
 }
 
+static void print_model_table(const JsonValue *gateway)
+{
+    const JsonValue *models = client_array(gateway, "models");
+    int width = enr_column_width(models, "name", "PROVIDER");
+    if (models->len)
+        print_heading(width, "MODEL", "STATE        CONTEXT  TOKENS/S  PROVIDERS");
+    for (uint32_t i = 0; i < models->len; i++) {
+        print_model(&models->items[i], width);
+        print_weights(&models->items[i]);
+    }
+}
+
+void enr_print_model_summary(const JsonValue *gateway)
+{
+    const JsonValue *providers = client_array(gateway, "providers"),
+                    *waiting = client_array(gateway, "waiting");
+    if (!client_member(gateway, "providers"))
+        return;
+    print_model_table(gateway);
+    if (!client_array(gateway, "models")->len)
+        puts(
+            "\nNo machine has a model yet. Start Ollama or llama.cpp on one, or see 'enr run --help'.");
+    for (uint32_t i = 0; i < providers->len; i++)
+        if (*client_string(&providers->items[i], "error"))
+            printf("WARNING: The model server %s is unavailable: %s\n",
+                   client_string(&providers->items[i], "name"),
+                   client_string(&providers->items[i], "error"));
+    for (uint32_t i = 0; i < waiting->len; i++)
+        printf("A request for %s is queued. %s\n", client_string(&waiting->items[i], "model"),
+               client_string(&waiting->items[i], "reason"));
+}
+
 void enr_print_models(const JsonValue *gateway)
 {
-    const JsonValue *models = client_array(gateway, "models"),
-                    *providers = client_array(gateway, "providers");
+    const JsonValue *providers = client_array(gateway, "providers");
     const char *url = client_string(gateway, "url");
     printf("Base URL: %s\n", *url ? url : "none on this node; see gateway.address");
     if (*client_string(gateway, "lan_url"))
@@ -130,14 +161,8 @@ void enr_print_models(const JsonValue *gateway)
     fputs(client_string(gateway, "message"), stdout);
     set_style(PLAIN);
     putchar('\n');
-    int width = enr_column_width(models, "name", "PROVIDER");
-    if (models->len)
-        print_heading(width, "MODEL", "STATE        CONTEXT  TOKENS/S  PROVIDERS");
-    for (uint32_t i = 0; i < models->len; i++) {
-        print_model(&models->items[i], width);
-        print_weights(&models->items[i]);
-    }
-    width = enr_column_width(providers, "name", "PROVIDER");
+    print_model_table(gateway);
+    int width = enr_column_width(providers, "name", "PROVIDER");
     if (providers->len)
         print_heading(width, "PROVIDER", "LOAD            TOKENS/S    MEMORY  STATE");
     for (uint32_t i = 0; i < providers->len; i++)

@@ -1,5 +1,5 @@
-/* A blocking client of the Kubernetes API, for `enr operator`. See "Kubernetes API Concepts" at
-   https://kubernetes.io/docs/reference/using-api/api-concepts/. */
+/* A blocking client of the Kubernetes API, for `enr admin operator`. See "Kubernetes API Concepts"
+   at https://kubernetes.io/docs/reference/using-api/api-concepts/. */
 #ifndef ENR_CLI_KUBERNETES_H
 #define ENR_CLI_KUBERNETES_H
 

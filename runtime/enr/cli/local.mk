@@ -1,7 +1,8 @@
 enr_SOURCES += \
     runtime/enr/cli/cli.c runtime/enr/cli/cli.h \
     runtime/enr/cli/cmd_route.c \
-    runtime/enr/cli/commands.def \
+    runtime/enr/cli/commands.c runtime/enr/cli/commands.def runtime/enr/cli/commands.h \
+    runtime/enr/cli/options.c runtime/enr/cli/options.h \
     runtime/enr/cli/json_writer.c runtime/enr/cli/json_writer.h \
     runtime/enr/cli/user_module.c \
     runtime/enr/main.c
@@ -40,9 +41,11 @@ enr_SOURCES += \
     runtime/enr/cli/copy.c runtime/enr/cli/copy.h \
     runtime/enr/cli/engines.c \
     runtime/enr/cli/owner.c \
+    runtime/enr/cli/table.c runtime/enr/cli/table.h \
     runtime/enr/cli/times.c \
     runtime/enr/cli/titles.c runtime/enr/cli/titles.h \
-    runtime/enr/cli/cmd_init.c \
+    runtime/enr/cli/cmd_init.c runtime/enr/cli/cmd_invite.c \
+    runtime/enr/cli/systemd.c runtime/enr/cli/systemd.h \
     runtime/enr/cli/gateway_report.c runtime/enr/cli/gateway_report.h \
     runtime/enr/cli/up_demo.c \
     runtime/enr/cli/up_crash_test.c \

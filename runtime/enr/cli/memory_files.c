@@ -108,7 +108,7 @@ int enr_export_notes(enr_Request *request, const char *directory)
         code = enr_request(&listing, "GET", "/v1/memory");
     const JsonValue *spaces = client_array(listing.response.json, "spaces");
     if (!code && spaces->len >= memory_api_MAX_LISTED_SPACES)
-        code = enr_error("there are too many spaces to export; use 'enr backup'");
+        code = enr_error("there are too many spaces to export; use 'enr admin backup'");
     if (!code && mkdir(directory, 0700) != 0)
         code = enr_error("%s: %s", directory, strerror(errno));
     for (uint32_t i = 0; !code && i < spaces->len; i++)

@@ -3,6 +3,8 @@
 #define ENR_CLI_NODE_COMMANDS_H
 
 #include "enr/base/common/log.h"
+#include "enr/cli/options.h"
+#include "enr/cli/table.h"
 #include "enr/client/payment.h"
 #include "enr/platform/config/config.h"
 
@@ -10,10 +12,9 @@ enum { ENR_REQUEST_TIMEOUT_S = 60 };
 
 /* The state of a command that sends requests to the local node. */
 typedef struct enr_Request {
-    char config_path[NODE_PATH];
+    enr_Args args;
     node_Config config;
-    bool json;     /* --json: print the response body unchanged */
-    int arg_count; /* number of positional arguments, which start at argv[optind] */
+    bool json; /* --json: print the response body unchanged */
     /* the response to the last request; the command frees it before it returns */
     client_Response response;
     client_Payment payment; /* set by enr_begin_payment */
@@ -23,6 +24,12 @@ typedef struct enr_Request {
    Returns false if the command must exit at once, with the exit status in *code. */
 bool enr_begin(int argc, char **argv, const char *help, int min_args, int max_args,
                enr_Request *request, int *code);
+/* The two halves of enr_begin. */
+bool enr_parse_request(int argc, char **argv, const char *help, int min_args, int max_args,
+                       enr_Request *request);
+bool enr_read_config(const enr_Args *args, node_Config *config);
+/* Returns whether args->config exists, and otherwise says how to set up a node. */
+bool enr_has_config(const enr_Args *args);
 /* Sends a request without a body. On success, returns ENR_EXIT_OK and leaves the parsed response in
    request->response.json, with all strings escaped for printing. Otherwise reports the error and
    returns the exit status. */
@@ -43,7 +50,7 @@ int enr_check_response(enr_Request *request, bool is_post);
     "  -h, --help          show this help\n"                                                       \
     "\n"                                                                                           \
     "Exit status: 0 on success, 1 if the request was refused, 2 on a usage error or if the node\n" \
-    "is not running, 3 if the outcome is unknown ('enr payment KEY' looks it up).\n"
+    "is not running, 3 if the outcome is unknown ('enr credits payment KEY' looks it up).\n"
 
 /* Like enr_begin, with the options of ENR_PAYMENT_OPTIONS. */
 bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, int max_args,
@@ -127,13 +134,5 @@ void enr_page_link(const char *directory, const struct sockaddr_in6 *http,
  */
 bool enr_act_as_owner(const char *directory);
 int enr_lock_directory(const char *directory); /* the same, followed by node_lock_directory */
-
-/* Removes every occurrence of `flag` from the arguments, and returns whether there was one. */
-bool enr_take_flag(int *argc, char **argv, const char *flag);
-void enr_default_config(char path[NODE_PATH]);
-/* Parses the options --config and --help, and also --json if `json` is not NULL. Returns the number
-   of positional arguments, -1 after printing the help, or -2 for an invalid option. */
-int enr_read_config_option(int argc, char **argv, const char *usage, char path[NODE_PATH],
-                           bool *json);
 
 #endif

@@ -1,5 +1,5 @@
-/* The parts of `enr operator`. It translates custom resources for `enr apply`, and the response of
-   GET /v1/fleet for their status. All decisions are the fleet's. */
+/* The parts of `enr admin operator`. It translates custom resources for `enr apply`, and the
+   response of GET /v1/fleet for their status. All decisions are the fleet's. */
 #ifndef ENR_CLI_OPERATOR_H
 #define ENR_CLI_OPERATOR_H
 

@@ -4,23 +4,9 @@
 
 #include "enr/platform/identity/network.h"
 
-#include <getopt.h>
 #include <stdlib.h>
 
 enum { DEFAULT_TIMEOUT_S = 30, MAX_TIMEOUT_S = 24 * 60 * 60, STATUS_TIMEOUT_S = 2 };
-
-/* If argv[*at] is the option `name`, returns its value and advances *at to the last argument that
-   the option uses. A missing value is returned as "". */
-static const char *option_value(int argc, char **argv, int *at, const char *name)
-{
-    size_t len = strlen(name);
-    const char *argument = argv[*at];
-    if (strncmp(argument, name, len) != 0 || (argument[len] && argument[len] != '='))
-        return NULL;
-    if (argument[len])
-        return argument + len + 1;
-    return *at + 1 < argc ? argv[++*at] : "";
-}
 
 static void report_delay(const client_Payment *payment)
 {
@@ -37,27 +23,13 @@ static void report_delay(const client_Payment *payment)
 bool enr_begin_payment(int argc, char **argv, const char *help, int min_args, int max_args,
                        enr_Request *request, int *code)
 {
-    const char *key = NULL, *timeout = NULL, *value;
     uint64_t timeout_s = DEFAULT_TIMEOUT_S;
-    int count = 1;
-    /* Remove the payment options, and leave the rest to enr_begin. */
-    for (int at = 1; at < argc; at++) {
-        if ((value = option_value(argc, argv, &at, "--key")))
-            key = value;
-        else if ((value = option_value(argc, argv, &at, "--timeout")))
-            timeout = value;
-        else
-            argv[count++] = argv[at];
-    }
-    if (!enr_begin(count, argv, help, min_args, max_args, request, code))
+    if (!enr_begin(argc, argv, help, min_args, max_args, request, code) ||
+        !enr_number_option(&request->args, "timeout", 1, MAX_TIMEOUT_S, &timeout_s))
         return false;
+    const char *key = enr_option(&request->args, "key");
     if (key && !client_is_key(key)) {
         *code = enr_error("invalid --key: %s", CLIENT_KEY_SYNTAX);
-        return false;
-    }
-    if (timeout && (!enr_read_number(timeout, MAX_TIMEOUT_S, &timeout_s) || !timeout_s)) {
-        *code = enr_error("invalid --timeout '%s': expected seconds, from 1 to %d", timeout,
-                          MAX_TIMEOUT_S);
         return false;
     }
     request->payment = (client_Payment){.directory = request->config.directory,
@@ -108,8 +80,9 @@ static void print_refusal(const enr_Request *request)
     printf("Refused: %s.\n", client_string(response, "message"));
     if (!strcmp(client_string(response, "reason"), "not_found") &&
         is_recovered_network(request->config.directory))
-        puts("The ledger has no keys from before 'enr recover'. An earlier payment with this key "
-             "may be included in the balances.");
+        puts(
+            "The ledger has no keys from before 'enr admin recover'. An earlier payment with this key "
+            "may be included in the balances.");
 }
 
 static void print_unknown(const enr_Request *request)
@@ -128,7 +101,7 @@ static void print_unknown(const enr_Request *request)
     } else {
         print_causes(request);
         fputs("The outcome is unknown: the request may have taken effect, or may still. To find "
-              "out:\n\n    enr payment ",
+              "out:\n\n    enr credits payment ",
               stdout);
         print_key(request->payment.key, false);
         puts("");

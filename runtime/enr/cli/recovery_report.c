@@ -104,9 +104,9 @@ static void print_losses(const recovery_Plan *plan)
          "  - Every payment after a region's snapshot, even if it was confirmed. An idle ledger\n"
          "    gets no new snapshot, so an old snapshot may still be complete.\n"
          "  - All reservations, market orders and idempotency keys.\n"
-         "  - The other nodes' membership and rights, until they run 'enr follow'.\n"
+         "  - The other nodes' membership and rights, until they run 'enr admin follow'.\n"
          "  - Notes and other changes that have not reached this node, until a node that has them\n"
-         "    runs 'enr follow'.");
+         "    runs 'enr admin follow'.");
     for (uint32_t i = 0; i < plan->lost_regions.len; i++)
         printf("  - All balances of region %" PRIu64 ", for which no snapshot is used.\n",
                plan->lost_regions.data[i]);

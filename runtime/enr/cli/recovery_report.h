@@ -1,4 +1,4 @@
-/* Prints what `enr recover` would do, or has done. */
+/* Prints what `enr admin recover` would do, or has done. */
 #ifndef ENR_CLI_RECOVERY_REPORT_H
 #define ENR_CLI_RECOVERY_REPORT_H
 

@@ -18,7 +18,6 @@ enum { SPIRIT_MAX_HOSTS = 8 };
 typedef struct SpiritCommand {
     const char *target; /* a name, a directory or a file */
     char **words;       /* the further arguments, NULL-terminated */
-    char config[NODE_PATH];
     const char *language, *output, *key, *author, *entry, *input, *node, *budget;
     dol_String hosts[SPIRIT_MAX_HOSTS];
     uint32_t host_count;

@@ -1,4 +1,4 @@
-/* enr up --kill: kills and restarts nodes at random times, including in the middle of a write.
+/* enr dev up --kill: kills and restarts nodes at random times, including in the middle of a write.
    Meanwhile all other nodes pay the last node, so the increase in its balance shows which payments
    were made. The increase must include every confirmed payment, and may also include payments whose
    result is unknown. */

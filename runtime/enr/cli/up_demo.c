@@ -1,4 +1,5 @@
-/* The demo provider of enr up: an OpenAI-compatible server that always gives the same answer. */
+/* The demo provider of enr dev up: an OpenAI-compatible server that always gives the same answer.
+ */
 #include "enr/cli/cmd_up.h"
 #include "enr/platform/http/server.h"
 #include "enr/base/os/process.h"
@@ -7,8 +8,8 @@
 
 enum { MAX_BODY_BYTES = 1 << 20, TIMEOUT_S = 60, MAX_CONNECTIONS = 100, MAX_JSON_DEPTH = 100 };
 
-#define MESSAGE                                                                                    \
-    "{\"role\":\"assistant\",\"content\":\"This is the demo provider of 'enr up', not a language " \
+#define MESSAGE                                                                                        \
+    "{\"role\":\"assistant\",\"content\":\"This is the demo provider of 'enr dev up', not a language " \
     "model. Start Ollama or llama.cpp on this machine, and its models appear within seconds.\"}"
 #define COMPLETION(object, key)                                                    \
     "{\"id\":\"demo\",\"object\":\"" object "\",\"created\":0,\"model\":\"demo\"," \

@@ -1,5 +1,5 @@
-/* Builds the network of enr up and enr chaos --real as a user would: the first node founds it, each
-   node invites the next, and the founder pays every other node its initial credits. */
+/* Builds the network of enr dev up and enr dev chaos --real as a user would: the first node founds
+   it, each node invites the next, and the founder pays every other node its initial credits. */
 #include "enr/cli/cli.h"
 #include "enr/cli/cmd_up.h"
 #include "enr/platform/identity/rekey.h"

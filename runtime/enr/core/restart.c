@@ -355,7 +355,7 @@ void core_restart_work(core_Voter *voter, uint64_t now)
         report(voter, CORE_RESTART_DIVERGED);
     restart->has_diverged = status.has_diverged;
     /* The only voter has lost entries, which a peer's snapshot covers. New entries would replace
-       that snapshot, from which `enr recover` can bring the payments back. */
+       that snapshot, from which `enr admin recover` can bring the payments back. */
     if (status.voter_count == 1 && status.voters[0] == voter->id &&
         status.stored.index < core_signed_alone(voter->node)) {
         if (!restart->is_held)

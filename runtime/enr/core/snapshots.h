@@ -1,4 +1,4 @@
-/* The signed snapshots of specs/recovery/, for both drivers and for `enr recover`. */
+/* The signed snapshots of specs/recovery/, for both drivers and for `enr admin recover`. */
 #ifndef ENR_CORE_SNAPSHOTS_H
 #define ENR_CORE_SNAPSHOTS_H
 

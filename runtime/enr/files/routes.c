@@ -77,7 +77,7 @@ static files_status_FileStatus status_of(dol_Context *ctx, const files_Files *fi
         status.path = dol_str(
             files_path(files->directory, &content.hash, FILES_COMPLETE, dol_alloc(ctx, NODE_PATH)));
     else if (!files_may_read(ctx, files, file, node_self(files->host->peers)))
-        status.error = dol_str("it is limited to other nodes; see 'enr access list'");
+        status.error = dol_str("it is limited to other nodes; see 'enr admin access list'");
     else
         explain(ctx, files, &content, &status);
     return status;
@@ -178,7 +178,7 @@ static void get(void *state, const host_Request *request)
     if (!files_may_read(request->ctx, files, found.data, node_self(files->host->peers))) {
         http_fail(
             request->http, 403, "not_permitted",
-            "this node is a guest, or the file is limited to other nodes; see 'enr access list'");
+            "this node is a guest, or the file is limited to other nodes; see 'enr admin access list'");
         return;
     }
     const files_Content content = files_content_of(found.data);

@@ -59,7 +59,8 @@ bool privacy_allows(const Provider *provider, const char *model, char why[KEYS_E
     for (size_t i = 0; (name = privacy_machine(provider, i, &machine)); i++) {
         const char *objection = objection_to(provider, machine, dol_str(model));
         if (objection && why)
-            node_format(why, KEYS_ERROR_BYTES, "%s %s; see 'enr access list'", name, objection);
+            node_format(why, KEYS_ERROR_BYTES, "%s %s; see 'enr admin access list'", name,
+                        objection);
         if (objection)
             return false;
     }

@@ -268,9 +268,10 @@ static void refuse(Request *request, const RoutingCall *call)
         client_forbid(request, why);
         return;
     } else if (managed_is_expected(request)) {
-        node_appendf(&details, " The fleet has placed it, but it is not ready; see 'enr fleet'.");
+        node_appendf(&details,
+                     " The fleet has placed it, but it is not ready; see 'enr status fleet'.");
     } else if (demand_is_offered(request)) {
-        node_appendf(&details, " The fleet has not loaded it in time; see 'enr fleet'.");
+        node_appendf(&details, " The fleet has not loaded it in time; see 'enr status fleet'.");
     } else {
         status = 404;
         name_models(request, &details);
@@ -465,7 +466,7 @@ static bool has_one_set_of_weights(Request *request)
         request_fail(
             request, 409, "invalid_request_error",
             "%s and %s have different weights under the name %s, or may have; install the same "
-            "model on both, or choose one with 'enr access model'",
+            "model on both, or choose one with 'enr admin access model'",
             pair[0]->name, pair[1]->name, request->model);
     return agreement == WEIGHTS_AGREE;
 }

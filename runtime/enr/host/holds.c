@@ -125,7 +125,7 @@ static void describe_refusal(host_Hold *hold, const economy_calls_RefusalReason 
     if (hold->lacks_credits)
         snprintf(hold->refusal, sizeof hold->refusal,
                  "this node has too few credits to reserve %" PRIu64 ", pay the fees and keep the "
-                 "minimum balance; run 'enr pay %s AMOUNT' on another member",
+                 "minimum balance; run 'enr credits pay %s AMOUNT' on another member",
                  hold->amount, node_self(hold->holds->host->peers)->name);
     else
         snprintf(hold->refusal, sizeof hold->refusal, "cannot reserve its price: %.*s",

@@ -29,7 +29,7 @@ static bool check_admin(Host *host, http_Request *http)
         http_fail(http, 403, "not_permitted", "this node is no longer a member of the network");
     else if (!(me->rights & NODE_RIGHT_ADMIN))
         http_fail(http, 403, "not_permitted",
-                  "only an admin can do that; 'enr members' shows which nodes are admins");
+                  "only an admin can do that; 'enr status members' shows which nodes are admins");
     else
         host_respond_when_durable(host, http);
     return !http_has_response(http);

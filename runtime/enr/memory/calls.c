@@ -198,7 +198,7 @@ static void check_readers(memory_Call *call)
     else if (request->operation != OPERATION(Spaces) &&
              !host_may_read(host, reader, request->space))
         call_fail(call, 403, "forbidden_space",
-                  "the space %.*s is limited to other nodes than %s; see 'enr access list'",
+                  "the space %.*s is limited to other nodes than %s; see 'enr admin access list'",
                   (int)request->space.len, request->space.data, reader->name);
 }
 

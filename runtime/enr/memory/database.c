@@ -30,7 +30,7 @@ struct Database {
    The temporary tables are in RAM. They include the full-text index, from which SQLite before 3.42
    cannot erase a word without rewriting all of it.
 
-   A checkpoint waits while `enr backup` reads the file. */
+   A checkpoint waits while `enr admin backup` reads the file. */
 static const char schema[] =
     "PRAGMA busy_timeout = 60000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
     "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16000;"

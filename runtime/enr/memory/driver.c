@@ -9,7 +9,7 @@ enum { WAKE_DELAY_MS = 50, REOPEN_DELAY_MS = 10000, DRAIN_TIMEOUT_MS = 2000 };
 static const char remedy[] =
     "If the disk is full, free some space. If the file is damaged, stop the node and move the file "
     "away; the node then fetches the notes from its peers. On a single node, also run "
-    "'enr restore'.";
+    "'enr admin restore'.";
 
 bool memory_evaluate(Memory *memory, void (*body)(dol_Context *, void *), void *data)
 {

@@ -6,6 +6,7 @@
 #include "enr/host/durable.h"
 #include "enr/node/grants.h"
 #include "enr/node/generation.h"
+#include "enr/node/invite_code.h"
 #include "enr/node/links.h"
 #include "enr/node/membership.h"
 
@@ -379,9 +380,10 @@ static void on_refusal(node_Node *node, node_Peer *peer, const uint8_t *why, siz
         !strcmp(node_membership_of(node_self(&node->peers)), "left"))
         return;
     node->is_refusal_logged = true;
-    node_log_event(node, LOG_LEVEL_ERROR, "node.refused",
-                   "Node %s does not accept this node as a member (%.*s). Run 'enr members' there.",
-                   peer->name, len < 20 ? (int)len : 20, (const char *)why);
+    node_log_event(
+        node, LOG_LEVEL_ERROR, "node.refused",
+        "Node %s does not accept this node as a member (%.*s). Run 'enr status members' there.",
+        peer->name, len < 20 ? (int)len : 20, (const char *)why);
 }
 
 void node_present(node_Node *node, node_Peer *peer, const node_Route *route)
@@ -454,6 +456,8 @@ static bool handle_message(node_Node *node, node_Stream *stream, uint8_t type, c
         end_presentation(node, stream, data, len);
     } else if (type == NODE_JOIN && !node_stream_user(stream)) {
         return handle_join(node, stream, (dol_String){(const char *)data, len});
+    } else if (type == NODE_PAIR && !node_stream_user(stream)) {
+        return node_on_pair(node, stream, data, len);
     }
     return false;
 }

@@ -185,7 +185,8 @@ bool node_audit_is_failing(const node_Node *node)
     return node->audit && node->audit->has_failed;
 }
 
-/* The file lets `enr audit verify` tell a deleted audit log from a node that has never run. */
+/* The file lets `enr admin audit verify` tell a deleted audit log from a node that has never run.
+ */
 void node_audit_mark_started(node_Node *node)
 {
     char path[NODE_PATH];
@@ -214,7 +215,7 @@ bool node_audit_begin(node_Node *node)
     uv_timer_start(&audit->timer, on_tick, TICK_MS, TICK_MS);
     TLOG_EACH_NAME(label, node->logs->damaged)
     node_log_event(node, LOG_LEVEL_ERROR, "log.damaged",
-                   "logs/%s is damaged and is not used. Run 'enr audit verify' for details.",
+                   "logs/%s is damaged and is not used. Run 'enr admin audit verify' for details.",
                    label);
     return true;
 }

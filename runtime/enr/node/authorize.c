@@ -25,6 +25,7 @@ const char *node_message_name(unsigned type)
     case NODE_PRESENT:
     case NODE_PROCEED:
     case NODE_JOIN:
+    case NODE_PAIR:
     case NODE_WELCOME:
     case NODE_REFUSED: break;
     }

@@ -49,18 +49,18 @@ static bool update_listed(bool *listed, const void *names, const node_Peer *peer
 static void log_gate(node_Node *node, const char *name, bool closed)
 {
     if (closed)
-        node_log_event(node, LOG_LEVEL_WARN, "gate.closed",
-                       "The gate towards %s is closed: trade with that node is blocked.", name);
+        node_log_event(node, LOG_LEVEL_DEBUG, "gate.closed",
+                       "Work for pay is not sent to %s until it is healthy again.", name);
     else
-        node_log_event(node, LOG_LEVEL_INFO, "gate.reopened",
-                       "The gate towards %s is no longer closed.", name);
+        node_log_event(node, LOG_LEVEL_DEBUG, "gate.reopened", "Work for pay is sent to %s again.",
+                       name);
 }
 
 static void log_isolation(node_Node *node, const char *name, bool isolated)
 {
     if (isolated)
         node_log_event(node, LOG_LEVEL_WARN, "ledger.node_isolated",
-                       "Node %s is isolated; its credits are in escrow.", name);
+                       "Node %s is isolated until it returns.", name);
     else
         node_log_event(node, LOG_LEVEL_INFO, "ledger.isolation_ended",
                        "Node %s is no longer isolated.", name);

@@ -48,7 +48,7 @@ static void on_result(void *user, const economy_calls_PaymentResult *result)
     else
         node_log_event(node, LOG_LEVEL_WARN, "member.not_funded",
                        "The ledger refused to pay node %s the credits of its invitation. Check "
-                       "'enr balance', and run 'enr pay'.",
+                       "'enr credits balance', and run 'enr credits pay'.",
                        peer->name);
     unlink(path_of(node, peer->id, path));
 }

@@ -104,6 +104,7 @@ static void on_message(void *user, node_Peer *peer, uint8_t type, const uint8_t 
     case NODE_PRESENT:
     case NODE_PROCEED:
     case NODE_JOIN:
+    case NODE_PAIR:
     case NODE_WELCOME:
     case NODE_REFUSED: break;
     }

@@ -15,6 +15,7 @@ libnode_a_SOURCES += \
     runtime/enr/node/generation.c runtime/enr/node/generation.h \
     runtime/enr/node/grants.c runtime/enr/node/grants.h \
     runtime/enr/node/host.c runtime/enr/node/host.h \
+    runtime/enr/node/invite_code.c runtime/enr/node/invite_code.h \
     runtime/enr/node/links.c runtime/enr/node/links.h \
     runtime/enr/node/node.c runtime/enr/node/node.h \
     runtime/enr/node/payments.c \

@@ -58,10 +58,11 @@ static bool check_certificate(node_Node *node)
     const node_Peer *me = node_self(&node->peers);
     uint64_t region = node->config.record.region.value;
     if (!has_current_key(node))
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
-                       "%s is not this node's current key. Restore the key that 'enr rekey' wrote. "
-                       "If somebody else replaced the key, revoke this node from another node.",
-                       node->config.key_file);
+        node_log_event(
+            node, LOG_LEVEL_ERROR, "node.start_failed",
+            "%s is not this node's current key. Restore the key that 'enr admin rekey' wrote. "
+            "If somebody else replaced the key, revoke this node from another node.",
+            node->config.key_file);
     else if (has_left(me))
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "This node has left the network. Run 'enr join' with a new data directory.");

@@ -10,6 +10,7 @@
 #include "enr/node/generation.h"
 #include "enr/node/grants.h"
 #include "enr/node/host.h"
+#include "enr/node/invite_code.h"
 #include "enr/node/links.h"
 #include "enr/node/replication.h"
 #include "enr/node/sockets.h"
@@ -232,6 +233,7 @@ static void on_second(uv_timer_t *timer)
     if (stop_without_directory(node))
         return;
     node_follow_clock(node);
+    node_check_code(node);
     node_resume_listening(node);
     node_membership_tick(node);
     node_upgrade_tick(node);
@@ -411,6 +413,7 @@ static void end(node_Node *node)
     node->ending = true;
     node->host.is_stopped = true;
     node_api_end(node);
+    node_withdraw_code(node);
     host_stop_drivers(&node->host);
     node_links_end(node);
     const node_Transport *transport = node->transport.send ? &node->transport : NULL;

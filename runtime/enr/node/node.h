@@ -85,6 +85,7 @@ typedef struct node_Plugin {
 typedef struct node_Raft node_Raft;
 typedef struct node_Api node_Api;
 typedef struct node_Audit node_Audit;
+typedef struct node_InviteCode node_InviteCode;
 typedef struct node_Replication node_Replication;
 
 /* The most recently logged state of a peer, used to log only changes. */
@@ -109,8 +110,9 @@ typedef struct node_Node {
     /* The streams of the strangers that may send their logs, oldest first. */
     node_Stream *presentations[NODE_MAX_PRESENTATIONS];
     size_t presentation_count;
-    bool is_refusal_logged;  /* a peer has refused this node's logs */
-    bool must_recheck_links; /* a peer has lost its membership or replaced its key */
+    node_InviteCode *invite_code; /* or NULL */
+    bool is_refusal_logged;       /* a peer has refused this node's logs */
+    bool must_recheck_links;      /* a peer has lost its membership or replaced its key */
     bool must_restart;
     bool has_lost_directory;
     uint64_t instance; /* see node/duplicates.h */

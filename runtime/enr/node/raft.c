@@ -87,7 +87,7 @@ static void on_written(uv_work_t *work, int status)
                 node, LOG_LEVEL_ERROR, "wal.write_failed",
                 "%s or %s was deleted or replaced, so this node acknowledges no entries. "
                 "Restart it to fetch the ledger from the other voters. If there are none, "
-                "see 'enr restore --help'.",
+                "see 'enr admin restore --help'.",
                 raft->store.log.name, raft->store.log.index_name);
         else if (!was_failing)
             node_log_event(node, LOG_LEVEL_ERROR, "wal.write_failed",
@@ -176,7 +176,7 @@ static void log_recovery(node_Node *node, node_Recovery recovery)
     case NODE_RECOVERY_NO_REPLICA:
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
                        "This is the only node, so there is no replica to recover the ledger "
-                       "from. Restore a backup with 'enr restore DIRECTORY'.");
+                       "from. Restore a backup with 'enr admin restore DIRECTORY'.");
         break;
     case NODE_RECOVERY_NOT_RENAMED:
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot rename %s/%s: %s",
@@ -282,12 +282,11 @@ static bool on_leader(void *user, dol_String leader, bool changed, uint64_t term
     node_Node *node = user;
     char names[(CONSENSUS_MAX_MEMBERS + 1) * (NODE_ID + 1) + 1];
     if (changed && !leader.len)
-        node_log_event(node, LOG_LEVEL_WARN, "raft.leader_lost",
-                       "The region has no leader; waiting for an election.");
+        node_log_event(node, LOG_LEVEL_INFO, "raft.leader_lost",
+                       "The voters are electing a leader.");
     else if (changed)
-        node_log_event(node, LOG_LEVEL_INFO, "raft.leader_elected",
-                       "Node %s is the leader in term %" PRIu64 ".",
-                       node_name_of(&node->peers, leader.data), term);
+        node_log_event(node, LOG_LEVEL_INFO, "raft.leader_elected", "Node %s is the leader.",
+                       node_name_of(&node->peers, leader.data));
     size_t len = (size_t)snprintf(names, sizeof names, "%s", leader.data);
     for (uint32_t i = 0; i < count; i++)
         len += (size_t)snprintf(names + len, sizeof names - len, "\n%s%s", voters[i].data,
@@ -341,7 +340,7 @@ static void on_restart(void *user, core_RestartEvent event)
         node_log_event(
             node, LOG_LEVEL_ERROR, "raft.log_unverified",
             "This node's log may be outdated, so it does not vote until the other voters "
-            "respond. Start them. If they are lost, see 'enr log --help'.");
+            "respond. Start them. If they are lost, see 'enr admin log --help'.");
         break;
     case CORE_RESTART_REPLACED: node->raft->must_discard = true; break;
     case CORE_RESTART_VERIFIED:
@@ -350,11 +349,12 @@ static void on_restart(void *user, core_RestartEvent event)
         node_log_store_set_copy(store, false);
         break;
     case CORE_RESTART_DIVERGED:
-        node_log_event(node, LOG_LEVEL_ERROR, "raft.log_diverged",
-                       "The leader lacks payments that were confirmed to this node, because voters "
-                       "were restored from disk images while it was down. Run 'enr backup' here to "
-                       "keep them, then stop the node and delete %s.",
-                       store->report.name);
+        node_log_event(
+            node, LOG_LEVEL_ERROR, "raft.log_diverged",
+            "The leader lacks payments that were confirmed to this node, because voters "
+            "were restored from disk images while it was down. Run 'enr admin backup' here to "
+            "keep them, then stop the node and delete %s.",
+            store->report.name);
         break;
     }
     begin_write(node);
@@ -777,7 +777,8 @@ void node_raft_status(const node_Node *node, node_RaftStatus *status)
     status->entries = from.entries;
     for (size_t i = 0; i < from.voter_count; i++)
         status->votes |= from.voters[i] == own_id(node);
-    /* The group needs an outgoing voter until the change is complete, so `enr drain` must wait. */
+    /* The group needs an outgoing voter until the change is complete, so `enr admin drain` must
+     * wait. */
     for (size_t i = 0; i < from.old_voter_count; i++)
         status->votes |= from.old_voters[i] == own_id(node);
 }

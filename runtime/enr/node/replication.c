@@ -39,7 +39,7 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
     case TLOG_FOUND_FORK:
         node_log_event(node, LOG_LEVEL_ERROR, "log.forked",
                        "Node %s signed two conflicting checkpoints and is isolated. Its key was "
-                       "copied or stolen; run 'enr revoke %.8s'.",
+                       "copied or stolen; run 'enr admin revoke %.8s'.",
                        node_name_of(&node->peers, name->author), name->author);
         break;
     case TLOG_FOUND_TRUNCATED:
@@ -49,15 +49,16 @@ static void on_found(void *user, tlog_Finding finding, const char *peer, const t
                        node_name_of(&node->peers, peer));
         break;
     case TLOG_FOUND_ROLLBACK:
-        node_log_event(node, LOG_LEVEL_WARN, "log.rolled_back",
-                       "Node %s has entries of this node that are missing here, so this node "
-                       "starts new logs. Unless it was restored from a copy, run 'enr rekey'.",
-                       node_name_of(&node->peers, peer));
+        node_log_event(
+            node, LOG_LEVEL_WARN, "log.rolled_back",
+            "Node %s has entries of this node that are missing here, so this node "
+            "starts new logs. Unless it was restored from a copy, run 'enr admin rekey'.",
+            node_name_of(&node->peers, peer));
         break;
     case TLOG_FOUND_QUOTA:
         node_log_event(node, LOG_LEVEL_WARN, "log.quota_exceeded",
                        "The %s log of node %s exceeds its quota; further entries are refused. "
-                       "Run 'enr revoke %.8s'.",
+                       "Run 'enr admin revoke %.8s'.",
                        tlog_type_name(name->type), node_name_of(&node->peers, name->author),
                        name->author);
         break;

@@ -47,7 +47,7 @@ static void set_behind(node_Node *node, bool is_behind)
         node_log_event(node, LOG_LEVEL_WARN, "storage.behind",
                        "After a failed write or a restore, this node may lack a block or a "
                        "revocation. It serves no other machine until it has caught up with its "
-                       "peers, or you run 'enr drain off'.");
+                       "peers, or you run 'enr admin drain off'.");
     else
         node_log_event(node, LOG_LEVEL_INFO, "storage.caught_up", "This node serves others again.");
 }

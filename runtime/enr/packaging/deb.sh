@@ -22,6 +22,9 @@ fi
 install -D -m 644 "$src/docs/operations/enr.service" "$root/lib/systemd/system/enr.service"
 install -D -m 644 "$src/docs/man/enr.1" "$root/usr/share/man/man1/enr.1"
 gzip -9n "$root/usr/share/man/man1/enr.1"
+install -D -m 644 "$src/docs/completions/enr.bash" "$root/usr/share/bash-completion/completions/enr"
+install -D -m 644 -t "$root/usr/share/zsh/vendor-completions" "$src/docs/completions/_enr"
+install -D -m 644 -t "$root/usr/share/fish/vendor_completions.d" "$src/docs/completions/enr.fish"
 doc=$root/usr/share/doc/enr
 install -D -m 644 "$src/LICENSE-MIT" "$doc/copyright"
 install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/how-to/operations.md" \
@@ -41,10 +44,9 @@ Depends: $depends, adduser
 Section: net
 Priority: optional
 Installed-Size: $(du -ks "$root/usr" | cut -f 1)
-Description: cluster daemon with a replicated credit ledger
- Nodes of an ENR network pay each other for work in credits. A payment commits
- when a majority of voters has written it to disk. 'enr up' starts a demo
- cluster on the local machine.
+Description: use the language models of all your machines from each of them
+ enr joins machines into a network that shares models, notes and programs.
+ Run 'sudo enr init' on the first machine.
 END
 cat >"$root/DEBIAN/postinst" <<'END'
 #!/bin/sh

@@ -35,9 +35,15 @@ def request(port, method, path, body=None, headers=None, seconds=20, host="127.0
     return exchange(connection, method, path, body, headers)
 
 
+# A test may name a command by its last word: "pay" runs `enr credits pay`.
+GROUPS = {name: group for group, name in re.findall(r'^COMMAND\("(\w+)", (\w+),', pathlib.Path(
+    __file__).parents[3].joinpath("runtime/enr/cli/commands.def").read_text(), re.M)}
+
+
 def enr(*arguments, machine=None, **options):
     """Runs a command, and returns a commands.Result."""
-    return (machine.run if machine else run)(ENR, *arguments, **options)
+    group = [GROUPS[arguments[0]]] if arguments and arguments[0] in GROUPS else []
+    return (machine.run if machine else run)(ENR, *group, *arguments, **options)
 
 
 class Node:
@@ -184,12 +190,12 @@ class Node:
         return response.get("status") or response["error"]["code"]
 
     def buy(self, seller_id):
-        """Pays for work, as `enr pay` does. Returns the status, or the reason of a refusal."""
+        """Pays for work, as `enr credits pay` does. Returns the status, or the reason of a refusal."""
         response = self.post(f"/v1/pay?to={seller_id}&amount=1")
         return response.get("reason") or response.get("status")
 
     def pays(self, payee, amount=1):
-        """Returns whether `enr pay` succeeds."""
+        """Returns whether `enr credits pay` succeeds."""
         return self.enr("pay", payee.id, amount).succeeds()
 
     def credits(self, owner):
@@ -213,15 +219,15 @@ class Node:
 
     def invite(self, *options):
         """Returns the address and the token of a new invitation."""
-        result = self.enr("invite", *options)
+        result = self.enr("invite", "--token", *options)
         found = re.search(r"enr join (\S+) (\S+)", result.stdout)
         return expect(found, "enr invite: " + result.output).groups()
 
     def rekey(self):
         """Replaces the node's key, and waits until the node responds again."""
         result = self.enr("rekey")
-        expect(result.returncode == 0, "enr rekey: " + result.output)
-        expect(until(self.status), "the node does not respond after enr rekey")
+        expect(result.returncode == 0, "enr admin rekey: " + result.output)
+        expect(until(self.status), "the node does not respond after enr admin rekey")
 
 
 class Lab:
@@ -333,11 +339,11 @@ class Lab:
         return nodes
 
     def up(self, count, *options):
-        """Runs `enr up` to its end, and returns its nodes, which are stopped."""
-        nodes = [Node(self) for _ in range(count)]  # their ports are consecutive, as in `enr up`
+        """Runs `enr dev up` to its end, and returns its nodes, which are stopped."""
+        nodes = [Node(self) for _ in range(count)]  # their ports are consecutive, as in `enr dev up`
         result = enr("up", "--nodes", count, "--port", nodes[0].port, "--quiet", "--keep", *options,
                      environment={"TMPDIR": self.directory})
-        expect(result.succeeds(), "enr up: " + result.output)
+        expect(result.succeeds(), "enr dev up: " + result.output)
         kept = result.find("^Data directories kept in (.*)")
         for number, node in enumerate(nodes, 1):
             os.rename(f"{kept}/node{number}", node.directory)

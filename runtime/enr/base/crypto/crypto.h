@@ -1,4 +1,5 @@
-/* TLS 1.3 and post-quantum signatures, built on the crates rustls, aws-lc-rs and fips205.
+/* TLS 1.3, post-quantum signatures and SPAKE2, from the crates rustls, aws-lc-rs, fips205 and
+   spake2.
 
    The functions use no sockets, files or threads: the caller moves all bytes. Randomness comes from
    the operating system. A CryptoKey may be used by several threads at once, and a CryptoTls by one
@@ -54,6 +55,22 @@ bool crypto_slhdsa_sign(const uint8_t seed[CRYPTO_SLHDSA_SEED], const void *mess
                         uint8_t signature[CRYPTO_SLHDSA_SIGNATURE]);
 bool crypto_slhdsa_verify(const uint8_t public_key[CRYPTO_SLHDSA_KEY], const void *message,
                           size_t size, const uint8_t signature[CRYPTO_SLHDSA_SIGNATURE]);
+
+/* ---- SPAKE2 (Abdalla and Pointcheval, 2005), a password-authenticated key exchange ----
+
+   Each exchange lets the peer test one password. The caller must confirm the key. */
+
+enum { CRYPTO_PAKE_MESSAGE = 33, CRYPTO_PAKE_KEY = 32 };
+typedef struct CryptoPake CryptoPake;
+
+/* Stores the message for the peer. The keys are equal only if both passwords and both bindings are.
+ */
+CryptoPake *crypto_pake_start(bool is_client, const void *password, size_t size,
+                              const uint8_t binding[CRYPTO_PAKE_KEY],
+                              uint8_t message[CRYPTO_PAKE_MESSAGE]);
+/* Frees `pake`. Returns false if the peer's message, of CRYPTO_PAKE_MESSAGE bytes, is malformed or
+   NULL. */
+bool crypto_pake_finish(CryptoPake *pake, const uint8_t *message, uint8_t key[CRYPTO_PAKE_KEY]);
 
 /* ---- TLS 1.3 (RFC 8446) ----
 

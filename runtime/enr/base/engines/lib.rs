@@ -1,3 +1,4 @@
-//! Links the C interfaces of both engines, consensus.h and crypto.h, into one static library.
+//! Links the C interfaces consensus.h, crypto.h and mdns.h into one static library.
 extern crate consensus;
 extern crate crypto;
+extern crate mdns;

@@ -1,9 +1,10 @@
-# The Rust code, with the interfaces of consensus.h and crypto.h. Programs that use it are inside
-# "if CONSENSUS" and link $(ENGINE_LIBS).
+# The Rust code, with the interfaces of consensus.h, crypto.h and mdns.h. Programs that use it are
+# inside "if CONSENSUS" and link $(ENGINE_LIBS).
 engine_sources = runtime/enr/base/engines/Cargo.toml runtime/enr/base/engines/Cargo.lock \
-    runtime/enr/base/engines/lib.rs $(consensus_sources) $(crypto_sources)
+    runtime/enr/base/engines/lib.rs $(consensus_sources) $(crypto_sources) \
+    runtime/enr/base/mdns/Cargo.toml runtime/enr/base/mdns/lib.rs
 EXTRA_DIST += runtime/enr/rustfmt.toml runtime/enr/base/engines/.cargo/audit.toml \
-    runtime/enr/base/consensus/consensus.h \
+    runtime/enr/base/consensus/consensus.h runtime/enr/base/mdns/mdns.h \
     runtime/enr/base/crypto/crypto.h $(engine_sources)
 
 if CONSENSUS

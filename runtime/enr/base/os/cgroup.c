@@ -41,8 +41,8 @@ static void find_own_group(os_Cgroups *cgroups)
         fclose(file);
 }
 
-/* A group that has controllers for its children may contain no process itself. After `enr rekey`,
-   the node is in its leaf already. */
+/* A group that has controllers for its children may contain no process itself. After `enr admin
+   rekey`, the node is in its leaf already. */
 static bool enable_controller(char *directory)
 {
     char leaf[PATH_MAX + sizeof LEAF], *last = strrchr(directory, '/');

@@ -11,6 +11,7 @@
 #include <malloc.h>
 #include <poll.h>
 #include <signal.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -283,6 +284,25 @@ bool os_become_user(uid_t user, gid_t group)
     memset(sets, 0, sizeof sets);
     sets[0].permitted = sets[0].effective = kept;
     return syscall(SYS_capset, &header, sets) == 0;
+}
+
+bool os_run(const char *const *argv, bool is_silent)
+{
+    posix_spawn_file_actions_t actions;
+    pid_t pid;
+    int status;
+    if (posix_spawn_file_actions_init(&actions))
+        return false;
+    for (int fd = STDOUT_FILENO; is_silent && fd <= STDERR_FILENO; fd++)
+        posix_spawn_file_actions_addopen(&actions, fd, "/dev/null", O_WRONLY, 0);
+    int error = posix_spawnp(&pid, *argv, &actions, NULL, (char *const *)(uintptr_t)argv, environ);
+    posix_spawn_file_actions_destroy(&actions);
+    return !error && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+bool os_own_program(char path[PATH_MAX])
+{
+    return realpath("/proc/self/exe", path);
 }
 
 void os_exec_self(const char *const *argv)

@@ -5,6 +5,7 @@
 #include "enr/base/os/sandbox.h"
 #include "enr/base/os/watchdog.h"
 
+#include <limits.h>
 #include <signal.h>
 #include <sys/types.h>
 
@@ -36,8 +37,14 @@ uint64_t os_resident_mb(pid_t pid);
    children that were still running after the wait. */
 size_t os_terminate(const pid_t *pids, size_t count, unsigned grace_ms);
 
+/* For commands, not for the node: runs a program from PATH, waits for it, and returns whether it
+   has succeeded. If `is_silent`, its output is discarded. */
+bool os_run(const char *const *argv, bool is_silent);
+
 /* ---- the calling process ---- */
 
+/* Stores the path of this program. Returns false and sets errno on failure. */
+bool os_own_program(char path[PATH_MAX]);
 /* Called in a new child: asks for `number` when `parent` dies. Returns false if it has died. */
 bool os_die_with_parent(pid_t parent, int number);
 /* Turns a process of root into one of another user, for good. It can still read every file, but

@@ -40,7 +40,7 @@ typedef struct os_Sandbox {
     gid_t gid, groups[OS_MAX_GROUPS];
     size_t group_count;
     /* Absolute paths without symbolic links, or empty. The key's whole directory is hidden, because
-       a mount on the key file would disappear when `enr rekey` replaces the file. */
+       a mount on the key file would disappear when `enr admin rekey` replaces the file. */
     char data_directory[PATH_MAX], key_directory[PATH_MAX], key_file[PATH_MAX];
     char program_directory[PATH_MAX]; /* see os_SandboxOptions.program */
     /* The caller may change these for each process. */

@@ -19,7 +19,7 @@ static bool resolve(const Host *host, const host_Request *request, dol_String *n
     node_Peer *other, *peer = node_peer_find(host->peers, name, &other);
     if (!peer || other || peer->revoked)
         http_fail(request->http, 404, "unknown_node",
-                  "\"%s\" names no member, or several; see 'enr members'", name);
+                  "\"%s\" names no member, or several; see 'enr status members'", name);
     else if (!peer->rights && !may_be_guest)
         http_fail(request->http, 409, "not_permitted",
                   "%s is a guest, which stores nothing and serves nobody; invite it as a member",

@@ -129,7 +129,7 @@ static bool read_snapshots(const node_Config *config, recovery_Plan *plan)
     if (why)
         fprintf(stderr,
                 "enr: %s/%s: %s. Copy that file from another node or from a backup, or run "
-                "'enr recover' on another node\n",
+                "'enr admin recover' on another node\n",
                 config->directory, RECOVERY_SNAPSHOTS_FILE, why);
     return !why;
 }
@@ -139,7 +139,7 @@ static bool check_founder(const node_Config *config, const node_Peer *me, node_I
 {
     if (me->revoked) {
         fprintf(stderr,
-                "enr: this node is no longer a member (%s); run 'enr recover' on a member\n",
+                "enr: this node is no longer a member (%s); run 'enr admin recover' on a member\n",
                 node_membership_of(me));
         return false;
     }

@@ -58,7 +58,7 @@ static void prefer(void *state, const host_Request *request)
     node_Peer *other, *peer = node_peer_find(vote->host->peers, name, &other);
     if (!peer || other || peer->revoked)
         http_fail(request->http, 404, "unknown_node",
-                  "\"%s\" names no member, or several; see 'enr members'", name);
+                  "\"%s\" names no member, or several; see 'enr status members'", name);
     else if (!(peer->rights & NODE_RIGHT_VOTE))
         http_fail(request->http, 409, "not_permitted",
                   "%s lacks the right to vote, which only an admin's invitation grants",

@@ -1,4 +1,4 @@
-/* enr chaos: runs scenarios with many seeds in parallel and prints a table of the results. */
+/* enr dev chaos: runs scenarios with many seeds in parallel and prints a table of the results. */
 #include "enr/cli/cli.h"
 #include "enr/base/common/bytes.h"
 #include "enr/dev/chaos/history.h"
@@ -7,14 +7,14 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <getopt.h>
+#include <limits.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 static const char usage[] =
-    "usage: enr chaos [OPTION]... [SCENARIO]...\n"
+    "usage: enr dev chaos [OPTION]... [SCENARIO]...\n"
     "\n"
     "Runs the scenarios of specs/chaos/scenarios.dol in the simulator with many seeds, and checks\n"
     "the results. SCENARIO is a number, part of a name, or a .dol file that defines\n"
@@ -47,7 +47,7 @@ enum { MAX_JOBS = 64, MAX_SHOWN_FAILURES = 3 };
 
 typedef struct Options {
     uint64_t seeds, first, jobs, nodes, regions;
-    bool all, single, shrink, real, no_consensus, list, help;
+    bool all, single, shrink, real, no_consensus, list;
     const char *json, *junit, *html, *history; /* output paths, or NULL */
 } Options;
 
@@ -71,88 +71,40 @@ typedef struct Chaos {
 /* ---- the command line ---- */
 
 /* Parses optarg as an integer in [min, max]. Returns false after reporting an error. */
-static bool read_range(const char *option, uint64_t min, uint64_t max, uint64_t *number)
-{
-    if (enr_read_number(optarg, max, number) && *number >= min)
-        return true;
-    enr_error("--%s must be an integer from %" PRIu64 " to %" PRIu64 ", not '%s'", option, min, max,
-              optarg);
-    return false;
-}
 
-static int read_options(int argc, char **argv, Options *o)
+static int read_options(const enr_Args *args, Options *o)
 {
-    enum {
-        SEED = 256,
-        FIRST,
-        NO_CONSENSUS,
-        JSON,
-        JUNIT,
-        HTML,
-        SHRINK,
-        REAL,
-        NODES,
-        REGIONS,
-        HISTORY
-    };
-    static const struct option names[] = {{"all", no_argument, NULL, 'a'},
-                                          {"seeds", required_argument, NULL, 's'},
-                                          {"seed", required_argument, NULL, SEED},
-                                          {"first", required_argument, NULL, FIRST},
-                                          {"jobs", required_argument, NULL, 'j'},
-                                          {"no-consensus", no_argument, NULL, NO_CONSENSUS},
-                                          {"list", no_argument, NULL, 'l'},
-                                          {"real", no_argument, NULL, REAL},
-                                          {"nodes", required_argument, NULL, NODES},
-                                          {"regions", required_argument, NULL, REGIONS},
-                                          {"history", required_argument, NULL, HISTORY},
-                                          {"shrink", no_argument, NULL, SHRINK},
-                                          {"json", required_argument, NULL, JSON},
-                                          {"junit", required_argument, NULL, JUNIT},
-                                          {"html", required_argument, NULL, HTML},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    int c;
     *o = (Options){.seeds = 10,
                    .first = 1,
                    .jobs = processors > 0 ? (uint64_t)processors : 1,
                    .nodes = 7,
-                   .regions = 1};
-    while ((c = getopt_long(argc, argv, "as:j:lh", names, NULL)) != -1) {
-        bool ok = true;
-        switch (c) {
-        case 'a': o->all = true; break;
-        case 's': ok = read_range("seeds", 1, 1000000, &o->seeds); break;
-        case SEED:
-            ok = read_range("seed", 0, UINT64_MAX, &o->first);
-            o->single = true;
-            break;
-        case FIRST: ok = read_range("first", 0, UINT64_MAX / 2, &o->first); break;
-        case 'j': ok = read_range("jobs", 1, MAX_JOBS, &o->jobs); break;
-        case NO_CONSENSUS: o->no_consensus = true; break;
-        case SHRINK: o->shrink = true; break;
-        case REAL: o->real = true; break;
-        case NODES: ok = read_range("nodes", 3, 50, &o->nodes); break;
-        case REGIONS: ok = read_range("regions", 1, 25, &o->regions); break;
-        case HISTORY: o->history = optarg; break;
-        case JSON: o->json = optarg; break;
-        case JUNIT: o->junit = optarg; break;
-        case HTML: o->html = optarg; break;
-        case 'l': o->list = true; break;
-        case 'h': o->help = true; break;
-        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
-        }
-        if (!ok)
-            return ENR_EXIT_ERROR;
-    }
+                   .regions = 1,
+                   .all = enr_option(args, "all"),
+                   .single = enr_option(args, "seed"),
+                   .no_consensus = enr_option(args, "no-consensus"),
+                   .shrink = enr_option(args, "shrink"),
+                   .real = enr_option(args, "real"),
+                   .list = enr_option(args, "list"),
+                   .history = enr_option(args, "history"),
+                   .json = enr_option(args, "json"),
+                   .junit = enr_option(args, "junit"),
+                   .html = enr_option(args, "html")};
+    if (!enr_number_option(args, "seeds", 1, 1000000, &o->seeds) ||
+        !enr_number_option(args, "first", 0, UINT64_MAX / 2, &o->first) ||
+        !enr_number_option(args, "seed", 0, UINT64_MAX, &o->first) ||
+        !enr_number_option(args, "jobs", 1, MAX_JOBS, &o->jobs) ||
+        !enr_number_option(args, "nodes", 3, 50, &o->nodes) ||
+        !enr_number_option(args, "regions", 1, 25, &o->regions))
+        return ENR_EXIT_ERROR;
     if (o->shrink && !o->single)
         return enr_error("--shrink requires the --seed of a failing run");
     if ((o->json || o->junit || o->html) && (o->single || o->real))
         return enr_error(
             "reports exclude --seed and --real; for one seed, use --first N --seeds 1");
     if (o->history && !o->real)
-        return enr_error("--history requires --real; for the simulator, use 'enr sim --history'");
+        return enr_error(
+            "--history requires --real; for the simulator, use 'enr dev sim --history'");
     if (o->regions > 1 && (!o->history || o->nodes < 2 * o->regions))
         return enr_error("--regions requires --history, and two nodes for each region");
     if (o->single)
@@ -227,7 +179,7 @@ static int choose(Chaos *chaos, const char *text)
             found++;
         }
     if (found != 1)
-        return enr_error("'%s' matches %s scenario; see 'enr chaos --list'", text,
+        return enr_error("'%s' matches %s scenario; see 'enr dev chaos --list'", text,
                          found ? "more than one" : "no");
     return add(chaos, &chaos->scenarios[index], 1) ? ENR_EXIT_OK : enr_error("out of memory");
 }
@@ -311,7 +263,7 @@ static int run_all(Chaos *chaos)
     /* Reading the results in run order keeps the output independent of the workers' speed. */
     for (uint64_t run = 0; run < runs && !code; run++) {
         if (!read_result(pipes[run % workers], &chaos->results[run]))
-            code = enr_error("the worker for 'enr chaos %s --seed %" PRIu64
+            code = enr_error("the worker for 'enr dev chaos %s --seed %" PRIu64
                              "' exited without a result",
                              chaos->chosen[run / chaos->options.seeds].argument,
                              chaos->options.first + run % chaos->options.seeds);
@@ -360,8 +312,8 @@ static void print_failures(const Chaos *chaos, uint32_t index)
         if (!result->findings)
             continue;
         shown++;
-        printf("  enr chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[index].argument, result->seed,
-               chaos->options.no_consensus ? " --no-consensus" : "");
+        printf("  enr dev chaos %s --seed %" PRIu64 "%s\n", chaos->chosen[index].argument,
+               result->seed, chaos->options.no_consensus ? " --no-consensus" : "");
         for (const char *line = result->text; *line;) {
             size_t len = strcspn(line, "\n");
             printf("      %.*s\n", (int)len, line);
@@ -499,20 +451,20 @@ int cmd_chaos(int argc, char **argv)
         return scenario_direct(world);
 #endif
     Chaos chaos = {0};
-    int code = read_options(argc, argv, &chaos.options);
-    if (code || chaos.options.help) {
-        if (!code)
-            fputs(usage, stdout);
+    enr_Args args;
+    if (!enr_parse(argc, argv, usage, 0, INT_MAX, &args))
+        return args.code;
+    int code = read_options(&args, &chaos.options);
+    if (code)
         return code;
-    }
     chaos.scenarios = scenario_list(&scenario_builtin_checker, &chaos.scenario_count);
     if (!chaos.scenarios)
         return enr_error("out of memory");
-    for (int i = optind; i < argc && !code; i++)
-        code = choose(&chaos, argv[i]);
+    for (int i = 0; i < args.count && !code; i++)
+        code = choose(&chaos, args.words[i]);
     /* The household comes last. It and the two scenarios before it work only in the simulator. */
     uint32_t omitted = chaos.options.real ? 3 : chaos.options.all || chaos.options.list ? 0 : 1;
-    if (optind == argc && !add(&chaos, chaos.scenarios, chaos.scenario_count - omitted))
+    if (!args.count && !add(&chaos, chaos.scenarios, chaos.scenario_count - omitted))
         code = enr_error("out of memory");
     if (!code && chaos.options.list) {
         list(&chaos);

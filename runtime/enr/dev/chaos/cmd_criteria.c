@@ -1,17 +1,16 @@
-/* enr criteria: checks the 18 success criteria of the ENR architecture document. Criteria with a
-   numeric bound are measured in the simulator; the others refer to a test or a document. */
+/* enr dev criteria: checks the 18 success criteria of the ENR architecture document. Criteria with
+   a numeric bound are measured in the simulator; the others refer to a test or a document. */
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/dev/chaos/runner.h"
 
-#include <getopt.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <time.h>
 
 static const char usage[] =
-    "usage: enr criteria [OPTION]...\n"
+    "usage: enr dev criteria [OPTION]...\n"
     "\n"
     "Checks the 18 success criteria of the architecture document. Criteria with a numeric bound\n"
     "are measured on a simulated network; the others refer to a test or a document.\n"
@@ -86,7 +85,7 @@ static const Criterion criteria[] = {
     {"documentation", "The documentation of the API is generated", NOTHING, false, 0, NULL,
      "dolc doc specs/enr, tests/compiler/doc/write.sh", NULL},
     {"documentation", "The results of the chaos tests are documented", NOTHING, false, 0, NULL,
-     "docs/enr/design/architecture.md, enr chaos --html", NULL}};
+     "docs/enr/design/architecture.md, enr dev chaos --html", NULL}};
 
 /* ---- formulas ---- */
 
@@ -416,26 +415,12 @@ static void print_json(uint64_t seed, const double *measured)
 
 int cmd_criteria(int argc, char **argv)
 {
-    static const struct option names[] = {{"seed", required_argument, NULL, 's'},
-                                          {"json", no_argument, NULL, 'j'},
-                                          {"help", no_argument, NULL, 'h'},
-                                          {NULL, 0, NULL, 0}};
+    enr_Args args;
     uint64_t seed = 1;
-    bool json = false;
-    int c, code = ENR_EXIT_OK;
-    while ((c = getopt_long(argc, argv, "s:jh", names, NULL)) != -1) {
-        if (c == 's' && !enr_read_number(optarg, UINT64_MAX, &seed))
-            return enr_error("--seed must be an integer, not '%s'", optarg);
-        if (c == 'h') {
-            fputs(usage, stdout);
-            return ENR_EXIT_OK;
-        }
-        if (c == '?')
-            return ENR_EXIT_ERROR; /* getopt has reported the error */
-        json = json || c == 'j';
-    }
-    if (optind < argc)
-        return enr_error("unexpected argument '%s'; see 'enr criteria --help'", argv[optind]);
+    int code = ENR_EXIT_OK;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args) ||
+        !enr_number_option(&args, "seed", 0, UINT64_MAX, &seed))
+        return args.code;
     double measured[MEASURES];
     for (int i = 0; i < MEASURES; i++)
         measured[i] = NAN; /* NaN is outside every bound */
@@ -443,7 +428,7 @@ int cmd_criteria(int argc, char **argv)
         !measure_redistribution(seed, measured) || !measure_throughput(seed, measured) ||
         !measure_scenarios(seed, measured))
         return enr_error("the criteria could not be measured");
-    if (json)
+    if (enr_option(&args, "json"))
         print_json(seed, measured);
     else
         print_table(measured);

@@ -1,4 +1,4 @@
-/* enr sim: simulates a network, injects the requested faults and prints the events. */
+/* enr dev sim: simulates a network, injects the requested faults and prints the events. */
 #include "enr/dev/chaos/sim_options.h"
 #include "enr/cli/cli.h"
 #include "enr/base/common/bytes.h"
@@ -10,15 +10,14 @@
 #include <node/status.h>
 
 #include <errno.h>
-#include <getopt.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
 static const char usage[] =
-    "usage: enr sim [OPTION]...\n"
-    "       enr sim --household [--days N] [--seed N] [--quiet]\n"
+    "usage: enr dev sim [OPTION]...\n"
+    "       enr dev sim --household [--days N] [--seed N] [--quiet]\n"
     "\n"
     "Simulates a network in virtual time and prints its events. The simulation is deterministic:\n"
     "the same options produce the same run.\n"
@@ -109,7 +108,7 @@ static const struct {
 
 typedef struct Options {
     uint64_t nodes, regions, seconds, seed, loss, trade, service, speed_spread, days;
-    bool quiet, help, no_consensus, cost, household;
+    bool quiet, no_consensus, cost, household;
     const char *history; /* a path, or NULL */
     enr_Fault faults[MAX_FAULTS];
     uint32_t fault_count;
@@ -183,13 +182,6 @@ static uint32_t networks_for(const Options *o)
     return networks;
 }
 
-static int read_integer(const char *option, uint64_t max, uint64_t *value)
-{
-    if (enr_read_number(optarg, max, value))
-        return ENR_EXIT_OK;
-    return enr_error("--%s must be an integer up to %" PRIu64 ", not '%s'", option, max, optarg);
-}
-
 static bool suits_history(const Options *o)
 {
     for (uint32_t i = 0; i < o->fault_count; i++)
@@ -198,111 +190,48 @@ static bool suits_history(const Options *o)
     return !o->trade && o->seconds <= HISTORY_MAX_SECONDS;
 }
 
-static int read_options(int argc, char **argv, Options *o)
+static bool read_numbers(const enr_Args *args, Options *o)
 {
-    enum {
-        LOSS = 256,
-        KILL,
-        CORRUPT_LOG,
-        RESTORE_IMAGE,
-        RESTORE_COPY,
-        PAUSE,
-        SUSPEND,
-        POWER_CUT,
-        BOOT_AHEAD,
-        BOOT_1970,
-        CHANGE_ADDRESS,
-        SPEED_SPREAD,
-        HOUSEHOLD,
-        DAYS,
-        PARTITION,
-        PARTITION_IN,
-        PARTITION_OUT,
-        FAIL_PATH,
-        NETWORK,
-        HOSTILE,
-        NO_CONSENSUS,
-        COST,
-        HISTORY,
-        TRADE,
-        SERVICE
-    };
-    static const struct option names[] = {
-        {"nodes", required_argument, NULL, 'n'},
-        {"regions", required_argument, NULL, 'r'},
-        {"seconds", required_argument, NULL, 't'},
-        {"seed", required_argument, NULL, 's'},
-        {"loss", required_argument, NULL, LOSS},
-        {"trade", required_argument, NULL, TRADE},
-        {"service", required_argument, NULL, SERVICE},
-        {"kill", required_argument, NULL, KILL},
-        {"corrupt-log", required_argument, NULL, CORRUPT_LOG},
-        {"partition-in", required_argument, NULL, PARTITION_IN},
-        {"partition-out", required_argument, NULL, PARTITION_OUT},
-        {"fail-path", required_argument, NULL, FAIL_PATH},
-        {"network", required_argument, NULL, NETWORK},
-        {"hostile", required_argument, NULL, HOSTILE},
-        {"restore-image", required_argument, NULL, RESTORE_IMAGE},
-        {"restore-copy", required_argument, NULL, RESTORE_COPY},
-        {"pause", required_argument, NULL, PAUSE},
-        {"suspend", required_argument, NULL, SUSPEND},
-        {"power-cut", required_argument, NULL, POWER_CUT},
-        {"boot-ahead", required_argument, NULL, BOOT_AHEAD},
-        {"boot-1970", required_argument, NULL, BOOT_1970},
-        {"change-address", required_argument, NULL, CHANGE_ADDRESS},
-        {"speed-spread", required_argument, NULL, SPEED_SPREAD},
-        {"household", no_argument, NULL, HOUSEHOLD},
-        {"days", required_argument, NULL, DAYS},
-        {"partition", required_argument, NULL, PARTITION},
-        {"no-consensus", no_argument, NULL, NO_CONSENSUS},
-        {"history", required_argument, NULL, HISTORY},
-        {"cost", no_argument, NULL, COST},
-        {"quiet", no_argument, NULL, 'q'},
-        {"help", no_argument, NULL, 'h'},
-        {NULL, 0, NULL, 0}};
-    int c, code = ENR_EXIT_OK;
-    bool has_days = false, describes_network = false;
-    *o = (Options){.nodes = 24, .seconds = 60, .seed = 1, .days = 2, .loss = 1};
-    while (!code && (c = getopt_long(argc, argv, "n:r:t:s:qh", names, NULL)) != -1) {
-        has_days |= c == DAYS;
-        describes_network |= c != HOUSEHOLD && c != DAYS && c != 's' && c != 'q' && c != 'h';
-        switch (c) {
-        case 'n': code = read_integer("nodes", 10000, &o->nodes); break;
-        case 'r': code = read_integer("regions", 1000, &o->regions); break;
-        case 't': code = read_integer("seconds", 100000000, &o->seconds); break;
-        case 's': code = read_integer("seed", UINT64_MAX, &o->seed); break;
-        case LOSS: code = read_integer("loss", 100, &o->loss); break;
-        case TRADE: code = read_integer("trade", 1000000, &o->trade); break;
-        case SERVICE: code = read_integer("service", 10000, &o->service); break;
-        case KILL: code = add_fault(o, ENR_KILL, optarg); break;
-        case CORRUPT_LOG: code = add_fault(o, ENR_CORRUPT_LOG, optarg); break;
-        case RESTORE_IMAGE: code = add_fault(o, ENR_RESTORE_IMAGE, optarg); break;
-        case RESTORE_COPY: code = add_fault(o, ENR_RESTORE_COPY, optarg); break;
-        case PAUSE: code = add_fault(o, ENR_PAUSE, optarg); break;
-        case SUSPEND: code = add_fault(o, ENR_SUSPEND, optarg); break;
-        case POWER_CUT: code = add_fault(o, ENR_POWER_CUT, optarg); break;
-        case BOOT_AHEAD: code = add_fault(o, ENR_BOOT_AHEAD, optarg); break;
-        case BOOT_1970: code = add_fault(o, ENR_BOOT_1970, optarg); break;
-        case CHANGE_ADDRESS: code = add_fault(o, ENR_CHANGE_ADDRESS, optarg); break;
-        case SPEED_SPREAD: code = read_integer("speed-spread", 1000, &o->speed_spread); break;
-        case PARTITION: code = add_fault(o, ENR_PARTITION, optarg); break;
-        case PARTITION_IN: code = add_fault(o, ENR_PARTITION_IN, optarg); break;
-        case PARTITION_OUT: code = add_fault(o, ENR_PARTITION_OUT, optarg); break;
-        case FAIL_PATH: code = add_fault(o, ENR_FAIL_PATH, optarg); break;
-        case NETWORK: code = add_network(o, optarg); break;
-        case HOSTILE: code = add_fault(o, ENR_HOSTILE, optarg); break;
-        case HOUSEHOLD: o->household = true; break;
-        case DAYS: code = read_integer("days", 10000, &o->days); break;
-        case NO_CONSENSUS: o->no_consensus = true; break;
-        case HISTORY: o->history = optarg; break;
-        case COST: o->cost = true; break;
-        case 'q': o->quiet = true; break;
-        case 'h': o->help = true; break;
-        default: return ENR_EXIT_ERROR; /* getopt has reported the error */
-        }
+    return enr_number_option(args, "nodes", 0, 10000, &o->nodes) &&
+           enr_number_option(args, "regions", 0, 1000, &o->regions) &&
+           enr_number_option(args, "seconds", 0, 100000000, &o->seconds) &&
+           enr_number_option(args, "seed", 0, UINT64_MAX, &o->seed) &&
+           enr_number_option(args, "loss", 0, 100, &o->loss) &&
+           enr_number_option(args, "trade", 0, 1000000, &o->trade) &&
+           enr_number_option(args, "service", 0, 10000, &o->service) &&
+           enr_number_option(args, "speed-spread", 0, 1000, &o->speed_spread) &&
+           enr_number_option(args, "days", 0, 10000, &o->days);
+}
+
+/* Reads the options that can be repeated. */
+static int read_faults(const enr_Args *args, Options *o)
+{
+    int code = ENR_EXIT_OK;
+    for (const enr_Option *at = args->options; at < args->options + args->option_count; at++) {
+        if (!code && !strcmp(at->name, "network"))
+            code = add_network(o, at->value);
+        for (unsigned kind = 0; !code && kind < DOL_COUNT(kinds); kind++)
+            if (!strcmp(at->name, kinds[kind].option))
+                code = add_fault(o, (enr_FaultKind)kind, at->value);
     }
-    if (!code && optind < argc)
-        code = enr_error("unexpected argument '%s'; see 'enr sim --help'", argv[optind]);
+    return code;
+}
+
+static int read_options(const enr_Args *args, Options *o)
+{
+    *o = (Options){.nodes = 24,
+                   .seconds = 60,
+                   .seed = 1,
+                   .days = 2,
+                   .loss = 1,
+                   .household = enr_option(args, "household"),
+                   .no_consensus = enr_option(args, "no-consensus"),
+                   .history = enr_option(args, "history"),
+                   .cost = enr_option(args, "cost"),
+                   .quiet = enr_option(args, "quiet")};
+    bool has_days = enr_option(args, "days");
+    bool describes_network = enr_option_outside(args, " household days seed quiet ");
+    int code = read_numbers(args, o) ? read_faults(args, o) : ENR_EXIT_ERROR;
     if (!code && o->household && describes_network)
         code = enr_error("--household accepts only --days, --seed and --quiet");
     if (!code && has_days && (!o->household || !o->days))
@@ -633,13 +562,12 @@ int cmd_sim(int argc, char **argv)
 {
     Simulation run = {0};
     Options *o = &run.options;
-    int code = read_options(argc, argv, o);
+    enr_Args args;
+    if (!enr_parse(argc, argv, usage, 0, 0, &args))
+        return args.code;
+    int code = read_options(&args, o);
     if (code)
         return code;
-    if (o->help) {
-        fputs(usage, stdout);
-        return ENR_EXIT_OK;
-    }
     if (o->household)
         return run_household(o);
     sim_Time *topology = NULL;

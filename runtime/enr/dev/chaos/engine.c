@@ -195,6 +195,6 @@ int main(int argc, char **argv)
     if (option(argv, "--port") && option(argv, "--in"))
         return run_server(argv);
     /* A node looks for "--rpc" in the help. */
-    puts("enr-engine imitates llama.cpp, also with --rpc, in 'enr chaos household'");
+    puts("enr-engine imitates llama.cpp, also with --rpc, in 'enr dev chaos household'");
     return argc == 2 && !strcmp(argv[1], "--help") ? 0 : 2;
 }

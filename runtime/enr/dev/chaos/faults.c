@@ -1,4 +1,4 @@
-/* Parses the fault options of enr sim and selects the nodes that they affect. */
+/* Parses the fault options of enr dev sim and selects the nodes that they affect. */
 #include "enr/dev/chaos/sim_options.h"
 #include "enr/cli/cli.h"
 

@@ -1,5 +1,6 @@
 /* Runs a scenario with daemons on the machines of the simulated kernel (dev/kernel/). The runner
-   starts enr again as the kernel's first guest, which then does what `enr chaos --real` does. */
+   starts enr again as the kernel's first guest, which then does what `enr dev chaos --real` does.
+ */
 #include "enr/cli/cli.h"
 #include "enr/dev/chaos/household.h"
 

@@ -1,4 +1,4 @@
-/* The network of enr chaos --real. Each machine is a network namespace with its own VDE switch,
+/* The network of enr dev chaos --real. Each machine is a network namespace with its own VDE switch,
    connected to a central switch through wirefilter, which can delay, throttle or corrupt the
    link. */
 #include "enr/cli/cli.h"

@@ -1,4 +1,4 @@
-/* Writes the results of enr chaos as JSON and as JUnit XML. */
+/* Writes the results of enr dev chaos as JSON and as JUnit XML. */
 #include "enr/cli/cli.h"
 #include "enr/cli/json_writer.h"
 #include "enr/dev/chaos/runner.h"
@@ -95,7 +95,7 @@ void report_junit(FILE *out, const scenario_Info *scenarios, uint32_t count,
             put_xml(out, scenarios[i].name);
             fprintf(out, "\" name=\"seed %" PRIu64 "\"", result->seed);
             if (result->findings) {
-                fputs("><failure message=\"enr chaos ", out);
+                fputs("><failure message=\"enr dev chaos ", out);
                 put_xml(out, scenarios[i].argument);
                 fprintf(out, " --seed %" PRIu64 "\">", result->seed);
                 put_xml(out, result->text);

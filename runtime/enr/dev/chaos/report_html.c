@@ -1,4 +1,4 @@
-/* Writes the results of enr chaos as a self-contained HTML page. Each expected behaviour gets a
+/* Writes the results of enr dev chaos as a self-contained HTML page. Each expected behaviour gets a
    time axis from 0 to its limit, with one dot per run. */
 #include "enr/cli/cli.h"
 #include "enr/dev/chaos/runner.h"
@@ -9,7 +9,7 @@ enum { WIDTH = 420, HEIGHT = 26, DOT = 3 };
 
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>enr chaos</title>\n<style>\n"
+    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>enr dev chaos</title>\n<style>\n"
     ":root { color-scheme: light dark; --good: #1a7f37; --bad: #cf222e; --line: #8b949e; }\n"
     "body { font: 15px/1.5 system-ui, sans-serif; max-width: 62em; margin: 2em auto; "
     "padding: 0 1em; }\n"
@@ -21,7 +21,7 @@ static const char head[] =
     "circle { fill: var(--good); fill-opacity: .45; }\n"
     "code { font-size: .9em; }\n"
     "pre { white-space: pre-wrap; font-size: .85em; margin: .2em 0 1em; }\n"
-    "</style>\n</head>\n<body>\n<h1>enr chaos</h1>\n";
+    "</style>\n</head>\n<body>\n<h1>enr dev chaos</h1>\n";
 
 static void put_text(FILE *out, const char *text)
 {
@@ -89,7 +89,7 @@ void report_html(FILE *out, const scenario_Info *scenarios, uint32_t count,
         for (uint64_t k = 0; k < seeds; k++) {
             if (!results[k].findings)
                 continue;
-            fputs("<p class=\"bad\"><code>enr chaos ", out);
+            fputs("<p class=\"bad\"><code>enr dev chaos ", out);
             put_text(out, scenarios[i].argument);
             fprintf(out, " --seed %" PRIu64 "</code></p>\n<pre>", results[k].seed);
             put_text(out, results[k].text);

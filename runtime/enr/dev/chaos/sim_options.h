@@ -1,4 +1,4 @@
-/* The options of `enr sim` that describe faults and networks. */
+/* The options of `enr dev sim` that describe faults and networks. */
 #ifndef ENR_CHAOS_SIM_OPTIONS_H
 #define ENR_CHAOS_SIM_OPTIONS_H
 

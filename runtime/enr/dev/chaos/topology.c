@@ -1,4 +1,4 @@
-/* The option --network of enr sim, which describes an irregular topology. */
+/* The option --network of enr dev sim, which describes an irregular topology. */
 #include "enr/dev/chaos/sim_options.h"
 #include "enr/cli/cli.h"
 

@@ -68,8 +68,8 @@ typedef struct sim_Config {
     dol_Map_enr_types_NodeId_enr_core_Credits recovered;
 } sim_Config;
 
-/* Returns the default configuration of `enr sim` for a network of this size. Each region needs at
-   least one node. A network of more than three nodes also has a poteau-mitan. */
+/* Returns the default configuration of `enr dev sim` for a network of this size. Each region needs
+   at least one node. A network of more than three nodes also has a poteau-mitan. */
 sim_Config sim_default_config(uint32_t nodes, uint32_t regions);
 
 /* The kinds of faults: the actions of specs/chaos/scenarios.dol. */

@@ -290,8 +290,10 @@ void invitation_accept(void *state, const host_Request *request)
                          .failure = "its host name does not resolve"};
     http_on_close(request->http, on_http_closed, attempt);
     if (!read_acceptance(attempt, request->body))
-        fail(attempt, 400, "invalid_invitation", "",
-             dol_str("the invitation is damaged; copy all of it from the output of 'enr share'"));
+        fail(
+            attempt, 400, "invalid_invitation", "",
+            dol_str(
+                "the invitation is damaged; copy all of it from the output of 'enr partner share'"));
     else
         check_name(request->ctx, attempt);
     for (uint32_t i = 0; attempt->http && i < attempt->invitation.endpoints.len; i++) {

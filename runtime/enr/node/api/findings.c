@@ -24,7 +24,7 @@ static void add_disk_findings(host_Findings *findings, const node_Node *node)
         host_add_finding(
             findings, "behind",
             "Start an admin or two other members, and free space if the disk is full. "
-            "If none can be started, run 'enr drain off' to serve anyway.",
+            "If none can be started, run 'enr admin drain off' to serve anyway.",
             "This node has started after a failed write or a restore, so it may lack a "
             "block or a revocation. It serves no other machine.");
     if (statvfs(directory, &disk) == 0 && disk.f_blocks &&
@@ -53,11 +53,12 @@ static void add_ledger_finding(host_Findings *findings, const node_Node *node)
     const node_node_Node *state = core_state(node->mesh);
     if (!raft.leads && raft.entries < recovery_subsystem_State_signed_alone(
                                           findings->ctx, &state->subsystems.recovery, &state->mesh))
-        host_add_finding(findings, "ledger_outdated",
-                         "Stop this node and run 'enr recover' here, which keeps the payments. "
-                         "Then run 'enr follow' on the other machines.",
-                         "This node is the only voter, but its ledger is older than a snapshot "
-                         "that it has signed. It accepts no payment.");
+        host_add_finding(
+            findings, "ledger_outdated",
+            "Stop this node and run 'enr admin recover' here, which keeps the payments. "
+            "Then run 'enr admin follow' on the other machines.",
+            "This node is the only voter, but its ledger is older than a snapshot "
+            "that it has signed. It accepts no payment.");
 }
 
 static void add_fault_finding(host_Findings *findings, const node_Node *node)

@@ -4,8 +4,13 @@
 #include "enr/platform/identity/actions.h"
 #include "enr/platform/identity/rekey.h"
 #include "enr/host/durable.h"
+#include "enr/node/invite_code.h"
 #include "enr/node/membership.h"
+#include "enr/platform/net/interfaces.h"
+#include "enr/platform/net/pairing.h"
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 static void respond_with_member(http_Request *request, node_Node *node, const node_Peer *peer)
@@ -84,7 +89,7 @@ static void post_revoke(http_Request *request, void *user)
     const char *error =
         options.scope == trust_statements_Scope_Retirement && options.target != &unlisted &&
                 options.target != node_self(&node->peers) && node_is_connected(options.target)
-            ? "that node is running; run 'enr leave' on it, or 'enr revoke' here if it was stolen"
+            ? "that node is running; run 'enr admin leave' on it, or 'enr admin revoke' here if it was stolen"
             : node_draft_revocation(&node->roster, &options, &statement);
     if (error) {
         http_fail(request, 403, "not_permitted", "%s", error);
@@ -115,9 +120,38 @@ static void post_leave(http_Request *request, void *user)
     node_raft_status(node, &raft);
     finish(request, node, node_self(&node->peers),
            !is_connected ? "no other node is connected, so none would learn that this node has "
-                           "left; stop this node and run 'enr retire' on an admin"
+                           "left; stop this node and run 'enr admin retire' on an admin"
            : raft.votes  ? "this node is still a voter; drain it first"
                          : node_append_departure(&node->roster));
+}
+
+static void respond_with_code(http_Request *request, node_Node *node, const char *token)
+{
+    char addresses[NODE_INVITE_BYTES];
+    node_invite_endpoints(&node->config, addresses);
+    node_api_PairingResponse response = {dol_str(node_offer_code(node, token)), dol_str(addresses),
+                                         NODE_CODE_LIFETIME_S};
+    http_respond_json(request, 200, &node_api_PairingResponse_type, &response);
+}
+
+static void post_pairing(http_Request *request, void *user)
+{
+    node_Node *node = ((node_Api *)user)->node;
+    const node_Bytes *body = http_body(request);
+    char *token = NULL;
+    if (!(node_self(&node->peers)->rights & (NODE_RIGHT_ADMIN | NODE_RIGHT_INVITE)))
+        http_fail(request, 403, "not_permitted", "this node may not invite; use an admin");
+    else if (body->len && body->len != NODE_TOKEN_CHARS)
+        http_fail(request, 400, "invalid_body", "body: expected an invitation token, or nothing");
+    else if (body->len)
+        respond_with_code(request, node, (const char *)body->data);
+    else if ((token = node_invite(node->config.directory, &node->peers,
+                                  (node_Invitation){.rights = NODE_DEFAULT_RIGHTS})))
+        respond_with_code(request, node, token);
+    else
+        http_fail(request, 409, "membership_unchanged", "cannot store the invitation: %s",
+                  strerror(errno));
+    free(token);
 }
 
 void api_add_identity_routes(node_Api *api)
@@ -125,6 +159,7 @@ void api_add_identity_routes(node_Api *api)
     static const http_Route routes[] = {{"POST", "/v1/rekey", true, post_rekey},
                                         {"POST", "/v1/revoke", true, post_revoke},
                                         {"POST", "/v1/root-statements", true, post_root_statement},
+                                        {"POST", "/v1/pairing", true, post_pairing},
                                         {"POST", "/v1/leave", true, post_leave}};
     http_add_routes(api->server, routes, DOL_COUNT(routes), api);
 }

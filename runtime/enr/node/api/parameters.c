@@ -58,7 +58,7 @@ node_Peer *api_parse_known_node(const node_Api *api, http_Request *request, cons
     else if (!found)
         http_fail(request, 404, "unknown_node",
                   "%s: unknown node \"%s\"; give a name or at least 4 digits of an id, as "
-                  "listed by 'enr members'",
+                  "listed by 'enr status members'",
                   place, text);
     return other ? NULL : found;
 }
@@ -69,9 +69,10 @@ node_Peer *api_parse_node(const node_Api *api, http_Request *request, const char
     node_Peer *found = api_parse_known_node(api, request, place, text);
     if (!found || !found->revoked)
         return found;
-    http_fail(request, 404, "revoked_node",
-              "%s: node %s has been revoked or has left; 'enr members' lists the current nodes",
-              place, found->name);
+    http_fail(
+        request, 404, "revoked_node",
+        "%s: node %s has been revoked or has left; 'enr status members' lists the current nodes",
+        place, found->name);
     return NULL;
 }
 

@@ -89,7 +89,7 @@ static bool parse_region(const node_Api *api, http_Request *request,
         return true;
     http_fail(request, 404, "unknown_region",
               "parameter \"region\" is invalid: the network has no region %" PRIu64
-              "; 'enr members' lists the region of each node",
+              "; 'enr status members -v' lists the region of each node",
               region->value.value);
     return false;
 }

@@ -203,7 +203,7 @@ spec:
               required: [invitationSecretRef]
               properties:
                 invitationSecretRef:
-                  description: The invitation that "enr share" has printed in the other network.
+                  description: The invitation that "enr partner share" has printed in the other network.
                   type: object
                   required: [name]
                   properties:

@@ -66,7 +66,7 @@ spec:
             - {name: data, mountPath: /data}
         - name: operator
           image: enr
-          command: [enr, operator, --config, /data/enr/enr.toml]
+          command: [enr, admin, operator, --config, /data/enr/enr.toml]
           resources: {requests: {cpu: 10m, memory: 32Mi}}
           securityContext: *restricted
           volumeMounts:

@@ -265,7 +265,8 @@ static void draft_revocation(dol_Context *ctx, void *data)
     if ((call->error = check_revocation(ctx, call)))
         return;
     if (!resolve_nodes(ctx, roster->peers, options->undo ? options->undo : "", &undo)) {
-        call->error = "--undo names an unknown or ambiguous node; 'enr members' lists the nodes";
+        call->error =
+            "--undo names an unknown or ambiguous node; 'enr status members' lists the nodes";
         return;
     }
     trust_statements_Cutoff heads = stored_cutoff(ctx, roster->logs, options->target->id, false);

@@ -9,9 +9,11 @@
 
 #include <trust/actions.h>
 
+enum { NODE_SECRET_BYTES = 16 };
+
 /* The contents of a token. The struct has no padding, and a token is its bytes in hexadecimal. */
 typedef struct node_Token {
-    uint8_t secret[16];
+    uint8_t secret[NODE_SECRET_BYTES];
     uint8_t inviter_id[NODE_ID / 2];
     uint8_t inviter_key[NODE_ID / 2]; /* the fingerprint of the inviter's current key */
     uint8_t network[NODE_NETWORK];

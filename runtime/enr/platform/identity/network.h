@@ -33,8 +33,8 @@ typedef struct node_Network {
     uint64_t region, created_ms;
     /* The initial credits of the founder, and of its region's revival pool. */
     uint64_t balance, reserve;
-    /* The number of times that `enr recover` has run, which is the generation minus one. While it
-       is 0, the next two fields are derived, and there are no successors. */
+    /* The number of times that `enr admin recover` has run, which is the generation minus one.
+       While it is 0, the next two fields are derived, and there are no successors. */
     uint64_t recoveries;
     uint8_t origin[NODE_NETWORK]; /* the id of the first generation */
     char founder_id[NODE_ID + 1];

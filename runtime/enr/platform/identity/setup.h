@@ -14,7 +14,8 @@ typedef struct node_Setup {
     const char *name;             /* NULL selects the host name */
     uint64_t region;
     bool founds_region; /* implied for the founder of a network */
-    /* Set only by `enr follow`: the path of the node's key, and the generation that it leaves. */
+    /* Set only by `enr admin follow`: the path of the node's key, and the generation that it
+     * leaves. */
     const char *old_key;
     const node_Network *old_network;
     node_RegionSizes sizes; /* only for the founder of a network */

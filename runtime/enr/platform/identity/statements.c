@@ -133,7 +133,7 @@ static bool decode_own(dol_Context *ctx, const node_Network *network, const tlog
     dol_json_read(ctx, &trust_statements_StatementEntry_type,
                   (dol_String){entry->json, entry->json_len}, &parsed);
     *statement = parsed.statement;
-    /* The kind must match, so that a statement cannot hide from 'enr audit'. */
+    /* The kind must match, so that a statement cannot hide from 'enr admin audit'. */
     if (!dol_valid(ctx, &trust_statements_StatementEntry_type, &parsed) ||
         strcmp(entry->kind, node_statement_kind(statement)) != 0)
         return false;

@@ -7,6 +7,7 @@ libnode_a_SOURCES += \
     runtime/enr/platform/net/inbox.c runtime/enr/platform/net/inbox.h \
     runtime/enr/platform/net/interfaces.c runtime/enr/platform/net/interfaces.h \
     runtime/enr/platform/net/join.c runtime/enr/platform/net/join.h \
+    runtime/enr/platform/net/pairing.c runtime/enr/platform/net/pairing.h \
     runtime/enr/platform/net/lane.c \
     runtime/enr/platform/net/link.c runtime/enr/platform/net/link.h \
     runtime/enr/platform/net/link_datagram.c runtime/enr/platform/net/link_internal.h \

@@ -18,7 +18,8 @@ typedef enum node_StreamMessageType {
     NODE_LOG,         /* a message of tlog/sync.h */
     NODE_PROBE,       /* a datagram that tests a path; see paths/probes.c */
     NODE_RELAY,       /* a message or datagram to forward; see paths/relay.c */
-    NODE_INSTANCE     /* identifies the sending process; see node/duplicates.h */
+    NODE_INSTANCE,    /* identifies the sending process; see node/duplicates.h */
+    NODE_PAIR         /* a step of net/pairing.h */
 } node_StreamMessageType;
 
 #endif

@@ -311,7 +311,7 @@ static void expire_roots(const tlog_Store *store, uint64_t now_ms)
     node_bytes_free(&dates);
 }
 
-/* A command that reads the logs, such as `enr backup`, has a shared lock on the directory. */
+/* A command that reads the logs, such as `enr admin backup`, has a shared lock on the directory. */
 bool tlog_collect(tlog_Store *store, uint64_t now_ms)
 {
     int fd = open(store->directory, O_RDONLY | O_CLOEXEC);

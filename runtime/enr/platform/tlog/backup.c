@@ -81,8 +81,9 @@ static bool copy_log(tlog_Store *store, const tlog_Log *log, const char *parent)
 
 bool tlog_check_loaded(tlog_Store *store)
 {
-    return !store->damaged.len || tlog_fail(store, "logs/%s is damaged; run 'enr audit verify'",
-                                            (char *)store->damaged.data);
+    return !store->damaged.len ||
+           tlog_fail(store, "logs/%s is damaged; run 'enr admin audit verify'",
+                     (char *)store->damaged.data);
 }
 
 bool tlog_is_empty(const tlog_Store *store)

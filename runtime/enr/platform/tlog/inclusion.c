@@ -60,7 +60,7 @@ static const char *verify(const JsonValue *object, tlog_Inclusion *found)
         !get_base64(object, "checkpoint", note, sizeof note, &note_len) ||
         !get_base64(object, "key", &found->key, sizeof found->key, &key_len) ||
         key_len != sizeof found->key || path_len % sizeof *proof.hashes)
-        return "this is not a proof from 'enr audit --proof'";
+        return "this is not a proof from 'enr admin audit --proof'";
     proof.count = path_len / sizeof *proof.hashes;
     if (!tlog_open_note(note, note_len, &found->key, NULL, &found->checkpoint))
         return "the checkpoint's signature is invalid";

@@ -30,7 +30,8 @@ bool tlog_fail(tlog_Store *store, const char *format, ...)
 bool tlog_fail_io(tlog_Store *store, const char *verb, const char *path)
 {
     return tlog_fail(store, "cannot %s %s: %s", verb, path,
-                     errno == EBADMSG ? "it is damaged; run 'enr audit verify'" : strerror(errno));
+                     errno == EBADMSG ? "it is damaged; run 'enr admin audit verify'"
+                                      : strerror(errno));
 }
 
 const char *tlog_error(const tlog_Store *store)

@@ -231,9 +231,10 @@ void tlog_verify(tlog_Store *store, tlog_Verification *verification)
         tlog_label(&evidence->name, label);
         if (evidence->is_active &&
             !verification->is_revoked(verification->user, evidence->name.author))
-            problem(check,
-                    "its author has signed two conflicting checkpoints; run 'enr revoke %.8s'",
-                    evidence->name.author);
+            problem(
+                check,
+                "its author has signed two conflicting checkpoints; run 'enr admin revoke %.8s'",
+                evidence->name.author);
     }
     verify_roots(check);
     report_set_aside(check);

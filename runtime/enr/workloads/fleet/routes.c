@@ -144,7 +144,7 @@ static void post_load(void *state, const host_Request *request)
         get_status(state, request);
     else
         http_fail(request->http, 404, "unknown_model",
-                  "the fleet cannot load that model; see 'enr fleet'");
+                  "the fleet cannot load that model; see 'enr status fleet'");
 }
 
 const host_Route fleet_routes[] = {

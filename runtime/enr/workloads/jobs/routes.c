@@ -107,7 +107,7 @@ static bool resolve_nodes(const Host *host, http_Request *http, dol_List_String 
         const node_Peer *peer = node_peer_find(host->peers, name, &other);
         if (!peer || peer->revoked || other) {
             http_fail(http, 404, "unknown_node",
-                      "\"%s\" does not name exactly one member; see 'enr members'", name);
+                      "\"%s\" does not name exactly one member; see 'enr status members'", name);
             return false;
         }
         nodes.data[i] = dol_str(peer->id);

@@ -65,7 +65,7 @@ static bool reads_spaces(const Spirits *spirits, const Spirit *spirit, char why[
     for (uint32_t i = 0; i < spaces.len; i++)
         if (!host_may_read(host, node_self(host->peers), spaces.data[i])) {
             node_format(why, ERROR_BYTES,
-                        "this node may not read the space %.*s; see 'enr access list'",
+                        "this node may not read the space %.*s; see 'enr admin access list'",
                         (int)spaces.data[i].len, spaces.data[i].data);
             return false;
         }

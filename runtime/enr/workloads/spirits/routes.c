@@ -237,7 +237,7 @@ static void post_run(http_Request *http, void *user)
         return;
     if (node && (!peer || other || peer->revoked))
         http_fail(http, 404, "unknown_node",
-                  "\"%s\" names no member, or several; see 'enr members'", node);
+                  "\"%s\" names no member, or several; see 'enr status members'", node);
     else if (budget && !span_number((Span){budget, strlen(budget)}, &order.budget.value))
         http_fail(http, 400, "invalid_parameter", "parameter budget: expected a number of credits");
     else

@@ -7,5 +7,5 @@
 # Tests suspend, boots with wrong clocks and a power cut on real processes.
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    timeout 200 enr chaos --real "$srcdir/tests/runtime/enr/chaos/clocks.dol" &&
+    timeout 200 enr dev chaos --real "$srcdir/tests/runtime/enr/chaos/clocks.dol" &&
     echo "ok the nodes recover"

@@ -5,4 +5,4 @@
 # Tests the actions CorruptChunk and ForkLog on simulated machines.
 set -u
 ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    enr chaos --seed 1 "$srcdir/tests/runtime/enr/chaos/damage.dol" && echo "ok the nodes recover"
+    enr dev chaos --seed 1 "$srcdir/tests/runtime/enr/chaos/damage.dol" && echo "ok the nodes recover"

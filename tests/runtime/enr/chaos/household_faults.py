@@ -2,7 +2,7 @@
 # CHECKS: 6
 # SLOW
 # NEEDS: enr:spirits make
-"""`enr chaos household` fails if faults that the daemon once had are put back."""
+"""`enr dev chaos household` fails if faults that the daemon once had are put back."""
 import os
 import pathlib
 import subprocess

@@ -5,7 +5,7 @@
 # This test fails at times; see "Known fault" in docs/enr/design/simulation.md.
 set -u
 for run in 1 2; do
-    enr chaos household --seed 1 >"$scratch/$run" 2>&1 &
+    enr dev chaos household --seed 1 >"$scratch/$run" 2>&1 &
 done
 wait
 grep -q '^passed' "$scratch/1" && diff "$scratch/1" "$scratch/2" >&2 || printf 'not '

@@ -5,5 +5,5 @@
 # Tests the actions FailPath and ChangeAddress in the simulator.
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    enr chaos --seeds 2 "$srcdir/tests/runtime/enr/chaos/paths.dol" &&
+    enr dev chaos --seeds 2 "$srcdir/tests/runtime/enr/chaos/paths.dol" &&
     echo "ok the scenarios pass"

@@ -7,7 +7,7 @@
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime
 export TMPDIR ENR_SPECS ENR_INCLUDE
-timeout 300 enr chaos --real runtime/enr/chaos/faults.dol >"$scratch/out" 2>&1
+timeout 300 enr dev chaos --real runtime/enr/chaos/faults.dol >"$scratch/out" 2>&1
 if [ $? = 0 ] && [ "$(grep -c '^passed' "$scratch/out")" = 2 ] &&
     grep -q 'is no longer partitioned' "$scratch/out" &&
     grep -q 'no longer delays its responses' "$scratch/out"; then

@@ -8,5 +8,5 @@
 # tests/runtime/enr/sim/enr.sh simulates the same scenario.
 set -u
 TMPDIR=$scratch ENR_SPECS=$srcdir/specs ENR_INCLUDE=$srcdir/runtime \
-    timeout 200 enr chaos --real "$srcdir/docs/examples/chaos/returns.dol" &&
+    timeout 200 enr dev chaos --real "$srcdir/docs/examples/chaos/returns.dol" &&
     echo "ok the nodes recover"

@@ -7,15 +7,15 @@
 set -u
 seeds=2
 [ "$DOLC_TEST_SLOW" = no ] || seeds=4
-if enr chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
+if enr dev chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
 else
     cat "$scratch/table"
     echo "not ok every scenario passes"
 fi
 # Scenario 8 has the widest range of faults. A run must not depend on earlier runs in its process.
-state=$(enr chaos 8 --seed 2 | sed -n '$s/.*state //p')
-enr chaos 8 --seeds 2 --jobs 1 --json "$scratch/both" >/dev/null
+state=$(enr dev chaos 8 --seed 2 | sed -n '$s/.*state //p')
+enr dev chaos 8 --seeds 2 --jobs 1 --json "$scratch/both" >/dev/null
 if [ -n "$state" ] && grep -q "\"$state\"" "$scratch/both"; then
     echo "ok a run is reproducible from its seed"
 else

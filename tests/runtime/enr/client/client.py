@@ -19,8 +19,8 @@ with scenario() as lab:
     ).succeeds())
 
     port = lab.port()
-    up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600, "--idle", "--quiet")
-    data = lab.require("enr up starts", until(lambda: up.result().find("Data directory: (.*)")))
+    up = lab.spawn(ENR, "dev", "up", "--nodes", 3, "--port", port, "--seconds", 600, "--idle", "--quiet")
+    data = lab.require("enr dev up starts", until(lambda: up.result().find("Data directory: (.*)")))
     directories = [f"{data}/node{number}" for number in (1, 2, 3)]
     leader = directories[(int(up.result().find(r"http://127.0.0.1:(\d+)/")) - port) // 2]
     # One node can buy from another only after that.

@@ -3,7 +3,7 @@
 # WAITS
 # LONG
 # NEEDS: enr:node namespaces
-"""'enr backup' on a node without a replica of the ledger. Its key is all that it has to lose."""
+"""'enr admin backup' on a node without a replica of the ledger. Its key is all that it has to lose."""
 from cluster.common import restore
 from lab import scenario, until
 

@@ -53,7 +53,7 @@ def damage(path, offset, count=1):
         file.write(bytes(byte ^ 0xFF for byte in data))
 
 
-# ---- enr recover and enr follow ----
+# ---- enr admin recover and enr admin follow ----
 
 def destroy(*nodes):
     for node in nodes:
@@ -62,7 +62,7 @@ def destroy(*nodes):
 
 
 def plan(node):
-    """Returns what `enr recover` would do."""
+    """Returns what `enr admin recover` would do."""
     return node.json("recover", "--dry-run")
 
 

@@ -27,7 +27,7 @@ with scenario(on_machines=True) as lab:
 
     lab.verify("an old node explains why it is refused, and how to follow",
                until(lambda: leaf.has_finding("superseded"))
-               and leaf.enr("status").succeeds("enr follow")
+               and leaf.enr("status").succeeds("enr admin follow")
                and leaf.has_logged("recovery.superseded"))
     lab.verify("an old node neither connects nor follows by itself",
                len(founder.status()["peers"]) == 1 and leaf.runs()

@@ -28,7 +28,7 @@ with scenario(on_machines=True) as lab:
     old_id, network, of_founder = node.id, node.read("network"), plan(node)["balances"][first.id]
 
     lab.verify("the status points to the command", until(lambda: node.has_finding("no_quorum"))
-               and node.enr("status").succeeds("enr recover"))
+               and node.enr("status").succeeds("enr admin recover"))
     lab.verify("a running node is not recovered",
                node.enr("recover", "--yes").fails("stop the node"))
     node.stop()

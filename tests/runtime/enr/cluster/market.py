@@ -22,9 +22,9 @@ def sell():
 
 
 def leaves_or_pays():
-    """Follows the advice of enr leave."""
+    """Follows the advice of enr admin leave."""
     result = seller.enr("leave")
-    if amount := result.find(r"run 'enr pay NODE (\d+)'"):
+    if amount := result.find(r"run 'enr credits pay NODE (\d+)'"):
         seller.pays(founder, amount)
     return result.succeeds()
 

@@ -37,7 +37,7 @@ with scenario(on_machines=True) as lab:
                old.enr("pay", payer.id, 5).returncode in (1, 3))
     lab.switch.configure(f"ip link set {old.machine.port} up")
     until(lambda: not old.is_leader())
-    credits = payee.enr("status").find(r"It has (\d+) credits")
+    credits = payee.enr("status", "-v").find(r"It has (\d+) credits")
     lab.verify("after the partition heals, all replicas agree",
                until(lambda: "" != replica(first) == replica(second) == replica(third)))
     lab.verify("it has the payments that it missed", f" {credits} " in replica(old))

@@ -41,7 +41,7 @@ with scenario(on_machines=True) as lab:
                 until(lambda: batch_ends("paid")) and until(lambda: purchase().succeeds()))
 
     pause(payer)
-    lab.verify("enr pay says that it waits for a node that hangs",
+    lab.verify("enr credits pay says that it waits for a node that hangs",
                payer.enr("pay", "--timeout", 2, payee.id, 7).exits(2, "does not respond; waiting"))
     lab.verify("so do other commands, on a terminal", b"waiting up to" in notice_on_a_terminal())
 
@@ -50,12 +50,12 @@ with scenario(on_machines=True) as lab:
     lab.require("node 2 restarts", payer.start())
     lab.verify("without a quorum, the outcome of a repeated payment is unknown",
                batch_ends("unknown"))
-    lab.verify("enr pay exits with 3 and prints how to look the key up",
-               purchase("--timeout", 2).exits(3, re.escape(r"enr payment 'it'\''s 78'")))
+    lab.verify("enr credits pay exits with 3 and prints how to look the key up",
+               purchase("--timeout", 2).exits(3, re.escape(r"enr credits payment 'it'\''s 78'")))
     lab.verify("without a quorum, a lookup does not report that the key is unused",
                payer.enr("payment", 77, "--timeout", 2).exits(3))
-    lost_key = payer.enr("pay", "--timeout", 2, payee.id, 7).find("^ *enr payment (.*)")
-    lab.verify("enr pay makes a key", lost_key)
+    lost_key = payer.enr("pay", "--timeout", 2, payee.id, 7).find("^ *enr credits payment (.*)")
+    lab.verify("enr credits pay makes a key", lost_key)
     lab.verify("an unknown outcome is reported with its cause",
                until(lambda: payer.has_finding("no_quorum"))
                and payer.enr("payment", 77, "--timeout", 1).exits(3, "majority .* is unreachable"))
@@ -65,14 +65,14 @@ with scenario(on_machines=True) as lab:
                health["problems"] == ["no_quorum"] and doctor.exits(1)
                and not doctor.says("enr doctor"))
 
-    late = payer.machine.spawn(ENR, "pay", "--timeout", 55, "--key", 79, founder.id, 100)
-    lab.require("enr pay waits", until(lambda: late.result().says("retrying")))
+    late = payer.machine.spawn(ENR, "credits", "pay", "--timeout", 55, "--key", 79, founder.id, 100)
+    lab.require("enr credits pay waits", until(lambda: late.result().says("retrying")))
     payer.kill()
     payer.machine.reconnect()
     lab.require("node 2 restarts", payer.start())
     code = late.finish().returncode
     # The payee may not be known to be alive yet, in which case the payment is refused.
-    lab.verify("enr pay retries across a restart of its node, and a lookup agrees",
+    lab.verify("enr credits pay retries across a restart of its node, and a lookup agrees",
                code in (0, 1) and payer.enr("payment", 79).exits(code))
     lab.verify("a payment that never reached the ledger is refused for good",
                until(lambda: payer.enr("payment", lost_key).exits(1))

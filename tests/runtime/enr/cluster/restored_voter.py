@@ -10,7 +10,7 @@ from lab import pay_each_other, scenario, until
 
 with scenario(on_machines=True) as lab:
     nodes = first, node, third = lab.network(3)
-    lab.require("enr backup", node.enr("backup", lab.path("backup")).succeeds()
+    lab.require("enr admin backup", node.enr("backup", lab.path("backup")).succeeds()
                 and until(lambda: first.pays(node, 100)))
     node.kill()
     restore(node, lab.path("backup"))
@@ -30,6 +30,6 @@ with scenario(on_machines=True) as lab:
                node.start() and until(lambda: node.has_logged("raft.log_unverified")))
     while_running = node.enr("log", "trust")
     node.stop()
-    lab.verify("after 'enr log trust' on the stopped node, two voters pay",
+    lab.verify("after 'enr admin log trust' on the stopped node, two voters pay",
                while_running.fails() and node.enr("log", "trust").succeeds() and node.start()
                and pay_each_other(first, node))

@@ -21,7 +21,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("the last messages of the removed voter cause no warning",
                not node.has_logged("net.message_refused"))
     backup = lab.path("backup")
-    lab.require("enr backup", node.enr("backup", backup).succeeds())
+    lab.require("enr admin backup", node.enr("backup", backup).succeeds())
     lab.verify("a running node is not restored",
                node.enr("restore", backup).fails("already running"))
     node.stop()

@@ -48,7 +48,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("payments cross between the two regions",
                pays(first, eighth, 5000) and gets(first, eighth, 5000)
                and pays(eighth, second, 1000) and gets(eighth, second, 10900))
-    lab.verify("'enr log verify' and 'enr backup' find the log of the new region",
+    lab.verify("'enr admin log verify' and 'enr admin backup' find the log of the new region",
                seventh.enr("log", "verify").succeeds("records are valid")
                and seventh.enr("backup", lab.path("backup")).succeeds()
                and any(lab.path("backup").glob("ledger*.wal")))

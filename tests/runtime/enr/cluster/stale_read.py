@@ -34,7 +34,7 @@ with scenario(on_machines=True) as lab:
         lambda: reads(third, lambda _, total, age: total == paid and age is not None, "--stale")))
     lab.verify("a node without a replica has a stale copy with an age", until(lambda: reads(
         leaf, lambda source, total, age: (source, total) == ("snapshot", paid) and age is not None,
-        "--stale")) and leaf.enr("status").succeeds("It has 1000 credits, according to .* s old"))
+        "--stale")) and leaf.enr("status", "-v").succeeds("It has 1000 credits, according to .* s old"))
     lab.verify("it has no copy of the order books",
                leaf.enr("market", "--stale").fails("only the voters"))
 
@@ -50,7 +50,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("the text of a stale read states its age", third.enr("balance", "--stale").succeeds(
         f"^{second.id} +1000 ", r"^Stale read: .* is up to \d+ s old"))
     lab.verify("the status states the age too",
-               third.enr("status").succeeds(r"credits, according to .* \d\d s old")
+               third.enr("status", "-v").succeeds(r"credits, according to .* \d\d s old")
                and third.status()["ledger"]["age_ms"] >= 9000)
 
     third.machine.reconnect()

@@ -137,7 +137,7 @@ def an_apply_publishes_neither_a_secret_nor_a_file_that_is_no_model(lab):
 
     write_model(origin.path)
     expect(node.enr("apply", desired).returncode == 0, "the model is refused")
-    expect(not json.loads(node.enr("plan", desired, "--json").stdout)["changed"],
+    expect(not json.loads(node.enr("apply", "--dry-run", desired, "--json").stdout)["changed"],
            "the source is not recognized")
     for path in pathlib.Path(node.directory).rglob("*"):
         expect(not path.is_file() or b"hunter2" not in path.read_bytes(), f"{path} has the secret")

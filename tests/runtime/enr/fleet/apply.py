@@ -49,7 +49,8 @@ def write(lab, text, name="fleet.toml"):
 
 
 def run(lab, command, text, *options):
-    return json.loads(succeeds(lab.nodes[0].enr(command, write(lab, text), "--json", *options)))
+    words = ["apply", "--dry-run"] if command == "plan" else [command]
+    return json.loads(succeeds(lab.nodes[0].enr(*words, write(lab, text), "--json", *options)))
 
 
 def steps(result):
@@ -80,7 +81,7 @@ def a_model_is_explained_split_kept_and_removed(lab):
 
     second = model_host(lab, 90)
     expect(until(lambda: ("place", "model", "m") in steps(run(lab, "plan", MODEL))), "no split is planned")
-    expect("split over" in succeeds(first.enr("plan", write(lab, MODEL))), "the plan does not name the nodes")
+    expect("split over" in succeeds(first.enr("apply", "--dry-run", write(lab, MODEL))), "the plan does not name the nodes")
     expect(not fleet(first)["models"] and "m.gguf" not in succeeds(first.enr("file", "list")),
            "a plan has changed something")
 

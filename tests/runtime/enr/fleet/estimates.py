@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # NEEDS: enr:gateway
-"""Compares the memory that `enr plan` expects, from a header alone, with llama.cpp's own figures."""
+"""Compares the memory that `enr apply --dry-run` expects, from a header alone, with llama.cpp's own figures."""
 import json
 import pathlib
 import re
@@ -32,7 +32,7 @@ def estimates_are_within_15_percent(lab):
         for context, measured in sizes.items():
             model = {"name": "m", "file": f"{hub.url}/a/b/resolve/main/x.gguf", "context": context}
             manifest.write_text(json.dumps({"models": [model]}))
-            text = node.enr("plan", manifest).output
+            text = node.enr("apply", "--dry-run", manifest).output
             planned = int(expect(re.search(r"it needs (\d+) MB on", text), text)[1])
             expect(abs(planned - measured) <= 0.15 * measured, f"{name}, {context}: {planned} MB, not {measured}")
 

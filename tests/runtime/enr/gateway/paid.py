@@ -89,7 +89,7 @@ def a_member_without_credits_is_told_how_to_get_some(lab):
     stub = engine(lab)
     seller, buyer = machine(lab, "seller", stub, settings=PRICE), machine(lab, "buyer")
     answer = await_status(buyer, 402)
-    expect(b"enr pay buyer" in answer.raw and not stub.calls, str(answer))
+    expect(b"enr credits pay buyer" in answer.raw and not stub.calls, str(answer))
     expect(until(lambda: seller.pay(buyer.id, 10_000) == "paid"), "the founder cannot pay")
     await_status(buyer, 200)
 

@@ -448,7 +448,7 @@ def a_node_runs_its_gateway(lab):
     lab.cleanups.append(released.set)
 
     def await_status(text):
-        assert until(lambda: text in gateway.enr("status").output), gateway.enr("status").output
+        assert until(lambda: text in gateway.enr("status", "-v").output), gateway.enr("status", "-v").output
     await_status("The fleet is present and waiting for you.")
     connections = [gateway.send(chat()) for _ in range(2)]
     await_status("studio              Working hard: m\n")

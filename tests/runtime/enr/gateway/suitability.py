@@ -135,7 +135,7 @@ def the_same_weights_under_two_names_are_one_model(lab):
     answer = ask(client, model="smol")
     expect(TEXT in answer.raw.decode() and second.bodies[-1]["model"] == "SmolLM2-Q4.gguf" and not pirate.prompts, str(answer))
     expect(until(lambda: "tower" in str(client.status()["gateway"]["notices"]) and "smol" in str(client.status()["gateway"]["notices"])), "no notice")
-    expect(client.enr("access", "model", "smol", "client").succeeds(), "enr access")
+    expect(client.enr("access", "model", "smol", "client").succeeds(), "enr admin access")
     expect(ask(client, model="smol").status != 200 and len(second.calls) == 1 and tower.runs(), "another name evades a limit")
 
 
@@ -150,7 +150,7 @@ def vectors_never_come_from_two_sets_of_weights(lab):
     expect(client.enr("models").says("different weights"), "they are not shown")
     machine(lab, "attic", ollama(lab, weights=weights))
     await_providers(client, 3)
-    expect(client.enr("access", "model", "m", "client,attic").succeeds(), "enr access")
+    expect(client.enr("access", "model", "m", "client,attic").succeeds(), "enr admin access")
     await_status(client, 200, path="/v1/embeddings", input="x")
 
 

@@ -8,7 +8,7 @@
 . runtime/enr/history/checker.inc
 export TMPDIR="$scratch" ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 
-timeout 300 enr chaos --real --nodes 6 --regions 2 --history "$scratch/history" \
+timeout 300 enr dev chaos --real --nodes 6 --regions 2 --history "$scratch/history" \
     runtime/enr/history/faults.dol >"$scratch/verdicts" 2>&1
 verdict "every fault has an effect, and the nodes recover" $?
 is_linearizable "$scratch/history"

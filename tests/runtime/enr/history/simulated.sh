@@ -6,7 +6,7 @@
 . runtime/enr/history/checker.inc
 
 for seed in $(seq "${SEEDS:-2}"); do
-    enr sim --nodes 9 --regions 2 --seconds 70 --seed "$seed" --loss 2 --history "$scratch/history" \
+    enr dev sim --nodes 9 --regions 2 --seconds 70 --seed "$seed" --loss 2 --history "$scratch/history" \
         --partition nexus@5+12 --pause nexus@20+6 --kill nexus@30+5 --partition-in nexus@38+7 \
         --partition 40%@48+8 --kill 100%@60+2 >"$scratch/verdicts" 2>&1 &&
         is_linearizable "$scratch/history"

@@ -54,7 +54,7 @@ def a_retired_founder_leaves_everything_behind(lab):
     founder.kill()
     expect(until(lambda: not second.peer(founder.id)["connected"]), "the link stays")
     refused = second.enr("revoke", "n1")
-    expect(refused.exits(1, "API key family", "file photos", "Spirit counter", "enr retire"), refused.output)
+    expect(refused.exits(1, "API key family", "file photos", "Spirit counter", "enr admin retire"), refused.output)
     expect(does(second, "retire", "n1").says("is retired"), "not retired")
     await_mesh([second, third])
     estate.is_whole(second, third)

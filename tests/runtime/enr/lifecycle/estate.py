@@ -95,7 +95,7 @@ class Estate:
         does(self.partner, "memory", "add", "theirs", "a note of the partner")
         for lender, borrower, name, space in (admin, self.partner, "us", "home"), (self.partner, admin, "friend", "theirs"):
             shared = does(lender, "share", "friend" if lender is admin else "us", "--spaces", space)
-            does(borrower, "federate", shared.find(r"^enr federate (\S+)"), "--name", name)
+            does(borrower, "federate", shared.find(r"^enr partner federate (\S+)"), "--name", name)
 
     def run_spirit(self, node):
         """Returns how often the Spirit has run according to its store, or 0."""

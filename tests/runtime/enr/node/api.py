@@ -31,7 +31,7 @@ called = set()
 
 def require(condition):
     """Waits for something without which the remaining steps cannot run."""
-    return expect(until(condition), lambda: f"timed out; enr up has printed {up.result().output}")
+    return expect(until(condition), lambda: f"timed out; enr dev up has printed {up.result().output}")
 
 
 def data_dir(node=1):
@@ -284,7 +284,7 @@ def keys_files_fleet_and_partners():
     has("the fleet", call("GET", "/v1/fleet")[1]["services"][0], manager="test", ready=False)
     fails(400, "invalid_declaration", "belongs to", "POST", "/v1/fleet/plan",
           declaration.replace("test", "other"))
-    fails(404, "unknown_model", "enr fleet", "POST", "/v1/fleet/load?model=m")
+    fails(404, "unknown_model", "enr status fleet", "POST", "/v1/fleet/load?model=m")
     invited = post("/v1/partners/share", '{"name": "lab", "caveats": ["models = m"]}')
     fails(403, "invitation_refused", "itself", "POST", "/v1/partners/federate",
           json.dumps({"invitation": invited["invitation"]}))
@@ -338,7 +338,7 @@ def documentation():
 
 with contextlib.closing(Lab()) as lab:
     scratch, first_port = lab.directory, lab.port()
-    up = lab.spawn(ENR, "up", "--nodes", "3", "--port", str(first_port), "--idle", "--quiet",
+    up = lab.spawn(ENR, "dev", "up", "--nodes", "3", "--port", str(first_port), "--idle", "--quiet",
                    environment={"TMPDIR": scratch})
     spec = json.loads(require(lambda: send("GET", "/v1/openapi.json")[1]))
     token = open(f"{data_dir()}/api.token").read()

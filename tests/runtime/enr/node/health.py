@@ -49,7 +49,7 @@ def entropy_is_measured_and_widens_the_quote(lab):
     b.kill()
     c.kill()
     expect(until(lambda: a.state()["entropy"]["temporal"] >= 2), "the lost quorum does not count")
-    expect(re.search(r"and [2-9]\.\d \(temporal\)", a.enr("status").output), "enr status omits it")
+    expect(re.search(r"and [2-9]\.\d \(temporal\)", a.enr("status", "-v").output), "enr status omits it")
 
 
 def accuse_falsely(lab, septal):

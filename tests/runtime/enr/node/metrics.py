@@ -30,7 +30,7 @@ with scenario() as lab:
                run("promtool", "test", "rules", tests).succeeds())
 
     port, *node_ports = (lab.port() for _ in range(7))
-    lab.spawn(ENR, "up", "--nodes", 3, "--port", node_ports[0], "--seconds", 600, "--quiet")
+    lab.spawn(ENR, "dev", "up", "--nodes", 3, "--port", node_ports[0], "--seconds", 600, "--quiet")
     targets = [f"127.0.0.1:{http}" for http in node_ports[1::2]]
     lab.path("prometheus.yml").write_text(json.dumps({
         "global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": [rules],

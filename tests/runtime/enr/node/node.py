@@ -120,7 +120,7 @@ def growth(lab):
                lab.join(first, invitation=invitation).joined.exits(2, "used already"))
     second.start(environment={"ENR_RECORD": str(second.path("record"))})
     until(lambda: first.accepts(second))
-    name = lab.require("enr members lists the node", first.enr("members").find(
+    name = lab.require("enr status members lists the node", first.enr("members").find(
         f"^({second.enr('status').stdout.splitlines()[0]}) "))
     lab.verify("the new node is paid", until(lambda: first.enr("pay", name, 25).succeeds()))
     return first, second, name
@@ -145,8 +145,8 @@ def requests(lab, node, name):
         node.enr(*command, -5).exits(2, "^enr: '-5': an amount cannot be negative")
         for command in (["pay", name], ["reserve", name], ["pay"], ["price", name, name])))
     lab.verify("all gates are open", node.enr("gates").says("All gates are open"))
-    top = lab.spawn(ENR, "top", "--config", node.config)
-    lab.verify("enr top shows who is there",
+    top = lab.spawn(ENR, "status", "top", "--config", node.config)
+    lab.verify("enr status top shows who is there",
                until(lambda: top.result().says(f"^{name} +[a-z0-9-]* +Alive")))
     top.stop()
 

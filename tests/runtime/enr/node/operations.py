@@ -37,7 +37,7 @@ def start(node, command="enr node"):
 
 
 def name_of(node):
-    return node.enr("status").stdout.splitlines()[0]
+    return node.json("status")["id"]
 
 
 def listed_as(state):
@@ -45,8 +45,8 @@ def listed_as(state):
 
 
 def form_a_network():
-    result = fourth.machine.run(*documented("enr up", "--seconds 1"))
-    lab.verify("enr up", result.says("5 nodes run"))
+    result = fourth.machine.run(*documented("enr dev up", "--seconds 1"))
+    lab.verify("enr dev up", result.says("5 nodes run"))
     check(first, "enr init", "enr join 10.0.0.1:7946")
     lab.verify("enr node", start(first) and until(first.is_leader))
     for node in second, third:
@@ -59,23 +59,23 @@ def form_a_network():
 
 def every_day():
     check(first, "enr status", "is a voter")
-    check(first, "enr members", listed_as("Alive"))
-    check(first, "enr balance", f"^{values['BUYER']} +1000000 ")
-    check(first, "enr gates", "All gates are open")
-    check(first, "enr price BUYER SELLER", "100 for the seller")
-    check(third, "enr price BUYER SELLER", "100 for the seller")
-    check(first, "enr pay NODE 25", "Paid 25 credits")
-    check(third, "enr balance NODE", f"^{values['NODE']} +25 ")
-    check(first, "enr balance --stale", "^Stale read: .* s old")
-    result = check(first, "enr reserve NODE 25", "Reserved 25 credits")
-    values["RESERVATION"] = result.find("^ *enr pay (.*)")
-    check(first, "enr pay RESERVATION", "Paid 25 credits")
-    check(first, "enr ask cpu 5 12", "5 units are open")
-    check(first, "enr bid cpu 5 12", "5 units are open")  # a self-trade cancels the ask
+    check(first, "enr status members", listed_as("Alive"))
+    check(first, "enr credits balance", f"^{values['BUYER']} +1000000 ")
+    check(first, "enr status gates", "All gates are open")
+    check(first, "enr credits price BUYER SELLER", "100 for the seller")
+    check(third, "enr credits price BUYER SELLER", "100 for the seller")
+    check(first, "enr credits pay NODE 25", "Paid 25 credits")
+    check(third, "enr credits balance NODE", f"^{values['NODE']} +25 ")
+    check(first, "enr credits balance --stale", "^Stale read: .* s old")
+    result = check(first, "enr credits reserve NODE 25", "Reserved 25 credits")
+    values["RESERVATION"] = result.find("^ *enr credits pay (.*)")
+    check(first, "enr credits pay RESERVATION", "Paid 25 credits")
+    check(first, "enr market ask cpu 5 12", "5 units are open")
+    check(first, "enr market bid cpu 5 12", "5 units are open")  # a self-trade cancels the ask
     check(first, "enr market", "bid +5 units for +12 credits")
-    check(first, "enr log verify", "records are valid")
-    top = first.machine.spawn(*documented("enr top"))
-    lab.verify("enr top", until(lambda: top.result().says(listed_as("Alive"))))
+    check(first, "enr admin log verify", "records are valid")
+    top = first.machine.spawn(*documented("enr status top"))
+    lab.verify("enr status top", until(lambda: top.result().says(listed_as("Alive"))))
     top.stop()
     [query] = (command for command in COMMANDS if command.startswith("sqlite3"))
     # The SQL export lags behind the ledger.
@@ -84,7 +84,7 @@ def every_day():
 
 
 def maintenance():
-    check(first, "enr drain", "can be stopped")
+    check(first, "enr admin drain", "can be stopped")
     lab.verify("a drained node can still pay", first.pays(second, 5))
     lab.verify("nothing is bought from a drained node", second.enr("pay", first.id, 5).exits(1))
     first.stop()
@@ -101,7 +101,7 @@ def leaked_key():
     lab.verify("a node keeps its key while the new one cannot be written",
                second.enr("rekey").fails() and second.read("node.key") == old_key)
     second.path("node.key.new").rmdir()
-    check(second, "enr rekey", "runs with a new key")
+    check(second, "enr admin rekey", "runs with a new key")
     lab.verify("the node takes part with its new key",
                until(second.is_voter) and until(lambda: second.state()["nexus"]))
     lab.verify("it keeps its id and its credits", second.read("node.key") != old_key
@@ -116,7 +116,7 @@ def leaked_key():
     thief.stop()
     shutil.rmtree(thief.directory)
     values.update(NODE=name_of(third), TIME="1s")
-    check(first, "enr revoke NODE --since TIME", "is revoked")
+    check(first, "enr admin revoke NODE --since TIME", "is revoked")
     lab.verify("a revoked node reports that it is no longer a member",
                until(lambda: third.enr("status", "--json").says('"node.re[fv]'))
                and first.enr("members").says(listed_as("Revoked")))
@@ -136,20 +136,20 @@ def rights():
     check(first, "enr invite --admin", "enr join")
     admit_a_guest()
     # A guest has no replica of the ledger, so it asks the nexus for its balance.
-    check(third, "enr leave", "has left")
+    check(third, "enr admin leave", "has left")
     lab.require("the node exits", until(lambda: not third.runs()))
     admit_a_guest()
-    check(first, "enr promote NODE --root-key FILE", "is now an admin")
-    check(first, "enr revoke NODE --root-key FILE", "is revoked")
+    check(first, "enr admin promote NODE --root-key FILE", "is now an admin")
+    check(first, "enr admin revoke NODE --root-key FILE", "is revoked")
     third.stop()
     values["NODE"] = name_of(second)
-    check(first, "enr vote NODE", "vote")
+    check(first, "enr admin vote NODE", "vote")
 
 
 def trade():
     second.enr("ask", "gpu", 1, 12)
-    values["TRADE"] = first.enr("bid", "gpu", 1, 12).find("run: enr confirm (.*)")
-    check(first, "enr confirm TRADE", "the seller is paid")
+    values["TRADE"] = first.enr("bid", "gpu", 1, 12).find("run: enr market confirm (.*)")
+    check(first, "enr market confirm TRADE", "the seller is paid")
 
 
 def another_region():
@@ -161,7 +161,7 @@ def another_region():
     shutil.rmtree(fourth.directory)
     lab.require("the link ends", until(lambda: not first.peer(fourth.id)["connected"]))
     values["NODE"] = fourth.id
-    check(first, "enr retire NODE", "is retired")
+    check(first, "enr admin retire NODE", "is retired")
 
 
 def single_node(node):
@@ -170,12 +170,12 @@ def single_node(node):
     lab.verify("the limits are part of the network",
                b"sizes 3 20 600" in node.read("network").splitlines())
     lab.require("the node leads", start(node, "ENR_RECORD=FILE enr node") and until(node.is_leader))
-    check(node, "enr backup DIR", "Backed up the node")
+    check(node, "enr admin backup DIR", "Backed up the node")
     node.stop()
-    check(node, "enr replay FILE", "as it was")
+    check(node, "enr dev replay FILE", "as it was")
     log = node.read("ledger.wal")
     node.write("ledger.wal", log[:60] + b"x" + log[61:], "wb")
-    check(node, "enr restore DIR", "Restored the ledger")
+    check(node, "enr admin restore DIR", "Restored the ledger")
 
 
 with scenario(on_machines=True) as lab:

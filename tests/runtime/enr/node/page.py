@@ -36,9 +36,9 @@ def child_for(name):
 
 with scenario() as lab:
     port = lab.port()
-    up = lab.spawn(ENR, "up", "--nodes", 3, "--port", port, "--seconds", 600,
+    up = lab.spawn(ENR, "dev", "up", "--nodes", 3, "--port", port, "--seconds", 600,
                    environment={"TMPDIR": lab.directory})
-    page = lab.require("enr up prints the address of a page",
+    page = lab.require("enr dev up prints the address of a page",
                        until(lambda: up.result().find(r"(http://[0-9.:]*/#token=[0-9a-f]*)")))
     for width in 1100, 500:
         lab.verify(f"the page at {width} pixels", shows(width, HEALTHY))

@@ -4,7 +4,7 @@
 # SLOW
 # NEEDS: enr:gateway openssl etcd
 # OPTIONAL: kube-apiserver kubectl
-# enr operator against a real API server. There is no kubelet, so no pod runs: the server only
+# enr admin operator against a real API server. There is no kubelet, so no pod runs: the server only
 # validates the Deployment, and the operator runs here with the token of its service account.
 # conda-forge has the programs, as kubernetes-server and kubernetes-client.
 set -u

@@ -3,7 +3,7 @@
 # WAITS
 # LONG
 # NEEDS: enr:gateway openssl
-"""enr operator against an API server that misbehaves. kubernetes.sh uses a real one."""
+"""enr admin operator against an API server that misbehaves. kubernetes.sh uses a real one."""
 import http.server
 import json
 import queue

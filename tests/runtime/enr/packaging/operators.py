@@ -1,4 +1,4 @@
-"""Runs enr operator, for kubernetes.py and operator_faults.py."""
+"""Runs enr admin operator, for kubernetes.py and operator_faults.py."""
 import pathlib
 import re
 import subprocess
@@ -11,7 +11,7 @@ class Operator:
         self.token_file = pathlib.Path(lab.directory, "token")
         self.log_file = pathlib.Path(lab.directory, "operator.log")
         self.set_token(token)
-        self.command = [ENR, "operator", "--config", node.config, "--server", server, "--ca-file", ca_file,
+        self.command = [ENR, "admin", "operator", "--config", node.config, "--server", server, "--ca-file", ca_file,
                         "--token-file", self.token_file, "--namespace", "enr", *options]
         self.start()
         lab.cleanups.append(self.kill)

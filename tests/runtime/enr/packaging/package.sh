@@ -35,7 +35,7 @@ verdict "the package can be installed" $?
 chroot "$root" su -s /bin/sh enr -c 'enr init --data-dir /var/lib/enr && enr status --help' \
     >"$scratch/out" 2>&1
 verdict "its user founds a network" $?
-chroot "$root" sh -c 'enr up --nodes 3 --port 9100 --seconds 4' >"$scratch/out" 2>&1
+chroot "$root" sh -c 'enr dev up --nodes 3 --port 9100 --seconds 4' >"$scratch/out" 2>&1
 grep -q '3 nodes run' "$scratch/out"
 verdict "enr runs with the packages that it names" $?
 chroot "$root" dpkg --purge enr >"$scratch/out" 2>&1 && [ ! -e "$root/usr/bin/enr" ]

@@ -26,7 +26,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("the matrix shows the paths between other nodes",
                until(lambda: path_is(first, second, third, "Udp")["rtt_us"] > 0)
                and until(lambda: path_is(first, first, third, "Udp"))
-               and first.enr("status").succeeds("udp [0-9.]*ms +udp [0-9.]*ms"))
+               and first.enr("status", "-v").succeeds("udp [0-9.]*ms +udp [0-9.]*ms"))
     result = first.enr("doctor")
     lab.verify("enr doctor finds no problem in a healthy network",
                result.succeeds() and not result.says("^  - ")

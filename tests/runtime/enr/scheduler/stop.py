@@ -23,7 +23,7 @@ isolate = false # writes to the lab's directory
     [service] = json.loads(node.request("GET", "/v1/services")[1])["services"]
     lab.verify("the API lists the replica", service["name"] == "stubborn\x1b[2J"
                and service["runs_here"] and len(service["addresses"]) == 1)
-    status = node.enr("status").stdout
+    status = node.enr("status", "-v").stdout
     lab.verify("enr status escapes control characters",
                r"stubborn\u{1b}[2J" in status and "\x1b" not in status)
     node.stop()

@@ -23,7 +23,7 @@ def certify(member, name):
 
 def revoke(by, member, *options):
     result = by.enr("revoke", member.id, *options)
-    expect(result.returncode == 0, "enr revoke: " + result.output)
+    expect(result.returncode == 0, "enr admin revoke: " + result.output)
 
 
 @check

@@ -17,7 +17,7 @@ def stored_sizes(node, author):
 
 def revoke_with_root(by, thief, founder):
     result = by.enr("revoke", thief.id, "--root-key", founder.directory + "/root.key")
-    expect(result.returncode == 0, "enr revoke: " + result.output)
+    expect(result.returncode == 0, "enr admin revoke: " + result.output)
 
 
 @check

@@ -228,7 +228,7 @@ def error_messages_are_escaped(lab):
 def a_slow_payment_says_what_it_waits_for(lab):
     node = lab.found()
     node.process.send_signal(signal.SIGSTOP)
-    with subprocess.Popen([ENR, "pay", node.id, "5", "--config", node.config], text=True,
+    with subprocess.Popen([ENR, "credits", "pay", node.id, "5", "--config", node.config], text=True,
                           stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
         notice = command.stderr.readline()
         node.process.send_signal(signal.SIGCONT)

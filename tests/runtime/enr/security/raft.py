@@ -60,7 +60,7 @@ def a_leaf_cannot_replace_the_ledger(lab):
     for voter in voters:
         balances = expect(until(voter.balances), "a voter has no ledger")
         expect(not balances.get(member.id) and balances.get(voters[0].id), f"balances: {balances}")
-        expect(voter.enr("log", "verify").returncode == 0, "enr log verify fails")
+        expect(voter.enr("log", "verify").returncode == 0, "enr admin log verify fails")
 
 
 @check
@@ -82,7 +82,7 @@ def the_maximum_term_from_a_leaf_does_not_stop_the_region(lab):
         for voter in voters:
             send_raft(member, voter, HEARTBEAT, MAX_TERM)
     expect_payment(voters[0], voters[1])
-    expect(voters[0].enr("revoke", member.id).returncode == 0, "enr revoke fails")
+    expect(voters[0].enr("revoke", member.id).returncode == 0, "enr admin revoke fails")
     restart(voters)
     expect_payment(voters[0], voters[1])
 
@@ -104,7 +104,7 @@ def a_voter_is_heard_but_can_neither_end_nor_stop_the_others(lab):
         send_snapshot(member, node, voters, b"x", term + 50)
         send_raft(member, node, HEARTBEAT, MAX_TERM)
         member.flush(node)
-    expect(honest[0].enr("revoke", member.id).returncode == 0, "enr revoke fails")
+    expect(honest[0].enr("revoke", member.id).returncode == 0, "enr admin revoke fails")
     expect_payment(honest[0], honest[1])
     expect(all(node.runs() for node in honest), "a voter has exited")
 
@@ -116,7 +116,7 @@ def one_of_two_voters_continues_when_the_other_is_revoked(lab):
     expect(c.enr("drain").succeeds() and until(lambda: a.has_voters(2) and b.has_voters(2)), "the third node votes")
     expect_payment(a, b)
     b.kill()
-    expect(a.enr("revoke", b.id).returncode == 0, "enr revoke fails")
+    expect(a.enr("revoke", b.id).returncode == 0, "enr admin revoke fails")
     expect(until(lambda: a.state()["voters"] == [a.id] and a.state()["nexus"] == a.id),
            "the remaining voter does not continue")
     restart([a])

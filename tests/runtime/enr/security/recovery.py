@@ -141,7 +141,7 @@ def a_restored_sole_voter_recovers_from_its_lost_snapshot(lab):
     guest = lab.member(a, rights=["--guest"])
     backup = lab.directory + "/backup"
     pay(a, guest, 100)
-    expect(a.enr("backup", backup).returncode == 0, "enr backup fails")
+    expect(a.enr("backup", backup).returncode == 0, "enr admin backup fails")
     for _ in range(30):
         pay(a, guest, 10)
     await_snapshot(guest, guest, 400)

@@ -13,7 +13,7 @@ from security.members import await_links, await_payment, await_revoked, fails, s
 
 
 def remove_root_key(founder):
-    """Moves the root key to where 'enr revoke' does not find it, and returns the new path."""
+    """Moves the root key to where 'enr admin revoke' does not find it, and returns the new path."""
     path = os.path.join(founder.directory, "offline.key")
     os.rename(os.path.join(founder.directory, "root.key"), path)
     return path

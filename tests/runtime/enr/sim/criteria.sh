@@ -3,7 +3,7 @@
 # LONG
 # Tests the 18 success criteria, except those that depend on the speed of this machine.
 set -u
-enr criteria --json >"$scratch/json"
+enr dev criteria --json >"$scratch/json"
 code=$?
 if [ "$code" -lt 2 ]; then echo "ok the criteria are measured"; else echo "not ok the criteria are measured"; fi
 python3 - "$scratch/json" "$code" "$(enr spirit --help >/dev/null 2>&1 && echo shown || echo not built)" <<'END'

@@ -5,7 +5,7 @@
 # The household scenario for 8 days with one seed, and for 2 days with 3 seeds.
 set -u
 household() { # seed, days
-    if enr sim --household --seed "$1" --days "$2" --quiet >"$scratch/out" 2>&1; then
+    if enr dev sim --household --seed "$1" --days "$2" --quiet >"$scratch/out" 2>&1; then
         echo "ok seed $1 for $2 days"
     else
         sed 's/^/# /' "$scratch/out"

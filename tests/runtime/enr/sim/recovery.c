@@ -95,7 +95,7 @@ static void run_merge(dol_Context *ctx, void *data)
                                         sim_supply(recovery->world));
 }
 
-/* Stops a node, and merges the snapshots on its disk as `enr recover` does. */
+/* Stops a node, and merges the snapshots on its disk as `enr admin recover` does. */
 static Recovery recover(sim_World *world, sim_Node *survivor)
 {
     Recovery recovery = {.world = world, .survivor = survivor, .ctx = dol_context_new(NULL)};

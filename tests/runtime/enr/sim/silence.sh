@@ -12,7 +12,7 @@ verdict() { # name, exit status
 verdict "gossip reaches all nodes in time" $?
 grep '^[0-9]* nodes:' "$scratch/gossip" | sed 's/^/# /'
 
-# Prints the maximum time in seconds on the matching lines of `enr sim` reports.
+# Prints the maximum time in seconds on the matching lines of `enr dev sim` reports.
 slowest() { # words before the time, file...
     words=$1
     shift
@@ -26,7 +26,7 @@ kill_nexus() { # nodes, second of the death, seeds, limit for suspicion in s
     seed=0
     while [ "$seed" -lt "$3" ]; do
         seed=$((seed + 1))
-        enr sim --nodes "$1" --seconds $(($2 + 12)) --kill "nexus@$2" --seed "$seed" \
+        enr dev sim --nodes "$1" --seconds $(($2 + 12)) --kill "nexus@$2" --seed "$seed" \
             >>"$scratch/runs" || echo "a run failed" >>"$scratch/runs"
     done
     missed=$(slowest 'is suspected by all' "$scratch/runs")
@@ -41,10 +41,10 @@ kill_nexus 24 30 20 5
 kill_nexus 1000 10 2 8
 
 # Prints how often live nodes are suspected when frames are lost and nodes pause.
-alarms() { # label, arguments of enr sim...
+alarms() { # label, arguments of enr dev sim...
     label=$1
     shift
-    enr sim --quiet --seconds 600 "$@" >"$scratch/alarms"
+    enr dev sim --quiet --seconds 600 "$@" >"$scratch/alarms"
     count=$(sed -n 's/^refuted  *\([0-9]*\) false suspicions.*/\1/p' "$scratch/alarms")
     echo "# 24 nodes, ten minutes, $label: suspected $count times a node that was alive"
     [ -n "$count" ]

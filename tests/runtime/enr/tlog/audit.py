@@ -3,7 +3,7 @@
 # WAITS
 # LONG
 # NEEDS: enr:node
-"""Tests the signed logs of real nodes, and the commands enr audit and enr backup."""
+"""Tests the signed logs of real nodes, and the commands enr admin audit and enr admin backup."""
 import hashlib
 import hmac
 import json
@@ -21,7 +21,7 @@ def entries(node, *options):
     result = node.enr("audit", "--json", *options)
     if result.returncode == 2 and node.runs():  # it may have replaced a log that was being read
         result = node.enr("audit", "--json", *options)
-    expect(result.returncode == 0, "enr audit: " + result.output)
+    expect(result.returncode == 0, "enr admin audit: " + result.output)
     return [json.loads(line) for line in result.stdout.splitlines()]
 
 

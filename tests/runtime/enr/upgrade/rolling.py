@@ -124,10 +124,10 @@ def three_voters_upgrade_under_load(lab):
     a.let_run(6)
     expect([active(node) for node in voters] == [OLD] * 3, "the format is activated too early")
     expect(nodes[0].pay(old.id, LARGE) == "paid", "the new rule applies too early")
-    formats = {line.split()[0]: line.split()[6] for line in c.enr("members").stdout.splitlines()}
+    formats = {line.split()[0]: line.split()[6] for line in c.enr("members", "-v").stdout.splitlines()}
     expect([formats[node.id] for node in (a, b, c)] == [str(NEW), str(NEW), str(OLD)], formats)
     expect(a.metric("newest_format") == NEW and a.metric("ledger_format") == OLD, "wrong metrics")
-    expect(f"up to {NEW}, and the ledger uses format {OLD}" in a.enr("status").stdout, "no status")
+    expect(f"up to {NEW}, and the ledger uses format {OLD}" in a.enr("status", "-v").stdout, "no status")
 
     expect_no_trouble(c)
     expect(restart(c, NEXT), "the last voter does not start")

@@ -18,25 +18,25 @@
         (enr_lent.stdout | from_json).partners | selectattr('name', '==', partner.known_as)
         | selectattr('state', 'in', ['invited', 'invitation_expired']) | list
 
-    - name: Run enr share
+    - name: Run enr partner share
       ansible.builtin.command:
-        argv: "{{ enr_command + ['share', partner.known_as, '--json'] + partner.share }}"
+        argv: "{{ enr_command + ['partner', 'share', partner.known_as, '--json'] + partner.share }}"
       register: enr_result
       changed_when: enr_result.rc == 0
       failed_when: false
       no_log: true
 
-    - name: Check enr share
+    - name: Check enr partner share
       ansible.builtin.import_tasks: check.yml
 
-- name: Run enr federate
+- name: Run enr partner federate
   ansible.builtin.command:
-    argv: "{{ enr_command + ['federate', '--token-file', '-', '--name', partner.name] + partner.options | default([]) }}"
+    argv: "{{ enr_command + ['partner', 'federate', '--token-file', '-', '--name', partner.name] + partner.options | default([]) }}"
     stdin: "{{ (enr_result.stdout | from_json).invitation if partner.lender is defined else partner.invitation }}"
   register: enr_result
   changed_when: enr_result.rc == 0
   failed_when: false
   no_log: true
 
-- name: Check enr federate
+- name: Check enr partner federate
   ansible.builtin.import_tasks: check.yml

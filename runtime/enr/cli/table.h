@@ -1,0 +1,24 @@
+/* Prints rows in aligned columns. */
+#ifndef ENR_CLI_TABLE_H
+#define ENR_CLI_TABLE_H
+
+#include "util/json.h"
+#include "util/out.h"
+
+typedef struct enr_Table {
+    const char *headings;
+    Out cells; /* each ends with a NUL */
+} enr_Table;
+
+/* `headings` are separated by '|'. One that starts with '>' aligns its column on the right, and one
+   that ends with '?' omits its column if all cells are empty. */
+enr_Table enr_table(const char *headings);
+/* Appends a cell; the rows follow each other. An empty cell is printed as "-". */
+__attribute__((format(printf, 2, 3))) void enr_cellf(enr_Table *table, const char *format, ...);
+void enr_cell(enr_Table *table, const char *text);
+/* Appends a cell with the strings of a JSON array, separated by commas, or else `if_empty`. */
+void enr_list_cell(enr_Table *table, const JsonValue *strings, const char *if_empty);
+/* Prints the table on standard output, unless it has no rows, and frees it. */
+void enr_print_table(enr_Table *table);
+
+#endif
