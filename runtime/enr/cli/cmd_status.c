@@ -4,6 +4,7 @@
 #include "enr/cli/node_commands.h"
 #include "enr/base/common/log.h"
 #include "enr/base/os/files.h"
+#include "enr/core/json.h"
 #include "util/out.h"
 
 #include <assert.h>
@@ -353,6 +354,32 @@ int enr_request_with_body(enr_Request *request, const char *method, const char *
                                               .timeout_s = ENR_REQUEST_TIMEOUT_S,
                                               .on_delay = report_delay});
     return enr_check_response(request, !strcmp(method, "POST"));
+}
+
+int enr_decode(enr_Request *request, const dol_Type *type, void *value)
+{
+    Out text = {0};
+    json_write(&text, request->response.json);
+    if (!request->memory)
+        request->memory = core_new_memory();
+    bool is_valid = core_read_json(request->memory, type, (dol_String){text.data, text.len}, value);
+    out_free(&text);
+    return is_valid ? ENR_EXIT_OK
+                    : enr_error("cannot read the node's response; if enr was upgraded, restart the node");
+}
+
+int enr_ask(enr_Request *request, const char *method, const char *path, const dol_Type *type,
+            void *value)
+{
+    int code = enr_request(request, method, path);
+    return code ? code : enr_decode(request, type, value);
+}
+
+void enr_end(enr_Request *request)
+{
+    client_response_free(&request->response);
+    dol_context_free(request->memory);
+    request->memory = NULL;
 }
 
 const char *enr_parameter(Arena *arena, const char *name, const char *value)

@@ -17,6 +17,7 @@ typedef struct enr_Request {
     bool json; /* --json: print the response body unchanged */
     /* the response to the last request; the command frees it before it returns */
     client_Response response;
+    dol_Context *memory; /* owns the values of enr_decode, until enr_end */
     client_Payment payment; /* set by enr_begin_payment */
 } enr_Request;
 
@@ -36,6 +37,13 @@ bool enr_has_config(const enr_Args *args);
 int enr_request(enr_Request *request, const char *method, const char *path);
 int enr_request_with_body(enr_Request *request, const char *method, const char *path,
                           const void *body, size_t len);
+/* Stores the response of a successful request as a value of `type`, whose strings are escaped for
+   printing. Returns the exit status, after reporting an error. */
+int enr_decode(enr_Request *request, const dol_Type *type, void *value);
+/* enr_request, followed by enr_decode. */
+int enr_ask(enr_Request *request, const char *method, const char *path, const dol_Type *type,
+            void *value);
+void enr_end(enr_Request *request); /* frees the response and all decoded values */
 /* Returns "NAME=VALUE&" with the value URL-encoded, or "" if `value` is NULL. */
 const char *enr_parameter(Arena *arena, const char *name, const char *value);
 /* Checks request->response as enr_request does, and returns the exit status. */
