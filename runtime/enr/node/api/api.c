@@ -98,13 +98,13 @@ static void get_page(http_Request *request, void *user)
                     "default-src 'none'; connect-src 'self' http: https:; img-src data:; "
                     "style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
                     "frame-ancestors 'none'");
-    http_respond(request, 200, "text/html; charset=utf-8", node_page, sizeof node_page);
+    http_respond(request, 200, "text/html; charset=utf-8", page_html, sizeof page_html);
 }
 
 static void get_openapi(http_Request *request, void *user)
 {
     (void)user;
-    http_respond(request, 200, "application/json", node_openapi, sizeof node_openapi);
+    http_respond(request, 200, "application/json", openapi_json, sizeof openapi_json);
 }
 
 /* The routes that both servers have. On TCP, a route that returns private data needs the token. */
@@ -112,6 +112,7 @@ static const http_Route web_routes[] = {{"GET", "/", false, get_page},
                                         {"GET", "/v1/openapi.json", false, get_openapi},
                                         {"GET", "/v1/services/check", false, api_check_token},
                                         {"GET", "/v1/status", true, api_get_status},
+                                        {"POST", "/v1/pairing", true, api_post_pairing},
                                         {"GET", "/v1/health", false, api_get_health},
                                         {"GET", "/metrics", false, api_get_metrics}};
 

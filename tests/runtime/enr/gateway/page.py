@@ -18,10 +18,6 @@ from lab import check, expect, main, request, until
 from lab.machines import build_faults
 
 HOSTILE = "<img/src='x'onerror='hacked=1'>" + "long" * 12
-# A stub of POST /v1/pairing. Another route checks the session: it gets as far as the missing body.
-PAIRING = """const realFetch = fetch;
-fetch = async (path, options) => path !== '/v1/pairing' ? realFetch(path, options) : Response.json(
-  {code: (await realFetch('/v1/api-keys/add', options)).status === 400 && '123456', expires_in_s: 600})"""
 # The network of a test has only the loopback interface.
 ON_A_LAN = """const realRender = render;
 render = () => (known.status.gateway.lan_url = 'http://192.0.2.1:1/v1', realRender()); render()"""
@@ -116,9 +112,9 @@ def an_admin_uses_the_controls(lab):
     page.call("Page.navigate", url=(link := link_of(node, "--login")))
     page.await_true("!!session && !location.href.includes('login') && !document.cookie")
 
-    page.evaluate(PAIRING)
     page.click("Invite a machine"), page.click("Get a code")
-    page.await_text("dialog", "enr join 123456", "10 minutes")
+    page.await_text("dialog", "enr join ", "10 minutes")
+    expect(re.search(r"enr join \d{6}$", page.evaluate("$('fields').innerText").strip()), "there is no code")
     page.evaluate(ON_A_LAN)
     page.click("Close"), page.click("Add a key")
     for name, result in ("Anna!", "refusal"), ("anna", "fields"):

@@ -92,7 +92,7 @@ def tcp_serves_only_the_page_and_monitoring(lab):
     expect(until(lambda: b"1000000" in node.request("GET", "/v1/status")[1]), "no balance is shown")
     public = {"/", "/metrics", "/v1/openapi.json", "/v1/health", "/v1/services/check"}
     of_the_page = {("GET", path) for path in ("/v1/status", "/v1/fleet", "/v1/files", "/v1/jobs")}
-    behind_a_login = {"/v1/session", "/v1/api-keys/add", "/v1/fleet/apply"}
+    behind_a_login = {"/v1/session", "/v1/api-keys/add", "/v1/fleet/apply", "/v1/pairing"}
     for path, methods in json.loads(node.request("GET", "/v1/openapi.json")[1])["paths"].items():
         for method in map(str.upper, methods):
             code, body, _ = request(node.http, method, path)
@@ -231,7 +231,7 @@ def error_messages_are_escaped(lab):
 def a_slow_payment_says_what_it_waits_for(lab):
     node = lab.found()
     node.process.send_signal(signal.SIGSTOP)
-    with subprocess.Popen([ENR, "pay", node.id, "5", "--config", node.config], text=True,
+    with subprocess.Popen([ENR, "credits", "pay", node.id, "5", "--config", node.config], text=True,
                           stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as command:
         notice = command.stderr.readline()
         node.process.send_signal(signal.SIGCONT)

@@ -13,7 +13,7 @@ from security.members import await_links, await_payment, await_revoked, fails, s
 
 
 def remove_root_key(founder):
-    """Moves the root key to where 'enr revoke' does not find it, and returns the new path."""
+    """Moves the root key to where 'enr admin revoke' does not find it, and returns the new path."""
     path = os.path.join(founder.directory, "offline.key")
     os.rename(os.path.join(founder.directory, "root.key"), path)
     return path
@@ -110,7 +110,7 @@ def a_revoked_voter_knows_it_and_helps_to_undo_the_theft(lab):
     fails(lab.join(b, invitation=invitation).joined, "no longer a member")
     succeeds(b.enr("revoke", a.id))
     advice = succeeds(c.enr("revoke", a.id)).splitlines()[-1].split()
-    expect(advice[:2] == ["enr", "revoke"], "the vote does not say how to undo the revocation")
+    expect(advice[:3] == ["enr", "admin", "revoke"], "the vote does not say how to undo the revocation")
     succeeds(c.enr(*advice[1:]))
     await_revoked(a, b, c)
     await_links(b, c)
