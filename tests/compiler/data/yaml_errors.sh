@@ -78,6 +78,9 @@ awk 'BEGIN { for (k = 0; k < 2; k++) {
 } }' | show deep_alias
 printf 'password: hunter2\npassword: hunter3: x\n' | show personal Login
 
+printf 'type: string\n---\ntype: string\n' >two.yaml
+{ echo '== a schema with two documents' && dolc import two.yaml 2>&1; } >>shown
+
 golden=$srcdir/tests/compiler/data/yaml_errors.out
 [ "${DOLC_TEST_BLESS:-no}" = yes ] && cp shown "$golden"
 diff "$golden" shown &&

@@ -69,7 +69,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("the everyday commands work", all(enr(laptop, *line.split()).succeeds() for line in everyday))
     lab.verify("a healthy start logs no warning",
                not [line for one in machines for line in (one.home / "journal").read_text().splitlines()
-                    if re.search(" (WARN|ERROR) ", line) and not print(line)])
+                    if re.search("Z (warn|error) ", line) and not print(line)])
     lab.verify("one command removes the service", enr(nas, "node", "uninstall").succeeds("data is still")
                and not list((nas.home / "units").iterdir()) and enr(nas, "status").fails("cannot connect"))
     until(lambda: enr(laptop, "status").says("^nas +Suspect"))

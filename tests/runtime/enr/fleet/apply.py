@@ -104,7 +104,7 @@ def a_model_is_explained_split_kept_and_removed(lab):
     expect(status["totals"]["memory"] == 3 * ram_gb and status["totals"]["cpu_cores"] == 3 * os.cpu_count(), str(status))
     expect([(tier["memory_gb"], bool(tier["nodes"])) for tier in status["tiers"]] ==
            [(size, size * 1024 <= 3 * (ram_gb * 9216 // 10)) for size in (32, 256, 512, 1024)], str(status))
-    expect("model m (manager default)" in text and "129 /     500" in text, text)
+    expect("model m (manager default)" in text and "129 / 500" in text, text)
 
     expect(steps(run(lab, "apply", "")) == [("remove", "model", "m")] + 2 * [("stop", "model", "m")], "not removed")
     expect(until(lambda: all(node.metric("fleet_chains") == 0 for node in lab.nodes)), "the chains stay")

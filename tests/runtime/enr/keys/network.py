@@ -306,7 +306,7 @@ def mistakes_are_explained(lab):
             (["add", "x", "--models", "a", "b"], "in quotes"), (["add", "x", "--models", "a", "--models", "b"], "twice"),
             (["block", "bob"], "no key"), (["block", "127.0.0.1"], "own address"), (["unblock", "anna"], "not blocked"),
             (["narrow", "anna", "--until", "1h"], "not its name"), (["narrow", key], "at least one limit"),
-            (["narrow", key, "--cloud"], "does not apply"), (["rotate"], "unknown command")]:
+            (["narrow", key, "--cloud"], "has no option --cloud"), (["rotate"], "unknown command")]:
         fails(node.enr("key", *arguments), words)
     expect(node.request("POST", "/v1/api-keys/add", "{")[0] == 400 and
            [one["name"] for one in json.loads(node.enr("key", "list", "--json").stdout)["keys"]] == ["anna"],

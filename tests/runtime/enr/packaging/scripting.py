@@ -42,7 +42,7 @@ def a_script_joins_federates_and_waits(lab):
     wait(founder, "--members", "1", "--model", "m")
     times_out(founder, "1 of 2 members are connected", "--model", "m", "--members", "2")
     times_out(founder, "no provider serves the model x", "--model", "m", "--model", "x")
-    fails(founder.enr("wait", "--members", "two"), 2, "invalid --members")
+    fails(founder.enr("wait", "--members", "two"), 2, "--members must be an integer")
 
     times_out(founder, "no reachable node has the file notes", "--file", "notes")
     founder.write("notes", "abc")
