@@ -8,7 +8,7 @@
    read everything that uses no new feature, and a signature stays valid in later formats.
 
    The functions that take a dol_Context must run inside a call of it. The context owns the results,
-   and errors are traps. docs/enr/design/upgrades.md explains the design. */
+   and errors are traps. docs/enr/design/lifecycle.md#formats-and-upgrades explains the design. */
 #ifndef ENR_CORE_FORMAT_H
 #define ENR_CORE_FORMAT_H
 

@@ -1,4 +1,4 @@
-/* The network's files, for other drivers. See docs/enr/design/files.md.
+/* The network's files, for other drivers. See docs/enr/design/fleet.md#files.
 
    The state is host_state_of(host, &files_driver). No function waits for
    the disk or the network, and none calls the core. */

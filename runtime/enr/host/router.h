@@ -1,4 +1,4 @@
-/* Chooses how a peer is reached. The driver of path selection (docs/enr/design/paths.md) installs
+/* Chooses how a peer is reached. The paths driver (docs/enr/design/membership.md#paths) installs
    itself as the host's router while it runs. No function calls the core, so effects may use them.
  */
 #ifndef ENR_HOST_ROUTER_H

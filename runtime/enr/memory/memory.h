@@ -1,5 +1,5 @@
-/* The memory: notes that every node keeps. See docs/enr/design/memory.md, and
-   docs/enr/reference/memory.md for the arguments, results and errors of each operation. */
+/* The memory: notes that every node keeps. See docs/enr/design/logs.md#the-memory, and
+   docs/enr/reference/keys.md#memory for the arguments, results and errors of each operation. */
 #ifndef ENR_MEMORY_MEMORY_H
 #define ENR_MEMORY_MEMORY_H
 

@@ -1,5 +1,5 @@
 /* What a running node has to know about the generations of its network. See
-   docs/enr/design/recovery.md. */
+   docs/enr/design/lifecycle.md#disaster-recovery. */
 #ifndef ENR_NODE_GENERATION_H
 #define ENR_NODE_GENERATION_H
 

@@ -177,7 +177,7 @@ int node_run(const char *config_path, const char *record, const node_Plugin *com
    returns false. */
 bool node_input(node_Node *node, node_InputKind kind, uint64_t number, dol_String bytes);
 
-/* ---- clock.c; see docs/enr/design/time.md ---- */
+/* ---- clock.c; see docs/enr/design/membership.md#time ---- */
 
 void node_start_clock(node_Node *node);
 /* Returns elapsed time in ms, including time spent in suspend. The origin differs in each run. */

@@ -28,6 +28,7 @@ install -D -m 644 -t "$root/usr/share/fish/vendor_completions.d" "$src/docs/comp
 doc=$root/usr/share/doc/enr
 install -D -m 644 "$src/LICENSE-MIT" "$doc/copyright"
 install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/how-to/operations.md" \
+    "$src/docs/enr/how-to/recovery.md" "$src/docs/enr/how-to/programs.md" \
     "$src/docs/operations/alerts.yml" "$src/docs/operations/dashboard.json" "$doc"
 
 # dpkg-shlibdeps derives the dependencies from the linked libraries. It requires a debian/control file.

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 5
 # Recorded decisions of a gateway are made again: by its own rules, which must decide the same, and by
-# the example of docs/enr/how-to/gateway.md. The record is written by hand.
+# the example of docs/enr/how-to/models.md. The record is written by hand.
 set -u
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 record=$srcdir/tests/specs/gateway/record.jsonl

@@ -1,4 +1,4 @@
-/* The machine's two clocks. See docs/enr/design/time.md for which of them to use. */
+/* The machine's two clocks. See docs/enr/design/membership.md#time for which of them to use. */
 #ifndef ENR_OS_CLOCK_H
 #define ENR_OS_CLOCK_H
 

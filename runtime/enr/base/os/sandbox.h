@@ -1,4 +1,4 @@
-/* Isolates a child process; see docs/enr/design/sandbox.md.
+/* Isolates a child process; see docs/enr/design/threat-model.md#the-sandbox-for-programs.
 
    If the node runs as root, the child becomes another user. Otherwise it enters new namespaces, in
    which the data directory is hidden and the file system is read-only. In both cases, Landlock then

@@ -1,4 +1,5 @@
-/* Tells the pulse about this machine, and publishes the result. See docs/enr/design/pulse.md. */
+/* Tells the pulse about this machine, and publishes the result.
+   See docs/enr/design/membership.md#the-pulse. */
 #include "enr/host/driver.h"
 
 #include <node/api.h>

@@ -1,5 +1,5 @@
 /* A workload of payments and reads, and its history for an external linearizability checker.
-   docs/enr/reference/history.md describes the file. history_sim.c runs the workload in the
+   docs/enr/how-to/simulation.md describes the file. history_sim.c runs the workload in the
    simulator, and history_real.c on real processes. */
 #ifndef ENR_CHAOS_HISTORY_H
 #define ENR_CHAOS_HISTORY_H

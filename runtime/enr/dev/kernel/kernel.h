@@ -1,7 +1,7 @@
 /* A simulated kernel, which runs unmodified programs on simulated machines, in virtual time. It
    provides the scheduler, the clocks, randomness, the network and the durability of files. The same
    seed produces the same run, as long as the programs and their libraries are the same. See
-   docs/enr/design/simulation.md for the exceptions. */
+   docs/enr/design/architecture.md#simulation for the exceptions. */
 #ifndef ENR_KERNEL_KERNEL_H
 #define ENR_KERNEL_KERNEL_H
 

@@ -1,4 +1,4 @@
-/* The memory that the simulated kernel shares with its guests. See docs/enr/design/simulation.md.
+/* The memory that the simulated kernel shares with its guests. See docs/enr/design/architecture.md.
 
    A guest is an ordinary process that has loaded the shim (dev/shim/). Each of its threads is a
    task. Only one task runs at a time, and only while the kernel waits for it, so the running

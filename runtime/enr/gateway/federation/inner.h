@@ -1,4 +1,4 @@
-/* Internal declarations of the driver of federation; see docs/enr/design/federation.md.
+/* Internal declarations of the driver of federation; see docs/enr/design/gateway.md#federation.
 
    Partners have their own node_Links and node_ByteStreams. No handler of the mesh is registered
    there, so nothing that a partner sends can reach the core, Raft or the logs. */

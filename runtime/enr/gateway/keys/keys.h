@@ -1,5 +1,5 @@
 /* API keys: what the gateway and the other subsystems use to check a request. The policy is in
-   specs/keys/, and docs/enr/design/keys.md describes the design.
+   specs/keys/, and docs/enr/design/gateway.md#api-keys describes the design.
 
    A function with the parameter `why` writes a message for the client to it if it fails. */
 #ifndef ENR_KEYS_KEYS_H

@@ -1,5 +1,5 @@
 # The operator beside a node of its own, which joins the network as an admin with the Secret
-# enr-join. See docs/enr/how-to/kubernetes.md.
+# enr-join. See docs/enr/how-to/automation.md.
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -1,5 +1,5 @@
 /* The frames between a node and a worker, and between the nodes that take part in a run. Neither
-   side trusts the other. See docs/enr/design/spirits.md. */
+   side trusts the other. See docs/enr/design/programs.md#spirits. */
 #ifndef ENR_SANDBOX_FRAME_H
 #define ENR_SANDBOX_FRAME_H
 

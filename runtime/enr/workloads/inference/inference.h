@@ -1,4 +1,4 @@
-/* Runs llama.cpp for the fleet. See docs/enr/design/inference.md.
+/* Runs llama.cpp for the fleet. See docs/enr/design/fleet.md#inference.
 
    A chain is one running copy of a model: a head (llama-server), and the workers (rpc-server) that
    hold the layers for which the head has no room. The fleet's driver owns an inference_Inference.

@@ -1,4 +1,4 @@
-/* Declarations that the files of the jobs' driver share. See docs/enr/design/jobs.md. */
+/* Declarations that the files of the jobs' driver share. See docs/enr/design/programs.md#jobs. */
 #ifndef ENR_JOBS_INNER_H
 #define ENR_JOBS_INNER_H
 

@@ -1,4 +1,4 @@
-/* Internal declarations of the Spirits driver. See docs/enr/design/spirits.md.
+/* Internal declarations of the Spirits driver. See docs/enr/design/programs.md#spirits.
 
    Workers, byte streams, subrequests and the core only call spirits_wake. The work is then done in
    one pass, so no callback frees something that its caller still uses. */

@@ -7,7 +7,7 @@ set -u
 enr dev chaos household --seed 1 >"$scratch/out" 2>&1 || { sed 's/^/# /' "$scratch/out" && printf 'not '; }
 echo "ok the household loses nothing"
 
-# Runs can still diverge after a power cut; see docs/enr/design/simulation.md.
+# Runs can still diverge after a power cut; see docs/enr/design/architecture.md.
 export ENR_SPECS="$srcdir/specs" ENR_INCLUDE="$srcdir/runtime"
 for run in 1 2; do
     enr dev chaos "$srcdir/tests/runtime/enr/chaos/slow_disks.dol" --seed 1 >"$scratch/$run" 2>&1

@@ -1,5 +1,5 @@
 // Command checker tests a history of enr for linearizability with Porcupine, region by region.
-// docs/enr/reference/history.md describes the input.
+// docs/enr/how-to/simulation.md describes the input.
 //
 // It prints one line for each region. The exit status is 0 if every region is linearizable, 1 if
 // one is not, and 2 if the input is invalid or the search timed out.

@@ -2,8 +2,9 @@
 # CHECKS: 50
 # WAITS
 # NEEDS: enr:node namespaces sqlite3
-"""Runs every command of docs/enr/how-to/operations.md verbatim, on machines that are network
-namespaces. Placeholders such as NODE are replaced with real values."""
+"""Runs the commands of docs/enr/how-to/operations.md and recovery.md verbatim, on machines that are
+network namespaces: every line of the code blocks that name no language. Placeholders such as NODE
+are replaced with real values."""
 import os
 import pathlib
 import re
@@ -11,7 +12,8 @@ import shutil
 
 from lab import Node, scenario, until
 
-DOCUMENT = pathlib.Path(os.environ["srcdir"], "docs/enr/how-to/operations.md").read_text()
+GUIDES = pathlib.Path(os.environ["srcdir"], "docs/enr/how-to")
+DOCUMENT = (GUIDES / "operations.md").read_text() + (GUIDES / "recovery.md").read_text()
 COMMANDS = {re.sub(" +#.*", "", line)
             for language, block in re.findall(r"(?ms)^```(\w*)\n(.*?)^```$", DOCUMENT)
             if not language for line in block.splitlines()}

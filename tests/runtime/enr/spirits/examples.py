@@ -21,7 +21,8 @@ from spirits.worker import compile_dol
 @check
 def the_tutorial_is_true(lab):
     node = machine(lab, "laptop", engine(lab))
-    page = (EXAMPLES / "../enr/how-to/spirits.md").read_text().replace(":7948", f":{node.gateway}")
+    page = (EXAMPLES / "../enr/how-to/programs.md").read_text().replace(":7948", f":{node.gateway}")
+    page = page.split("\n## Write and deploy Spirits\n")[1]
     files = {"dol": "hello/main.dol", "toml": "hello/spirit.toml"}
     for language, block in re.findall(r"```(\w+)\n(.*?)```", page, re.S):
         if language in files:
