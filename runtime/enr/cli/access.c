@@ -108,7 +108,7 @@ int access_run(int argc, char **argv, const char *usage, const AccessSubcommand 
         return enr_error("out of memory");
     command.memory = core_new_memory();
     int code = run(&command, argc, argv, usage, subcommands, count);
-    client_response_free(&command.request.response);
+    enr_end(&command.request);
     dol_context_free(command.memory);
     arena_free(command.arena);
     return code;
@@ -117,47 +117,51 @@ int access_run(int argc, char **argv, const char *usage, const AccessSubcommand 
 /* ---- requests ---- */
 
 static int send_request(AccessCommand *command, const char *method, const char *path,
-                        const node_Bytes *body, AccessPrinter *print)
+                        const node_Bytes *body, const dol_Type *type, AccessPrinter *print)
 {
     enr_Request *request = &command->request;
     if (!enr_read_config(&command->request.args, &request->config))
         return ENR_EXIT_ERROR;
     int code = enr_request_with_body(request, method, path, body->data, body->len);
-    if (!code && print && request->json)
-        fputs(request->response.body, stdout);
-    else if (!code && print)
-        print(command, request->response.json);
+    void *response = type ? arena_alloc(command->arena, type->size) : NULL;
+    if (!code && print && !enr_print_json(request) &&
+        (!type || !(code = enr_decode(request, type, response))))
+        print(command, response);
     return code;
 }
 
-int access_ask(AccessCommand *command, const char *method, const char *path, AccessPrinter *print)
+int access_ask(AccessCommand *command, const char *method, const char *path, const dol_Type *type,
+               AccessPrinter *print)
 {
-    return send_request(command, method, path, &(node_Bytes){0}, print);
+    return send_request(command, method, path, &(node_Bytes){0}, type, print);
 }
 
-int access_post(AccessCommand *command, const char *path, const dol_Type *type, const void *body,
-                AccessPrinter *print)
+int access_post(AccessCommand *command, const char *path, const dol_Type *body_type,
+                const void *body, const dol_Type *type, AccessPrinter *print)
 {
     node_Bytes json = {0};
-    int code = core_append_json(command->memory, type, body, &json)
-                   ? send_request(command, "POST", path, &json, print)
+    int code = core_append_json(command->memory, body_type, body, &json)
+                   ? send_request(command, "POST", path, &json, type, print)
                    : enr_error("out of memory");
     node_bytes_free(&json);
     return code;
 }
 
-void access_print_caveats(FILE *out, const JsonValue *caveats)
+int access_get(AccessCommand *command, const char *path, const dol_Type *type, void *value)
 {
-    const char *separator = "";
-    for (const JsonValue *one = caveats->items; caveats->len && one < caveats->items + caveats->len;
-         one++) {
-        bool is_default = one->kind != JSON_STRING || !strcmp(one->text, "cloud = no") ||
-                          (one->len && one->text[one->len - 1] == '=' &&
-                           strcmp(one->text, "models =") && strcmp(one->text, "machines ="));
-        if (!is_default)
-            fprintf(out, "%s%s", separator,
-                    strcmp(one->text, "models =") ? one->text : "no models");
-        separator = is_default ? separator : "; ";
+    int code = access_ask(command, "GET", path, NULL, NULL);
+    return code ? code : enr_decode(&command->request, type, value);
+}
+
+const char *access_show_caveats(Arena *arena, dol_List_String caveats)
+{
+    Out line = {.arena = arena};
+    ENR_EACH (dol_String, one, caveats) {
+        bool is_empty = one->len && one->data[one->len - 1] == '=';
+        if (enr_is(*one, "models ="))
+            out_printf(&line, "; no models");
+        else if (enr_is(*one, "machines =") || !(is_empty || enr_is(*one, "cloud = no")))
+            out_printf(&line, "; %.*s", ENR_TEXT(*one));
     }
-    fputs(*separator ? "" : "all models of this network", out);
+    return line.len ? line.data + strlen("; ") : "all models of this network";
 }

@@ -31,13 +31,17 @@ int access_run(int argc, char **argv, const char *usage, const AccessSubcommand 
                size_t count);
 
 /* These functions send a request to the local node, and return the exit status. With --json they
-   print the response, and otherwise they pass it to `print`, which may be NULL. */
-typedef void AccessPrinter(const AccessCommand *command, const JsonValue *response);
-int access_ask(AccessCommand *command, const char *method, const char *path, AccessPrinter *print);
-int access_post(AccessCommand *command, const char *path, const dol_Type *type, const void *body,
-                AccessPrinter *print);
+   print the response, and otherwise they pass it to `print` as a value of `type`. `print` may be
+   NULL, and so may `type` if `print` needs no response. */
+typedef void AccessPrinter(const AccessCommand *command, const void *response);
+int access_ask(AccessCommand *command, const char *method, const char *path, const dol_Type *type,
+               AccessPrinter *print);
+int access_post(AccessCommand *command, const char *path, const dol_Type *body_type,
+                const void *body, const dol_Type *type, AccessPrinter *print);
+/* Like access_ask with GET, but stores the response as enr_ask does, and prints nothing. */
+int access_get(AccessCommand *command, const char *path, const dol_Type *type, void *value);
 
-/* Prints the strings of an array in one line. Omits the caveats that every key has by default. */
-void access_print_caveats(FILE *out, const JsonValue *caveats);
+/* Returns the caveats in one line, without those that every key has by default. */
+const char *access_show_caveats(Arena *arena, dol_List_String caveats);
 
 #endif

@@ -2,6 +2,7 @@
 #include "enr/cli/access.h"
 
 #include <node/access.h>
+#include <node/api.h>
 
 #include <string.h>
 
@@ -25,55 +26,59 @@ static const char usage[] =
     "  -j, --json          print the rules as JSON\n"
     "  -h, --help          show this help\n";
 
-static void print_nodes(const JsonValue *status)
+static void print_nodes(const enr_Status *status)
 {
-    const JsonValue *peers = client_array(status, "peers");
     enr_Table table = enr_table("NODE|ROLE|SERVES|INVITES|INVITED BY");
-    for (uint32_t i = 0; i < peers->len; i++) {
-        const JsonValue *peer = &peers->items[i];
-        if (client_is_true(peer, "revoked"))
+    ENR_EACH (enr_Peer, peer, status->peers) {
+        if (peer->revoked)
             continue;
-        enr_cell(&table, client_string(peer, "name"));
+        enr_text_cell(&table, peer->name);
         enr_cell(&table, enr_role_of(peer));
         enr_cell(&table, enr_has_right(peer, "serve") ? "yes" : "no");
         enr_cell(&table, enr_has_right(peer, "invite") ? "yes" : "no");
-        enr_cell(&table, enr_name_of(status, client_string(peer, "inviter")));
+        enr_text_cell(&table, enr_name_of(status, peer->inviter.value));
     }
     enr_print_table(&table);
 }
 
-static void print_limits(const JsonValue *status, const char *kind, const JsonValue *limits)
+static void print_limits(const enr_Status *status, const char *kind,
+                         dol_Map_String_Set_String limits)
 {
-    for (uint32_t i = 0; limits && i < limits->len; i++) {
-        const JsonValue *nodes = &limits->items[2 * i + 1];
-        printf("The %s %s is limited to", kind, limits->items[2 * i].text);
-        for (uint32_t k = 0; k < nodes->len; k++)
-            printf("%s %s%s", k ? "," : "", enr_name_of(status, nodes->items[k].text),
-                   enr_peer_is(status, nodes->items[k].text, "revoked") ? " (removed)" : "");
-        puts(nodes->len ? "." : " no node.");
+    for (uint32_t i = 0; i < limits.len; i++) {
+        dol_Set_String nodes = limits.entries[i].value;
+        printf("The %s %.*s is limited to", kind, ENR_TEXT(limits.entries[i].key));
+        ENR_EACH (dol_String, id, nodes) {
+            const enr_Peer *peer = enr_peer_of(status, *id);
+            printf("%s %.*s%s", id == nodes.data ? "" : ",", ENR_TEXT(peer ? peer->name : *id),
+                   peer && peer->revoked ? " (removed)" : "");
+        }
+        puts(nodes.len ? "." : " no node.");
     }
 }
 
-static void print_rules(const AccessCommand *command, const JsonValue *rules)
+static void print_rules(const AccessCommand *command, const void *response)
 {
-    enr_Request status = {.config = command->request.config};
-    if (!enr_request(&status, "GET", "/v1/status"))
-        print_nodes(status.response.json);
+    const node_access_Rules *rules = response;
+    enr_Request request = {.config = command->request.config};
+    enr_Status status;
+    enr_ask(&request, "GET", "/v1/status", &node_api_StatusResponse_type, &status);
+    print_nodes(&status);
     putchar('\n');
-    print_limits(status.response.json, "space", client_member(rules, "spaces"));
-    print_limits(status.response.json, "file", client_member(rules, "files"));
-    print_limits(status.response.json, "model", client_member(rules, "models"));
-    client_response_free(&status.response);
+    print_limits(&status, "space", rules->spaces);
+    print_limits(&status, "file", rules->files);
+    print_limits(&status, "model", rules->models);
+    enr_end(&request);
 }
 
 static int list(AccessCommand *command)
 {
-    return access_ask(command, "GET", "/v1/access", print_rules);
+    return access_ask(command, "GET", "/v1/access", &node_access_Rules_type, print_rules);
 }
 
 static int post(AccessCommand *command, node_access_Statement statement)
 {
-    return access_post(command, "/v1/access", &node_access_Statement_type, &statement, print_rules);
+    return access_post(command, "/v1/access", &node_access_Statement_type, &statement,
+                       &node_access_Rules_type, print_rules);
 }
 
 static int limit(AccessCommand *command, node_access_Kind kind)

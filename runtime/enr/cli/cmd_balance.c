@@ -2,7 +2,10 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
+#include <node/api.h>
+
 #include <inttypes.h>
+#include <stdlib.h>
 
 static const char usage[] =
     "usage: enr credits balance [NODE] [--region N] [--stale] [--config FILE] [--json]\n"
@@ -13,15 +16,15 @@ static const char usage[] =
     "escrow; if there are any, the available credits follow in parentheses.\n"
     "\n" ENR_READ_OPTIONS;
 
-void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES])
+void enr_describe_age(dol_Option_UInt64 age_ms, char text[ENR_AGE_BYTES])
 {
     const uint64_t minute = 60, hour = 60 * minute, day = 24 * hour;
-    uint64_t ms = client_u64(reading, "age_ms"), seconds = ms / 1000 + (ms % 1000 != 0);
+    uint64_t ms = age_ms.value, seconds = ms / 1000 + (ms % 1000 != 0);
     uint64_t unit = seconds > 2 * day       ? day
                     : seconds > 2 * hour    ? hour
                     : seconds > 10 * minute ? minute
                                             : 1;
-    if (!*client_string(reading, "age_ms"))
+    if (!age_ms.some)
         snprintf(text, ENR_AGE_BYTES, "of unknown age");
     else
         snprintf(text, ENR_AGE_BYTES, "up to %" PRIu64 " %s old", (seconds + unit - 1) / unit,
@@ -49,19 +52,23 @@ static bool write_path(const enr_Args *args, const char *route, char *path, size
     return true;
 }
 
-static int print_reading(enr_Request *request, const enr_ReadCommand *command)
+void enr_print_staleness(dol_String source, dol_Option_UInt64 age_ms)
 {
     char age[ENR_AGE_BYTES];
-    client_Response reading = request->response;
-    const char *source = client_string(reading.json, "source");
-    request->response = (client_Response){0};
-    int code = enr_request(request, "GET", "/v1/status");
-    if (!code)
-        command->print(request->response.json, reading.json);
-    enr_describe_age(reading.json, age);
-    if (!code && strcmp(source, "leader") != 0)
-        printf("Stale read: this node's %s of the ledger is %s.\n", source, age);
-    client_response_free(&reading);
+    enr_describe_age(age_ms, age);
+    if (!enr_is(source, "leader"))
+        printf("Stale read: this node's %.*s of the ledger is %s.\n", ENR_TEXT(source), age);
+}
+
+static int print_reading(enr_Request *request, const enr_ReadCommand *command)
+{
+    enr_Status status;
+    void *reading = node_alloc(1, command->type->size);
+    int code = enr_decode(request, command->type, reading);
+    if (!code &&
+        !(code = enr_ask(request, "GET", "/v1/status", &node_api_StatusResponse_type, &status)))
+        command->print(&status, reading);
+    free(reading);
     return code;
 }
 
@@ -77,33 +84,33 @@ int enr_run_read(int argc, char **argv, const enr_ReadCommand *command)
     if (!strcmp(client_string(client_member(request.response.json, "error"), "code"),
                 "unavailable"))
         enr_error("'enr %s --stale' shows this node's own copy, which may be out of date", argv[0]);
-    if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(&request))
         code = print_reading(&request, command);
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }
 
-static void print_balances(const JsonValue *status, const JsonValue *reading)
+static void print_balances(const enr_Status *status, const void *response)
 {
-    const JsonValue *balances = client_member(reading, "balances");
-    for (uint32_t i = 0; balances && i < balances->len; i++) {
-        const char *id = balances->items[2 * i].text;
-        const JsonValue *wallet = &balances->items[2 * i + 1];
-        const char *name = enr_name_of(status, id);
-        printf("%-34s%-12s %s", id, client_string(wallet, "total"),
-               strcmp(name, id) ? name : "(not a member)");
-        if (client_u64(wallet, "available") != client_u64(wallet, "total"))
-            printf(" (%s available)", client_string(wallet, "available"));
+    const node_api_BalancesResponse *reading = response;
+    for (uint32_t i = 0; i < reading->balances.len; i++) {
+        dol_String id = reading->balances.entries[i].key.value, name = enr_name_of(status, id);
+        const node_api_WalletBalance *wallet = &reading->balances.entries[i].value;
+        if (dol_string_equal(name, id))
+            name = dol_str("(not a member)");
+        printf("%-34.*s%-12" PRIu64 " %.*s", ENR_TEXT(id), wallet->total, ENR_TEXT(name));
+        if (wallet->available != wallet->total)
+            printf(" (%" PRIu64 " available)", wallet->available);
         putchar('\n');
     }
-    if (!balances || !balances->len)
-        printf("No node has credits in region %s.\n", client_string(reading, "region"));
+    if (!reading->balances.len)
+        printf("No node has credits in region %" PRIu64 ".\n", reading->region.value);
+    enr_print_staleness(reading->source, reading->age_ms);
 }
 
 int cmd_balance(int argc, char **argv)
 {
     return enr_run_read(argc, argv,
-                        &(enr_ReadCommand){usage, "/v1/balances", true, print_balances});
+                        &(enr_ReadCommand){usage, "/v1/balances", true,
+                                           &node_api_BalancesResponse_type, print_balances});
 }

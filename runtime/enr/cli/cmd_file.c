@@ -4,6 +4,8 @@
 #include "enr/base/os/files.h"
 
 #include <files/registry.h>
+#include <files/status.h>
+#include <fleet/status.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -126,33 +128,35 @@ static int get(Command *command)
     return ENR_EXIT_OK;
 }
 
-static void add_row(enr_Table *table, const JsonValue *file)
+static dol_String abbreviate(dol_String hash)
 {
-    const JsonValue *holders = client_array(file, "holders");
-    const JsonValue *transfer = client_member(file, "transfer");
-    uint64_t size = client_u64(file, "size");
-    char text[ENR_SIZE_BYTES];
-    enr_cell(table, client_string(file, "name"));
-    enr_cellf(table, "%.12s", client_string(file, "sha256"));
-    enr_cell(table, enr_show_size(size, text));
-    enr_cellf(table, "%" PRIu32 "/%" PRIu64, holders->len, client_u64(file, "copies"));
-    if (transfer && transfer->kind == JSON_OBJECT && size)
-        enr_cellf(table, "%" PRIu64 "%%", client_u64(transfer, "received") * 100 / size);
-    else
-        enr_cell(table, *client_string(file, "path") ? "yes" : "no");
-    enr_list_cell(table, holders, "none is reachable");
+    return (dol_String){hash.data, hash.len < 12 ? hash.len : 12};
 }
 
-static void print_trash(const JsonValue *trash)
+static void add_row(enr_Table *table, const files_status_FileStatus *file)
+{
+    char text[ENR_SIZE_BYTES];
+    enr_text_cell(table, file->name);
+    enr_text_cell(table, abbreviate(file->sha256));
+    enr_cell(table, enr_show_size(file->size, text));
+    enr_cellf(table, "%" PRIu32 "/%" PRIu64, file->holders.len, file->copies);
+    if (file->transfer.some && file->size)
+        enr_cellf(table, "%" PRIu64 "%%", file->transfer.value.received * 100 / file->size);
+    else
+        enr_cell(table, file->path.len ? "yes" : "no");
+    enr_list_cell(table, file->holders, "none is reachable");
+}
+
+static void print_trash(const files_status_FileList *list)
 {
     enum { DAY_MS = 86400000 };
     char size[ENR_SIZE_BYTES];
-    if (trash->len)
+    if (list->trash.len)
         puts("\nRemoved, and kept for 'enr file restore':");
-    for (const JsonValue *file = trash->items; file && file < trash->items + trash->len; file++) {
-        uint64_t days = (client_u64(file, "remaining_ms") + DAY_MS - 1) / DAY_MS;
-        printf("  %s  %.12s  %s, for %" PRIu64 " more %s\n", client_string(file, "name"),
-               client_string(file, "sha256"), enr_show_size(client_u64(file, "size"), size), days,
+    ENR_EACH (files_status_RemovedFile, file, list->trash) {
+        uint64_t days = (file->remaining_ms + DAY_MS - 1) / DAY_MS;
+        printf("  %.*s  %.*s  %s, for %" PRIu64 " more %s\n", ENR_TEXT(file->name),
+               ENR_TEXT(abbreviate(file->sha256)), enr_show_size(file->size, size), days,
                NODE_PLURAL(days, "day"));
     }
 }
@@ -160,26 +164,23 @@ static void print_trash(const JsonValue *trash)
 static int list(Command *command)
 {
     char used[ENR_SIZE_BYTES], budget[ENR_SIZE_BYTES];
+    files_status_FileList list;
     int code = enr_request(&command->request, "GET", "/v1/files");
-    if (!code && command->request.json)
-        fputs(command->request.response.body, stdout);
-    if (code || command->request.json)
+    if (code || enr_print_json(&command->request) ||
+        (code = enr_decode(&command->request, &files_status_FileList_type, &list)))
         return code;
-    const JsonValue *response = command->request.response.json,
-                    *files = client_array(response, "files");
-    if (!files->len) {
+    if (!list.files.len) {
         puts("The network has no files. 'enr file add SOURCE' adds one.");
-        print_trash(client_array(response, "trash"));
+        print_trash(&list);
         return ENR_EXIT_OK;
     }
     enr_Table table = enr_table("NAME|SHA-256|>SIZE|>COPIES|HERE|HOLDERS");
-    for (uint32_t i = 0; i < files->len; i++)
-        add_row(&table, &files->items[i]);
+    ENR_EACH (files_status_FileStatus, file, list.files)
+        add_row(&table, file);
     enr_print_table(&table);
-    print_trash(client_array(response, "trash"));
-    printf("\nThis node uses %s of its disk budget of %s.\n",
-           enr_show_size(client_u64(response, "used"), used),
-           enr_show_size(client_u64(response, "budget"), budget));
+    print_trash(&list);
+    printf("\nThis node uses %s of its disk budget of %s.\n", enr_show_size(list.used, used),
+           enr_show_size(list.budget, budget));
     return ENR_EXIT_OK;
 }
 
@@ -187,13 +188,14 @@ static int list(Command *command)
  */
 static int find_deleted_content(Command *command, const char **content)
 {
-    int code = enr_request(&command->request, "GET", "/v1/files");
-    const JsonValue *files = client_array(command->request.response.json, "files");
-    const JsonValue *named = client_find(files, "name", command->argument);
-    const char *hash = client_string(named, "sha256");
-    *content = named ? arena_printf(command->arena, "sha256:%s", hash) : command->argument;
-    for (uint32_t i = 0; named && i < files->len; i++)
-        if (&files->items[i] != named && !strcmp(client_string(&files->items[i], "sha256"), hash))
+    files_status_FileList list;
+    int code = enr_ask(&command->request, "GET", "/v1/files", &files_status_FileList_type, &list);
+    const files_status_FileStatus *named =
+        ENR_FIND(files_status_FileStatus, list.files, name, dol_str(command->argument));
+    *content = named ? arena_printf(command->arena, "sha256:%.*s", ENR_TEXT(named->sha256))
+                     : command->argument;
+    ENR_EACH (files_status_FileStatus, file, list.files)
+        if (named && file != named && dol_string_equal(file->sha256, named->sha256))
             *content = NULL;
     return code;
 }
@@ -202,18 +204,18 @@ static int find_deleted_content(Command *command, const char **content)
 static int check_unused(Command *command)
 {
     const char *content;
+    fleet_status_FleetStatus fleet;
     int code = find_deleted_content(command, &content);
-    if (code || !content || (code = enr_request(&command->request, "GET", "/v1/fleet")))
+    if (code || !content ||
+        (code = enr_ask(&command->request, "GET", "/v1/fleet", &fleet_status_FleetStatus_type,
+                        &fleet)))
         return code;
-    const JsonValue *models = client_array(command->request.response.json, "models");
-    for (uint32_t i = 0; i < models->len; i++) {
-        const JsonValue *files = client_array(&models->items[i], "files");
-        for (uint32_t k = 0; k < files->len; k++)
-            if (!strcmp(files->items[k].text, content))
-                return enr_error("the model %s needs %s; remove the model first, "
+    ENR_EACH (fleet_status_FleetModel, model, fleet.models)
+        ENR_EACH (dol_String, file, model->files)
+            if (enr_is(*file, content))
+                return enr_error("the model %.*s needs %s; remove the model first, "
                                  "with 'enr apply' or 'enr run --stop'",
-                                 client_string(&models->items[i], "name"), command->argument);
-    }
+                                 ENR_TEXT(model->name), command->argument);
     return ENR_EXIT_OK;
 }
 
@@ -226,12 +228,12 @@ static int remove_file(Command *command)
                        arena_printf(command->arena, "/v1/files/remove?purge=%s&%s",
                                     command->purges ? "true" : "false",
                                     enr_parameter(command->arena, "file", command->argument)));
-    if (!code && command->request.json)
-        fputs(command->request.response.body, stdout);
-    else if (!code && command->purges)
+    if (code || enr_print_json(&command->request))
+        return code;
+    if (command->purges)
         printf("Removed %s. Each node deletes its copy when it learns of that.\n",
                command->argument);
-    else if (!code)
+    else
         printf("Removed %s. Its copies stay for 30 days, so that 'enr file restore' can bring it\n"
                "back. To free the space now, repeat the command with --purge.\n",
                command->argument);
@@ -241,15 +243,15 @@ static int remove_file(Command *command)
 static int restore(Command *command)
 {
     Arena *arena = command->arena;
+    files_status_FileStatus file;
     int code =
         enr_request(&command->request, "POST",
                     arena_printf(arena, "/v1/files/restore?%s&%s",
                                  enr_parameter(arena, "file", command->argument),
                                  enr_parameter(arena, "name", command->name ? command->name : "")));
-    if (!code && command->request.json)
-        fputs(command->request.response.body, stdout);
-    else if (!code)
-        printf("Restored %s.\n", client_string(command->request.response.json, "name"));
+    if (!code && !enr_print_json(&command->request) &&
+        !(code = enr_decode(&command->request, &files_status_FileStatus_type, &file)))
+        printf("Restored %.*s.\n", ENR_TEXT(file.name));
     return code;
 }
 
@@ -286,7 +288,7 @@ int cmd_file(int argc, char **argv)
     if (!command.arena)
         return enr_error("out of memory");
     int code = run(&command, argc, argv);
-    client_response_free(&command.request.response);
+    enr_end(&command.request);
     arena_free(command.arena);
     return code;
 }

@@ -4,6 +4,8 @@
 #include "enr/cli/cli.h"
 #include "util/out.h"
 
+#include <fleet/status.h>
+
 #include <inttypes.h>
 
 #define COMMON_OPTIONS                                                                \
@@ -118,104 +120,97 @@ int cmd_apply(int argc, char **argv)
 
 /* ---- enr status fleet ---- */
 
-static void print_placement(const JsonValue *placement)
+static void print_placement(const fleet_status_PlacementStatus *placement)
 {
-    const JsonValue *shards = client_array(placement, "shards");
-    printf("  %s, %s:", client_is_true(placement, "standby") ? "standby" : "replica",
-           client_string(placement, "state"));
-    for (uint32_t i = 0; i < shards->len; i++) {
-        const JsonValue *shard = &shards->items[i];
-        printf("%s %s (%s, %" PRIu64 " MB", i ? "," : "", client_string(shard, "node"),
-               client_string(shard, "devices"), client_u64(shard, "memory_mb"));
-        if (client_u64(shard, "vram_mb"))
-            printf(", %" PRIu64 " MB of VRAM", client_u64(shard, "vram_mb"));
+    printf("  %s, %.*s:", placement->standby ? "standby" : "replica", ENR_TEXT(placement->state));
+    ENR_EACH (fleet_status_ShardStatus, shard, placement->shards) {
+        printf("%s %.*s (%.*s, %" PRIu64 " MB", shard == placement->shards.data ? "" : ",",
+               ENR_TEXT(shard->node), ENR_TEXT(shard->devices), shard->memory_mb);
+        if (shard->vram_mb)
+            printf(", %" PRIu64 " MB of VRAM", shard->vram_mb);
         putchar(')');
     }
-    printf("; about %s tokens/s\n", client_string(placement, "expected_tokens_per_second"));
+    printf("; about %" PRIu64 " tokens/s\n", placement->expected_tokens_per_second);
 }
 
-static uint32_t print_resources(const JsonValue *list, const char *kind)
+static void print_resource(const char *kind, const fleet_status_FleetResource *one)
 {
-    for (uint32_t i = 0; i < list->len; i++) {
-        const JsonValue *one = &list->items[i], *placements = client_array(one, "placements");
-        const char *message = client_string(one, "message");
-        printf("%s %s (manager %s): %s%s%s\n", kind, client_string(one, "name"),
-               client_string(one, "manager"), client_string(one, "reason"), *message ? ": " : "",
-               message);
-        for (uint32_t k = 0; k < placements->len; k++)
-            print_placement(&placements->items[k]);
-    }
-    return list->len;
+    printf("%s %.*s (manager %.*s): %.*s%s%.*s\n", kind, ENR_TEXT(one->name),
+           ENR_TEXT(one->manager), ENR_TEXT(one->reason), one->message.len ? ": " : "",
+           ENR_TEXT(one->message));
 }
 
-static void print_nodes(const JsonValue *nodes)
+static uint32_t print_resources(const char *kind, dol_List_fleet_status_FleetResource list)
+{
+    ENR_EACH (fleet_status_FleetResource, one, list)
+        print_resource(kind, one);
+    return list.len;
+}
+
+static void print_nodes(const fleet_status_FleetStatus *fleet)
 {
     enr_Table table = enr_table("NODE|>MEMORY (MB)|>VRAM (MB)|>PRESSURE|STATE");
-    for (uint32_t i = 0; i < nodes->len; i++) {
-        const JsonValue *node = &nodes->items[i];
-        const char *message = client_string(node, "message");
-        enr_cell(&table, client_string(node, "name"));
-        enr_cellf(&table, "%s / %s", client_string(node, "memory_used_mb"),
-                  client_string(node, "memory_mb"));
-        enr_cellf(&table, "%s / %s", client_string(node, "vram_used_mb"),
-                  client_string(node, "vram_mb"));
-        enr_cellf(&table, "%" PRIu64 "%%", client_u64(node, "pressure") / 10);
-        enr_cellf(
-            &table, "%s%s%s%s%s%s%s", client_string(node, "reason"), *message ? ", " : "", message,
-            client_is_true(node, "reserved_for_embeddings") ? ", reserved for embeddings" : "",
-            client_is_true(node, "is_controller") ? ", controller" : "",
-            *client_string(node, "engine") ? ", llama.cpp " : "", client_string(node, "engine"));
+    ENR_EACH (fleet_status_FleetNode, node, fleet->nodes) {
+        enr_text_cell(&table, node->name);
+        enr_cellf(&table, "%" PRIu64 " / %" PRIu64, node->memory_used_mb, node->memory_mb);
+        enr_cellf(&table, "%" PRIu64 " / %" PRIu64, node->vram_used_mb, node->vram_mb);
+        enr_cellf(&table, "%" PRIu64 "%%", node->pressure / 10);
+        enr_cellf(&table, "%.*s%s%.*s%s%s%s%.*s", ENR_TEXT(node->reason),
+                  node->message.len ? ", " : "", ENR_TEXT(node->message),
+                  node->reserved_for_embeddings ? ", reserved for embeddings" : "",
+                  node->is_controller ? ", controller" : "", node->engine.len ? ", llama.cpp " : "",
+                  ENR_TEXT(node->engine));
     }
     putchar('\n');
     enr_print_table(&table);
 }
 
-static void print_hardware(const JsonValue *fleet)
+static void print_hardware(const fleet_status_FleetStatus *fleet)
 {
-    const JsonValue *totals = client_member(fleet, "totals"), *tiers = client_array(fleet, "tiers");
-    printf("\nInstalled: %s GB of memory, %s cores, %s GPUs.\n", client_string(totals, "memory"),
-           client_string(totals, "cpu_cores"), client_string(totals, "gpu_cores"));
-    for (uint32_t i = 0; i < tiers->len; i++) {
-        uint32_t count = client_array(&tiers->items[i], "nodes")->len;
-        if (count)
-            printf("That is enough for the tier %s (%s GB), on %u %s.\n",
-                   client_string(&tiers->items[i], "name"),
-                   client_string(&tiers->items[i], "memory_gb"), count,
-                   NODE_PLURAL(count, "machine"));
-    }
+    printf("\nInstalled: %" PRIu64 " GB of memory, %" PRIu64 " cores, %" PRIu64 " GPUs.\n",
+           fleet->totals.memory, fleet->totals.cpu_cores, fleet->totals.gpu_cores);
+    ENR_EACH (fleet_status_FleetTier, tier, fleet->tiers)
+        if (tier->nodes.len)
+            printf("That is enough for the tier %.*s (%" PRIu64 " GB), on %u %s.\n",
+                   ENR_TEXT(tier->name), tier->memory_gb, tier->nodes.len,
+                   NODE_PLURAL(tier->nodes.len, "machine"));
 }
 
-static void print_fleet(const JsonValue *fleet)
+static void print_fleet(const fleet_status_FleetStatus *fleet)
 {
-    static const char *const kinds[][2] = {{"models", "model"},
-                                           {"services", "service"},
-                                           {"keys", "key"},
-                                           {"spirits", "spirit"},
-                                           {"partners", "partner"}};
-    uint32_t count = 0;
-    for (size_t i = 0; i < DOL_COUNT(kinds); i++)
-        count += print_resources(client_array(fleet, kinds[i][0]), kinds[i][1]);
+    ENR_EACH (fleet_status_FleetModel, model, fleet->models) {
+        print_resource("model", &(fleet_status_FleetResource){.name = model->name,
+                                                              .manager = model->manager,
+                                                              .reason = model->reason,
+                                                              .message = model->message});
+        ENR_EACH (fleet_status_PlacementStatus, placement, model->placements)
+            print_placement(placement);
+    }
+    uint32_t count = fleet->models.len + print_resources("service", fleet->services);
+    count += print_resources("key", fleet->keys);
+    count += print_resources("spirit", fleet->spirits);
+    count += print_resources("partner", fleet->partners);
     if (!count)
         puts("Nothing is declared. See 'enr apply --help'.");
-    if (!client_array(fleet, "nodes")->len) {
+    if (!fleet->nodes.len) {
         puts("No live node may run models. Set inference.server in the enr.toml of a node.");
         return;
     }
-    print_nodes(client_array(fleet, "nodes"));
+    print_nodes(fleet);
     print_hardware(fleet);
 }
 
 int cmd_fleet(int argc, char **argv)
 {
     enr_Request request;
+    fleet_status_FleetStatus fleet;
     int code;
     if (!enr_begin(argc, argv, fleet_usage, 0, 0, &request, &code))
         return code;
     code = enr_request(&request, "GET", "/v1/fleet");
-    if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code)
-        print_fleet(request.response.json);
-    client_response_free(&request.response);
+    if (!code && !enr_print_json(&request) &&
+        !(code = enr_decode(&request, &fleet_status_FleetStatus_type, &fleet)))
+        print_fleet(&fleet);
+    enr_end(&request);
     return code;
 }

@@ -4,6 +4,9 @@
 #include "enr/base/common/private.h"
 #include "enr/platform/identity/setup.h"
 
+#include <node/access.h>
+#include <node/api.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -59,11 +62,9 @@ int cmd_rekey(int argc, char **argv)
     code = enr_request(&request, "POST", "/v1/rekey");
     if (!code && !await_restart(&request.config))
         code = enr_error("the new key is committed, but the node has not restarted; see its log");
-    if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(&request))
         puts("The node runs with a new key. Earlier backups contain the old key; make a new one.");
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }
 
@@ -83,24 +84,27 @@ static uint64_t payable_credits(uint64_t balance)
 
 /* Reads the node's balance in one region, and reports an error if leaving would lose credits. The
    remainder that `enr credits pay` cannot spend does not count. */
-static bool is_wallet_empty(const enr_Request *status, const char *region)
+static bool is_wallet_empty(enr_Request *request, const enr_Status *status, uint64_t region)
 {
     char path[200];
-    const char *id = client_string(status->response.json, "id");
-    enr_Request read = {.config = status->config};
-    snprintf(path, sizeof path, "/v1/balances?node=%.32s&region=%.20s", id, region);
-    bool is_known = enr_request(&read, "GET", path) == ENR_EXIT_OK;
-    const JsonValue *wallet = client_member(client_member(read.response.json, "balances"), id);
-    uint64_t credits = client_u64(wallet, "total");
-    bool is_home =
-        !strcmp(region, client_string(client_member(status->response.json, "node"), "region"));
+    node_api_BalancesResponse reading;
+    node_api_WalletBalance wallet = {0};
+    snprintf(path, sizeof path, "/v1/balances?node=%.*s&region=%" PRIu64, ENR_TEXT(status->id),
+             region);
+    bool is_known = !enr_ask(request, "GET", path, &node_api_BalancesResponse_type, &reading);
+    for (uint32_t i = 0; i < reading.balances.len; i++)
+        if (dol_string_equal(reading.balances.entries[i].key.value, status->id))
+            wallet = reading.balances.entries[i].value;
+    uint64_t credits = wallet.total;
+    bool is_home = region == status->node.region.value;
     if (is_home && credits <= MAX_REMAINDER_CREDITS)
         credits = 0;
     if (!is_known)
-        enr_error("the node's balance in region %s is unknown, and any credits would be lost; try "
+        enr_error("the node's balance in region %" PRIu64
+                  " is unknown, and any credits would be lost; try "
                   "again, or pass --force",
                   region);
-    else if (credits && is_home && client_u64(wallet, "available") < credits)
+    else if (credits && is_home && wallet.available < credits)
         enr_error("the node's %" PRIu64 " credits would be lost, and some are reserved or frozen; "
                   "end its orders and trades ('enr market'), wait for its reservations to expire, "
                   "or pass --force",
@@ -110,75 +114,68 @@ static bool is_wallet_empty(const enr_Request *status, const char *region)
                   "' and repeat this command, or pass --force",
                   credits, payable_credits(credits));
     else if (credits)
-        enr_error("the node's remote balance of %" PRIu64 " %s in region %s would be lost; "
+        enr_error("the node's remote balance of %" PRIu64 " %s in region %" PRIu64
+                  " would be lost; "
                   "pass --force to give it up",
                   credits, NODE_PLURAL(credits, "credit"), region);
-    client_response_free(&read.response);
     return is_known && !credits;
 }
 
 /* A node may have a remote balance in any region that has members. */
-static bool are_wallets_empty(const enr_Request *status)
+static bool are_wallets_empty(enr_Request *request, const enr_Status *status)
 {
-    const JsonValue *peers = client_array(status->response.json, "peers");
     bool are_empty = true;
-    for (uint32_t i = 0; i < peers->len; i++) {
-        const char *region = client_string(&peers->items[i], "region");
-        bool is_new = *region && !client_is_true(&peers->items[i], "revoked");
-        for (uint32_t k = 0; k < i && is_new; k++)
-            is_new = client_is_true(&peers->items[k], "revoked") ||
-                     strcmp(region, client_string(&peers->items[k], "region")) != 0;
+    ENR_EACH (enr_Peer, peer, status->peers) {
+        bool is_new = peer->region.some && !peer->revoked;
+        for (const enr_Peer *other = status->peers.data; other < peer && is_new; other++)
+            is_new = other->revoked || !other->region.some ||
+                     other->region.value.value != peer->region.value.value;
         if (is_new)
-            are_empty &= is_wallet_empty(status, region);
+            are_empty &= is_wallet_empty(request, status, peer->region.value.value);
     }
     return are_empty;
 }
 
-/* Reports every reason why the node should not leave, and returns whether there is none. */
 /* Reports each limit that names no connected member but the local node. */
-static bool has_other_readers(const JsonValue *status, const char *kind, const JsonValue *limits)
+static bool has_other_readers(const enr_Status *status, const char *kind,
+                              dol_Map_String_Set_String limits)
 {
     bool ok = true;
-    for (uint32_t i = 0; limits && i < limits->len; i++) {
-        const JsonValue *nodes = &limits->items[2 * i + 1];
+    for (uint32_t i = 0; i < limits.len; i++) {
         bool has_self = false, has_other = false;
-        for (uint32_t k = 0; k < nodes->len; k++) {
-            bool is_self = !strcmp(nodes->items[k].text, client_string(status, "id"));
+        ENR_EACH (dol_String, id, limits.entries[i].value) {
+            const enr_Peer *peer = enr_peer_of(status, *id);
+            bool is_self = dol_string_equal(*id, status->id);
             has_self |= is_self;
-            has_other |= !is_self && enr_peer_is(status, nodes->items[k].text, "connected");
+            has_other |= !is_self && peer && peer->connected;
         }
         if (has_self && !has_other)
-            ok = !enr_error("no connected node has the %s %s; start or add a reader, and "
+            ok = !enr_error("no connected node has the %s %.*s; start or add a reader, and "
                             "let it copy the data, or pass --force",
-                            kind, limits->items[2 * i].text);
+                            kind, ENR_TEXT(limits.entries[i].key));
     }
     return ok;
 }
 
-static bool is_data_elsewhere(const enr_Request *status)
+static bool is_data_elsewhere(enr_Request *request, const enr_Status *status)
 {
-    enr_Request rules = {.config = status->config};
-    const JsonValue *json = status->response.json;
-    bool ok = !enr_request(&rules, "GET", "/v1/access") &&
-              has_other_readers(json, "space", client_member(rules.response.json, "spaces")) &&
-              has_other_readers(json, "file", client_member(rules.response.json, "files"));
-    client_response_free(&rules.response);
-    return ok;
+    node_access_Rules rules;
+    return !enr_ask(request, "GET", "/v1/access", &node_access_Rules_type, &rules) &&
+           has_other_readers(status, "space", rules.spaces) &&
+           has_other_readers(status, "file", rules.files);
 }
 
-static bool may_leave(const enr_Request *request, bool is_forced)
+/* Reports every reason why the node should not leave, and returns whether there is none. */
+static bool may_leave(enr_Request *request, const enr_Status *status, bool is_forced)
 {
-    const JsonValue *status = request->response.json;
-    const char *id = client_string(status, "id");
-    const JsonValue *peers = client_array(status, "peers");
     bool has_admin_right = false;
     unsigned others = 0, connected = 0, admins = 0;
-    for (const JsonValue *peer = peers->items; peer && peer < peers->items + peers->len; peer++) {
-        if (!strcmp(client_string(peer, "id"), id)) {
+    ENR_EACH (enr_Peer, peer, status->peers) {
+        if (dol_string_equal(peer->id, status->id)) {
             has_admin_right = enr_has_right(peer, "admin");
-        } else if (!client_is_true(peer, "revoked")) {
+        } else if (!peer->revoked) {
             others++;
-            connected += client_is_true(peer, "connected");
+            connected += peer->connected;
             admins += enr_has_right(peer, "admin");
         }
     }
@@ -192,9 +189,9 @@ static bool may_leave(const enr_Request *request, bool is_forced)
     bool is_last_admin = has_admin_right && !admins;
     if (is_forced)
         return true;
-    if (!is_data_elsewhere(request))
+    if (!is_data_elsewhere(request, status))
         return false;
-    bool has_no_credits = are_wallets_empty(request);
+    bool has_no_credits = are_wallets_empty(request, status);
     if (is_last_admin)
         enr_error(
             "the node is the last admin; appoint another with 'enr admin promote NODE --root-key "
@@ -205,12 +202,13 @@ static bool may_leave(const enr_Request *request, bool is_forced)
 int cmd_leave(int argc, char **argv)
 {
     enr_Request request;
+    enr_Status status;
     const char *blocker = NULL;
     int code;
     if (!enr_begin(argc, argv, leave_usage, 0, 0, &request, &code))
         return code;
-    code = enr_request(&request, "GET", "/v1/status");
-    if (!code && !may_leave(&request, enr_option(&request.args, "force")))
+    code = enr_ask(&request, "GET", "/v1/status", &node_api_StatusResponse_type, &status);
+    if (!code && !may_leave(&request, &status, enr_option(&request.args, "force")))
         code = ENR_EXIT_VIOLATION;
     if (!code)
         code = enr_request(&request, "POST", "/v1/drain");
@@ -229,6 +227,6 @@ int cmd_leave(int argc, char **argv)
         puts("The node has left the network and now stops. You can delete its data directory.");
     else if (is_draining && code != ENR_EXIT_UNKNOWN)
         enr_request(&request, "POST", "/v1/drain?on=false");
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }

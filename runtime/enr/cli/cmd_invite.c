@@ -6,6 +6,8 @@
 #include "enr/platform/identity/setup.h"
 #include "enr/platform/net/interfaces.h"
 
+#include <node/api.h>
+
 #include <stdlib.h>
 
 static const char usage[] =
@@ -30,10 +32,11 @@ static const char usage[] =
 /* Only a running node knows that its peers refuse it. Reports an error in that case. */
 static bool is_refused(const node_Config *config)
 {
-    client_Response response = client_send(&(client_Request){
-        .directory = config->directory, .method = "GET", .path = "/v1/status", .timeout_s = 5});
-    bool refused = response.status == 200 && enr_finding(response.json, "not_a_member");
-    client_response_free(&response);
+    enr_Request request = {.config = *config};
+    enr_Status status;
+    enr_ask_quietly(&request, "/v1/status", 5, &node_api_StatusResponse_type, &status);
+    bool refused = enr_finding(&status, "not_a_member");
+    enr_end(&request);
     if (refused)
         enr_error("this node is no longer a member of the network; run 'enr invite' on a member");
     return refused;

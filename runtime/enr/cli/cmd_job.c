@@ -6,6 +6,7 @@
 #include "util/utf8.h"
 
 #include <jobs/record.h>
+#include <jobs/status.h>
 
 #include <errno.h>
 #include <limits.h>
@@ -99,13 +100,6 @@ static bool has_state(const JsonValue *job, const char *state)
     return !strcmp(client_string(job, "state"), state);
 }
 
-static bool print_json(const Command *command)
-{
-    if (command->request.json)
-        fputs(command->request.response.body, stdout);
-    return command->request.json;
-}
-
 /* ---- waiting ---- */
 
 static int ask(Command *command, const char *method, const char *verb, const char *id)
@@ -120,7 +114,7 @@ static int report_end(Command *command)
     const JsonValue *job = job_of(command);
     const char *id = client_string(job, "id");
     uint64_t code = client_u64(job, "exit_code");
-    if (!print_json(command))
+    if (!enr_print_json(&command->request))
         print_output(command, stderr);
     if (has_state(job, "succeeded") && client_u64(job, "price"))
         fprintf(stderr, "enr: job %s costs %s credits, plus surcharge and tax\n", id,
@@ -140,13 +134,14 @@ static int report_end(Command *command)
     return code && has_state(job, "dead") ? (int)code : EXIT_NO_STATUS;
 }
 
-/* Follows the job of the latest response. */
+/* Follows the job of the latest response. It reads the JSON, which --json prints without decoding
+   it. */
 static int await_job(Command *command)
 {
     const char *id = arena_printf(command->arena, "%s", client_string(job_of(command), "id"));
     const char *shown = "";
     if (enr_option(&command->request.args, "detach")) {
-        if (!print_json(command))
+        if (!enr_print_json(&command->request))
             puts(id);
         return ENR_EXIT_OK;
     }
@@ -209,34 +204,35 @@ static int retry(Command *command)
 
 static int cancel(Command *command)
 {
+    jobs_status_JobDetails details;
     int code = ask(command, "POST", "cancel", command->args[0]);
-    if (!code && !print_json(command))
-        printf("Cancelled job %s.\n", client_string(job_of(command), "id"));
+    if (!code && !enr_print_json(&command->request) &&
+        !(code = enr_decode(&command->request, &jobs_status_JobDetails_type, &details)))
+        printf("Cancelled job %" PRIu64 ".\n", details.job.id);
     return code;
 }
 
 static int list(Command *command)
 {
+    jobs_status_JobList list;
     bool only_dead = enr_option(&command->request.args, "dead");
     int code =
         enr_request(&command->request, "GET", only_dead ? "/v1/jobs?state=dead" : "/v1/jobs");
-    if (code || print_json(command))
+    if (code || enr_print_json(&command->request) ||
+        (code = enr_decode(&command->request, &jobs_status_JobList_type, &list)))
         return code;
-    const JsonValue *jobs = client_array(command->request.response.json, "jobs");
     enr_Table table = enr_table(">ID|NAME|STATE|NODE|>ATTEMPTS|>PRICE|REASON?");
-    if (!jobs->len)
+    if (!list.jobs.len)
         puts(only_dead ? "The dead-letter list is empty."
                        : "This node has no jobs. 'enr job run NAME' starts one.");
-    for (uint32_t i = 0; i < jobs->len; i++) {
-        const JsonValue *job = &jobs->items[i];
-        enr_cell(&table, client_string(job, "id"));
-        enr_cell(&table, client_string(job, "name"));
-        enr_cell(&table, client_string(job, "state"));
-        enr_cell(&table, client_string(job, "node"));
-        enr_cellf(&table, "%s of %s", client_string(job, "attempts"),
-                  client_string(job, "max_attempts"));
-        enr_cell(&table, client_string(job, "price"));
-        enr_cell(&table, client_string(job, "reason"));
+    ENR_EACH (jobs_status_JobSummary, job, list.jobs) {
+        enr_number_cell(&table, true, job->id);
+        enr_text_cell(&table, job->name);
+        enr_text_cell(&table, job->state);
+        enr_text_cell(&table, job->node);
+        enr_cellf(&table, "%" PRIu64 " of %" PRIu32, job->attempts, job->max_attempts);
+        enr_number_cell(&table, true, job->price);
+        enr_text_cell(&table, job->reason);
     }
     enr_print_table(&table);
     return ENR_EXIT_OK;
@@ -244,26 +240,25 @@ static int list(Command *command)
 
 static int show(Command *command)
 {
+    jobs_status_JobDetails details;
+    const jobs_status_JobSummary *job = &details.job;
     int code = ask(command, "GET", "show", command->args[0]);
-    if (code || print_json(command))
+    if (code || enr_print_json(&command->request) ||
+        (code = enr_decode(&command->request, &jobs_status_JobDetails_type, &details)))
         return code;
-    const JsonValue *details = command->request.response.json, *job = job_of(command),
-                    *arguments = client_array(details, "arguments"),
-                    *history = client_array(details, "history"),
-                    *output = client_member(details, "output");
-    const char *reason = client_string(job, "reason");
-    printf("job:        %s", client_string(job, "name"));
-    for (uint32_t i = 0; i < arguments->len; i++)
-        printf(" %s", arguments->items[i].len ? arguments->items[i].text : "''");
-    printf("\nstate:      %s%s%s\n", client_string(job, "state"), *reason ? ": " : "", reason);
-    if (client_u64(job, "price"))
-        printf("price:      %s credits\n", client_string(job, "price"));
-    for (uint32_t i = 0; i < history->len; i++) {
-        const char *outcome = client_string(&history->items[i], "outcome");
-        printf("attempt %u:  on %s%s%s\n", i + 1, client_string(&history->items[i], "node"),
-               *outcome ? ", " : "", outcome);
+    printf("job:        %.*s", ENR_TEXT(job->name));
+    ENR_EACH (dol_String, argument, details.arguments)
+        printf(" %.*s%s", ENR_TEXT(*argument), argument->len ? "" : "''");
+    printf("\nstate:      %.*s%s%.*s\n", ENR_TEXT(job->state), job->reason.len ? ": " : "",
+           ENR_TEXT(job->reason));
+    if (job->price)
+        printf("price:      %" PRIu64 " credits\n", job->price);
+    for (uint32_t i = 0; i < details.history.len; i++) {
+        const jobs_status_AttemptStatus *attempt = &details.history.data[i];
+        printf("attempt %u:  on %.*s%s%.*s\n", i + 1, ENR_TEXT(attempt->node),
+               attempt->outcome.len ? ", " : "", ENR_TEXT(attempt->outcome));
     }
-    if (*client_string(output, "out") || *client_string(output, "err"))
+    if (details.output.out.len || details.output.err.len)
         putchar('\n');
     print_output(command, stdout);
     return ENR_EXIT_OK;
@@ -318,7 +313,7 @@ int cmd_job(int argc, char **argv)
     if (!command.arena)
         return enr_error("out of memory");
     int code = parse_and_run(&command, argc, argv);
-    client_response_free(&command.request.response);
+    enr_end(&command.request);
     arena_free(command.arena);
     return code;
 }

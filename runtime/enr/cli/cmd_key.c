@@ -5,9 +5,8 @@
 
 #include "util/out.h"
 
-#include <keys/status.h>
+#include <node/api.h>
 
-#include <inttypes.h>
 #include <unistd.h>
 
 static const char usage[] =
@@ -55,15 +54,14 @@ static const char usage[] =
 enum { DEFAULT_GATEWAY_PORT = 7948 };
 
 /* Only the key goes to standard output, so that a script can capture it. */
-static void print_added(const JsonValue *added)
+static void print_added(Arena *arena, const keys_status_AddedKey *added)
 {
-    fprintf(stderr, "Added the key %s: ", client_string(added, "name"));
-    access_print_caveats(stderr, client_array(added, "caveats"));
-    fputs(".\nCopy it now; it cannot be shown again.\n", stderr);
+    fprintf(stderr, "Added the key %.*s: %s.\nCopy it now; it cannot be shown again.\n",
+            ENR_TEXT(added->name), access_show_caveats(arena, added->caveats));
     fputs("A gateway on 127.0.0.1 also serves clients without a key, unless gateway.require_key "
           "is set.\n",
           stderr);
-    puts(client_string(added, "key"));
+    printf("%.*s\n", ENR_TEXT(added->key));
 }
 
 #ifdef ENR_CHAT
@@ -73,17 +71,17 @@ enum { HAS_CHAT_PAGE = false };
 #endif
 
 /* Returns NULL if other devices cannot open the page. A browser sends no fragment to the server. */
-static const char *chat_link(Arena *arena, const JsonValue *gateway, const char *key)
+static const char *chat_link(Arena *arena, dol_String lan_url, dol_String key)
 {
-    const char *url = client_string(gateway, "lan_url"), *path = strrchr(url, '/');
+    const char *url = arena_printf(arena, "%.*s", ENR_TEXT(lan_url)), *path = strrchr(url, '/');
     return HAS_CHAT_PAGE && path
-               ? arena_printf(arena, "%.*s/chat#key=%s", (int)(path - url), url, key)
+               ? arena_printf(arena, "%.*s/chat#key=%.*s", (int)(path - url), url, ENR_TEXT(key))
                : NULL;
 }
 
-static void print_link(const JsonValue *gateway, const char *link)
+static void print_link(const char *url, const char *link)
 {
-    const char *port = strrchr(client_string(gateway, "url"), ':');
+    const char *port = strrchr(url, ':');
     fflush(stdout);
     if (link)
         fprintf(stderr, "\nTo chat, open this link, which contains the key:\n%s\n", link);
@@ -109,69 +107,63 @@ static void print_added_json(const JsonValue *added, const char *link)
     jw_end_object(&writer);
 }
 
-static void print_key(const AccessCommand *command, const JsonValue *gateway)
-{
-    const JsonValue *added = command->request.response.json;
-    const char *link = chat_link(command->arena, gateway, client_string(added, "key"));
-    if (command->request.json) {
-        print_added_json(added, link);
-    } else {
-        print_added(added);
-        print_link(gateway, link);
-    }
-}
-
 /* The status comes first, so that nothing can fail once the key exists. */
 static int add(AccessCommand *command)
 {
     const keys_status_NewKey key = {dol_str(command->args[0]),
                                     {command->caveats, command->caveat_count, 0}};
-    int code = access_ask(command, "GET", "/v1/status", NULL);
-    if (code)
+    Arena *arena = command->arena;
+    enr_Status status;
+    keys_status_AddedKey added;
+    const gateway_status_GatewayStatus *gateway = &status.gateway.value;
+    int code = access_get(command, "/v1/status", &node_api_StatusResponse_type, &status);
+    if (code || (code = access_post(command, "/v1/api-keys/add", &keys_status_NewKey_type, &key,
+                                    NULL, NULL)))
         return code;
-    client_Response status = command->request.response;
-    command->request.response = (client_Response){0};
-    code = access_post(command, "/v1/api-keys/add", &keys_status_NewKey_type, &key, NULL);
-    if (!code)
-        print_key(command, client_member(status.json, "gateway"));
-    client_response_free(&status);
+    const JsonValue *json = command->request.response.json;
+    if (command->request.json) {
+        print_added_json(json,
+                         chat_link(arena, gateway->lan_url, dol_str(client_string(json, "key"))));
+    } else if (!(code = enr_decode(&command->request, &keys_status_AddedKey_type, &added))) {
+        print_added(arena, &added);
+        print_link(arena_printf(arena, "%.*s", ENR_TEXT(gateway->url)),
+                   chat_link(arena, gateway->lan_url, added.key));
+    }
     return code;
 }
 
-static void print_list(const AccessCommand *command, const JsonValue *list)
+static void print_list(const AccessCommand *command, const void *response)
 {
-    const JsonValue *keys = client_array(list, "keys"),
-                    *blocks = client_array(list, "blocked_addresses");
-    int width = enr_column_width(keys, "name", "NAME");
-    (void)command;
-    if (keys->len)
-        printf("%-*s  %-11s  %12s  %13s  LIMITS\n", width, "NAME", "STATE", "TOKENS TODAY",
-               "CREDITS TODAY");
-    else
+    const keys_status_KeyList *list = response;
+    enr_Table table = enr_table("NAME|STATE|>TOKENS TODAY|>CREDITS TODAY?|LIMITS");
+    bool has_credits = false;
+    if (!list->keys.len)
         puts("The network has no API keys. 'enr key add NAME' adds one.");
-    for (uint32_t i = 0; i < keys->len; i++) {
-        const JsonValue *key = &keys->items[i], *today = client_member(key, "today");
-        printf("%-*s  %-11s  %12" PRIu64 "  %13" PRIu64 "  ", width, client_string(key, "name"),
-               client_string(key, "state"), client_u64(today, "tokens"),
-               client_u64(today, "credits"));
-        access_print_caveats(stdout, client_array(key, "caveats"));
-        putchar('\n');
+    ENR_EACH (keys_status_KeyStatus, key, list->keys)
+        has_credits |= key->today.credits > 0;
+    ENR_EACH (keys_status_KeyStatus, key, list->keys) {
+        enr_text_cell(&table, key->name);
+        enr_text_cell(&table, key->state);
+        enr_number_cell(&table, true, key->today.tokens);
+        enr_number_cell(&table, has_credits, key->today.credits);
+        enr_cell(&table, access_show_caveats(command->arena, key->caveats));
     }
-    for (uint32_t i = 0; i < blocks->len; i++)
-        printf("%sThe address %s is %s.\n", i ? "" : "\n",
-               client_string(&blocks->items[i], "subject"),
-               client_u64(&blocks->items[i], "until") ? "blocked for a few minutes" : "blocked");
+    enr_print_table(&table);
+    ENR_EACH (keys_registry_Block, block, list->blocked_addresses)
+        printf("%sThe address %.*s is %s.\n", block == list->blocked_addresses.data ? "\n" : "",
+               ENR_TEXT(block->subject),
+               block->until.value ? "blocked for a few minutes" : "blocked");
 }
 
 static int list(AccessCommand *command)
 {
-    return access_ask(command, "GET", "/v1/api-keys", print_list);
+    return access_ask(command, "GET", "/v1/api-keys", &keys_status_KeyList_type, print_list);
 }
 
-static void print_change(const AccessCommand *command, const JsonValue *list)
+static void print_change(const AccessCommand *command, const void *response)
 {
     const char *verb = command->args[-1], *client = command->args[0];
-    (void)list;
+    (void)response;
     if (!strcmp(verb, "report"))
         printf("Reported %s, which is blocked for ten minutes.\n", client);
     else
@@ -188,7 +180,7 @@ static int change(AccessCommand *command)
     return access_ask(command, "POST",
                       arena_printf(command->arena, "/v1/api-keys/%s?%s", command->args[-1],
                                    enr_parameter(command->arena, "client", command->args[0])),
-                      print_change);
+                      NULL, print_change);
 }
 
 /* ---- without a node ---- */

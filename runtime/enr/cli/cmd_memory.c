@@ -145,9 +145,7 @@ static const char *joined_words(const MemoryCommand *command)
 
 static int report(const MemoryCommand *command, int code, void (*print)(const JsonValue *))
 {
-    if (!code && command->request.json)
-        fputs(command->request.response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(&command->request))
         print(command->request.response.json);
     return code;
 }

@@ -67,13 +67,15 @@ enum { OFFER_TIMEOUT_MS = 5000, OFFER_INTERVAL_MS = 100 };
 
 /* ---- enr partner share ---- */
 
-static void print_invitation(const AccessCommand *command, const JsonValue *invited)
+static void print_invitation(const AccessCommand *command, const void *response)
 {
-    fprintf(stderr, "Shared with %s: ", client_string(invited, "name"));
-    access_print_caveats(stderr, client_array(invited, "caveats"));
-    fprintf(stderr, "%s.\nWithin 24 hours, run this on an admin of the other network:\n",
-            command->with_blocks ? "; the block list" : "");
-    printf("enr partner federate %s\n", client_string(invited, "invitation"));
+    const federation_status_Invited *invited = response;
+    fprintf(
+        stderr,
+        "Shared with %.*s: %s%s.\nWithin 24 hours, run this on an admin of the other network:\n",
+        ENR_TEXT(invited->name), access_show_caveats(command->arena, invited->caveats),
+        command->with_blocks ? "; the block list" : "");
+    printf("enr partner federate %.*s\n", ENR_TEXT(invited->invitation));
 }
 
 static int share(AccessCommand *command)
@@ -85,7 +87,7 @@ static int share(AccessCommand *command)
         .tier = command->tier,
         .crosses_tier = command->crosses_tier};
     return access_post(command, "/v1/partners/share", &federation_registry_NewShare_type, &wanted,
-                       print_invitation);
+                       &federation_status_Invited_type, print_invitation);
 }
 
 int cmd_share(int argc, char **argv)
@@ -96,69 +98,60 @@ int cmd_share(int argc, char **argv)
 
 /* ---- the list ---- */
 
-static void print_names(const char *label, const JsonValue *names)
+static void print_names(const char *label, dol_List_String names)
 {
-    for (uint32_t i = 0; i < names->len; i++)
-        printf("%s%s", i ? ", " : label, names->items[i].text);
-    if (names->len)
+    for (uint32_t i = 0; i < names.len; i++)
+        printf("%s%.*s", i ? ", " : label, ENR_TEXT(names.data[i]));
+    if (names.len)
         putchar('\n');
 }
 
-static void print_partner(const JsonValue *partner)
+static void print_partner(Arena *arena, const federation_status_PartnerStatus *partner)
 {
-    const JsonValue *today = client_member(partner, "today");
-    const char *problem = client_string(partner, "problem");
-    bool lends = !strcmp(client_string(partner, "direction"), "lends");
-    printf("%s %s (tier %s): %s%s%s\n", lends ? "Lending to" : "Borrowing from",
-           client_string(partner, "name"), client_string(partner, "tier"),
-           client_string(partner, "state"), *problem ? ": " : "", problem);
-    if (lends) {
-        fputs("  Limits: ", stdout);
-        access_print_caveats(stdout, client_array(partner, "caveats"));
-        printf("%s\n  Tokens today: %" PRIu64 "\n",
-               client_is_true(partner, "with_blocks") ? "; the block list" : "",
-               client_u64(today, "tokens"));
-    }
-    if (!lends && !*problem && !client_array(partner, "models")->len &&
-        !client_array(partner, "spaces")->len)
+    bool lends = enr_is(partner->direction, "lends");
+    printf("%s %.*s (tier %.*s): %.*s%s%.*s\n", lends ? "Lending to" : "Borrowing from",
+           ENR_TEXT(partner->name), ENR_TEXT(partner->tier), ENR_TEXT(partner->state),
+           partner->problem.len ? ": " : "", ENR_TEXT(partner->problem));
+    if (lends)
+        printf("  Limits: %s%s\n  Tokens today: %" PRIu64 "\n",
+               access_show_caveats(arena, partner->caveats),
+               partner->with_blocks ? "; the block list" : "", partner->today.value.tokens);
+    if (!lends && !partner->problem.len && !partner->models.len && !partner->spaces.len)
         puts("  It offers no model and no memory space at the moment.");
-    print_names("  Models: ", client_array(partner, "models"));
-    print_names("  Memory spaces: ", client_array(partner, "spaces"));
-    print_names(client_is_true(partner, "with_blocks") ? "  Blocked there and here: "
-                                                       : "  Blocked there: ",
-                client_array(partner, "blocked_addresses"));
+    print_names("  Models: ", partner->models);
+    print_names("  Memory spaces: ", partner->spaces);
+    print_names(partner->with_blocks ? "  Blocked there and here: " : "  Blocked there: ",
+                partner->blocked_addresses);
 }
 
-static void print_list(const AccessCommand *command, const JsonValue *list)
+static void print_list(const AccessCommand *command, const void *response)
 {
-    const JsonValue *partners = client_array(list, "partners");
-    (void)command;
-    printf("This network is in the tier %s%s\n", client_string(list, "tier"),
-           partners->len ? "." : ", and has no partners. See 'enr partner share --help'.");
-    for (uint32_t i = 0; i < partners->len; i++)
-        print_partner(&partners->items[i]);
+    const federation_status_PartnerList *list = response;
+    printf("This network is in the tier %.*s%s\n", ENR_TEXT(list->tier),
+           list->partners.len ? "." : ", and has no partners. See 'enr partner share --help'.");
+    ENR_EACH (federation_status_PartnerStatus, partner, list->partners)
+        print_partner(command->arena, partner);
 }
 
 /* ---- enr partner federate ---- */
 
-static const JsonValue *find_lender(const JsonValue *list, const char *name)
+static const federation_status_PartnerStatus *find_lender(const federation_status_PartnerList *list,
+                                                          const char *name)
 {
-    const JsonValue *partners = client_array(list, "partners");
-    for (uint32_t i = 0; i < partners->len; i++)
-        if (!strcmp(client_string(&partners->items[i], "name"), name) &&
-            !strcmp(client_string(&partners->items[i], "direction"), "borrows"))
-            return &partners->items[i];
+    ENR_EACH (federation_status_PartnerStatus, partner, list->partners)
+        if (enr_is(partner->name, name) && enr_is(partner->direction, "borrows"))
+            return partner;
     return NULL;
 }
 
 /* Waits briefly for the first offer, so that the models are there when the command returns. */
-static const JsonValue *await_offer(AccessCommand *command, const char *name)
+static const federation_status_PartnerStatus *await_offer(AccessCommand *command, const char *name,
+                                                          federation_status_PartnerList *list)
 {
     int64_t deadline = client_now_ms() + OFFER_TIMEOUT_MS;
-    while (!access_ask(command, "GET", "/v1/partners", NULL)) {
-        const JsonValue *lender = find_lender(command->request.response.json, name);
-        if (strcmp(client_string(lender, "state"), "unreachable") != 0 ||
-            client_now_ms() > deadline)
+    while (!access_get(command, "/v1/partners", &federation_status_PartnerList_type, list)) {
+        const federation_status_PartnerStatus *lender = find_lender(list, name);
+        if (!lender || !enr_is(lender->state, "unreachable") || client_now_ms() > deadline)
             return lender;
         usleep(OFFER_INTERVAL_MS * 1000);
     }
@@ -180,25 +173,25 @@ static int federate(AccessCommand *command)
                                                      .tier = command->tier,
                                                      .accepts_blocks = command->with_blocks};
     int code = access_post(command, "/v1/partners/federate", &federation_status_Acceptance_type,
-                           &acceptance, NULL);
+                           &acceptance, NULL, NULL);
     if (code)
         return code;
     const client_Response *response = &command->request.response;
     const char *name = arena_printf(command->arena, "%s", client_string(response->json, "name"));
     const char *json = arena_printf(command->arena, "%s", response->body);
-    const JsonValue *lender = await_offer(command, name);
+    federation_status_PartnerList list;
+    const federation_status_PartnerStatus *lender = await_offer(command, name, &list);
     if (command->request.json) {
         fputs(json, stdout);
         return ENR_EXIT_OK;
     }
     if (lender)
-        print_partner(lender);
-    const char *tier = client_string(lender, "tier");
-    bool crosses = lender && strcmp(tier, client_string(response->json, "tier")) != 0;
+        print_partner(command->arena, lender);
+    bool crosses = lender && !dol_string_equal(lender->tier, list.tier);
     printf("The partner can read what it is sent, so a client needs a key that allows it:\n"
-           "  enr key add NAME --partners %s%s%s\n",
-           name, crosses ? " --tiers " : "", crosses ? tier : "");
-    if (client_array(lender, "spaces")->len)
+           "  enr key add NAME --partners %s%s%.*s\n",
+           name, crosses ? " --tiers " : "", ENR_TEXT(crosses ? lender->tier : dol_str("")));
+    if (lender && lender->spaces.len)
         printf("For its memory spaces, add --spaces '*@%s'.\n", name);
     puts("Existing keys whose --partners match that name reach the partner too.");
     return ENR_EXIT_OK;
@@ -214,13 +207,14 @@ int cmd_federate(int argc, char **argv)
 
 static int list(AccessCommand *command)
 {
-    return access_ask(command, "GET", "/v1/partners", print_list);
+    return access_ask(command, "GET", "/v1/partners", &federation_status_PartnerList_type,
+                      print_list);
 }
 
-static void print_end(const AccessCommand *command, const JsonValue *list)
+static void print_end(const AccessCommand *command, const void *response)
 {
     const char *direction = command->direction ? command->direction : "";
-    (void)list;
+    (void)response;
     printf("This network no longer %s %s.\n",
            !*direction         ? "lends to or borrows from"
            : *direction == 'l' ? "lends to"
@@ -235,7 +229,7 @@ static int end(AccessCommand *command)
                       arena_printf(arena, "/v1/partners/end?%s%s",
                                    enr_parameter(arena, "name", command->args[0]),
                                    enr_parameter(arena, "direction", command->direction)),
-                      print_end);
+                      NULL, print_end);
 }
 
 static int tier(AccessCommand *command)
@@ -248,7 +242,7 @@ static int tier(AccessCommand *command)
         arena_printf(arena, "/v1/partners/tier?%s%s",
                      enr_parameter(arena, "name", command->is_own ? NULL : command->args[0]),
                      enr_parameter(arena, "tier", command->args[!command->is_own])),
-        print_list);
+        &federation_status_PartnerList_type, print_list);
 }
 
 int cmd_partner(int argc, char **argv)

@@ -2,6 +2,8 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
+#include <node/api.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -28,16 +30,15 @@ static const char pay_usage[] =
     "The command retries until the outcome is known, and never pays twice.\n"
     "\n" ENR_PAYMENT_OPTIONS;
 
-static void print_success(const JsonValue *response)
+static void print_success(const node_api_PaymentResponse *result)
 {
-    const char *outcome = client_string(response, "status"),
-               *price = client_string(response, "price");
-    if (!strcmp(outcome, "paid"))
-        printf("Paid %s %s.\n", price, NODE_PLURAL(client_u64(response, "price"), "credit"));
+    if (enr_is(result->status, "paid"))
+        printf("Paid %" PRIu64 " %s.\n", result->price, NODE_PLURAL(result->price, "credit"));
     else
-        printf("Reserved %s %s for five minutes. To spend them:\n\n    enr credits pay %s\n", price,
-               NODE_PLURAL(client_u64(response, "price"), "credit"),
-               client_string(response, "reservation"));
+        printf("Reserved %" PRIu64
+               " %s for five minutes. To spend them:\n\n    enr credits pay %.*s\n",
+               result->price, NODE_PLURAL(result->price, "credit"),
+               ENR_TEXT(result->reservation.value));
 }
 
 static int pay_or_reserve(int argc, char **argv, bool pays)
@@ -60,9 +61,11 @@ static int pay_or_reserve(int argc, char **argv, bool pays)
         code = enr_error("'enr %s' expects a node name and an integer number of credits", argv[0]);
     else
         code = enr_send_payment(&request, path);
-    if (!code && !request.json)
-        print_success(request.response.json);
-    client_response_free(&request.response);
+    /* The exit status tells whether the payment was made, even if its details are unreadable. */
+    node_api_PaymentResponse result;
+    if (!code && !request.json && !enr_decode(&request, &node_api_PaymentResponse_type, &result))
+        print_success(&result);
+    enr_end(&request);
     return code;
 }
 
@@ -89,21 +92,21 @@ static const char payment_usage[] =
     "(default: 30).\n";
 
 /* Prints a stored outcome. The reservation, order or trade may have ended since. */
-static void print_outcome(const JsonValue *response)
+static void print_outcome(const node_api_PaymentResponse *result)
 {
-    const char *outcome = client_string(response, "status");
-    if (!strcmp(outcome, "paid"))
-        print_success(response);
-    else if (!strcmp(outcome, "reserved"))
-        printf("Reserved %s %s as reservation %s, which may since have been spent or have "
+    if (enr_is(result->status, "paid"))
+        print_success(result);
+    else if (enr_is(result->status, "reserved"))
+        printf("Reserved %" PRIu64
+               " %s as reservation %.*s, which may since have been spent or have "
                "expired.\n",
-               client_string(response, "price"),
-               NODE_PLURAL(client_u64(response, "price"), "credit"),
-               client_string(response, "reservation"));
+               result->price, NODE_PLURAL(result->price, "credit"),
+               ENR_TEXT(result->reservation.value));
     else
-        printf("The market accepted the request for order or trade %s; 'enr market' shows what is "
-               "still open.\n",
-               client_string(response, "order"));
+        printf(
+            "The market accepted the request for order or trade %.*s; 'enr market' shows what is "
+            "still open.\n",
+            ENR_TEXT(result->order.value));
 }
 
 int cmd_payment(int argc, char **argv)
@@ -118,9 +121,10 @@ int cmd_payment(int argc, char **argv)
         return enr_error("invalid key: %s", CLIENT_KEY_SYNTAX);
     snprintf(request.payment.key, sizeof request.payment.key, "%s", *request.args.words);
     code = enr_send_payment(&request, NULL);
-    if (!code && !request.json)
-        print_outcome(request.response.json);
-    client_response_free(&request.response);
+    node_api_PaymentResponse result;
+    if (!code && !request.json && !enr_decode(&request, &node_api_PaymentResponse_type, &result))
+        print_outcome(&result);
+    enr_end(&request);
     return code;
 }
 
@@ -152,22 +156,20 @@ int cmd_price(int argc, char **argv)
             "'enr credits price' expects two node names and, optionally, an integer number of credits");
     else
         code = enr_request(&request, "GET", path);
-    if (!code) {
-        uint64_t surcharge = client_u64(request.response.json, "surcharge");
-        uint64_t tax = client_u64(request.response.json, "tax");
-        code = strcmp(client_string(request.response.json, "status"), "priced") ? ENR_EXIT_VIOLATION
-                                                                                : ENR_EXIT_OK;
-        if (request.json)
-            fputs(request.response.body, stdout);
-        else if (code)
-            puts("No quote: the seller is unreachable, isolated or draining.");
-        else
+    node_api_PriceResponse quote;
+    bool is_priced = !strcmp(client_string(request.response.json, "status"), "priced");
+    if (!code && !enr_print_json(&request) &&
+        !(code = enr_decode(&request, &node_api_PriceResponse_type, &quote))) {
+        uint64_t total = amount + quote.surcharge + quote.tax;
+        if (is_priced)
             printf("%" PRIu64 " %s: %" PRIu64 " for the seller, %" PRIu64 " surcharge, %" PRIu64
                    " tax.\n",
-                   amount + surcharge + tax, NODE_PLURAL(amount + surcharge + tax, "credit"),
-                   amount, surcharge, tax);
+                   total, NODE_PLURAL(total, "credit"), amount, quote.surcharge, quote.tax);
+        else
+            puts("No quote: the seller is unreachable, isolated or draining.");
     }
-    client_response_free(&request.response);
+    code = code || is_priced ? code : ENR_EXIT_VIOLATION;
+    enr_end(&request);
     return code;
 }
 
@@ -183,7 +185,8 @@ static const char drain_usage[] =
     "Exit status: 0 on success, 1 if the node has not drained after a minute, 2 on a usage error\n"
     "or if the node does not respond.\n";
 
-/* Returns the reason why the node cannot be stopped yet, or NULL once it has drained. */
+/* Returns the reason why the node cannot be stopped yet, or NULL once it has drained. It reads
+   the JSON, which --json prints without decoding it. */
 static const char *drain_blocker(const JsonValue *status)
 {
     const JsonValue *node_status = client_member(status, "node");
@@ -242,6 +245,6 @@ int cmd_drain(int argc, char **argv)
         code = enr_request(&request, "POST", off ? "/v1/drain?on=false" : "/v1/drain");
     if (!code && !off)
         code = wait_until_drained(&request);
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }

@@ -301,9 +301,7 @@ static int change_one(const Options *options, enr_Request *request)
     if (!code)
         code = options->root_key ? request_as_root(options, request)
                                  : enr_request(request, "POST", path);
-    if (!code && request->json)
-        fputs(request->response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(request))
         print_outcome(options, request->response.json);
     return code;
 }

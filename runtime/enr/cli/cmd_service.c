@@ -2,6 +2,7 @@
 #include "enr/cli/access.h"
 
 #include <scheduler/approvals.h>
+#include <scheduler/status.h>
 
 #include <inttypes.h>
 
@@ -27,80 +28,71 @@ static const char usage[] =
     "Exit status: 0 on success, 1 if the token is refused or the service has no address, 2 on an\n"
     "error, 3 if the node has not responded.\n";
 
-static bool is_true(const JsonValue *object, const char *key)
-{
-    const JsonValue *member = client_member(object, key);
-    return member && member->kind == JSON_TRUE;
-}
+typedef scheduler_status_ServiceStatus Service;
 
-static void print_list(const AccessCommand *command, const JsonValue *status)
+static void print_list(const AccessCommand *command, const void *response)
 {
-    const JsonValue *services = client_array(status, "services");
+    const scheduler_status_Status *status = response;
     enr_Table table = enr_table("NAME|PATTERN|>REPLICAS|HERE|PRIMARY|>TOKEN|CHANGE REQUEST");
     (void)command;
-    if (!services->len)
+    if (!status->services.len)
         puts("This node has no services. Add a [[services]] table to its enr.toml.");
-    for (uint32_t i = 0; i < services->len; i++) {
-        const JsonValue *service = &services->items[i];
-        enr_cell(&table, client_string(service, "name"));
-        enr_cell(&table, client_string(service, "replication"));
-        enr_cellf(&table, "%" PRIu32 "/%" PRIu64, client_array(service, "addresses")->len,
-                  client_u64(service, "replicas"));
-        enr_cell(&table, is_true(service, "runs_here") ? "yes" : "no");
-        enr_cell(&table, client_string(service, "primary"));
-        enr_cell(&table, client_u64(service, "token") ? client_string(service, "token") : "");
-        enr_cell(&table, client_string(service, "change_request"));
+    ENR_EACH (Service, service, status->services) {
+        enr_text_cell(&table, service->name);
+        enr_cell(&table, scheduler_replication_Replication_type.cases[service->replication].name);
+        enr_cellf(&table, "%" PRIu32 "/%" PRIu64, service->addresses.len, service->replicas);
+        enr_cell(&table, service->runs_here ? "yes" : "no");
+        enr_text_cell(&table, service->primary.value);
+        enr_number_cell(&table, service->token.value, service->token.value);
+        enr_text_cell(&table, service->change_request.value);
     }
     enr_print_table(&table);
-    for (uint32_t i = 0; i < services->len; i++)
-        if (*client_string(&services->items[i], "waiting"))
-            printf("\n%s cannot have its primary here: %s.\n",
-                   client_string(&services->items[i], "name"),
-                   client_string(&services->items[i], "waiting"));
+    ENR_EACH (Service, service, status->services)
+        if (service->waiting.value.len)
+            printf("\n%.*s cannot have its primary here: %.*s.\n", ENR_TEXT(service->name),
+                   ENR_TEXT(service->waiting.value));
 }
 
 static int list(AccessCommand *command)
 {
-    return access_ask(command, "GET", "/v1/services", print_list);
+    return access_ask(command, "GET", "/v1/services", &scheduler_status_Status_type, print_list);
 }
 
-static int print_address(const AccessCommand *command, const JsonValue *service)
+static int print_address(const AccessCommand *command, const Service *service)
 {
-    const JsonValue *addresses = client_array(service, "addresses");
-    bool has_lease = is_true(service, "has_lease");
-    const char *address = has_lease        ? client_string(service, "primary")
-                          : addresses->len ? addresses->items[0].text
-                                           : "";
-    if (!*address) {
+    dol_String address = service->has_lease       ? service->primary.value
+                         : service->addresses.len ? service->addresses.data[0]
+                                                  : dol_str("");
+    if (!address.len) {
         enr_error("%s has no %s at the moment; see 'enr service list'", command->args[0],
-                  has_lease ? "primary" : "replica");
+                  service->has_lease ? "primary" : "replica");
         return ENR_EXIT_VIOLATION;
     }
-    printf(command->request.json ? "{\"address\":\"%s\"}\n" : "%s\n", address);
+    printf(command->request.json ? "{\"address\":\"%.*s\"}\n" : "%.*s\n", ENR_TEXT(address));
     return ENR_EXIT_OK;
 }
 
 static int address(AccessCommand *command)
 {
-    int code = access_ask(command, "GET", "/v1/services", NULL);
+    scheduler_status_Status status;
+    int code = access_get(command, "/v1/services", &scheduler_status_Status_type, &status);
     if (code)
         return code;
-    const JsonValue *services = client_array(command->request.response.json, "services");
-    for (uint32_t i = 0; i < services->len; i++)
-        if (!strcmp(client_string(&services->items[i], "name"), command->args[0]))
-            return print_address(command, &services->items[i]);
-    return enr_error("this node's enr.toml has no service %s; see 'enr service list'",
-                     command->args[0]);
+    const Service *service = ENR_FIND(Service, status.services, name, dol_str(command->args[0]));
+    return service ? print_address(command, service)
+                   : enr_error("this node's enr.toml has no service %s; see 'enr service list'",
+                               command->args[0]);
 }
 
-static void print_check(const AccessCommand *command, const JsonValue *check)
+static void print_check(const AccessCommand *command, const void *response)
 {
+    const scheduler_status_TokenCheck *check = response;
     const char *service = command->args[0], *token = command->args[1];
-    if (is_true(check, "valid"))
+    if (check->valid)
         printf("Token %s of %s is valid.\n", token, service);
-    else if (client_u64(check, "current"))
+    else if (check->current.value)
         printf("Token %s of %s is refused; the current token is %" PRIu64 ".\n", token, service,
-               client_u64(check, "current"));
+               check->current.value);
     else
         printf("Token %s of %s is refused; the service has no primary.\n", token, service);
 }
@@ -110,32 +102,34 @@ static int check(AccessCommand *command)
     const char *path = arena_printf(command->arena, "/v1/services/check?%s%s",
                                     enr_parameter(command->arena, "service", command->args[0]),
                                     enr_parameter(command->arena, "token", command->args[1]));
-    int code = access_ask(command, "GET", path, print_check);
-    return code || is_true(command->request.response.json, "valid") ? code : ENR_EXIT_VIOLATION;
+    int code = access_ask(command, "GET", path, &scheduler_status_TokenCheck_type, print_check);
+    return code || client_is_true(command->request.response.json, "valid") ? code
+                                                                           : ENR_EXIT_VIOLATION;
 }
 
-static void print_decision(const AccessCommand *command, const JsonValue *approval)
+static void print_decision(const AccessCommand *command, const void *response)
 {
-    printf("%s change request %s for %s. A node that is offline learns of that when it "
+    const scheduler_approvals_Approval *approval = response;
+    printf("%s change request %.*s for %.*s. A node that is offline learns of that when it "
            "reconnects.\n",
-           command->args[1] ? "Approved" : "Withdrew", client_string(approval, "change_request"),
-           client_string(approval, "service"));
+           command->args[1] ? "Approved" : "Withdrew", ENR_TEXT(approval->change_request),
+           ENR_TEXT(approval->service));
 }
 
 static int approve(AccessCommand *command)
 {
     const scheduler_approvals_Approval approval = {dol_str(command->args[0]),
                                                    dol_str(command->args[1])};
-    int code = access_ask(command, "GET", "/v1/services", NULL);
+    scheduler_status_Status status;
+    int code = access_get(command, "/v1/services", &scheduler_status_Status_type, &status);
     if (code)
         return code;
     /* The name may be mistyped, but an admin need not have the services that it approves. */
-    if (!client_find(client_array(command->request.response.json, "services"), "name",
-                     command->args[0]))
+    if (!ENR_FIND(Service, status.services, name, dol_str(command->args[0])))
         fprintf(stderr, "enr: warning: this node's enr.toml has no service %s; check the name\n",
                 command->args[0]);
     return access_post(command, "/v1/services/approve", &scheduler_approvals_Approval_type,
-                       &approval, print_decision);
+                       &approval, &scheduler_approvals_Approval_type, print_decision);
 }
 
 static int withdraw(AccessCommand *command)
@@ -143,7 +137,7 @@ static int withdraw(AccessCommand *command)
     return access_ask(command, "POST",
                       arena_printf(command->arena, "/v1/services/withdraw?%s",
                                    enr_parameter(command->arena, "service", command->args[0])),
-                      print_decision);
+                      &scheduler_approvals_Approval_type, print_decision);
 }
 
 int cmd_service(int argc, char **argv)

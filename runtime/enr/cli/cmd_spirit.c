@@ -184,9 +184,7 @@ static int deploy(SpiritCommand *command)
     if (!package)
         return ENR_EXIT_ERROR;
     int code = spirit_deploy(command, package);
-    if (!code && command->request.json)
-        fputs(command->request.response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(&command->request))
         print_deployment(&package->statement.manifest);
     sandbox_release_package(package);
     return code;

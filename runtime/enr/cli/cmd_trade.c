@@ -2,6 +2,8 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
+#include <node/api.h>
+
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -20,48 +22,34 @@ static const char trade_usage[] =
     "buyer after 24 hours without a confirmation. See 'enr market confirm --help'.\n"
     "\n" ENR_PAYMENT_OPTIONS;
 
-static const char *unit_of(const char *count)
-{
-    return strcmp(count, "1") ? "units" : "unit";
-}
-
-static const char *credit_of(const char *count)
-{
-    return strcmp(count, "1") ? "credits" : "credit";
-}
-
 /* Prints the fills of an order for `units` units, and what happened to the unfilled units. */
-static void print_trades(const JsonValue *response, const JsonValue *status, bool buys,
-                         uint64_t units)
+static void print_trades(const node_api_PaymentResponse *result, const enr_Status *status,
+                         bool buys, uint64_t units)
 {
-    const JsonValue *trades = client_array(response, "trades");
-    const char *open_units = client_string(response, "open_units"),
-               *order = client_string(response, "order");
-    uint64_t unlisted = client_u64(response, "unlisted_units");
-    uint64_t dropped = units - unlisted - client_u64(response, "open_units");
-    for (uint32_t i = 0; i < trades->len; i++) {
-        const JsonValue *trade = &trades->items[i];
-        const char *count = client_string(trade, "units");
-        printf("%s %s: %s %s for %s %s each.\n", buys ? "Bought from" : "Sold to",
-               enr_name_of(status, client_string(trade, "with")), count, unit_of(count),
-               client_string(trade, "price"), credit_of(client_string(trade, "price")));
-        printf(buys ? "  The price is in escrow. After delivery, run: enr market confirm %s\n"
-                    : "  The price is in escrow until the buyer confirms trade %s.\n",
-               client_string(trade, "id"));
-        dropped -= client_u64(trade, "units");
+    uint64_t unlisted = result->unlisted_units, dropped = units - unlisted - result->open_units;
+    ENR_EACH (node_api_Trade, trade, result->trades) {
+        printf("%s %.*s: %" PRIu64 " %s for %" PRIu64 " %s each.\n",
+               buys ? "Bought from" : "Sold to", ENR_TEXT(enr_name_of(status, trade->with.value)),
+               trade->units, NODE_PLURAL(trade->units, "unit"), trade->price,
+               NODE_PLURAL(trade->price, "credit"));
+        printf(buys ? "  The price is in escrow. After delivery, run: enr market confirm %.*s\n"
+                    : "  The price is in escrow until the buyer confirms trade %.*s.\n",
+               ENR_TEXT(trade->id));
+        dropped -= trade->units;
     }
     if (unlisted)
-        printf("%s %" PRIu64 "%s %s for %s %s in total; 'enr market' lists the trades.\n",
-               buys ? "Bought" : "Sold", unlisted, trades->len ? " more" : "",
-               unit_of(client_string(response, "unlisted_units")),
-               client_string(response, "unlisted_price"),
-               credit_of(client_string(response, "unlisted_price")));
+        printf("%s %" PRIu64 "%s %s for %" PRIu64 " %s in total; 'enr market' lists the trades.\n",
+               buys ? "Bought" : "Sold", unlisted, result->trades.len ? " more" : "",
+               NODE_PLURAL(unlisted, "unit"), result->unlisted_price,
+               NODE_PLURAL(result->unlisted_price, "credit"));
     if (dropped)
         printf("%" PRIu64 " unfilled %s dropped: the order book already has 100 better orders.\n",
                dropped, dropped == 1 ? "unit was" : "units were");
-    if (strcmp(open_units, "0") != 0)
-        printf("%s %s open in the market. To cancel the order:\n\n    enr market cancel %s\n",
-               open_units, strcmp(open_units, "1") ? "units are" : "unit is", order);
+    if (result->open_units)
+        printf("%" PRIu64
+               " %s open in the market. To cancel the order:\n\n    enr market cancel %.*s\n",
+               result->open_units, result->open_units == 1 ? "unit is" : "units are",
+               ENR_TEXT(result->order.value));
 }
 
 /* Whether `text` needs no escaping in a URL. The node validates the resource name itself. */
@@ -91,16 +79,15 @@ static int place_order(int argc, char **argv, bool buys)
         code = enr_error("'enr %s' needs cpu, memory, gpu, storage or bandwidth, followed by "
                          "integers for the units and the price",
                          argv[0]);
-    if (!code && !request.json) {
-        client_Response result = request.response;
-        request.response = (client_Response){0};
-        /* The order is placed even if this request fails. Ids then replace the names. */
-        if (client_array(result.json, "trades")->len)
-            enr_request(&request, "GET", "/v1/status");
-        print_trades(result.json, request.response.json, buys, units);
-        client_response_free(&result);
+    node_api_PaymentResponse result;
+    enr_Status status = {0};
+    /* The order is placed even if the rest fails. Without the status, ids replace the names. */
+    if (!code && !request.json && !enr_decode(&request, &node_api_PaymentResponse_type, &result)) {
+        if (result.trades.len)
+            enr_ask(&request, "GET", "/v1/status", &node_api_StatusResponse_type, &status);
+        print_trades(&result, &status, buys, units);
     }
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }
 
@@ -156,7 +143,7 @@ static int amend(int argc, char **argv, const char *usage, const char *noun, con
     }
     if (!code && !request.json)
         puts(success);
-    client_response_free(&request.response);
+    enr_end(&request);
     return code;
 }
 
@@ -193,74 +180,56 @@ static const char market_usage[] =
     "region's voters. --stale works only on a voter.\n"
     "\n" ENR_READ_OPTIONS;
 
-static const char *amount_of(const JsonValue *order)
+static void print_orders(const enr_Status *status, const char *kind,
+                         dol_List_node_order_books_ListedOrder orders)
 {
-    return client_string(client_member(order, "price"), "amount");
+    ENR_EACH (node_order_books_ListedOrder, order, orders)
+        printf("  %-5s%8" PRIu64 " %-5s for %8" PRIu64 " %-7s each   %.*s, order %.*s\n", kind,
+               order->quantity, NODE_PLURAL(order->quantity, "unit"), order->price.amount,
+               NODE_PLURAL(order->price.amount, "credit"),
+               ENR_TEXT(enr_name_of(status, order->node.value)), ENR_TEXT(order->id));
 }
 
-static void print_orders(const JsonValue *status, const char *kind, const JsonValue *orders)
+static void print_order_book(const enr_Status *status, enr_types_ResourceType resource,
+                             const node_order_books_ListedBook *book)
 {
-    for (uint32_t i = 0; i < orders->len; i++) {
-        const JsonValue *order = &orders->items[i];
-        const char *count = client_string(order, "quantity");
-        printf("  %-5s%8s %-5s for %8s %-7s each   %s, order %s\n", kind, count, unit_of(count),
-               amount_of(order), credit_of(amount_of(order)),
-               enr_name_of(status, client_string(order, "node")), client_string(order, "id"));
-    }
+    fputs(enr_types_ResourceType_type.cases[resource].name, stdout);
+    if (book->trades.len)
+        printf(": the latest price was %" PRIu64,
+               book->trades.data[book->trades.len - 1].price.amount);
+    putchar('\n');
+    if (book->quote.some)
+        printf("  suggested prices: bid %" PRIu64 ", ask %" PRIu64 "\n",
+               book->quote.value.bid.amount, book->quote.value.ask.amount);
+    print_orders(status, "bid", book->bids);
+    print_orders(status, "ask", book->asks);
 }
 
-static void print_quote(const JsonValue *quote)
+static void print_market(const enr_Status *status, const void *response)
 {
-    if (quote && quote->kind == JSON_OBJECT)
-        printf("  suggested prices: bid %s, ask %s\n",
-               client_string(client_member(quote, "bid"), "amount"),
-               client_string(client_member(quote, "ask"), "amount"));
-}
-
-static void print_order_books(const JsonValue *status, const JsonValue *markets)
-{
-    for (uint32_t i = 0; i < markets->len; i++) {
-        const JsonValue *market = &markets->items[2 * i + 1],
-                        *trades = client_array(market, "trades");
-        printf("%s", markets->items[2 * i].text);
-        if (trades->len)
-            printf(": the latest price was %s", amount_of(&trades->items[trades->len - 1]));
-        putchar('\n');
-        print_quote(client_member(market, "quote"));
-        print_orders(status, "bid", client_array(market, "bids"));
-        print_orders(status, "ask", client_array(market, "asks"));
-    }
-    if (!markets->len)
+    const node_api_MarketResponse *reading = response;
+    for (uint32_t i = 0; i < reading->markets.len; i++)
+        print_order_book(status, reading->markets.entries[i].key,
+                         &reading->markets.entries[i].value);
+    if (!reading->markets.len)
         puts(
             "This region has no orders or trades yet. Place an order with 'enr market bid' or 'enr market ask'.");
-}
-
-static void print_open_trades(const JsonValue *status, const JsonValue *trades)
-{
-    if (trades->len)
+    if (reading->open_trades.len)
         puts("Trades in escrow:");
-    for (uint32_t i = 0; i < trades->len; i++) {
-        const JsonValue *trade = &trades->items[i];
-        const char *count = client_string(trade, "units");
-        printf("  %s buys %s %s of %s from %s for %s %s, trade %s%s\n",
-               enr_name_of(status, client_string(trade, "buyer")), count, unit_of(count),
-               client_string(trade, "resource"),
-               enr_name_of(status, client_string(trade, "seller")),
-               client_string(trade, "total_price"), credit_of(client_string(trade, "total_price")),
-               client_string(trade, "id"), client_is_true(trade, "disputed") ? ", disputed" : "");
-    }
-}
-
-static void print_market(const JsonValue *status, const JsonValue *reading)
-{
-    const JsonValue *markets = client_member(reading, "markets");
-    if (markets)
-        print_order_books(status, markets);
-    print_open_trades(status, client_array(reading, "open_trades"));
+    ENR_EACH (node_api_OpenTrade, trade, reading->open_trades)
+        printf("  %.*s buys %" PRIu64 " %s of %s from %.*s for %" PRIu64 " %s, trade %.*s%s\n",
+               ENR_TEXT(enr_name_of(status, trade->buyer.value)), trade->units,
+               NODE_PLURAL(trade->units, "unit"),
+               enr_types_ResourceType_type.cases[trade->resource].name,
+               ENR_TEXT(enr_name_of(status, trade->seller.value)), trade->total_price,
+               NODE_PLURAL(trade->total_price, "credit"), ENR_TEXT(trade->id),
+               trade->disputed ? ", disputed" : "");
+    enr_print_staleness(reading->source, reading->age_ms);
 }
 
 int cmd_market(int argc, char **argv)
 {
     return enr_run_read(argc, argv,
-                        &(enr_ReadCommand){market_usage, "/v1/market", false, print_market});
+                        &(enr_ReadCommand){market_usage, "/v1/market", false,
+                                           &node_api_MarketResponse_type, print_market});
 }

@@ -2,7 +2,8 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
-#include <string.h>
+#include <node/api.h>
+
 #include <unistd.h>
 
 enum { TIMEOUT_MS = 60000, POLL_MS = 200 };
@@ -16,24 +17,23 @@ static const char usage[] =
     "\n"
     "Exit status: 0 on success, 1 if NODE is not the only voter after a minute, 2 on an error.\n";
 
-static unsigned count_candidates(const JsonValue *status)
+static unsigned count_candidates(const enr_Status *status)
 {
-    const JsonValue *peers = client_array(status, "peers");
-    const char *region = client_string(client_member(status, "node"), "region");
     unsigned count = 0;
-    for (const JsonValue *peer = peers->items; peer && peer < peers->items + peers->len; peer++)
-        count += enr_has_right(peer, "vote") && !client_is_true(peer, "revoked") &&
-                 !strcmp(client_string(peer, "region"), region);
+    ENR_EACH (enr_Peer, peer, status->peers)
+        count += enr_has_right(peer, "vote") && !peer->revoked && peer->region.some &&
+                 peer->region.value.value == status->node.region.value;
     return count;
 }
 
-static int await_voter(enr_Request *status, const JsonValue *chosen)
+static int await_voter(enr_Request *poll, const JsonValue *chosen)
 {
     for (int waited = 0; waited < TIMEOUT_MS; waited += POLL_MS, usleep(POLL_MS * 1000)) {
-        int code = enr_request(status, "GET", "/v1/status");
-        const JsonValue *voters =
-            client_array(client_member(status->response.json, "node"), "voters");
-        if (code || (voters->len == 1 && !strcmp(voters->items->text, client_string(chosen, "id"))))
+        enr_Status status;
+        enr_end(poll);
+        int code = enr_ask(poll, "GET", "/v1/status", &node_api_StatusResponse_type, &status);
+        if (code || (status.node.voters.len == 1 &&
+                     enr_is(status.node.voters.data->value, client_string(chosen, "id"))))
             return code;
     }
     enr_error("%s is not the only voter yet. It becomes that once both machines are awake",
@@ -50,21 +50,20 @@ int cmd_vote(int argc, char **argv)
         return code;
     if (!enr_is_node(*request.args.words))
         return enr_error("'enr admin vote' expects the name or id of one node");
-    enr_Request status = {.config = request.config};
+    enr_Status status;
+    enr_Request poll = {.config = request.config};
     snprintf(path, sizeof path, "/v1/vote?node=%.128s", *request.args.words);
-    code = enr_request(&status, "GET", "/v1/status");
-    if (!code && count_candidates(status.response.json) > 2)
+    code = enr_ask(&poll, "GET", "/v1/status", &node_api_StatusResponse_type, &status);
+    if (!code && count_candidates(&status) > 2)
         code = enr_error("more than two machines may vote here, so the network chooses its voters "
                          "itself; 'enr admin drain' takes the vote from a machine");
     if (!code)
         code = enr_request(&request, "POST", path);
     if (!code)
-        code = await_voter(&status, request.response.json);
-    if (!code && request.json)
-        fputs(request.response.body, stdout);
-    else if (!code)
+        code = await_voter(&poll, request.response.json);
+    if (!code && !enr_print_json(&request))
         printf("%s is now the only voter.\n", client_string(request.response.json, "name"));
-    client_response_free(&status.response);
-    client_response_free(&request.response);
+    enr_end(&poll);
+    enr_end(&request);
     return code;
 }

@@ -2,6 +2,10 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
 
+#include <files/status.h>
+#include <fleet/status.h>
+#include <node/api.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <unistd.h>
@@ -30,8 +34,9 @@ enum { POLL_INTERVAL_MS = 200, RESPONSE_TIMEOUT_S = 5, MAX_TIMEOUT_S = 7 * 86400
 /* What the node has reported in one round. */
 typedef struct Report {
     Arena *arena;
-    const JsonValue *status, *files,
-        *fleet; /* the last two are NULL unless a condition needs them */
+    enr_Status status;
+    files_status_FileList files; /* this and the next are empty unless a condition needs them */
+    fleet_status_FleetStatus fleet;
     const node_Config *config;
 } Report;
 
@@ -57,25 +62,23 @@ static const char *check_node(const Report *report, const char *argument)
 {
     static const char *const obstacles[] = {"not_a_member", "superseded", "no_quorum", "no_leader"};
     (void)argument;
-    for (size_t i = 0; i < DOL_COUNT(obstacles); i++)
-        if (enr_finding(report->status, obstacles[i]))
-            return client_string(enr_finding(report->status, obstacles[i]), "problem");
-    return *client_string(client_member(report->status, "node"), "nexus")
-               ? NULL
-               : "the voters have not elected a leader";
+    for (size_t i = 0; i < DOL_COUNT(obstacles); i++) {
+        const paths_doctor_Finding *finding = enr_finding(&report->status, obstacles[i]);
+        if (finding)
+            return arena_printf(report->arena, "%.*s", ENR_TEXT(finding->problem));
+    }
+    return report->status.node.nexus.some ? NULL : "the voters have not elected a leader";
 }
 
 static const char *check_members(const Report *report, const char *argument)
 {
-    const JsonValue *peers = client_array(report->status, "peers");
     uint64_t alive = 0, wanted = 0;
     enr_read_number(argument, UINT32_MAX, &wanted);
     /* A node counts as alive from its admission until it misses a probe, even if it never starts.
      */
-    for (uint32_t i = 0; i < peers->len; i++)
-        alive += client_is_true(&peers->items[i], "connected") &&
-                 !client_is_true(&peers->items[i], "revoked") &&
-                 !strcmp(client_string(&peers->items[i], "state"), "Alive");
+    ENR_EACH (enr_Peer, peer, report->status.peers)
+        alive +=
+            peer->connected && !peer->revoked && peer->state == mesh_messages_MemberState_Alive;
     return alive >= wanted ? NULL
                            : arena_printf(report->arena, "%" PRIu64 " of %s members are connected",
                                           alive, argument);
@@ -97,80 +100,73 @@ void enr_want_model(const node_Config *config, const char *name)
    may turn out to be broken. */
 static const char *check_model(const Report *report, const char *name)
 {
-    const JsonValue *declared = client_find(client_array(report->fleet, "models"), "name", name);
-    const JsonValue *model =
-        client_find(client_array(client_member(report->status, "gateway"), "models"), "name", name);
-    if (declared && !client_is_true(declared, "ready")) {
+    const fleet_status_FleetModel *declared =
+        ENR_FIND(fleet_status_FleetModel, report->fleet.models, name, dol_str(name));
+    bool is_idle = declared && enr_is(declared->reason, "Idle");
+    if (declared && !declared->ready) {
         enr_want_model(report->config, name);
-        return arena_printf(report->arena, "the model %s is not ready: %s", name,
-                            client_string(declared, "message"));
+        return arena_printf(report->arena, "the model %s is not ready: %.*s", name,
+                            ENR_TEXT(declared->message));
     }
-    return client_array(model, "providers")->len ||
-                   (client_is_true(model, "is_on_demand") &&
-                    !strcmp(client_string(declared, "reason"), "Idle"))
-               ? NULL
-               : arena_printf(report->arena, "no provider serves the model %s", name);
+    ENR_EACH (gateway_status_ModelStatus, model, report->status.gateway.value.models)
+        if (enr_is(model->name, name) && (model->providers.len || (model->is_on_demand && is_idle)))
+            return NULL;
+    return arena_printf(report->arena, "no provider serves the model %s", name);
 }
 
 static const char *check_file(const Report *report, const char *name)
 {
-    const JsonValue *files = client_array(report->files, "files");
     size_t len = strlen("sha256:");
-    const JsonValue *file = strncmp(name, "sha256:", len)
-                                ? client_find(files, "name", name)
-                                : client_find(files, "sha256", name + len);
-    return client_array(file, "holders")->len
-               ? NULL
-               : arena_printf(report->arena, "no reachable node has the file %s", name);
+    bool is_hash = !strncmp(name, "sha256:", len);
+    ENR_EACH (files_status_FileStatus, file, report->files.files)
+        if (file->holders.len &&
+            (is_hash ? enr_is(file->sha256, name + len) : enr_is(file->name, name)))
+            return NULL;
+    return arena_printf(report->arena, "no reachable node has the file %s", name);
 }
 
 static const char *check_partner(const Report *report, const char *name)
 {
-    const JsonValue *partners =
-        client_array(client_member(report->status, "federation"), "partners");
-    const char *state = "unknown";
+    dol_String state = dol_str("unknown");
     /* A partner that both lends and borrows is listed twice. */
-    for (uint32_t i = 0; i < partners->len && strcmp(state, "connected") != 0; i++)
-        if (!strcmp(client_string(&partners->items[i], "name"), name))
-            state = client_string(&partners->items[i], "state");
-    return strcmp(state, "connected") == 0
+    ENR_EACH (federation_status_PartnerStatus, partner, report->status.federation.partners)
+        if (enr_is(partner->name, name) && !enr_is(state, "connected"))
+            state = partner->state;
+    return enr_is(state, "connected")
                ? NULL
-               : arena_printf(report->arena, "the state of the partner %s is %s", name, state);
+               : arena_printf(report->arena, "the state of the partner %s is %.*s", name,
+                              ENR_TEXT(state));
 }
 
 /* ---- polling ---- */
 
-static client_Response get(const Wait *wait, const char *path)
-{
-    return client_send(&(client_Request){.directory = wait->config.directory,
-                                         .method = "GET",
-                                         .path = path,
-                                         .timeout_s = RESPONSE_TIMEOUT_S});
-}
-
 /* Checks the conditions once. Returns the exit status, or -1 if the command must go on waiting. */
 static int poll_once(const Wait *wait, bool is_last)
 {
-    client_Response status = get(wait, "/v1/status");
-    if (status.connect_error == EACCES)
-        return enr_check_response(&(enr_Request){.config = wait->config, .response = status},
-                                  false);
-    client_Response files = wait->needs_files ? get(wait, "/v1/files") : (client_Response){0};
-    client_Response fleet = wait->needs_fleet ? get(wait, "/v1/fleet") : (client_Response){0};
-    const Report report = {arena_new(0, NULL, NULL), status.json, files.json, fleet.json,
-                           &wait->config};
-    const char *reason = status.status == 200 && (fleet.status || !wait->needs_fleet) ? NULL
-                         : status.sent ? "the node does not respond"
-                                       : "the node is not running";
-    for (size_t i = 0; i < wait->count && !reason; i++)
+    enr_Request request = {.config = wait->config};
+    Report report = {.arena = arena_new(0, NULL, NULL), .config = &wait->config};
+    int code = enr_ask_quietly(&request, "/v1/status", RESPONSE_TIMEOUT_S,
+                               &node_api_StatusResponse_type, &report.status);
+    if (request.response.connect_error == EACCES)
+        code = enr_check_response(&request, false);
+    const char *silence =
+        request.response.sent ? "the node does not respond" : "the node is not running";
+    const char *reason = request.response.status == 200 ? NULL : silence;
+    if (!code && wait->needs_files)
+        code = enr_ask_quietly(&request, "/v1/files", RESPONSE_TIMEOUT_S,
+                               &files_status_FileList_type, &report.files);
+    if (!code && wait->needs_fleet)
+        code = enr_ask_quietly(&request, "/v1/fleet", RESPONSE_TIMEOUT_S,
+                               &fleet_status_FleetStatus_type, &report.fleet);
+    if (wait->needs_fleet && !request.response.status)
+        reason = silence;
+    for (size_t i = 0; i < wait->count && !code && !reason; i++)
         reason = wait->conditions[i].check(&report, wait->conditions[i].argument);
-    if (reason && is_last)
+    if (!code && reason && is_last)
         enr_error("timed out after %" PRIu64 " s: %s", wait->timeout_s, reason);
     arena_free(report.arena);
-    client_response_free(&fleet);
-    client_response_free(&files);
-    client_response_free(&status);
-    return !reason ? ENR_EXIT_OK : is_last ? ENR_EXIT_VIOLATION : -1;
+    enr_end(&request);
+    return code || !reason ? code : is_last ? ENR_EXIT_VIOLATION : -1;
 }
 
 /* Returns an exit status, or -1 after printing the help. */

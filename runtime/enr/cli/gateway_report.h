@@ -2,12 +2,13 @@
 #ifndef ENR_CLI_GATEWAY_REPORT_H
 #define ENR_CLI_GATEWAY_REPORT_H
 
-#include "util/json.h"
+#include <gateway/status.h>
 
-/* The strings must have been escaped by enr_request. `gateway` may be NULL. */
-void enr_print_models(const JsonValue *gateway); /* with the base URL and the providers */
-void enr_print_recent(const JsonValue *gateway, uint32_t max_count);
+/* The strings must have been escaped by enr_decode. `gateway` may be all zeros. */
+void enr_print_models(
+    const gateway_status_GatewayStatus *gateway); /* with the base URL and the providers */
+void enr_print_recent(const gateway_status_GatewayStatus *gateway, uint32_t max_count);
 /* Prints the models, the model servers that fail, and the queued requests. */
-void enr_print_model_summary(const JsonValue *gateway);
+void enr_print_model_summary(const gateway_status_GatewayStatus *gateway);
 
 #endif

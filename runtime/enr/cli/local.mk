@@ -42,6 +42,7 @@ enr_SOURCES += \
     runtime/enr/cli/copy.c runtime/enr/cli/copy.h \
     runtime/enr/cli/engines.c \
     runtime/enr/cli/owner.c \
+    runtime/enr/cli/request.c \
     runtime/enr/cli/table.c runtime/enr/cli/table.h \
     runtime/enr/cli/times.c \
     runtime/enr/cli/titles.c runtime/enr/cli/titles.h \

@@ -8,7 +8,30 @@
 #include "enr/client/payment.h"
 #include "enr/platform/config/config.h"
 
+#include <paths/doctor.h>
+
 enum { ENR_REQUEST_TIMEOUT_S = 60 };
+
+/* <node/api.h> defines these types. */
+typedef struct node_api_StatusResponse enr_Status;
+typedef struct node_api_Peer enr_Peer;
+
+/* The arguments of "%.*s" for a dol_String, whose `data` may be NULL if it is empty. */
+#define ENR_TEXT(string) (int)(string).len, (string).len ? (string).data : ""
+/* Iterates over a decoded list or set. Those are contiguous, unlike the ones in a system's state.
+ */
+#define ENR_EACH(Type, item, list) \
+    for (const Type *item = (list).data; item && item < (list).data + (list).len; item++)
+
+/* Returns the first element of such a list whose string `member` equals `key`, or NULL. */
+#define ENR_FIND(Type, list, member, key) \
+    ((const Type *)enr_find((list).data, (list).len, sizeof(Type), offsetof(Type, member), key))
+const void *enr_find(const void *items, size_t count, size_t size, size_t offset, dol_String key);
+
+static inline bool enr_is(dol_String string, const char *text)
+{
+    return dol_string_equal(string, dol_str(text));
+}
 
 /* The state of a command that sends requests to the local node. */
 typedef struct enr_Request {
@@ -17,7 +40,7 @@ typedef struct enr_Request {
     bool json; /* --json: print the response body unchanged */
     /* the response to the last request; the command frees it before it returns */
     client_Response response;
-    dol_Context *memory; /* owns the values of enr_decode, until enr_end */
+    dol_Context *memory;    /* owns the values of enr_decode, until enr_end */
     client_Payment payment; /* set by enr_begin_payment */
 } enr_Request;
 
@@ -37,13 +60,19 @@ bool enr_has_config(const enr_Args *args);
 int enr_request(enr_Request *request, const char *method, const char *path);
 int enr_request_with_body(enr_Request *request, const char *method, const char *path,
                           const void *body, size_t len);
-/* Stores the response of a successful request as a value of `type`, whose strings are escaped for
-   printing. Returns the exit status, after reporting an error. */
+/* Stores the response of a successful request as a value of `type`. Its strings are escaped for
+   printing, and so may violate the type's constraints. The value of an absent Option is all zeros,
+   as is the whole value after an error. Returns the exit status, after reporting an error. */
 int enr_decode(enr_Request *request, const dol_Type *type, void *value);
 /* enr_request, followed by enr_decode. */
 int enr_ask(enr_Request *request, const char *method, const char *path, const dol_Type *type,
             void *value);
-void enr_end(enr_Request *request); /* frees the response and all decoded values */
+/* Like enr_ask with GET, for a node that need not respond. Unless request->response.status is 200,
+   the value is all zeros, and that is no error. */
+int enr_ask_quietly(enr_Request *request, const char *path, unsigned timeout_s,
+                    const dol_Type *type, void *value);
+bool enr_print_json(const enr_Request *request); /* prints the response if --json was given */
+void enr_end(enr_Request *request);              /* frees the response and all decoded values */
 /* Returns "NAME=VALUE&" with the value URL-encoded, or "" if `value` is NULL. */
 const char *enr_parameter(Arena *arena, const char *name, const char *value);
 /* Checks request->response as enr_request does, and returns the exit status. */
@@ -91,20 +120,17 @@ bool enr_read_time(const char *text, uint64_t *ms);
 #define ENR_NODE_CHARS "abcdefghijklmnopqrstuvwxyz0123456789-."
 /* Whether a string can be a node's name, id or id prefix. Such a string needs no URL encoding. */
 bool enr_is_node(const char *text);
-/* Returns the name of the node `id` according to a /v1/status response, or else `id`. */
-const char *enr_name_of(const JsonValue *status, const char *id);
-bool enr_peer_is(const JsonValue *status, const char *id, const char *property);
-
-/* These two functions take an element of `peers` in that response. */
-bool enr_has_right(const JsonValue *peer, const char *right);
-const char *enr_role_of(const JsonValue *peer); /* "admin", "member" or "guest" */
+const enr_Peer *enr_peer_of(const enr_Status *status, dol_String id); /* or NULL */
+dol_String enr_name_of(const enr_Status *status, dol_String id);      /* or `id` */
+bool enr_has_right(const enr_Peer *peer, const char *right);
+const char *enr_role_of(const enr_Peer *peer); /* "admin", "member" or "guest" */
 
 /* A command that reads a ledger. */
 typedef struct enr_ReadCommand {
     const char *usage, *route;
-    bool takes_node; /* whether the command has the optional argument NODE */
-    /* Prints the response of `route`. `status` is a /v1/status response, for the names of nodes. */
-    void (*print)(const JsonValue *status, const JsonValue *reading);
+    bool takes_node;      /* whether the command has the optional argument NODE */
+    const dol_Type *type; /* of the response of `route` */
+    void (*print)(const enr_Status *status, const void *response);
 } enr_ReadCommand;
 
 #define ENR_READ_OPTIONS                                                                        \
@@ -120,17 +146,15 @@ typedef struct enr_ReadCommand {
 int enr_run_read(int argc, char **argv, const enr_ReadCommand *command);
 enum { ENR_AGE_BYTES = 48 };
 /* Describes the field `age_ms` of a response, for example as "up to 3 s old". */
-void enr_describe_age(const JsonValue *reading, char text[ENR_AGE_BYTES]);
+void enr_describe_age(dol_Option_UInt64 age_ms, char text[ENR_AGE_BYTES]);
+void enr_print_staleness(dol_String source,
+                         dol_Option_UInt64 age_ms); /* unless the leader has answered */
 
-/* Returns the width of a column that has a heading, and the member `key` of each row. */
-int enr_column_width(const JsonValue *rows, const char *key, const char *heading);
-
-/* Returns the finding with this code in a /v1/status response, or NULL. */
-const JsonValue *enr_finding(const JsonValue *status, const char *code);
-/* Prints the `findings` of a /v1/status or /v1/doctor response as warnings. */
-void enr_print_findings(const JsonValue *response);
-/* Prints the reachability matrix of a /v1/status response, unless the node has no peers. */
-void enr_print_matrix(const JsonValue *status);
+/* Returns the finding with this code, or NULL. */
+const paths_doctor_Finding *enr_finding(const enr_Status *status, const char *code);
+void enr_print_findings(const enr_Status *status); /* as warnings */
+/* Prints the reachability matrix, unless the node has no peers. */
+void enr_print_matrix(const enr_Status *status);
 
 enum { ENR_LINK_BYTES = 160 };
 /* Stores the URL of a running node's status page, with the token from the node's data directory. */

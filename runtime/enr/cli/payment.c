@@ -4,6 +4,8 @@
 
 #include "enr/platform/identity/network.h"
 
+#include <node/api.h>
+
 #include <stdlib.h>
 
 enum { DEFAULT_TIMEOUT_S = 30, MAX_TIMEOUT_S = 24 * 60 * 60, STATUS_TIMEOUT_S = 2 };
@@ -55,14 +57,14 @@ static void print_key(const char *key, bool json)
 }
 
 /* Prints the node's warnings, such as a missing quorum, which explain an unknown outcome. */
-static void print_causes(const enr_Request *request)
+static void print_causes(const enr_Request *payment)
 {
-    client_Response status = client_send(&(client_Request){.directory = request->config.directory,
-                                                           .method = "GET",
-                                                           .path = "/v1/status",
-                                                           .timeout_s = STATUS_TIMEOUT_S});
-    enr_print_findings(status.json);
-    client_response_free(&status);
+    enr_Request request = {.config = payment->config};
+    enr_Status status;
+    enr_ask_quietly(&request, "/v1/status", STATUS_TIMEOUT_S, &node_api_StatusResponse_type,
+                    &status);
+    enr_print_findings(&status);
+    enr_end(&request);
 }
 
 static bool is_recovered_network(const char *directory)
@@ -120,9 +122,7 @@ int enr_send_payment(enr_Request *request, const char *path)
     int code = enr_check_response(request, false);
     if (outcome == CLIENT_FAILED)
         return code ? code : enr_error("the node did not issue an idempotency key");
-    if (request->json)
-        fputs(request->response.body, stdout);
-    else if (outcome == CLIENT_REFUSED)
+    if (!enr_print_json(request) && outcome == CLIENT_REFUSED)
         print_refusal(request);
     return outcome == CLIENT_REFUSED ? ENR_EXIT_VIOLATION : ENR_EXIT_OK;
 }

@@ -149,39 +149,42 @@ void spirit_print_runs(const JsonValue *list)
 
 /* ---- the list ---- */
 
-static int width_of(const JsonValue *rows, const char *key)
+static void add_cell(enr_Table *table, const char *text)
 {
-    size_t width = strlen(key);
-    for (uint32_t i = 0; i < rows->len; i++) {
-        size_t len = strlen(client_string(&rows->items[i], key));
-        width = len > width ? len : width;
-    }
-    return (int)width;
+    Out escaped = {0};
+    out_escaped(&escaped, text, strlen(text), OUT_ESCAPE_LINE);
+    enr_cell(table, escaped.data);
+    out_free(&escaped);
 }
 
-#define ROW "%-*s  %-*s  %-*s  %-10s  %-19s  %s"
+static void print_problems(const JsonValue *row)
+{
+    uint64_t next_run = client_u64(row, "next_run");
+    bool is_overdue = next_run && next_run / 1000 + 1 < (uint64_t)time(NULL);
+    if (is_overdue || *client_string(row, "problem"))
+        log_print_line("%s:", client_string(row, "name"));
+    if (is_overdue)
+        puts("  overdue: it still runs, or lacks a quorum or a right clock; see 'enr status'");
+    print_lines(stdout, "  problem: ", client_member(row, "problem"));
+}
 
 void spirit_print_list(const JsonValue *list)
 {
-    char next[TEXT_BYTES], triggers[TEXT_BYTES];
+    char text[TEXT_BYTES];
     const JsonValue *rows = client_array(list, "spirits");
-    int name = width_of(rows, "name"), version = width_of(rows, "version"),
-        owner = width_of(rows, "owner");
-    if (rows->len)
-        log_print_line(ROW, name, "NAME", version, "VERSION", owner, "NODE", "LAST RUN", "NEXT RUN",
-                       "TRIGGERS");
-    else
+    enr_Table table = enr_table("NAME|VERSION|NODE|LAST RUN|NEXT RUN|TRIGGERS");
+    if (!rows->len)
         puts("No Spirit is deployed. Start with 'enr spirit new NAME'.");
     for (uint32_t i = 0; i < rows->len; i++) {
         const JsonValue *row = &rows->items[i], *recent = client_array(row, "recent");
-        log_print_line(ROW, name, client_string(row, "name"), version,
-                       client_string(row, "version"), owner, client_string(row, "owner"),
-                       recent->len ? client_string(outcome_of(recent->items), "ending") : "-",
-                       format_time(client_u64(row, "next_run"), next),
-                       format_triggers(client_member(row, "triggers"), triggers));
-        if (client_u64(row, "next_run") &&
-            client_u64(row, "next_run") / 1000 + 1 < (uint64_t)time(NULL))
-            puts("  overdue: it still runs, or lacks a quorum or a right clock; see 'enr status'");
-        print_lines(stdout, "  problem: ", client_member(row, "problem"));
+        add_cell(&table, client_string(row, "name"));
+        add_cell(&table, client_string(row, "version"));
+        add_cell(&table, client_string(row, "owner"));
+        add_cell(&table, recent->len ? client_string(outcome_of(recent->items), "ending") : "");
+        add_cell(&table, format_time(client_u64(row, "next_run"), text));
+        add_cell(&table, format_triggers(client_member(row, "triggers"), text));
     }
+    enr_print_table(&table);
+    for (uint32_t i = 0; i < rows->len; i++)
+        print_problems(&rows->items[i]);
 }

@@ -1,6 +1,7 @@
 #include "enr/cli/table.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -33,11 +34,24 @@ void enr_cell(enr_Table *table, const char *text)
     out_bytes(&table->cells, text, strlen(text) + 1);
 }
 
-void enr_list_cell(enr_Table *table, const JsonValue *strings, const char *if_empty)
+void enr_number_cell(enr_Table *table, bool is_shown, uint64_t number)
 {
-    for (uint32_t i = 0; i < strings->len; i++)
-        out_printf(&table->cells, "%s%s", i ? ", " : "", strings->items[i].text);
-    enr_cell(table, strings->len ? "" : if_empty);
+    if (is_shown)
+        out_printf(&table->cells, "%" PRIu64, number);
+    enr_cell(table, "");
+}
+
+void enr_text_cell(enr_Table *table, dol_String text)
+{
+    enr_list_cell(table, (dol_List_String){&text, text.len > 0, 0}, "");
+}
+
+void enr_list_cell(enr_Table *table, dol_List_String strings, const char *if_empty)
+{
+    for (uint32_t i = 0; i < strings.len; i++)
+        out_printf(&table->cells, "%s%.*s", i ? ", " : "", (int)strings.data[i].len,
+                   strings.data[i].len ? strings.data[i].data : "");
+    enr_cell(table, strings.len ? "" : if_empty);
 }
 
 static size_t width_of(const char *text)

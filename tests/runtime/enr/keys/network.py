@@ -171,7 +171,7 @@ def usage_is_counted_at_all_nodes_and_survives_a_crash(lab):
     await_tokens(4, first, second)
     first.stop(), second.stop(), second.start()
     await_key(second, key, 429)
-    expect(re.search(r"anna +active +680 +0 +tokens-per-day = 680\n", second.enr("key", "list").stdout),
+    expect(re.search(r"anna +active +680 +tokens-per-day = 680\n", second.enr("key", "list").stdout),
            second.enr("key", "list").output)
 
 
