@@ -516,9 +516,9 @@ static int restore_everything(const char *path, const char *from, bool is_forced
     if (is_only_voter && !is_forced)
         return enr_error(
             "this node was the only voter, so starting it from the backup would undo all later "
-            "payments; nothing was changed. To keep them, run 'enr admin recover' on the other machine, "
-            "repeat this command with --force, and run 'enr admin follow' here before you start the "
-            "node. If the other machine is lost too, just use --force");
+            "payments; nothing was changed. To keep them, run 'enr admin recover' on the other "
+            "machine, repeat this command with --force, and run 'enr admin follow' here before "
+            "you start the node. If the other machine is lost too, just use --force");
     char parent[NODE_PATH];
     snprintf(parent, sizeof parent, "%s", directory);
     if (access(directory, F_OK) != 0 && !enr_act_as_owner(dirname(parent)))
@@ -538,8 +538,8 @@ static int restore_everything(const char *path, const char *from, bool is_forced
         puts("It accepts no API key until it has caught up with its peers. If "
              "they are all lost, run\n'enr admin drain off'.");
     if (is_only_voter)
-        puts(
-            "If you have run 'enr admin recover' on the other machine, run 'enr admin follow' here first.");
+        puts("If you have run 'enr admin recover' on the other machine, run 'enr admin follow' "
+             "here first.");
     return ENR_EXIT_OK;
 }
 

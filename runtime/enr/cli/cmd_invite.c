@@ -6,14 +6,17 @@
 #include "enr/platform/identity/setup.h"
 #include "enr/platform/net/interfaces.h"
 
+#include <node/api.h>
+
 #include <stdlib.h>
 
 static const char usage[] =
     "usage: enr invite [--guest | --admin] [OPTION]...\n"
     "\n"
-    "Shows a code with which one machine can join as a member. A member uses and serves models, and\n"
-    "shares notes, files and programs. The code is valid for ten minutes and three attempts, and\n"
-    "replaces the previous one. Run the command on an admin, or on a member with --may-invite.\n"
+    "Shows a code with which one machine can join as a member. A member uses and serves models,\n"
+    "and shares notes, files and programs. The code is valid for ten minutes and three attempts,\n"
+    "and replaces the previous one. Run the command on an admin, or on a member with\n"
+    "--may-invite.\n"
     "\n"
     "options:\n"
     "      --guest         the new node can use the network's local models, and nothing else\n"
@@ -30,10 +33,11 @@ static const char usage[] =
 /* Only a running node knows that its peers refuse it. Reports an error in that case. */
 static bool is_refused(const node_Config *config)
 {
-    client_Response response = client_send(&(client_Request){
-        .directory = config->directory, .method = "GET", .path = "/v1/status", .timeout_s = 5});
-    bool refused = response.status == 200 && enr_finding(response.json, "not_a_member");
-    client_response_free(&response);
+    enr_Request request = {.config = *config};
+    enr_Status status;
+    enr_ask_quietly(&request, "/v1/status", 5, &node_api_StatusResponse_type, &status);
+    bool refused = enr_finding(&status, "not_a_member");
+    enr_end(&request);
     if (refused)
         enr_error("this node is no longer a member of the network; run 'enr invite' on a member");
     return refused;

@@ -88,8 +88,8 @@ static const char log_usage[] =
     "The node may be running.\n"
     "\n"
     "A node whose data directory was copied or restored does not vote until enough other voters\n"
-    "have responded. If they are lost, stop the node and run 'enr admin log trust' to declare that the\n"
-    "copy is current. If it is not, confirmed payments can be lost.\n"
+    "have responded. If they are lost, stop the node and run 'enr admin log trust' to declare\n"
+    "that the copy is current. If it is not, confirmed payments can be lost.\n"
     "\n"
     "Exit status: 0 on success, 1 if the log is damaged, 2 if it is unreadable or was written by\n"
     "another version of enr.\n";

@@ -31,8 +31,8 @@ static const char retire_usage[] =
     "\n"
     "Removes a machine that is dead or sold. Its notes and its invitees stay, and so do the API\n"
     "keys, files, Spirits, partners and models that it has set up as an admin. Its credits are\n"
-    "lost. If somebody else may have its key, use 'enr admin revoke'. The same nodes may run both.\n"
-    "A space or a file that was limited to this machine alone is lost with it.\n"
+    "lost. If somebody else may have its key, use 'enr admin revoke'. The same nodes may run\n"
+    "both. A space or a file that was limited to this machine alone is lost with it.\n"
     "\n"
     "options:\n" COMMON_OPTIONS;
 
@@ -197,11 +197,11 @@ static int ask_about(const Options *options, const enr_Request *request, const h
     enr_print_titles(out, "This removes:", &losses->removed);
     enr_print_titles(out, "This undoes the removal of:", &losses->restored);
     if (options->scope == trust_statements_Scope_Grants && !options->is_confirmed)
-        fprintf(
-            out,
-            "\nIf %s is dead and not stolen, run 'enr admin retire %s' instead. If you know when it\n"
-            "was stolen, add --since, which keeps what it had set up as an admin before.\n",
-            options->node, options->node);
+        fprintf(out,
+                "\nIf %s is dead and not stolen, run 'enr admin retire %s' instead. If you know "
+                "when it\n"
+                "was stolen, add --since, which keeps what it had set up as an admin before.\n",
+                options->node, options->node);
     if (options->is_confirmed)
         return ENR_EXIT_OK;
     if (request->json)
@@ -301,9 +301,7 @@ static int change_one(const Options *options, enr_Request *request)
     if (!code)
         code = options->root_key ? request_as_root(options, request)
                                  : enr_request(request, "POST", path);
-    if (!code && request->json)
-        fputs(request->response.body, stdout);
-    else if (!code)
+    if (!code && !enr_print_json(request))
         print_outcome(options, request->response.json);
     return code;
 }

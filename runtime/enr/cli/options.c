@@ -135,7 +135,7 @@ static bool read_options(int argc, char **argv, const Declared *d, enr_Args *arg
     char letters[2 * MAX_DECLARED + 2] = ":", *end = letters + 1;
     for (const struct option *row = d->rows; row->name; row++)
         if (row->val < WITHOUT_LETTER)
-            end += sprintf(end, row->has_arg ? "%c:" : "%c", row->val);
+            end += snprintf(end, sizeof "x:", row->has_arg ? "%c:" : "%c", row->val);
     for (int c; (c = getopt_long(argc, argv, letters, d->rows, NULL)) != -1;) {
         const struct option *row = d->rows;
         while (row->name && row->val != (c == ':' || c == '?' ? optopt : c))

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define CONFIG_ARGUMENT " --config \"%s\"\n" /* the end of the ExecStart line */
 #define MARK "# Written by 'enr node install'. 'enr node uninstall' removes it.\n"
 
 enum { START_TIMEOUT_MS = 30000, POLL_MS = 100, MAX_UNIT_BYTES = 1 << 16 };
@@ -53,9 +54,10 @@ static bool is_replaceable(Arena *arena, const char *unit, const char *config_pa
 {
     char *text;
     size_t len;
+    const char *argument = arena_printf(arena, CONFIG_ARGUMENT, config_path);
     int error = fs_read(arena, unit, MAX_UNIT_BYTES, &text, &len);
-    if (error == -ENOENT || (!error && !strncmp(text, MARK, strlen(MARK)) &&
-                             strstr(text, arena_printf(arena, "\"%s\"\n", config_path))))
+    if (error == -ENOENT ||
+        (!error && !strncmp(text, MARK, strlen(MARK)) && strstr(text, argument)))
         return true;
     return !enr_error("%s is not the service of this node; remove it first", unit);
 }
@@ -73,7 +75,7 @@ static bool write_unit(Arena *arena, const char *unit, const char *config_path)
     const char *text =
         arena_printf(arena,
                      MARK "[Unit]\nDescription=ENR node\nDocumentation=man:enr(1)\n\n"
-                          "[Service]\nExecStart=\"%s\" node --config \"%s\"\n"
+                          "[Service]\nExecStart=\"%s\" node" CONFIG_ARGUMENT
                           "ExecReload=/bin/sh -c 'kill -HUP $MAINPID'\n"
                           "%sRestart=on-failure\nRestartSec=2\nTimeoutStopSec=60\n"
                           "Delegate=memory\nLimitCORE=0\nUMask=0077\n\n"

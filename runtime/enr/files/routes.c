@@ -178,7 +178,8 @@ static void get(void *state, const host_Request *request)
     if (!files_may_read(request->ctx, files, found.data, node_self(files->host->peers))) {
         http_fail(
             request->http, 403, "not_permitted",
-            "this node is a guest, or the file is limited to other nodes; see 'enr admin access list'");
+            "this node is a guest, or the file is limited to other nodes; see 'enr admin access "
+            "list'");
         return;
     }
     const files_Content content = files_content_of(found.data);

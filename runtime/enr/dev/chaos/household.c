@@ -263,8 +263,9 @@ bool household_set_up(Household *house)
            insist(house, 0, NULL, "apply fleet.toml", "") &&
            insist(house, 0, NULL, "spirit deploy .", "") &&
            insist(house, 0, house->key, "key add household", "") &&
-           insist(house, 1, invitation, "share partner --models model", "") &&
-           insist(house, HOUSEHOLD_PARTNER, NULL, "federate --name household ", invitation) &&
+           insist(house, 1, invitation, "partner share partner --models model", "") &&
+           insist(house, HOUSEHOLD_PARTNER, NULL, "partner federate --name household ",
+                  invitation) &&
            insist(house, HOUSEHOLD_PARTNER, house->partner_key, "key add partner --partners ",
                   "household") &&
            await_model(house);

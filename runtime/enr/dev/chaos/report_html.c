@@ -9,8 +9,9 @@ enum { WIDTH = 420, HEIGHT = 26, DOT = 3 };
 
 static const char head[] =
     "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>enr dev chaos</title>\n<style>\n"
-    ":root { color-scheme: light dark; --good: #1a7f37; --bad: #cf222e; --line: #8b949e; }\n"
+    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>enr dev\n"
+    "chaos</title>\n<style> :root { color-scheme: light dark; --good: #1a7f37; --bad: #cf222e;\n"
+    "--line: #8b949e; }\n"
     "body { font: 15px/1.5 system-ui, sans-serif; max-width: 62em; margin: 2em auto; "
     "padding: 0 1em; }\n"
     "table { border-collapse: collapse; width: 100%; }\n"

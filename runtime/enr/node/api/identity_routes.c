@@ -89,7 +89,8 @@ static void post_revoke(http_Request *request, void *user)
     const char *error =
         options.scope == trust_statements_Scope_Retirement && options.target != &unlisted &&
                 options.target != node_self(&node->peers) && node_is_connected(options.target)
-            ? "that node is running; run 'enr admin leave' on it, or 'enr admin revoke' here if it was stolen"
+            ? "that node is running; run 'enr admin leave' on it, or "
+              "'enr admin revoke' here if it was stolen"
             : node_draft_revocation(&node->roster, &options, &statement);
     if (error) {
         http_fail(request, 403, "not_permitted", "%s", error);

@@ -110,18 +110,18 @@ def growth(lab):
     first = Node(lab)
     result = enr("init", *first.options())
     lab.verify("enr init founds a network", result.succeeds())
-    invitation = result.find("^ *enr join (.*)").split()
     lab.verify("enr init overwrites nothing",
                enr("init", "--data-dir", first.directory).exits(2, "enr.toml: File exists"))
     lab.verify("a single node becomes the leader", first.start() and until(first.is_leader))
+    invitation = first.invite()
     second = lab.join(first, invitation=invitation, start=False)
     lab.verify("another machine joins with one command", second.joined.succeeds())
     lab.verify("a token works once",
                lab.join(first, invitation=invitation).joined.exits(2, "used already"))
     second.start(environment={"ENR_RECORD": str(second.path("record"))})
     until(lambda: first.accepts(second))
-    name = lab.require("enr status members lists the node", first.enr("members").find(
-        f"^({second.enr('status').stdout.splitlines()[0]}) "))
+    name = lab.require("enr status members lists the node",
+                       first.enr("members").find(f"^({second.id}) "))
     lab.verify("the new node is paid", until(lambda: first.enr("pay", name, 25).succeeds()))
     return first, second, name
 

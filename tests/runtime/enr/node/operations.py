@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 50
+# CHECKS: 51
 # WAITS
 # NEEDS: enr:node namespaces sqlite3
 """Runs the commands of docs/enr/how-to/operations.md and recovery.md verbatim, on machines that are
@@ -49,7 +49,7 @@ def listed_as(state):
 def form_a_network():
     result = fourth.machine.run(*documented("enr dev up", "--seconds 1"))
     lab.verify("enr dev up", result.says("5 nodes run"))
-    check(first, "enr init", "enr join 10.0.0.1:7946")
+    check(first, "enr init", "enr invite")
     lab.verify("enr node", start(first) and until(first.is_leader))
     for node in second, third:
         values["TOKEN"] = first.invite()[1]
@@ -60,7 +60,8 @@ def form_a_network():
 
 
 def every_day():
-    check(first, "enr status", "is a voter")
+    check(first, "enr status", "MACHINE")
+    check(first, "enr status --verbose", "is a voter")
     check(first, "enr status members", listed_as("Alive"))
     check(first, "enr credits balance", f"^{values['BUYER']} +1000000 ")
     check(first, "enr status gates", "All gates are open")
@@ -126,10 +127,11 @@ def leaked_key():
 
 
 def admit_a_guest():
-    join = check(first, "enr invite --guest", "enr join").find("(enr join .*)")
+    code = check(first, "enr invite --guest", "enr join").find(r"enr join (\d{6})$")
     shutil.rmtree(third.directory)
     lab.require("a guest joins",
-                third.start(command=join.split()) and until(lambda: third.state()["nexus"]))
+                third.start(command=["enr", "join", "10.0.0.1:7946", code])
+                and until(lambda: third.state()["nexus"]))
     values.update(NODE=name_of(third), FILE=first.path("root.key"))
 
 
@@ -168,7 +170,7 @@ def another_region():
 
 def single_node(node):
     values.update(FILE=lab.path("record"), DIR=lab.path("backup"))
-    check(node, "enr init --max-leaves 20 --min-leaves 3 --merge-delay 600", "enr join")
+    check(node, "enr init --max-leaves 20 --min-leaves 3 --merge-delay 600", "enr invite")
     lab.verify("the limits are part of the network",
                b"sizes 3 20 600" in node.read("network").splitlines())
     lab.require("the node leads", start(node, "ENR_RECORD=FILE enr node") and until(node.is_leader))

@@ -69,7 +69,7 @@ def a_script_joins_federates_and_waits(lab):
     other.write("invitation", shared["invitation"] + "\n")
     federate = ["federate", "--name", "home", "--token-file", other.directory + "/invitation"]
     fails(other.enr(*federate, shared["invitation"]), 2, "either an invitation or --token-file")
-    fails(other.enr("federate"), 2, "usage:")
+    fails(other.enr("federate"), 2, "either an invitation or --token-file")
     succeeds(other.enr(*federate))
     wait(other, "--partner", "home")
 
