@@ -10,7 +10,8 @@ enum { MAX_BODY_BYTES = 1 << 20, TIMEOUT_S = 60, MAX_CONNECTIONS = 100, MAX_JSON
 
 #define MESSAGE                                                                               \
     "{\"role\":\"assistant\",\"content\":\"This is the demo provider of 'enr dev up', not a " \
-    "language model. Start Ollama or llama.cpp on this machine, and its models appear within seconds.\"}"
+    "language model. Start Ollama or llama.cpp on this machine, and its models appear "       \
+    "within seconds.\"}"
 #define COMPLETION(object, key)                                                    \
     "{\"id\":\"demo\",\"object\":\"" object "\",\"created\":0,\"model\":\"demo\"," \
     "\"choices\":[{\"index\":0,\"" key "\":" MESSAGE ",\"finish_reason\":\"stop\"}]}"
