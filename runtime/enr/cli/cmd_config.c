@@ -79,10 +79,10 @@ static const char *next_line(const char *line)
     return line + (*line == '\n');
 }
 
-/* Returns the start of the line after an entry, whose array may have several lines. */
-static const char *next_entry(const char *at)
+/* Returns the comment or the newline that ends an entry, whose array may have several lines. */
+static const char *end_of_entry(const char *at)
 {
-    for (int depth = 0; *at && (*at != '\n' || depth > 0); at++) {
+    for (int depth = 0; *at && (!strchr("#\n", *at) || depth > 0); at++) {
         depth += (*at == '[') - (*at == ']');
         if (*at == '#')
             at += strcspn(at, "\n") - 1;
@@ -92,7 +92,12 @@ static const char *next_entry(const char *at)
         if (!*at)
             break;
     }
-    return next_line(at);
+    return at;
+}
+
+static const char *next_entry(const char *at)
+{
+    return next_line(end_of_entry(at));
 }
 
 /* Whether a line has `word`, and then the character `end`, apart from spaces. */
@@ -144,6 +149,9 @@ static node_Bytes with_setting(const node_Bytes *file, const char *name, const c
         node_appendf(&out, "\n[%.*s]\n", (int)table.len, table.text);
     node_appendf(&out, dot[1 + strspn(dot + 1, KEY_CHARS)] ? "\"%s\" = " : "%s = ", dot + 1);
     append_value(&out, value);
+    const char *comment = entry.len ? end_of_entry(entry.text) : "";
+    if (*comment == '#')
+        node_appendf(&out, " %.*s", (int)strcspn(comment, "\r\n"), comment);
     node_appendf(&out, "\n%s", entry.text ? entry.text + entry.len : "");
     node_bytes_append(&out, "", 1);
     out.len--;

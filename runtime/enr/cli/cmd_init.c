@@ -147,15 +147,20 @@ static bool finish_setup(const SetupOptions *options, const char *verb)
     return good;
 }
 
-/* Root must write the package's directory as its owner, and must stay root to start the service. */
+/* Root must write the package's directory as its owner, and likewise a user's home directory under
+   `sudo -E`. It must stay root to start the service. */
 static bool as_owner(SetupOptions *options, bool (*set_up)(SetupOptions *options))
 {
     int status;
-    if (geteuid() != 0 || strcmp(options->directory, ENR_PACKAGE_DIRECTORY) != 0)
+    struct stat info;
+    const char *owned = !strcmp(options->directory, ENR_PACKAGE_DIRECTORY) ? options->directory
+                        : enr_option(&options->args, "data-dir")           ? NULL
+                                                                           : getenv("HOME");
+    if (geteuid() != 0 || !owned || stat(owned, &info) != 0 || info.st_uid == 0)
         return set_up(options);
     pid_t child = fork();
     if (!child)
-        exit(!(enr_act_as_owner(options->directory) && set_up(options)));
+        exit(!(enr_act_as_owner(owned) && set_up(options)));
     return child > 0 && waitpid(child, &status, 0) == child && status == 0;
 }
 
@@ -267,10 +272,28 @@ static bool join_with(SetupOptions *options, const char *addresses, const char *
            node_join(&options->setup, addresses, is_code ? paired.token : secret);
 }
 
+/* People also type a code as "482 913" or "482-913". */
+static void merge_halves(enr_Args *args, char code[NODE_CODE_DIGITS + 1])
+{
+    enum { HALF = NODE_CODE_DIGITS / 2 };
+    char **last = &args->words[args->count - 1];
+    bool is_split = args->count > 1 && is_digits(last[-1], HALF, HALF);
+    bool has_dash = strspn(*last, "0123456789") == HALF && (*last)[HALF] == '-';
+    const char *second = has_dash ? *last + HALF + 1 : *last;
+    if (is_split == has_dash || !is_digits(second, HALF, HALF))
+        return;
+    last -= is_split;
+    args->count -= is_split;
+    snprintf(code, NODE_CODE_DIGITS + 1, "%.*s%.*s", HALF, *last, HALF, second);
+    *last = code;
+}
+
 static bool join(SetupOptions *options)
 {
     const enr_Args *args = &options->args;
     const char *file = enr_option(args, "token-file");
+    if (args->count > 2)
+        return !enr_error("unexpected argument '%s'; see 'enr join --help'", args->words[2]);
     if (file && args->count != 1)
         return !enr_error("with --token-file, give only the address");
     Arena *arena = arena_new(0, NULL, NULL);
@@ -286,9 +309,12 @@ static bool join(SetupOptions *options)
 int cmd_join(int argc, char **argv)
 {
     SetupOptions options;
+    char code[NODE_CODE_DIGITS + 1];
     signal(SIGPIPE, SIG_IGN);
-    if (!enr_parse(argc, argv, join_usage, 1, 2, &options.args) || !read_options(&options) ||
-        !as_owner(&options, join))
+    if (!enr_parse(argc, argv, join_usage, 1, 3, &options.args))
+        return options.args.code;
+    merge_halves(&options.args, code);
+    if (!read_options(&options) || !as_owner(&options, join))
         return options.args.code;
     return start(&options, true, "'enr status' shows the machines and their models.");
 }

@@ -82,19 +82,21 @@ static const char *chat_link(Arena *arena, dol_String lan_url, dol_String key)
 static void print_link(const char *url, const char *link)
 {
     const char *port = strrchr(url, ':');
+    const char *terminal = getenv("TERM");
     fflush(stdout);
+    /* The link comes last, so that it stays on a screen that is too short for the QR code. */
+    if (link && isatty(STDERR_FILENO) && !(terminal && !strcmp(terminal, "dumb")))
+        qr_print(stderr, link);
     if (link)
         fprintf(stderr, "\nTo chat, open this link, which contains the key:\n%s\n", link);
     else if (HAS_CHAT_PAGE)
         fprintf(stderr,
                 "\nOther devices cannot reach the chat page yet. To let them in, run\n"
                 "  enr config gateway.address 0.0.0.0:%lu\n"
-                "Then open the address that it prints, with /chat for /v1, and paste the key.\n",
+                "or use [::] on a network with only IPv6. New keys then come with a QR code.\n",
                 port ? strtoul(port + 1, NULL, 10) : DEFAULT_GATEWAY_PORT);
     else
         fputs("The chat page is not in this build; configure lists what to install.\n", stderr);
-    if (link && isatty(STDERR_FILENO))
-        qr_print(stderr, link);
 }
 
 static void print_added_json(const JsonValue *added, const char *link)

@@ -5,6 +5,7 @@
 
 #include "enr/cli/model_files.h"
 #include "enr/core/json.h"
+#include "util/spelling.h"
 
 #include <fleet/hub.h>
 #include <fleet/manifest.h>
@@ -195,6 +196,19 @@ static int is_served(Run *run, bool *result)
     return code;
 }
 
+/* The response of is_served must be the last one. */
+static void suggest_model(const Run *run)
+{
+    const JsonValue *gateway = client_member(run->request.response.json, "gateway");
+    const JsonValue *models = client_array(gateway, "models");
+    const char **names = ARENA_ARRAY(run->arena, const char *, models->len + 1);
+    for (uint32_t i = 0; i < models->len; i++)
+        names[i] = client_string(&models->items[i], "name");
+    const char *near = did_you_mean(run->model, names, models->len);
+    if (near)
+        enr_error("did you mean the model %s?", near);
+}
+
 static int pull(Run *run)
 {
     bool is_listed = false;
@@ -203,6 +217,8 @@ static int pull(Run *run)
             "the options apply only to GGUF files, and %s is none; see 'enr run --help'",
             run->model);
     int code = enr_pull(run->url, getenv("ENR_API_KEY"), run->model);
+    if (code)
+        suggest_model(run);
     for (int64_t end = client_now_ms() + OBSTACLE_TIMEOUT_MS;
          !code && !(code = is_served(run, &is_listed)) && !is_listed;
          usleep(POLL_INTERVAL_MS * 1000))

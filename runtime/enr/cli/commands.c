@@ -58,7 +58,8 @@ static const struct {
 } synonyms[] = {{"plan", "apply --dry-run"}, {"recall", "market cancel"},
                 {"gateway", "node"},         {"ls", "models"},
                 {"list", "models"},          {"ps", "status top"},
-                {"pull", "run --detach"}};
+                {"pull", "run --detach"},    {"chat", "run"},
+                {"pair", "invite"},          {"stop", "node uninstall"}};
 
 /* Former option names, which are rejected with a message that names the replacement. */
 static const struct {
@@ -264,6 +265,6 @@ int enr_dispatch(int argc, char **argv)
     if (!command)
         return unknown(NULL, word);
     if (*command->group) /* scripts from before the groups keep working */
-        enr_error("'enr %s' is now 'enr %s'", word, command->full_name);
+        enr_error("'enr %s' is now 'enr %s'; running that", word, command->full_name);
     return run_command(command, argc - 1, argv + 1);
 }

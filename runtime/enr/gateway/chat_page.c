@@ -10,10 +10,10 @@ static const struct {
     size_t len;
 } files[] = {
     {"/chat", "text/html; charset=utf-8", index_html, sizeof index_html},
-    {"/chat/chat.css", "text/css", chat_css, sizeof chat_css},
-    {"/chat/chat.js", "text/javascript", chat_js, sizeof chat_js},
-    {"/chat/marked.js", "text/javascript", marked_min_js, sizeof marked_min_js},
-    {"/chat/purify.js", "text/javascript", purify_min_js, sizeof purify_min_js},
+    {"/assets/chat.css", "text/css", chat_css, sizeof chat_css},
+    {"/assets/chat.js", "text/javascript", chat_js, sizeof chat_js},
+    {"/assets/marked.js", "text/javascript", marked_min_js, sizeof marked_min_js},
+    {"/assets/purify.js", "text/javascript", purify_min_js, sizeof purify_min_js},
 };
 
 void chat_page_handle(http_Request *http, void *user)

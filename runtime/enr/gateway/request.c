@@ -213,6 +213,20 @@ void request_break(Request *request)
     break_stream(request, 502, "provider_error");
 }
 
+/* Adds the remedy to the error if only a setting has kept a stream from being continued. */
+static void explain_lack_of_prefill(Request *request)
+{
+    const Providers *table = &request->gateway->providers;
+    size_t len = strlen(request->error);
+    for (size_t i = 0; i < table->count; i++) {
+        const Provider *other = table->list[i];
+        if (!other->can_continue && other->seen.healthy && !request_tried(request, other) &&
+            provider_model(other, request))
+            node_format(request->error + len, sizeof request->error - len,
+                        "; another provider has the model, but needs supports_prefill = true");
+    }
+}
+
 void request_fail(Request *request, unsigned status, const char *type, const char *format, ...)
 {
     char raw[2 * MESSAGE_BYTES], why[sizeof raw];
@@ -224,6 +238,8 @@ void request_fail(Request *request, unsigned status, const char *type, const cha
     if (!request->streaming || !*request->error)
         node_format(request->error, sizeof request->error, "%s", why);
     if (request->streaming) {
+        if (request->transcript.text.len && request->body.api != API_COMPLETIONS)
+            explain_lack_of_prefill(request);
         if (status == 401 || status == 403)
             break_stream(request, status, type);
         else

@@ -284,7 +284,7 @@ static const http_Route routes[] = {
     {"GET", "/", false, handle_root},
     {"HEAD", "/", false, handle_root},
     {"GET", "/chat", false, chat_page_handle},
-    {"GET", "/chat/*", false, chat_page_handle},
+    {"GET", "/assets/*", false, chat_page_handle},
     {"GET", "/health", false, status_handle_health},
     {"GET", "/status", true, status_handle_status},
     {"GET", "/status.txt", true, status_handle_summary},

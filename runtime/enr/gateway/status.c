@@ -269,9 +269,14 @@ static dol_String lan_url(dol_Context *ctx, const Gateway *gateway)
     if (!*gateway->url || node_is_loopback(&settings->address))
         return dol_str("");
     const node_Addresses addresses = node_local_addresses(&settings->address);
-    if (!addresses.count)
+    const struct sockaddr_in6 *first = addresses.list, *end = first + addresses.count;
+    /* 0.0.0.0 accepts no IPv6 connections, whereas [::] accepts both kinds. */
+    while (first < end && IN6_IS_ADDR_V4MAPPED(&settings->address.sin6_addr) &&
+           !IN6_IS_ADDR_V4MAPPED(&first->sin6_addr))
+        first++;
+    if (first == end)
         return dol_str("");
-    node_show_address(addresses.list, address, sizeof address);
+    node_show_address(first, address, sizeof address);
     snprintf(url, sizeof gateway->url, "http%s://%s/v1", settings->tls_key.len ? "s" : "", address);
     return dol_str(url);
 }

@@ -5,8 +5,6 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 const SERVICE: &str = "_enr._tcp.local.";
-/// How long other machines get to answer after the first one.
-const GRACE: Duration = Duration::from_millis(500);
 
 struct Service(ServiceDaemon, String);
 
@@ -41,6 +39,7 @@ fn is_usable(address: &IpAddr) -> bool {
 #[no_mangle]
 unsafe extern "C" fn mdns_browse(
     timeout_ms: u32,
+    grace_ms: u32,
     found: unsafe extern "C" fn(*mut c_void, *const c_char),
     user: *mut c_void,
 ) {
@@ -56,7 +55,7 @@ unsafe extern "C" fn mdns_browse(
         {
             let endpoint = SocketAddr::new(address, service.get_port()).to_string();
             found(user, CString::new(endpoint).unwrap_or_default().as_ptr());
-            deadline = deadline.min(Instant::now() + GRACE);
+            deadline = deadline.min(Instant::now() + Duration::from_millis(grace_ms.into()));
         }
     }
     _ = daemon.shutdown();

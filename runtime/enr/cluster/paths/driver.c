@@ -339,12 +339,15 @@ static void log_path(const paths_Peer *state)
                        state->active.kind == PATHS_BUS ? "the message bus" : address);
 }
 
-/* Logs a new path once it has been active on two consecutive calls. This omits the stream, which
-   every link uses until its first probe is acknowledged. */
+/* Logs a new path once it has been active on two consecutive calls. The stream must last longer,
+   because every link uses it until its first probe is acknowledged. */
 static void watch_path(paths_Peer *state)
 {
+    enum { STREAM_GRACE_S = 5 };
     paths_Path none = {.kind = PATHS_RELAY};
-    bool is_stable = state->is_selected && paths_equal(&state->active, &state->seen);
+    bool is_same = state->is_selected && paths_equal(&state->active, &state->seen);
+    state->stable_s = is_same ? state->stable_s + 1 : 0;
+    bool is_stable = state->stable_s >= (state->active.kind == PATHS_STREAM ? STREAM_GRACE_S : 1);
     state->seen = state->is_selected ? state->active : none;
     if (!is_stable || (state->has_logged && paths_equal(&state->active, &state->logged)))
         return;

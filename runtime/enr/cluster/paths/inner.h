@@ -69,6 +69,7 @@ struct paths_Peer {
     paths_Path active;
     paths_Path last_heard;     /* the latest path that was reported as the source of a frame */
     paths_Path seen, logged;   /* `active` a second ago, and when it was last logged */
+    uint32_t stable_s;         /* for how long `active` has been `seen` */
     bool has_logged;           /* whether `logged` is set */
     uint64_t used_at;          /* when use was last reported */
     uint64_t heard_at;         /* when the latest datagram arrived */

@@ -140,14 +140,16 @@ void api_post_pairing(http_Request *request, void *user)
     node_Node *node = ((node_Api *)user)->node;
     const node_Bytes *body = http_body(request);
     char *token = NULL;
+    /* A majority of voters can revoke an admin, which must not follow from a stolen session. */
+    const node_Invitation invitation = {
+        .rights = NODE_DEFAULT_RIGHTS & ~(api_has_session(user, request) ? NODE_RIGHT_VOTE : 0u)};
     if (!(node_self(&node->peers)->rights & (NODE_RIGHT_ADMIN | NODE_RIGHT_INVITE)))
         http_fail(request, 403, "not_permitted", "this node may not invite; use an admin");
     else if (body->len && body->len != NODE_TOKEN_CHARS)
         http_fail(request, 400, "invalid_body", "body: expected an invitation token, or nothing");
     else if (body->len)
         respond_with_code(request, node, (const char *)body->data);
-    else if ((token = node_invite(node->config.directory, &node->peers,
-                                  (node_Invitation){.rights = NODE_DEFAULT_RIGHTS})))
+    else if ((token = node_invite(node->config.directory, &node->peers, invitation)))
         respond_with_code(request, node, token);
     else
         http_fail(request, 409, "membership_unchanged", "cannot store the invitation: %s",

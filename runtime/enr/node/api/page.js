@@ -683,7 +683,7 @@ async function logIn() {
 }
 
 function askToInvite() {
-  showDialog('Invite a machine', [paragraph('You get a code with which one machine can join.')], 'Get a code', async () => {
+  showDialog('Invite a machine', [paragraph('You get a code with which one machine can join, without the right to vote.')], 'Get a code', async () => {
     const {code, expires_in_s: seconds} = await post('/v1/pairing');
     return [paragraph(`Run this on the new machine within ${counted(Math.round(seconds / 60), 'minute')}:`),
             copyable(`enr join ${code}`)];

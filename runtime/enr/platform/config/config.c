@@ -2,6 +2,7 @@
 
 #include "enr/core/format.h"
 #include "enr/base/os/files.h"
+#include "util/spelling.h"
 #include "util/toml.h"
 
 #include <node/settings.h>
@@ -207,6 +208,15 @@ static const dol_Type *type_at(const dol_Type *type, const char *key)
     return type;
 }
 
+/* Returns the field of `table` that the last name in `key` may be a misspelling of, or NULL. */
+static const char *similar_field(Arena *arena, const dol_Type *table, const char *key)
+{
+    const char **names = ARENA_ARRAY(arena, const char *, table->count), *dot = strrchr(key, '.');
+    for (uint32_t i = 0; i < table->count; i++)
+        names[i] = table->fields[i].key;
+    return did_you_mean(dot ? dot + 1 : key, names, table->count);
+}
+
 /* Adds the remedy to the decoder's message for two common mistakes. `why` has `size` bytes. */
 static void add_remedy(const Reader *r, const char *key, char *why, size_t size)
 {
@@ -215,7 +225,11 @@ static void add_remedy(const Reader *r, const char *key, char *why, size_t size)
     bool is_unknown = !strcmp(why, "unknown field") && type->kind == DOL_KIND_RECORD;
     if (is_unknown && r->value == &r->config) {
         /* The type of enr.toml also has fields that the file may not set. */
-        snprintf(why + len, size - len, "; see docs/enr/reference/settings.md");
+        const char *near = similar_field(r->arena, type, key);
+        if (near)
+            snprintf(why + len, size - len, "; did you mean '%s'?", near);
+        else
+            snprintf(why + len, size - len, "; see docs/enr/reference/settings.md");
     } else if (is_unknown) {
         for (uint32_t i = 0; i < type->count; i++, len = strlen(why))
             snprintf(why + len, size - len, "%s %.*s", i ? "," : "; expected one of",

@@ -7,7 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { BROWSE_TIMEOUT_MS = 8000 };
+/* A responder may ignore a query if it has just answered one (RFC 6762, section 6). The long search
+   outlasts the repetitions of the query after one and after three seconds. */
+enum { BROWSE_TIMEOUT_MS = 8000, SHORT_SEARCH_MS = 500, LONG_SEARCH_MS = 4000 };
 
 /* ---- both sides ---- */
 
@@ -40,7 +42,7 @@ typedef struct Client {
     uv_loop_t loop;
     node_Listener listener;
     /* A machine can have several addresses, and is asked at only one of them. */
-    node_PublicKey asked[NODE_MAX_ADDRESSES];
+    node_PublicKey asked[2 * NODE_MAX_ADDRESSES];
     size_t asked_count;
     /* Each server that answers with a proof has tested one code. */
     unsigned guesses;
@@ -60,6 +62,8 @@ static bool on_ready(void *user, node_Stream *stream)
     for (size_t i = 0; i < client->asked_count; i++)
         if (!memcmp(&client->asked[i], node_stream_peer_key(stream), sizeof *client->asked))
             return false;
+    if (client->asked_count == DOL_COUNT(client->asked))
+        return false;
     client->asked[client->asked_count++] = *node_stream_peer_key(stream);
     Attempt *attempt = node_alloc(1, sizeof *attempt);
     attempt->pake = node_pairing_start(stream, client->code, message + 1);
@@ -142,7 +146,7 @@ static bool find_inviters(const char *addresses, node_Addresses *found)
 {
     const char *why = addresses ? node_resolve(addresses, found) : NULL;
     if (!addresses)
-        mdns_browse(BROWSE_TIMEOUT_MS, add_found, found);
+        mdns_browse(BROWSE_TIMEOUT_MS, SHORT_SEARCH_MS, add_found, found);
     if (why)
         fprintf(stderr, "enr: cannot use the address '%s': %s\n", addresses, why);
     else if (!found->count)
@@ -163,6 +167,11 @@ bool node_pair(const node_Identity *me, const char *addresses, const char *code,
     client->code = code;
     client->result = result;
     ask_all(client, me, &found);
+    if (!*result->token && !addresses) { /* another network may have answered first */
+        found.count = 0;
+        mdns_browse(LONG_SEARCH_MS, LONG_SEARCH_MS, add_found, &found);
+        ask_all(client, me, &found);
+    }
     if (!*result->token && client->guesses)
         fputs("enr: the code is wrong; compare it with the one that 'enr invite' shows\n", stderr);
     else if (!*result->token && client->was_refused)
@@ -174,6 +183,9 @@ bool node_pair(const node_Identity *me, const char *addresses, const char *code,
                 "enr: no response from %s (%s); check that a node of the same version runs there, "
                 "and that its TCP port is open\n",
                 addresses ? addresses : "the inviting machine", client->failure);
+    if (!*result->token && !addresses && !client->was_refused && client->guesses != 1)
+        fputs("enr: to skip the search, use the command with an address that 'enr invite' prints\n",
+              stderr);
     free(client);
     return *result->token;
 }

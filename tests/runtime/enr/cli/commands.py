@@ -48,7 +48,7 @@ def mistakes_get_a_suggestion(lab):
 def a_former_name_points_to_the_new_one(lab):
     for name, group in GROUPS.items():
         result = run(ENR, name, "--help")
-        expect(result.succeeds() and result.stderr == f"enr: 'enr {name}' is now 'enr {group} {name}'\n", result.output)
+        expect(result.succeeds() and result.stderr == f"enr: 'enr {name}' is now 'enr {group} {name}'; running that\n", result.output)
 
 
 @check

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 5
+# CHECKS: 6
 # LONG
 # NEEDS: enr:node
 """Only a machine that knows the code of `enr invite` can join with it."""
@@ -41,6 +41,16 @@ def a_code_admits_one_machine_with_the_rights_of_its_invitation(lab):
     expect(join(lab, founder, code).succeeds("Joined"), "the code does not work")
     expect([peer["rights"] for peer in founder.status()["peers"] if peer["id"] != founder.id] == [[]], "no guest")
     expect(join(lab, founder, code).fails("was used"), "the code works twice")
+
+
+@check
+def a_code_may_be_typed_in_two_halves(lab):
+    founder = lab.found()
+    for separator in " -":
+        code = invite(founder)
+        words = (code[:3] + separator + code[3:]).split()
+        joined = lab.join(founder, invitation=(f"127.0.0.1:{founder.port}", *words), start=False).joined
+        expect(joined.succeeds("Joined"), joined.output)
 
 
 @check

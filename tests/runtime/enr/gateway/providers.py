@@ -100,6 +100,7 @@ def a_broken_stream_ends_with_an_error(lab):
     # The role, two words and the error.
     assert answer.status == 200 and answer.raw.count(b"data: ") == 4 and not good.calls
     assert "failed mid-response" in answer.events[3]["error"]["message"]
+    assert "but needs supports_prefill" in answer.events[3]["error"]["message"]
 
 
 def is_complete(answer):

@@ -82,13 +82,14 @@ def the_gateway_takes_and_leaves_ollamas_address(lab):
 
 @check
 def enr_config_changes_one_entry(lab):
-    node = machine(lab, "n1", settings='share_models = [\n  "a]", # [x]\n  "b",\n]\n# a comment\nshare = true')
+    node = machine(lab, "n1", settings='share_models = [\n  "a]", # [x]\n  "b",\n]\n# a comment\nshare = true # why')
     before = node.read("enr.toml").decode()
     for name, value in ("gateway.shar", "true"), ("gateway.share", "7"), ("gateway.address", "nowhere"), ("share", "true"), \
             ("gateway.rule_file", "missing"), ("gateway.decision_log", "/missing/log"), ("node.region", "5"):
         expect(node.enr("config", name, value).exits(2) and node.read("enr.toml").decode() == before, f"{name} = {value}")
+    expect(node.enr("config", "gateway.adress", "x").fails("did you mean 'address'?"), "no suggestion")
     expect(node.enr("config", "gateway.share_models", '["c"]').succeeds() and node.enr("config", "gateway.share", "false").succeeds(), "enr config")
-    expect(node.read("enr.toml").decode() == before[:before.index("share_models")] + 'share_models = ["c"]\n# a comment\nshare = false\n', node.read("enr.toml").decode())
+    expect(node.read("enr.toml").decode() == before[:before.index("share_models")] + 'share_models = ["c"]\n# a comment\nshare = false # why\n', node.read("enr.toml").decode())
     expect([node.enr("config", "gateway." + key).stdout for key in ("share", "max_queue")] == ["false\n", "1000\n"], "a wrong value")
     expect(node.enr("config", "gateway.aliases.x.1:b", '["y"]').succeeds() and node.enr("config", "gateway.aliases.x.1:b").says('"y"'), "a new table")
     names = "max_queue", "cache_size_mb", "share_concurrency"

@@ -147,7 +147,7 @@ def requests(lab, node, name):
     lab.verify("all gates are open", node.enr("gates").says("All gates are open"))
     top = lab.spawn(ENR, "status", "top", "--config", node.config)
     lab.verify("enr status top shows who is there",
-               until(lambda: top.result().says(f"^{name} +[a-z0-9-]* +Alive")))
+               until(lambda: top.result().says(r"^\S+ +Alive +member ")))
     top.stop()
 
 

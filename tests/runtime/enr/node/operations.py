@@ -78,7 +78,7 @@ def every_day():
     check(first, "enr market", "bid +5 units for +12 credits")
     check(first, "enr admin log verify", "records are valid")
     top = first.machine.spawn(*documented("enr status top"))
-    lab.verify("enr status top", until(lambda: top.result().says(listed_as("Alive"))))
+    lab.verify("enr status top", until(lambda: top.result().says(r"^\S+ +Alive +member ")))
     top.stop()
     [query] = (command for command in COMMANDS if command.startswith("sqlite3"))
     # The SQL export lags behind the ledger.

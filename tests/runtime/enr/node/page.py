@@ -18,7 +18,7 @@ HEALTHY = [
     r"In the pool</td><td><svg.*<td>104,\d+</td>", "Network entropy",
     '<th scope="row">node[123]</th>.*<td>udp [0-9.]* ms</td>']
 CLOSED_GATE = ['<line [^>]*class="gate"', r"Gate closed\.[^<]*</td>",
-               "The gate towards node[123] is closed"]
+               "Work for pay is not sent to node[123]"]
 
 
 def shows(width, patterns):
@@ -47,11 +47,8 @@ with scenario() as lab:
         lab.verify(f"the page at {width} pixels", shows(width, HEALTHY))
 
     shown = (int(re.search(r":(\d+)/", link)[1]) - port + 1) // 2  # the node that serves the page
-    [journal] = lab.path(".").glob(f"enr-up-*/node{shown}/journal")
     name = f"node{shown % 3 + 1}"
     stopped = child_for(name)
     os.kill(stopped, signal.SIGSTOP)
     lab.cleanups.append(lambda: os.kill(stopped, signal.SIGCONT))
-    # Only the latest event counts, because a slow start may have closed and reopened the gate.
-    until(lambda: "is closed" in re.findall(f"The gate towards {name}.*", journal.read_text())[-1])
     lab.verify("a closed gate", shows(1100, CLOSED_GATE))
