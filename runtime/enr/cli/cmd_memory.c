@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <string.h>
+#include <unistd.h>
 #include <time.h>
 
 static const char usage[] =
@@ -88,7 +89,7 @@ static void print_matches(const JsonValue *response)
 {
     uint64_t unembedded = client_u64(response, "unembedded");
     if (!print_notes(response))
-        puts("No note matches.");
+        puts("No note matches. The first argument names the space; see 'enr memory list'.");
     if (unembedded && *client_string(response, "model"))
         printf("%" PRIu64 " %s cannot be found by meaning yet.\n", unembedded,
                NODE_PLURAL(unembedded, "note"));
@@ -192,10 +193,11 @@ static int add(MemoryCommand *command)
     if (error)
         return enr_error("standard input: %s; a note has at most 16 KiB", strerror(-error));
     len -= input && len && input[len - 1] == '\n';
-    return report(command,
-                  enr_add_note(&command->request, command->arena, command->args[0],
-                               input ? input : text, len),
-                  print_id);
+    int code = enr_add_note(&command->request, command->arena, command->args[0],
+                            input ? input : text, len);
+    if (!code && isatty(STDERR_FILENO)) /* a forgotten space would go unnoticed */
+        fprintf(stderr, "Added a note to the space '%s'.\n", command->args[0]);
+    return report(command, code, print_id);
 }
 
 static int search(MemoryCommand *command)

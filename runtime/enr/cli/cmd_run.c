@@ -196,9 +196,10 @@ static int is_served(Run *run, bool *result)
     return code;
 }
 
-/* The response of is_served must be the last one. */
-static void suggest_model(const Run *run)
+static void suggest_model(Run *run)
 {
+    if (enr_request(&run->request, "GET", "/v1/status"))
+        return;
     const JsonValue *gateway = client_member(run->request.response.json, "gateway");
     const JsonValue *models = client_array(gateway, "models");
     const char **names = ARENA_ARRAY(run->arena, const char *, models->len + 1);

@@ -59,7 +59,8 @@ static const struct {
                 {"gateway", "node"},         {"ls", "models"},
                 {"list", "models"},          {"ps", "status top"},
                 {"pull", "run --detach"},    {"chat", "run"},
-                {"pair", "invite"},          {"stop", "node uninstall"}};
+                {"pair", "invite"},          {"stop", "node --help"},
+                {"notes", "memory"}};
 
 /* Former option names, which are rejected with a message that names the replacement. */
 static const struct {

@@ -5,6 +5,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 const SERVICE: &str = "_enr._tcp.local.";
+/// How long other machines get to answer after the first one.
+const GRACE: Duration = Duration::from_millis(1000);
 
 struct Service(ServiceDaemon, String);
 
@@ -39,7 +41,6 @@ fn is_usable(address: &IpAddr) -> bool {
 #[no_mangle]
 unsafe extern "C" fn mdns_browse(
     timeout_ms: u32,
-    grace_ms: u32,
     found: unsafe extern "C" fn(*mut c_void, *const c_char),
     user: *mut c_void,
 ) {
@@ -55,7 +56,7 @@ unsafe extern "C" fn mdns_browse(
         {
             let endpoint = SocketAddr::new(address, service.get_port()).to_string();
             found(user, CString::new(endpoint).unwrap_or_default().as_ptr());
-            deadline = deadline.min(Instant::now() + Duration::from_millis(grace_ms.into()));
+            deadline = deadline.min(Instant::now() + GRACE);
         }
     }
     _ = daemon.shutdown();

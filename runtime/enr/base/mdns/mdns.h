@@ -12,9 +12,8 @@ typedef struct MdnsService MdnsService;
 MdnsService *mdns_announce(const char *instance, uint16_t port);
 void mdns_withdraw(MdnsService *service); /* does not block; accepts NULL */
 
-/* Calls `found` with endpoints such as "10.0.0.1:7946". Blocks until `grace_ms` after the first
-   answer, and at most for `timeout_ms`. */
-void mdns_browse(uint32_t timeout_ms, uint32_t grace_ms,
-                 void (*found)(void *user, const char *endpoint), void *user);
+/* Calls `found` with endpoints such as "10.0.0.1:7946". Blocks until shortly after the first
+   answer, or for `timeout_ms`. */
+void mdns_browse(uint32_t timeout_ms, void (*found)(void *user, const char *endpoint), void *user);
 
 #endif

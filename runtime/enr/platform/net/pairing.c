@@ -7,9 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A responder may ignore a query if it has just answered one (RFC 6762, section 6). The long search
-   outlasts the repetitions of the query after one and after three seconds. */
-enum { BROWSE_TIMEOUT_MS = 8000, SHORT_SEARCH_MS = 500, LONG_SEARCH_MS = 4000 };
+enum { BROWSE_TIMEOUT_MS = 8000 };
 
 /* ---- both sides ---- */
 
@@ -42,7 +40,7 @@ typedef struct Client {
     uv_loop_t loop;
     node_Listener listener;
     /* A machine can have several addresses, and is asked at only one of them. */
-    node_PublicKey asked[2 * NODE_MAX_ADDRESSES];
+    node_PublicKey asked[NODE_MAX_ADDRESSES];
     size_t asked_count;
     /* Each server that answers with a proof has tested one code. */
     unsigned guesses;
@@ -62,8 +60,6 @@ static bool on_ready(void *user, node_Stream *stream)
     for (size_t i = 0; i < client->asked_count; i++)
         if (!memcmp(&client->asked[i], node_stream_peer_key(stream), sizeof *client->asked))
             return false;
-    if (client->asked_count == DOL_COUNT(client->asked))
-        return false;
     client->asked[client->asked_count++] = *node_stream_peer_key(stream);
     Attempt *attempt = node_alloc(1, sizeof *attempt);
     attempt->pake = node_pairing_start(stream, client->code, message + 1);
@@ -139,14 +135,16 @@ static void ask_all(Client *client, const node_Identity *me, const node_Addresse
 
 static void add_found(void *user, const char *endpoint)
 {
-    node_resolve(endpoint, user);
+    node_Addresses one;
+    if (!node_resolve(endpoint, &one))
+        node_addresses_add(user, one.list);
 }
 
 static bool find_inviters(const char *addresses, node_Addresses *found)
 {
     const char *why = addresses ? node_resolve(addresses, found) : NULL;
     if (!addresses)
-        mdns_browse(BROWSE_TIMEOUT_MS, SHORT_SEARCH_MS, add_found, found);
+        mdns_browse(BROWSE_TIMEOUT_MS, add_found, found);
     if (why)
         fprintf(stderr, "enr: cannot use the address '%s': %s\n", addresses, why);
     else if (!found->count)
@@ -167,11 +165,6 @@ bool node_pair(const node_Identity *me, const char *addresses, const char *code,
     client->code = code;
     client->result = result;
     ask_all(client, me, &found);
-    if (!*result->token && !addresses) { /* another network may have answered first */
-        found.count = 0;
-        mdns_browse(LONG_SEARCH_MS, LONG_SEARCH_MS, add_found, &found);
-        ask_all(client, me, &found);
-    }
     if (!*result->token && client->guesses)
         fputs("enr: the code is wrong; compare it with the one that 'enr invite' shows\n", stderr);
     else if (!*result->token && client->was_refused)
@@ -183,8 +176,9 @@ bool node_pair(const node_Identity *me, const char *addresses, const char *code,
                 "enr: no response from %s (%s); check that a node of the same version runs there, "
                 "and that its TCP port is open\n",
                 addresses ? addresses : "the inviting machine", client->failure);
-    if (!*result->token && !addresses && !client->was_refused && client->guesses != 1)
-        fputs("enr: to skip the search, use the command with an address that 'enr invite' prints\n",
+    if (!*result->token && !addresses && found.count > 1)
+        fputs("enr: to ask only the right machine, use the command with an address that "
+              "'enr invite' prints\n",
               stderr);
     free(client);
     return *result->token;

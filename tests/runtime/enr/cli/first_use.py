@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 11
+# CHECKS: 14
 # LONG
 # WAITS
 # NEEDS: enr:gateway namespaces avahi-daemon systemd-analyze
@@ -8,6 +8,8 @@ import os
 import pathlib
 import pty
 import re
+import shutil
+import tempfile
 
 from lab import ENR, run, scenario, until
 from lab.commands import Process
@@ -16,6 +18,7 @@ from lab.models import TEXT, Stub
 HERE = pathlib.Path(__file__).resolve().parent
 TUTORIAL = (HERE.parents[3] / "docs/enr/tutorial.md").read_text()
 JARGON = re.compile(r"\b(credits?|entropy|gates?|terms?|regions?)\b", re.I)
+NOBODY = 65534
 outputs = []
 
 
@@ -61,6 +64,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("an address serves instead of mDNS", enr(pi, "join", laptop.address, code_of(laptop), "--service").succeeds())
     lab.verify("the third machine gets an answer", enr(pi, "wait", "--model", "smollm2:135m", "--members", 3).succeeds()
                and enr(pi, "run", "smollm2:135m", "Hello").succeeds(TEXT.strip()))
+    lab.verify("a misspelt model gets a suggestion", enr(pi, "run", "smolm2:135m", "Hello").fails("did you mean the model smollm2:135m"))
     lab.verify("the status begins with the machines and their models",
                until(lambda: enr(pi, "status").succeeds(r"\AMACHINE", "^nas +Alive", "^smollm2:135m .* nas")))
 
@@ -74,5 +78,17 @@ with scenario(on_machines=True) as lab:
                and not list((nas.home / "units").iterdir()) and enr(nas, "status").fails("cannot connect"))
     until(lambda: enr(laptop, "status").says("^nas +Suspect"))
     outputs += [TUTORIAL, *((one.home / "journal").read_text() for one in machines)]
+    neighbour = machine(lab, "neighbour")
+    enr(neighbour, "init", "--service")
+    codes = [code_of(neighbour), code_of(laptop)]
+    lab.verify("two networks can invite at the same time", all(
+        nas.run(ENR, "join", code, "--no-start", "--data-dir", lab.path(code)).succeeds()
+        for code in codes))
+    home = pathlib.Path(tempfile.mkdtemp(dir="/tmp"))  # other users cannot enter the lab's directory
+    lab.cleanups.append(lambda: shutil.rmtree(home))
+    os.chown(home, NOBODY, NOBODY)
+    lab.verify("sudo -E leaves the node to the owner of the home directory",
+               nas.run("env", f"HOME={home}", ENR, "init", "--no-start").succeeds()
+               and {path.stat().st_uid for path in home.rglob("*")} == {NOBODY})
     lab.verify("nothing mentions the economy", not [line for text in outputs for line in text.splitlines()
                                                     if JARGON.search(line) and not print(line)])

@@ -168,6 +168,10 @@ def the_controls_need_a_current_session_and_an_admin(lab):
         codes += [post(member, path, members_session, body)[0], post(node, path, session, body)[0]]
         expect(codes == [401] * 5 + [403] * 3 + [200], f"{path}: {codes}")
     expect(post(node, "/v1/api-keys/add", session, {"name": "b", "caveats": ["spaces = *"]})[0] == 403, "a session reaches notes")
+    code = json.loads(request(node.http, "POST", "/v1/pairing", None, {"Authorization": f"Bearer {session}"})[1])["code"]
+    invited = lab.join(node, invitation=(f"127.0.0.1:{node.port}", code))
+    rights = [sorted(peer["rights"]) for peer in node.status()["peers"] if peer["id"] == invited.id]
+    expect(rights == [["member", "serve"]], f"a session grants {rights}")
     services = {"services": [{"name": "db", "replicas": 1}]}
     node.request("POST", "/v1/fleet/apply", json.dumps({"manager": "run-db", **services}))
     for body in {"manager": "default"}, {"manager": "run-db"}, {"manager": "run-m", "partners": ["p"]}, {"manager": "run-m", **services}:
