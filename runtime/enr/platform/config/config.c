@@ -329,7 +329,7 @@ static bool parse_address(const Reader *r, const char *key, dol_String text,
     if (node_read_address(copy, address))
         return true;
     report_error(r, offset_of(r, key), key,
-                 "invalid address; expected the form \"10.0.0.1:7946\" or \"[::1]:7946\"");
+                 "invalid address; expected the form \"10.0.0.1:PORT\" or \"[::1]:PORT\"");
     return false;
 }
 
