@@ -201,7 +201,8 @@ static bool reject_member(Reader *r, dol_IssueCode code, const char *at, const c
 static const dol_Field *rest_for(Reader *r, const Object *o)
 {
     const dol_Field *rest = NULL;
-    for (const dol_Field *f = o->fields; f < o->fields + o->count; f++) {
+    for (uint32_t i = 0; i < o->count; i++) {
+        const dol_Field *f = &o->fields[i];
         if (!(f->flags & DOL_REST))
             continue;
         /* A named type over String has the layout of a string. */
