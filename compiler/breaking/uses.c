@@ -33,7 +33,7 @@ static unsigned first_argument_places(const Type *t)
 static void add_selectors(Search *s, Type *owner, const FieldInfo *fields, uint32_t n)
 {
     const FieldInfo *earlier = NULL;
-    for (const FieldInfo *f = fields; f < fields + n; f++) {
+    for (const FieldInfo *f = fields; n--; f++) {
         if (f->json_rest && earlier)
             add(s, sema_member_type(s->program->types, owner, earlier->type)->args.data[0],
                 PLACE_SELECTOR);

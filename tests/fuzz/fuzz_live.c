@@ -98,7 +98,7 @@ static void invite_guest(Live *live)
 {
     char path[100];
     run_script(live,
-               "enr $(enr invite -c host/enr.toml | grep -o 'join .*' | head -n 1) "
+               "enr $(enr invite --token -c host/enr.toml | grep -o 'join .*' | head -n 1) "
                "-d guest -a $3 --http $4 --no-start >/dev/null; "
                "enr node -c guest/enr.toml >log 2>&1 & "
                "for i in $(seq 600); do grep -qs leader_elected log && break; sleep 0.1; done; "
