@@ -39,7 +39,7 @@ static const char *declare(Declared *d, const char *at, int letter)
     assert(d->count < MAX_DECLARED && len < ENR_OPTION_BYTES);
     char *name = d->names[d->count];
     snprintf(name, ENR_OPTION_BYTES, "%.*s", (int)len, at);
-    bool has_value = at[len] == ' ' && !strchr(" |", at[len + 1]);
+    bool has_value = at[len] == ' ' && !strchr(" |[", at[len + 1]);
     if (!strcmp(name, "config") || !strcmp(name, "help") || (!strcmp(name, "json") && !has_value))
         letter = *name;
     if (len && !is_declared(d, name)) {
