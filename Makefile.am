@@ -12,6 +12,9 @@ load_cxx_library = -Wl,--push-state,--no-as-needed,-l:libstdc++.so.6,--pop-state
 # ccache then reads the compiler's dependency files, instead of running the preprocessor again.
 export CCACHE_DEPEND = 1
 
+# The dolc that generates sources during the build.
+build_dolc = $(or $(DOLC_FOR_BUILD),./dolc$(EXEEXT))
+
 bin_PROGRAMS = dolc
 lib_LTLIBRARIES = libdolc.la
 noinst_LTLIBRARIES = libdolc-core.la
@@ -59,6 +62,7 @@ include compiler/emit/package/local.mk
 include compiler/emit/python/local.mk
 include compiler/emit/rust/local.mk
 include runtime/enr/local.mk
+include build-aux/release/local.mk
 include docs/local.mk
 include editors/local.mk
 include tests/local.mk
@@ -66,7 +70,7 @@ include tests/local.mk
 # Everything but main(): dolc and the tests are linked with it directly, and libdolc exports only
 # its API.
 libdolc_core_la_SOURCES = $(libdolc_sources)
-libdolc_core_la_LIBADD = libdol-core.la libutil-core.la
+libdolc_core_la_LIBADD = libdol-core.la libutil-core.la $(LINKED_LIBS)
 
 libdolc_la_SOURCES =
 libdolc_la_LIBADD = libdolc-core.la

@@ -1,5 +1,5 @@
 AC_PREREQ([2.69])
-AC_INIT([dolc], [0.1.0], [], [dolc])
+AC_INIT([dolc], [0.2.0], [], [dolc])
 AC_CONFIG_SRCDIR([compiler/driver/main.c])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
@@ -66,27 +66,41 @@ AM_CONDITIONAL([FUZZERS], [test "$enable_fuzzers" = yes])
 AM_CONDITIONAL([GCOV], [test "$enable_gcov" = yes])
 
 # --- what the platform offers
+AC_CANONICAL_HOST
+AS_CASE([$host_os], [darwin*], [system=darwin], [mingw*], [system=windows], [system=linux])
+AS_IF([test "$system" = windows], [CPPFLAGS="$CPPFLAGS -D_FILE_OFFSET_BITS=64"])
+AM_CONDITIONAL([DARWIN], [test "$system" = darwin])
+AM_CONDITIONAL([WINDOWS], [test "$system" = windows])
+AC_ARG_ENABLE([portable-os], [AS_HELP_STRING([--enable-portable-os],
+              [build enr as for macOS: without epoll and without isolation])],
+              [], [enable_portable_os=no])
+AS_IF([test "$system" != linux], [enable_portable_os=yes])
+AM_CONDITIONAL([PORTABLE_OS], [test "$enable_portable_os" = yes])
+AC_ARG_VAR([DOLC_FOR_BUILD], [a dolc that runs on this machine, for cross-compiling enr])
 AC_SEARCH_LIBS([dlopen], [dl])
 AC_SEARCH_LIBS([sqrt], [m])
 AC_SEARCH_LIBS([pthread_create], [pthread])
 DOLC_CHECK_VERSION_SCRIPT
 
 # Headers of optional libraries. The libraries themselves are loaded at run time, when they are
-# needed.
+# needed, unless they are linked.
+AC_ARG_ENABLE([linked-libraries], [AS_HELP_STRING([--enable-linked-libraries],
+              [link Binaryen, libyaml and libnats, instead of loading them on demand])],
+              [], [enable_linked_libraries=no])
 AC_ARG_WITH([binaryen], [AS_HELP_STRING([--without-binaryen], [leave the WASM target out])],
             [], [with_binaryen=check])
 have_binaryen=no
 AS_IF([test "$with_binaryen" != no],
       [AC_CHECK_HEADER([binaryen-c.h], [have_binaryen=yes])])
 why_no_binaryen="no binaryen-c.h"
-# Version 110 added a parameter for the name of the memory to this and other functions.
+# Versions 110 to 117 changed the parameters of functions one after the other.
 AS_IF([test "$have_binaryen" = yes],
-      [AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <binaryen-c.h>]],
-                                          [[BinaryenMemoryFill(0, 0, 0, 0);
-                                            (void)BinaryenFeatureExtendedConst;]])],
-                         [],
-                         [have_binaryen=no
-                          why_no_binaryen="binaryen-c.h is incompatible; it needs Binaryen 108"])])
+      [AC_CHECK_DECLS([BinaryenFeatureExtendedConst, BinaryenFeatureStrings, BinaryenAddDataSegment],
+                      [], [], [#include <binaryen-c.h>])
+       AS_CASE([$ac_cv_have_decl_BinaryenFeatureExtendedConst:$ac_cv_have_decl_BinaryenFeatureStrings:$ac_cv_have_decl_BinaryenAddDataSegment],
+               [yes:no:no|*:yes], [],
+               [have_binaryen=no
+                why_no_binaryen="binaryen-c.h is incompatible; it needs Binaryen 108, or 118 or later"])])
 AS_IF([test "$with_binaryen$have_binaryen" = yesno], [AC_MSG_ERROR([$why_no_binaryen])])
 # The tarball contains libdol as WebAssembly. In a checkout it is built.
 AC_CHECK_PROGS([CLANG], [clang clang-19 clang-18 clang-17 clang-16 clang-15 clang-14], [no])
@@ -112,6 +126,11 @@ AS_IF([test "$with_libyaml" != no],
       [AC_CHECK_HEADER([yaml.h], [have_libyaml=yes], [why_no_libyaml=" (install libyaml-dev)"])])
 AS_IF([test "$with_libyaml$have_libyaml" = yesno], [AC_MSG_ERROR([yaml.h not found])])
 AS_IF([test "$have_libyaml" = yes], [AC_DEFINE([HAVE_LIBYAML], [1], [yaml.h is there])])
+AS_IF([test "$enable_linked_libraries" = yes],
+      [CPPFLAGS="$CPPFLAGS -DLINKED_LIBRARIES"
+       AS_IF([test "$have_binaryen" = yes], [LINKED_LIBS=-lbinaryen])
+       AS_IF([test "$have_libyaml" = yes], [LINKED_LIBS="$LINKED_LIBS -lyaml"])])
+AC_SUBST([LINKED_LIBS])
 DOLC_CHECK_PLAYGROUND
 
 # The consensus engine of the network is written in Rust. Nothing else needs it.
@@ -120,6 +139,7 @@ DOLC_CHECK_NODE
 DOLC_CHECK_GATEWAY
 DOLC_CHECK_CHAT
 DOLC_CHECK_SPIRITS([1.86])
+AM_CONDITIONAL([WORKER], [test "$have_spirits$enable_portable_os" = yesno])
 
 # --- needed only by the tests
 DOLC_CHECK_CMOCKA
@@ -157,5 +177,6 @@ AC_MSG_NOTICE([
     chat page           $have_chat$why_no_chat
     QR codes            $have_qr$why_no_qr
     enr spirit          $have_spirits$why_no_spirits
+    portable code only  $enable_portable_os
     unit tests          $have_cmocka (cmocka)
 ])

@@ -17,7 +17,7 @@ extern "C" {
 #define DOLC_API
 #endif
 
-/* Returns the version of the loaded library: "0.1.0". */
+/* Returns the version of the loaded library: "0.2.0". */
 DOLC_API const char *dolc_version(void);
 
 /* ---- sources -------------------------------------------------------------------------------- */

@@ -94,12 +94,14 @@ AC_DEFUN([DOLC_CHECK_CONSENSUS], [
 AC_ARG_WITH([consensus], [AS_HELP_STRING([--with-consensus=auto|yes|no],
             [build the consensus engine, which needs cargo and rustc $1 (auto)])],
             [], [with_consensus=auto])
+AC_ARG_VAR([CARGO_BUILD_TARGET], [the target of cargo, for cross-compiling enr])
 AC_CHECK_PROGS([CARGO], [cargo], [no])
 have_consensus=no
 why_no_consensus=
 AS_IF([test "$with_consensus" = no], [why_no_consensus=" (switched off)"],
       [test "$CARGO" = no], [why_no_consensus=" (it needs cargo: install cargo-web and rustc-web)"],
-      [test "$cross_compiling" = yes], [why_no_consensus=" (not when cross-compiling)"],
+      [test "$cross_compiling" = yes && test -z "$CARGO_BUILD_TARGET"],
+      [why_no_consensus=" (cross-compiling it needs CARGO_BUILD_TARGET)"],
       [dolc_rust=`rustc --version 2>/dev/null | $SED 's/^rustc //; s/ .*//'`
        AS_VERSION_COMPARE([${dolc_rust:-0}], [$1],
            [why_no_consensus=" (rustc is ${dolc_rust:-missing}, and it needs $1)"])])
@@ -150,15 +152,13 @@ AS_IF([test "$with_node$have_node" = yesno],
       [AC_MSG_ERROR(['enr node' can't be built$why_no_node])])
 AM_CONDITIONAL([NODE], [test "$have_node" = yes])
 
-# Nodes can use a NATS server as their message bus.
+# Nodes can use a NATS server as their message bus. The library is loaded on demand, because its name
+# changes with each version.
 have_nats=no
 why_no_nats=
 AS_IF([test "$have_node" = yes],
-      [dolc_libs=$LIBS
-       AC_CHECK_HEADER([nats/nats.h], [AC_CHECK_LIB([nats], [natsConnection_Connect], [have_nats=yes])])
-       LIBS=$dolc_libs
-       AS_IF([test "$have_nats" = yes], [NODE_LIBS="$NODE_LIBS -lnats"],
-             [why_no_nats=" (install libnats-dev)"])])
+      [AC_CHECK_HEADER([nats/nats.h], [have_nats=yes], [why_no_nats=" (install libnats-dev)"])])
+AS_IF([test "$have_nats$enable_linked_libraries" = yesyes], [NODE_LIBS="$NODE_LIBS -lnats"])
 AC_SUBST([NODE_LIBS])
 AM_CONDITIONAL([NATS], [test "$have_nats" = yes])
 ])
@@ -263,7 +263,6 @@ AC_ARG_WITH([spirits], [AS_HELP_STRING([--with-spirits=auto|yes|no],
 have_spirits=no
 why_no_spirits=" (it needs x86-64 or AArch64)"
 DOLC_IF_CPP([defined __LP64__ && (defined __x86_64__ || defined __AARCH64EL__)], [why_no_spirits=])
-AC_CHECK_FUNC([closefrom], [], [why_no_spirits=" (it needs glibc 2.34)"])
 AS_IF([test "$with_spirits" = no], [why_no_spirits=" (switched off)"],
       [test "$have_gateway" = no], [why_no_spirits=" (it needs the gateway)"],
       [AS_VERSION_COMPARE([$dolc_rust], [$1],

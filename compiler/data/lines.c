@@ -4,6 +4,7 @@
 #include "eval/json.h"
 #include "jit/checker.h"
 
+#include "util/fs_system.h"
 #include "util/out.h"
 
 #include <errno.h>
@@ -110,7 +111,7 @@ static void read_lines(Lines *l, int fd)
 void data_check_lines(const DataCheck *c, const char *path)
 {
     bool is_stdin = strcmp(path, "-") == 0;
-    int fd = is_stdin ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
+    int fd = is_stdin ? STDIN_FILENO : open(path, O_RDONLY | FS_OPEN_FLAGS);
     Lines l = {.check = c, .path = is_stdin ? "<stdin>" : path, .pays = JIT_MIN_INPUT_BYTES};
     if (fd < 0) {
         diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, path, strerror(errno));

@@ -33,7 +33,6 @@ void data_check_yaml(const DataCheck *c, const char *path)
 #include "eval/json.h"
 
 #include <assert.h>
-#include <dlfcn.h>
 #include <string.h>
 #include <yaml.h>
 
@@ -430,7 +429,7 @@ static bool begin_stream(Composer *c)
 {
     static const char *const names[] = {"libyaml-0.so.2", "libyaml-0.2.dylib", "libyaml.so", NULL};
     static const LoadFunction functions[] = {
-#define F(name) {"yaml_" #name, offsetof(Libyaml, name)},
+#define F(name) LOAD_FUNCTION(yaml_##name, Libyaml, name),
         LIBYAML_FUNCTIONS(F)
 #undef F
     };
@@ -444,7 +443,7 @@ static bool begin_stream(Composer *c)
     }
     if (!c->lib.parser_initialize(&c->parser)) {
         diag_add(c->session->diags, DIAG_IO_READ, (Span){0, 0}, f->path, "out of memory");
-        dlclose(c->handle);
+        unload_library(c->handle);
         return false;
     }
     c->cursor.offset = c->start = f->len >= 3 && memcmp(f->text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
@@ -459,7 +458,7 @@ static void end_stream(Composer *c)
 {
     c->lib.event_delete(&c->event);
     c->lib.parser_delete(&c->parser);
-    dlclose(c->handle);
+    unload_library(c->handle);
 }
 
 void data_check_yaml(const DataCheck *check, const char *path)

@@ -3,7 +3,6 @@
 #include "util/fs.h"
 #include "data/data.h"
 
-#include <glob.h>
 #include <string.h>
 
 static DataFormat format_of(Driver *d, const char *path)
@@ -23,20 +22,16 @@ static DataFormat format_of(Driver *d, const char *path)
    it is added without expansion. */
 static void add_matches(Driver *d, Strings *files, const char *pattern)
 {
-    glob_t found;
+    char **paths;
     if (!strpbrk(pattern, "*?[") || fs_exists(pattern)) {
         vec_push(d->arena, files, pattern);
         return;
     }
-    int result = glob(pattern, 0, NULL, &found);
-    if (result == 0) {
-        for (size_t i = 0; i < found.gl_pathc; i++)
-            vec_push(d->arena, files,
-                     arena_strndup(d->arena, found.gl_pathv[i], strlen(found.gl_pathv[i])));
-        globfree(&found);
-    } else {
+    uint32_t count = fs_glob(d->arena, pattern, &paths);
+    for (uint32_t i = 0; i < count; i++)
+        vec_push(d->arena, files, paths[i]);
+    if (!count)
         driver_error(d, "--data '%s': there is no such file", pattern);
-    }
 }
 
 /* Moves data files that were mistaken for sources to the list of data files. That happens when the

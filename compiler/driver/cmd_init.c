@@ -36,8 +36,8 @@ static const char first_file[] =
 /* Returns the directory's name, with characters that TOML would have to escape replaced by '-'. */
 static const char *project_name(Driver *d, const char *dir)
 {
-    char full[4096];
-    const char *path = realpath(dir, full) ? full : dir;
+    char full[FS_PATH_BYTES];
+    const char *path = fs_real(dir, full) ? full : dir;
     char *name = arena_strndup(d->arena, fs_name(path), strlen(fs_name(path)));
     for (char *c = name; *c; c++)
         if (*c == '"' || *c == '\\' || (unsigned char)*c < ' ')
@@ -59,7 +59,7 @@ static const char *settings(Driver *d, const char *name)
                         name);
 }
 
-static bool write(Driver *d, const char *path, const char *text)
+static bool create_file(Driver *d, const char *path, const char *text)
 {
     bool changed;
     int err = fs_write_atomic(path, text, strlen(text), &changed);
@@ -82,7 +82,8 @@ int cmd_INIT(Driver *d)
     int err = fs_mkdirs(dir);
     if (err)
         return driver_error(d, "cannot make '%s': %s", dir, strerror(-err));
-    if (!write(d, toml, settings(d, project_name(d, dir))) || !write(d, file, first_file))
+    if (!create_file(d, toml, settings(d, project_name(d, dir))) ||
+        !create_file(d, file, first_file))
         return EXIT_USAGE;
     out_printf(&d->out, "next: dolc check %s\n", dir);
     return EXIT_FINE;

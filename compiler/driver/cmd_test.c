@@ -10,12 +10,8 @@
 #include "hir/passes.h"
 #include "testing/coverage.h"
 
-#include <errno.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 static void run_all(Tests *t, Eval *ev)
 {
@@ -120,7 +116,7 @@ static int run_tests(Driver *d)
 /* ---- --watch ---- */
 
 /* Returns a number that changes when a source file is added, removed or written. */
-static uint64_t fingerprint(Driver *d)
+static uint64_t fingerprint(const Driver *d)
 {
     Session *s = session_new();
     Inputs in;
@@ -132,30 +128,23 @@ static uint64_t fingerprint(Driver *d)
         for (uint32_t j = 0; j < n; j++)
             vec_push(s->arena, &in.files, paths[j]);
     }
-    for (uint32_t i = 0; i < in.files.len; i++) {
-        struct stat st = {0};
-        if (stat(in.files.data[i], &st) == 0)
-            sum = sum * 31 + (uint64_t)st.st_mtim.tv_sec * 1000000000u +
-                  (uint64_t)st.st_mtim.tv_nsec + (uint64_t)st.st_size;
-    }
+    for (uint32_t i = 0; i < in.files.len; i++)
+        sum = sum * 31 + fs_version(in.files.data[i]);
     session_free(s);
     return sum;
 }
 
-/* Runs the tests in a new child process after each change to the sources. The parent loops until it
-   is interrupted; each child returns the exit code of its test run. */
-static int watch(Driver *d)
+/* Runs the tests in a new session after each change to the sources, until it is interrupted. */
+static _Noreturn void watch(const Driver *d)
 {
     const struct timespec pause = {0, 200000000};
     for (;;) {
         uint64_t before = fingerprint(d);
-        pid_t child = fork();
-        if (child == -1)
-            return driver_error(d, "cannot start a process: %s", strerror(errno));
-        if (child == 0)
-            return run_tests(d);
-        while (waitpid(child, NULL, 0) == -1 && errno == EINTR)
-            ;
+        Driver run = {
+            .arena = arena_new(0, NULL, NULL), .session = session_new(), .options = d->options};
+        driver_flush(&run, run_tests(&run));
+        session_free(run.session);
+        arena_free(run.arena);
         fputs("waiting for changes\n", stderr);
         while (fingerprint(d) == before)
             nanosleep(&pause, NULL);
@@ -166,5 +155,7 @@ int cmd_TEST(Driver *d)
 {
     if (opt_given(&d->options, OPT_EMIT))
         return emit_tests(d);
-    return opt_given(&d->options, OPT_WATCH) ? watch(d) : run_tests(d);
+    if (opt_given(&d->options, OPT_WATCH))
+        watch(d);
+    return run_tests(d);
 }

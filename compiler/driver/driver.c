@@ -3,6 +3,7 @@
 #include "driver/render.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -127,4 +128,17 @@ int driver_report(Driver *d)
     RenderOptions options = {.color = use_color(&d->options)};
     r->render(r->to_stdout ? &d->out : &d->err, d->session, &options);
     return driver_exit_code(d);
+}
+
+int driver_flush(Driver *d, int code)
+{
+    if (d->out.len)
+        fwrite(d->out.data, 1, d->out.len, stdout);
+    if (ferror(stdout) || fflush(stdout) != 0)
+        code = driver_error(d, "cannot write the output: %s", strerror(errno));
+    if (d->err.len)
+        fwrite(d->err.data, 1, d->err.len, stderr);
+    out_free(&d->out);
+    out_free(&d->err);
+    return code;
 }

@@ -23,6 +23,9 @@ bool driver_prepare(Driver *d);
 /* Prints the diagnostics in the format of --format. Returns the exit code, which also accounts for
    usage errors. */
 int driver_report(Driver *d);
+/* Writes the buffered stdout and stderr text. Returns `code`, or EXIT_USAGE if stdout cannot be
+   written, for example because the disk is full. */
+int driver_flush(Driver *d, int code);
 /* Returns the exit code that driver_report would return, without printing anything. */
 int driver_exit_code(const Driver *d);
 /* Parses an option's value as an integer from 1 to `most` inclusive. Returns false after reporting

@@ -3,10 +3,8 @@
 #include "util/fs.h"
 #include "source/confine.h"
 
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 static const Span no_place = {0, 0};
 
@@ -80,12 +78,19 @@ static bool has_project(Session *s, const char *dir)
     return session_file_exists(s, path_join(s->arena, dir, PROJECT_FILE));
 }
 
+/* Whether a directory has no parent. On Windows, that of "//host/share" is itself. */
+static bool is_top(const char *real)
+{
+    size_t root = fs_root_len(real);
+    return !real[root] || (root == 2 && strchr(real + root, '/') == strrchr(real, '/'));
+}
+
 static bool add_nearest_project(Session *s, Inputs *in)
 {
-    char real[PATH_MAX];
+    char real[FS_PATH_BYTES];
     const char *dir = ".";
     while (!has_project(s, dir)) {
-        if (!realpath(dir, real) || strcmp(real, "/") == 0) {
+        if (!fs_real(dir, real) || is_top(real)) {
             diag_add(s->diags, DIAG_NO_SOURCES, no_place,
                      "no files were given, and there is no " PROJECT_FILE " here or above");
             return false;
@@ -97,11 +102,9 @@ static bool add_nearest_project(Session *s, Inputs *in)
 
 const char *program_folder(Arena *a)
 {
-    char path[PATH_MAX];
-    ssize_t n = readlink("/proc/self/exe", path, sizeof path - 1);
-    if (n <= 0)
+    char path[FS_PATH_BYTES];
+    if (!fs_own_program(path))
         return NULL;
-    path[n] = '\0';
     char *slash = strrchr(path, '/');
     return slash ? arena_strndup(a, path, (size_t)(slash - path)) : NULL;
 }
@@ -111,7 +114,7 @@ static const char *find_stdlib(Session *s, const Options *o)
     static const char *const beside[] = {"stdlib", "../stdlib", "../share/dolc/stdlib"};
     const char *dir = opt_value(o, OPT_STDLIB, getenv("DOLC_STDLIB"));
     if (dir && *dir)
-        return dir;
+        return fs_adopt(s->arena, dir);
     const char *folder = program_folder(s->arena);
     for (size_t i = 0; folder && i < sizeof beside / sizeof *beside; i++) {
         dir = arena_printf(s->arena, "%s/%s", folder, beside[i]);

@@ -3,41 +3,47 @@
 #include "util/process.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 typedef enum Outcome {
-    KILLED,
-    SURVIVED,
-    INVALID, /* the mutant is not a valid program: the evaluator crashed */
-    LOST     /* waitpid failed, and errno says why */
+    KILLED = 'k',
+    SURVIVED = 's',
+    INVALID /* the mutant is not a valid program: the evaluator crashed */
 } Outcome;
 
 enum { TIMEOUT_SECONDS = 20, MAX_PROCESSES = 16 };
 
-/* Forks a process that runs the tests against mutant `i`, and returns its pid or -1. A mutant that
-   loops forever is ended by an alarm and counts as killed. */
-static pid_t start(Tests *t, const EvalOptions *options, const Mutants *m, uint32_t i)
+typedef struct Trial {
+    Tests *tests;
+    const EvalOptions *options;
+    const Mutants *mutants;
+    const Mutation *mutation;
+    ProcessWorker worker;
+} Trial;
+
+static Outcome try_mutant(const Trial *trial)
 {
-    pid_t child = fork();
-    if (child == 0) {
-        alarm(TIMEOUT_SECONDS);
-        _exit(mutant_is_killed(t, options, m, &m->mutations.data[i]) ? KILLED : SURVIVED);
-    }
-    return child;
+    return mutant_is_killed(trial->tests, trial->options, trial->mutants, trial->mutation)
+               ? KILLED
+               : SURVIVED;
 }
 
-static Outcome finish(pid_t child)
+static void try_in_worker(void *trial, Out *answer)
 {
-    int status;
-    while (waitpid(child, &status, 0) == -1)
-        if (errno != EINTR)
-            return LOST;
-    if (WIFEXITED(status) && WEXITSTATUS(status) <= SURVIVED)
-        return (Outcome)WEXITSTATUS(status);
-    return WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM ? KILLED : INVALID;
+    process_limit_time(TIMEOUT_SECONDS);
+    out_char(answer, (char)try_mutant(trial));
+}
+
+/* A mutant that runs out of time counts as killed. Without workers, only its steps are limited. */
+static Outcome finish(const Trial *trial)
+{
+    if (!PROCESS_CAN_FORK)
+        return try_mutant(trial);
+    Out answer = {0};
+    bool is_complete = process_join(&trial->worker, 1, &(uint32_t){0}, &answer);
+    Outcome outcome = !is_complete ? INVALID : answer.len ? (Outcome)*answer.data : KILLED;
+    out_free(&answer);
+    return outcome;
 }
 
 static void report(Tests *t, const Mutation *s)
@@ -51,20 +57,18 @@ static void run(Driver *d, Tests *t, const EvalOptions *options, const Mutants *
 {
     uint32_t cores = process_cores(), group = cores < MAX_PROCESSES ? cores : MAX_PROCESSES;
     for (uint32_t at = 0; at < m->mutations.len && *tried < max && !d->misused; at += group) {
-        pid_t children[MAX_PROCESSES];
+        Trial trials[MAX_PROCESSES];
         uint32_t n = m->mutations.len - at < group ? m->mutations.len - at : group;
         for (uint32_t i = 0; i < n; i++) {
-            children[i] = start(t, options, m, at + i);
-            if (children[i] == -1) {
+            trials[i] = (Trial){t, options, m, .mutation = &m->mutations.data[at + i]};
+            if (PROCESS_CAN_FORK && !process_fork(&trials[i].worker, try_in_worker, &trials[i])) {
                 driver_error(d, "cannot start a process: %s", strerror(errno));
                 n = i;
             }
         }
         for (uint32_t i = 0; i < n; i++) {
-            Outcome o = finish(children[i]);
-            if (o == LOST && !d->misused)
-                driver_error(d, "cannot wait for a process: %s", strerror(errno));
-            if (o == LOST || o == INVALID || *tried == max)
+            Outcome o = finish(&trials[i]);
+            if (o == INVALID || *tried == max)
                 continue;
             ++*tried;
             *killed += o == KILLED;

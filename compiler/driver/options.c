@@ -1,6 +1,7 @@
 #include "driver/options.h"
 
 #include "source/diag.h"
+#include "util/fs.h"
 
 #include <string.h>
 
@@ -197,6 +198,18 @@ static bool check_fit(Reader *r)
     return true;
 }
 
+static void adopt_paths(Arena *a, Options *o)
+{
+    for (uint32_t i = 0; i < o->args.len; i++)
+        o->args.data[i] = fs_adopt(a, o->args.data[i]);
+    for (unsigned id = 0; id < OPT_COUNT; id++) {
+        const char *arg = table[id].arg ? table[id].arg : "";
+        bool is_path = !strcmp(arg, "FILE") || !strcmp(arg, "DIR") || !strcmp(arg, "PATH");
+        for (uint32_t i = 0; is_path && i < o->given[id].values.len; i++)
+            o->given[id].values.data[i] = fs_adopt(a, o->given[id].values.data[i]);
+    }
+}
+
 bool options_parse(Arena *a, int argc, char **argv, Options *o, const char **error)
 {
     memset(o, 0, sizeof *o);
@@ -214,6 +227,7 @@ bool options_parse(Arena *a, int argc, char **argv, Options *o, const char **err
             good = read_long(&r, word + 2);
     }
     good = good && choose_command(&r) && check_fit(&r);
+    adopt_paths(a, o);
     *error = r.error;
     return good;
 }

@@ -19,7 +19,7 @@ typedef struct Reader {
 
 const char *path_join(Arena *a, const char *dir, const char *name)
 {
-    if (name[0] == '/' || strcmp(dir, ".") == 0)
+    if (fs_root_len(name) || strcmp(dir, ".") == 0)
         return name;
     if (strcmp(name, ".") == 0)
         return dir;
@@ -78,9 +78,9 @@ static void take_string(const Reader *r, const JsonValue *key, const JsonValue *
 static const char *confined_path(const Reader *r, const JsonValue *v)
 {
     Arena *a = r->session->arena;
-    const char *path = path_join(a, r->dir, v->text);
+    const char *given = fs_adopt(a, v->text), *path = path_join(a, r->dir, given);
     const char *real = confine_relative(a, r->dir, path);
-    bool descends = v->text[0] != '/' && !strstr(arena_printf(a, "/%s/", v->text), "/../");
+    bool descends = !fs_root_len(given) && !strstr(arena_printf(a, "/%s/", given), "/../");
     if (descends && (real || !fs_exists(path)))
         return path;
     if (real)

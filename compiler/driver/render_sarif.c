@@ -2,6 +2,7 @@
    to that standard. */
 #include "driver/render.h"
 
+#include "util/fs.h"
 #include "config.h"
 
 #include <string.h>
@@ -23,17 +24,7 @@ static void message(Out *out, const char *text)
 static void uri(Out *out, const char *path)
 {
     Out text = {0};
-    if (path[0] == '/')
-        out_str(&text, "file://");
-    for (; *path; path++) {
-        unsigned char c = (unsigned char)*path;
-        bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     strchr("-._~/", c);
-        if (plain)
-            out_char(&text, (char)c);
-        else
-            out_printf(&text, "%%%02X", (unsigned)c);
-    }
+    fs_write_uri(&text, path, "");
     string(out, text.data ? text.data : "");
     out_free(&text);
 }

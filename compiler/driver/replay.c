@@ -66,11 +66,10 @@ static Out run(Arena *a, const EmitFiles *files)
         "-o replay ${DOLC_LIBDOL:-$(pkg-config --cflags --libs libdol)} && echo compiled && "
         "./replay; rm -rf \"$1\"";
     enum { REPLAY_TIMEOUT_MS = 120000 };
-    const char *tmp = getenv("TMPDIR");
-    char *folder = arena_printf(a, "%s/dolc-replay-XXXXXX", tmp && *tmp ? tmp : "/tmp");
+    char *folder = fs_temporary_directory(a, "dolc-replay-");
     char *const argv[] = {shell, option, script, name, folder, NULL};
     Out answer = {.arena = a}, none = {0};
-    if (!mkdtemp(folder))
+    if (!folder)
         return answer;
     for (uint32_t i = 0; i < files->len; i++) {
         const EmitFile *f = &files->data[i];

@@ -1,6 +1,7 @@
 /* The LSP lifecycle methods, from `initialize` (the exchange of capabilities) to `exit`. */
 #include "lsp/server.h"
 
+#include "util/fs.h"
 #include "dolc.h"
 
 #include <stdlib.h>
@@ -87,7 +88,7 @@ static void read_folders(Request *r)
         add_folders(r, list);
     else if (uri)
         add_folder(r->server, uri_to_path(r->arena, uri));
-    else if (path && path[0] == '/')
+    else if (path && fs_root_len(fs_adopt(r->arena, path)))
         add_folder(r->server, path_normal(r->arena, path));
     workspaces_plan(r->server);
 }

@@ -1,5 +1,6 @@
 #include "lsp/text.h"
 
+#include "util/fs.h"
 #include "util/out.h"
 #include "util/utf8.h"
 
@@ -138,7 +139,9 @@ char *uri_to_path(Arena *a, const char *uri)
     if (strncmp(uri, "file://", 7) != 0)
         return arena_strndup(a, uri, strlen(uri));
     const char *p = uri + 7;
-    p += strcspn(p, "/"); /* skip the host, which is this machine */
+    /* The host is this machine, unless the system has paths such as //host/share. */
+    bool is_share = fs_root_len("//host") == 2 && *p != '/' && strncmp(p, "localhost/", 10) != 0;
+    p = is_share ? p - 2 : p + strcspn(p, "/");
     size_t n = strcspn(p, "?#");
     char *path = arena_alloc(a, n + 1), *out = path;
     for (size_t i = 0; i < n; i++) {
@@ -152,24 +155,16 @@ char *uri_to_path(Arena *a, const char *uri)
         }
     }
     *out = '\0';
-    return path_normal(a, path);
+    bool has_drive = *path && fs_root_len(fs_adopt(a, path + 1)) == strlen("C:/");
+    return path_normal(a, path + has_drive);
 }
 
 char *path_to_uri(Arena *a, const char *path)
 {
-    static const char plain[] = "/-._~!$&'()*+,;=:@";
-    if (path[0] != '/')
+    if (!fs_root_len(path))
         return arena_strndup(a, path, strlen(path));
     Out o = {0};
-    out_str(&o, "file://");
-    for (const char *p = path; *p; p++) {
-        bool word = (*p >= 'a' && *p <= 'z') || (*p >= 'A' && *p <= 'Z') ||
-                    (*p >= '0' && *p <= '9') || strchr(plain, *p);
-        if (word)
-            out_char(&o, *p);
-        else
-            out_printf(&o, "%%%02X", (unsigned)(unsigned char)*p);
-    }
+    fs_write_uri(&o, path, "!$&'()*+,;=:@");
     char *uri = arena_strndup(a, o.data, o.len);
     out_free(&o);
     return uri;
@@ -177,9 +172,14 @@ char *path_to_uri(Arena *a, const char *path)
 
 char *path_normal(Arena *a, const char *path)
 {
-    if (path[0] != '/')
+    const char *adopted = fs_adopt(a, path);
+    size_t root = fs_root_len(adopted);
+    if (!root)
         return arena_strndup(a, path, strlen(path));
-    char *out = arena_alloc(a, strlen(path) + 2), *o = out;
+    /* `out` is the root's last slash. */
+    char *whole = memcpy(arena_alloc(a, strlen(adopted) + 2), adopted, root),
+         *out = whole + root - 1, *o = out;
+    path = adopted + root;
     while (*path) {
         path += strspn(path, "/");
         size_t n = strcspn(path, "/");
@@ -196,5 +196,5 @@ char *path_normal(Arena *a, const char *path)
     if (o == out)
         *o++ = '/';
     *o = '\0';
-    return out;
+    return whole;
 }

@@ -173,7 +173,7 @@ static void add_file_alone(const Workspace *p, Arena *a, Options *o)
 {
     const char *slash = strrchr(p->root, '/');
     vec_push(a, &o->args, (const char *)p->root);
-    if (slash && p->root[0] == '/')
+    if (slash && fs_root_len(p->root))
         vec_push(a, &o->given[OPT_INCLUDE].values,
                  (const char *)arena_strndup(a, p->root, (size_t)(slash - p->root)));
 }
@@ -324,7 +324,8 @@ static Workspace *nearest(const Server *srv, const char *path)
 static const char *toml_above(Arena *a, const char *path)
 {
     char *dir = arena_strndup(a, path, strlen(path));
-    for (char *slash; path[0] == '/' && (slash = strrchr(dir, '/')) && slash > dir;) {
+    for (char *slash;
+         fs_root_len(path) && (slash = strrchr(dir, '/')) && slash >= dir + fs_root_len(path);) {
         *slash = '\0';
         if (fs_exists(path_join(a, dir, PROJECT_FILE)))
             return dir;

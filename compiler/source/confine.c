@@ -2,14 +2,12 @@
 
 #include "util/fs.h"
 
-#include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 const char *confine_relative(Arena *a, const char *dir, const char *path)
 {
-    char root[PATH_MAX], real[PATH_MAX];
-    if (!realpath(dir, root) || !realpath(path, real) || !fs_is_below(real, root))
+    char root[FS_PATH_BYTES], real[FS_PATH_BYTES];
+    if (!fs_real(dir, root) || !fs_real(path, real) || !fs_is_below(real, root))
         return NULL;
     const char *rest = real + strlen(root);
     rest += *rest == '/';

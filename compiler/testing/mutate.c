@@ -95,7 +95,10 @@ static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed
 bool mutant_is_killed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s)
 {
     EvalOptions limited = limit(options);
-    mutation_apply(t->hir, s);
+    Original original = mutation_apply(t->hir, s);
     Eval *ev = eval_new(t->hir, &limited);
-    return one_fails(t, ev, m, s->fn, false) || one_fails(t, ev, m, s->fn, true);
+    bool is_killed = one_fails(t, ev, m, s->fn, false) || one_fails(t, ev, m, s->fn, true);
+    eval_free(ev);
+    mutation_undo(s, original);
+    return is_killed;
 }

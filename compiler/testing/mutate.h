@@ -17,8 +17,7 @@ typedef struct Mutants {
 void mutants_find(Tests *t, const EvalOptions *options, const char *const *paths, uint32_t n,
                   Mutants *out);
 /* Applies the mutation, runs the tests that execute the mutated function, and returns whether one
-   fails. Call this in a child process: the mutation is not undone, and the mutant may crash or loop
-   forever. */
+   fails. Call this in a worker if possible, because the mutant may crash or run for long. */
 bool mutant_is_killed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s);
 
 #endif

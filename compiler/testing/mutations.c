@@ -213,9 +213,12 @@ static HBinary other_bound(HBinary op)
     }
 }
 
-void mutation_apply(HProgram *p, const Mutation *s)
+Original mutation_apply(HProgram *p, const Mutation *s)
 {
     HExpr *e = s->expr ? *s->expr : NULL;
+    Original original = {.expr = e, .statement = e ? NULL : s->block->stmts.data[s->at]};
+    if (s->kind == MUTATION_BOUNDARY)
+        original.op = e->binary.op;
     switch (s->kind) {
     case MUTATION_KEEP_LEFT: *s->expr = e->logic.left; break;
     case MUTATION_KEEP_RIGHT: *s->expr = e->logic.right; break;
@@ -225,6 +228,17 @@ void mutation_apply(HProgram *p, const Mutation *s)
     case MUTATION_NO_END: *s->expr = s->pattern; break;
     case MUTATION_DELETE: s->block->stmts.data[s->at] = hir_stmt(p, HS_BLOCK, s->span); break;
     }
+    return original;
+}
+
+void mutation_undo(const Mutation *s, Original original)
+{
+    if (s->kind == MUTATION_DELETE)
+        s->block->stmts.data[s->at] = original.statement;
+    else if (s->kind == MUTATION_BOUNDARY)
+        original.expr->binary.op = original.op;
+    else
+        *s->expr = original.expr;
 }
 
 static const char *bound_text(HBinary op)

@@ -29,8 +29,15 @@ typedef VEC(Mutation) Mutations;
 /* Lists the possible mutations in the functions and constraints of the requested modules. Laws,
    postconditions and loop invariants are not mutated, because they act as tests. */
 void mutations_find(HProgram *p, Arena *a, Mutations *out);
-/* Applies the mutation to the HIR in place. It cannot be undone. */
-void mutation_apply(HProgram *p, const Mutation *s);
-const char *mutation_text(const Mutation *s); /* describes it; call before mutation_apply */
+
+/* What a mutation has replaced. */
+typedef struct Original {
+    HExpr *expr;
+    HBinary op;
+    HStmt *statement;
+} Original;
+Original mutation_apply(HProgram *p, const Mutation *s); /* to the HIR, in place */
+void mutation_undo(const Mutation *s, Original original);
+const char *mutation_text(const Mutation *s); /* describes it; it must not be applied */
 
 #endif

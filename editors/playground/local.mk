@@ -2,7 +2,7 @@
 EXTRA_DIST += editors/playground
 
 playground_replaced = compiler/emit/llvm/% compiler/emit/wasm/% compiler/lsp/% \
-    compiler/driver/linker.c compiler/driver/mutate_tests.c compiler/eval/escape.c \
+    compiler/eval/escape.c \
     runtime/dol/run.c runtime/util/load.c runtime/util/pages.c runtime/util/process.c \
     runtime/util/stack.c
 playground_sources = $(filter-out $(playground_replaced),$(filter %.c,$(libdolc_sources) \

@@ -3,7 +3,8 @@
 #   libsim_a_SOURCES    the core and the simulator, which need only libdol
 #   libnode_a_SOURCES   the daemon, which also needs the libraries that configure looks for
 #   enr_SOURCES         the command line
-enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -DENR_VERSION='"$(PACKAGE_VERSION)"'
+enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -D_DARWIN_C_SOURCE \
+    -DENR_VERSION='"$(PACKAGE_VERSION)"'
 if CONSENSUS
 enr_cppflags += -DSIM_CONSENSUS
 endif
@@ -22,6 +23,13 @@ endif
 if CHAT
 enr_cppflags += -DENR_CHAT
 endif
+if PORTABLE_OS
+enr_cppflags += -DENR_PORTABLE_OS
+else
+if NODE
+enr_cppflags += -DENR_MACHINES
+endif
+endif
 if QR
 enr_cppflags += -DENR_QR
 endif
@@ -35,7 +43,7 @@ enr_embed = $(MKDIR_P) $(@D) && for file in $^; do \
 noinst_LIBRARIES = libsim.a
 libsim_a_SOURCES =
 libsim_a_CPPFLAGS = $(enr_cppflags)
-sim_libs = libsim.a enr.gen/libspecs.a libdol.la $(ENGINE_LIBS) -lm
+sim_libs = libsim.a libenr-os.la enr.gen/libspecs.a libdol.la $(ENGINE_LIBS) -lm
 
 if NODE
 noinst_LIBRARIES += libnode.a
@@ -128,9 +136,9 @@ enr_modules = node/node mesh/channel mesh/messages ledger/messages economy/messa
 
 # dolc writes one C file and one header for each module. It does not rewrite files whose content is
 # unchanged, so a stamp file records the last run.
-enr.gen/stamp: dolc$(EXEEXT) $(top_srcdir)/runtime/enr/local.mk \
+enr.gen/stamp: $(build_dolc) $(top_srcdir)/runtime/enr/local.mk \
     $(wildcard $(top_srcdir)/specs/*/*.dol $(top_srcdir)/stdlib/*.dol)
-	$(AM_V_GEN)./dolc compile $(enr_modules:%=$(srcdir)/specs/%.dol) \
+	$(AM_V_GEN)$(build_dolc) compile $(enr_modules:%=$(srcdir)/specs/%.dol) \
 	    $(srcdir)/specs/*/subsystem.dol -I $(srcdir)/specs --target c --deps -o enr.gen && touch $@
 
 # The files of dolc's last run. The empty recipe makes make look at their times again.

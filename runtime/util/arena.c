@@ -147,8 +147,13 @@ static void *alloc_slow(Arena *a, size_t size)
     return arena_alloc(a, size);
 }
 
-/* The alignment of every block. It is sufficient for all types that the compiler allocates. */
+/* The alignment of every block. It is sufficient for all types that the compiler allocates. The
+   ABI of Windows does not let a typedef lower the alignment of a 128-bit integer in a struct. */
+#ifdef _WIN32
+enum { ALIGNMENT = 16 };
+#else
 enum { ALIGNMENT = 8 };
+#endif
 
 void *arena_alloc(Arena *a, size_t size)
 {

@@ -1,5 +1,6 @@
 #include "util/fs.h"
 
+#include "util/fs_system.h"
 #include "util/vec.h"
 
 #include <dirent.h>
@@ -20,7 +21,7 @@ static ssize_t read_full(int fd, char *to, size_t n)
 {
     size_t got = 0;
     while (got < n) {
-        ssize_t r = read(fd, to + got, n - got > SSIZE_MAX ? SSIZE_MAX : n - got);
+        ssize_t r = read(fd, to + got, n - got > INT_MAX ? INT_MAX : (unsigned)(n - got));
         if (r < 0 && errno == EINTR)
             continue;
         if (r < 0)
@@ -91,10 +92,11 @@ int fs_read(Arena *a, const char *path, size_t limit, char **text, size_t *len)
         limit = span_reach;
     if (strcmp(path, "-") == 0)
         return read_fd(a, STDIN_FILENO, limit, text, len);
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
-    if (fd < 0)
-        return -errno;
-    int err = read_fd(a, fd, limit, text, len);
+    int fd = open(path, O_RDONLY | FS_OPEN_FLAGS);
+    int err = fd < 0 ? -errno : 0;
+    if (err)
+        return err == -EACCES && fs_is_dir(path) ? -EISDIR : err; /* Windows opens no directory */
+    err = read_fd(a, fd, limit, text, len);
     close(fd);
     return err;
 }
@@ -103,7 +105,7 @@ int fs_read(Arena *a, const char *path, size_t limit, char **text, size_t *len)
 static bool same_content(const char *path, const char *text, size_t len)
 {
     char piece[32 * 1024];
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+    int fd = open(path, O_RDONLY | FS_OPEN_FLAGS);
     bool same = fd >= 0, more = same;
     while (more) {
         ssize_t n = read_full(fd, piece, sizeof piece);
@@ -122,7 +124,7 @@ static bool same_content(const char *path, const char *text, size_t len)
 static int write_all(int fd, const char *text, size_t len)
 {
     while (len) {
-        ssize_t w = write(fd, text, len > SSIZE_MAX ? SSIZE_MAX : len);
+        ssize_t w = write(fd, text, len > INT_MAX ? INT_MAX : (unsigned)len);
         if (w < 0 && errno == EINTR)
             continue;
         if (w < 0)
@@ -133,15 +135,8 @@ static int write_all(int fd, const char *text, size_t len)
     return 0;
 }
 
-/* Returns the permissions that open() gives to a new file. */
-static mode_t new_mode(void)
-{
-    mode_t mask = umask(0);
-    umask(mask);
-    return 0666 & ~mask;
-}
-
-static int write_beside(const char *path, mode_t mode, const char *text, size_t len, bool sync)
+static int write_beside(const char *path, const struct stat *old, const char *text, size_t len,
+                        bool sync)
 {
     size_t n = strlen(path);
     char *temp = malloc(n + 8);
@@ -156,11 +151,11 @@ static int write_beside(const char *path, mode_t mode, const char *text, size_t 
         return err;
     }
     int err = write_all(fd, text, len);
-    if (!err && (fchmod(fd, mode) != 0 || (sync && fsync(fd) != 0)))
+    if (!err && !fs_system_finish(fd, old, sync))
         err = -errno;
     if (close(fd) != 0 && !err)
         err = -errno;
-    if (!err && rename(temp, path) != 0)
+    if (!err && !fs_system_replace(temp, path))
         err = -errno;
     if (err)
         unlink(temp);
@@ -171,7 +166,7 @@ static int write_beside(const char *path, mode_t mode, const char *text, size_t 
 /* Writes to a device or pipe, which cannot be replaced by renaming. */
 static int write_into(const char *path, const char *text, size_t len)
 {
-    int fd = open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
+    int fd = open(path, O_WRONLY | FS_OPEN_FLAGS);
     if (fd < 0)
         return -errno;
     int err = write_all(fd, text, len);
@@ -192,11 +187,8 @@ static int replace(const char *path, const char *text, size_t len, bool sync, bo
     if (there && !S_ISREG(st.st_mode))
         return write_into(path, text, len);
     /* If the path is a symbolic link, the file that it points to is replaced, not the link. */
-    char *real = realpath(path, NULL);
-    int err =
-        write_beside(real ? real : path, there ? st.st_mode & 07777 : new_mode(), text, len, sync);
-    free(real);
-    return err;
+    char real[FS_PATH_BYTES];
+    return write_beside(fs_real(path, real) ? real : path, there ? &st : NULL, text, len, sync);
 }
 
 int fs_write_atomic(const char *path, const char *text, size_t len, bool *changed)
@@ -220,12 +212,12 @@ int fs_mkdirs(const char *path)
     if (!copy)
         return -ENOMEM;
     int err = 0;
-    for (char *p = copy + (*copy == '/'); !err; p++) {
+    for (char *p = copy + fs_root_len(copy); !err; p++) {
         if (*p && *p != '/')
             continue;
         char was = *p;
         *p = '\0';
-        if (*copy && mkdir(copy, 0777) != 0 && errno != EEXIST)
+        if (*copy && !fs_system_mkdir(copy) && errno != EEXIST && !fs_is_dir(copy))
             err = -errno;
         *p = was;
         if (!was)
@@ -246,15 +238,9 @@ const char *fs_name(const char *path)
 bool fs_is_below(const char *path, const char *dir)
 {
     size_t n = strlen(dir);
-    if (n == 1 && dir[0] == '/')
-        return path[0] == '/';
+    if (n && n == fs_root_len(dir))
+        return strncmp(path, dir, n) == 0;
     return strncmp(path, dir, n) == 0 && (path[n] == '/' || path[n] == '\0');
-}
-
-bool fs_is_link(const char *path)
-{
-    struct stat st;
-    return lstat(path, &st) == 0 && S_ISLNK(st.st_mode);
 }
 
 bool fs_is_dir(const char *path)
@@ -283,9 +269,10 @@ static int visit(Arena *a, const char *path, const char *name, const char *suffi
                  Paths *todo)
 {
     struct stat st;
-    if (lstat(path, &st) != 0)
+    bool is_link = fs_is_link(path);
+    if (!is_link && stat(path, &st) != 0)
         return errno == ENOENT ? 0 : -errno;
-    if (S_ISDIR(st.st_mode))
+    if (!is_link && S_ISDIR(st.st_mode))
         vec_push(a, todo, (char *)path);
     else if (ends_in(name, suffix) && !fs_is_dir(path))
         vec_push(a, found, (char *)path);
@@ -339,10 +326,17 @@ int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32
     return 0;
 }
 
-const char *fs_cache(Arena *a)
+void fs_write_uri(Out *out, const char *path, const char *unescaped)
 {
-    const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
-    if (cache && *cache == '/')
-        return arena_printf(a, "%s/dolc", cache);
-    return home && *home == '/' ? arena_printf(a, "%s/.cache/dolc", home) : NULL;
+    size_t root = fs_root_len(path);
+    if (root) /* "/", "//host" or "C:/" */
+        out_printf(out, "file:%s%.*s", root == 1 ? "//" : root == 2 ? "" : "///", (int)root, path);
+    for (path += root; *path; path++) {
+        char c = *path;
+        if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+            strchr("/-._~", c) || strchr(unescaped, c))
+            out_char(out, c);
+        else
+            out_printf(out, "%%%02X", (unsigned)(unsigned char)c);
+    }
 }

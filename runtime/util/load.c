@@ -1,11 +1,27 @@
 #include "util/load.h"
 
-#include <dlfcn.h>
 #include <string.h>
+#ifdef _WIN32
+/* dolc for Windows has only linked libraries. */
+#define dlopen(name, flags) ((void)stay, NULL)
+#define dlsym(handle, symbol) ((void)(symbol), NULL)
+#define dlclose(handle) ((void)0)
+#define dlerror() "it is not a part of dolc for Windows"
+#else
+#include <dlfcn.h>
+#endif
+
+static char linked; /* its address is the handle of all linked libraries */
+
+void unload_library(void *handle)
+{
+    if (handle && handle != &linked)
+        dlclose(handle);
+}
 
 void (*load_function(void *handle, const char *symbol))(void)
 {
-    void *found = dlsym(handle, symbol);
+    void *found = handle == &linked ? NULL : dlsym(handle, symbol);
     void (*function)(void);
     /* Use memcpy because ISO C forbids casting an object pointer to a function pointer. POSIX
        guarantees that both have the same representation. */
@@ -16,7 +32,7 @@ void (*load_function(void *handle, const char *symbol))(void)
 void *load_library(const char *const *names, const LoadFunction *functions, size_t count,
                    void *table, bool stay, const char **why)
 {
-    void *handle = NULL;
+    void *handle = count && functions->linked ? &linked : NULL;
     for (size_t i = 0; names[i] && !handle; i++)
         handle = dlopen(names[i], RTLD_NOW | RTLD_LOCAL | (stay ? RTLD_NODELETE : 0));
     if (!handle) {
@@ -24,10 +40,11 @@ void *load_library(const char *const *names, const LoadFunction *functions, size
         return NULL;
     }
     for (size_t i = 0; i < count; i++) {
-        void (*function)(void) = load_function(handle, functions[i].symbol);
+        void (*function)(void) =
+            functions[i].linked ? functions[i].linked : load_function(handle, functions[i].symbol);
         if (!function) {
             *why = functions[i].symbol;
-            dlclose(handle);
+            unload_library(handle);
             return NULL;
         }
         memcpy((char *)table + functions[i].offset, &function, sizeof function);

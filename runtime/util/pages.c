@@ -1,4 +1,5 @@
 #define _DEFAULT_SOURCE /* for MAP_ANONYMOUS and madvise */
+#define _DARWIN_C_SOURCE
 #include "util/pages.h"
 
 #include <stdint.h>

@@ -1,3 +1,5 @@
+/* process.h for all systems but Windows. */
+#define _DARWIN_C_SOURCE /* for sysconf's names */
 #include "util/process.h"
 
 #include <assert.h>
@@ -115,6 +117,37 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idl
     return end;
 }
 
+ProcessEnd process_call(char *const argv[])
+{
+    pid_t child;
+    int status = -1;
+    if (posix_spawnp(&child, argv[0], NULL, NULL, argv, environ) != 0)
+        return PROCESS_MISSING;
+    while (waitpid(child, &status, 0) < 0 && errno == EINTR)
+        continue;
+    return WIFEXITED(status) && WEXITSTATUS(status) == 0 ? PROCESS_FINE : PROCESS_FAILED;
+}
+
+/* ---- this process ---------------------------------------------------------------------------- */
+
+/* If stdin, stdout or stderr is closed, the next file opened would reuse its descriptor and could
+   be overwritten by accident. To prevent that, this function opens /dev/null on each closed
+   descriptor. It deliberately uses the wrong access mode, so that using the descriptor still
+   fails. */
+bool process_begin(void)
+{
+    for (int fd = 0; fd <= 2; fd++)
+        if (fcntl(fd, F_GETFD) == -1 && open("/dev/null", fd ? O_RDONLY : O_WRONLY) != fd)
+            return false;
+    signal(SIGXFSZ, SIG_IGN); /* turn an exceeded file size limit into a write error */
+    return true;
+}
+
+void process_ignore_broken_pipes(void)
+{
+    signal(SIGPIPE, SIG_IGN);
+}
+
 /* ---- workers --------------------------------------------------------------------------------- */
 
 uint32_t process_cores(void)
@@ -173,6 +206,18 @@ bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *
         close(fds[0]);
     *w = (ProcessWorker){child, fds[0]};
     return child > 0;
+}
+
+static void on_alarm(int number)
+{
+    (void)number;
+    _exit(0);
+}
+
+void process_limit_time(unsigned seconds)
+{
+    signal(SIGALRM, on_alarm);
+    alarm(seconds);
 }
 
 bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer)

@@ -16,6 +16,15 @@ typedef enum ProcessEnd {
    writes for `idle_timeout_ms`; -1 means no timeout. */
 ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idle_timeout_ms);
 
+/* Runs argv[0], searched in PATH, with the standard streams of this process. */
+ProcessEnd process_call(char *const argv[]);
+
+/* Prepares the standard streams and the signals of a command-line program. Returns false if a
+   stream cannot be made safe to use. */
+bool process_begin(void);
+/* Makes a write to a closed pipe return an error, instead of ending the process. */
+void process_ignore_broken_pipes(void);
+
 /* Returns the number of online processors, which is at least 1. */
 uint32_t process_cores(void);
 /* Returns the bytes of memory that this process can use: the machine's, or less if a resource limit
@@ -27,10 +36,17 @@ typedef struct ProcessWorker {
     int pid, pipe;
 } ProcessWorker;
 enum { PROCESS_MAX_WORKERS = 256 };
+#if defined _WIN32 || defined __wasi__
+enum { PROCESS_CAN_FORK = false };
+#else
+enum { PROCESS_CAN_FORK = true };
+#endif
 
 /* Starts a worker that calls `run` and exits, or returns false. The worker stays in the process
    group, so Ctrl-C reaches it. On Linux it is also killed if the calling thread ends. */
 bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *user);
+/* In a worker: makes it end after this time, with an empty answer. */
+void process_limit_time(unsigned seconds);
 /* Waits until one of the `count` workers has ended, sets *which to its index, and appends its
    answer to *answer. Returns false if that worker died, and so the answer is incomplete. */
 bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer);

@@ -93,8 +93,10 @@ PLATFORM_CALL = re.compile(
 
 
 def component(path):
-    """Returns the innermost directory of a path below runtime/. node/api/ is a part of the node."""
-    parts = path.removeprefix("runtime/").replace("node/api/", "node/").split("/")
+    """Returns the innermost directory of a path below runtime/. node/api/ is a part of the node,
+    and the directories of the systems are parts of os/."""
+    parts = path.removeprefix("runtime/").replace("node/api/", "node/")
+    parts = re.sub(r"os/(linux|darwin|portable)/", "os/", parts).split("/")
     return parts[0] if parts[0] != "enr" else parts[-2] if len(parts) > 2 else parts[1]
 
 

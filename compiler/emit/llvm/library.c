@@ -23,7 +23,7 @@ static const char *const library_names[] = {"libLLVM.so." VERSION ".1",
                                             NULL};
 
 static const LoadFunction functions[] = {
-#define F(name) {"LLVM" #name, offsetof(Llvm, name)},
+#define F(name) {"LLVM" #name, offsetof(Llvm, name), NULL},
     LLVM_FUNCTIONS(F)
 #undef F
 };

@@ -540,7 +540,7 @@ WExpr wasm_min_max(WFunc *f, HExpr *e, bool max)
         return finish(f, &seq,
                       op2(f, max ? n->MaxFloat32() : n->MinFloat32(), use(f, x), use(f, y)), t);
     WExpr cond = wasm_compare_numbers(f, max ? HB_GE : HB_LE, k, use(f, x), use(f, y));
-    return finish(f, &seq, n->Select(M(f), cond, use(f, x), use(f, y), t), t);
+    return finish(f, &seq, n->If(M(f), cond, use(f, x), use(f, y)), t);
 }
 
 WExpr wasm_abs(WFunc *f, HExpr *e)
@@ -557,7 +557,7 @@ WExpr wasm_abs(WFunc *f, HExpr *e)
     Kept x = keep_operand(f, &seq, arg);
     WExpr minus = negated(f, &seq, k, x, e->span);
     WExpr negative = iop(f, LTS, wide, use(f, x), literal(f, wide, 0));
-    return finish(f, &seq, B(f)->Select(M(f), negative, minus, use(f, x), t), t);
+    return finish(f, &seq, B(f)->If(M(f), negative, minus, use(f, x)), t);
 }
 
 /* Truncates a result to the width of its type. */

@@ -101,10 +101,9 @@ static uint32_t data_end(const WGen *g)
 
 static void add_segment(WGen *g, uint32_t address, const char *bytes, BinaryenIndex size)
 {
-    bool passive = false;
-    WExpr offset = wasm_i32(g, address);
-    g->b->SetMemory(g->module, (data_end(g) + WASM_PAGE - 1) / WASM_PAGE, 65536, NULL, &bytes,
-                    &passive, &offset, &size, 1, false);
+    binaryen_add_segment(g->b, g->module, (data_end(g) + WASM_PAGE - 1) / WASM_PAGE,
+                         arena_printf(g->arena, "dol.%u", (unsigned)address), wasm_i32(g, address),
+                         bytes, size);
 }
 
 void wasm_set_runtime_word(WGen *g, uint32_t address, uint32_t v)

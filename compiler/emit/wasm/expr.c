@@ -36,12 +36,12 @@ WExpr wasm_add(const WGen *g, WExpr address, uint32_t offset)
 
 WExpr wasm_load32(const WGen *g, WExpr address, uint32_t offset)
 {
-    return g->b->Load(g->module, 4, false, offset, 4, g->b->TypeInt32(), address);
+    return binaryen_memory_load(g->b, g->module, 4, false, offset, 4, g->b->TypeInt32(), address);
 }
 
 WExpr wasm_store32(const WGen *g, WExpr address, uint32_t offset, WExpr v)
 {
-    return g->b->Store(g->module, 4, offset, 4, address, v, g->b->TypeInt32());
+    return binaryen_memory_store(g->b, g->module, 4, offset, 4, address, v, g->b->TypeInt32());
 }
 
 WExpr wasm_seq(WFunc *f, WSeq *seq, BinaryenType t)
@@ -86,14 +86,16 @@ WExpr wasm_load(WFunc *f, const HType *t, WExpr address, uint32_t offset)
     HTypeKind k = wasm_kind(f->g, t);
     uint32_t size = number_size(k);
     bool is_signed = k >= HT_I8 && k <= HT_I64;
-    return B(f)->Load(M(f), size, is_signed, offset, size, wasm_number_type(f->g, k), address);
+    return binaryen_memory_load(B(f), M(f), size, is_signed, offset, size,
+                                wasm_number_type(f->g, k), address);
 }
 
 WExpr wasm_store_number(WFunc *f, const HType *t, WExpr address, uint32_t offset, WExpr value)
 {
     HTypeKind k = wasm_kind(f->g, t);
     uint32_t size = number_size(k);
-    return B(f)->Store(M(f), size, offset, size, address, value, wasm_number_type(f->g, k));
+    return binaryen_memory_store(B(f), M(f), size, offset, size, address, value,
+                                 wasm_number_type(f->g, k));
 }
 
 /* Returns code that copies `size` bytes. Small values are copied with loads and stores, because
@@ -104,7 +106,7 @@ WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size)
     enum { BY_WORDS = 48 };
     const Binaryen *b = B(f);
     if (size > BY_WORDS)
-        return b->MemoryCopy(M(f), to, from, wasm_i32(f->g, size));
+        return binaryen_memory_copy(b, M(f), to, from, wasm_i32(f->g, size));
     uint32_t source = wasm_temp(f, b->TypeInt32()), target = wasm_temp(f, b->TypeInt32());
     WSeq seq = {0};
     wasm_set(f, &seq, target, to);
@@ -113,8 +115,9 @@ WExpr wasm_copy(WFunc *f, WExpr to, WExpr from, uint32_t size)
         uint32_t left = size - at;
         step = left >= 8 ? 8 : left >= 4 ? 4 : left >= 2 ? 2 : 1;
         BinaryenType t = step == 8 ? b->TypeInt64() : b->TypeInt32();
-        WExpr v = b->Load(M(f), step, false, at, 1, t, wasm_get32(f, source));
-        vec_push(f->g->arena, &seq, b->Store(M(f), step, at, 1, wasm_get32(f, target), v, t));
+        WExpr v = binaryen_memory_load(b, M(f), step, false, at, 1, t, wasm_get32(f, source));
+        vec_push(f->g->arena, &seq,
+                 binaryen_memory_store(b, M(f), step, at, 1, wasm_get32(f, target), v, t));
     }
     return wasm_seq(f, &seq, b->TypeNone());
 }
@@ -148,7 +151,8 @@ WExpr wasm_tag(WFunc *f, HExpr *e)
     if (wasm_is_number(f->g, t))
         return wasm_value(f, e);
     uint32_t size = layout_tag_size(t);
-    WExpr tag = b->Load(M(f), size, false, 0, size, b->TypeInt32(), wasm_address(f, e, false));
+    WExpr tag = binaryen_memory_load(b, M(f), size, false, 0, size, b->TypeInt32(),
+                                     wasm_address(f, e, false));
     if (t->variant_origin != HV_RESULT)
         return tag;
     /* A Result stores an `ok` flag instead of a case index. Ok is case 0, so the index is the
@@ -274,7 +278,8 @@ static void store_variant(WFunc *f, WDest to, HExpr *e, WSeq *seq)
     WExpr tag = wasm_i32(f->g, layout_tag_value(e->type, e->make.case_));
     store_parts(f, to, e, l->payloads[e->make.case_], seq);
     vec_push(f->g->arena, seq,
-             b->Store(M(f), size, to.offset, size, wasm_get32(f, to.local), tag, b->TypeInt32()));
+             binaryen_memory_store(b, M(f), size, to.offset, size, wasm_get32(f, to.local), tag,
+                                   b->TypeInt32()));
 }
 
 /* Returns the capacity to use for a list of `len` elements. The result is never 1, because a

@@ -291,7 +291,8 @@ static void close_atomic(WFunc *f, const Atomic *a, WSeq *seq)
     if (t->kind == HT_VARIANT && t->variant_origin == HV_RESULT) {
         WSeq undo = {0};
         take_back(f, a, &undo);
-        WExpr ok = b->Load(g->module, 1, false, 0, 1, b->TypeInt32(), wasm_get32(f, 0));
+        WExpr ok =
+            binaryen_memory_load(b, g->module, 1, false, 0, 1, b->TypeInt32(), wasm_get32(f, 0));
         keep = b->If(g->module, ok, keep, wasm_seq(f, &undo, b->TypeNone()));
     }
     vec_push(g->arena, seq, keep);

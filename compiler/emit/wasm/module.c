@@ -21,8 +21,7 @@ static void translate(WGen *g, bool large_stack)
 {
     const Binaryen *b = g->b;
     wasm_runtime_read(g, large_stack);
-    b->ModuleSetFeatures(g->module, b->FeatureMutableGlobals() | b->FeatureSignExt() |
-                                        b->FeatureBulkMemory() | b->FeatureNontrappingFPToInt());
+    b->ModuleSetFeatures(g->module, b->features);
     g->names = ARENA_ARRAY(g->arena, const char *, g->hp->funcs.len + 1);
     wasm_exports(g);
     uint32_t done = add_functions(g, 0);
@@ -128,8 +127,9 @@ bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
     const char *why = "";
     if (!binaryen_load(&b, &why)) {
         Diag *d = diag_add(p->session->diags, DIAG_WASM_NO_BINARYEN, (Span){0, 0}, why);
-        diag_note(p->session->diags, d,
-                  "install Binaryen 108, or add the directory of its library to LD_LIBRARY_PATH");
+        diag_note(
+            p->session->diags, d,
+            "install Binaryen 108, or 118 or later, or add the directory of its library to LD_LIBRARY_PATH");
         return false;
     }
     WGen g = {.b = &b, .hp = p, .session = p->session, .arena = p->arena, .options = o};

@@ -136,7 +136,8 @@ static WExpr difference(WFunc *f, HExpr *e)
    `some` flag. */
 static WExpr option(WFunc *f, WDest to, WExpr call)
 {
-    return B(f)->Store(M(f), 1, to.offset, 1, wasm_get32(f, to.local), call, i32(f));
+    return binaryen_memory_store(B(f), M(f), 1, to.offset, 1, wasm_get32(f, to.local), call,
+                                 i32(f));
 }
 
 static WExpr payload_of(WFunc *f, const HExpr *e, WDest to)

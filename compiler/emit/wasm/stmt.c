@@ -37,8 +37,9 @@ static WExpr let_stmt(WFunc *f, HStmt *s)
                                       : wasm_store32(f->g, wasm_get32(f, f->fp), h.index, at);
     }
     if (!s->let.init && s->let.local->cleared)
-        return B(f)->MemoryFill(M(f), wasm_dest(f, home_of(f, s->let.local)), wasm_i32(f->g, 0),
-                                wasm_i32(f->g, wasm_layout(f->g, s->let.local->type)->size));
+        return binaryen_memory_fill(B(f), M(f), wasm_dest(f, home_of(f, s->let.local)),
+                                    wasm_i32(f->g, 0),
+                                    wasm_i32(f->g, wasm_layout(f->g, s->let.local->type)->size));
     if (!s->let.init)
         return B(f)->Nop(M(f));
     if (h.kind == HOME_NONE)

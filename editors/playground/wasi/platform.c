@@ -1,6 +1,5 @@
 /* Replaces the parts of dolc that need threads, processes or mmap. */
-#include "driver/linker.h"
-#include "driver/mutate_tests.h"
+#include "driver/driver.h"
 #include "util/pages.h"
 #include "util/process.h"
 #include "util/stack.h"
@@ -32,6 +31,20 @@ ProcessEnd process_run(char *const argv[], const Out *text, Out *answer, int idl
     return PROCESS_MISSING;
 }
 
+ProcessEnd process_call(char *const argv[])
+{
+    return PROCESS_MISSING;
+}
+
+bool process_begin(void)
+{
+    return true;
+}
+
+void process_limit_time(unsigned seconds)
+{
+}
+
 uint32_t process_cores(void)
 {
     return 1;
@@ -49,18 +62,6 @@ bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *
 
 bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer)
 {
-    return false;
-}
-
-bool link_shared(const char *object, const char *library, bool *missing)
-{
-    *missing = true;
-    return false;
-}
-
-bool mutate_tests(Driver *d, Tests *t, const EvalOptions *options)
-{
-    driver_error(d, "--mutate is not available in the playground");
     return false;
 }
 

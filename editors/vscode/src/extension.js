@@ -1,6 +1,8 @@
 // Starts `dolc lsp` as language server, and provides tasks that run dolc.
 'use strict';
 
+const fs = require('fs');
+const path = require('path');
 const vscode = require('vscode');
 const { LanguageClient, TransportKind } = require('vscode-languageclient/node');
 
@@ -11,8 +13,14 @@ function settings() {
   return vscode.workspace.getConfiguration('dolc');
 }
 
+// The package for a platform carries its own dolc. The setting takes precedence, and PATH comes last.
+function program() {
+  const carried = path.join(__dirname, '..', 'bin', process.platform === 'win32' ? 'dolc.exe' : 'dolc');
+  return settings().get('server.path') || (fs.existsSync(carried) ? carried : 'dolc');
+}
+
 function newClient() {
-  const command = settings().get('server.path');
+  const command = program();
   const run = { command, args: settings().get('server.arguments'), transport: TransportKind.stdio };
   return new LanguageClient(
     'dolc',
@@ -45,7 +53,7 @@ async function start() {
     output.appendLine(String(error));
     const open = 'Open settings';
     const choice = await vscode.window.showErrorMessage(
-      `DOL: '${settings().get('server.path')} lsp' does not start. Install dolc, or set dolc.server.path.`,
+      `DOL: '${program()} lsp' does not start. Install dolc, or set dolc.server.path.`,
       open,
     );
     if (choice === open) {
@@ -64,13 +72,12 @@ async function stop() {
 
 function task(definition, scope) {
   const args = definition.arguments && definition.arguments.length ? definition.arguments : ['.'];
-  const program = settings().get('server.path');
   const made = new vscode.Task(
     definition,
     scope,
     definition.command,
     'dolc',
-    new vscode.ProcessExecution(program, [definition.command, ...args]),
+    new vscode.ProcessExecution(program(), [definition.command, ...args]),
     definition.command === 'check' ? '$dolc' : [],
   );
   if (definition.command === 'check') {

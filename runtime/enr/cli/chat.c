@@ -1,5 +1,6 @@
 #include "enr/cli/chat.h"
 
+#include "enr/base/os/files.h"
 #include "enr/cli/cli.h"
 #include "enr/client/http.h"
 #include "enr/gateway/events.h"
@@ -70,6 +71,7 @@ static CURLcode post(Turn *turn, const char *body)
             headers, arena_printf(turn->arena, "Authorization: Bearer %s", chat->key));
     curl_easy_setopt(turn->curl, CURLOPT_URL,
                      arena_printf(turn->arena, "%s/chat/completions", chat->url));
+    curl_easy_setopt(turn->curl, CURLOPT_CAINFO, os_certificate_file());
     curl_easy_setopt(turn->curl, CURLOPT_PROXY, "");
     curl_easy_setopt(turn->curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(turn->curl, CURLOPT_POSTFIELDS, body);

@@ -1,6 +1,7 @@
 /* The client of a gateway's POST /api/pull. */
 #include "enr/cli/chat.h"
 
+#include "enr/base/os/files.h"
 #include "enr/cli/cli.h"
 #include "enr/cli/progress.h"
 #include "enr/client/http.h"
@@ -52,6 +53,7 @@ static CURLcode post(Pull *pull, const char *url, const char *key, const node_By
     if (!curl)
         return CURLE_FAILED_INIT;
     curl_easy_setopt(curl, CURLOPT_URL, url);
+    curl_easy_setopt(curl, CURLOPT_CAINFO, os_certificate_file());
     curl_easy_setopt(curl, CURLOPT_PROXY, "");
     curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
     curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, key);

@@ -2,7 +2,8 @@
 #include "enr/base/common/text.h"
 #include "enr/cli/cli.h"
 #include "enr/cli/node_commands.h"
-#include "enr/cli/systemd.h"
+#include "enr/base/os/wake.h"
+#include "enr/cli/autostart.h"
 #include "enr/node/node.h"
 #include "enr/platform/net/interfaces.h"
 #include "enr/platform/net/join.h"
@@ -118,8 +119,8 @@ static bool read_options(SetupOptions *options)
                           setup->http);
     if (enr_option(args, "service") && enr_option(args, "no-start"))
         return !enr_error("--service and --no-start contradict each other");
-    if (enr_option(args, "service") && !enr_has_systemd())
-        return !enr_error("--service needs systemd, which is not running for this user");
+    if (enr_option(args, "service") && enr_service_obstacle())
+        return !enr_error("--service: %s", enr_service_obstacle());
     return enr_number_option(args, "balance", 0, UINT64_C(1) << 53, &options->balance) &&
            enr_number_option(args, "region", 0, UINT32_MAX, &setup->region) &&
            read_sizes(args, &setup->sizes) && sodium_init() >= 0;
@@ -171,7 +172,7 @@ static int start(const SetupOptions *options, bool runs, const char *next)
     bool may_start = !enr_option(args, "no-start");
     fflush(stdout);
     if (enr_option(args, "service") ||
-        (may_start && enr_is_interactive() && enr_has_systemd() &&
+        (may_start && enr_is_interactive() && !enr_service_obstacle() &&
          enr_agrees("Install the node as a service, so that it keeps running?", true))) {
         int code = enr_install_service(options->config);
         puts(code ? "The node is set up; 'enr node install' tries again." : next);
@@ -302,6 +303,8 @@ static bool join(SetupOptions *options)
         file ? enr_read_token(arena, file) : enr_remove_white_space(args->words[args->count - 1]);
     bool good = secret && join_with(options, addresses, secret) &&
                 finish_setup(options, "Joined the network as");
+    if (!good && os_is_lan_denied())
+        enr_error(OS_LAN_PROBLEM " " OS_LAN_REMEDY);
     arena_free(arena);
     return good;
 }

@@ -2,9 +2,11 @@
 #include "enr/cli/cli.h"
 #include "enr/cli/gateway_report.h"
 #include "enr/cli/node_commands.h"
+#include "enr/core/json.h"
 #include "enr/base/common/log.h"
 #include "enr/base/os/files.h"
 
+#include <gateway/context.h>
 #include <node/api.h>
 
 #include <ctype.h>
@@ -178,9 +180,36 @@ static void print_machines(const enr_Status *status)
     enr_print_table(&table);
 }
 
+static bool is_older(dol_Context *ctx, const enr_Peer *peer, const enr_Peer *other)
+{
+    bool is_newer = false;
+    return !peer->revoked && peer->version.some &&
+           gateway_context_is_newer_try(ctx, other->version.value, peer->version.value,
+                                        &is_newer) &&
+           is_newer;
+}
+
+/* A guest's claim about its version does not count as the newest. */
+static void print_older_members(const enr_Status *status)
+{
+    dol_Context *ctx = core_new_memory();
+    const enr_Peer *newest = enr_peer_of(status, status->id);
+    ENR_EACH (enr_Peer, peer, status->peers)
+        if (newest && !peer->revoked && peer->rights.len && is_older(ctx, newest, peer))
+            newest = peer;
+    ENR_EACH (enr_Peer, peer, status->peers)
+        if (newest && is_older(ctx, peer, newest))
+            log_print_line("NOTICE: %.*s runs enr %.*s, and %.*s runs %.*s. Upgrade %.*s.",
+                           ENR_TEXT(peer->name), ENR_TEXT(peer->version.value),
+                           ENR_TEXT(newest->name), ENR_TEXT(newest->version.value),
+                           ENR_TEXT(peer->name));
+    dol_context_free(ctx);
+}
+
 static void print_attention(const enr_Status *status)
 {
     enr_print_findings(status);
+    print_older_members(status);
     ENR_EACH (dol_String, notice, status->gateway.value.notices)
         printf("NOTICE: %.*s\n", ENR_TEXT(*notice));
     if (status->node.draining)

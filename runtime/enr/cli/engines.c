@@ -21,12 +21,16 @@ static bool find(const char *name, char path[PATH_MAX])
 
 static bool agrees(bool has_llama, bool has_ollama)
 {
-    char question[120];
-    snprintf(question, sizeof question,
-             "This machine has %s. May the network's admins run models on it?",
-             !has_ollama ? "llama.cpp"
-             : has_llama ? "llama.cpp and Ollama"
-                         : "Ollama");
+    char question[300];
+    snprintf(
+        question, sizeof question,
+        "This machine has %s. May the network's admins run models on it?%s",
+        !has_ollama ? "llama.cpp"
+        : has_llama ? "llama.cpp and Ollama"
+                    : "Ollama",
+        has_llama && !os_can_isolate()
+            ? "\nThis system cannot isolate llama.cpp, so a faulty model could read your files."
+            : "");
     return (has_llama || has_ollama) && enr_is_interactive() && enr_agrees(question, false);
 }
 
@@ -65,6 +69,13 @@ int enr_offer_engines(const char *config_path, bool has_agreed)
     node_Bytes toml = {0};
     bool ok = os_read_file(config_path, MAX_CONFIG_BYTES, &toml);
     node_appendf(&toml, "\n[inference]\nollama = true\n");
+    /* The option says nothing about isolation, so only the answer to the question gives it up. */
+    if ((has_server || has_worker) && !os_can_isolate() && has_agreed)
+        fputs(
+            "enr: this system cannot isolate llama.cpp. To run it anyway, run 'enr config inference.isolate false'.\n",
+            stderr);
+    else if ((has_server || has_worker) && !os_can_isolate())
+        node_appendf(&toml, "isolate = false\n");
     add_setting(&toml, "server", server);
     add_setting(&toml, "worker", worker);
     add_setting(&toml, "cache_directory", has_worker ? cache_directory(path) : "");

@@ -47,7 +47,8 @@ enr_SOURCES += \
     runtime/enr/cli/times.c \
     runtime/enr/cli/titles.c runtime/enr/cli/titles.h \
     runtime/enr/cli/cmd_init.c runtime/enr/cli/cmd_invite.c \
-    runtime/enr/cli/systemd.c runtime/enr/cli/systemd.h \
+    runtime/enr/cli/autostart.c runtime/enr/cli/autostart.h \
+    runtime/enr/cli/launchd.c runtime/enr/cli/systemd.c \
     runtime/enr/cli/gateway_report.c runtime/enr/cli/gateway_report.h \
     runtime/enr/cli/up_demo.c \
     runtime/enr/cli/up_crash_test.c \

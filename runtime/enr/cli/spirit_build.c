@@ -90,6 +90,10 @@ static bool compile_c(Arena *arena, const SpiritCommand *command, const char *so
                                                                         : NULL;
     if (missing)
         return enr_error("%s: %s", missing, strerror(errno)) == ENR_EXIT_OK;
+    if (!os_can_isolate())
+        return !enr_error(
+            "this system cannot isolate the compiler; compile %s yourself, and name the .wasm file",
+            source);
     dol_String readable[] = {dol_str(project), dol_str(headers)};
     return run_confined(
         (const char *[]){"clang", "--target=wasm32", "-O2", "-Wall", "-nostdlib", "-ffreestanding",
@@ -204,7 +208,8 @@ bool spirit_read_key(SpiritCommand *command, bool may_create, node_Identity *aut
 static sandbox_Package *checked(sandbox_Package *package, const char *place,
                                 char error[SANDBOX_ERROR_BYTES])
 {
-    if (package && sandbox_check(package, error))
+    /* Without a sandbox, the check is left to the member that executes it. */
+    if (package && (!os_can_isolate() || sandbox_check(package, error)))
         return package;
     enr_error("%s%s%s", place, *place ? ": " : "", error);
     sandbox_release_package(package);

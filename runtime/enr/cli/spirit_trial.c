@@ -124,6 +124,9 @@ static int deploy_and_run(const Trial *trial, const up_Process *node)
 
 static int run_on_network(Trial *trial)
 {
+    if (!os_can_isolate())
+        return enr_error(
+            "this system cannot isolate a Spirit; deploy it, and a member with Linux runs it");
     if (!dol_call(trial->command->memory, NULL, adapt_manifest, trial) || trial->invalid_host)
         return enr_error("--allow-host needs a URL without a path, such as http://127.0.0.1:8000");
     up_Network *up = node_alloc(1, sizeof *up);

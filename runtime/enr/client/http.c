@@ -34,8 +34,11 @@ bool client_address_open(client_Address *address, const char *directory)
     if ((size_t)snprintf(path, size, "%s/" CLIENT_SOCKET_NAME, directory) < size)
         return true;
     address->directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    os_short_socket_path(address->directory_fd, CLIENT_SOCKET_NAME, path, size);
-    return address->directory_fd >= 0;
+    if (address->directory_fd >= 0 &&
+        os_short_socket_path(address->directory_fd, CLIENT_SOCKET_NAME, path, size))
+        return true;
+    client_address_close(address);
+    return false;
 }
 
 void client_address_close(client_Address *address)

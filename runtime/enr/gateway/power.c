@@ -5,8 +5,6 @@
 
 #include <gateway/subsystem.h>
 
-#include <unistd.h>
-
 enum { BATTERY_INTERVAL_S = 5, WAKE_INTERVAL_S = 2 };
 
 /* ---- waking another machine ---- */
@@ -62,23 +60,23 @@ static void wake_sleepers(Gateway *gateway)
 static void on_inhibitor_exit(void *user, dol_Context *ctx, int status)
 {
     Gateway *gateway = user;
+    const char *const *command = os_wake_lock_command();
     (void)ctx, (void)status;
     gateway->power.inhibitor = NULL;
     gateway->power.cannot_inhibit = true;
     log_write(gateway->host->logger, LOG_LEVEL_WARN, "gateway.cannot_stay_awake",
-              "systemd-inhibit has failed, so this machine may go to sleep while it answers.");
+              "%s has failed, so this machine may go to sleep while it answers.",
+              command ? *command : "The wake lock");
 }
 
-/* The lock lasts as long as the process; see systemd-inhibit(1). */
+/* The lock lasts as long as the process. */
 static void inhibit_sleep(Gateway *gateway)
 {
-    static const char *const command[] = {
-        "systemd-inhibit", "--what=sleep", "--who=enr", "--why=A model is answering",
-        "sleep",           "infinity",     NULL};
+    const char *const *command = os_wake_lock_command();
     static const os_Sandbox none;
     Power *power = &gateway->power;
     char error[OS_ERROR_BYTES];
-    if (access("/run/systemd/inhibit", F_OK) == 0)
+    if (command)
         power->inhibitor = host_process_start(gateway->host,
                                               &(host_Command){.argv = (char *const *)command,
                                                               .sandbox = &none,

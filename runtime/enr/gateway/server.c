@@ -1,17 +1,18 @@
 /* The gateway's HTTP routes and their access control. */
 #include "enr/gateway/inner.h"
 
+#include "enr/base/os/sockets.h"
+
 #include <gateway/ollama.h>
 #include <gateway/sharing.h>
 
 #include <errno.h>
-#include <sys/resource.h>
 
 enum {
     CLIENT_TIMEOUT_S = 60,
     DISCONNECT_CHECK_MS = 250,
     MAX_OPEN_FILES = 30000,
-    FALLBACK_CONNECTIONS = 400
+    USUAL_OPEN_FILES = 1000
 };
 
 /* ---- errors and access control ---- */
@@ -294,16 +295,13 @@ static const http_Route routes[] = {
 /* ---- start and stop ---- */
 
 /* Raises the limit on open files, and returns the number of client connections that it allows. */
-static unsigned connection_limit(void)
+/* A request needs one descriptor for its provider, and the node keeps a fifth for itself. */
+static unsigned connection_limit(bool has_tls)
 {
-    struct rlimit files;
-    if (getrlimit(RLIMIT_NOFILE, &files) != 0)
-        return FALLBACK_CONNECTIONS;
-    rlim_t wanted = files.rlim_max < MAX_OPEN_FILES ? files.rlim_max : MAX_OPEN_FILES;
-    if (files.rlim_cur < wanted)
-        setrlimit(RLIMIT_NOFILE, &(struct rlimit){wanted, files.rlim_max});
-    /* Connections to providers need as many descriptors again, and the node needs the rest. */
-    return (unsigned)(wanted * 2 / 5);
+    unsigned descriptors = os_raise_descriptor_limit(MAX_OPEN_FILES);
+    descriptors = descriptors ? descriptors : USUAL_OPEN_FILES;
+    descriptors = descriptors < http_max_descriptors() ? descriptors : http_max_descriptors();
+    return descriptors * 4 / 5 / (has_tls ? 1u + HTTP_TLS_DESCRIPTORS : 2u);
 }
 
 static bool charge(void *user, http_Resource resource, const char *client, int64_t amount)
@@ -320,7 +318,7 @@ bool server_begin(Gateway *gateway)
                                   .max_body_bytes = MAX_BODY_BYTES,
                                   .charge = charge,
                                   .timeout_s = CLIENT_TIMEOUT_S,
-                                  .max_connections = connection_limit(),
+                                  .max_connections = connection_limit(settings->tls_key.len),
                                   .disconnect_check_ms = DISCONNECT_CHECK_MS,
                                   .optional_prefix = "/v1",
                                   .token_header = "X-Api-Key",

@@ -1,6 +1,7 @@
 /* libcurl in the event loop of libuv, as described in https://curl.se/libcurl/c/multi-uv.html. */
 #include "enr/gateway/inner.h"
 
+#include "enr/base/os/files.h"
 #include "enr/base/os/socket_owner.h"
 #include "enr/base/os/sockets.h"
 
@@ -243,6 +244,7 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     }
     curl_easy_setopt(easy, CURLOPT_URL, options->url);
     curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(easy, CURLOPT_CAINFO, os_certificate_file());
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take);

@@ -5,6 +5,8 @@
 #include "enr/host/access.h"
 #include "enr/host/process.h"
 
+#include <node/settings.h>
+
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -20,7 +22,8 @@ typedef struct Instance {
 typedef struct host_Drivers {
     dol_Context *settings_memory;
     node_config_EnrConfig settings;
-    size_t count, started; /* `started` includes one that has failed */
+    dol_List_String withheld; /* the programs that this system cannot isolate */
+    size_t count, started;    /* `started` includes one that has failed */
     Instance list[];
 } Drivers;
 
@@ -45,6 +48,24 @@ void *host_state_of(const Host *host, const host_Driver *driver)
 
 /* ---- start and stop ---- */
 
+#define WITHHELD_PROBLEM "This system cannot isolate %.*s, so this node does not run it."
+#define WITHHELD_REMEDY                                                               \
+    "Another member can run it. To trust it with your files and the node's key, set " \
+    "isolate = false in its table of enr.toml."
+
+static void withhold_isolated(dol_Context *ctx, void *data)
+{
+    Host *host = data;
+    Drivers *drivers = host->drivers;
+    drivers->withheld = node_settings_needing_isolation(ctx, &drivers->settings);
+    drivers->settings = node_settings_without_isolation(ctx, &drivers->settings);
+    for (uint32_t i = 0; i < drivers->withheld.len; i++) {
+        const dol_String *name = NODE_ITEM(drivers->withheld, i);
+        host_log_event(host, LOG_LEVEL_WARN, "process.cannot_isolate",
+                       WITHHELD_PROBLEM " " WITHHELD_REMEDY, (int)name->len, name->data);
+    }
+}
+
 bool host_start_drivers(Host *host, const host_Driver *const *table, size_t count)
 {
     node_Config config;
@@ -56,7 +77,8 @@ bool host_start_drivers(Host *host, const host_Driver *const *table, size_t coun
             (Instance){.driver = table[drivers->count],
                        .state = node_alloc(1, table[drivers->count]->state_size + 1)};
     if (!node_read_settings(host->config_path, drivers->settings_memory, &config,
-                            &drivers->settings))
+                            &drivers->settings) ||
+        (!os_can_isolate() && !dol_call(drivers->settings_memory, NULL, withhold_isolated, host)))
         return false;
     host->local = node_local_open(host->config->directory);
     node_local_warm_up(host->local);
@@ -194,6 +216,11 @@ void host_add_findings(const Host *host, host_Findings *findings)
 
 void host_add_advice(const Host *host, host_Findings *advice)
 {
+    for (uint32_t i = 0; i < host->drivers->withheld.len; i++) {
+        const dol_String *name = NODE_ITEM(host->drivers->withheld, i);
+        host_add_finding(advice, "cannot_isolate", WITHHELD_REMEDY, WITHHELD_PROBLEM,
+                         (int)name->len, name->data);
+    }
     EACH_RUNNING(one, host)
     if (one->driver->add_advice)
         one->driver->add_advice(one->state, advice);

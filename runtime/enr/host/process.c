@@ -289,7 +289,7 @@ static void spawn(host_Process *process, char error[OS_ERROR_BYTES])
         const os_Inheritance inheritance = {{command->input ? *command->input : -1, out, err},
                                             command->environment,
                                             command->ignores_sigpipe,
-                                            command->kill_at ? &process->watchdog : NULL};
+                                            process->watchdog.pid ? &process->watchdog : NULL};
         process->pid = command->sandbox->isolate || command->sandbox->grants.file_count
                            ? spawn_in_own_directory(process, inheritance, error)
                            : os_spawn(command->argv, command->sandbox, &inheritance, error);
@@ -316,8 +316,9 @@ host_Process *host_process_start(Host *host, const host_Command *command,
                               .host = host,
                               .command = *command,
                               .killer = {.host = host, .fire = kill_group, .user = process}};
-    if (command->kill_at &&
-        !os_watchdog_start(&process->watchdog, uptime_at(host, command->kill_at)))
+    uint64_t deadline_ms = command->kill_at ? uptime_at(host, command->kill_at) : OS_NO_DEADLINE;
+    if ((command->kill_at || !os_signals_orphans()) &&
+        !os_watchdog_start(&process->watchdog, deadline_ms))
         snprintf(error, OS_ERROR_BYTES, "cannot start its watchdog (%s)", strerror(errno));
     else
         spawn(process, error);

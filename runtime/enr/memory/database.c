@@ -33,6 +33,7 @@ struct Database {
    A checkpoint waits while `enr admin backup` reads the file. */
 static const char schema[] =
     "PRAGMA busy_timeout = 60000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+    "PRAGMA fullfsync = ON;" /* for macOS; see os_sync */
     "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16000;"
     "BEGIN;"
     "CREATE TABLE IF NOT EXISTS cells (cell INTEGER PRIMARY KEY, data BLOB NOT NULL);"

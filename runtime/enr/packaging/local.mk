@@ -2,6 +2,6 @@
 EXTRA_DIST += runtime/enr/packaging/deb.sh
 # The Ansible role with its playbooks, and the manifests for `enr admin operator`.
 EXTRA_DIST += runtime/enr/packaging/ansible runtime/enr/packaging/kubernetes
-deb: enr$(EXEEXT)
+deb: enr$(EXEEXT) dolc$(EXEEXT)
 	@$(SHELL) $(srcdir)/runtime/enr/packaging/deb.sh . $(srcdir) $(PACKAGE_VERSION)
 .PHONY: deb

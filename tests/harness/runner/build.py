@@ -52,7 +52,7 @@ class Build:
     def lacks(self, need):
         """Returns why something that a test needs is not available, or None if it is."""
         if need in PARTS:
-            is_built = self.variables[PARTS[need] + "_TRUE"] == ""
+            is_built = self.variables[PARTS[need]] == ""
             return None if is_built else f"configure has turned off {need}"
         if need == "namespaces":
             return None if works(*PRIVATE_NETWORK) else "namespaces need root and iproute2"

@@ -12,8 +12,9 @@ MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
 ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b"
                      r"|(?i:run$|needs: |checks: \d+$))")
 # The optional parts of the build that a test can need, with their Automake conditionals.
-PARTS = {"enr:chat": "CHAT", "enr:consensus": "CONSENSUS", "enr:gateway": "GATEWAY",
-         "enr:nats": "NATS", "enr:node": "NODE", "enr:qr": "QR", "enr:spirits": "SPIRITS"}
+PARTS = {"enr:chat": "CHAT_TRUE", "enr:consensus": "CONSENSUS_TRUE", "enr:gateway": "GATEWAY_TRUE",
+         "enr:linux": "PORTABLE_OS_FALSE", "enr:nats": "NATS_TRUE", "enr:node": "NODE_TRUE",
+         "enr:qr": "QR_TRUE", "enr:spirits": "WORKER_TRUE"}
 
 
 def ci_packages():
@@ -67,6 +68,7 @@ class Test:
         """Applies one line of the header. Raises ValueError if the line is not valid."""
         if marker in FLAGS and not value:
             self.flags.add(marker)
+            self.needs += ["enr:linux"] if marker == "SIMULATED" else []
         elif marker == "RUN":
             self.commands += [value] if value else []
         elif marker == "EXIT":

@@ -1,4 +1,4 @@
-/* TLS 1.3, post-quantum signatures and SPAKE2, from the crates rustls, aws-lc-rs, fips205 and
+/* TLS, post-quantum signatures and SPAKE2, from the crates rustls, aws-lc-rs, fips205 and
    spake2.
 
    The functions use no sockets, files or threads: the caller moves all bytes. Randomness comes from
@@ -120,5 +120,17 @@ bool crypto_tls_export(const CryptoTls *tls, const char *label, uint8_t *secret,
 /* Returns why the connection has failed, or "". The string is valid until the connection is
    freed. */
 const char *crypto_tls_error(const CryptoTls *tls);
+
+/* ---- HTTPS: TLS 1.2 and 1.3 for web clients, who authenticate the server by its certificate ----
+ */
+
+typedef struct CryptoHttps CryptoHttps;
+
+/* Takes an X.509 certificate chain and its private key, as PEM text (RFC 7468). Returns NULL if one
+   of them is invalid, or if they do not belong together. */
+CryptoHttps *crypto_https_new(const char *chain, const char *key);
+void crypto_https_free(CryptoHttps *https); /* accepts NULL; its connections stay valid */
+/* Returns the server's side of a new connection, or NULL. */
+CryptoTls *crypto_https_accept(const CryptoHttps *https);
 
 #endif

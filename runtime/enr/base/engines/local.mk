@@ -22,8 +22,9 @@ cargo_build = $(AM_V_GEN)$(MKDIR_P) $(@D) && unset CC CFLAGS && \
     target=$${CARGO_TARGET_DIR:-$(abs_builddir)/runtime/enr/base/engines/cargo} && \
     AWS_LC_SYS_NO_JITTER_ENTROPY=1 MAKEFLAGS= \
     $(CARGO) build --quiet --release --locked --offline --target-dir "$$target" \
+        $(addprefix --target=,$(CARGO_BUILD_TARGET)) \
         --manifest-path $(srcdir)/$(@D)/Cargo.toml && \
-    cp "$$target/release/$(@F)" $@
+    cp "$$target/$(CARGO_BUILD_TARGET)/release/$(@F)" $@
 runtime/enr/base/engines/libengines.a: $(engine_sources)
 	$(cargo_build)
 CLEANFILES += runtime/enr/base/engines/libengines.a

@@ -6,22 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 enum { PATH_BYTES = 4096 };
 
 /* ---- durability ---- */
-
-bool os_sync(int fd)
-{
-    return fsync(fd) == 0;
-}
-
-bool os_sync_data(int fd)
-{
-    return fdatasync(fd) == 0;
-}
 
 bool os_sync_path(const char *path)
 {
@@ -30,11 +19,6 @@ bool os_sync_path(const char *path)
     if (file >= 0)
         close(file);
     return good;
-}
-
-bool os_sync_file_system(int fd)
-{
-    return syncfs(fd) == 0;
 }
 
 /* ---- whole files ---- */
@@ -130,64 +114,27 @@ bool os_write_file(const char *path, const void *data, size_t len, unsigned mode
     return replace_file(path, data, len, mode, true) && os_sync_directory(path);
 }
 
-/* ---- large files ---- */
-
-bool os_preallocate(int fd, uint64_t size)
-{
-    return fallocate(fd, 0, 0, (off_t)size) == 0 || errno == EOPNOTSUPP;
-}
-
-void os_start_writeback(int fd, uint64_t offset, size_t len)
-{
-    sync_file_range(fd, (off_t)offset, (off_t)len, SYNC_FILE_RANGE_WRITE);
-}
-
-size_t os_copy_range(int from, int to, uint64_t offset, size_t len)
-{
-    off_t in = (off_t)offset, out = in;
-    ssize_t copied = copy_file_range(from, &in, to, &out, len, 0);
-    return copied > 0 ? (size_t)copied : 0;
-}
-
 /* ---- other ---- */
-
-static bool stamp_at(int directory, const char *path, int flags, os_FileStamp *stamp)
-{
-    struct statx info;
-    if (statx(directory, path, flags, STATX_INO | STATX_BTIME | STATX_CTIME, &info) != 0)
-        return false;
-    uint64_t born = info.stx_mask & STATX_BTIME
-                        ? (uint64_t)info.stx_btime.tv_sec * 1000000000 + info.stx_btime.tv_nsec
-                        : 0;
-    stamp->identity = info.stx_ino * UINT64_C(0x9e3779b97f4a7c15) ^ born;
-    stamp->changed_ms = (uint64_t)info.stx_ctime.tv_sec * 1000 + info.stx_ctime.tv_nsec / 1000000;
-    return true;
-}
-
-bool os_stamp_of_path(const char *path, os_FileStamp *stamp)
-{
-    return stamp_at(AT_FDCWD, path, 0, stamp);
-}
-
-bool os_stamp_of_file(int fd, os_FileStamp *stamp)
-{
-    return stamp_at(fd, "", AT_EMPTY_PATH, stamp);
-}
-
-bool os_has_same_mtime(const struct stat *one, const struct stat *other)
-{
-    return one->st_mtim.tv_sec == other->st_mtim.tv_sec &&
-           one->st_mtim.tv_nsec == other->st_mtim.tv_nsec;
-}
 
 ssize_t os_read(int fd, void *buffer, size_t size)
 {
-    return TEMP_FAILURE_RETRY(read(fd, buffer, size));
+    ssize_t len;
+    do
+        len = read(fd, buffer, size);
+    while (len < 0 && errno == EINTR);
+    return len;
 }
 
-int os_anonymous_file(void)
+const char *os_certificate_file(void)
 {
-    return memfd_create("enr", MFD_CLOEXEC);
+    static const char *const usual[] = {"/etc/ssl/certs/ca-certificates.crt", /* Debian, Arch */
+                                        "/etc/pki/tls/certs/ca-bundle.crt",   /* Fedora, Red Hat */
+                                        "/etc/ssl/ca-bundle.pem",             /* SUSE */
+                                        "/etc/ssl/cert.pem"};                 /* macOS, Alpine */
+    const char *chosen = getenv("SSL_CERT_FILE");
+    for (size_t i = 0; !(chosen && *chosen) && i < sizeof usual / sizeof *usual; i++)
+        chosen = access(usual[i], R_OK) == 0 ? usual[i] : NULL;
+    return chosen;
 }
 
 static void remove_at(int parent, const char *name, unsigned depth)

@@ -60,6 +60,9 @@ bool os_has_same_mtime(const struct stat *one, const struct stat *other);
 ssize_t os_read(int fd, void *buffer, size_t size);
 /* Opens a new file that has no path, and that no child process inherits. */
 int os_anonymous_file(void);
+/* Returns the file with the trusted certificate authorities: $SSL_CERT_FILE, or else the system's,
+   or NULL. A released program cannot know at build time where that is. */
+const char *os_certificate_file(void);
 
 /* Removes a file, or a directory with all that it contains, as far as possible. It follows no
    symbolic link below `path`, even if another user changes the tree meanwhile. */

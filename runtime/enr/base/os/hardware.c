@@ -1,6 +1,7 @@
 #include "enr/base/os/hardware.h"
 
 #include "enr/base/common/text.h"
+#include "enr/base/os/machine.h"
 
 #include <glob.h>
 #include <limits.h>
@@ -92,6 +93,7 @@ static void detect(uv_work_t *work)
     HardwareJob *job = work->data;
     Hardware *hardware = &job->hardware;
     struct statvfs disk;
+    char name[sizeof hardware->gpus->name];
     hardware->processors = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     hardware->ram_bytes = uv_get_total_memory();
     if (statvfs(job->directory, &disk) == 0)
@@ -104,6 +106,8 @@ static void detect(uv_work_t *work)
         pclose(output);
     }
     hardware_read_sysfs(hardware, "/sys/class/drm");
+    if (os_unified_gpu(name, sizeof name))
+        add_gpu(hardware, name, 0); /* its memory is already counted */
 }
 
 static void on_detected(uv_work_t *work, int status)

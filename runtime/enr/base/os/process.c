@@ -1,27 +1,23 @@
 #include "enr/base/os/process.h"
 
-#include "enr/base/common/bytes.h"
+#include "enr/base/os/files.h"
+#include "enr/base/os/sockets.h"
+#include "enr/base/os/system.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
-#include <inttypes.h>
-#include <linux/capability.h>
-#include <malloc.h>
 #include <poll.h>
-#include <signal.h>
+#include <pthread.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/signalfd.h>
-#include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
 
 enum { POLL_INTERVAL_MS = 10 };
 
@@ -54,29 +50,17 @@ void os_argv_free(char **argv)
     free(argv);
 }
 
-/* Libraries and the node's own parent leave descriptors open that may refer to private files. */
-static void close_descriptors_on_exec(void)
-{
-#ifdef SYS_close_range
-    enum { SET_CLOEXEC = 1 << 2 }; /* CLOSE_RANGE_CLOEXEC, since Linux 5.11 */
-    if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0u, SET_CLOEXEC) == 0)
-        return;
-#endif
-    for (int fd = STDERR_FILENO + 1, limit = getdtablesize(); fd < limit; fd++)
-        fcntl(fd, F_SETFD, FD_CLOEXEC);
-}
-
-/* The links lead through the descriptors, so the process needs no access to the files' directory.
- */
+/* On Linux the links lead through the descriptors, so the process needs no access to the files'
+   directory. */
 static bool link_files(const os_Sandbox *sandbox)
 {
     const os_Grants *grants = &sandbox->grants;
     int directory = open(sandbox->own_directory, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     bool ok = directory >= 0;
     for (size_t i = 0; ok && i < grants->file_count; i++) {
-        char target[32];
-        snprintf(target, sizeof target, "/proc/self/fd/%d", grants->files[i].fd);
-        ok = symlinkat(target, directory, grants->files[i].name) == 0;
+        char target[PATH_MAX];
+        ok = os_path_of_descriptor(grants->files[i].fd, target, sizeof target) &&
+             symlinkat(target, directory, grants->files[i].name) == 0;
     }
     if (directory >= 0)
         close(directory);
@@ -108,15 +92,18 @@ static Failure exec_child(char *const *command, const os_Sandbox *sandbox,
     for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
         if (inheritance->streams[fd] >= 0 && dup2(inheritance->streams[fd], fd) < 0)
             return (Failure){"redirect the standard streams", errno};
-    close_descriptors_on_exec();
+    /* Libraries and the node's own parent leave descriptors open that may refer to private files.
+     */
+    if (!os_close_range(STDERR_FILENO + 1, true))
+        for (int fd = STDERR_FILENO + 1, limit = getdtablesize(); fd < limit; fd++)
+            fcntl(fd, F_SETFD, FD_CLOEXEC);
     if (!keep_files(sandbox))
         return (Failure){NULL, errno};
     const char *step = os_sandbox_enter(sandbox);
     if (step)
         return (Failure){step, errno};
-    prctl(PR_SET_PDEATHSIG, SIGTERM); /* after the sandbox, because changing the user clears it */
-    if (getppid() == parent)
-        execvpe(command[0], command, inheritance->environment ? inheritance->environment : environ);
+    if (os_die_with_parent(parent, SIGTERM)) /* after the sandbox: changing the user undoes it */
+        os_exec(command, inheritance->environment ? inheritance->environment : environ);
     return (Failure){NULL, errno};
 }
 
@@ -156,17 +143,17 @@ static bool read_failure(pid_t pid, int fd, Failure *failure)
     while (poll(&(struct pollfd){fd, POLLIN, 0}, 1, POLL_INTERVAL_MS) <= 0)
         if (is_stopped(pid))
             return false;
-    return TEMP_FAILURE_RETRY(read(fd, failure, sizeof *failure)) > 0;
+    return os_read(fd, failure, sizeof *failure) > 0;
 }
 
-/* Uses fork directly, because uv_spawn can neither enter a sandbox nor set PR_SET_PDEATHSIG. */
+/* Uses fork directly, because uv_spawn can neither enter a sandbox nor call os_die_with_parent. */
 pid_t os_spawn(char *const *command, const os_Sandbox *sandbox, const os_Inheritance *inheritance,
                char error[OS_ERROR_BYTES])
 {
     assert(command[0]);
     Failure failure;
     int ends[2];
-    if ((sandbox->grants.file_count && !link_files(sandbox)) || pipe2(ends, O_CLOEXEC) != 0) {
+    if ((sandbox->grants.file_count && !link_files(sandbox)) || !os_pipe(ends)) {
         describe((Failure){NULL, errno}, command[0], error);
         return 0;
     }
@@ -188,37 +175,6 @@ pid_t os_spawn(char *const *command, const os_Sandbox *sandbox, const os_Inherit
     }
     describe(failure, command[0], error);
     return 0;
-}
-
-/* Reads utime and stime, fields 14 and 15 of /proc/PID/stat; see proc(5). */
-uint64_t os_cpu_time_ms(pid_t pid)
-{
-    char path[40], line[1000];
-    uint64_t user, system;
-    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-    FILE *file = fopen(path, "r");
-    size_t len = file ? fread(line, 1, sizeof line - 1, file) : 0;
-    if (file)
-        fclose(file);
-    line[len] = 0;
-    const char *rest = strrchr(line, ')'); /* the program's name may contain spaces */
-    if (!rest || sscanf(rest, ") %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64,
-                        &user, &system) != 2)
-        return 0;
-    return (user + system) * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
-}
-
-uint64_t os_resident_mb(pid_t pid)
-{
-    char path[40];
-    uint64_t pages;
-    snprintf(path, sizeof path, "/proc/%d/statm", (int)pid);
-    FILE *file = fopen(path, "re");
-    if (!file || fscanf(file, "%*u %" SCNu64, &pages) != 1)
-        pages = 0;
-    if (file)
-        fclose(file);
-    return pages * (uint64_t)sysconf(_SC_PAGESIZE) >> 20;
 }
 
 /* Returns how many of the children are still running. Children that have exited are not reaped,
@@ -266,26 +222,6 @@ size_t os_terminate(const pid_t *pids, size_t count, unsigned grace_ms)
 
 /* ---- the calling process ---- */
 
-bool os_die_with_parent(pid_t parent, int number)
-{
-    return prctl(PR_SET_PDEATHSIG, number) == 0 && getppid() == parent;
-}
-
-/* A container usually lacks CAP_DAC_READ_SEARCH, but has CAP_DAC_OVERRIDE. */
-bool os_become_user(uid_t user, gid_t group)
-{
-    struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
-    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{0}};
-    if (prctl(PR_SET_KEEPCAPS, 1) != 0 || setgroups(0, NULL) != 0 || setgid(group) != 0 ||
-        setuid(user) != 0 || syscall(SYS_capget, &header, sets) != 0)
-        return false;
-    uint32_t reading = sets[0].permitted & 1u << CAP_DAC_READ_SEARCH;
-    uint32_t kept = reading ? reading : sets[0].permitted & 1u << CAP_DAC_OVERRIDE;
-    memset(sets, 0, sizeof sets);
-    sets[0].permitted = sets[0].effective = kept;
-    return syscall(SYS_capset, &header, sets) == 0;
-}
-
 bool os_run(const char *const *argv, bool is_silent)
 {
     posix_spawn_file_actions_t actions;
@@ -300,14 +236,11 @@ bool os_run(const char *const *argv, bool is_silent)
     return !error && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-bool os_own_program(char path[PATH_MAX])
-{
-    return realpath("/proc/self/exe", path);
-}
-
 void os_exec_self(const char *const *argv)
 {
-    execv("/proc/self/exe", (char *const *)(uintptr_t)argv);
+    char program[PATH_MAX];
+    if (os_own_program(program))
+        execv(program, (char *const *)(uintptr_t)argv);
 }
 
 void os_trim_heap(void)
@@ -319,11 +252,43 @@ void os_trim_heap(void)
 
 void os_close_from(int lowest)
 {
-    closefrom(lowest);
+    if (!os_close_range(lowest, false))
+        for (int fd = lowest, limit = getdtablesize(); fd < limit; fd++)
+            close(fd);
+}
+
+typedef struct SignalWaiter {
+    sigset_t signals;
+    int pipe;
+} SignalWaiter;
+
+static void *await_signal(void *data)
+{
+    SignalWaiter waiter = *(SignalWaiter *)data;
+    int number;
+    free(data);
+    sigwait(&waiter.signals, &number);
+    close(waiter.pipe); /* the other end is readable from now on */
+    return NULL;
 }
 
 int os_signal_descriptor(const sigset_t *signals)
 {
+    int ends[2];
+    pthread_t thread;
+    if (!os_pipe(ends))
+        return -1;
+    SignalWaiter *waiter = node_alloc(1, sizeof *waiter);
+    *waiter = (SignalWaiter){*signals, ends[1]};
     sigprocmask(SIG_BLOCK, signals, NULL);
-    return signalfd(-1, signals, SFD_CLOEXEC);
+    int error = pthread_create(&thread, NULL, await_signal, waiter);
+    if (!error) {
+        pthread_detach(thread);
+        return ends[0];
+    }
+    free(waiter);
+    close(ends[0]);
+    close(ends[1]);
+    errno = error;
+    return -1;
 }

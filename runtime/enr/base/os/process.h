@@ -8,6 +8,11 @@
 #include <limits.h>
 #include <signal.h>
 #include <sys/types.h>
+#include <unistd.h>
+
+#ifndef __GLIBC__
+extern char **environ;
+#endif
 
 /* Returns a NULL-terminated copy of `command` followed by `arguments`. */
 char **os_argv_new(dol_List_String command, dol_List_String arguments);
@@ -21,8 +26,9 @@ typedef struct os_Inheritance {
     const os_Watchdog *watchdog; /* that is to watch the child, or NULL */
 } os_Inheritance;
 /* Starts `command`, a NULL-terminated argument vector, inside the sandbox. By default the child
-   inherits only standard output and standard error. It gets SIGTERM if this process dies. If the
-   program cannot be run, returns 0 and stores the cause and the remedy in `error`. */
+   inherits only standard output and standard error. See os_signals_orphans for its fate if this
+   process dies. If the program cannot be run, returns 0 and stores the cause and the remedy in
+   `error`. */
 pid_t os_spawn(char *const *command, const os_Sandbox *sandbox, const os_Inheritance *inheritance,
                char error[OS_ERROR_BYTES]);
 /* If the child has exited, kills the rest of its process group, stores its wait status and returns
@@ -45,16 +51,22 @@ bool os_run(const char *const *argv, bool is_silent);
 
 /* Stores the path of this program. Returns false and sets errno on failure. */
 bool os_own_program(char path[PATH_MAX]);
-/* Called in a new child: asks for `number` when `parent` dies. Returns false if it has died. */
+/* Whether a child of os_spawn gets SIGTERM when this process dies. If not, it needs a watchdog. */
+bool os_signals_orphans(void);
+/* Called in a new child: asks for the signal `number` when `parent` dies, if os_signals_orphans.
+   Returns false if it has died. */
 bool os_die_with_parent(pid_t parent, int number);
-/* Turns a process of root into one of another user, for good. It can still read every file, but
-   the programs that it starts cannot. Returns false and sets errno on failure. */
+/* Turns a process of root into one of another user, for good. On Linux it can still read
+   every file, but the programs that it starts cannot. Returns false and sets errno on failure. */
 bool os_become_user(uid_t user, gid_t group);
 /* Replaces the process with another run of its own program. Returns only on failure. */
 void os_exec_self(const char *const *argv);
 /* Returns freed memory to the kernel. After large buffers, glibc would keep tens of megabytes. */
 void os_trim_heap(void);
-/* Closes all descriptors from `lowest` upwards. */
+/* Returns a command that keeps the machine from sleeping while it runs, or NULL if there is none.
+ */
+const char *const *os_wake_lock_command(void);
+/* Closes all descriptors from `lowest` upwards. It is async-signal-safe. */
 void os_close_from(int lowest);
 /* Blocks the signals, and returns a descriptor that is readable once one of them has arrived. On
    failure, returns -1 and sets errno. */

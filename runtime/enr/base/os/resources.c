@@ -1,7 +1,8 @@
 #include "enr/base/os/resources.h"
 
+#include "enr/base/os/system.h"
+
 #include <dirent.h>
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/statvfs.h>
@@ -14,30 +15,18 @@ static double fraction(double free, double total)
     return total <= 0 || free <= 0 ? 0 : free >= total ? 1 : free / total;
 }
 
-static void read_memory(uint64_t *total_kib, uint64_t *available_kib)
-{
-    char line[200];
-    *total_kib = *available_kib = 0;
-    FILE *file = fopen("/proc/meminfo", "r");
-    while (file && fgets(line, sizeof line, file))
-        if (sscanf(line, "MemTotal: %" SCNu64, total_kib) != 1)
-            sscanf(line, "MemAvailable: %" SCNu64, available_kib);
-    if (file)
-        fclose(file);
-}
-
 static double free_memory(void)
 {
     uint64_t total, available;
-    read_memory(&total, &available);
+    os_read_memory(&total, &available);
     return fraction((double)available, (double)total);
 }
 
 uint64_t os_available_memory_bytes(void)
 {
     uint64_t total, available;
-    read_memory(&total, &available);
-    return available << 10;
+    os_read_memory(&total, &available);
+    return available;
 }
 
 /* Returns -1 if the device lacks the attribute. */
@@ -65,43 +54,6 @@ static void add_gpu(os_Gpus *gpus, double busy_percent, double used_mb, double t
                                                  total_mb > 0 ? fraction(free_mb, total_mb) : 1));
     gpus->free_mb = (uint64_t)fmax((double)gpus->free_mb, free_mb);
     gpus->total_mb = (uint64_t)fmax((double)gpus->total_mb, total_mb);
-}
-
-static bool has_value(const char *directory, const char *device, const char *name,
-                      const char *value)
-{
-    char path[PATH_MAX], line[32] = "";
-    snprintf(path, sizeof path, "%s/%s/%s", directory, device, name);
-    FILE *file = fopen(path, "re");
-    bool is_equal = file && fgets(line, sizeof line, file) && !strcmp(line, value);
-    if (file)
-        fclose(file);
-    return is_equal;
-}
-
-/* The battery of a mouse has the scope Device, and that of a server's UPS has the type UPS. */
-static bool find_battery(const char *directory, bool must_discharge)
-{
-    directory = directory ? directory : "/sys/class/power_supply";
-    DIR *supplies = opendir(directory);
-    bool found = false;
-    for (const struct dirent *one; !found && supplies && (one = readdir(supplies));)
-        found = has_value(directory, one->d_name, "type", "Battery\n") &&
-                !has_value(directory, one->d_name, "scope", "Device\n") &&
-                (!must_discharge || has_value(directory, one->d_name, "status", "Discharging\n"));
-    if (supplies)
-        closedir(supplies);
-    return found;
-}
-
-bool os_has_battery(const char *directory)
-{
-    return find_battery(directory, false);
-}
-
-bool os_is_on_battery(const char *directory)
-{
-    return find_battery(directory, true);
 }
 
 void os_read_gpus(os_Gpus *gpus, const char *directory)

@@ -2,6 +2,8 @@
 #ifndef ENR_OS_RESOURCES_H
 #define ENR_OS_RESOURCES_H
 
+#include "enr/base/os/machine.h"
+
 #include <node/entropy.h>
 
 #include <stdio.h>
@@ -41,10 +43,6 @@ typedef struct os_Resources {
 enr_core_ResourceGradient os_measure(os_Resources *resources, uv_loop_t *loop,
                                      const char *directory);
 
-/* Whether the machine can run on a battery. `directory` is like /sys/class/power_supply, or NULL.
- */
-bool os_has_battery(const char *directory);
-bool os_is_on_battery(const char *directory); /* the same, and it does so now */
 /* Both functions add GPUs to `gpus`. The first reads a directory such as /sys/class/drm, and the
    second the output of nvidia-smi for utilization.gpu, memory.used and memory.total. */
 void os_read_gpus(os_Gpus *gpus, const char *directory);

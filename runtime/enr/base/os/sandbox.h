@@ -59,10 +59,17 @@ typedef struct os_SandboxOptions {
     const char *data_directory, *key_file;
 } os_SandboxOptions;
 
+/* Whether this system can isolate a process at all. Only Linux can. */
+bool os_can_isolate(void);
+
 /* Looks up the user and the paths. On failure, returns false and stores the cause and the remedy in
    `error`. */
 bool os_sandbox_init(os_Sandbox *sandbox, const os_SandboxOptions *options,
                      char error[OS_ERROR_BYTES]);
+
+/* The part of os_sandbox_init that depends on the system. */
+bool os_prepare_isolation(os_Sandbox *sandbox, const os_SandboxOptions *options,
+                          char error[OS_ERROR_BYTES]);
 
 /* Stores the path of a program that is a name in PATH or a path. Returns false if there is none. */
 bool os_find_program(dol_String program, char path[PATH_MAX]);

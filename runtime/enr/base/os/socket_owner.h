@@ -1,5 +1,6 @@
 /* Which user is at the other end of a TCP connection within this machine. Both functions return
-   false if that end is elsewhere or is closed, and if the kernel lacks sock_diag(7). */
+   false if that end is elsewhere or is closed, and if Linux lacks sock_diag(7). On macOS
+   only root can find the sockets of another user. */
 #ifndef ENR_OS_SOCKET_OWNER_H
 #define ENR_OS_SOCKET_OWNER_H
 

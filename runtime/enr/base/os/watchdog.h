@@ -8,6 +8,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#define OS_NO_DEADLINE UINT64_MAX
+
 /* All zeros means that no watchdog runs. */
 typedef struct os_Watchdog {
     pid_t pid;

@@ -413,7 +413,7 @@ static int run_single(const Chaos *chaos)
 static int run_real(const Chaos *chaos)
 {
     int code = ENR_EXIT_OK;
-#ifdef ENR_NODE
+#ifdef ENR_MACHINES
     const Options *o = &chaos->options;
     const scenario_RealOptions options = {
         .nodes = (uint32_t)o->nodes, .regions = (uint32_t)o->regions, .history = o->history};
@@ -438,14 +438,15 @@ static int run_real(const Chaos *chaos)
     }
 #else
     (void)chaos;
-    code = enr_error("--real is not in this build; configure lists the missing libraries");
+    code = enr_error(
+        "--real is not in this build; it needs Linux, and the libraries that configure lists");
 #endif
     return code;
 }
 
 int cmd_chaos(int argc, char **argv)
 {
-#ifdef ENR_NODE
+#ifdef ENR_MACHINES
     kernel_World *world = argc == 1 ? kernel_attach() : NULL;
     if (world)
         return scenario_direct(world);

@@ -8,6 +8,7 @@ enr_SOURCES += \
     runtime/enr/dev/chaos/report_html.c \
     runtime/enr/dev/chaos/runner.c runtime/enr/dev/chaos/runner.h
 if NODE
+if !PORTABLE_OS
 enr_SOURCES += \
     runtime/enr/dev/chaos/files_real.c \
     runtime/enr/dev/chaos/forge.c runtime/enr/dev/chaos/forge.h \
@@ -25,4 +26,5 @@ enr_engine_SOURCES = runtime/enr/dev/chaos/engine.c runtime/enr/dev/chaos/engine
 enr_engine_CPPFLAGS = $(enr_cppflags)
 enr_engine_LDADD = $(sim_libs)
 enr_objects += $(enr_engine_OBJECTS)
+endif
 endif

@@ -377,13 +377,13 @@ bool scenario_run(const scenario_Info *scenario, uint64_t seed, const scenario_O
     if (scenario->needs_daemons && options->no_consensus)
         return enr_error("the scenario '%s' runs whole daemons, which need consensus",
                          scenario->name) == ENR_EXIT_OK;
-#if defined ENR_GATEWAY && defined ENR_SPIRITS
+#if defined ENR_MACHINES && defined ENR_SPIRITS
     if (scenario->needs_daemons)
         return scenario_run_daemons(scenario, seed, options, result);
 #endif
     if (scenario->needs_daemons)
-        return enr_error("the scenario '%s' is not in this build; configure lists the missing "
-                         "libraries",
+        return enr_error("the scenario '%s' is not in this build; it needs Linux, and the "
+                         "libraries that configure lists",
                          scenario->name) == ENR_EXIT_OK;
     Run run = {.checker = scenario->checker, .tracing = options->trace};
     *result = (scenario_Result){.seed = seed};

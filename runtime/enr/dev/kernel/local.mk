@@ -1,4 +1,5 @@
 if NODE
+if !PORTABLE_OS
 libnode_a_SOURCES += \
     runtime/enr/dev/kernel/disk.c \
     runtime/enr/dev/kernel/inner.h \
@@ -16,4 +17,5 @@ tests_harness_lab_simulate_SOURCES = tests/harness/lab/simulate.c
 tests_harness_lab_simulate_CPPFLAGS = $(enr_cppflags)
 tests_harness_lab_simulate_LDADD = $(node_libs)
 enr_objects += $(tests_harness_lab_simulate_OBJECTS)
+endif
 endif

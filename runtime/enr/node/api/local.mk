@@ -24,7 +24,7 @@ endif
 
 # Replaces the line "schemas": {} of the template with the `$defs` of the generated JSON Schema.
 enr.gen/node/openapi.json: runtime/enr/node/api/openapi.in.json enr.gen/stamp
-	$(AM_V_GEN)./dolc compile $(srcdir)/specs/node/api.dol $(srcdir)/specs/*/subsystem.dol \
+	$(AM_V_GEN)$(build_dolc) compile $(srcdir)/specs/node/api.dol $(srcdir)/specs/*/subsystem.dol \
 	    $(srcdir)/specs/spirits/status.dol $(srcdir)/specs/memory/api.dol \
 	    $(srcdir)/specs/scheduler/approvals.dol $(srcdir)/specs/scheduler/status.dol \
 	    $(srcdir)/specs/jobs/status.dol $(srcdir)/specs/jobs/record.dol \

@@ -1,5 +1,6 @@
 /* GET /v1/health, and the routes of `enr doctor`. */
 #include "enr/node/api/api_internal.h"
+#include "enr/base/os/wake.h"
 
 #include "enr/host/driver.h"
 #include "enr/platform/net/interfaces.h"
@@ -72,7 +73,10 @@ static void build_doctor(dol_Context *ctx, void *data)
     for (size_t i = 0; i < call->endpoints.count; i++)
         addresses[i] = dol_str(call->endpoints.list[i]);
     call->doctor.addresses = (dol_List_String){addresses, (uint32_t)call->endpoints.count, 0};
-    call->doctor.findings = api_findings(ctx, node);
+    host_Findings findings = {ctx, api_findings(ctx, node)};
+    if (os_is_lan_denied())
+        host_add_finding(&findings, "local_network_denied", OS_LAN_REMEDY, OS_LAN_PROBLEM);
+    call->doctor.findings = findings.list;
     call->doctor.advice = list_advice(ctx, node);
     call->doctor.peers =
         paths_subsystem_State_diagnoses(ctx, &core_state(node->mesh)->subsystems.paths,

@@ -113,10 +113,10 @@ static void on_incoming(uv_poll_t *poll, int status, int events)
             http_set_accepting(server, has_room && (errno == EAGAIN || errno == ECONNABORTED));
             break;
         }
-        if (getpeername(fd, (struct sockaddr *)&peer, &len) == 0)
-            MHD_add_connection(server->daemon, fd, (struct sockaddr *)&peer, len);
-        else
+        if (getpeername(fd, (struct sockaddr *)&peer, &len) != 0)
             close(fd);
+        else if (!server->https || (fd = http_relay_start(server, fd)) >= 0)
+            MHD_add_connection(server->daemon, fd, (struct sockaddr *)&peer, len);
     }
     http_run(server);
 }
@@ -138,7 +138,7 @@ static void set_listener(http_Server *server, unsigned slot, int fd)
     if (!listener)
         return;
     *listener = (http_Listener){.server = server, .fd = fd};
-    uv_poll_init(server->poll.loop, &listener->poll, fd);
+    uv_poll_init(server->loop, &listener->poll, fd);
     listener->poll.data = listener;
     uv_poll_start(&listener->poll, server->is_paused ? 0 : UV_READABLE, on_incoming);
 }

@@ -20,7 +20,7 @@ enum {
 
 /* ---- connections ---- */
 
-static int socket_of(struct MHD_Connection *mhd)
+int http_socket_of(struct MHD_Connection *mhd)
 {
     return MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
 }
@@ -52,6 +52,7 @@ static void on_connection(void *user, struct MHD_Connection *mhd, void **slot,
 {
     http_Server *server = user;
     if (event == MHD_CONNECTION_NOTIFY_CLOSED) {
+        http_unwatch(server, *slot);
         move_connection(*slot, NULL);
         free(*slot);
         server->connection_count--;
@@ -62,11 +63,12 @@ static void on_connection(void *user, struct MHD_Connection *mhd, void **slot,
     http_Connection *oldest = server->idle.first;
     if (++server->connection_count > server->options.max_connections / 10 * 9 && oldest) {
         move_connection(oldest, NULL);
-        shutdown(socket_of(oldest->mhd), SHUT_RDWR);
+        shutdown(http_socket_of(oldest->mhd), SHUT_RDWR);
     }
     http_Connection *connection = *slot = node_alloc(1, sizeof *connection);
     connection->mhd = mhd;
     move_connection(connection, &server->idle);
+    http_watch(server, connection);
 }
 
 /* ---- requests ---- */
@@ -77,7 +79,7 @@ static http_Request *new_request(http_Server *server, struct MHD_Connection *mhd
     http_Request *request = connection->request = node_alloc(1, sizeof *request);
     request->server = server;
     request->mhd = mhd;
-    request->arrived_ms = uv_now(server->poll.loop);
+    request->arrived_ms = uv_now(server->loop);
     return request;
 }
 
@@ -101,8 +103,11 @@ void http_set_client(http_Request *request, const char *name)
 bool http_client_user(const http_Request *request, uid_t *user)
 {
     http_Connection *connection = connection_of(request->mhd);
-    if (!connection->is_looked_up)
-        connection->has_user = os_client_user(socket_of(request->mhd), &connection->user);
+    if (!connection->is_looked_up) {
+        int fd = http_socket_of(request->mhd);
+        fd = request->server->https ? http_relay_client(request->server, fd) : fd;
+        connection->has_user = os_client_user(fd, &connection->user);
+    }
     connection->is_looked_up = true;
     *user = connection->user;
     return connection->has_user;
@@ -123,14 +128,12 @@ static void open_request(http_Request *request)
 static enum MHD_Result receive_body(http_Request *request, const char *data, size_t len)
 {
     http_Server *server = request->server;
-    if (uv_now(server->poll.loop) - request->arrived_ms >
-        server->options.timeout_s * UINT64_C(1000)) {
+    if (uv_now(server->loop) - request->arrived_ms > server->options.timeout_s * UINT64_C(1000)) {
         /* Write the response to the socket directly, because libmicrohttpd cannot respond while it
          * is still reading a body. */
         static const char response[] = "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"
                                        "Content-Length: 0\r\n\r\n";
-        if (!server->options.tls_key)
-            send(socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
+        send(http_socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
         return MHD_NO;
     }
     request->body_too_large |= request->body.len + len > request->max_body_bytes;
@@ -228,6 +231,7 @@ void http_run(http_Server *server)
 {
     MHD_UNSIGNED_LONG_LONG timeout_ms;
     MHD_run(server->daemon);
+    http_update_watchers(server);
     if (MHD_get_timeout(server->daemon, &timeout_ms) == MHD_YES && timeout_ms == 0)
         schedule_run(server);
 }
@@ -236,13 +240,6 @@ static void on_run_soon(uv_idle_t *idle)
 {
     uv_idle_stop(idle);
     http_run(idle->data);
-}
-
-static void on_readable(uv_poll_t *poll, int status, int events)
-{
-    (void)status;
-    (void)events;
-    http_run(poll->data);
 }
 
 void http_suspend(http_Request *request)
@@ -263,7 +260,7 @@ void http_resume(http_Request *request)
 
 static bool is_disconnected(const http_Request *request)
 {
-    return os_has_peer_closed(socket_of(request->mhd));
+    return os_has_peer_closed(http_socket_of(request->mhd));
 }
 
 /* Periodic timer. It is needed because libmicrohttpd does not watch suspended connections, and
@@ -284,22 +281,14 @@ static void on_tick(uv_timer_t *timer)
 static struct MHD_Daemon *start_daemon(http_Server *server)
 {
     const http_Options *options = &server->options;
-    const struct MHD_OptionItem tls[] = {
-        {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)options->tls_certificate},
-        {MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)options->tls_key},
-        {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)"NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"},
-        {MHD_OPTION_END, 0, NULL}};
-    struct MHD_Daemon *daemon = MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME |
-            (options->tls_key ? MHD_USE_TLS : 0),
-        0, NULL, NULL, on_request, server, MHD_OPTION_NOTIFY_COMPLETED, on_completed, server,
-        MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_CONNECTION_TIMEOUT,
-        options->timeout_s, MHD_OPTION_CONNECTION_LIMIT, options->max_connections,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_MEMORY_BYTES,
-        MHD_OPTION_CONNECTION_MEMORY_INCREMENT, (size_t)CONNECTION_MEMORY_BYTES / 4,
-        MHD_OPTION_ARRAY, options->tls_key ? tls : &tls[DOL_COUNT(tls) - 1], MHD_OPTION_END);
-    errno = options->tls_key ? EPROTO : errno;
-    return daemon;
+    return MHD_start_daemon(http_polling_flag | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME,
+                            0, NULL, NULL, on_request, server, MHD_OPTION_NOTIFY_COMPLETED,
+                            on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection,
+                            server, MHD_OPTION_CONNECTION_TIMEOUT, options->timeout_s,
+                            MHD_OPTION_CONNECTION_LIMIT, options->max_connections,
+                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_MEMORY_BYTES,
+                            MHD_OPTION_CONNECTION_MEMORY_INCREMENT,
+                            (size_t)CONNECTION_MEMORY_BYTES / 4, MHD_OPTION_END);
 }
 
 static void free_server(http_Server *server)
@@ -309,6 +298,7 @@ static void free_server(http_Server *server)
         free(table);
     }
     dol_context_free(server->json);
+    crypto_https_free(server->https);
     free(server);
 }
 
@@ -318,22 +308,25 @@ http_Server *http_start(uv_loop_t *loop, const http_Options *options)
     http_Server *server = node_alloc(1, sizeof *server);
     server->options = *options;
     server->json = dol_context_new(NULL);
-    server->daemon = server->json ? start_daemon(server) : NULL;
+    server->loop = loop;
+    if (options->tls_key &&
+        !(server->https = crypto_https_new(options->tls_certificate, options->tls_key)))
+        errno = EPROTO;
+    else if (server->json)
+        server->daemon = start_daemon(server);
     if (!server->daemon) {
         int error = errno;
         free_server(server);
         errno = error;
         return NULL;
     }
-    uv_poll_init(loop, &server->poll,
-                 MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd);
+    http_watch(server, NULL);
     uv_idle_init(loop, &server->run_soon);
     uv_timer_init(loop, &server->tick);
-    server->poll.data = server->run_soon.data = server->tick.data = server;
-    server->open_handles = 3;
+    server->run_soon.data = server->tick.data = server;
+    server->open_handles = 2;
     unsigned tick_ms =
         options->disconnect_check_ms ? options->disconnect_check_ms : DEFAULT_TICK_MS;
-    uv_poll_start(&server->poll, UV_READABLE, on_readable);
     uv_timer_start(&server->tick, on_tick, tick_ms, tick_ms);
     if (http_listen_first(server))
         return server;
@@ -360,7 +353,7 @@ void http_stop(http_Server *server)
     http_stop_accepting(server);
     if (server->options.socket_directory)
         http_unlink_socket(server->options.socket_directory);
-    uv_close((uv_handle_t *)&server->poll, on_handle_closed);
+    http_unwatch(server, NULL);
     uv_close((uv_handle_t *)&server->run_soon, on_handle_closed);
     uv_close((uv_handle_t *)&server->tick, on_handle_closed);
     /* MHD_stop_daemon requires that no connection is suspended. */
@@ -370,4 +363,5 @@ void http_stop(http_Server *server)
             http_abort(c->request);
     MHD_run(server->daemon);
     MHD_stop_daemon(server->daemon);
+    http_relays_stop(server);
 }

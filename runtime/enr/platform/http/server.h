@@ -80,6 +80,9 @@ typedef struct http_Options {
 /* Starts listening. Returns NULL and sets errno on failure; EADDRINUSE means that another
    server is listening there, and EPROTO that the certificate or its key is invalid. */
 http_Server *http_start(uv_loop_t *loop, const http_Options *options);
+/* Returns the limit below which the descriptors of connections must stay. */
+unsigned http_max_descriptors(void);
+enum { HTTP_TLS_DESCRIPTORS = 3 }; /* that one connection with TLS needs */
 enum { HTTP_MAX_LISTENERS = 3 };
 /* Replaces one of the server's addresses. That of the options is in slot 0. An address of all zeros
    only closes the slot. On failure, returns false and sets errno, and the slot is closed. */

@@ -4,6 +4,8 @@
 
 #include "enr/platform/http/server.h"
 
+#include "enr/base/crypto/crypto.h"
+
 #include <microhttpd.h>
 
 typedef struct http_RouteTable {
@@ -14,6 +16,9 @@ typedef struct http_RouteTable {
     size_t max_body_bytes; /* or 0 for the server's limit */
 } http_RouteTable;
 
+typedef struct http_Relay http_Relay;
+typedef struct http_Watcher http_Watcher;
+
 typedef struct http_Connection {
     struct http_Connection *previous, *next;
     struct MHD_Connection *mhd;
@@ -21,6 +26,7 @@ typedef struct http_Connection {
     http_Request *request;            /* NULL while the connection is idle */
     bool is_looked_up, has_user;      /* see http_client_user */
     uid_t user;
+    http_Watcher *watcher; /* or NULL */
 } http_Connection;
 
 typedef struct http_ConnectionList {
@@ -32,7 +38,10 @@ typedef struct http_Listener http_Listener;
 struct http_Server {
     http_Options options;
     struct MHD_Daemon *daemon;
-    uv_poll_t poll;
+    uv_loop_t *loop;
+    http_Watcher *watcher; /* or NULL */
+    CryptoHttps *https;    /* or NULL */
+    http_Relay *relays;
     /* Schedules another run of libmicrohttpd when it has pending work that no socket event would
        trigger. */
     uv_idle_t run_soon;
@@ -80,6 +89,25 @@ struct http_Request {
     void *sent_data;
 };
 
+/* ---- watch_epoll.c or watch_select.c: calls http_run when libmicrohttpd has input ---- */
+
+extern const unsigned http_polling_flag; /* for MHD_start_daemon */
+/* `connection` is NULL for the server itself. These are called when it starts and ends. */
+void http_watch(http_Server *server, http_Connection *connection);
+void http_unwatch(http_Server *server, http_Connection *connection);
+void http_update_watchers(http_Server *server); /* after libmicrohttpd has run */
+
+/* ---- tls.c ---- */
+
+/* Takes over a client's socket. Returns a socket that carries the plaintext, or -1. */
+int http_relay_start(http_Server *server, int client);
+/* Returns the client's socket, given one from http_relay_start; or -1 if the client has left. */
+int http_relay_client(const http_Server *server, int plain);
+void http_relays_stop(http_Server *server);
+
+/* ---- other ---- */
+
+int http_socket_of(struct MHD_Connection *mhd);
 /* Listens where the options say. Returns false and sets errno on failure. */
 bool http_listen_first(http_Server *server);
 void http_set_accepting(http_Server *server, bool is_on);

@@ -1,5 +1,7 @@
 #include "enr/platform/net/nats.h"
 
+#include "util/load.h"
+
 #include <nats/nats.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +15,24 @@ enum {
     SUBJECT_BYTES = 100
 };
 
+/* clang-format off */
+#define NATS_FUNCTIONS(F) \
+    F(Connection_Connect) F(Connection_Destroy) F(Connection_FlushTimeout) F(Connection_Publish) \
+    F(Connection_Subscribe) F(Msg_Destroy) F(Msg_GetData) F(Msg_GetDataLength) F(Options_Create) \
+    F(Options_Destroy) F(Options_SetMaxReconnect) F(Options_SetReconnectWait) \
+    F(Options_SetRetryOnFailedConnect) F(Options_SetSendAsap) F(Options_SetURL) F(Status_GetText) \
+    F(Subscription_Destroy) F(Subscription_SetOnCompleteCB)
+/* clang-format on */
+
+typedef struct Nats {
+#define F(name) __typeof__(nats##name) *name;
+    NATS_FUNCTIONS(F)
+#undef F
+} Nats;
+
 struct node_Bus {
+    Nats nats;
+    bool is_loaded;
     natsConnection *connection;
     natsSubscription *subscription;
     char network[SUBJECT_BYTES - NODE_ID - 10], me[NODE_ID + 1];
@@ -31,7 +50,7 @@ static void on_message(natsConnection *connection, natsSubscription *subscriptio
                        void *closure)
 {
     node_Bus *bus = closure;
-    size_t len = (size_t)natsMsg_GetDataLength(message);
+    size_t len = (size_t)bus->nats.Msg_GetDataLength(message);
     uint8_t size[4];
     (void)connection;
     (void)subscription;
@@ -39,11 +58,11 @@ static void on_message(natsConnection *connection, natsSubscription *subscriptio
     if (len >= HEADER_BYTES && bus->waiting.len < MAX_QUEUED_BYTES) {
         node_store_le(size, len, 4);
         node_bytes_append(&bus->waiting, size, 4);
-        node_bytes_append(&bus->waiting, natsMsg_GetData(message), len);
+        node_bytes_append(&bus->waiting, bus->nats.Msg_GetData(message), len);
     }
     uv_mutex_unlock(&bus->lock);
     uv_async_send(&bus->arrived);
-    natsMsg_Destroy(message);
+    bus->nats.Msg_Destroy(message);
 }
 
 /* Runs in the same thread, after the last call of on_message. */
@@ -93,27 +112,48 @@ static natsStatus connect_to(node_Bus *bus, const char *server)
     natsOptions *options = NULL;
     char subject[SUBJECT_BYTES];
     subject_of(bus, bus->me, subject);
-    natsStatus status = natsOptions_Create(&options);
+    natsStatus status = bus->nats.Options_Create(&options);
     if (status == NATS_OK)
-        status = natsOptions_SetURL(options, server);
+        status = bus->nats.Options_SetURL(options, server);
     if (status == NATS_OK)
-        status = natsOptions_SetMaxReconnect(options, -1);
+        status = bus->nats.Options_SetMaxReconnect(options, -1);
     if (status == NATS_OK)
-        status = natsOptions_SetReconnectWait(options, 250);
+        status = bus->nats.Options_SetReconnectWait(options, 250);
     if (status == NATS_OK)
-        status = natsOptions_SetSendAsap(options, true);
+        status = bus->nats.Options_SetSendAsap(options, true);
     if (status == NATS_OK)
-        status = natsOptions_SetRetryOnFailedConnect(options, true, on_connected, NULL);
+        status = bus->nats.Options_SetRetryOnFailedConnect(options, true, on_connected, NULL);
     if (status == NATS_OK)
-        status = natsConnection_Connect(&bus->connection, options);
+        status = bus->nats.Connection_Connect(&bus->connection, options);
     if (status == NATS_OK || status == NATS_NOT_YET_CONNECTED)
-        status =
-            natsConnection_Subscribe(&bus->subscription, bus->connection, subject, on_message, bus);
+        status = bus->nats.Connection_Subscribe(&bus->subscription, bus->connection, subject,
+                                                on_message, bus);
     if (status == NATS_OK)
-        status = natsSubscription_SetOnCompleteCB(bus->subscription, on_complete, bus);
+        status = bus->nats.Subscription_SetOnCompleteCB(bus->subscription, on_complete, bus);
     bus->is_delivering = status == NATS_OK;
-    natsOptions_Destroy(options);
+    bus->nats.Options_Destroy(options);
     return status;
+}
+
+/* The library's name changes with each minor version, although these functions do not. It stays
+   loaded, because its threads outlive the bus. */
+static bool load_nats(Nats *nats)
+{
+    enum { OLDEST_MINOR = 4, NEWEST_MINOR = 30 };
+    static const LoadFunction functions[] = {
+#define F(name) LOAD_FUNCTION(nats##name, Nats, name),
+        NATS_FUNCTIONS(F)
+#undef F
+    };
+    for (int minor = NEWEST_MINOR; minor >= OLDEST_MINOR; minor--) {
+        char name[32];
+        const char *why;
+        snprintf(name, sizeof name, "libnats.so.3.%d", minor);
+        if (load_library((const char *[]){name, NULL}, functions,
+                         sizeof functions / sizeof *functions, nats, true, &why))
+            return true;
+    }
+    return false;
 }
 
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
@@ -128,21 +168,24 @@ node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network
     uv_sem_init(&bus->delivered, 0);
     uv_async_init(loop, &bus->arrived, on_arrived);
     bus->arrived.data = bus;
+    *why = "the library libnats is not installed";
+    if (!(bus->is_loaded = load_nats(&bus->nats)))
+        return bus;
     natsStatus status = connect_to(bus, server);
-    *why = status == NATS_OK ? NULL : natsStatus_GetText(status);
+    *why = status == NATS_OK ? NULL : bus->nats.Status_GetText(status);
     return bus;
 }
 
 void node_bus_close(node_Bus *bus)
 {
-    if (!bus)
+    if (!bus || !bus->is_loaded)
         return;
     if (bus->connection)
-        natsConnection_FlushTimeout(bus->connection, 1000);
-    natsSubscription_Destroy(bus->subscription);
+        bus->nats.Connection_FlushTimeout(bus->connection, 1000);
+    bus->nats.Subscription_Destroy(bus->subscription);
     if (bus->is_delivering)
         uv_sem_wait(&bus->delivered);
-    natsConnection_Destroy(bus->connection);
+    bus->nats.Connection_Destroy(bus->connection);
     bus->is_delivering = false;
     bus->subscription = NULL;
     bus->connection = NULL;
@@ -178,7 +221,8 @@ void node_bus_send(node_Bus *bus, node_BusMessageType type, const char *to, uint
         node_bytes_append(&message, number, sizeof number);
         node_bytes_append(&message, from, chunk);
         /* Errors are ignored: the protocols above this transport tolerate loss. */
-        (void)natsConnection_Publish(bus->connection, subject, message.data, (int)message.len);
+        (void)bus->nats.Connection_Publish(bus->connection, subject, message.data,
+                                           (int)message.len);
         node_bytes_free(&message);
         from += chunk;
         len -= chunk;

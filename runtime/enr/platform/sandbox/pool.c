@@ -1,5 +1,6 @@
 #include "enr/platform/sandbox/pool.h"
 
+#include "enr/base/os/sandbox.h"
 #include "enr/base/os/sockets.h"
 
 #include <errno.h>
@@ -162,7 +163,7 @@ static sandbox_Worker *start(sandbox_Pool *pool, const sandbox_Package *package)
     sandbox_Worker *worker = node_alloc(1, sizeof *worker);
     *worker = (sandbox_Worker){
         .pool = pool, .package = package->name, .fd = -1, .started_ms = uv_now(pool->loop)};
-    int ends[2], error = os_socket_pair(ends) ? 0 : errno;
+    int ends[2], error = !os_can_isolate() ? ENOTSUP : os_socket_pair(ends) ? 0 : errno;
     if (!error) {
         error = spawn(ends[1], &worker->pid);
         close(ends[1]);
@@ -171,8 +172,8 @@ static sandbox_Worker *start(sandbox_Pool *pool, const sandbox_Package *package)
     }
     if (error) {
         worker->pid = 0;
-        snprintf(worker->why, sizeof worker->why,
-                 "cannot start enr-worker, which belongs in the directory of enr: %s",
+        snprintf(worker->why, sizeof worker->why, "cannot start enr-worker, which %s: %s",
+                 os_can_isolate() ? "belongs in the directory of enr" : "needs Linux",
                  strerror(error));
         pool->wake(pool->user);
     }

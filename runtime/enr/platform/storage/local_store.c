@@ -21,6 +21,7 @@ struct node_LocalStore {
 
 static const char schema[] = "PRAGMA busy_timeout = 200;"
                              "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+                             "PRAGMA fullfsync = ON;" /* for macOS; see os_sync */
                              "CREATE TABLE IF NOT EXISTS entries (space TEXT, key TEXT, value BLOB,"
                              " PRIMARY KEY (space, key))";
 

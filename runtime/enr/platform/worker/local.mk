@@ -6,7 +6,7 @@ EXTRA_DIST += $(interpreter_sources)
 confined_cflags = $(filter-out -fsanitize%,$(AM_CFLAGS))
 confined_ldflags = $(filter-out -fsanitize%,$(DOLC_LDFLAGS))
 
-if SPIRITS
+if WORKER
 bin_PROGRAMS += enr-worker
 enr_worker_SOURCES = \
     runtime/enr/base/common/bytes.c \
@@ -14,7 +14,7 @@ enr_worker_SOURCES = \
     runtime/util/utf8.c runtime/util/vec.c \
     runtime/enr/base/common/span.c \
     runtime/enr/platform/sandbox/frame.c \
-    runtime/enr/base/os/confine.c runtime/enr/base/os/confine.h \
+    runtime/enr/base/os/linux/confine.c runtime/enr/base/os/confine.h \
     runtime/enr/platform/worker/engine.h \
     runtime/enr/platform/worker/inner.h \
     runtime/enr/platform/worker/load.c \
@@ -28,7 +28,7 @@ EXTRA_enr_DEPENDENCIES = enr-worker$(EXEEXT)
 
 test_helpers += tests/runtime/enr/spirits/escape
 tests_runtime_enr_spirits_escape_SOURCES = tests/runtime/enr/spirits/escape.c \
-    runtime/enr/base/os/confine.c
+    runtime/enr/base/os/linux/confine.c
 tests_runtime_enr_spirits_escape_CPPFLAGS = $(enr_cppflags)
 tests_runtime_enr_spirits_escape_CFLAGS = $(confined_cflags)
 tests_runtime_enr_spirits_escape_LDFLAGS = $(confined_ldflags)

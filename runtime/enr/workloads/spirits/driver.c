@@ -1,6 +1,8 @@
 /* Spirits as a subsystem of the node, and helpers shared by its files. */
 #include "enr/workloads/spirits/inner.h"
 
+#include "enr/base/os/sandbox.h"
+
 #include <node/api.h>
 
 enum {
@@ -160,10 +162,11 @@ static void configure(Spirits *spirits)
     randombytes_buf(&seed, sizeof seed);
     if (!spirits_load(spirits, spending_key, &spirits_budget_Spending_type, &spending))
         spending = (spirits_budget_Spending){0};
-    spirits_submit(spirits, CALL(Configure,
-                                 {config->max_runs, config->share, config->price_per_billion_fuel,
-                                  config->credits_per_day_for_others},
-                                 spending, seed));
+    spirits_submit(spirits,
+                   CALL(Configure,
+                        {os_can_isolate() ? config->max_runs : 0, config->share,
+                         config->price_per_billion_fuel, config->credits_per_day_for_others},
+                        spending, seed));
 }
 
 static bool start(void *state, Host *host)

@@ -23,7 +23,7 @@ git config --global init.defaultBranch main
 cd "$scratch/hooks" || exit 2 # what dolc's repository is for pre-commit
 git init -q
 cp "$srcdir/.pre-commit-hooks.yaml" .
-git add -A && git commit -qm hooks && git tag v0.1.0
+git add -A && git commit -qm hooks && git tag v0.2.0
 
 cd "$scratch/work" || exit 2
 git init -q

@@ -6,7 +6,7 @@ cd "$scratch" || exit 2
 grep -q 'define HAVE_BINARYEN' "$builddir/config.h" || { echo "no WASM target"; exit 77; }
 echo 'fun twice(n: UInt64) -> UInt64 { n * 2 }' >twice.dol
 remedy=$srcdir/tests/compiler/emit/wasm/versions_remedy.err
-used=$(grep -o 'F([A-Z][A-Za-z0-9]*)' "$srcdir/compiler/emit/wasm/binaryen.h" | sed 's/F(//; s/)//')
+used=$(grep -o 'F([A-Z][A-Za-z0-9]*)' "$srcdir/compiler/emit/wasm/binaryen.h" | sed 's/F(//; s/)//' | sort -u)
 
 # refused NAME REASON FUNCTION...: the library also has every function that dolc uses.
 refused() {
@@ -23,5 +23,5 @@ refused() {
     fi
 }
 refused "version 106 is refused" 'not supported' RefIs
-refused "version 110 is refused" 'too new' FeatureExtendedConst RefIs FeatureStrings
-refused "version 120 is refused" 'too new' FeatureExtendedConst FeatureStrings
+refused "version 110 is refused" 'not supported' FeatureExtendedConst RefIs FeatureStrings
+refused "version 117 is refused" 'not supported' FeatureExtendedConst FeatureStrings

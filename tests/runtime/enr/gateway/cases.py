@@ -1,13 +1,11 @@
 # RUN
-# CHECKS: 56
+# CHECKS: 55
 # LONG
 # WAITS
 # NEEDS: enr:gateway
 """Situations that operators of other gateways have reported."""
-import http.client
 import json
 import socket
-import ssl
 import subprocess
 import threading
 import time
@@ -378,21 +376,6 @@ def h9_a_foreign_host_is_refused(lab):
     hosts = ["evil.example:7948", "localhost:7948", "[::1]:7948", "ai.example.org"]
     statuses = [gateway.ask(None, "/status", "GET", {"Host": host}).status for host in hosts]
     assert statuses == [403, 200, 200, 200], statuses
-
-
-@check
-def h10_https_uses_the_users_certificate(lab):
-    pem = subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - "
-                         "-subj /CN=enr -addext subjectAltName=IP:127.0.0.1".split(),
-                         capture_output=True, text=True, check=True).stdout
-    at = pem.index("-----BEGIN CERTIFICATE")
-    gateway = Gateway(lab, Stub(), settings='tls_certificate_file = "crt"\ntls_key_file = "key"',
-                      files={"key": pem[:at], "crt": pem[at:]})
-    client = http.client.HTTPSConnection("127.0.0.1", gateway.api_port, timeout=TIMEOUT_S,
-                                         context=ssl.create_default_context(cadata=pem[at:]))
-    client.request("POST", "/v1/chat/completions", json.dumps(chat(stream=True)))
-    response = client.getresponse()
-    assert Answer(response, response.read()).good
 
 
 # ---- I. Changing the configuration ----

@@ -2,6 +2,7 @@
 //!
 //! Safety: callers must follow the rules of crypto.h. Pointers must be valid for the given sizes.
 mod digest;
+mod https;
 mod pake;
 mod signatures;
 mod tls;

@@ -149,6 +149,7 @@ fn connect(options: &Options, protocols: Vec<Vec<u8>>) -> Result<Connection, Err
 
 pub struct Tls {
     connection: Connection,
+    needs_protocol: bool,
     /// Plaintext that the caller has not fetched yet.
     received: Vec<u8>,
     /// The buffers that `crypto_tls_input` and `crypto_tls_output` have last returned.
@@ -159,12 +160,22 @@ pub struct Tls {
 }
 
 impl Tls {
+    pub fn new(mut connection: Connection, needs_protocol: bool) -> Box<Tls> {
+        connection.set_buffer_limit(None);
+        let (received, input, output, error) = Default::default();
+        Box::new(Tls { connection, needs_protocol, received, input, output, error })
+    }
+
+    fn lacks_protocol(&self) -> bool {
+        self.needs_protocol && self.connection.alpn_protocol().is_none()
+    }
+
     fn receive(&mut self, mut data: &[u8]) -> Result<(), String> {
         while !data.is_empty() {
             let read = self.connection.read_tls(&mut data).map_err(|e| e.to_string())?;
             self.connection.process_new_packets().map_err(|e| e.to_string())?;
             // rustls rejects a client whose protocols do not match, but not one that offers none.
-            if !self.connection.is_handshaking() && self.connection.alpn_protocol().is_none() {
+            if !self.connection.is_handshaking() && self.lacks_protocol() {
                 return Err("the peer has not negotiated a protocol".into());
             }
             match self.connection.reader().read_to_end(&mut self.received) {
@@ -190,10 +201,7 @@ impl Tls {
 #[no_mangle]
 unsafe extern "C" fn crypto_tls_new(options: &Options) -> Option<Box<Tls>> {
     let names = CStr::from_ptr(options.protocols).to_bytes().split(|&byte| byte == b' ');
-    let mut connection = connect(options, names.map(<[u8]>::to_vec).collect()).ok()?;
-    connection.set_buffer_limit(None);
-    let (received, input, output, error) = Default::default();
-    Some(Box::new(Tls { connection, received, input, output, error }))
+    Some(Tls::new(connect(options, names.map(<[u8]>::to_vec).collect()).ok()?, true))
 }
 
 #[no_mangle]
@@ -233,7 +241,7 @@ extern "C" fn crypto_tls_input(tls: &mut Tls, size: &mut usize) -> *const u8 {
 
 #[no_mangle]
 extern "C" fn crypto_tls_is_established(tls: &Tls) -> bool {
-    !tls.connection.is_handshaking() && tls.connection.alpn_protocol().is_some()
+    !tls.connection.is_handshaking() && !tls.lacks_protocol()
 }
 
 #[no_mangle]

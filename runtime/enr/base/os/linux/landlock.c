@@ -1,6 +1,6 @@
 /* Limits the files and the TCP ports of a process; see landlock(7). The constants are defined here,
    because the kernel may be newer than the headers. */
-#include "enr/base/os/sandbox_steps.h"
+#include "enr/base/os/linux/sandbox_steps.h"
 
 #include <fcntl.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /* Refuses the system calls that would get around Landlock, or that expose much of the kernel. */
-#include "enr/base/os/sandbox_steps.h"
-#include "enr/base/os/seccomp.h"
+#include "enr/base/os/linux/sandbox_steps.h"
+#include "enr/base/os/linux/seccomp.h"
 
 #include <errno.h>
 #include <linux/netlink.h>

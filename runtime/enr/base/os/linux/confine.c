@@ -2,7 +2,7 @@
    key. See seccomp(2). */
 #include "enr/base/os/confine.h"
 
-#include "enr/base/os/seccomp.h"
+#include "enr/base/os/linux/seccomp.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -38,7 +38,9 @@ bool os_confine(void)
         ALLOW(brk),      ALLOW(munmap),         ALLOW(mremap), ALLOW(getrandom),  ALLOW(exit_group),
         REFUSE(madvise), REQUIRE(SYS_mmap),     LOAD(args[2]), FORBID(PROT_EXEC), RETURN(ALLOW)};
     const struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
-    closefrom(STDERR_FILENO + 1);
+    if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0u, 0) != 0) /* since Linux 5.9 */
+        for (int fd = STDERR_FILENO + 1, count = getdtablesize(); fd < count; fd++)
+            close(fd);
     /* systemd's @system-service allows prctl, but not the system call seccomp. */
     return limit(RLIMIT_AS, ADDRESS_SPACE_BYTES) && limit(RLIMIT_CPU, CPU_SECONDS) &&
            limit(RLIMIT_CORE, 0) && !prctl(PR_SET_PDEATHSIG, SIGKILL) &&

@@ -1,2 +1,0 @@
-/* WASI has no signals. */
-#define signal(number, handler) ((void)0)

@@ -1,0 +1,108 @@
+# RUN
+# CHECKS: 14
+# SLOW
+# NEEDS: wine wineserver
+"""The Windows dolc under Wine: the compiler's golden tests, and what is special about Windows."""
+import concurrent.futures
+import os
+import re
+import shlex
+import subprocess
+import sys
+
+sys.path[:0] = [".", "harness/runner"]
+import catalog
+from lab import run, scenario, until
+from release.common import LONG_S, SOURCE, require_release, unpack
+
+TESTS = SOURCE / "tests/compiler"
+GOLDENS = {"check": ["data", "messages", "newcomers", "sema", "syntax"], "run": ["run"], "test": ["testing"],
+           "prove": ["prove"], "fmt": ["fmt"], "lsp": ["lsp"]}
+SIMPLE = re.compile(r"dolc (check|test|prove)( [-\w]+| '')* %s")
+
+
+def install_programs():
+    """The scripts of some tests would also try other targets, if they had them."""
+    exe = unpack("dolc", "windows-x86_64", lab.directory) / "dolc.exe"
+    scripts = {"dolc": f'[ "$1" != lsp ] || exec python3 {SOURCE}/tests/release/wine_lsp.py {exe} "$@"\nexec wine {exe} "$@"',
+               "have": "exit 1", "skipping": "exit 0"}
+    lab.path("bin").mkdir()
+    for name, text in scripts.items():
+        lab.path(f"bin/{name}").write_text(f"#!/bin/sh\n{text}\n")
+        lab.path(f"bin/{name}").chmod(0o755)
+    os.environ.update(PATH=f"{lab.path('bin')}:{os.environ['PATH']}", WINEPREFIX=str(lab.path("wine")), WINEDEBUG="-all",
+                      builddir=lab.directory)
+    lab.path("wine").mkdir()
+    subprocess.run(["sh", "-c", "wineserver --persistent && wine wineboot"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    lab.cleanups.append(lambda: run("wineserver", "--kill"))
+
+
+def goldens(*directories):
+    """Wine cannot run this machine's z3 or C compiler."""
+    tests = (catalog.read(path) for name in directories for path in sorted((TESTS / name).rglob("*")) if path.suffix in (".dol", ".sh"))
+    return [test for test in tests if test and test.kind is catalog.Kind.GOLDEN and "SLOW" not in test.flags
+            and set(test.needs) <= {"python3"}]
+
+
+def differs(test, path=None, shown=None):
+    """Returns a description of the failure, or None. dolc is to print `shown` for `path`."""
+    own, scratch = test.name.removeprefix("compiler/"), lab.path(test.name.replace("/", "-"))
+    values = {"%s": path or own, "%b": own.rpartition(".")[0], "%t": str(scratch)}
+    script = re.sub("%[sbt]", lambda found: shlex.quote(values[found[0]]), "\n".join(test.commands))
+    done = subprocess.run(["sh", "-uc", script], cwd=TESTS, capture_output=True, stdin=subprocess.DEVNULL, timeout=LONG_S)
+    for suffix, output in ((".out", done.stdout), (".err", done.stderr)):
+        golden = test.path.with_suffix(suffix)
+        output = output.replace(bytes(scratch), b"%t").replace((shown or own).encode(), own.encode())
+        if output != (golden.read_bytes() if golden.exists() else b""):
+            return f"{test.name}{suffix}: {output[:1500].decode(errors='replace')}"
+    return None if done.returncode == test.exit_code else f"{test.name}: status {done.returncode}"
+
+
+def differs_on_drive_c(test):
+    """With a lower-case drive letter, backslashes, a space, a letter outside ASCII, and CRLF."""
+    copy = lab.path("wine/drive_c/my prüfung") / test.name
+    copy.parent.mkdir(parents=True, exist_ok=True)
+    copy.write_bytes(test.path.read_bytes().replace(b"\r\n", b"\n").replace(b"\n", b"\r\n"))
+    return differs(test, f"c:/my prüfung/{test.name}".replace("/", "\\"), f"C:/my prüfung/{test.name}")
+
+
+def all_pass(tests, judge):
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        failures = list(filter(None, pool.map(judge, tests)))
+    print(f"{len(tests) - len(failures)} of {len(tests)} golden tests pass", *failures, sep="\n", file=sys.stderr)
+    return tests and not failures
+
+
+def dolc(*arguments):
+    return run("dolc", *arguments, cwd=project)
+
+
+require_release()
+with scenario() as lab:
+    install_programs()
+    for command, directories in GOLDENS.items():
+        print("ok" if all_pass(goldens(*directories), differs) else "not ok", "the golden tests of", command, flush=True)
+    simple = [test for test in goldens("messages", "testing", "prove") if len(test.commands) == 1 and SIMPLE.fullmatch(test.commands[0])]
+    print("ok" if all_pass(simple, differs_on_drive_c) else "not ok", "they pass with a drive letter, backslashes and CRLF")
+
+    (project := lab.path("wine/drive_c/shop/src/deep")).mkdir(parents=True)
+    (project / "../../dol.toml").write_text('[project]\r\nname = "shop"\r\nsources = ["src\\\\deep"]\r\n')
+    (source := project / "order.dol").write_bytes(b"gene Order {\r\n  has price: UInt64 where price > 0\r\n}\r\n")
+    lab.verify("the project above is found", dolc("check").succeeds())
+    lab.verify("fmt replaces a file, and keeps CRLF", dolc("fmt", r"C:\shop").succeeds()
+               and source.read_bytes() == b"gene Order {\r\n    has price: UInt64 where price > 0\r\n}\r\n")
+    for name, price in (("a1", 1), ("a2", 0), ("b", 0)):
+        (project / f"{name}.json").write_text(f'{{"price": {price}}}\r\n')
+    result = dolc("check", "*.dol", "--data", r"C:\shop\*\deep\a[0-9].json", "--as", "order.Order")
+    lab.verify("patterns are expanded", result.exits(1, "C:/shop/src/deep/a2.json") and not result.says("b.json"))
+    lab.verify("SARIF has a file URI", dolc("check", r"C:\shop", "--format", "sarif", "--data", r"c:\shop\src\deep\b.json",
+                                           "--as", "order.Order").says('"file:///C:/shop/src/deep/b.json"'))
+    linux = unpack("dolc", "linux-x86_64", lab.directory) / "dolc"
+    run(linux, "order.dol", "--target", "wasm", "-o", lab.path("linux"), cwd=project)
+    lab.verify("it writes the same WebAssembly as on Linux", dolc("order.dol", "--target", "wasm", "-o", r"C:\new\out").succeeds()
+               and lab.path("wine/drive_c/new/out/order.wasm").read_bytes() == lab.path("linux/order.wasm").read_bytes())
+    lab.verify("a directory is no data file", dolc("check", "--data", r"C:\new", "--data-format", "json", "--as", "order.Order").fails("directory"))
+    watcher = lab.spawn("dolc", "test", "--watch", cwd=project)
+    until(lambda: watcher.result().says("waiting for changes"))
+    source.write_text('test "new" { assert(false) }\n')
+    lab.verify("--watch sees a change", until(lambda: watcher.result().says("1 failed")))
