@@ -7,6 +7,7 @@ theme:
   highlightjs: false # it would be loaded from another host
 nav:
   - Home: README.md
+  - Install: install.md
   - DOL: dol/README.md
   - Playground: playground/index.html
   - Standard library: stdlib/index.html

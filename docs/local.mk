@@ -2,7 +2,8 @@
 # in driver/local.mk.
 dist_man1_MANS += docs/man/dolc.1 docs/man/enr.1
 EXTRA_DIST += docs/dol
-EXTRA_DIST += docs/README.md docs/enr docs/errata.md docs/glossary.md docs/internals docs/operations
+EXTRA_DIST += docs/README.md docs/enr docs/errata.md docs/glossary.md docs/install.md \
+    docs/internals docs/operations
 
 bashcompletiondir = $(datadir)/bash-completion/completions
 zshcompletiondir = $(datadir)/zsh/site-functions

@@ -118,15 +118,26 @@ Expr binaryen_memory_fill(const Binaryen *b, Module module, Expr to, Expr value,
                              : OLD(MemoryFill)(module, to, value, size);
 }
 
-void binaryen_add_segment(const Binaryen *b, Module module, BinaryenIndex pages, const char *name,
-                          Expr address, const char *bytes, BinaryenIndex size)
+void binaryen_add_segment(const Binaryen *b, Module module, Arena *arena, BinaryenIndex pages,
+                          const WSegment *segments, uint32_t count)
 {
     enum { MAX_PAGES = 65536 };
-    bool is_passive = false;
+    segments += b->names_memories ? 0 : count - 1;
+    count = b->names_memories ? count : 1;
+    const char **bytes = ARENA_ARRAY(arena, const char *, count);
+    bool *are_passive = ARENA_ARRAY(arena, bool, count);
+    Expr *addresses = ARENA_ARRAY(arena, Expr, count);
+    BinaryenIndex *sizes = ARENA_ARRAY(arena, BinaryenIndex, count);
+    for (uint32_t i = 0; i < count; i++) {
+        bytes[i] = segments[i].bytes;
+        addresses[i] = b->Const(module, b->LiteralInt32((int32_t)segments[i].address));
+        sizes[i] = segments[i].size;
+    }
     if (b->names_memories)
         NEW(SetMemory)
-    (module, pages, MAX_PAGES, NULL, &name, &bytes, &is_passive, &address, &size, 1, false, false,
-     NULL);
-    else OLD(SetMemory)(module, pages, MAX_PAGES, NULL, &bytes, &is_passive, &address, &size, 1,
-                        false);
+        (module, pages, MAX_PAGES, NULL, NULL, bytes, are_passive, addresses, sizes, count, false,
+         false, NULL);
+    else
+        OLD(SetMemory)
+        (module, pages, MAX_PAGES, NULL, bytes, are_passive, addresses, sizes, count, false);
 }

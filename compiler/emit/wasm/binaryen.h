@@ -4,6 +4,8 @@
 #ifndef DOLC_EMIT_WASM_BINARYEN_H
 #define DOLC_EMIT_WASM_BINARYEN_H
 
+#include "util/arena.h"
+
 #include <binaryen-c.h>
 
 /* clang-format off */
@@ -81,9 +83,15 @@ BinaryenExpressionRef binaryen_memory_copy(const Binaryen *b, BinaryenModuleRef 
 BinaryenExpressionRef binaryen_memory_fill(const Binaryen *b, BinaryenModuleRef module,
                                            BinaryenExpressionRef to, BinaryenExpressionRef value,
                                            BinaryenExpressionRef size);
-/* Sets the memory's size in pages, and adds an active data segment. Its name must be new. */
-void binaryen_add_segment(const Binaryen *b, BinaryenModuleRef module, BinaryenIndex pages,
-                          const char *name, BinaryenExpressionRef address, const char *bytes,
-                          BinaryenIndex size);
+
+typedef struct WSegment {
+    uint32_t address, size;
+    const char *bytes;
+} WSegment;
+
+/* Sets the memory's size in pages, and adds the last of `segments`. The others must be those that
+   the module has: later versions replace them all. */
+void binaryen_add_segment(const Binaryen *b, BinaryenModuleRef module, Arena *arena,
+                          BinaryenIndex pages, const WSegment *segments, uint32_t count);
 
 #endif

@@ -101,9 +101,10 @@ static uint32_t data_end(const WGen *g)
 
 static void add_segment(WGen *g, uint32_t address, const char *bytes, BinaryenIndex size)
 {
-    binaryen_add_segment(g->b, g->module, (data_end(g) + WASM_PAGE - 1) / WASM_PAGE,
-                         arena_printf(g->arena, "dol.%u", (unsigned)address), wasm_i32(g, address),
-                         bytes, size);
+    vec_push(g->arena, &g->segments,
+             ((WSegment){address, size, arena_strndup(g->arena, bytes, size)}));
+    binaryen_add_segment(g->b, g->module, g->arena, (data_end(g) + WASM_PAGE - 1) / WASM_PAGE,
+                         g->segments.data, g->segments.len);
 }
 
 void wasm_set_runtime_word(WGen *g, uint32_t address, uint32_t v)

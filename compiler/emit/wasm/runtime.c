@@ -5,6 +5,7 @@
 
 #include "emit/wasm/runtime_bytes.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* The embedded libdol exports all its symbols. Records the addresses of its global variables in
@@ -30,6 +31,40 @@ static void take_exports(WGen *g)
             b->RemoveExport(g->module, names[i]);
 }
 
+/* Reads a number in LEB128 that is not negative. */
+static uint32_t read_number(const unsigned char **at)
+{
+    uint32_t number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+        number |= (uint32_t)(**at & 0x7F) << shift;
+        if (!(*(*at)++ & 0x80))
+            return number;
+    }
+}
+
+/* Reads the data section (WebAssembly 2.0, section 5.5.14). Binaryen's functions for that differ
+   between its versions. The linker writes only active segments with constant addresses. */
+static void find_segments(WGen *g, const unsigned char *at, const unsigned char *end)
+{
+    enum { HEADER_BYTES = 8, DATA_SECTION = 11, I32_CONST = 0x41 };
+    for (at += HEADER_BYTES; *at++ != DATA_SECTION;) {
+        uint32_t size = read_number(&at);
+        at += size;
+        assert(at < end);
+    }
+    read_number(&at); /* the section's size */
+    for (uint32_t count = read_number(&at); count; count--) {
+        assert(at[0] == 0 && at[1] == I32_CONST);
+        at += 2;
+        WSegment segment = {.address = read_number(&at)};
+        at++; /* the end of the expression */
+        segment.size = read_number(&at);
+        segment.bytes = (const char *)at;
+        at += segment.size;
+        vec_push(g->arena, &g->segments, segment);
+    }
+}
+
 void wasm_runtime_read(WGen *g, bool large_stack)
 {
     const Binaryen *b = g->b;
@@ -41,6 +76,7 @@ void wasm_runtime_read(WGen *g, bool large_stack)
     const char *name = b->TableGetName(table);
     g->table = arena_strndup(g->arena, name, strlen(name));
     g->table_base = b->TableGetInitial(table);
+    find_segments(g, bytes, bytes + size);
     take_exports(g);
     g->data_base = (wasm_runtime_address(g, "__heap_base") + 15) & ~15u;
     g->context = wasm_runtime_address(g, "dol_wasm_context");

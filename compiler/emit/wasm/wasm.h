@@ -33,10 +33,11 @@ typedef struct WGen {
     Session *session;
     Arena *arena;
     const EmitOptions *options;
-    Layouts layouts;    /* type layouts for four-byte pointers */
-    const char **names; /* the wasm name of each reached function, by HFunc.id */
-    bool *recursive;    /* whether each function is recursive, by HFunc.id */
-    Out data;           /* the program's static data, which is loaded at address `data_base` */
+    Layouts layouts;        /* type layouts for four-byte pointers */
+    const char **names;     /* the wasm name of each reached function, by HFunc.id */
+    bool *recursive;        /* whether each function is recursive, by HFunc.id */
+    VEC(WSegment) segments; /* of the module, starting with those of libdol */
+    Out data;               /* the program's static data, which is loaded at address `data_base` */
     uint32_t data_base, context;
     const char *table;
     uint32_t table_base;     /* the number of function table slots that libdol uses */

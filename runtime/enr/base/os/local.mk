@@ -1,5 +1,5 @@
 # Every build has the files of this directory, one system.c, and the rest of linux/ or portable/.
-# See docs/enr/design/platforms.md. linux/confine.c is a part of enr-worker.
+# See docs/enr/design/architecture.md#platforms. linux/confine.c is a part of enr-worker.
 
 # What the simulator and libenr need too. It depends on libc alone.
 noinst_LTLIBRARIES += libenr-os.la

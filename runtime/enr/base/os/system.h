@@ -1,4 +1,4 @@
-/* What the shared files of this directory need from the system's own. docs/enr/design/platforms.md
+/* What the shared files of this directory need from the system's own. docs/enr/design/architecture.md#platforms
    says which files a build has. */
 #ifndef ENR_OS_SYSTEM_H
 #define ENR_OS_SYSTEM_H

@@ -98,8 +98,8 @@ def other_protocols_and_broken_handshakes_leave_nothing_behind(lab):
 def the_owner_is_recognized(lab):
     client = connect(start(lab))
     client.request("POST", "/api/pull", json.dumps({"model": "m"}))
-    response = client.getresponse()
-    expect(response.status != 403, response.read().decode())
+    refusal = client.getresponse().read().decode()
+    expect("no machine lets the network pull" in refusal, refusal)  # another user is refused before that
 
 
 @check

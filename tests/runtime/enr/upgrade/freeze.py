@@ -3,7 +3,7 @@
 usage: PYTHONPATH=tests/harness:tests/runtime/enr python3 tests/runtime/enr/upgrade/freeze.py \\
            BUILDDIR [--replace]
 
---replace overwrites the fixtures. Use it only for a format that has not been released.
+--replace overwrites the fixtures of a format that has not been released.
 """
 import json
 import os
@@ -89,9 +89,10 @@ def record(lab, target):
 def main():
     newest = int(list_types("newest"))
     target = FORMATS / str(newest)
+    if (target / "released.txt").exists():
+        sys.exit(f"Format {newest} has been released, so its fixtures stay. Increment NEWEST_FORMAT.")
     if target.exists() and not sys.argv[2:]:
-        sys.exit(f"{target} exists. If format {newest} has not been released, add --replace. "
-                 "Otherwise increment NEWEST_FORMAT.")
+        sys.exit(f"{target} exists. Add --replace to overwrite it.")
     shutil.rmtree(target, ignore_errors=True)
     target.mkdir(parents=True)
     (target / "layout.txt").write_text(list_types("layout", newest))
