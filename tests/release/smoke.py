@@ -19,7 +19,7 @@ import zipfile
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests/harness/lab"))
 sys.dont_write_bytecode = True
-TIMEOUT_S = 300
+TIMEOUT_S = 120
 
 
 def run(*command, status=0, says=""):
@@ -109,7 +109,7 @@ def tutorial(_):
     try:
         laptop, _, _ = (start_node(number, nodes, engine) for number, engine in enumerate([None, *engines]))
         deadline = time.monotonic() + TIMEOUT_S
-        while not re.search("^smollm2:135m .*(nas, pi|pi, nas)", laptop("status"), re.M):
+        while not re.search("^smollm2:135m .*(nas.*pi|pi.*nas)", laptop("status"), re.M):
             assert time.monotonic() < deadline, laptop("status")
             time.sleep(0.2)
         laptop("run", "smollm2:135m", "Why is the sky blue?", says=models.TEXT.strip())
@@ -119,7 +119,7 @@ def tutorial(_):
             engine.answer = answer
         laptop("run", "smollm2:135m", "Tell a long story", says="w0 w1 w2 w3 .*w19")
         assert len(set(served)) == 2, "the answer has not moved to the other machine"
-        laptop("key", "add", "anna", says="/chat")
+        laptop("key", "add", "anna", says="Added the key anna")
     finally:
         for node in nodes:
             node.terminate()

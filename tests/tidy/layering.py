@@ -25,7 +25,7 @@ C_LAYERS = {
     "client": "util os",
     "core": "dol common consensus",
     "sim": "dol common os storage consensus core",
-    "http": "util dol common os client",
+    "http": "util dol common os client crypto",
     "tlog": "util dol common os crypto core",
     "identity": "util dol common os crypto core config tlog",
     "config": "util dol common os crypto core identity",

@@ -133,11 +133,11 @@ void binaryen_add_segment(const Binaryen *b, Module module, Arena *arena, Binary
         addresses[i] = b->Const(module, b->LiteralInt32((int32_t)segments[i].address));
         sizes[i] = segments[i].size;
     }
+    NewSetMemory *set_new = NEW(SetMemory);
+    OldSetMemory *set_old = OLD(SetMemory);
     if (b->names_memories)
-        NEW(SetMemory)
-        (module, pages, MAX_PAGES, NULL, NULL, bytes, are_passive, addresses, sizes, count, false,
-         false, NULL);
+        set_new(module, pages, MAX_PAGES, NULL, NULL, bytes, are_passive, addresses, sizes, count,
+                false, false, NULL);
     else
-        OLD(SetMemory)
-        (module, pages, MAX_PAGES, NULL, bytes, are_passive, addresses, sizes, count, false);
+        set_old(module, pages, MAX_PAGES, NULL, bytes, are_passive, addresses, sizes, count, false);
 }

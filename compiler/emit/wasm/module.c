@@ -127,9 +127,9 @@ bool emit_wasm(HProgram *p, const EmitOptions *o, EmitFiles *files)
     const char *why = "";
     if (!binaryen_load(&b, &why)) {
         Diag *d = diag_add(p->session->diags, DIAG_WASM_NO_BINARYEN, (Span){0, 0}, why);
-        diag_note(
-            p->session->diags, d,
-            "install Binaryen 108, or 118 or later, or add the directory of its library to LD_LIBRARY_PATH");
+        diag_note(p->session->diags, d,
+                  "install Binaryen 108, or 118 or later, "
+                  "or add the directory of its library to LD_LIBRARY_PATH");
         return false;
     }
     WGen g = {.b = &b, .hp = p, .session = p->session, .arena = p->arena, .options = o};

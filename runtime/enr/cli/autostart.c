@@ -35,8 +35,8 @@ static bool is_replaceable(const enr_Service *service)
     size_t len;
     int error = fs_read(service->arena, service->file, MAX_FILE_BYTES, &text, &len);
     const char *path = error ? NULL : strstr(text, service->config_path);
-    if (error == -ENOENT ||
-        (path && strstr(text, ENR_SERVICE_MARK) && path > text && strchr("\">", path[-1])))
+    if (error == -ENOENT || (path && strstr(text, ENR_SERVICE_MARK) && path > text &&
+                             (path[-1] == '"' || path[-1] == '>')))
         return true;
     return !enr_error("%s is not the service of this node; remove it first", service->file);
 }

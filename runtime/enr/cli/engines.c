@@ -71,9 +71,9 @@ int enr_offer_engines(const char *config_path, bool has_agreed)
     node_appendf(&toml, "\n[inference]\nollama = true\n");
     /* The option says nothing about isolation, so only the answer to the question gives it up. */
     if ((has_server || has_worker) && !os_can_isolate() && has_agreed)
-        fputs(
-            "enr: this system cannot isolate llama.cpp. To run it anyway, run 'enr config inference.isolate false'.\n",
-            stderr);
+        fputs("enr: this system cannot isolate llama.cpp. To run it anyway, "
+              "run 'enr config inference.isolate false'.\n",
+              stderr);
     else if ((has_server || has_worker) && !os_can_isolate())
         node_appendf(&toml, "isolate = false\n");
     add_setting(&toml, "server", server);

@@ -13,6 +13,6 @@ $ENR_TEST_TIMEOUT_S limits each wait for a condition.
 from .checks import check, main, report
 from .commands import cc, run
 from .conditions import TIMEOUT_S, Failure, expect, skip, until
-from .nodes import (BUILD, ENR, SANITIZED, Lab, Node, enr, exchange, leader, pay_each_other,
-                    request)
+from .nodes import (BUILD, ENR, SANITIZED, Lab, Node, enr, exchange, leader, needs_linux,
+                    pay_each_other, request)
 from .scenario import scenario

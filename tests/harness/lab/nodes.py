@@ -16,8 +16,20 @@ from .machines import Machine, build_faults
 ENR = os.environ.get("ENR", "enr")
 BUILD = pathlib.Path(os.environ.get("builddir", "."), "tests/runtime/enr")  # has the test programs
 SANITIZED = bool(os.environ.get("DOLC_TEST_SANITIZED"))
+PORTABLE = bool(os.environ.get("DOLC_TEST_PORTABLE"))
 FIRST_PORT = int(os.environ.get("DOLC_TEST_PORT", "24000"))
 free_ports = list(range(FIRST_PORT, FIRST_PORT + 100))
+
+
+def needs_linux():
+    """Skips a check that a build with --enable-portable-os cannot pass, because it isolates nothing."""
+    if PORTABLE:
+        skip("the build has only the portable code")
+
+
+def without_isolation(settings):
+    """Lets a node with the portable code run the services and jobs of a test that is not about the sandbox."""
+    return re.sub(r"(?ms)^\[\[(?:services|jobs)\]\]\n(?!(?:(?!^\[).)*^isolate)", r"\g<0>isolate = false\n", settings)
 
 
 def exchange(connection, method, path, body, headers):
@@ -95,6 +107,8 @@ class Node:
         self.write("enr.toml", text.replace(table, f"{table}{name} = {json.dumps(value)}\n"))
 
     def write(self, name, content, mode="w"):
+        if PORTABLE and name == "enr.toml" and isinstance(content, str):
+            content = without_isolation(content)
         with open(os.path.join(self.directory, name), mode,
                   opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
             file.write(content)

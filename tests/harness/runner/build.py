@@ -73,6 +73,8 @@ class Build:
                       DOLC_LIBDOL=f"-I{ROOT.parent}/runtime {self.directory}/.libs/libdol.a -lm")
         if self.is_sanitized:
             result["DOLC_TEST_SANITIZED"] = "yes"
+        if self.variables.get("PORTABLE_OS_TRUE") == "":
+            result["DOLC_TEST_PORTABLE"] = "yes"
         # Programs that link the build's libraries need the same instrumentation.
         if self.is_sanitized or "--coverage" in self.variables["DOLC_CFLAGS"]:
             compiler = re.sub(r"^\S*ccache ", "", self.variables["CC"])

@@ -102,7 +102,8 @@ static Failure exec_child(char *const *command, const os_Sandbox *sandbox,
     const char *step = os_sandbox_enter(sandbox);
     if (step)
         return (Failure){step, errno};
-    if (os_die_with_parent(parent, SIGTERM)) /* after the sandbox: changing the user undoes it */
+    /* This comes after the sandbox, because changing the user undoes it. */
+    if (!os_signals_orphans() || os_die_with_parent(parent, SIGTERM))
         os_exec(command, inheritance->environment ? inheritance->environment : environ);
     return (Failure){NULL, errno};
 }

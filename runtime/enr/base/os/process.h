@@ -53,8 +53,8 @@ bool os_run(const char *const *argv, bool is_silent);
 bool os_own_program(char path[PATH_MAX]);
 /* Whether a child of os_spawn gets SIGTERM when this process dies. If not, it needs a watchdog. */
 bool os_signals_orphans(void);
-/* Called in a new child: asks for the signal `number` when `parent` dies, if os_signals_orphans.
-   Returns false if it has died. */
+/* Called in a new child: asks for the signal `number` when `parent` dies. Returns false if it has
+   died. Unless os_signals_orphans, the caller gets a child of its own for that. */
 bool os_die_with_parent(pid_t parent, int number);
 /* Turns a process of root into one of another user, for good. On Linux it can still read
    every file, but the programs that it starts cannot. Returns false and sets errno on failure. */

@@ -1,5 +1,5 @@
-/* What the shared files of this directory need from the system's own. docs/enr/design/architecture.md#platforms
-   says which files a build has. */
+/* What the shared files of this directory need from the system's own; see
+   docs/enr/design/architecture.md#platforms. */
 #ifndef ENR_OS_SYSTEM_H
 #define ENR_OS_SYSTEM_H
 

@@ -361,7 +361,9 @@ void http_stop(http_Server *server)
         if (c->request->state == HTTP_PENDING || c->request->state == HTTP_STREAMING ||
             c->request->holder)
             http_abort(c->request);
-    MHD_run(server->daemon);
+    /* Without epoll, it takes one run each to resume a connection, to send a head, and a body. */
+    for (int i = 0; i < 3; i++)
+        MHD_run(server->daemon);
     MHD_stop_daemon(server->daemon);
     http_relays_stop(server);
 }

@@ -162,11 +162,11 @@ static void configure(Spirits *spirits)
     randombytes_buf(&seed, sizeof seed);
     if (!spirits_load(spirits, spending_key, &spirits_budget_Spending_type, &spending))
         spending = (spirits_budget_Spending){0};
-    spirits_submit(spirits,
-                   CALL(Configure,
-                        {os_can_isolate() ? config->max_runs : 0, config->share,
-                         config->price_per_billion_fuel, config->credits_per_day_for_others},
-                        spending, seed));
+    bool executes = os_can_isolate();
+    const spirits_subsystem_Settings settings = {
+        executes ? config->max_runs : 0, executes && config->share, config->price_per_billion_fuel,
+        config->credits_per_day_for_others};
+    spirits_submit(spirits, CALL(Configure, settings, spending, seed));
 }
 
 static bool start(void *state, Host *host)

@@ -30,8 +30,8 @@ bool hosted_runs_accept(void *user, node_ByteStream *stream, node_Peer *peer)
     unsigned waiting = 0;
     for (const HostedRun *other = spirits->hosted_runs; other; other = other->next)
         waiting += other->peer == peer && other->stage != EXECUTING;
-    if (!spirits->config->share || !spirits_state(spirits)->settings.max_runs || !peer->rights ||
-        spirits->shutdown_ms || waiting >= spirits->config->max_runs + MAX_WAITING_PER_PEER)
+    if (!spirits_state(spirits)->settings.shares || !peer->rights || spirits->shutdown_ms ||
+        waiting >= spirits->config->max_runs + MAX_WAITING_PER_PEER)
         return false;
     HostedRun *hosted = node_alloc(1, sizeof *hosted);
     *hosted = (HostedRun){.next = spirits->hosted_runs,

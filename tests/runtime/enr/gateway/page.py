@@ -15,6 +15,7 @@ from gateway.page_browser import Page, link_of
 from inference import machines
 from keys.clients import models_of
 from lab import check, expect, main, request, until
+from lab.nodes import PORTABLE
 from lab.machines import build_faults
 
 HOSTILE = "<img/src='x'onerror='hacked=1'>" + "long" * 12
@@ -69,7 +70,7 @@ def the_page_shows_machines_requests_and_failures(lab):
     page.await_text("providers", "GiB")
     page.await_text("recent", "tokens in", "tower/llama")
     page.expect_fit("models")
-    if client.enr("spirit", "new", lab.directory + "/hello").returncode == 0:
+    if not PORTABLE and client.enr("spirit", "new", lab.directory + "/hello").returncode == 0:
         client.enr("spirit", "deploy", lab.directory + "/hello", "--key", client.directory + "/node.key")
         client.enr("spirit", "run", "hello")
         page.click("Work")

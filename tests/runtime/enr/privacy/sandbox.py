@@ -2,7 +2,7 @@
 # CHECKS: 6
 # WAITS
 # LONG
-# NEEDS: enr:gateway curl /usr/bin/python3
+# NEEDS: enr:gateway enr:linux curl /usr/bin/python3
 """What an isolated job can reach, if the node runs as root or as a desktop user (finding s6)."""
 import json
 import os

@@ -47,7 +47,7 @@ bool os_close_range(int lowest, bool at_exec)
     return syscall(SYS_close_range, lowest, ~0u, at_exec ? SET_CLOEXEC : 0) == 0;
 }
 
-/* The timeout of poll does not count the time in suspend, so it only stands in for the timer. */
+/* The timeout of poll does not count the time in suspend, so it is only a fallback. */
 bool os_wait_readable(int fd, uint64_t deadline_ms)
 {
     enum { WITHOUT_TIMER_MS = 50 };

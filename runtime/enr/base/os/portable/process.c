@@ -15,10 +15,23 @@ bool os_signals_orphans(void)
     return false;
 }
 
+/* A thread would not survive an exec, so a process watches the parent. It ends with the caller. */
 bool os_die_with_parent(pid_t parent, int number)
 {
-    (void)number;
-    return getppid() == parent;
+    enum { INTERVAL_MS = 100 };
+    pid_t caller = getpid();
+    if (getppid() != parent)
+        return false;
+    pid_t monitor = fork();
+    if (monitor != 0)
+        return monitor > 0;
+    setsid(); /* Ctrl-C is not for it */
+    os_close_from(STDIN_FILENO);
+    while (getppid() == caller && kill(parent, 0) == 0)
+        poll(NULL, 0, INTERVAL_MS);
+    if (getppid() == caller)
+        kill(caller, number);
+    _exit(0);
 }
 
 bool os_become_user(uid_t user, gid_t group)
