@@ -69,6 +69,7 @@ AM_CONDITIONAL([GCOV], [test "$enable_gcov" = yes])
 AC_CANONICAL_HOST
 AS_CASE([$host_os], [darwin*], [system=darwin], [mingw*], [system=windows], [system=linux])
 AS_IF([test "$system" = windows], [CPPFLAGS="$CPPFLAGS -D_FILE_OFFSET_BITS=64"])
+AS_IF([test "$system" = darwin], [CPPFLAGS="$CPPFLAGS -D_DARWIN_C_SOURCE"])
 AM_CONDITIONAL([DARWIN], [test "$system" = darwin])
 AM_CONDITIONAL([WINDOWS], [test "$system" = windows])
 AC_ARG_ENABLE([portable-os], [AS_HELP_STRING([--enable-portable-os],

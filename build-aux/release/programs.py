@@ -68,5 +68,5 @@ def build(tools):
     goals = ["libdol.la", *(program + platform.suffix for program in platform.programs)]
     if platform.system == "windows":
         goals.append("dolc_LDADD=libdolc-core.la " + " ".join(windows_resources(tools)))
-    work.step(f"{platform.name}/make", lambda: tools.run(["make", f"-j{JOBS}", *goals], directory, **variables))
+    work.step(f"{platform.name}/make", lambda: tools.run(["make", "--keep-going", f"-j{JOBS}", *goals], directory, **variables))
     return directory

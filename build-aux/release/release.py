@@ -1,5 +1,6 @@
 """Builds the files of a release; see docs/internals/releasing.md."""
 import argparse
+import fcntl
 import platform as machine
 import shutil
 import subprocess
@@ -58,6 +59,12 @@ def seal(output, key):
 def release(options):
     check_machine(options.key)
     work = Work(options.work)
+    work.directory.mkdir(parents=True, exist_ok=True)
+    lock = open(work.directory / "lock", "w")
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise Failure(f"another release is being built in {work.directory}") from None
     # The first platform's dolc generates the sources of enr for the others.
     chosen = [one for one in PLATFORMS.values() if one == BUILD_PLATFORM or one.name in (options.platform or PLATFORMS)]
     builds = []

@@ -3,8 +3,7 @@
 #   libsim_a_SOURCES    the core and the simulator, which need only libdol
 #   libnode_a_SOURCES   the daemon, which also needs the libraries that configure looks for
 #   enr_SOURCES         the command line
-enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -D_DARWIN_C_SOURCE \
-    -DENR_VERSION='"$(PACKAGE_VERSION)"'
+enr_cppflags = -Ienr.gen -I$(top_srcdir)/runtime -D_GNU_SOURCE -DENR_VERSION='"$(PACKAGE_VERSION)"'
 if CONSENSUS
 enr_cppflags += -DSIM_CONSENSUS
 endif

@@ -1,5 +1,4 @@
 /* The parts of fs.h that depend on the system, for all but Windows. */
-#define _DARWIN_C_SOURCE /* for mkdtemp */
 #include "util/fs.h"
 
 #include "util/fs_system.h"

@@ -1,5 +1,4 @@
 #define _DEFAULT_SOURCE /* for MAP_ANONYMOUS and madvise */
-#define _DARWIN_C_SOURCE
 #include "util/pages.h"
 
 #include <stdint.h>

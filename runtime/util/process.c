@@ -1,5 +1,4 @@
 /* process.h for all systems but Windows. */
-#define _DARWIN_C_SOURCE /* for sysconf's names */
 #include "util/process.h"
 
 #include <assert.h>

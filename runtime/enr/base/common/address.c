@@ -119,9 +119,10 @@ static bool is_on_link(const struct in6_addr *address)
             continue;
         struct in6_addr own = node_address_of(one->ifa_addr).sin6_addr;
         unsigned bits = 64;
+        const struct sockaddr_in *mask =
+            (const void *)one->ifa_netmask; /* macOS omits its family */
         if (one->ifa_addr->sa_family == AF_INET)
-            bits = 96 + (unsigned)__builtin_popcount(
-                            node_address_of(one->ifa_netmask).sin6_addr.s6_addr32[3]);
+            bits = 96 + (unsigned)__builtin_popcount(mask->sin_addr.s_addr);
         /* The /64 of ::1 contains all IPv4-mapped addresses. */
         is_found = IN6_IS_ADDR_V4MAPPED(address) == IN6_IS_ADDR_V4MAPPED(&own) &&
                    has_prefix(address, &own, bits);

@@ -3,7 +3,9 @@
 #include "enr/base/common/bytes.h"
 #include "enr/dev/chaos/history.h"
 #include "enr/dev/chaos/runner.h"
+#ifdef ENR_MACHINES
 #include "enr/dev/kernel/kernel.h"
+#endif
 
 #include <ctype.h>
 #include <errno.h>

@@ -15,7 +15,7 @@ from fleet.hub import Hub
 from inference import ask
 from inference.machines import HALF_MB, WHOLE_MB, await_fleet, await_placements, declare, install, machine, model_of
 from keys.clients import add_key, bearer, fails, succeeds
-from lab import check, enr, expect, main, models, request, until
+from lab import check, enr, expect, main, models, needs_linux, request, until
 
 
 def head_of(node):
@@ -63,6 +63,7 @@ def a_repository_gives_parts_and_a_projector_and_is_checked_first(lab):
 
 @check
 def a_new_node_finds_the_programs_and_their_figures_count(lab):
+    needs_linux()  # llama-fit-params runs only in a sandbox
     install(lab)
     fit = pathlib.Path(lab.directory, "llama-fit-params")
     fit.write_text('#!/bin/sh\nhead -c 4 "$2" >/dev/null && echo Host 1 500 7\n')

@@ -2,7 +2,7 @@
 # CHECKS: 7
 # LONG
 # WAITS
-# NEEDS: enr:gateway namespaces ss
+# NEEDS: enr:gateway enr:linux namespaces ss
 """Four machines serve a model that none of them may hold, and survive the loss of one. This script
 has stubs for the programs of llama.cpp; split_llama.py has the real ones."""
 import json

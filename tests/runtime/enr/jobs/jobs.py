@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-from lab import ENR, TIMEOUT_S, check, expect, main, until
+from lab import ENR, TIMEOUT_S, check, expect, main, needs_linux, until
 
 BUDGET = "\n[budget]\ncpu_millicores = 1000\n"
 
@@ -69,6 +69,7 @@ def is_running(pid):
 
 @check
 def a_job_runs_once_is_retried_and_becomes_a_dead_letter(lab):
+    needs_linux()
     traces = shared_directory(lab)
     owner = lab.found()
     worker = lab.join(owner, BUDGET + "".join([

@@ -9,7 +9,7 @@ import json
 import socket
 
 from gateway.household import household, machine
-from lab import check, enr, expect, main, skip, until
+from lab import check, enr, expect, main, needs_linux, skip, until
 from memory.notes import (add, addition, append_entries, await_memory, await_texts, body, call,
                           delete, files_with, id_of, listed, search, store_notes, texts)
 from security.peer import Member
@@ -138,6 +138,7 @@ def entries_after_a_revocation_are_void(lab):
 
 @check
 def a_spirit_uses_the_spaces_of_its_manifest(lab):
+    needs_linux()
     if enr("spirit", "--help").returncode != 0:
         skip("configure has turned off enr:spirits")
     node = machine(lab, "laptop")

@@ -2,7 +2,7 @@
 # CHECKS: 7
 # WAITS
 # LONG
-# NEEDS: enr:node /usr/bin/python3
+# NEEDS: enr:node enr:linux /usr/bin/python3
 """A service must not be able to read the node's key or to act as the node."""
 import functools
 import json
