@@ -1,17 +1,23 @@
 """Builds dolc and enr for a platform, with the project's own configure and Makefile."""
 import re
+import struct
 
 import libraries
 from toolchain import BUILD_PLATFORM, JOBS
 from work import HERE, PROJECT, Failure, sha256
 
 
+def resource(kind, name, content):
+    """Returns an entry of a .res file; see RESOURCEHEADER in Microsoft's documentation."""
+    return struct.pack("<IIHHHH16x", len(content), 32, 0xFFFF, kind, 0xFFFF, name) + content + bytes(-len(content) % 4)
+
+
 def windows_resources(tools):
     """Returns the flags that link the manifest into the program."""
-    script = tools.directory / "dolc.rc"
-    script.write_text(f'1 24 "{HERE}/dolc.manifest"\n')  # the program's own RT_MANIFEST
-    tools.run(["zig-rc", "/:auto-includes", "none", "--", script, "dolc.res"], tools.directory)
-    return [f"-Wc,{tools.directory}/dolc.res"]
+    manifest, own = 24, 1  # RT_MANIFEST and CREATEPROCESS_MANIFEST_RESOURCE_ID
+    path = tools.directory / "dolc.res"
+    path.write_bytes(resource(0, 0, b"") + resource(manifest, own, (HERE / "dolc.manifest").read_bytes()))
+    return [f"-Wc,{path}"]
 
 
 def configure_arguments(tools):

@@ -74,7 +74,7 @@ class Toolchain:
 
     def write_wrappers(self, zig):
         flags = FLAGS + [f"-ffile-prefix-map={path}={name}" for path, name in self.prefix_map.items()]
-        scripts = {f"zig-{tool}": f'#!/bin/sh\nexec {zig} {tool} "$@"\n' for tool in ("ar", "ranlib", "rc")}
+        scripts = {f"zig-{tool}": f'#!/bin/sh\nexec {zig} {tool} "$@"\n' for tool in ("ar", "ranlib")}
         for language in ("cc", "c++"):
             scripts[f"zig-{language}"] = COMPILER.format(zig=zig, language=language, target=self.platform.zig,
                                                          flags=" ".join(flags))

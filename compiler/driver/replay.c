@@ -66,9 +66,12 @@ static Out run(Arena *a, const EmitFiles *files)
         "-o replay ${DOLC_LIBDOL:-$(pkg-config --cflags --libs libdol)} && echo compiled && "
         "./replay; rm -rf \"$1\"";
     enum { REPLAY_TIMEOUT_MS = 120000 };
-    char *folder = fs_temporary_directory(a, "dolc-replay-");
-    char *const argv[] = {shell, option, script, name, folder, NULL};
     Out answer = {.arena = a}, none = {0};
+    /* The shell removes the directory, so there must be one. */
+    bool has_shell = process_run((char *const[]){shell, NULL}, &none, &answer, REPLAY_TIMEOUT_MS) ==
+                     PROCESS_FINE;
+    char *folder = has_shell ? fs_temporary_directory(a, "dolc-replay-") : NULL;
+    char *const argv[] = {shell, option, script, name, folder, NULL};
     if (!folder)
         return answer;
     for (uint32_t i = 0; i < files->len; i++) {

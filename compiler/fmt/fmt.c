@@ -28,12 +28,27 @@ static void done(Printer *p)
     tokens_free(p->t);
 }
 
+/* Appends formatted text with the line ends of the file's first line, because Git converts them on
+   Windows. */
+static void write_lines(Out *out, const SourceFile *f, const char *text, size_t len)
+{
+    const char *first = memchr(f->text, '\n', f->len), *end = text + len, *newline;
+    bool has_crlf = first && first > f->text && first[-1] == '\r';
+    for (; has_crlf && text < end && (newline = memchr(text, '\n', (size_t)(end - text)));
+         text = newline + 1) {
+        out_bytes(out, text, (size_t)(newline - text));
+        out_str(out, "\r\n");
+    }
+    out_bytes(out, text, (size_t)(end - text));
+}
+
 bool fmt_source(Session *s, SourceFile *f, Out *out)
 {
     Printer p;
     if (!format(s, f, &p))
         return false;
-    out_bytes(out, p.out->data, p.out->len);
+    if (p.out->len)
+        write_lines(out, f, p.out->data, p.out->len);
     done(&p);
     return true;
 }
@@ -64,10 +79,13 @@ bool fmt_range(Session *s, SourceFile *f, uint32_t lo, uint32_t hi, FmtEdits *ed
     uint32_t a = from ? p.t->data[from - 1].hi - f->base : 0;
     uint32_t b = to == eof ? f->len : p.t->data[to - 1].hi - f->base;
     size_t out_a = from ? p.end[from - 1] : 0, out_b = to == eof ? p.out->len : p.end[to - 1];
-    if (b - a != out_b - out_a || memcmp(f->text + a, p.out->data + out_a, b - a) != 0) {
+    Out text = {.arena = s->arena};
+    if (out_b > out_a)
+        write_lines(&text, f, p.out->data + out_a, out_b - out_a);
+    if (b - a != text.len || (text.len && memcmp(f->text + a, text.data, text.len) != 0)) {
         edits->data = ARENA_NEW(s->arena, FmtEdit);
         edits->data[0] =
-            (FmtEdit){a, b, arena_strndup(s->arena, p.out->data + out_a, out_b - out_a)};
+            (FmtEdit){a, b, arena_strndup(s->arena, text.len ? text.data : "", text.len)};
         edits->len = 1;
     }
     done(&p);

@@ -1,6 +1,7 @@
 #include "lsp/pump.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -291,7 +292,7 @@ const volatile int *pump_cancel(Pump *p, bool give_way)
 static bool write_all(int fd, const char *s, size_t n)
 {
     while (n) {
-        ssize_t done = write(fd, s, n);
+        ssize_t done = write(fd, s, n > INT_MAX ? INT_MAX : (unsigned)n);
         if (done < 0 && errno == EINTR)
             continue;
         if (done <= 0)

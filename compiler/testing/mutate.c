@@ -95,10 +95,13 @@ static bool one_fails(Tests *t, Eval *ev, const Mutants *m, const HFunc *changed
 bool mutant_is_killed(Tests *t, const EvalOptions *options, const Mutants *m, const Mutation *s)
 {
     EvalOptions limited = limit(options);
+    DiagBag *shown = t->session->diags;
+    t->session->diags = diags_new(t->session->arena); /* the failures are the mutant's */
     Original original = mutation_apply(t->hir, s);
     Eval *ev = eval_new(t->hir, &limited);
     bool is_killed = one_fails(t, ev, m, s->fn, false) || one_fails(t, ev, m, s->fn, true);
     eval_free(ev);
     mutation_undo(s, original);
+    t->session->diags = shown;
     return is_killed;
 }

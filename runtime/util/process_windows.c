@@ -174,12 +174,12 @@ bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *
 void process_limit_time(unsigned seconds)
 {
     (void)seconds;
-    assert(!"there are no workers");
+    assert(PROCESS_CAN_FORK);
 }
 
 bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer)
 {
     (void)workers, (void)count, (void)which, (void)answer;
-    assert(!"there are no workers");
+    assert(PROCESS_CAN_FORK);
     return false;
 }

@@ -4,6 +4,7 @@
 # NEEDS: wine wineserver
 """The Windows dolc under Wine: the compiler's golden tests, and what is special about Windows."""
 import concurrent.futures
+import difflib
 import os
 import re
 import shlex
@@ -24,12 +25,13 @@ SIMPLE = re.compile(r"dolc (check|test|prove)( [-\w]+| '')* %s")
 def install_programs():
     """The scripts of some tests would also try other targets, if they had them."""
     exe = unpack("dolc", "windows-x86_64", lab.directory) / "dolc.exe"
-    scripts = {"dolc": f'[ "$1" != lsp ] || exec python3 {SOURCE}/tests/release/wine_lsp.py {exe} "$@"\nexec wine {exe} "$@"',
-               "have": "exit 1", "skipping": "exit 0"}
-    lab.path("bin").mkdir()
+    linux = unpack("dolc", "linux-x86_64", lab.directory) / "dolc"
+    scripts = {"linux/dolc": f'PATH=/nowhere exec {linux} "$@"', "bin/dolc": f'[ "$1" != lsp ] || exec python3 {SOURCE}/tests/release/wine_lsp.py {exe} "$@"\nexec wine {exe} "$@"',
+               "bin/have": "exit 1", "bin/skipping": "exit 0"}
     for name, text in scripts.items():
-        lab.path(f"bin/{name}").write_text(f"#!/bin/sh\n{text}\n")
-        lab.path(f"bin/{name}").chmod(0o755)
+        lab.path(name).parent.mkdir(exist_ok=True)
+        lab.path(name).write_text(f"#!/bin/sh\n{text}\n")
+        lab.path(name).chmod(0o755)
     os.environ.update(PATH=f"{lab.path('bin')}:{os.environ['PATH']}", WINEPREFIX=str(lab.path("wine")), WINEDEBUG="-all",
                       builddir=lab.directory)
     lab.path("wine").mkdir()
@@ -38,24 +40,31 @@ def install_programs():
 
 
 def goldens(*directories):
-    """Wine cannot run this machine's z3 or C compiler."""
     tests = (catalog.read(path) for name in directories for path in sorted((TESTS / name).rglob("*")) if path.suffix in (".dol", ".sh"))
     return [test for test in tests if test and test.kind is catalog.Kind.GOLDEN and "SLOW" not in test.flags
             and set(test.needs) <= {"python3"}]
 
 
-def differs(test, path=None, shown=None):
-    """Returns a description of the failure, or None. dolc is to print `shown` for `path`."""
-    own, scratch = test.name.removeprefix("compiler/"), lab.path(test.name.replace("/", "-"))
+def outcome(test, path=None, shown=None, programs="bin"):
+    """Returns the output and the status. dolc is to print `shown` for `path`."""
+    own, scratch = test.name.removeprefix("compiler/"), lab.path(programs + test.name.replace("/", "-"))
     values = {"%s": path or own, "%b": own.rpartition(".")[0], "%t": str(scratch)}
     script = re.sub("%[sbt]", lambda found: shlex.quote(values[found[0]]), "\n".join(test.commands))
-    done = subprocess.run(["sh", "-uc", script], cwd=TESTS, capture_output=True, stdin=subprocess.DEVNULL, timeout=LONG_S)
-    for suffix, output in ((".out", done.stdout), (".err", done.stderr)):
-        golden = test.path.with_suffix(suffix)
-        output = output.replace(bytes(scratch), b"%t").replace((shown or own).encode(), own.encode())
-        if output != (golden.read_bytes() if golden.exists() else b""):
-            return f"{test.name}{suffix}: {output[:1500].decode(errors='replace')}"
-    return None if done.returncode == test.exit_code else f"{test.name}: status {done.returncode}"
+    done = subprocess.run(["sh", "-uc", script], cwd=TESTS, capture_output=True, stdin=subprocess.DEVNULL, timeout=LONG_S,
+                          env={**os.environ, "PATH": f"{lab.path(programs)}:{os.environ['PATH']}"})
+    text = (done.stdout + done.stderr).decode(errors="replace").replace(str(scratch), "%t").replace(shown or own, own)
+    return f"{text}status {done.returncode}\n"
+
+
+def differs(test, *paths):
+    """Returns a description of the failure, or None. Some verdicts of the prover need z3 and a C compiler,
+    which Wine cannot run. There, the right output is that of Linux without those."""
+    goldens = (test.path.with_suffix(suffix) for suffix in (".out", ".err"))
+    expected = "".join(path.read_bytes().decode(errors="replace") for path in goldens if path.exists()) + f"status {test.exit_code}\n"
+    seen = outcome(test, *paths)
+    if seen != expected and "dolc prove" in " ".join(test.commands):
+        expected = outcome(test, programs="linux")
+    return "".join(difflib.unified_diff(expected.splitlines(True), seen.splitlines(True), test.name, n=0))[:1500]
 
 
 def differs_on_drive_c(test):
@@ -97,8 +106,7 @@ with scenario() as lab:
     lab.verify("patterns are expanded", result.exits(1, "C:/shop/src/deep/a2.json") and not result.says("b.json"))
     lab.verify("SARIF has a file URI", dolc("check", r"C:\shop", "--format", "sarif", "--data", r"c:\shop\src\deep\b.json",
                                            "--as", "order.Order").says('"file:///C:/shop/src/deep/b.json"'))
-    linux = unpack("dolc", "linux-x86_64", lab.directory) / "dolc"
-    run(linux, "order.dol", "--target", "wasm", "-o", lab.path("linux"), cwd=project)
+    run(lab.path("linux/dolc"), "order.dol", "--target", "wasm", "-o", lab.path("linux"), cwd=project)
     lab.verify("it writes the same WebAssembly as on Linux", dolc("order.dol", "--target", "wasm", "-o", r"C:\new\out").succeeds()
                and lab.path("wine/drive_c/new/out/order.wasm").read_bytes() == lab.path("linux/order.wasm").read_bytes())
     lab.verify("a directory is no data file", dolc("check", "--data", r"C:\new", "--data-format", "json", "--as", "order.Order").fails("directory"))

@@ -15,11 +15,11 @@ tell() {
 tell check nothing.dol
 tell check empty
 (cd / && tell check)
-printf 'module b\0\n' >bytes/nul.dol
+printf 'module b\0\n' >bytes/zero.dol
 printf 'module b\377\n' >bytes/utf8.dol
 printf 'module \001b\n' >bytes/control.dol
 printf 'exegesis {\n    { one\n}\n\nmodule b\n' >bytes/braces.dol
-tell check bytes/nul.dol bytes/utf8.dol bytes/control.dol
+tell check bytes/zero.dol bytes/utf8.dol bytes/control.dol
 tell check bytes/braces.dol
 printf 'module c\n\nexegesis { one {' >bytes/open.dol
 tell check bytes/open.dol

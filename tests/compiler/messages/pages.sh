@@ -10,5 +10,5 @@ for page in "$srcdir"/docs/diagnostics/[EW]*.md; do
     extract "$page" 1 || continue
     # shellcheck disable=SC2046
     dolc $(command_of "$page") $(cat options) case 2>&1 |
-        sed '/^[0-9]* errors*\(, [0-9]* warnings*\)*$/d; /^[0-9]* warnings*$/d; s|--> /.*/stdlib/|--> stdlib/|'
+        sed '/^[0-9]* errors*\(, [0-9]* warnings*\)*$/d; /^[0-9]* warnings*$/d; s|--> .*/stdlib/|--> stdlib/|'
 done

@@ -115,7 +115,7 @@ static bool is_on_link(const struct in6_addr *address)
     if (getifaddrs(&list) != 0)
         return true;
     for (const struct ifaddrs *one = list; one && !is_found; one = one->ifa_next) {
-        if (!is_ip(one->ifa_addr) || !is_ip(one->ifa_netmask))
+        if (!is_ip(one->ifa_addr) || !one->ifa_netmask)
             continue;
         struct in6_addr own = node_address_of(one->ifa_addr).sin6_addr;
         unsigned bits = 64;
