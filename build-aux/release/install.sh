@@ -97,7 +97,7 @@ unpack() { # program
         fail "$name.tar.gz does not have its checksum; download it again. Nothing was installed."
     (cd "$work" && tar -xzof "$name.tar.gz" && mv "$name" "$1") || fail "cannot unpack $name.tar.gz into $work"
     "$work/$1/bin/$1" --version >/dev/null ||
-        fail "$1 does not run here; it needs glibc 2.28 or macOS 13. Nothing was installed."
+        fail "$1 does not run here; it needs glibc 2.28 or macOS 13, and a prefix without noexec. Nothing was installed."
 }
 
 # ---- the service ----
@@ -169,10 +169,16 @@ move_into_place() { # program
     echo "Installed $("$prefix/bin/$1" --version) in $prefix/bin."
 }
 
+check_directories() { # program
+    (cd "$work/$1" && find . -type d) | while read -r directory; do
+        [ ! -e "$prefix/$directory" ] || { [ -d "$prefix/$directory" ] && [ -w "$prefix/$directory" ]; } ||
+            fail "cannot write to $prefix/${directory#./}; use sudo or --prefix. Nothing was installed."
+    done
+}
+
 make_directories() { # program
     (cd "$work/$1" && find . -type d) | while read -r directory; do
-        mkdir -p "$prefix/$directory" && [ -w "$prefix/$directory" ] ||
-            fail "cannot write to $prefix/${directory#./}; use sudo or --prefix. Nothing was installed."
+        mkdir -p "$prefix/$directory" || fail "cannot create $prefix/${directory#./}. Nothing was installed."
     done
 }
 
@@ -185,7 +191,7 @@ install_all() {
     trap 'exit 130' INT TERM HUP
     fetch SHA256SUMS
     [ -z "$key" ] || verify_signature
-    for step in unpack make_directories move_into_place; do
+    for step in unpack check_directories make_directories move_into_place; do
         for program in $programs; do $step "$program"; done
     done
     found=$(command -v "$program" || :)
@@ -209,6 +215,7 @@ uninstall_all() {
         fi
         { cat "$list" && echo "${list#"$prefix"/}"; } | remove_files
         echo "Removed $program from $prefix."
+        [ "$program" != enr ] || echo "The data and keys in ~/.enr are kept. If you have started a node by hand, stop it."
         removed=yes
     done
     [ -n "$removed" ] || fail "this script has installed nothing in $prefix; try --prefix, or with or without sudo"

@@ -198,10 +198,24 @@ static bool check_fit(Reader *r)
     return true;
 }
 
+/* Expands a pattern such as `*.dol`, which the shells of Windows leave to the program. */
+static void add_argument(Arena *a, Options *o, const char *path)
+{
+    char **matches;
+    uint32_t count = strpbrk(path, "*?") && !fs_exists(path) ? fs_glob(a, path, &matches) : 0;
+    for (uint32_t i = 0; i < count; i++)
+        vec_push(a, &o->args, (const char *)matches[i]);
+    if (!count)
+        vec_push(a, &o->args, path);
+}
+
 static void adopt_paths(Arena *a, Options *o)
 {
-    for (uint32_t i = 0; i < o->args.len; i++)
-        o->args.data[i] = fs_adopt(a, o->args.data[i]);
+    const char *const *given = o->args.data;
+    uint32_t count = o->args.len;
+    memset(&o->args, 0, sizeof o->args);
+    for (uint32_t i = 0; i < count; i++)
+        add_argument(a, o, fs_adopt(a, given[i]));
     for (unsigned id = 0; id < OPT_COUNT; id++) {
         const char *arg = table[id].arg ? table[id].arg : "";
         bool is_path = !strcmp(arg, "FILE") || !strcmp(arg, "DIR") || !strcmp(arg, "PATH");

@@ -9,9 +9,6 @@
 #include <string.h>
 #include <windows.h>
 
-/* Makes the C runtime expand `*.dol`, which neither cmd.exe nor PowerShell does. */
-int _dowildcard = -1;
-
 void *pages_map(size_t *size)
 {
     return VirtualAlloc(NULL, *size, MEM_RESERVE | MEM_COMMIT, PAGE_READWRITE);

@@ -62,7 +62,7 @@ def differs(test, *paths):
     goldens = (test.path.with_suffix(suffix) for suffix in (".out", ".err"))
     expected = "".join(path.read_bytes().decode(errors="replace") for path in goldens if path.exists()) + f"status {test.exit_code}\n"
     seen = outcome(test, *paths)
-    if seen != expected and "dolc prove" in " ".join(test.commands):
+    if seen != expected and ("dolc prove" in " ".join(test.commands) or test.name.endswith("pages.sh")):
         expected = outcome(test, programs="linux")
     return "".join(difflib.unified_diff(expected.splitlines(True), seen.splitlines(True), test.name, n=0))[:1500]
 

@@ -22,5 +22,5 @@ def relay(source, target, old, new):
 server = subprocess.Popen(["wine", *(re.sub("^/", "z:/", word) if at else word for at, word in enumerate(sys.argv[1:]))],
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 threading.Thread(target=relay, args=(sys.stdin.buffer, server.stdin, b"file:///", b"file:///z%3A/"), daemon=True).start()
-relay(server.stdout, sys.stdout.buffer, rb"(?<=file://)/(z%3A|Z:)|\bZ:(?=/)", b"")
+relay(server.stdout, sys.stdout.buffer, rb"(?<=file://)/(z%3A|Z:)", b"")
 os._exit(server.wait())

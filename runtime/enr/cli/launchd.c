@@ -44,6 +44,8 @@ static const char *definition(const enr_Service *service)
         "<key>ProgramArguments</key><array><string>%s</string><string>node</string>\n"
         "<string>--config</string><string>%s</string></array>\n"
         "<key>UserName</key><string>%s</string>\n"
+        "<key>EnvironmentVariables</key><dict><key>PATH</key>\n"
+        "<string>/opt/homebrew/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin</string></dict>\n"
         "<key>StandardErrorPath</key><string>%s</string>\n"
         "<key>RunAtLoad</key><true/>\n"
         "<key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>\n"
@@ -56,22 +58,23 @@ static const char *definition(const enr_Service *service)
 
 static bool is_active(void)
 {
-    return os_run((const char *[]){"launchctl", "print", "system/" LABEL, NULL}, true);
-}
-
-/* A job that is already loaded may have exited. */
-static bool start(const enr_Service *service)
-{
-    return is_active()
-               ? os_run((const char *[]){"launchctl", "kickstart", "system/" LABEL, NULL}, false)
-               : os_run((const char *[]){"launchctl", "bootstrap", "system", service->file, NULL},
-                        false);
+    static const char script[] = "launchctl print system/" LABEL " | grep -q 'state = running'";
+    return os_run((const char *[]){"sh", "-c", script, NULL}, true);
 }
 
 static bool stop(void)
 {
-    return !is_active() ||
+    bool is_loaded = os_run((const char *[]){"launchctl", "print", "system/" LABEL, NULL}, true);
+    return !is_loaded ||
            os_run((const char *[]){"launchctl", "bootout", "system/" LABEL, NULL}, false);
+}
+
+/* A job that has exited is still loaded, with its former definition. */
+static bool start(const enr_Service *service)
+{
+    return is_active() || (stop() && os_run((const char *[]){"launchctl", "bootstrap", "system",
+                                                             service->file, NULL},
+                                            false));
 }
 
 const enr_ServiceManager enr_launchd = {obstacle, file, definition, is_active,

@@ -134,7 +134,8 @@ static void describe(Failure failure, const char *program, char *error)
 static bool is_stopped(pid_t pid)
 {
     siginfo_t info = {0};
-    return !waitid(P_PID, (id_t)pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid;
+    return !waitid(P_PID, (id_t)pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid &&
+           info.si_code == CLD_STOPPED;
 }
 
 /* Waits for the child's exec, which closes `fd` without writing to it. Any process of the child's
@@ -186,7 +187,7 @@ static size_t count_running(const pid_t *pids, size_t count)
     for (size_t i = 0; i < count; i++) {
         siginfo_t info = {0};
         running += pids[i] && !waitid(P_PID, (id_t)pids[i], &info, WEXITED | WNOHANG | WNOWAIT) &&
-                   !info.si_pid;
+                   (!info.si_pid || info.si_code == CLD_STOPPED); /* which macOS reports too */
     }
     return running;
 }

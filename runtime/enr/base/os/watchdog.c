@@ -7,6 +7,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
@@ -64,6 +65,7 @@ bool os_watchdog_start(os_Watchdog *watchdog, uint64_t deadline_ms)
         run(ends[0], deadline_ms);
     int error = errno;
     close(ends[0]);
+    fcntl(ends[1], F_SETFL, O_NONBLOCK); /* macOS ignores MSG_DONTWAIT in send */
     if (pid > 0)
         *watchdog = (os_Watchdog){pid, ends[1]};
     else
@@ -75,8 +77,7 @@ bool os_watchdog_start(os_Watchdog *watchdog, uint64_t deadline_ms)
 static bool send_order(const os_Watchdog *watchdog, Order order)
 {
     assert(watchdog->pid);
-    return send(watchdog->socket, &order, sizeof order, MSG_DONTWAIT | MSG_NOSIGNAL) ==
-           sizeof order;
+    return send(watchdog->socket, &order, sizeof order, MSG_NOSIGNAL) == sizeof order;
 }
 
 bool os_watchdog_attach(const os_Watchdog *watchdog)

@@ -34,7 +34,7 @@ static int listen_tcp(const struct sockaddr_in6 *address)
     if (fd < 0)
         return -1;
     /* SO_REUSEADDR allows a restart while old connections are in TIME_WAIT. Unlike SO_REUSEPORT, it
-       does not let a second process listen on the port. */
+       does not let a second process listen on the same address. */
     setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     if (!is_v4) {
         setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &(int){0}, sizeof(int));
