@@ -37,14 +37,14 @@ read_options() {
             shift ;;
         --uninstall) action=uninstall_all ;;
         --help | -h) usage && exit ;;
-        enr | dolc) programs="$programs $1" ;;
+        enr | dolc) case $programs in *$1*) ;; *) programs="$programs $1" ;; esac ;;
         *) fail "unexpected argument '$1'; see --help" ;;
         esac
         shift
     done
     [ "$(id -u)" != 0 ] || : "${prefix:=/usr/local}"
     : "${prefix:=${HOME:?}/.local}" "${programs:=dolc enr}"
-    case $prefix in /*) ;; *) prefix=$PWD/$prefix ;; esac
+    case $prefix in /*) ;; \~/*) prefix=$HOME${prefix#?} ;; *) prefix=$PWD/$prefix ;; esac
     prefix=${prefix%/}
     [ -n "$from" ] || [ ! -f "$0" ] || [ ! -f "$(dirname -- "$0")/SHA256SUMS" ] || from=$(dirname -- "$0")
     : "${from:=$PUBLISHED_AT}"
@@ -148,6 +148,7 @@ list_of() { # program: names the list of its installed files
 
 remove_files() { # reads their names
     while read -r file; do
+        case /$file/ in // | */../*) fail "the list of installed files has '$file', which is not ours" ;; esac
         rm -f -- "$prefix/$file"
         directory=${file%/*}
         while case $directory in */*) rmdir -- "$prefix/$directory" 2>/dev/null ;; *) false ;; esac; do
@@ -156,17 +157,31 @@ remove_files() { # reads their names
     done
 }
 
-# The files are already on the prefix's file system. A rename needs no space, and does not disturb a
-# program that is running.
+# Puts each file beside its place, which may be on another file system than the work directory.
+stage() { # program
+    (cd "$work/$1" && find . -type f | sed 's|^\./||' | sort) >"$work/$1.files"
+    while read -r file; do
+        echo "$prefix/$file.new" >>"$work/staged"
+        [ ! -d "$prefix/$file" ] && rm -f -- "$prefix/$file.new" && mkdir -p "$prefix/${file%/*}" &&
+            mv -- "$work/$1/$file" "$prefix/$file.new" || fail "cannot write $prefix/$file. Nothing was installed."
+    done <"$work/$1.files"
+}
+
+# A rename needs no space, and does not disturb a program that is running.
 move_into_place() { # program
     list=$(list_of "$1")
-    (cd "$work/$1" && find . -type f | sed 's|^\./||' | sort) >"$work/files"
-    [ ! -f "$list" ] || { grep -vxFf "$work/files" "$list" || :; } | remove_files
-    mkdir -p "${list%/*}" && cp "$work/files" "$list"
+    [ ! -f "$list" ] || { grep -vxFf "$work/$1.files" "$list" || :; } | remove_files
+    mkdir -p "${list%/*}" && mv -f "$work/$1.files" "$list"
     while read -r file; do
-        mv -f -- "$work/$1/$file" "$prefix/$file"
-    done <"$work/files"
-    echo "Installed $("$prefix/bin/$1" --version) in $prefix/bin."
+        mv -f -- "$prefix/$file.new" "$prefix/$file"
+    done <"$list"
+    installed=$("$prefix/bin/$1" --version)
+    echo "Installed $installed in $prefix/bin."
+}
+
+clean_up() {
+    [ ! -f "$work/staged" ] || while read -r file; do rm -f -- "$file"; done <"$work/staged"
+    rm -rf "$work"
 }
 
 check_directories() { # program
@@ -176,22 +191,16 @@ check_directories() { # program
     done
 }
 
-make_directories() { # program
-    (cd "$work/$1" && find . -type d) | while read -r directory; do
-        mkdir -p "$prefix/$directory" || fail "cannot create $prefix/${directory#./}. Nothing was installed."
-    done
-}
-
 install_all() {
     find_platform
     umask 022
     mkdir -p "$prefix" && work=$(mktemp -d "$prefix/.install-XXXXXX") ||
         fail "cannot write to $prefix; use sudo or --prefix"
-    trap 'rm -rf "$work"' EXIT
+    trap clean_up EXIT
     trap 'exit 130' INT TERM HUP
     fetch SHA256SUMS
     [ -z "$key" ] || verify_signature
-    for step in unpack check_directories make_directories move_into_place; do
+    for step in unpack check_directories stage move_into_place; do
         for program in $programs; do $step "$program"; done
     done
     found=$(command -v "$program" || :)

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 11
+# CHECKS: 15
 # NEEDS: ssh-keygen
 """install.sh, with small releases whose programs are shell scripts."""
 import hashlib
@@ -63,6 +63,18 @@ with scenario() as lab:
     lab.verify("by that key", install(second, "--key", lab.path("theirs.pub")).fails("has not signed") and state() == before)
     lab.verify("an upgrade removes the files that are gone", install(second, f"--key={lab.path('ours.pub')}").succeeds("enr 2.0")
                and "share/dolc/new/b.dol" in state() and "share/dolc/a.dol" not in state())
+
+    before = state()
+    lab.verify("a program may be named twice", install(second, "dolc", "dolc").succeeds() and state() == before)
+    (prefix / "share/dolc/c.dol").mkdir()
+    lab.verify("a file that cannot be written changes nothing",
+               install(release("3.0", extra="share/dolc/c.dol")).fails("cannot write") and state() == before)
+    lab.path("victim").touch()
+    (listing := prefix / "share/doc/dolc/installed-files").write_text("../victim\n")
+    lab.verify("a forged list deletes nothing outside the prefix",
+               install(second, "--uninstall").fails("not ours") and lab.path("victim").exists())
+    listing.write_text(before["share/doc/dolc/installed-files"])
+    lab.verify("a tilde is expanded", install(second, "--prefix=~/home").succeeds() and lab.path("home/bin/enr").exists())
 
     half = run("sh", "-s", "--", "--uninstall", "--prefix", prefix, input=SCRIPT[:SCRIPT.rindex('main "$@"')])
     lab.verify("a script that breaks off does nothing", not half.output and "bin/enr" in state())

@@ -54,6 +54,7 @@ with scenario() as lab:
         console = succeed("qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", 1500, "-nographic", "-no-reboot", "-nic", "none",
                           "-drive", f"file={lab.path('disk')},format=raw,if=none,id=disk,cache=unsafe",
                           "-device", "nvme,drive=disk,serial=disk", "-kernel", root / "vmlinuz", "-append",
-                          "root=/dev/nvme0n1 rw console=ttyS0 quiet panic=-1 systemd.mask=serial-getty@ttyS0.service").stdout
+                          "root=/dev/nvme0n1 rw console=ttyS0 quiet panic=-1 no_timer_check "
+                          "systemd.mask=serial-getty@ttyS0.service").stdout
         print(*re.findall(r"RESULT ((?:not )?ok .*)", console), sep="\n")
-        expect("RESULT not ok" not in console, console[-4000:])
+        expect("RESULT ok" in console and "RESULT not ok" not in console, console[-4000:])
