@@ -58,7 +58,10 @@ static void withhold_isolated(dol_Context *ctx, void *data)
     Host *host = data;
     Drivers *drivers = host->drivers;
     drivers->withheld = node_settings_needing_isolation(ctx, &drivers->settings);
-    drivers->settings = node_settings_without_isolation(ctx, &drivers->settings);
+    const node_settings_Programs offered = node_settings_without_isolation(ctx, &drivers->settings);
+    drivers->settings.services = offered.services;
+    drivers->settings.jobs = offered.jobs;
+    drivers->settings.inference = offered.inference;
     for (uint32_t i = 0; i < drivers->withheld.len; i++) {
         const dol_String *name = NODE_ITEM(drivers->withheld, i);
         host_log_event(host, LOG_LEVEL_WARN, "process.cannot_isolate",
