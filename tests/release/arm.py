@@ -2,7 +2,7 @@
 # CHECKS: 6
 # SLOW
 # WAITS
-# NEEDS: qemu-aarch64 aarch64-linux-gnu-gcc
+# NEEDS: qemu-aarch64
 """The programs for a Raspberry Pi 5, which has pages of 16 KiB, under qemu-user."""
 import filecmp
 import sys
