@@ -33,7 +33,7 @@ def install_programs():
         lab.path(name).write_text(f"#!/bin/sh\n{text}\n")
         lab.path(name).chmod(0o755)
     os.environ.update(PATH=f"{lab.path('bin')}:{os.environ['PATH']}", WINEPREFIX=str(lab.path("wine")), WINEDEBUG="-all",
-                      builddir=lab.directory)
+                      builddir=lab.directory, DOLC_TEST_SKIPS=os.devnull)
     lab.path("wine").mkdir()
     subprocess.run(["sh", "-c", "wineserver --persistent && wine wineboot"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     lab.cleanups.append(lambda: run("wineserver", "--kill"))

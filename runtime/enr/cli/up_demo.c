@@ -73,7 +73,9 @@ uint16_t up_start_demo(void)
         return 0;
     fflush(NULL);
     if (fork() == 0) {
-        if (!os_die_with_parent(parent, SIGKILL))
+        /* Whoever reads the parent's output must see its end, even before this process is gone. */
+        if (!freopen("/dev/null", "w", stdout) || !freopen("/dev/null", "w", stderr) ||
+            !os_die_with_parent(parent, SIGKILL))
             _exit(2);
         serve(ends[1]);
     }

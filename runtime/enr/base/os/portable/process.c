@@ -15,7 +15,8 @@ bool os_signals_orphans(void)
     return false;
 }
 
-/* A thread would not survive an exec, so a process watches the parent. It ends with the caller. */
+/* A thread would not survive an exec, so a process watches the parent. It ends with the caller.
+   It notices the parent's death only once that has been reaped. */
 bool os_die_with_parent(pid_t parent, int number)
 {
     enum { INTERVAL_MS = 100 };
