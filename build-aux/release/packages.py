@@ -59,13 +59,21 @@ def manuals(build, program):
             **tree(PROJECT / "docs" / guides, f"share/doc/{program}/{guides}")}
 
 
+def runtime_library(build):
+    path = build.directory / ".libs/libdol.a"
+    if build.platform.system == "windows":  # even without -g, each object has its own absolute path
+        path, original = build.directory / "libdol-stripped.a", path
+        build.tools.run(["objcopy", "-D", "--remove-section=.debug$*", original, path], build.directory)
+    return File(path.read_bytes())
+
+
 def dolc_files(build):
     """With libdol, which generated C needs, and the specifications that Spirits import."""
     config = re.sub(r"(?s)^.*?\n\n", "prefix=${pcfiledir}/../..\nlibdir=${prefix}/lib\nincludedir=${prefix}/include\n\n",
                     (build.directory / "libdol.pc").read_text(), count=1)
     headers = ("dol.h", "dol_num.h", "dol_traps.h", "dol_types.h")
     return {f"bin/dolc{build.platform.suffix}": build.program("dolc"),
-            "lib/libdol.a": File((build.directory / ".libs/libdol.a").read_bytes()),
+            "lib/libdol.a": runtime_library(build),
             "lib/pkgconfig/libdol.pc": text(config),
             **{f"include/dol/{name}": source_file(f"runtime/dol/{name}") for name in headers},
             **standard_library("share/dolc"), **tree(PROJECT / "specs", "share/dolc/specs", ("*.dol", "dol.toml"))}

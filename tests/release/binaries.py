@@ -52,8 +52,9 @@ with scenario() as lab:
     lab.verify("they import no newer function", not [line for path in mac for line in run("llvm-nm-19", "-mu", path).stdout.splitlines()
                                                      if "weak" in line and not print(line)])
     lab.verify("Windows needs only its own libraries", all(map(WINDOWS.fullmatch, re.findall(r"DLL Name: (\S+)", headers(windows)))))
+    libraries = list(lab.path("").glob("*/lib/libdol.a"))
     lab.verify("no program names the directory in which it was built",
-               not [path for path in [*x86, *arm, *mac, windows] for place in (str(SOURCE), "/.cargo/", "release-work")
+               not [path for path in [*x86, *arm, *mac, windows, *libraries] for place in (str(SOURCE), "/.cargo/", "release-work", "/build/runtime/")
                     if place.encode() + b"/" * (place == str(SOURCE)) in path.read_bytes() and not print(path, place)])
     notices = (x86[-1].parents[1] / "share/doc/enr/THIRD-PARTY.txt").read_text()
     names = {one["name"] for one in json.loads((RELEASE / "components.cdx.json").read_text())["components"]}
