@@ -98,7 +98,9 @@ static ProcessEnd await_answer(HANDLE child, HANDLE output, Out *answer, int idl
     ProcessEnd end = finish(child);
     SetFilePointer(output, 0, NULL, FILE_BEGIN);
     for (DWORD len; ReadFile(output, part, sizeof part, &len, NULL) && len;)
-        out_bytes(answer, part, len);
+        for (DWORD i = 0; i < len; i++)
+            if (part[i] != '\r') /* the output is text, with CRLF */
+                out_char(answer, part[i]);
     return is_silent ? PROCESS_SILENT : end;
 }
 
