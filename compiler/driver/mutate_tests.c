@@ -8,7 +8,8 @@
 typedef enum Outcome {
     KILLED = 'k',
     SURVIVED = 's',
-    INVALID /* the mutant is not a valid program: the evaluator crashed */
+    INVALID, /* the mutant is not a valid program: the evaluator crashed */
+    LOST     /* waiting for the worker has failed, and errno says why */
 } Outcome;
 
 enum { TIMEOUT_SECONDS = 20, MAX_PROCESSES = 16 };
@@ -41,8 +42,12 @@ static Outcome finish(const Trial *trial)
         return try_mutant(trial);
     Out answer = {0};
     bool is_complete = process_join(&trial->worker, 1, &(uint32_t){0}, &answer);
-    Outcome outcome = !is_complete ? INVALID : answer.len ? (Outcome)*answer.data : KILLED;
+    int error = errno;
+    Outcome outcome = !is_complete ? (error ? LOST : INVALID)
+                      : answer.len ? (Outcome)*answer.data
+                                   : KILLED;
     out_free(&answer);
+    errno = error;
     return outcome;
 }
 
@@ -68,7 +73,9 @@ static void run(Driver *d, Tests *t, const EvalOptions *options, const Mutants *
         }
         for (uint32_t i = 0; i < n; i++) {
             Outcome o = finish(&trials[i]);
-            if (o == INVALID || *tried == max)
+            if (o == LOST && !d->misused)
+                driver_error(d, "cannot wait for a process: %s", strerror(errno));
+            if (o == LOST || o == INVALID || *tried == max)
                 continue;
             ++*tried;
             *killed += o == KILLED;

@@ -234,7 +234,8 @@ bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which,
     const ProcessWorker *w = &workers[*which];
     ProcessEnd end = exchange(&none, w->pipe, &(Out){0}, answer, -1);
     close(w->pipe);
-    while (waitpid(w->pid, &status, 0) < 0 && errno == EINTR)
-        continue;
+    do
+        errno = 0;
+    while (waitpid(w->pid, &status, 0) < 0 && errno == EINTR);
     return end == PROCESS_FINE && WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }

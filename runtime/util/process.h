@@ -48,7 +48,8 @@ bool process_fork(ProcessWorker *w, void (*run)(void *user, Out *answer), void *
 /* In a worker: makes it end after this time, with an empty answer. */
 void process_limit_time(unsigned seconds);
 /* Waits until one of the `count` workers has ended, sets *which to its index, and appends its
-   answer to *answer. Returns false if that worker died, and so the answer is incomplete. */
+   answer to *answer. Returns false if that worker died, and so the answer is incomplete.
+   errno is then 0, unless waiting for it has failed. */
 bool process_join(const ProcessWorker *workers, uint32_t count, uint32_t *which, Out *answer);
 
 #endif

@@ -1,7 +1,8 @@
 # RUN
 # CHECKS: 6
 # A file must have the same meaning with the line ends of Windows as with others. Its texts,
-# exegesis, trees, HIR and C must be the same, and fmt must give the same lines.
+# exegesis, trees, HIR and C must be the same, and fmt must give the same lines,
+# with their ends.
 set -u
 mkdir "$scratch/lf" "$scratch/crlf"
 cat >"$scratch/lf/menu.dol" <<'EOF'
@@ -71,7 +72,8 @@ cd "$scratch" || exit 2
 want='"soup\n\nbread\tand \\ butter\n  with salt\n"
 "first\n  second"'
 [ "$(head -n 2 crlf/all)" = "$want" ] && echo "ok texts" || echo "not ok texts: $(head -n 2 crlf/all)"
-for what in all formatted doc c; do
+sed 's/$/\r/' lf/formatted | cmp - crlf/formatted && echo "ok formatted" || echo "not ok formatted"
+for what in all doc c; do
     diff -r lf/$what crlf/$what && echo "ok $what" || echo "not ok $what"
 done
 cmp -s lf/menu.dol lf/formatted && echo "ok the example is formatted" ||
