@@ -21,6 +21,7 @@ cd "$srcdir" || exit 2
 clang -O0 -std=c11 -D_GNU_SOURCE -DSIM_CONSENSUS -w -ffp-contract=off -I"$builddir/enr.gen" \
     -Iruntime tests/runtime/enr/sim/seeds.c runtime/dol/*.c \
     $(make_variable libsim_a_SOURCES | grep '\.c$') \
+    $(make_variable libenr_os_la_SOURCES | grep '\.c$') \
     $(make_variable enr_generated | sed -n "s|.*\.c\$|$builddir/&|p") \
     "$builddir/runtime/enr/base/engines/libengines.a" -lm -lpthread -ldl -o "$scratch/seeds" &&
     "$scratch/seeds" "$count" | diff "$scratch/expected" -
