@@ -22,7 +22,9 @@ bool enr_has_config(const enr_Args *args)
     if (errno == EACCES)
         enr_error("no permission to read %s; repeat the command with sudo", args->config);
     else
-        enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'", args->config);
+        enr_error("%s does not exist; set up a node with 'enr init' or 'enr join'. "
+                  "The node of the Debian package is in " ENR_PACKAGE_DIRECTORY ".",
+                  args->config);
     return false;
 }
 
