@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import libraries
-from work import PROJECT, SOURCES, Failure, urls_of
+from work import PROJECT, SOURCES, Failure
 
 MANIFESTS = [libraries.ENGINES, PROJECT / "runtime/enr/platform/worker/Cargo.toml"]
 LICENSE_FILE = re.compile(r"(LICEN[CS]E|COPYING|NOTICE|UNLICENSE)", re.I)
@@ -30,7 +30,7 @@ def texts_in(directory):
 
 
 def pinned(work, program):
-    return {Component(name, source["version"], source["license"], urls_of(source)[-1],
+    return {Component(name, source["version"], source["license"], source["url"],
                       tuple(read(work.source(name) / file) for file in source["license_files"]))
             for name, source in SOURCES.items() if program in source.get("programs", ())}
 

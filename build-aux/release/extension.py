@@ -7,7 +7,7 @@ from xml.sax.saxutils import escape
 
 from archives import below, text, tree, write_zip
 from packages import VERSION, standard_library
-from work import PROJECT, Failure, unpack
+from work import PROJECT, Failure, resolve, unpack
 
 SOURCE = PROJECT / "editors/vscode"
 
@@ -44,7 +44,7 @@ def dependencies(work):
             if not path or entry.get("dev"):
                 continue
             name, archive = path.rsplit("node_modules/", 1)[1], into / "package.tgz"
-            urllib.request.urlretrieve(f"https://registry.npmjs.org/{name}/-/{name}-{entry['version']}.tgz", archive)
+            urllib.request.urlretrieve(resolve(f"npm:{name}/-/{name}-{entry['version']}.tgz"), archive)
             if "sha512-" + base64.b64encode(hashlib.sha512(archive.read_bytes()).digest()).decode() != entry["integrity"]:
                 raise Failure(f"the npm package {name} does not match {SOURCE}/package-lock.json")
             unpack(archive, into / path)

@@ -16,7 +16,7 @@ from work import HERE, Failure, Work, sha256
 
 # Each program that the build runs from /usr/bin, and its Debian package.
 TOOLS = {"bison": "bison", "cc": "gcc", "clang": "clang", "cmake": "cmake", "dpkg-deb": "dpkg", "make": "make",
-         "ninja": "ninja-build", "objcopy": "binutils", "re2c": "re2c", "unzip": "unzip", "wasm-ld": "lld", "zstd": "zstd"}
+         "ninja": "ninja-build", "npm": "npm", "objcopy": "binutils", "re2c": "re2c", "unzip": "unzip", "wasm-ld": "lld", "zstd": "zstd"}
 
 
 def check_machine(key):

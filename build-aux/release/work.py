@@ -25,14 +25,22 @@ def sha256(path):
         return hashlib.file_digest(file, "sha256").hexdigest()
 
 
-def urls_of(source):
-    """Debian's pool drops a version that is superseded, but its snapshot service keeps it."""
-    url = source["url"]
-    if not url.startswith("debian:"):
-        return [url]
-    pool = "/pool/main/" + url.removeprefix("debian:")
-    return [os.environ.get("MIRROR", "http://deb.debian.org/debian") + pool,
-            "https://snapshot.debian.org/archive/debian/20260101T000000Z" + pool]
+def configured(*command):
+    """Returns the first URL that a package manager prints from its settings."""
+    found = subprocess.run(command, capture_output=True, text=True).stdout.split()
+    if not found:
+        raise Failure(f"'{' '.join(command)}' names no server; configure one, and update its index")
+    return found[0].rstrip("/")
+
+
+def resolve(url):
+    """Uses the Debian archive and the npm registry that this machine is configured for."""
+    scheme, _, path = url.partition(":")
+    if scheme == "debian":
+        archive = os.environ.get("MIRROR") or configured("apt-get", "indextargets", "--format", "$(REPO_URI)",
+                                                         "Origin: Debian", "Codename: bookworm")
+        return f"{archive}/pool/main/{path}"
+    return f"{configured('npm', 'config', 'get', 'registry')}/{path}" if scheme == "npm" else url
 
 
 def unpack(archive, into):
@@ -62,17 +70,16 @@ class Work:
         if path.exists() and sha256(path) == source["sha256"]:
             return path
         path.parent.mkdir(parents=True, exist_ok=True)
-        errors = []
-        for url in urls_of(source):
-            try:
-                urllib.request.urlretrieve(url, path)
-                if sha256(path) == source["sha256"]:
-                    return path
-                errors.append(f"{url}: its SHA-256 is {sha256(path)}, not {source['sha256']}")
-            except OSError as error:
-                errors.append(f"{url}: {error}")
+        url = resolve(source["url"])
+        try:
+            urllib.request.urlretrieve(url, path)
+            if sha256(path) == source["sha256"]:
+                return path
+            cause = f"its SHA-256 is {sha256(path)}, not {source['sha256']}"
+        except OSError as error:
+            cause = error
         path.unlink(missing_ok=True)
-        raise Failure("\n  ".join([f"cannot download {name}:", *errors, f"Put the file into {path.parent}."]))
+        raise Failure(f"cannot download {url}: {cause}. Put the file into {path.parent}.")
 
     def source(self, name):
         """Returns the directory of an unpacked source."""

@@ -73,7 +73,7 @@ uint16_t up_start_demo(void)
         return 0;
     fflush(NULL);
     if (fork() == 0) {
-        /* Whoever reads the parent's output must see its end, even before this process is gone. */
+        /* Release the inherited pipes, so that a reader gets EOF when the parent exits. */
         if (!freopen("/dev/null", "w", stdout) || !freopen("/dev/null", "w", stderr) ||
             !os_die_with_parent(parent, SIGKILL))
             _exit(2);
