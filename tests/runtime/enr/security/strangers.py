@@ -5,6 +5,7 @@
 # NEEDS: enr:node
 """What a machine without a key of the network can read, replay or impersonate."""
 import os
+import re
 import shutil
 import socket
 import struct
@@ -155,7 +156,9 @@ def a_subscriber_of_the_bus_cannot_read(lab):
     expect(until(lambda: payee.status()["broadcasts"]), "the broadcast does not arrive")
     traffic = synchronize()
     expect(b"MSG " in traffic, "the nodes do not use the bus")
-    expect(payee.id.encode() + bytes([AMOUNT]) not in traffic, "the payment is readable")
+    # The subject names the receiver. The header has a type, the sender and a random stream number.
+    payloads = re.sub(rb"MSG \S+ 1 \d+\r\n.[0-9a-f]{32}.{8}", b"", traffic, flags=re.S)
+    expect(payee.id.encode() not in payloads, "the payment is readable")
     expect(SECRET.encode() not in traffic, "the broadcast is readable")
 
 
