@@ -110,10 +110,10 @@ static int uninstall(const enr_Service *service)
 
 /* A package manager such as Homebrew keeps each version in a directory of its own. Its link in PATH
    outlasts an upgrade. */
-static bool find_lasting_path(char program[PATH_MAX])
+static bool find_lasting_path(char program[FS_PATH_BYTES])
 {
     char link[PATH_MAX], target[PATH_MAX];
-    if (!os_own_program(program))
+    if (!fs_own_program(program))
         return false;
     if (os_find_program(dol_str("enr"), link) && *link == '/' && realpath(link, target) &&
         !strcmp(target, program))
@@ -123,7 +123,7 @@ static bool find_lasting_path(char program[PATH_MAX])
 
 static int change_service(const char *config_path, int (*change)(const enr_Service *service))
 {
-    char absolute[PATH_MAX], program[PATH_MAX];
+    char absolute[PATH_MAX], program[FS_PATH_BYTES];
     struct stat info;
     if (!realpath(config_path, absolute) || stat(absolute, &info) != 0)
         return enr_error("%s: %s", config_path, strerror(errno));

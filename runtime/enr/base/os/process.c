@@ -3,6 +3,7 @@
 #include "enr/base/os/files.h"
 #include "enr/base/os/sockets.h"
 #include "enr/base/os/system.h"
+#include "util/fs.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -240,8 +241,8 @@ bool os_run(const char *const *argv, bool is_silent)
 
 void os_exec_self(const char *const *argv)
 {
-    char program[PATH_MAX];
-    if (os_own_program(program))
+    char program[FS_PATH_BYTES];
+    if (fs_own_program(program))
         execv(program, (char *const *)(uintptr_t)argv);
 }
 

@@ -49,8 +49,6 @@ bool os_run(const char *const *argv, bool is_silent);
 
 /* ---- the calling process ---- */
 
-/* Stores the path of this program. Returns false and sets errno on failure. */
-bool os_own_program(char path[PATH_MAX]);
 /* Whether a child of os_spawn gets SIGTERM when this process dies. If not, it needs a watchdog. */
 bool os_signals_orphans(void);
 /* Called in a new child: asks for the signal `number` when `parent` dies. Returns false if it has

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libproc.h>
-#include <mach-o/dyld.h>
 #include <mach/mach_time.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -179,14 +178,6 @@ uint64_t os_cpu_time_ms(pid_t pid)
 uint64_t os_resident_mb(pid_t pid)
 {
     return usage_of(pid).ri_resident_size >> 20;
-}
-
-bool os_own_program(char path[PATH_MAX])
-{
-    char started_as[PATH_MAX];
-    errno = ENAMETOOLONG;
-    return _NSGetExecutablePath(started_as, &(uint32_t){sizeof started_as}) == 0 &&
-           realpath(started_as, path);
 }
 
 const char *const *os_wake_lock_command(void)

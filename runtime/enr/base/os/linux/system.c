@@ -163,11 +163,6 @@ uint64_t os_resident_mb(pid_t pid)
     return pages * (uint64_t)sysconf(_SC_PAGESIZE) >> 20;
 }
 
-bool os_own_program(char path[PATH_MAX])
-{
-    return realpath("/proc/self/exe", path);
-}
-
 const char *const *os_wake_lock_command(void)
 {
     static const char *const command[] = {
