@@ -3,6 +3,7 @@ import json
 import re
 from dataclasses import dataclass
 from pathlib import Path
+from urllib.parse import quote
 
 import libraries
 from work import PROJECT, SOURCES, Failure
@@ -16,7 +17,7 @@ class Component:
     name: str
     version: str
     license: str
-    url: str
+    purl: str  # its package URL
     texts: tuple  # of its license files
 
 
@@ -30,7 +31,8 @@ def texts_in(directory):
 
 
 def pinned(work, program):
-    return {Component(name, source["version"], source["license"], source["url"],
+    return {Component(name, source["version"], source["license"],
+                      f"pkg:generic/{name}@{source['version']}?checksum=sha256:{source['sha256']}",
                       tuple(read(work.source(name) / file) for file in source["license_files"]))
             for name, source in SOURCES.items() if program in source.get("programs", ())}
 
@@ -48,7 +50,7 @@ def crates(tools):
                 if not crate["license"]:
                     raise Failure(f"the crate {name} names no license")
                 found.add(Component(name, version, crate["license"].replace("/", " OR "),
-                                    f"https://crates.io/crates/{name}/{version}",
+                                    f"pkg:cargo/{name}@{quote(version)}",
                                     texts_in(Path(crate["manifest_path"]).parent)))
     return found
 
@@ -76,6 +78,5 @@ def bill_of_materials(components, version):
         "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
         "metadata": {"component": {"type": "application", "name": "dolc", "version": version}},
         "components": [{"type": "library", "name": one.name, "version": one.version,
-                        "licenses": [{"expression": one.license}],
-                        "externalReferences": [{"type": "distribution", "url": one.url}]}
+                        "licenses": [{"expression": one.license}], "purl": one.purl}
                        for one in sorted(components)]}, indent=1) + "\n"

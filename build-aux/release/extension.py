@@ -2,12 +2,12 @@
 import base64
 import hashlib
 import json
-import urllib.request
 from xml.sax.saxutils import escape
 
+import downloads
 from archives import below, text, tree, write_zip
 from packages import VERSION, standard_library
-from work import PROJECT, Failure, resolve, unpack
+from work import PROJECT, Failure, unpack
 
 SOURCE = PROJECT / "editors/vscode"
 
@@ -44,7 +44,7 @@ def dependencies(work):
             if not path or entry.get("dev"):
                 continue
             name, archive = path.rsplit("node_modules/", 1)[1], into / "package.tgz"
-            urllib.request.urlretrieve(resolve(f"npm:{name}/-/{name}-{entry['version']}.tgz"), archive)
+            downloads.fetch(f"npm:{name}/-/{name}-{entry['version']}.tgz", archive)
             if "sha512-" + base64.b64encode(hashlib.sha512(archive.read_bytes()).digest()).decode() != entry["integrity"]:
                 raise Failure(f"the npm package {name} does not match {SOURCE}/package-lock.json")
             unpack(archive, into / path)

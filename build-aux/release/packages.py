@@ -48,15 +48,15 @@ def standard_library(into):
 # ---- archives, which are unpacked into a prefix ----
 
 def manuals(build, program):
-    guides = {"dolc": "dol", "enr": "enr"}[program]
+    """The pages link to each other, so each program gets all of them, in the layout of the source tree."""
     return {f"share/man/man1/{program}.1": source_file(f"docs/man/{program}.1"),
             f"share/bash-completion/completions/{program}": source_file(f"docs/completions/{program}.bash"),
             f"share/zsh/site-functions/_{program}": source_file(f"docs/completions/_{program}"),
             f"share/fish/vendor_completions.d/{program}.fish": source_file(f"docs/completions/{program}.fish"),
             f"share/doc/{program}/CHANGELOG.md": source_file("CHANGELOG.md"),
-            f"share/doc/{program}/install.md": source_file("docs/install.md"),
+            f"share/doc/{program}/README.md": source_file("README.md"),
             **below(f"share/doc/{program}", build.legal(program)),
-            **tree(PROJECT / "docs" / guides, f"share/doc/{program}/{guides}")}
+            **tree(PROJECT / "docs", f"share/doc/{program}/docs")}
 
 
 def runtime_library(build):

@@ -1,14 +1,14 @@
 """The working directory of a release: its downloads, and steps that run only once."""
 import hashlib
-import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
 import tomllib
-import urllib.request
 from pathlib import Path
+
+import downloads
 
 HERE = Path(__file__).resolve().parent
 PROJECT = HERE.parents[1]
@@ -23,24 +23,6 @@ class Failure(Exception):
 def sha256(path):
     with open(path, "rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()
-
-
-def configured(*command):
-    """Returns the first URL that a package manager prints from its settings."""
-    found = subprocess.run(command, capture_output=True, text=True).stdout.split()
-    if not found:
-        raise Failure(f"'{' '.join(command)}' names no server; configure one, and update its index")
-    return found[0].rstrip("/")
-
-
-def resolve(url):
-    """Uses the Debian archive and the npm registry that this machine is configured for."""
-    scheme, _, path = url.partition(":")
-    if scheme == "debian":
-        archive = os.environ.get("MIRROR") or configured("apt-get", "indextargets", "--format", "$(REPO_URI)",
-                                                         "Origin: Debian", "Codename: bookworm")
-        return f"{archive}/pool/main/{path}"
-    return f"{configured('npm', 'config', 'get', 'registry')}/{path}" if scheme == "npm" else url
 
 
 def unpack(archive, into):
@@ -66,20 +48,19 @@ class Work:
     def download(self, name):
         """Returns the path of a source's archive, after checking it against sources.toml."""
         source = SOURCES[name]
-        path = self.directory / "downloads" / source["url"].rsplit("/", 1)[1]
+        path = self.directory / "downloads" / downloads.file_name(source["url"])
         if path.exists() and sha256(path) == source["sha256"]:
             return path
         path.parent.mkdir(parents=True, exist_ok=True)
-        url = resolve(source["url"])
         try:
-            urllib.request.urlretrieve(url, path)
+            downloads.fetch(source["url"], path, find_cargo=lambda: self.source("rust") / "bin/cargo")
             if sha256(path) == source["sha256"]:
                 return path
             cause = f"its SHA-256 is {sha256(path)}, not {source['sha256']}"
         except OSError as error:
             cause = error
         path.unlink(missing_ok=True)
-        raise Failure(f"cannot download {url}: {cause}. Put the file into {path.parent}.")
+        raise Failure(f"cannot download {source['url']}: {cause}. You can also put the file into {path.parent}.")
 
     def source(self, name):
         """Returns the directory of an unpacked source."""
