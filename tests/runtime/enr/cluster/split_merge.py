@@ -61,7 +61,7 @@ with scenario(on_machines=True) as lab:
                until(lambda: eighth.state()["region"] == CHILD and eighth.is_voter())
                and pay_each_other(seventh, eighth))
 
-    late = lab.member(second)
+    late = lab.member(first)
     lab.verify("a node that joins later finds the new region",
                until(lambda: is_in(late, seventh, CHILD)) and pays(seventh, late, 500)
                and gets(late, late, 500) and pays(late, seventh, 100))

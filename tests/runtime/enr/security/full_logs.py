@@ -23,7 +23,7 @@ def revoke_with_root(by, thief, founder):
 @check
 def a_full_log_of_the_founder_does_not_block_joins(lab):
     founder = lab.found()
-    a = lab.member(founder)
+    a = lab.member(founder, rights=["--may-invite"])
     founder.stop()
     thief = Member(founder)
     thief.command("fill 8100", b'"' + b"x" * 7998 + b'"')
@@ -51,7 +51,7 @@ def a_node_presents_a_log_of_more_than_ten_mebibytes(lab):
 @check
 def an_author_with_the_maximum_of_lives_can_be_revoked(lab):
     founder = lab.found()
-    a = lab.member(founder)
+    a = lab.member(founder, rights=["--may-invite"])
     founder.stop()
     thief = Member(founder)
     thief.command("lives")
