@@ -48,18 +48,29 @@ static void on_message(void *user, node_BusMessageType type, const char from[NOD
     }
 }
 
+static void on_change(void *user, bool is_connected)
+{
+    if (is_connected)
+        node_log_event(user, LOG_LEVEL_INFO, "path.bus_up", "Connected to the NATS server.");
+    else
+        node_log_event(user, LOG_LEVEL_WARN, "path.bus_down",
+                       "There is no connection to the NATS server. Check gossip.bus and, if the "
+                       "server requires TLS, its certificate.");
+}
+
 bool node_open_bus(node_Node *node)
 {
     char network[2 * NODE_NETWORK + 1];
     const char *why;
+    const node_BusHandlers handlers = {node, on_message, on_change};
     sodium_bin2hex(network, sizeof network, node->network.id, NODE_NETWORK);
-    node->transport = (node_Transport){.user = node_bus_open(&node->loop, node->config.bus, network,
-                                                             node->me.id, on_message, node, &why),
-                                       .send = send_stream,
-                                       .end = close_stream,
-                                       .datagram = send_datagram,
-                                       .close = close_bus,
-                                       .free = free_bus};
+    node->transport = (node_Transport){
+        .user = node_bus_open(&node->loop, node->config.bus, network, node->me.id, handlers, &why),
+        .send = send_stream,
+        .end = close_stream,
+        .datagram = send_datagram,
+        .close = close_bus,
+        .free = free_bus};
     if (why)
         node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
                        node->config.bus, why);

@@ -12,16 +12,17 @@ enum {
     HEADER_BYTES = 1 + NODE_ID + 8,
     MAX_CHUNK_BYTES = 256 << 10, /* below the NATS server's default limit of 1 MiB */
     MAX_QUEUED_BYTES = 64 << 20, /* queued input beyond this is dropped */
-    SUBJECT_BYTES = 100
+    SUBJECT_BYTES = 100,
+    CHECK_INTERVAL_MS = 5000
 };
 
 /* clang-format off */
 #define NATS_FUNCTIONS(F) \
     F(Connection_Connect) F(Connection_Destroy) F(Connection_FlushTimeout) F(Connection_Publish) \
-    F(Connection_Subscribe) F(Msg_Destroy) F(Msg_GetData) F(Msg_GetDataLength) F(Options_Create) \
-    F(Options_Destroy) F(Options_SetMaxReconnect) F(Options_SetReconnectWait) \
-    F(Options_SetRetryOnFailedConnect) F(Options_SetSendAsap) F(Options_SetURL) F(Status_GetText) \
-    F(Subscription_Destroy) F(Subscription_SetOnCompleteCB)
+    F(Connection_Status) F(Connection_Subscribe) F(Msg_Destroy) F(Msg_GetData) \
+    F(Msg_GetDataLength) F(Options_Create) F(Options_Destroy) F(Options_SetMaxReconnect) \
+    F(Options_SetReconnectWait) F(Options_SetRetryOnFailedConnect) F(Options_SetSendAsap) \
+    F(Options_SetURL) F(Status_GetText) F(Subscription_Destroy) F(Subscription_SetOnCompleteCB)
 /* clang-format on */
 
 typedef struct Nats {
@@ -36,8 +37,9 @@ struct node_Bus {
     natsConnection *connection;
     natsSubscription *subscription;
     char network[SUBJECT_BYTES - NODE_ID - 10], me[NODE_ID + 1];
-    node_BusHandler handler;
-    void *user;
+    node_BusHandlers handlers;
+    uv_timer_t check;
+    bool is_down;       /* as last reported */
     bool is_delivering; /* on_message may be running until `delivered` is posted */
     uv_sem_t delivered;
     uv_async_t arrived;
@@ -86,12 +88,22 @@ static void on_arrived(uv_async_t *arrived)
         /* Validate the sender's name. It becomes part of the NATS subject when this node replies,
            so an arbitrary name could inject NATS protocol commands. */
         if (strspn(from, "0123456789abcdef") == NODE_ID)
-            bus->handler(bus->user, (node_BusMessageType)message[0], from,
-                         node_load_le(message + 1 + NODE_ID, 8), message + HEADER_BYTES,
-                         len - HEADER_BYTES);
+            bus->handlers.on_message(bus->handlers.user, (node_BusMessageType)message[0], from,
+                                     node_load_le(message + 1 + NODE_ID, 8), message + HEADER_BYTES,
+                                     len - HEADER_BYTES);
         at += 4 + len;
     }
     node_bytes_free(&messages);
+}
+
+/* The NATS client has no callback for a connection that has never succeeded. */
+static void check_connection(uv_timer_t *timer)
+{
+    node_Bus *bus = timer->data;
+    bool is_down = bus->nats.Connection_Status(bus->connection) != NATS_CONN_STATUS_CONNECTED;
+    if (is_down != bus->is_down)
+        bus->handlers.on_change(bus->handlers.user, !is_down);
+    bus->is_down = is_down;
 }
 
 static void subject_of(const node_Bus *bus, const char *name, char subject[SUBJECT_BYTES])
@@ -157,22 +169,24 @@ static bool load_nats(Nats *nats)
 }
 
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
-                        node_BusHandler handler, void *user, const char **why)
+                        node_BusHandlers handlers, const char **why)
 {
     node_Bus *bus = node_alloc(1, sizeof *bus);
-    bus->handler = handler;
-    bus->user = user;
+    bus->handlers = handlers;
     snprintf(bus->network, sizeof bus->network, "%s", network);
     snprintf(bus->me, sizeof bus->me, "%s", me);
     uv_mutex_init(&bus->lock);
     uv_sem_init(&bus->delivered, 0);
     uv_async_init(loop, &bus->arrived, on_arrived);
-    bus->arrived.data = bus;
+    uv_timer_init(loop, &bus->check);
+    bus->arrived.data = bus->check.data = bus;
     *why = "the library libnats is not installed";
     if (!(bus->is_loaded = load_nats(&bus->nats)))
         return bus;
     natsStatus status = connect_to(bus, server);
     *why = status == NATS_OK ? NULL : bus->nats.Status_GetText(status);
+    if (status == NATS_OK)
+        uv_timer_start(&bus->check, check_connection, CHECK_INTERVAL_MS, CHECK_INTERVAL_MS);
     return bus;
 }
 
@@ -180,6 +194,7 @@ void node_bus_close(node_Bus *bus)
 {
     if (!bus || !bus->is_loaded)
         return;
+    uv_timer_stop(&bus->check);
     if (bus->connection)
         bus->nats.Connection_FlushTimeout(bus->connection, 1000);
     bus->nats.Subscription_Destroy(bus->subscription);

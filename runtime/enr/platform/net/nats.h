@@ -17,17 +17,22 @@ typedef enum node_BusMessageType {
     NODE_BUS_CLOSE           /* the sender closed the stream, or has no such stream */
 } node_BusMessageType;
 
-/* Receives a message. `stream_id` is the random id that the stream's initiator chose. The sender's
-   name is not authenticated. */
-typedef void (*node_BusHandler)(void *user, node_BusMessageType type, const char from[NODE_ID + 1],
-                                uint64_t stream_id, const uint8_t *data, size_t len);
+typedef struct node_BusHandlers {
+    void *user;
+    /* `stream_id` is the random id that the stream's initiator chose. The sender's name is not
+       authenticated. */
+    void (*on_message)(void *user, node_BusMessageType type, const char from[NODE_ID + 1],
+                       uint64_t stream_id, const uint8_t *data, size_t len);
+    /* Called within seconds when the server has become unreachable, or reachable again. */
+    void (*on_change)(void *user, bool is_connected);
+} node_BusHandlers;
 
 /* Connects to a NATS server such as "nats://10.0.0.1:4222", and keeps retrying in the background.
    `network` is the network id, which separates the subjects of different networks. Sets *why to a
    static error string on a permanent failure, and to NULL otherwise. The caller must close and free
    the bus in both cases. */
 node_Bus *node_bus_open(uv_loop_t *loop, const char *server, const char *network, const char *me,
-                        node_BusHandler handler, void *user, const char **why);
+                        node_BusHandlers handlers, const char **why);
 void node_bus_close(node_Bus *bus); /* call before the loop ends; accepts NULL */
 void node_bus_free(node_Bus *bus);  /* call after the loop has ended; accepts NULL */
 

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 6
+# CHECKS: 7
 # LONG
 # WAITS
 # NEEDS: enr:node enr:nats nats-server
@@ -71,7 +71,11 @@ with scenario() as lab:
     lab.verify("payments with direct connections", pay_rounds(direct, range(1, 6)))
     accounts = stop(direct)
 
+    bus[0].start()
+    has_warned = until(lambda: "path.bus_down" in bus[0].log())
     server = serve()
+    lab.verify("a missing server is logged", has_warned and until(lambda: "path.bus_up" in bus[0].log()))
+    bus[0].stop()
     start(bus)
     has_paid = pay_rounds(bus, [1, 2, 3])
     server.stop()
