@@ -30,9 +30,14 @@ def texts_in(directory):
                  if path.is_file() and LICENSE_FILE.match(path.name))
 
 
+def package_url(name, source):
+    """A crate or a wheel in sources.toml only carries a library, and has another name and version."""
+    kind = "npm" if source["url"].startswith("npm:") else "generic"
+    return f"pkg:{kind}/{name}@{source['version']}?checksum=sha256:{source['sha256']}"
+
+
 def pinned(work, program):
-    return {Component(name, source["version"], source["license"],
-                      f"pkg:generic/{name}@{source['version']}?checksum=sha256:{source['sha256']}",
+    return {Component(name, source["version"], source["license"], package_url(name, source),
                       tuple(read(work.source(name) / file) for file in source["license_files"]))
             for name, source in SOURCES.items() if program in source.get("programs", ())}
 
@@ -53,6 +58,13 @@ def crates(tools):
                                     f"pkg:cargo/{name}@{quote(version)}",
                                     texts_in(Path(crate["manifest_path"]).parent)))
     return found
+
+
+def npm_packages(node_modules):
+    manifests = {path.parent: json.loads(path.read_text()) for path in node_modules.rglob("package.json")
+                 if path.parents[1].name == "node_modules"}
+    return {Component(one["name"], one["version"], one["license"], f"pkg:npm/{one['name']}@{one['version']}",
+                      texts_in(directory)) for directory, one in manifests.items()}
 
 
 def of(tools, program):
@@ -76,7 +88,7 @@ def bill_of_materials(components, version):
     """Returns a CycloneDX 1.5 document."""
     return json.dumps({
         "bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,
-        "metadata": {"component": {"type": "application", "name": "dolc", "version": version}},
+        "metadata": {"component": {"type": "application", "name": "dolc and enr", "version": version}},
         "components": [{"type": "library", "name": one.name, "version": one.version,
                         "licenses": [{"expression": one.license}], "purl": one.purl}
                        for one in sorted(components)]}, indent=1) + "\n"

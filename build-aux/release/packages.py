@@ -53,8 +53,8 @@ def manuals(build, program):
             f"share/bash-completion/completions/{program}": source_file(f"docs/completions/{program}.bash"),
             f"share/zsh/site-functions/_{program}": source_file(f"docs/completions/_{program}"),
             f"share/fish/vendor_completions.d/{program}.fish": source_file(f"docs/completions/{program}.fish"),
-            f"share/doc/{program}/CHANGELOG.md": source_file("CHANGELOG.md"),
-            f"share/doc/{program}/README.md": source_file("README.md"),
+            **{f"share/doc/{program}/{name}": source_file(name)
+               for name in ("CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md", "SECURITY.md")},
             **below(f"share/doc/{program}", build.legal(program)),
             **tree(PROJECT / "docs", f"share/doc/{program}/docs")}
 

@@ -43,6 +43,7 @@ def pack(builds, url, output):
     for program in ("dolc", "enr"):
         packages.homebrew_formula(program, builds, url, output)
     used = set().union(*(found for build in builds for found in build.components.values()))
+    used |= components.npm_packages(extension.dependencies(builds[0].tools.work))
     (output / "components.cdx.json").write_text(components.bill_of_materials(used, packages.VERSION))
     shutil.copyfile(builds[0].tools.work.download("libmicrohttpd"), output / "libmicrohttpd-source.tar.gz")
     script = (HERE / "install.sh").read_text().replace("@VERSION@", packages.VERSION).replace("@URL@", url or "")

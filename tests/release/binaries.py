@@ -58,5 +58,5 @@ with scenario() as lab:
                     if place.encode() + b"/" * (place == str(SOURCE)) in path.read_bytes() and not print(path, place)])
     notices = (x86[-1].parents[1] / "share/doc/enr/THIRD-PARTY.txt").read_text()
     names = {one["name"] for one in json.loads((RELEASE / "components.cdx.json").read_text())["components"]}
-    lab.verify("the components are listed", {"binaryen", "curl", "rustls", "wasmi", "aws-lc-sys"} <= names and "ring" not in names
+    lab.verify("the components are listed", {"binaryen", "curl", "rustls", "wasmi", "aws-lc-sys", "semver"} <= names and "ring" not in names
                and "Daniel Stenberg" in notices)
