@@ -125,17 +125,28 @@ static void open_request(http_Request *request)
         move_connection(connection_of(request->mhd), &request->server->active);
 }
 
+/* Writes the response to the socket directly, because libmicrohttpd cannot respond while it is
+   still reading a body. */
+static enum MHD_Result interrupt_upload(const http_Request *request, const char *status)
+{
+    char response[100];
+    int len = snprintf(response, sizeof response,
+                       "HTTP/1.1 %s\r\nConnection: close\r\nContent-Length: 0\r\n\r\n", status);
+    send(http_socket_of(request->mhd), response, (size_t)len, MSG_NOSIGNAL | MSG_DONTWAIT);
+    return MHD_NO;
+}
+
 static enum MHD_Result receive_body(http_Request *request, const char *data, size_t len)
 {
+    /* Most clients read the response only after sending the body, so some excess is discarded. */
+    enum { MAX_EXCESS_BYTES = 64 << 20 };
     http_Server *server = request->server;
-    if (uv_now(server->loop) - request->arrived_ms > server->options.timeout_s * UINT64_C(1000)) {
-        /* Write the response to the socket directly, because libmicrohttpd cannot respond while it
-         * is still reading a body. */
-        static const char response[] = "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"
-                                       "Content-Length: 0\r\n\r\n";
-        send(http_socket_of(request->mhd), response, strlen(response), MSG_NOSIGNAL | MSG_DONTWAIT);
-        return MHD_NO;
-    }
+    if (uv_now(server->loop) - request->arrived_ms > server->options.timeout_s * UINT64_C(1000))
+        return interrupt_upload(request, "408 Request Timeout");
+    request->received += len;
+    if (request->received > MAX_EXCESS_BYTES &&
+        request->received - MAX_EXCESS_BYTES > request->max_body_bytes)
+        return interrupt_upload(request, "413 Content Too Large");
     request->body_too_large |= request->body.len + len > request->max_body_bytes;
     if (!request->body_too_large && !request->is_overloaded && !request->lacks_token)
         request->is_overloaded = !http_hold(request, HTTP_BODY_BYTES, request->body.len + len);

@@ -75,6 +75,7 @@ struct http_Request {
     char client[64];
     size_t charged[HTTP_RESOURCES];
     bool is_authenticated, has_account;
+    uint64_t received; /* bytes of the body, including discarded ones */
     bool body_too_large, is_overloaded, lacks_token, dispatched, suspended, aborted;
     void (*on_close)(void *data, bool completed);
     void *close_data;

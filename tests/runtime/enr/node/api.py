@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 126
+# CHECKS: 127
 # WAITS
 # NEEDS: enr:node
 """Calls every route of a three-node cluster, and validates each response against openapi.json."""
@@ -11,6 +11,7 @@ import json
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import sys
 import urllib.parse
@@ -182,6 +183,16 @@ def signatures_and_broadcasts():
     has("drain", post("/v1/drain?on=false"), ok=True)
 
 
+def mebibytes_accepted():
+    """Sends an endless body without a token, until the node closes the connection."""
+    with socket.create_connection(("127.0.0.1", first_port + 1), TIMEOUT_S) as connection:
+        connection.sendall(b"POST /v1/sign HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 99999999999\r\n\r\n")
+        with contextlib.suppress(ConnectionError):
+            for count in range(200):
+                connection.sendall(bytes(1 << 20))
+        return count
+
+
 def errors():
     fails(404, "not_found", '"/v1/nothing"', "GET", "/v1/nothing")
     fails(405, "method_not_allowed", "use POST", "GET", "/v1/pay")
@@ -190,6 +201,7 @@ def errors():
     fails(403, "forbidden_host", "evil.example", "GET", "/", headers={"Host": "evil.example"})
     fails(403, "forbidden_origin", "evil", "GET", "/", headers={"Origin": "http://evil.example"})
     fails(413, "body_too_large", "65536", "POST", "/v1/sign", b"x" * 65537)
+    has("an endless body is cut off", {"is_cut_off": mebibytes_accepted() < 128}, is_cut_off=True)
     fails(400, "missing_parameter", '"amount"', "POST", f"/v1/pay?to={other}")
     fails(400, "invalid_parameter", '"-1"', "POST", f"/v1/pay?to={other}&amount=-1")
     fails(400, "invalid_parameter", '"amount"', "POST", f"/v1/pay?to={other}&amount=5%00000")
