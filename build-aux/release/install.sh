@@ -106,7 +106,9 @@ unpack() { # program
 find_service() {
     for service in /etc/systemd/system/enr.service /Library/LaunchDaemons/enr.node.plist \
         "${XDG_CONFIG_HOME:-${HOME:-}/.config}/systemd/user/enr.service" ''; do
-        ! grep -qsF -e "\"$prefix/bin/enr\"" -e ">$prefix/bin/enr<" "$service" || return 0
+        [ -r "$service" ] || continue
+        runs=$(sed -n 's/^ExecStart="\([^"]*\)".*/\1/p; s/.*<array><string>\([^<]*\).*/\1/p' "$service")
+        [ ! "$runs" -ef "$prefix/bin/enr" ] || return 0
     done
 }
 
@@ -146,9 +148,17 @@ list_of() { # program: names the list of its installed files
     echo "$prefix/share/doc/$1/installed-files"
 }
 
+check_list() { # program
+    list=$(list_of "$1")
+    [ -f "$list" ] || [ ! -e "$prefix/bin/$1" ] ||
+        fail "this script has not installed $prefix/bin/$1; remove it, or use --prefix. Nothing was changed."
+    [ ! -f "$list" ] || ! grep -E '(^|/)\.\.(/|$)' "$list" >&2 ||
+        fail "$list has these files, which are not ours; remove their lines. Nothing was changed."
+}
+
 remove_files() { # reads their names
     while read -r file; do
-        case /$file/ in // | */../*) fail "the list of installed files has '$file', which is not ours" ;; esac
+        [ -n "$file" ] || continue
         rm -f -- "$prefix/$file"
         directory=${file%/*}
         while case $directory in */*) rmdir -- "$prefix/$directory" 2>/dev/null ;; *) false ;; esac; do
@@ -161,9 +171,9 @@ remove_files() { # reads their names
 stage() { # program
     (cd "$work/$1" && find . -type f | sed 's|^\./||' | sort) >"$work/$1.files"
     while read -r file; do
-        echo "$prefix/$file.new" >>"$work/staged"
-        [ ! -d "$prefix/$file" ] && rm -f -- "$prefix/$file.new" && mkdir -p "$prefix/${file%/*}" &&
-            mv -- "$work/$1/$file" "$prefix/$file.new" || fail "cannot write $prefix/$file. Nothing was installed."
+        echo "$prefix/$file.installing" >>"$work/staged"
+        [ ! -d "$prefix/$file" ] && rm -f -- "$prefix/$file.installing" && mkdir -p "$prefix/${file%/*}" &&
+            mv -- "$work/$1/$file" "$prefix/$file.installing" || fail "cannot write $prefix/$file. Nothing was installed."
     done <"$work/$1.files"
 }
 
@@ -173,7 +183,7 @@ move_into_place() { # program
     [ ! -f "$list" ] || { grep -vxFf "$work/$1.files" "$list" || :; } | remove_files
     mkdir -p "${list%/*}" && mv -f "$work/$1.files" "$list"
     while read -r file; do
-        mv -f -- "$prefix/$file.new" "$prefix/$file"
+        mv -f -- "$prefix/$file.installing" "$prefix/$file"
     done <"$list"
     installed=$("$prefix/bin/$1" --version)
     echo "Installed $installed in $prefix/bin."
@@ -182,6 +192,17 @@ move_into_place() { # program
 clean_up() {
     [ ! -f "$work/staged" ] || while read -r file; do rm -f -- "$file"; done <"$work/staged"
     rm -rf "$work"
+}
+
+# The work directory is also the lock. A run that was killed has left its own behind.
+lock_prefix() {
+    work=$prefix/.installing
+    [ ! -s "$work/pid" ] || kill -0 "$(cat "$work/pid")" 2>/dev/null || clean_up
+    mkdir -p "$prefix" && [ -w "$prefix" ] || fail "cannot write to $prefix; use sudo or --prefix"
+    mkdir -m 700 "$work" || fail "another install.sh is changing $prefix. If there is none, remove $work."
+    trap clean_up EXIT
+    trap 'exit 130' INT TERM HUP
+    echo $$ >"$work/pid"
 }
 
 check_directories() { # program
@@ -194,15 +215,15 @@ check_directories() { # program
 install_all() {
     find_platform
     umask 022
-    mkdir -p "$prefix" && work=$(mktemp -d "$prefix/.install-XXXXXX") ||
-        fail "cannot write to $prefix; use sudo or --prefix"
-    trap clean_up EXIT
-    trap 'exit 130' INT TERM HUP
+    lock_prefix
     fetch SHA256SUMS
     [ -z "$key" ] || verify_signature
-    for step in unpack check_directories stage move_into_place; do
+    for step in check_list unpack check_directories stage; do
         for program in $programs; do $step "$program"; done
     done
+    trap '' INT TERM HUP # an interruption would leave a mixture of two versions
+    for program in $programs; do move_into_place "$program"; done
+    trap 'exit 130' INT TERM HUP
     found=$(command -v "$program" || :)
     [ "$found" = "$prefix/bin/$program" ] || echo "Put $prefix/bin into your PATH${found:+, before ${found%/*}}."
     case $programs in *enr*) ;; *) return ;; esac
@@ -211,11 +232,15 @@ install_all() {
 }
 
 uninstall_all() {
-    removed=
+    [ ! -d "$prefix" ] || lock_prefix
+    present=
     for program in $programs; do
+        [ ! -f "$(list_of "$program")" ] || { check_list "$program" && present="$present $program"; }
+    done
+    [ -n "$present" ] || fail "this script has installed nothing in $prefix; try --prefix, or with or without sudo"
+    [ -w "$prefix/bin" ] || fail "cannot write to $prefix/bin; use sudo"
+    for program in $present; do
         list=$(list_of "$program")
-        [ -f "$list" ] || continue
-        [ -w "$prefix/bin" ] || fail "cannot write to $prefix/bin; use sudo"
         find_service
         if [ "$program" = enr ] && [ -n "$service" ]; then
             config=$(sed -n 's/.* --config "\(.*\)"$/\1/p; s/^<string>--config<.string><string>\([^<]*\).*/\1/p' "$service")
@@ -225,9 +250,7 @@ uninstall_all() {
         { cat "$list" && echo "${list#"$prefix"/}"; } | remove_files
         echo "Removed $program from $prefix."
         [ "$program" != enr ] || echo "The data and keys in ~/.enr are kept. If you have started a node by hand, stop it."
-        removed=yes
     done
-    [ -n "$removed" ] || fail "this script has installed nothing in $prefix; try --prefix, or with or without sudo"
 }
 
 main() {

@@ -56,7 +56,8 @@ def manuals(build, program):
             **{f"share/doc/{program}/{name}": source_file(name)
                for name in ("CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md", "SECURITY.md")},
             **below(f"share/doc/{program}", build.legal(program)),
-            **tree(PROJECT / "docs", f"share/doc/{program}/docs")}
+            **{name: file for name, file in tree(PROJECT / "docs", f"share/doc/{program}/docs").items()
+               if not name.endswith(".mk")}}
 
 
 def runtime_library(build):

@@ -1,17 +1,21 @@
 # RUN
-# CHECKS: 15
-# NEEDS: ssh-keygen
+# CHECKS: 22
+# NEEDS: ssh-keygen node
 """install.sh, with small releases whose programs are shell scripts."""
 import hashlib
 import io
 import os
 import pathlib
 import platform
+import shutil
+import signal
+import subprocess
 import tarfile
 
 from lab import run, scenario
 
-SCRIPT = pathlib.Path(os.environ["srcdir"], "build-aux/release/install.sh").read_text()
+SOURCE = pathlib.Path(os.environ["srcdir"], "build-aux/release")
+SCRIPT = (SOURCE / "install.sh").read_text()
 
 
 def release(version, extra="share/dolc/a.dol", status=0):
@@ -31,7 +35,32 @@ def release(version, extra="share/dolc/a.dol", status=0):
 
 
 def install(directory, *options):
-    return run("sh", directory / "install.sh", "--prefix", prefix, *options, environment={"HOME": lab.directory})
+    return run("sh", directory / "install.sh", "--prefix", prefix, *options,
+               environment={"HOME": lab.directory, "XDG_CONFIG_HOME": lab.path("config"),
+                            "PATH": f"{lab.path('stubs')}:{os.environ['PATH']}"})
+
+
+def write_program(path, commands):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f"#!/bin/sh\n{commands}\n")
+    path.chmod(0o755)
+
+
+def install_with_signal(directory, name, at):
+    """Sends the script a signal when it runs mv with a last argument that ends in `at`."""
+    write_program(lab.path("stubs/mv"), f'{shutil.which("mv")} "$@"; case $* in *{at}) kill -{name} $PPID ;; esac')
+    install(directory)
+    lab.path("stubs/mv").unlink()
+
+
+def npm_wrapper_forwards_signals():
+    node_platform = run("node", "-p", "process.platform + '-' + process.arch").stdout.strip()
+    write_program(lab.path(f"npm/programs/{node_platform}/dolc"), "trap 'exit 7' TERM; echo; read -r line")
+    with subprocess.Popen(["node", shutil.copy(SOURCE / "dolc.js", lab.path("npm"))], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as wrapper:
+        wrapper.stdout.readline()
+        wrapper.send_signal(signal.SIGTERM)
+        return wrapper.wait() == 7
 
 
 def state():
@@ -73,10 +102,31 @@ with scenario() as lab:
     (listing := prefix / "share/doc/dolc/installed-files").write_text("../victim\n")
     lab.verify("a forged list deletes nothing outside the prefix",
                install(second, "--uninstall").fails("not ours") and lab.path("victim").exists())
-    listing.write_text(before["share/doc/dolc/installed-files"])
+    listing.write_text(before["share/doc/dolc/installed-files"] + "\n")
+    lab.verify("a blank line in the list is ignored", install(second).succeeds() and state() == before)
+
+    (lock := prefix / ".installing").mkdir()
+    (lock / "pid").write_text(str(os.getpid()))
+    lab.verify("two runs exclude each other", install(first).fails("another install.sh") and lock.exists())
+    shutil.rmtree(lock)
+    install_with_signal(first, "KILL", at="bin/enr.installing")
+    lab.verify("the next run cleans up after a killed one",
+               lock.exists() and install(second).succeeds() and state() == before)
+    install_with_signal(first, "TERM", at="bin/dolc")
+    lab.verify("an interruption does not mix two versions", all("1.0" in state()[f"bin/{one}"] for one in ("dolc", "enr")))
+
+    lab.path("link").symlink_to(prefix)
+    write_program(lab.path("stubs/systemctl"), 'echo "systemctl $*"')
+    (unit := lab.path("config/systemd/user/enr.service")).parent.mkdir(parents=True)
+    unit.write_text(f'ExecStart="{prefix}/bin/enr" node --config "/enr.toml"\n')
+    lab.verify("the service is found through a link", install(second, "--prefix", lab.path("link")).succeeds("try-restart"))
+    unit.unlink()
+    write_program(lab.path("foreign/bin/dolc"), "")
+    lab.verify("a program from elsewhere is not replaced", install(second, "--prefix", lab.path("foreign")).fails("has not installed"))
     lab.verify("a tilde is expanded", install(second, "--prefix=~/home").succeeds() and lab.path("home/bin/enr").exists())
 
     half = run("sh", "-s", "--", "--uninstall", "--prefix", prefix, input=SCRIPT[:SCRIPT.rindex('main "$@"')])
     lab.verify("a script that breaks off does nothing", not half.output and "bin/enr" in state())
     lab.verify("it removes only its own files", install(second, "--uninstall").succeeds() and state() == {"bin/other": "not ours"})
     lab.verify("removing nothing is an error", install(second, "--uninstall").fails("has installed nothing"))
+    lab.verify("the npm package passes a signal on to dolc", npm_wrapper_forwards_signals())
