@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 50
+# CHECKS: 52
 # SLOW
 # NEEDS: gcc
 # gcc -fanalyzer must report nothing new for the runtime and for the C generated from ENR's accounts, the standard
