@@ -27,8 +27,8 @@ strictly use.ts && echo "ok uses of shop.d.ts" || echo "not ok uses of shop.d.ts
 strictly enr/enr.d.ts && echo "ok enr.d.ts" || echo "not ok enr.d.ts"
 strictly odd/odd.d.ts && echo "ok odd.d.ts" || echo "not ok odd.d.ts"
 
-# The test must be able to fail: the type of results has no numbers for 64-bit integers.
-sed 's/price: { amount: 30n }/price: { amount: 30 }/' use.ts >wrong.ts
+# The test must be able to fail: the type of results has no numbers for unbounded 64-bit integers.
+sed 's/counts: { x: 1n }/counts: { x: 1 }/' use.ts >wrong.ts
 strictly wrong.ts >out && echo "not ok a number for a BigInt" || {
     grep -q "TS2322" out && echo "ok a number for a BigInt" || { cat out; echo "not ok a number for a BigInt"; }
 }

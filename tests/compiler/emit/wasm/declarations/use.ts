@@ -4,7 +4,7 @@ import { load, DolError, DolTrap, ValidationError, type Hosts, type shop } from 
 const order: shop.Order = {
   id: 1,
   name: 'first',
-  price: { amount: 30n },
+  price: { amount: 30 },
   note: null,
   tags: ['a'],
   counts: { x: 1n },

@@ -22,7 +22,7 @@ fn verdicts_are_those_of_the_table() {
 fn errors_name_the_place_and_the_rule() {
     let error = serde_json::from_str::<Vec<Account>>(r#"[{"name":"a","password":"hunter2"}]"#);
     let message = error.unwrap_err().to_string();
-    assert!(message.starts_with("/password: ") && message.contains("password.len() >= 8"));
+    assert!(message.starts_with("/password: ") && message.contains("must have at least 8 "));
     assert!(!message.contains("hunter2"));
     assert!(serde_json::from_str::<Headers>(r#"{"host":"a","host":"b"}"#).is_err());
 }
