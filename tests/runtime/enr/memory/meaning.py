@@ -55,8 +55,13 @@ def a_note_is_found_by_meaning_through_another_node(lab):
         found = tool(study, "search_notes", query=question)
         best = found["notes"][0]
         expect((found["model"], best["id"], best["author"]["node"]) == (MODEL, ids[text], "laptop"), f"{question}: {found}")
-    tool(study, "delete_note", id=best["id"])
-    expect(best not in tool(study, "search_notes", query=question)["notes"], "a deleted note is found")
+    own = tool(study, "add_note", text="The bins go out on Tuesday.")["id"]
+
+    def is_found():
+        return own in [note["id"] for note in tool(study, "search_notes", query="bins")["notes"]]
+    expect(is_found(), "a new note is not found")
+    tool(study, "delete_note", id=own)
+    expect(not is_found(), "a deleted note is found")
 
 
 main()
