@@ -71,21 +71,23 @@ with scenario() as lab:
     lab.verify("payments with direct connections", pay_rounds(direct, range(1, 6)))
     accounts = stop(direct)
 
-    bus[0].start()
-    has_warned = until(lambda: "path.bus_down" in bus[0].log())
     server = serve()
-    lab.verify("a missing server is logged", has_warned and until(lambda: "path.bus_up" in bus[0].log()))
-    bus[0].stop()
     start(bus)
     has_paid = pay_rounds(bus, [1, 2, 3])
     server.stop()
-    serve()
+    server = serve()
     lab.verify("payments over a NATS server", has_paid and pay_rounds(bus, [4, 5]))
     lab.verify("both end with the same accounts", accounts and stop(bus) == accounts)
     lab.verify("no node reports a problem",
                not any(re.search("cannot|Z error ", node.log(), re.I) for node in bus))
 
     node = bus[0]
+    server.stop()
+    earlier = len(node.log())
+    has_warned = node.start() and until(lambda: "path.bus_down" in node.log()[earlier:])
+    serve()
+    lab.verify("a missing server is logged", has_warned and until(lambda: "path.bus_up" in node.log()[earlier:]))
+    node.stop()
     lab.verify("a sender's name cannot inject a NATS command",
                node.start() and not injects_a_command(node))
     node.stop()
