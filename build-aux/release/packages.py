@@ -47,6 +47,15 @@ def standard_library(into):
 
 # ---- archives, which are unpacked into a prefix ----
 
+def linked_sources():
+    """Returns the source files to which the pages link, such as the types of the HTTP API."""
+    targets = {(page.parent / link).resolve() for page in (PROJECT / "docs").rglob("*.md")
+               for link in re.findall(r"\]\((\.\./[^)#\s]+)", page.read_text())}
+    paths = [path for target in targets for path in (target, *target.glob("*.dol")) if path.is_file()]
+    return {name: source_file(name) for name in sorted(str(path.relative_to(PROJECT)) for path in paths)
+            if not name.startswith("docs/")}
+
+
 def manuals(build, program):
     """The pages link to each other, so each program gets all of them, in the layout of the source tree."""
     return {f"share/man/man1/{program}.1": source_file(f"docs/man/{program}.1"),
@@ -55,7 +64,7 @@ def manuals(build, program):
             f"share/fish/vendor_completions.d/{program}.fish": source_file(f"docs/completions/{program}.fish"),
             **{f"share/doc/{program}/{name}": source_file(name)
                for name in ("CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md", "SECURITY.md")},
-            **below(f"share/doc/{program}", build.legal(program)),
+            **below(f"share/doc/{program}", build.legal(program) | linked_sources()),
             **{name: file for name, file in tree(PROJECT / "docs", f"share/doc/{program}/docs").items()
                if not name.endswith(".mk")}}
 

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 9
+# CHECKS: 10
 # SLOW
 # NEEDS: llvm-objdump-19 llvm-nm-19
 """What the released programs need of their systems, as LLVM's tools read it."""
@@ -56,7 +56,12 @@ with scenario() as lab:
     lab.verify("no program names the directory in which it was built",
                not [path for path in [*x86, *arm, *mac, windows, *libraries] for place in (str(SOURCE), "/.cargo/", "release-work", "/build/runtime/")
                     if place.encode() + b"/" * (place == str(SOURCE)) in path.read_bytes() and not print(path, place)])
-    notices = (x86[-1].parents[1] / "share/doc/enr/THIRD-PARTY.txt").read_text()
+    manual = x86[-1].parents[1] / "share/doc/enr"
+    lab.verify("no link in the installed pages is dead",
+               not [link for page in manual.rglob("*.md") for link in re.findall(r"\]\(([^)#:\s]+)", page.read_text())
+                    if (SOURCE / page.parent.relative_to(manual) / link).exists()
+                    and not (page.parent / link).exists() and not print(page, link)])
+    notices = (manual / "THIRD-PARTY.txt").read_text()
     names = {one["name"] for one in json.loads((RELEASE / "components.cdx.json").read_text())["components"]}
     lab.verify("the components are listed", {"binaryen", "curl", "rustls", "wasmi", "aws-lc-sys", "semver"} <= names and "ring" not in names
                and "Daniel Stenberg" in notices)

@@ -4,6 +4,8 @@
 
 #include <stdio.h>
 
+#define BUS_REMEDY "Check gossip.bus and, if the server requires TLS, its certificate."
+
 static void send_stream(void *user, const char *to, uint64_t stream_id, bool initiator,
                         const void *data, size_t len)
 {
@@ -54,8 +56,7 @@ static void on_change(void *user, bool is_connected)
         node_log_event(user, LOG_LEVEL_INFO, "path.bus_up", "Connected to the NATS server.");
     else
         node_log_event(user, LOG_LEVEL_WARN, "path.bus_down",
-                       "There is no connection to the NATS server. Check gossip.bus and, if the "
-                       "server requires TLS, its certificate.");
+                       "There is no connection to the NATS server. " BUS_REMEDY);
 }
 
 bool node_open_bus(node_Node *node)
@@ -72,7 +73,7 @@ bool node_open_bus(node_Node *node)
         .close = close_bus,
         .free = free_bus};
     if (why)
-        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed", "Cannot connect to %s: %s",
-                       node->config.bus, why);
+        node_log_event(node, LOG_LEVEL_ERROR, "node.start_failed",
+                       "Cannot connect to %s: %s. " BUS_REMEDY, node->config.bus, why);
     return !why;
 }

@@ -305,6 +305,8 @@ static bool start_first_guest(Kernel *kernel)
 {
     kernel_World *world = kernel->world;
     fflush(NULL);
+    /* Otherwise a quick child would find no task for itself, and would run in real time. */
+    atomic_store(&world->is_spawning, true);
     if ((kernel->first_guest = fork()) == 0) {
         putenv(world->variable);
         putenv(world->preload);
@@ -316,6 +318,7 @@ static bool start_first_guest(Kernel *kernel)
     world->tasks[0] =
         (kernel_Task){.is_used = true, .is_runnable = true, .pid = kernel->first_guest};
     world->task_count = 1;
+    atomic_store(&world->is_spawning, false);
     return kernel->first_guest > 0;
 }
 
@@ -324,7 +327,9 @@ static void end_guests(Kernel *kernel)
     int status;
     EACH_TASK(task, kernel->world)
     kill(task->pid, SIGKILL);
-    for (pid_t pid; (pid = wait(&status)) > 0;)
+    /* After a failure, there may be children that are not guests, and that never exit. */
+    pid_t awaited = *kernel->run->error ? kernel->first_guest : -1;
+    for (pid_t pid; (pid = waitpid(awaited, &status, 0)) > 0;)
         if (pid == kernel->first_guest)
             kernel->run->status = status;
 }

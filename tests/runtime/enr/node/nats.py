@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 7
+# CHECKS: 8
 # LONG
 # WAITS
 # NEEDS: enr:node enr:nats nats-server
@@ -85,6 +85,8 @@ with scenario() as lab:
     server.stop()
     earlier = len(node.log())
     has_warned = node.start() and until(lambda: "path.bus_down" in node.log()[earlier:])
+    advice = node.enr("doctor")
+    lab.verify("the doctor blames the bus, not TCP", advice.says("does not respond over NATS") and not advice.says("TCP"))
     serve()
     lab.verify("a missing server is logged", has_warned and until(lambda: "path.bus_up" in node.log()[earlier:]))
     node.stop()
