@@ -61,6 +61,15 @@ def check_worker(lab, node, stranger):
                and is_refused(stranger, (node.machine.address, port)))
 
 
+def run_split(node, model, context):
+    """Returns whether `enr run` succeeds. It rightly refuses while a busy host makes the round trips long."""
+    def attempt():
+        result = node.enr("run", model, "--name", "smol", "--context", context, "--detach", seconds=ANSWER_S)
+        return not result.fails("raise max_latency_ms") and result
+    result = until(attempt)
+    return result and result.succeeds()
+
+
 def exercise(lab, model, context, budget_mb, is_continuation, publish=None, read=()):
     """`model` is a GGUF file that needs three machines with `budget_mb` each.
     is_continuation(before, answer, expected) judges an interrupted answer. publish(machine) returns
@@ -89,8 +98,7 @@ read = {json.dumps(list(read))}
     lab.require("the nodes join the fleet",
                 until(lambda: len(founder.json("fleet")["nodes"]) == 4 and founder.has_voters(3)))
     lab.verify("enr run splits a model that fits on no machine",
-               founder.enr("run", publish(founder.machine) if publish else model, "--name", "smol", "--context", context, "--detach",
-                           seconds=ANSWER_S).succeeds()
+               run_split(founder, publish(founder.machine) if publish else model, context)
                and model_of(founder)["memory_mb"] > budget_mb and len(shards(founder)) == 3
                and all(shard["memory_mb"] <= budget_mb for shard in shards(founder)))
 
