@@ -61,10 +61,8 @@ with scenario(on_machines=True) as lab:
     lab.require("the syncs of a start are counted", all(new_syncs()))
     counts = {name: new_syncs() for name in commands(lab, admin, peer)}
     print("# syncs on the event loops:", counts)
-    on_admin, on_peer = map(sum, zip(*counts.values()))
-    # After the join, the peer may become a voter. Creating its log syncs the index and the directory.
     lab.verify("no change syncs on the event loop of its author or of a peer",
-               on_admin == 0 and on_peer <= (2 if peer.path("ledger.wal").exists() else 0))
+               not any(map(any, counts.values())))
 
     admin.machine.fault("eio")
     failed = admin.enr("key", "add", "tablet")
