@@ -619,10 +619,10 @@ static void follow_region(node_Node *node)
 static void found_group(node_Node *node)
 {
     node_Raft *raft = node->raft;
-    const node_LogOwner owner = log_owner(node);
     ConsensusStatus status = {0};
     if (!raft->founder_count || raft->store.writing || raft->store.region != current_region(node))
         return;
+    const node_LogOwner owner = log_owner(node);
     if (raft->voter.member)
         consensus_status(raft->voter.member, &status);
     /* A founder whose log was corrupt may have voted already, so it must not reuse its member id.

@@ -14,7 +14,7 @@ enum {
     WRITE_RETRY_US = SIM_SECOND, /* delay before a failed write is retried */
     /* As in the daemon, a member that has failed at too new an entry does not restart at once. */
     REJOIN_DELAY_US = 5 * SIM_SECOND,
-    MAX_WRITE_OPERATIONS = 10 /* disk operations in one write of the log */
+    MAX_WRITE_OPERATIONS = 16 /* disk operations in the first write, which creates the log */
 };
 
 /* The state of a simulated node's Raft member, including its disk. */

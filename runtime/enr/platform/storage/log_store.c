@@ -8,7 +8,7 @@ enum { MAX_SPARE_BYTES = 4096 /* a larger buffer is not kept for the next write 
 
 struct node_LogWrite {
     uint64_t number, time;
-    bool replace;
+    bool replace, is_copy;
     node_Bytes bytes;
     node_LogWrite *next;
 };
@@ -74,13 +74,20 @@ void node_log_store_found(node_LogStore *store)
         store->member &= ~(uint64_t)NODE_GENERATION_MASK;
 }
 
-bool node_log_store_open(node_LogStore *store)
+static bool open_files(node_LogStore *store)
 {
     node_LogReport report = store->report;
     if (store->is_new)
         report.state = NODE_LOG_NEW;
+    if (!store->has_files)
+        store->has_files = node_log_open(&store->log, store->disk, &report, store->member);
+    return store->has_files;
+}
+
+bool node_log_store_open(node_LogStore *store)
+{
     if (!store->is_open)
-        store->is_open = node_log_open(&store->log, store->disk, &report, store->member);
+        store->is_open = store->is_new || open_files(store);
     return store->is_open;
 }
 
@@ -98,14 +105,14 @@ static void free_writes(node_LogWrite *write)
 
 void node_log_store_close(node_LogStore *store)
 {
-    if (store->is_open)
+    if (store->has_files)
         node_log_close(&store->log);
     free_writes(store->first);
     free_writes(store->writing);
     free_writes(store->spare);
     node_bytes_free(&store->found);
     store->first = store->last = store->writing = store->spare = NULL;
-    store->is_open = false;
+    store->is_open = store->has_files = false;
     store->failures = 0;
 }
 
@@ -141,15 +148,17 @@ bool node_log_store_begin(node_LogStore *store, uint64_t time)
     store->first = store->writing->next;
     store->writing->next = NULL;
     store->writing->time = time;
-    store->log.is_copy = store->is_copy;
+    store->writing->is_copy = store->is_copy;
     return true;
 }
 
 void node_log_store_write(node_LogStore *store)
 {
     const node_LogWrite *write = store->writing;
-    bool good = node_log_write(&store->log, write->replace, write->bytes.data, write->bytes.len,
-                               write->time);
+    bool good = open_files(store);
+    store->log.is_copy = write->is_copy;
+    good = good && node_log_write(&store->log, write->replace, write->bytes.data, write->bytes.len,
+                                  write->time);
     store->error = good ? 0 : errno ? errno : EIO;
 }
 

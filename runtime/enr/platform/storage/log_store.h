@@ -44,6 +44,7 @@ typedef struct node_LogStore {
     node_LogWrite *writing; /* the write in progress, or NULL */
 
     node_Log log;
+    bool has_files; /* `log` is open */
     node_LogWrite *first, *last, *spare;
 } node_LogStore;
 
@@ -64,7 +65,8 @@ void node_log_store_found(node_LogStore *store);
    and sets errno. */
 bool node_log_store_discard(node_LogStore *store, const node_LogOwner *owner);
 
-/* Opens the log for writing, unless it is open. On failure, returns false and sets errno. */
+/* Opens the log for writing, unless it is open. The first write creates the files of a new log,
+   because that blocks on the disk. On failure, returns false and sets errno. */
 bool node_log_store_open(node_LogStore *store);
 /* Closes the log and drops the unfinished writes. Recover the store before opening it again. */
 void node_log_store_close(node_LogStore *store);

@@ -269,6 +269,17 @@ static bool write_durable_index(node_Log *log, uint64_t number, const uint8_t ch
            disk->sync(disk, log->mark) && is_linked(disk, log->index_name, stamp.identity);
 }
 
+/* A record beyond the durable index may be only in the cache, if the process died while writing it.
+   The member is about to acknowledge that record without writing it again. */
+static bool sync_opened(node_Log *log, const node_LogReport *report)
+{
+    node_Disk *disk = log->disk;
+    if (report->state == NODE_LOG_NEW)
+        return disk->sync_directory(disk);
+    return report->last == report->promised ||
+           (disk->sync(disk, log->file) && disk->sync_directory(disk));
+}
+
 bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report, uint64_t member)
 {
     bool fresh = report->state == NODE_LOG_NEW;
@@ -285,7 +296,7 @@ bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report,
     log->mark = disk->open(disk, report->index_name);
     if (log->mark >= 0 && (!fresh || write_durable_index(log, 0, log->check, report->time)) &&
         use_file(log, disk->open(disk, log->name)) && disk->truncate(disk, log->file, log->size) &&
-        disk->sync_directory(disk))
+        sync_opened(log, report))
         return true;
     node_log_close(log);
     return false;

@@ -70,7 +70,8 @@ void node_log_check(node_Disk *disk, uint64_t region, node_LogReport *report, no
 bool node_log_first_region(node_Disk *disk, uint64_t *region);
 
 /* Opens the log for appending as Raft member `member`, and truncates it after the last valid record
-   of `report`. On failure, returns false and sets errno. */
+   of `report`. Blocks on the disk if the log is new, or if a crash has interrupted a write. On
+   failure, returns false and sets errno. */
 bool node_log_open(node_Log *log, node_Disk *disk, const node_LogReport *report, uint64_t member);
 void node_log_close(node_Log *log);
 

@@ -42,6 +42,8 @@ def commands(lab, admin, peer):
     third = lab.member(admin)
     expect(until(lambda: peer.accepts(third)), "the peer does not accept the new node")
     yield "a join"
+    expect(until(lambda: admin.has_voters(3)), "the new nodes do not become voters")
+    yield "two new voters"
     succeed(admin, "revoke", third.id)
     expect(until(lambda: not peer.accepts(third)), "the peer still accepts the revoked node")
     yield "a revocation"

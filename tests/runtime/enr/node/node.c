@@ -230,6 +230,31 @@ static void test_replaced(void **state)
     remove_log(&place);
 }
 
+static bool refuse_sync(node_Disk *disk, int file)
+{
+    (void)disk;
+    (void)file;
+    return false;
+}
+
+/* A record beyond the durable index may not have reached the disk. */
+static void test_open_syncs_unacknowledged_records(void **state)
+{
+    Place place;
+    node_LogReport report;
+    node_Log log;
+    (void)state;
+    make_log(&place);
+    place.disk->sync = refuse_sync;
+    node_log_check(place.disk, 0, &report, NULL);
+    assert_true(node_log_open(&log, place.disk, &report, 7));
+    node_log_close(&log);
+    put_file(place.mark, &place.first_marks, place.first_marks.len);
+    node_log_check(place.disk, 0, &report, NULL);
+    assert_false(node_log_open(&log, place.disk, &report, 7));
+    remove_log(&place);
+}
+
 /* A crash may tear one slot of the durable index. The other slot is still valid. */
 static void test_torn_mark(void **state)
 {
@@ -334,13 +359,15 @@ static void test_stale_datagrams(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest tests[] = {cmocka_unit_test(test_flipped_bits),
-                                              cmocka_unit_test(test_truncated),
-                                              cmocka_unit_test(test_replaced),
-                                              cmocka_unit_test(test_torn_mark),
-                                              cmocka_unit_test(test_zeros),
-                                              cmocka_unit_test(test_open_log),
-                                              cmocka_unit_test(test_no_class_starves),
-                                              cmocka_unit_test(test_stale_datagrams)};
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_flipped_bits),
+        cmocka_unit_test(test_truncated),
+        cmocka_unit_test(test_replaced),
+        cmocka_unit_test(test_open_syncs_unacknowledged_records),
+        cmocka_unit_test(test_torn_mark),
+        cmocka_unit_test(test_zeros),
+        cmocka_unit_test(test_open_log),
+        cmocka_unit_test(test_no_class_starves),
+        cmocka_unit_test(test_stale_datagrams)};
     return sodium_init() < 0 ? 2 : cmocka_run_group_tests(tests, NULL, NULL);
 }
