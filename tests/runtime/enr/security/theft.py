@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 6
+# CHECKS: 7
 # WAITS
 # LONG
 # NEEDS: enr:node
@@ -114,7 +114,26 @@ def a_revoked_voter_knows_it_and_helps_to_undo_the_theft(lab):
     succeeds(c.enr(*advice[1:]))
     await_revoked(a, b, c)
     await_links(b, c)
-    expect(until(lambda: not b.status()["findings"]), "the warning stays")
+    expect(until(lambda: not b.status()["findings"]), f"a warning stays: {b.status()['findings']}")
+
+
+@check
+def a_voter_that_was_offline_during_the_theft_finds_the_new_leader(lab):
+    """It still has its replica, and the chain of voters passes through the thief alone."""
+    a, b, c = lab.network()
+    root = remove_root_key(a)
+    b.stop()
+    succeeds(a.enr("revoke", b.id))
+    expect(until(lambda: a.has_voters(1)), "the revoked node stays a voter")
+    pass_vote(a, c)
+    a.stop()
+    succeeds(c.enr("revoke", a.id, "--root-key", root, "--undo", b.id))
+    c.stop()
+    expect(b.start(), "the node does not start")
+    succeeds(b.enr("revoke", a.id, "--root-key", root))
+    expect(c.start(), "the node does not start")
+    expect(until(lambda: b.state()["nexus"] == c.id), "the former voter finds no leader")
+    await_payment(b, c)
 
 
 @check
