@@ -26,6 +26,14 @@ enum {
     MAX_CHECKS = 12000
 };
 
+/* Hides the instruction RNDR or RDRAND from AWS-LC, which would mix its results into every key and
+   signature; see OPENSSL_ia32cap(3ssl). */
+#ifdef __aarch64__
+#define NO_HARDWARE_RANDOMNESS "OPENSSL_armcap=~0x20000"
+#else
+#define NO_HARDWARE_RANDOMNESS "OPENSSL_ia32cap=~0x4000000000000000:~0"
+#endif
+
 typedef struct Kernel {
     kernel_Run *run;
     kernel_World *world;
@@ -284,9 +292,10 @@ static bool create_world(Kernel *kernel, int fd)
     kernel_World *world = kernel->world;
     world->pid = getpid();
     world->random.state = run->seed;
-    snprintf(world->preload, sizeof world->preload, "LD_PRELOAD=%s", run->shim);
-    snprintf(world->variable, sizeof world->variable, KERNEL_VARIABLE "=/proc/%d/fd/%d",
-             (int)world->pid, fd);
+    const size_t size = sizeof *world->variables;
+    snprintf(world->variables[0], size, "LD_PRELOAD=%s", run->shim);
+    snprintf(world->variables[1], size, KERNEL_VARIABLE "=/proc/%d/fd/%d", (int)world->pid, fd);
+    snprintf(world->variables[2], size, NO_HARDWARE_RANDOMNESS);
     if (run->mailbox)
         memcpy(world->mailbox, run->mailbox, run->mailbox_bytes);
     return getentropy(&world->id, sizeof world->id) == 0;
@@ -308,8 +317,8 @@ static bool start_first_guest(Kernel *kernel)
     /* Otherwise a quick child would find no task for itself, and would run in real time. */
     atomic_store(&world->is_spawning, true);
     if ((kernel->first_guest = fork()) == 0) {
-        putenv(world->variable);
-        putenv(world->preload);
+        for (size_t i = 0; i < KERNEL_VARIABLES; i++)
+            putenv(world->variables[i]);
         setenv("TZ", "UTC0", 1);
         execvp(kernel->run->argv[0], kernel->run->argv);
         perror(kernel->run->argv[0]);

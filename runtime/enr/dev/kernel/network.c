@@ -148,8 +148,7 @@ static void deliver_datagrams(kernel_Network *network)
 
 /* ---- connections ---- */
 
-/* Unless the bandwidth is limited, time does not depend on sizes. They vary by a few bytes from run
-   to run, because the TLS library has a source of randomness that is not simulated. */
+/* Unless the bandwidth is limited, time does not depend on sizes. */
 static void enqueue(kernel_Network *network, End *from, const End *to, const void *data, size_t len)
 {
     kernel_World *world = network->world;

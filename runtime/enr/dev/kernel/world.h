@@ -32,6 +32,7 @@ enum {
     KERNEL_ROUTER = KERNEL_MAX_MACHINES, /* in a kernel_Name, stands for the kernel itself */
     KERNEL_MEMORY_MB = 8192,             /* of every machine */
     KERNEL_PROCESSORS = 4,
+    KERNEL_VARIABLES = 3,
     KERNEL_DATAGRAM_BYTES = 65507,
     KERNEL_MAILBOX_BYTES = 4096
 };
@@ -79,7 +80,7 @@ typedef enum kernel_Request {
     KERNEL_LOCK,   /* the same, or until another thread of its process has run */
     KERNEL_SEND,   /* it needs kernel_World.datagram for the next one */
     KERNEL_SYNC,   /* makes the file kernel_World.path durable, or the whole disk if it is "" */
-    KERNEL_SIGNAL, /* it has sent a signal */
+    KERNEL_SIGNAL, /* it has sent a signal, or spawned a process */
     KERNEL_EXIT    /* the thread has ended */
 } kernel_Request;
 
@@ -130,8 +131,7 @@ typedef struct kernel_World {
     atomic_bool is_spawning; /* a new process may not have a task yet */
     pid_t pid;               /* of the kernel */
     uint32_t id;             /* keeps apart the sockets of simulations that run at the same time */
-    /* The two variables of a guest's environment, as NAME=VALUE. */
-    char preload[PATH_MAX + 20], variable[100];
+    char variables[KERNEL_VARIABLES][PATH_MAX + 20]; /* of every guest, as NAME=VALUE */
     uint64_t now;
     sim_Random random;
     uint32_t current;    /* the index of the task that runs */

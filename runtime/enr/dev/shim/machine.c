@@ -29,6 +29,13 @@ REPLACE(int, getentropy, void *buffer, size_t len)
     return shim_getrandom(buffer, len, 0) < 0 ? -1 : 0;
 }
 
+/* AWS-LC, the TLS library, and Rust's getrandom crate bypass the C library's wrapper. */
+REPLACE(long, syscall, long number, long a, long b, long c, long d, long e, long f)
+{
+    return shim_task && number == SYS_getrandom ? shim_getrandom((void *)a, (size_t)b, 0)
+                                                : REAL(syscall)(number, a, b, c, d, e, f);
+}
+
 REPLACE(long, sysconf, int name)
 {
     return shim_task && name == _SC_NPROCESSORS_ONLN ? KERNEL_PROCESSORS : REAL(sysconf)(name);

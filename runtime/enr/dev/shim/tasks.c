@@ -106,6 +106,12 @@ static void become(kernel_Task *task)
     pthread_sigmask(SIG_SETMASK, &mask, NULL);
 }
 
+/* The fork handlers of other libraries run in the child before it has the turn. */
+static void forget_task(void)
+{
+    shim_task = NULL;
+}
+
 /* After exec, the process still has the turn. After posix_spawn, it has not had it yet, and its
    parent may not even have recorded its pid. A process that no replacement has started, such as a
    sanitizer's symbolizer, does not become a guest. */
@@ -126,6 +132,7 @@ __attribute__((constructor)) static void attach(void)
     own = !own || atomic_load(&task->turn) ? task : own;
     if (!own)
         return;
+    pthread_atfork(NULL, NULL, forget_task);
     become(own);
     EACH_TASK_OF(task, getpid()) /* exec has ended the other threads */
     task->is_used = task == own;
@@ -151,7 +158,15 @@ REPLACE(pid_t, fork, void)
 }
 ALIAS(vfork, fork);
 
-typedef char *Environment[MAX_VARIABLES + 3];
+typedef char *Environment[KERNEL_VARIABLES + MAX_VARIABLES + 1];
+
+static bool is_set_by_kernel(const char *variable)
+{
+    for (size_t i = 0; i < KERNEL_VARIABLES; i++)
+        if (!strncmp(variable, shim_world->variables[i], strcspn(variable, "=") + 1))
+            return true;
+    return false;
+}
 
 /* A program that starts with an environment of its own must still become a guest. */
 static char *const *for_guest(char *const *variables, Environment environment)
@@ -159,11 +174,10 @@ static char *const *for_guest(char *const *variables, Environment environment)
     char **end = environment;
     if (!shim_task)
         return variables;
-    *end++ = shim_world->preload;
-    *end++ = shim_world->variable;
+    for (size_t i = 0; i < KERNEL_VARIABLES; i++)
+        *end++ = shim_world->variables[i];
     for (size_t i = 0; variables && variables[i] && i < MAX_VARIABLES; i++)
-        if (strncmp(variables[i], "LD_PRELOAD=", strlen("LD_PRELOAD=")) &&
-            strcmp(variables[i], shim_world->variable))
+        if (!is_set_by_kernel(variables[i]))
             *end++ = variables[i];
     *end = NULL;
     return environment;
@@ -203,6 +217,10 @@ static int spawn(__typeof__(posix_spawn) *real, pid_t *pid, const char *path,
     if (!error)
         new_task(*pid, shim_task->network);
     atomic_store(&shim_world->is_spawning, false);
+    /* Linux resumes the parent before exec has closed the child's descriptors. The kernel serves
+       this request only when every task waits for its turn, the new one included. */
+    if (!error)
+        shim_request(KERNEL_SIGNAL);
     return error;
 }
 

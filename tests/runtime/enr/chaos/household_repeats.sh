@@ -2,7 +2,6 @@
 # CHECKS: 1
 # SLOW
 # NEEDS: enr:spirits
-# This test fails at times; see "Known fault" in docs/enr/design/architecture.md.
 set -u
 for run in 1 2; do
     enr dev chaos household --seed 1 >"$scratch/$run" 2>&1 &

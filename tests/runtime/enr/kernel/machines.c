@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "enr/base/crypto/crypto.h"
 #include "enr/base/os/clock.h"
 #include "enr/base/os/files.h"
 #include "enr/dev/kernel/kernel.h"
@@ -204,6 +205,30 @@ static void test_a_disk_can_be_full_or_slow(void **state)
     assert_in_range(world->now - before, 5 * KERNEL_SECOND, 16 * KERNEL_SECOND);
 }
 
+/* ---- reproducibility ---- */
+
+/* An ML-DSA signature is randomized (FIPS 204, section 3.4). */
+static int sign_into_mailbox(void)
+{
+    uint8_t seed[CRYPTO_MLDSA_SEED] = {0}, public_key[CRYPTO_MLDSA_KEY];
+    CryptoKey *key = crypto_mldsa_new(seed, public_key);
+    return !key || !crypto_mldsa_sign(key, "text", 4, (uint8_t *)world->mailbox);
+}
+
+static void test_the_seed_determines_a_signature(void **state)
+{
+    const uint64_t seeds[] = {7, 7, 8};
+    char signatures[3][CRYPTO_MLDSA_SIGNATURE];
+    (void)state;
+    for (size_t i = 0; i < 3; i++) {
+        world->random.state = seeds[i];
+        assert_int_equal(on_machine(sign_into_mailbox), 0);
+        memcpy(signatures[i], world->mailbox, sizeof *signatures);
+    }
+    assert_true(!memcmp(signatures[0], signatures[1], sizeof *signatures));
+    assert_true(memcmp(signatures[0], signatures[2], sizeof *signatures));
+}
+
 static int start_again(char **argv)
 {
     char shim[PATH_MAX];
@@ -221,7 +246,8 @@ int main(int argc, char **argv)
         cmocka_unit_test_teardown(test_a_partition_drops_datagrams, heal),
         cmocka_unit_test_teardown(test_a_connection_outlasts_a_partition, heal),
         cmocka_unit_test_teardown(test_a_power_cut_tears_only_unsynced_writes, heal),
-        cmocka_unit_test_teardown(test_a_disk_can_be_full_or_slow, heal)};
+        cmocka_unit_test_teardown(test_a_disk_can_be_full_or_slow, heal),
+        cmocka_unit_test(test_the_seed_determines_a_signature)};
     (void)argc;
     if (!(world = kernel_attach()))
         return start_again(argv);
