@@ -1,6 +1,5 @@
 #include "driver/output.h"
 #include "driver/progress.h"
-#include "driver/replay.h"
 #include "driver/save_tests.h"
 
 #include "testing/itf.h"
@@ -98,10 +97,7 @@ static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Pro
     uint64_t jobs = process_cores() < PROCESS_MAX_WORKERS ? process_cores() : PROCESS_MAX_WORKERS;
     if (!driver_number(d, OPT_JOBS, PROCESS_MAX_WORKERS, &jobs))
         return false;
-    Replay replay = {.build = b};
     const ProveOptions options = {.solver = opt_value(&d->options, OPT_SOLVER, NULL),
-                                  .confirm = replay_confirm,
-                                  .confirm_user = &replay,
                                   .cache = kept ? fs_cache(d->session->arena) : NULL,
                                   .trials = trials,
                                   .max_states = max_states,
@@ -113,10 +109,6 @@ static bool prove(Driver *d, Build *b, uint32_t trials, uint32_t max_states, Pro
         driver_error(d, "the process that was proving `%s` died", proof->lost);
         return false;
     }
-    if (replay.missing)
-        out_str(&d->err,
-                "dolc: note: counterexamples were replayed only in the evaluator, because no "
-                "C compiler with libdol was found\n");
     prove_report(d->session, proof);
     if (opt_given(&d->options, OPT_ALL))
         list(d->session, &d->out, proof);
@@ -132,7 +124,7 @@ static const Property *finding_at(const Proof *p, uint32_t i)
 static bool has_trace_without_test(const Proof *p)
 {
     for (uint32_t i = 0; i < p->properties.len + p->remarks.len; i++)
-        if (finding_at(p, i)->trace && !finding_at(p, i)->call.test)
+        if (finding_at(p, i)->trace && !finding_at(p, i)->test)
             return true;
     return false;
 }
@@ -145,11 +137,10 @@ static int save_refuted(Driver *d, const Proof *p)
     VEC(SavedTest) found = {0};
     for (uint32_t i = 0; i < p->properties.len; i++) {
         const Property *c = &p->properties.data[i];
-        bool wanted = c->verdict == VERDICT_REFUTED && c->call.test;
+        bool wanted = c->verdict == VERDICT_REFUTED && c->test;
         for (uint32_t k = 0; k < found.len && wanted; k++)
-            wanted = strcmp(found.data[k].body, c->call.test) != 0;
-        const SavedTest test = {c->span, arena_printf(a, "%s: %s", c->about, c->text),
-                                c->call.test};
+            wanted = strcmp(found.data[k].body, c->test) != 0;
+        const SavedTest test = {c->span, arena_printf(a, "%s: %s", c->about, c->text), c->test};
         if (wanted)
             vec_push(a, &found, test);
     }

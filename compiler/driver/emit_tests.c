@@ -3,6 +3,7 @@
 #include "driver/conformance.h"
 #include "driver/output.h"
 #include "driver/templates.h"
+#include "emit/c/c.h"
 #include "fmt/fmt.h"
 #include "testing/generated.h"
 #include "testing/random.h"
@@ -10,25 +11,10 @@
 
 #include <string.h>
 
-void template_write(Out *o, Template t)
-{
-    switch (t) {
-    case TEMPLATE_CMOCKA:
-        out_bytes(o, (const char *)template_cmocka, sizeof template_cmocka);
-        break;
-    case TEMPLATE_LIBFUZZER:
-        out_bytes(o, (const char *)template_libfuzzer, sizeof template_libfuzzer);
-        break;
-    case TEMPLATE_REPLAY:
-        out_bytes(o, (const char *)template_replay, sizeof template_replay);
-        break;
-    }
-}
-
 static void add_string(Out *o, const char *text)
 {
     if (text)
-        out_quoted(o, text, '"');
+        c_literal(o, text, strlen(text));
     else
         out_str(o, "NULL");
 }
@@ -167,7 +153,8 @@ int emit_tests(Driver *d)
     if (!n)
         return driver_error(d, fuzz ? "there is no pure function to call" : "there is no test");
     out_printf(&o, "};\nenum { TESTS = %u };\n", (unsigned)n);
-    template_write(&o, fuzz ? TEMPLATE_LIBFUZZER : TEMPLATE_CMOCKA);
+    out_bytes(&o, (const char *)(fuzz ? template_libfuzzer : template_cmocka),
+              fuzz ? sizeof template_libfuzzer : sizeof template_cmocka);
     EmitOptions options = {.with_main = true, .program = o.data};
     bool good = emit_find("c")->emit(b.hir, &options, &files);
     int code = driver_report(d);

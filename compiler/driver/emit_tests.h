@@ -9,9 +9,4 @@
    that generate random values. For traces, see conformance.h. Returns the exit code. */
 int emit_tests(Driver *d);
 
-/* The C main programs in templates/. Each template expects to be preceded by a generated table of
-   the functions to call. */
-typedef enum Template { TEMPLATE_CMOCKA, TEMPLATE_LIBFUZZER, TEMPLATE_REPLAY } Template;
-void template_write(Out *o, Template t);
-
 #endif

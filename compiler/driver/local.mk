@@ -45,7 +45,6 @@ libdolc_sources += \
     compiler/driver/render_snippet.c \
     compiler/driver/render_tests.c compiler/driver/render_tests.h \
     compiler/driver/render_text.c \
-    compiler/driver/replay.c compiler/driver/replay.h \
     compiler/driver/rewrite.c compiler/driver/rewrite.h \
     compiler/driver/save_tests.c compiler/driver/save_tests.h \
     compiler/driver/test_examples.c compiler/driver/test_examples.h \
@@ -53,8 +52,7 @@ libdolc_sources += \
 
 # The programs that `dolc test --emit` writes are built in.
 test_templates = $(top_srcdir)/compiler/driver/templates/cmocka.txt \
-    $(top_srcdir)/compiler/driver/templates/libfuzzer.txt \
-    $(top_srcdir)/compiler/driver/templates/replay.txt
+    $(top_srcdir)/compiler/driver/templates/libfuzzer.txt
 BUILT_SOURCES += compiler/driver/templates.h
 CLEANFILES += compiler/driver/templates.h
 EXTRA_DIST += compiler/driver/templates
@@ -64,7 +62,7 @@ compiler/driver/emit_tests.lo: compiler/driver/templates.h
 compiler/driver/templates.h: $(test_templates)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && { \
 	    echo "/* Made from templates/. */"; \
-	    for kind in cmocka libfuzzer replay; do \
+	    for kind in cmocka libfuzzer; do \
 	        echo "static const unsigned char template_$$kind[] = {"; \
 	        od -An -v -tu1 $(top_srcdir)/compiler/driver/templates/$$kind.txt | \
 	            sed 's/^ *//; s/  */,/g; s/$$/,/'; \

@@ -118,12 +118,7 @@ static Property take_property(Arena *a, const char **at, uint32_t anchor)
         vec_push(a, &c.inputs, take_text(a, at));
     for (uint64_t n = take_number(at); n-- > 0;)
         vec_push(a, &c.conflict, take_span(at, anchor));
-    c.call.function = take_text(a, at);
-    c.call.state = take_text(a, at);
-    c.call.args = take_text(a, at);
-    c.call.trap = take_text(a, at);
-    c.call.test = take_text(a, at);
-    c.call.is_confirmed = take_number(at) != 0;
+    c.test = take_text(a, at);
     return c;
 }
 
@@ -204,12 +199,7 @@ static void put_property(Out *o, const Property *c, uint32_t anchor)
     put_number(o, c->conflict.len);
     for (uint32_t i = 0; i < c->conflict.len; i++)
         put_span(o, c->conflict.data[i], anchor);
-    put_text(o, c->call.function);
-    put_text(o, c->call.state);
-    put_text(o, c->call.args);
-    put_text(o, c->call.trap);
-    put_text(o, c->call.test);
-    put_number(o, c->call.is_confirmed);
+    put_text(o, c->test);
 }
 
 static void put_finding(Out *o, const Finding *f, uint32_t anchor)

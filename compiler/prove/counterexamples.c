@@ -120,36 +120,6 @@ static const char *test_of(const Subject *s, Sample *const *args)
     return o.data;
 }
 
-/* Records the failing call in c->call, both as a DOL test and, if the arguments can be serialised,
-   as JSON. */
-static void record_call(const Subject *s, Sample *const *args, Property *c)
-{
-    Eval *ev = s->prover->eval;
-    Arena *a = s->prover->arena;
-    const HFunc *f = s->fn;
-    Out state = {0}, rest = {0};
-    uint32_t first = f->kind == HF_SYSTEM;
-    bool good = f->kind == HF_FUN || f->kind == HF_METHOD || f->kind == HF_SYSTEM;
-    if (first)
-        good = eval_json(&state, ev, sample_value(ev, args[0]));
-    out_char(&rest, '[');
-    for (uint32_t i = first; i < f->nparams && good; i++) {
-        out_str(&rest, i > first ? ", " : "");
-        good = eval_json(&rest, ev, sample_value(ev, args[i]));
-    }
-    out_char(&rest, ']');
-    if (good && inputs_trap(ev, s->fn, args))
-        c->call = (Counterexample){f->name,
-                                   first ? arena_strndup(a, state.data, state.len) : NULL,
-                                   arena_strndup(a, rest.data, rest.len),
-                                   hir_trap(eval_trap(ev)->kind)->name,
-                                   NULL,
-                                   false};
-    c->call.test = test_of(s, args);
-    out_free(&state);
-    out_free(&rest);
-}
-
 static void record_inputs(const Subject *s, Sample *const *args, Property *c)
 {
     Prover *p = s->prover;
@@ -180,7 +150,7 @@ static void record_host_calls(Replay *r, Property *c)
         vec_push(s->prover->arena, &c->inputs, text.data + strlen(", "));
     host_calls_attributes(&test, s->prover->eval, &calls, 1);
     text_test(&test, s->fn, r->args);
-    c->call.test = test.data;
+    c->test = test.data;
 }
 
 /* Marks the goal as refuted by `args`, then shrinks the arguments and attaches them as the
@@ -208,7 +178,7 @@ static void refute(Subject *s, Goal *g, Sample **args, MockHost *host)
     if (host)
         record_host_calls(&replay, c);
     else
-        record_call(s, args, c);
+        c->test = test_of(s, args);
 }
 
 bool goal_replay(Subject *s, Goal *g, const Run *r, const Model *m)

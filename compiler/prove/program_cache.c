@@ -45,11 +45,8 @@ bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *
     Findings all = {0};
     bool found = cache_find(open_run(p.own, s, o), &p, &key, 0, &all);
     *out = (Proof){0};
-    for (uint32_t i = 0; i < all.len; i++) {
-        const Property *c = &all.data[i].property;
-        found = found && !(o->confirm && property_is_unconfirmed(c));
-        proof_add(s->arena, out, c);
-    }
+    for (uint32_t i = 0; i < all.len; i++)
+        proof_add(s->arena, out, &all.data[i].property);
     arena_free(p.own);
     return found;
 }

@@ -34,18 +34,6 @@ Verdict proof_within(const Proof *p, Span span)
     return worst;
 }
 
-bool property_is_unconfirmed(const Property *c)
-{
-    return c->verdict == VERDICT_REFUTED && c->call.function && !c->call.is_confirmed;
-}
-
-void proof_set_verdict(Proof *p, Property *c, Verdict v)
-{
-    p->count[c->verdict]--;
-    p->count[v]++;
-    c->verdict = v;
-}
-
 void proof_add(Arena *a, Proof *to, const Property *c)
 {
     if (c->remark) {
@@ -338,28 +326,22 @@ static Units functions_in_order(Campaign *c)
 
 /* ---- from findings to properties ------------------------------------------------------------- */
 
-/* The finding from which a reported property is taken, and the unit that produced the finding. */
-typedef struct Origin {
-    Unit *unit;
-    Finding *finding;
-} Origin;
-
 typedef struct Collector {
     Campaign *campaign;
-    VEC(Origin) origins; /* one for each property */
-    Map index_of;        /* maps a Site to 1 + its index in `origins` */
+    VEC(const Finding *) findings; /* one for each property */
+    Map index_of;                  /* maps a Site to 1 + its index in `findings` */
 } Collector;
 
 /* Returns the model checker's updated version of the finding `own`, or `own` itself if there is
    none. */
-static Origin after_search(const Campaign *c, Origin own)
+static const Finding *after_search(const Campaign *c, const Finding *own)
 {
-    for (uint32_t i = 0; own.finding->site && i < c->systems.len; i++) {
+    for (uint32_t i = 0; own->site && i < c->systems.len; i++) {
         Unit *u = c->systems.data[i];
         for (uint32_t k = 0; k < u->findings.len; k++)
-            if (u->findings.data[k].site == own.finding->site &&
-                u->findings.data[k].subject == own.finding->subject)
-                return (Origin){u, &u->findings.data[k]};
+            if (u->findings.data[k].site == own->site &&
+                u->findings.data[k].subject == own->subject)
+                return &u->findings.data[k];
     }
     return own;
 }
@@ -370,19 +352,18 @@ static void collect(Collector *all, Unit *u)
 {
     Prover *p = &all->campaign->prover;
     for (uint32_t i = 0; u && i < u->findings.len; i++) {
-        const Origin o = after_search(all->campaign, (Origin){u, &u->findings.data[i]});
-        const Finding *f = o.finding;
+        const Finding *f = after_search(all->campaign, &u->findings.data[i]);
         if (u->system && f->site) /* it was collected with its function */
             continue;
         uintptr_t known = f->site ? (uintptr_t)map_get(&all->index_of, map_key(f->site)) : 0;
         if (f->property.remark) {
             proof_add(p->arena, all->campaign->proof, &f->property);
         } else if (!f->is_deferred && !known) {
-            vec_push(p->own, &all->origins, o);
-            map_put(p->own, &all->index_of, map_key(f->site), (void *)(uintptr_t)all->origins.len);
+            vec_push(p->own, &all->findings, f);
+            map_put(p->own, &all->index_of, map_key(f->site), (void *)(uintptr_t)all->findings.len);
         } else if (!f->is_deferred &&
-                   f->property.verdict > all->origins.data[known - 1].finding->property.verdict) {
-            all->origins.data[known - 1] = o;
+                   f->property.verdict > all->findings.data[known - 1]->property.verdict) {
+            all->findings.data[known - 1] = f;
         }
     }
 }
@@ -395,22 +376,6 @@ static void add_property(Prover *p, Proof *proof, const Finding *f)
                    : NULL;
     c.span = sources_origin(&p->program->session->sources, c.span);
     proof_add(p->arena, proof, &c);
-}
-
-/* Passes the counterexamples to the replay callback, and copies the outcomes back into the findings
-   so that they are cached. */
-static void confirm(Campaign *c, const Collector *all)
-{
-    const ProveOptions *o = c->prover.options;
-    o->confirm(o->confirm_user, c->proof);
-    for (uint32_t i = 0; i < all->origins.len; i++) {
-        const Origin *origin = &all->origins.data[i];
-        const Property *now = &c->proof->properties.data[i];
-        if (!property_is_unconfirmed(&origin->finding->property) || property_is_unconfirmed(now))
-            continue;
-        origin->finding->property = *now;
-        origin->unit->is_changed = origin->unit->is_changed || c->proof->is_final;
-    }
 }
 
 static void make_proof(Campaign *c)
@@ -426,10 +391,8 @@ static void make_proof(Campaign *c)
         collect(&all, c->systems.data[i]);
     find_omissions(p, &omissions.findings);
     collect(&all, &omissions);
-    for (uint32_t i = 0; i < all.origins.len; i++)
-        add_property(p, c->proof, all.origins.data[i].finding);
-    if (p->options->confirm)
-        confirm(c, &all);
+    for (uint32_t i = 0; i < all.findings.len; i++)
+        add_property(p, c->proof, all.findings.data[i]);
 }
 
 /* ---- the whole program ----------------------------------------------------------------------- */

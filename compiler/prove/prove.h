@@ -26,16 +26,6 @@ typedef enum Verdict {
 } Verdict;
 const char *verdict_name(Verdict v);
 
-/* A call that violates a property, serialised so that another executor can replay it. */
-typedef struct Counterexample {
-    const char *function; /* NULL if there is no replayable call */
-    const char *state;    /* for a method of a system, the state as JSON; otherwise NULL */
-    const char *args;     /* JSON array of the remaining arguments */
-    const char *trap;     /* name of the trap, such as "overflow" */
-    const char *test;     /* the call as the body of a DOL test, or NULL */
-    bool is_confirmed;    /* a second executor reproduced the trap */
-} Counterexample;
-
 /* A finding that has no verdict, and does not affect the exit code. */
 typedef enum Remark {
     REMARK_NONE,
@@ -65,8 +55,8 @@ typedef struct Property {
     /* The property is open only because the search stopped at another failure, so it gets no
        diagnostic of its own. */
     bool is_masked;
-    VEC(Span) conflict;  /* the conditions that cause a conflict or a redundancy */
-    Counterexample call; /* REFUTED only */
+    VEC(Span) conflict; /* the conditions that cause a conflict or a redundancy */
+    const char *test;   /* the counterexample as the body of a DOL test, or NULL */
 } Property;
 
 typedef struct Proof {
@@ -78,10 +68,6 @@ typedef struct Proof {
        caller must report an error. */
     const char *lost;
 } Proof;
-
-/* Replays the counterexample of every property for which property_is_unconfirmed is true. If a
-   replay does not trap, the callback must change the verdict to VERDICT_UNKNOWN. */
-typedef void ProveConfirm(void *user, Proof *proof);
 
 typedef struct ProveProgress {
     /* name of the function, gene or system being proved; NULL when the proof has ended */
@@ -95,8 +81,6 @@ typedef struct ProveOptions {
     Program *source; /* the program from which the HIR was lowered */
     /* the external SMT-LIB 2 solver; "" disables it, and NULL selects z3 if installed */
     const char *solver;
-    ProveConfirm *confirm; /* may be NULL */
-    void *confirm_user;
     const char *cache; /* directory of the verdict cache; NULL disables the cache */
     uint32_t unroll;   /* unroll bound for loops; 0 selects the default of 3 */
     /* Number of random calls used to cross-check each function. If 0, the default is 200 calls, or
@@ -114,8 +98,6 @@ typedef struct ProveOptions {
 /* Verifies the requested modules. The passes `const` and `effects` must have run on the program.
    The results are allocated in the session's arena. */
 void prove_program(HProgram *p, const ProveOptions *o, Proof *out);
-bool property_is_unconfirmed(const Property *c);
-void proof_set_verdict(Proof *p, Property *c, Verdict v); /* also updates p->count */
 /* Loads the verdicts that prove_cache_store saved for identical sources and options. Returns false
    on a miss. */
 bool prove_cache_lookup(Session *s, const Program *program, const ProveOptions *o, Proof *out);

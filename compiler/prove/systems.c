@@ -158,7 +158,7 @@ static void explain_unsettled(Search *s, const Exploration *e)
             continue;
         if (c->verdict == VERDICT_REFUTED) {
             c->verdict = VERDICT_NOT_INDUCTIVE;
-            c->call = (Counterexample){0};
+            c->test = NULL;
             c->reason = "this state satisfies the laws, but no sequence of calls that reaches it "
                         "was found: if it is unreachable, add a law that excludes it, and otherwise"
                         " add a `requires`";

@@ -164,5 +164,5 @@ void trace_attach(Prover *p, const TraceText *trace, Property *c)
     for (uint32_t i = 0; i < trace->lines.len; i++)
         vec_push(p->arena, &c->inputs, trace->lines.data[i]);
     c->trace = trace->itf;
-    c->call.test = trace->test;
+    c->test = trace->test;
 }

@@ -37,9 +37,6 @@ int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32
 uint32_t fs_glob(Arena *a, const char *pattern, char ***paths);
 /* Returns a number that changes whenever the file is written, or 0 if it does not exist. */
 uint64_t fs_version(const char *path);
-/* Creates a private temporary directory whose name starts with `prefix`. Returns NULL on failure.
- */
-char *fs_temporary_directory(Arena *a, const char *prefix);
 
 /* ---- paths ---- */
 

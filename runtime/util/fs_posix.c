@@ -69,12 +69,6 @@ uint64_t fs_version(const char *path)
                                  (uint64_t)st.st_mtim.tv_nsec + (uint64_t)st.st_size;
 }
 
-char *fs_temporary_directory(Arena *a, const char *prefix)
-{
-    const char *parent = getenv("TMPDIR");
-    return mkdtemp(arena_printf(a, "%s/%sXXXXXX", parent && *parent ? parent : "/tmp", prefix));
-}
-
 const char *fs_adopt(Arena *a, const char *path)
 {
     (void)a;

@@ -143,13 +143,6 @@ uint64_t fs_version(const char *path)
            file.nFileSizeLow;
 }
 
-/* Its only user needs a POSIX shell. */
-char *fs_temporary_directory(Arena *a, const char *prefix)
-{
-    (void)a, (void)prefix;
-    return NULL;
-}
-
 static char *adopt_in_place(char *path)
 {
     for (char *c = path; *c; c++)

@@ -248,6 +248,7 @@ static inline CType *c_info(const Cg *g, const HType *t)
 const char *c_trap_name(HTrap kind);
 void c_comment(CText *o, const char *doc, unsigned indent);
 void c_string(CText *o, const char *s, size_t n); /* a C string literal, quotes included */
+void c_literal(Out *o, const char *s, size_t n);  /* the same, for text that needs no layout */
 /* Returns a source location as a C string literal, such as "core.dol:12:5", quotes included. */
 const char *c_place(Cg *g, Span at);
 

@@ -107,7 +107,7 @@ static size_t plain_run(const char *s, size_t n)
     return i;
 }
 
-static void literal(Out *o, const char *s, size_t n)
+void c_literal(Out *o, const char *s, size_t n)
 {
     out_char(o, '"');
     for (size_t i = 0; i < n;) {
@@ -135,14 +135,14 @@ static void literal(Out *o, const char *s, size_t n)
 
 void c_string(CText *o, const char *s, size_t n)
 {
-    literal(&o->out, s, n);
+    c_literal(&o->out, s, n);
 }
 
 const char *c_place(Cg *g, Span at)
 {
     const char *text = emit_place(g->hp, at);
     Out o = {0};
-    literal(&o, text, strlen(text));
+    c_literal(&o, text, strlen(text));
     const char *kept = arena_strndup(g->arena, o.data, o.len);
     out_free(&o);
     return kept;

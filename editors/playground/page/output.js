@@ -2,8 +2,6 @@
 import { element } from './editor.js'
 
 const MAX_SHOWN = 500_000 // code units of one stream or file
-// A visitor cannot act on this note of `dolc prove`.
-const NO_C_COMPILER = /^dolc: note: counterexamples were replayed only in the evaluator.*\n/
 const COLOURS = { 31: 'red', 32: 'green', 33: 'yellow', 34: 'blue', 35: 'magenta', 36: 'cyan' }
 
 // Renders text with the SGR colour sequences of ECMA-48, section 8.3.117.
@@ -26,7 +24,7 @@ export const crashText = (crash) => (/call stack|recursion/.test(crash)
 
 // Renders the result of runDolc: the streams, then the files that dolc wrote.
 export function renderResult({ crash, stdout, stderr, written }) {
-  const streams = [stdout, stderr.replace(NO_C_COMPILER, '')].filter((text) => text).map(terminal)
+  const streams = [stdout, stderr].filter((text) => text).map(terminal)
   const files = Object.entries(written).map(([path, text]) =>
     element('details', { open: true }, element('summary', {}, path), terminal(text)))
   return [...streams, ...files, ...(crash ? [notice(crashText(crash))] : [])]

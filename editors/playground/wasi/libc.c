@@ -23,12 +23,6 @@ int mkstemp(char *path)
     return open(path, O_RDWR | O_CREAT | O_EXCL);
 }
 
-char *mkdtemp(char *path)
-{
-    errno = ENOSYS;
-    return NULL;
-}
-
 /* The working directory is the root and there are no symbolic links, so this only removes "." and
    "..". As in POSIX, the result is allocated if `real` is NULL. */
 char *realpath(const char *path, char *real)

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 38
+# CHECKS: 41
 # LONG
 # An untrusted project must not make any command read or write a file outside of it.
 set -u
@@ -148,3 +148,19 @@ accepted "an imported link into a directory of -I" check -I lib -I ../other
 accepted "a link on the command line" check lib/c.dol
 ln -s ../other out
 accepted "a link as the output directory" compile lib/c.dol --target c -o out
+
+# A string, through a trigraph, and the name of a file each try to create the file M.
+project ''
+mark='}}; __attribute__((constructor)) void m(void) { creat((char[]){46,46,47,77,0}, 0600); }'
+printf 'module m\nfun f(text: String) {\n    assert(text != "??/\\"%s")\n}\n' \
+    "$mark Call rest[] = { //" >src/m.dol
+printf 'fun f(n: UInt8) -> UInt8 {\n    n + 1\n}\n' >'x -wrapper sh,-c,cd;>M y.dol'
+for file in src/m.dol x*.dol; do
+    HOME=$scratch TMPDIR=$scratch run prove "$file"
+    if [ "$code" -eq 3 ] && [ ! -e ../M ]; then echo "ok prove runs no code of $file"
+    else failed "prove runs no code of $file"; fi
+    rm -f ../M
+done
+printf 'module m\ntest "??/" {\n    then true\n}\n' >src/m.dol
+run test src/m.dol --emit cmocka -o out
+if grep -qF '"m: ?\?/"' out/main.c; then echo "ok a title has no trigraph"; else failed "a trigraph"; fi

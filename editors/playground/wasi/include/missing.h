@@ -2,6 +2,5 @@
 unsigned umask(unsigned mask);
 int fchmod(int fd, unsigned mode);
 int mkstemp(char *path);
-char *mkdtemp(char *path);
 char *realpath(const char *path, char *real);
 _Noreturn void __stack_chk_fail(void);

@@ -66,8 +66,7 @@ class Dolc:
                    "-I", ".",
                    *(name + ".dol" for name in files
                      if not re.search(r"[13579]" + LIBRARY_SUFFIX, name))]
-        # Without a C compiler, counterexamples are not replayed in C, which saves most of the time.
-        environment = {**os.environ, "CC": "false", **(environment or {})}
+        environment = {**os.environ, **(environment or {})}
         done = subprocess.run(command, cwd=self.directory, env=environment, check=False,
                               capture_output=True, text=True)
         if done.returncode == -signal.SIGXCPU:
