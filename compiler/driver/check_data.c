@@ -3,6 +3,7 @@
 #include "util/fs.h"
 #include "data/data.h"
 
+#include <errno.h>
 #include <string.h>
 
 static DataFormat format_of(Driver *d, const char *path)
@@ -18,20 +19,33 @@ static DataFormat format_of(Driver *d, const char *path)
     return f;
 }
 
-/* Adds the files that match the glob `pattern` to `files`. If a file is literally named `pattern`,
-   it is added without expansion. */
-static void add_matches(Driver *d, Strings *files, const char *pattern)
+/* Adds the files that an argument of --data stands for: the matches of a glob pattern, the data
+   files below a directory, or else the argument itself. */
+static void add_matches(Driver *d, Strings *files, const char *argument)
 {
-    char **paths;
-    if (!strpbrk(pattern, "*?[") || fs_exists(pattern)) {
-        vec_push(d->arena, files, pattern);
+    bool is_tree = !strpbrk(argument, "*?") && strcmp(argument, "-") && fs_is_dir(argument);
+    if (!is_tree && !strpbrk(argument, "*?[")) {
+        vec_push(d->arena, files, argument);
         return;
     }
-    uint32_t count = fs_glob(d->arena, pattern, &paths);
-    for (uint32_t i = 0; i < count; i++)
+    char **paths;
+    uint32_t count = 0, before = files->len;
+    const char *pattern = is_tree ? path_join(d->arena, argument, "**") : argument;
+    int err = is_tree ? fs_find(d->arena, argument, "", &paths, &count)
+                      : fs_glob(d->arena, pattern, &paths, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_tree && data_format_of_file(paths[i]) == DATA_FORMATS)
+            continue;
         vec_push(d->arena, files, paths[i]);
-    if (!count)
-        driver_error(d, "--data '%s': there is no such file", pattern);
+        vec_push(d->arena, &d->options.matches, ((PathMatch){pattern, paths[i]}));
+    }
+    if (err == -EINVAL)
+        driver_error(d, "--data '%s': ** must be a whole component, as in 'a/**/*.json'", argument);
+    else if (err)
+        driver_error(d, "--data '%s': cannot search a directory: %s", argument, strerror(-err));
+    else if (files->len == before)
+        driver_error(d, "--data '%s': %s", argument,
+                     is_tree ? "it contains no JSON, YAML or TOML file" : "there is no such file");
 }
 
 /* Moves data files that were mistaken for sources to the list of data files. That happens when the

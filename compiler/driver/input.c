@@ -53,6 +53,12 @@ static bool add_directory(Session *s, Inputs *in, const char *root, const char *
     return good;
 }
 
+static bool add_root(Session *s, Inputs *in, const char *dir)
+{
+    vec_push(s->arena, &s->roots, dir);
+    return add_directory(s, in, dir, dir);
+}
+
 static bool add_project(Session *s, Inputs *in, const char *dir)
 {
     Project p;
@@ -139,10 +145,12 @@ bool inputs_collect(Session *s, const Options *o, Inputs *in)
         else if (has_project(s, path))
             good = add_project(s, in, path) && good;
         else
-            good = add_directory(s, in, path, path) && good;
+            good = add_root(s, in, path) && good;
     }
     if (!o->args.len)
         good = add_nearest_project(s, in);
+    for (uint32_t i = 0; i < o->matches.len; i++)
+        good = confine_match(s, o->matches.data[i].pattern, o->matches.data[i].path) && good;
     const char *stdlib = find_stdlib(s, o);
     vec_push(s->arena, &in->search, stdlib);
     vec_push(s->arena, &in->search, NULL);

@@ -202,9 +202,13 @@ static bool check_fit(Reader *r)
 static void add_argument(Arena *a, Options *o, const char *path)
 {
     char **matches;
-    uint32_t count = strpbrk(path, "*?") && !fs_exists(path) ? fs_glob(a, path, &matches) : 0;
-    for (uint32_t i = 0; i < count; i++)
+    uint32_t count = 0;
+    if (strpbrk(path, "*?"))
+        fs_glob(a, path, &matches, &count); /* after an error, the pattern is a missing file */
+    for (uint32_t i = 0; i < count; i++) {
         vec_push(a, &o->args, (const char *)matches[i]);
+        vec_push(a, &o->matches, ((PathMatch){path, matches[i]}));
+    }
     if (!count)
         vec_push(a, &o->args, path);
 }

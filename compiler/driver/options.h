@@ -24,9 +24,15 @@ typedef enum OptionId {
     OPT_COUNT
 } OptionId;
 
+/* A file that dolc has found for an argument. The user has not named it, so it is not trusted. */
+typedef struct PathMatch {
+    const char *pattern, *path;
+} PathMatch;
+
 typedef struct Options {
     CommandId command; /* CMD_COUNT if there is none, as for --help and --version */
     VEC(const char *) args;
+    VEC(PathMatch) matches;
     struct {
         VEC(const char *) values; /* in the order given; "" for an option without argument */
     } given[OPT_COUNT];

@@ -55,3 +55,25 @@ bool confine_import(Session *s, const char *dir, const char *path, Span from)
         dir = s->roots.data[i];
     return confine_file(s, dir, path, from);
 }
+
+static const char *root_around(const Session *s, const char *dir)
+{
+    for (uint32_t i = 0; i < s->roots.len; i++)
+        if (confine_relative(s->arena, s->roots.data[i], dir))
+            return s->roots.data[i];
+    return NULL;
+}
+
+bool confine_match(Session *s, const char *pattern, const char *path)
+{
+    bool is_local = !fs_root_len(pattern);
+    const char *dir = ".", *root = is_local ? root_around(s, dir) : NULL;
+    const char *wildcard = pattern + strcspn(pattern, "*?[");
+    for (const char *at = pattern, *end; (end = strchr(at, '/')) && end < wildcard; at = end + 1) {
+        bool ascends = strncmp(at, "../", 3) == 0;
+        dir = arena_strndup(s->arena, pattern, (size_t)(end + 1 - pattern));
+        root = root && !ascends ? root : root_around(s, dir);
+        is_local = is_local && !ascends;
+    }
+    return confine_file(s, root ? root : is_local ? "." : dir, path, (Span){0, 0});
+}

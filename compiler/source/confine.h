@@ -19,5 +19,9 @@ void confine_report(Session *s, const char *path, Span from);
 bool confine_file(Session *s, const char *dir, const char *path, Span from);
 /* Like confine_file, but the file may also resolve to a file inside any of Session.roots. */
 bool confine_import(Session *s, const char *dir, const char *path, Span from);
+/* Like confine_file, for a match of a glob pattern. It must stay inside the first of Session.roots
+   that the pattern enters, or else inside the working directory. For a pattern that points to
+   another place, the limit is the directory before its first wildcard. */
+bool confine_match(Session *s, const char *pattern, const char *path);
 
 #endif

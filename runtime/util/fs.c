@@ -257,51 +257,64 @@ bool fs_exists(const char *path)
 
 typedef VEC(char *) Paths;
 
-static bool ends_in(const char *name, const char *suffix)
+/* Lists the entries of `dir` that match `pattern`. `dir` is empty or ends with a slash. */
+static int list_matches(Arena *a, const char *dir, const char *pattern, Paths *found)
 {
-    size_t n = strlen(name), m = strlen(suffix);
-    return n > m && strcmp(name + n - m, suffix) == 0;
-}
-
-/* Handles one directory entry: adds a directory to `todo`, and a file with the right suffix to
-   `found`. Symbolic links to directories are not followed, because they can form cycles. */
-static int visit(Arena *a, const char *path, const char *name, const char *suffix, Paths *found,
-                 Paths *todo)
-{
-    struct stat st;
-    bool is_link = fs_is_link(path);
-    if (!is_link && stat(path, &st) != 0)
-        return errno == ENOENT ? 0 : -errno;
-    if (!is_link && S_ISDIR(st.st_mode))
-        vec_push(a, todo, (char *)path);
-    else if (ends_in(name, suffix) && !fs_is_dir(path))
-        vec_push(a, found, (char *)path);
-    return 0;
-}
-
-static int scan(Arena *a, const char *dir, const char *suffix, Paths *found, Paths *todo)
-{
-    DIR *d = opendir(dir);
+    DIR *d = opendir(*dir ? dir : ".");
     if (!d)
-        return -errno;
-    int err = 0;
-    size_t n = strlen(dir);
-    const char *slash = n && dir[n - 1] == '/' ? "" : "/";
-    for (;;) {
-        errno = 0;
-        struct dirent *e = readdir(d);
-        if (!e) {
-            err = -errno;
-            break;
-        }
-        if (e->d_name[0] == '.')
-            continue;
-        err = visit(a, arena_printf(a, "%s%s%s", dir, slash, e->d_name), e->d_name, suffix, found,
-                    todo);
-        if (err)
-            break;
+        return errno == ENOENT || errno == ENOTDIR ? 0 : -errno;
+    for (const struct dirent *e; errno = 0, e = readdir(d);) {
+        const char *name = e->d_name;
+        bool is_visible =
+            *name != '.' || (*pattern == '.' && strcmp(name, ".") && strcmp(name, ".."));
+        if (is_visible && (fs_system_matches(pattern, name) || !strcmp(pattern, name)))
+            vec_push(a, found, arena_printf(a, "%s%s", dir, name));
     }
+    int err = -errno;
     closedir(d);
+    return err;
+}
+
+static int expand(Arena *a, const char *dir, const char *pattern, Paths *found);
+
+/* Expands `pattern` in `dir` and in all directories below it. If it is NULL, finds all files.
+   Symbolic links to directories are not followed, because they can form cycles. */
+static int expand_below(Arena *a, const char *dir, const char *pattern, Paths *found)
+{
+    Paths entries = {0};
+    int err = list_matches(a, dir, "*", &entries);
+    for (uint32_t i = 0; !err && i < entries.len; i++) {
+        char *path = entries.data[i];
+        struct stat st;
+        bool is_link = fs_is_link(path);
+        if (!is_link && stat(path, &st) != 0)
+            err = errno == ENOENT ? 0 : -errno;
+        else if (!is_link && S_ISDIR(st.st_mode))
+            err = expand_below(a, arena_printf(a, "%s/", path), pattern, found);
+        else if (!pattern && !(is_link && fs_is_dir(path)))
+            vec_push(a, found, path);
+    }
+    return err || !pattern ? err : expand(a, dir, pattern, found);
+}
+
+static int expand(Arena *a, const char *dir, const char *pattern, Paths *found)
+{
+    size_t len = strcspn(pattern, "/");
+    const char *first = arena_strndup(a, pattern, len);
+    const char *rest = pattern[len] ? pattern + len + 1 : NULL;
+    Paths paths = {0};
+    int err = 0;
+    if (strstr(first, "**"))
+        return len == 2 ? expand_below(a, dir, rest, found) : -EINVAL;
+    if (strpbrk(first, "*?[\\"))
+        err = list_matches(a, dir, first, &paths);
+    else
+        vec_push(a, &paths, arena_printf(a, "%s%s", dir, first));
+    for (uint32_t i = 0; !err && i < paths.len; i++)
+        if (rest)
+            err = expand(a, arena_printf(a, "%s/", paths.data[i]), rest, found);
+        else if (fs_is_link(paths.data[i]) || fs_exists(paths.data[i]) || errno == EACCES)
+            vec_push(a, found, paths.data[i]);
     return err;
 }
 
@@ -310,20 +323,44 @@ static int by_bytes(const void *x, const void *y)
     return strcmp(*(char *const *)x, *(char *const *)y);
 }
 
-int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32_t *count)
+static bool ends_in(const char *name, const char *suffix)
 {
-    Paths found = {0}, todo = {0};
-    vec_push(a, &todo, arena_strndup(a, dir, strlen(dir)));
-    for (uint32_t i = 0; i < todo.len; i++) {
-        int err = scan(a, todo.data[i], suffix, &found, &todo);
-        if (err)
-            return err;
-    }
+    size_t n = strlen(name), m = strlen(suffix);
+    return n >= m && strcmp(name + n - m, suffix) == 0;
+}
+
+/* Stores the distinct paths that end in `suffix`, in order. */
+static void store_sorted(Paths found, const char *suffix, char ***paths, uint32_t *count)
+{
+    uint32_t kept = 0;
     if (found.len)
         qsort(found.data, found.len, sizeof *found.data, by_bytes);
+    for (uint32_t i = 0; i < found.len; i++)
+        if (ends_in(found.data[i], suffix) &&
+            (!kept || strcmp(found.data[kept - 1], found.data[i])))
+            found.data[kept++] = found.data[i];
     *paths = found.data;
-    *count = found.len;
-    return 0;
+    *count = kept;
+}
+
+int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32_t *count)
+{
+    Paths found = {0};
+    if (!fs_is_dir(dir))
+        return fs_exists(dir) ? -ENOTDIR : -errno;
+    int err = expand_below(a, ends_in(dir, "/") ? dir : arena_printf(a, "%s/", dir), NULL, &found);
+    if (!err)
+        store_sorted(found, suffix, paths, count);
+    return err;
+}
+
+int fs_glob(Arena *a, const char *pattern, char ***paths, uint32_t *count)
+{
+    Paths found = {0};
+    int err = expand(a, "", pattern, &found);
+    if (!err)
+        store_sorted(found, "", paths, count);
+    return err;
 }
 
 void fs_write_uri(Out *out, const char *path, const char *unescaped)

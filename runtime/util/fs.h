@@ -32,9 +32,11 @@ bool fs_exists(const char *path);
 /* Finds all files below `dir` whose names end in `suffix`, in bytewise order. Hidden directories
    are skipped. */
 int fs_find(Arena *a, const char *dir, const char *suffix, char ***paths, uint32_t *count);
-/* Finds the paths that match a pattern with `*`, `?` and `[...]`, in order. Returns their number.
- */
-uint32_t fs_glob(Arena *a, const char *pattern, char ***paths);
+/* Finds the paths that match a pattern with `*`, `?` and `[...]`, in bytewise order. As with the
+   option globstar of Bash, the component `**` matches any number of directories, and follows no
+   symbolic link. At the end of a pattern, it matches all files. No wildcard matches a leading dot.
+   Fails if a directory cannot be read, and with -EINVAL if `**` is only a part of a component. */
+int fs_glob(Arena *a, const char *pattern, char ***paths, uint32_t *count);
 /* Returns a number that changes whenever the file is written, or 0 if it does not exist. */
 uint64_t fs_version(const char *path);
 

@@ -3,7 +3,7 @@
 
 #include "util/fs_system.h"
 
-#include <glob.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,17 +48,9 @@ const char *fs_cache(Arena *a)
     return home && *home == '/' ? arena_printf(a, "%s/.cache/dolc", home) : NULL;
 }
 
-uint32_t fs_glob(Arena *a, const char *pattern, char ***paths)
+bool fs_system_matches(const char *pattern, const char *name)
 {
-    glob_t found;
-    if (glob(pattern, 0, NULL, &found) != 0)
-        return 0;
-    uint32_t count = (uint32_t)found.gl_pathc;
-    *paths = ARENA_ARRAY(a, char *, count);
-    for (uint32_t i = 0; i < count; i++)
-        (*paths)[i] = arena_printf(a, "%s", found.gl_pathv[i]);
-    globfree(&found);
-    return count;
+    return fnmatch(pattern, name, 0) == 0;
 }
 
 uint64_t fs_version(const char *path)

@@ -16,5 +16,7 @@
 bool fs_system_finish(int fd, const struct stat *old, bool sync);
 bool fs_system_replace(const char *from, const char *to); /* atomically */
 bool fs_system_mkdir(const char *path);
+/* Whether one component of a path matches a pattern with `*`, `?` and `[...]`. */
+bool fs_system_matches(const char *pattern, const char *name);
 
 #endif

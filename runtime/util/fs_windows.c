@@ -3,7 +3,6 @@
 #include "util/fs.h"
 
 #include "util/fs_system.h"
-#include "util/vec.h"
 
 #include <direct.h>
 #include <errno.h>
@@ -55,8 +54,6 @@ const char *fs_cache(Arena *a)
 
 /* ---- patterns ---- */
 
-typedef VEC(char *) Paths;
-
 /* Whether `c` is in a set such as "[a-z]" or "[!0-9]". *end is set to what follows the set. */
 static bool is_in_set(const char *set, char c, const char **end)
 {
@@ -71,7 +68,7 @@ static bool is_in_set(const char *set, char c, const char **end)
     return *at ? is_found != is_negated : c == '[';
 }
 
-static bool matches(const char *pattern, const char *name)
+bool fs_system_matches(const char *pattern, const char *name)
 {
     const char *after_star = NULL, *retry = NULL;
     while (*name) {
@@ -91,44 +88,6 @@ static bool matches(const char *pattern, const char *name)
         }
     }
     return !pattern[strspn(pattern, "*")];
-}
-
-/* `directory` is empty or ends with a slash. */
-static void expand(Arena *a, const char *directory, const char *pattern, Paths *found)
-{
-    size_t len = strcspn(pattern, "/");
-    const char *first = arena_strndup(a, pattern, len);
-    Paths paths = {0};
-    WIN32_FIND_DATAA file;
-    if (!strpbrk(first, "*?[")) {
-        vec_push(a, &paths, arena_printf(a, "%s%s", directory, first));
-    } else {
-        HANDLE search = FindFirstFileA(arena_printf(a, "%s*", directory), &file);
-        for (bool more = search != INVALID_HANDLE_VALUE; more; more = FindNextFileA(search, &file))
-            if ((*file.cFileName != '.' || *first == '.') && matches(first, file.cFileName))
-                vec_push(a, &paths, arena_printf(a, "%s%s", directory, file.cFileName));
-        FindClose(search);
-    }
-    for (uint32_t i = 0; i < paths.len; i++)
-        if (pattern[len])
-            expand(a, arena_printf(a, "%s/", paths.data[i]), pattern + len + 1, found);
-        else if (fs_exists(paths.data[i]))
-            vec_push(a, found, paths.data[i]);
-}
-
-static int by_bytes(const void *x, const void *y)
-{
-    return strcmp(*(char *const *)x, *(char *const *)y);
-}
-
-uint32_t fs_glob(Arena *a, const char *pattern, char ***paths)
-{
-    Paths found = {0};
-    expand(a, "", pattern, &found);
-    if (found.len)
-        qsort(found.data, found.len, sizeof *found.data, by_bytes);
-    *paths = found.data;
-    return found.len;
 }
 
 /* ---- other ---- */

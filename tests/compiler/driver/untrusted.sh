@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 41
+# CHECKS: 50
 # LONG
 # An untrusted project must not make any command read or write a file outside of it.
 set -u
@@ -164,3 +164,20 @@ done
 printf 'module m\ntest "??/" {\n    then true\n}\n' >src/m.dol
 run test src/m.dol --emit cmocka -o out
 if grep -qF '"m: ?\?/"' out/main.c; then echo "ok a title has no trigraph"; else failed "a trigraph"; fi
+
+project ''
+printf 'module m\ngene G {\n    has a: Int32\n}\n' >src/m.dol
+mkdir data
+cp ../original ../p-other/a.json
+ln -s ../../p-other/a.json data/a.json
+ln -s ../p-other linked
+for data in 'data/*.json' '**/a.json' data 'linked/*.json' 'l*/a.json' "$PWD/linked/*.json"; do
+    refused "--data ${data#"$scratch"}" "a.json' is outside the project" check . --data "$data" --as m.G
+done
+mv data/a.json 'data/*.json'
+refused "a link that is named like the pattern" "$(outside 'data/*.json')" \
+    check src/m.dol --data 'data/*.json' --as m.G
+echo '{"a": 1}' >../p-other/a.json
+accepted "a pattern that points outside" check . --data '../p-other/*.json' --as m.G
+ln -s ../../other/secret.dol lib/link.dol
+refused "a pattern for sources" "$(outside lib/link.dol)" check 'lib/*.dol'
