@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -62,9 +61,6 @@ class ValidationError(ValueError):
         self.subject, self.issues, self.truncated = subject, tuple(issues), truncated
         ValueError.__init__(self, subject, self.issues, truncated)
 
-    def __reduce__(self) -> tuple[Any, ...]:
-        return ValidationError, self.args
-
     def __str__(self) -> str:
         count = f"{'more than ' if self.truncated else ''}{len(self.issues)}"
         head = f"{count} {'issue' if count == '1' else 'issues'} with {self.subject}"
@@ -100,14 +96,6 @@ class Trap(RuntimeError):
         return ": ".join(filter(None, parts))
 
 
-def _error_class() -> type[ValidationError]:
-    if "fastapi.exceptions" not in sys.modules:
-        return ValidationError
-    from ._fastapi import RequestError
-
-    return RequestError
-
-
 def invalid(subject: str, parameter: str | None, issues_json: bytes) -> ValidationError:
     """Converts the result of dol_issues_json."""
     report = json.loads(issues_json)
@@ -128,11 +116,11 @@ def invalid(subject: str, parameter: str | None, issues_json: bytes) -> Validati
         )
         for item in report["issues"]
     ]
-    return _error_class()(subject, issues, report["truncated"])
+    return ValidationError(subject, issues, report["truncated"])
 
 
 def mismatch(subject: str, path: Sequence[str | int], code: str, message: str) -> ValidationError:
-    return _error_class()(subject, [Issue(code, tuple(path), message)])
+    return ValidationError(subject, [Issue(code, tuple(path), message)])
 
 
 def trap(error_json: bytes) -> Trap:

@@ -1,4 +1,4 @@
-"""Query parameters, forms and errors for FastAPI. It is imported only if FastAPI is in use."""
+"""Query parameters and forms for FastAPI. It is imported only if FastAPI is in use."""
 
 import importlib
 from typing import Annotated, Any
@@ -12,19 +12,9 @@ _fastapi: Any = importlib.import_module("fastapi")
 _pydantic: Any = importlib.import_module("pydantic")
 
 
-def _entry(issue: Issue, place: tuple[str, ...]) -> dict[str, Any]:
-    entry = {"type": issue.code, "loc": (*place, *issue.path), "msg": issue.message, "input": None}
+def _entry(issue: Issue, place: str) -> dict[str, Any]:
+    entry = {"type": issue.code, "loc": (place, *issue.path), "msg": issue.message, "input": None}
     return entry | {"ctx": context} if (context := context_of(issue)) else entry
-
-
-class RequestError(ValidationError, _fastapi.exceptions.RequestValidationError):  # type: ignore[misc]
-    """A ValidationError that gives status 422 if it leaves an endpoint or a dependency."""
-
-    place: tuple[str, ...] = ()
-    body = None
-
-    def errors(self) -> list[dict[str, Any]]:
-        return [_entry(issue, self.place) for issue in self.issues]
 
 
 def _inlined(node: Any, definitions: dict[str, Any], outer: tuple[str, ...] = ()) -> Any:
@@ -57,9 +47,9 @@ def dependency(cls: type[Record], is_form: bool) -> Any:
     async def read(request: Any, dol_strings: Any) -> Record:
         try:
             return cls.from_strings(await request.form() if is_form else request.query_params)
-        except RequestError as error:
-            error.place = ("body" if is_form else "query",)
-            raise
+        except ValidationError as error:
+            entries = [_entry(issue, "body" if is_form else "query") for issue in error.issues]
+        raise _fastapi.exceptions.RequestValidationError(entries)
 
     source = _fastapi.Form() if is_form else _fastapi.Query()
     read.__annotations__ = {

@@ -26,7 +26,7 @@ _MAX_DEPTH = 200
 
 
 def context_of(issue: Issue) -> dict[str, Any] | None:
-    context = {"rule": issue.rule, "values": list(issue.values)} if issue.rule else {}
+    context = {"rule": issue.rule} if issue.rule else {}
     reasons = {"reasons": list(issue.reasons)} if issue.reasons else {}
     return {**context, **(issue.limit or {}), **reasons} or None
 

@@ -5,6 +5,7 @@ import pickle
 import sys
 from decimal import Decimal
 from typing import Annotated
+from unittest import mock
 from uuid import UUID
 
 import models as m
@@ -14,6 +15,7 @@ def issue_of(call):
     try:
         call()
     except m.ValidationError as error:
+        assert type(error) is m.ValidationError
         return error.issues[0]
     raise AssertionError("no issue")
 
@@ -65,6 +67,10 @@ for change, code in [({"approvers": [b, b.upper()]}, "duplicate_key"), ({"approv
                      ({"closed": "2026-01-01T00:00:00.0000002Z"}, "constraint")]:
     assert issue_of(lambda: m.Review.from_dict(review | change)).code == code
 assert issue_of(lambda: m.Review(**review | {"approvers": {a.upper()}})).code == "constraint"
+
+# The server's own mistake must not become an error of the request, which FastAPI sends to the client.
+with mock.patch.dict(sys.modules, {"fastapi.exceptions": mock.Mock()}):
+    assert issue_of(lambda: user.replace(points=300)).values
 
 if sys.argv[1:] == ["web"]:
     import pydantic
@@ -122,8 +128,9 @@ if sys.argv[1:] == ["web"]:
     assert (error["loc"], error["ctx"]["maximum"]) == (["query", "limit"], 100)
     assert client.post("/form", data={"price": "1.50", "quantity": "2"}).json() == "1.5"
     assert client.get("/depends?month=3").json() == {"data": {"Card": {"month": 3}}}
-    assert client.get("/depends?month=13").status_code == 422
-    assert client.patch("/user", json={"points": 300}).status_code == 422
+    assert "values" not in error["ctx"]
+    failed = TestClient(app, raise_server_exceptions=False).patch("/user", json={"points": 300})
+    assert (failed.status_code, failed.text) == (500, "Internal Server Error")
     changed = client.patch("/user", json={"mail": None}).json()
     assert changed["mail"] is None and changed["born"] == "1990-02-03" and "password_hash" not in changed
     parameters = app.openapi()["paths"]["/query"]["get"]["parameters"]
