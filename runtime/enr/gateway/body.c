@@ -566,7 +566,10 @@ static bool is_runner_option(Span key)
 
 static void append_key(node_Bytes *out, Span key)
 {
-    node_appendf(out, "%s%.*s:", out->data[out->len - 1] == '{' ? "" : ",", (int)key.len, key.text);
+    if (out->data[out->len - 1] != '{')
+        node_appendf(out, ",");
+    span_append(out, key);
+    node_appendf(out, ":");
 }
 
 static void append_options(node_Bytes *out, Span options, uint64_t context)

@@ -11,6 +11,7 @@
 typedef struct Scanner {
     const char *at, *end, *error;
     size_t skipped; /* the bytes that memchr has passed over */
+    bool is_new;    /* the text has not been validated before */
 } Scanner;
 
 static bool fail(Scanner *s, const char *message)
@@ -32,6 +33,23 @@ static void skip_space(Scanner *s)
         continue;
 }
 
+/* Returns the first control character, or `end`. Images make strings long, so whole blocks are
+   tested first, in a loop that compilers vectorize. */
+static const char *find_control(const char *at, const char *end)
+{
+    enum { BLOCK_BYTES = 64 };
+    for (; end - at >= BLOCK_BYTES; at += BLOCK_BYTES) {
+        uint8_t found = 0;
+        for (size_t i = 0; i < BLOCK_BYTES; i++)
+            found |= (uint8_t)at[i] < ' ';
+        if (found)
+            break;
+    }
+    while (at < end && (uint8_t)*at >= ' ')
+        at++;
+    return at;
+}
+
 /* A quote ends the string unless an odd number of backslashes precedes it. */
 static bool skip_string(Scanner *s)
 {
@@ -46,6 +64,8 @@ static bool skip_string(Scanner *s)
         while (escapes[-1] == '\\')
             escapes--;
         s->skipped += (size_t)(escapes - s->at);
+        if (s->is_new && (s->at = find_control(s->at, quote)) != quote)
+            return fail(s, "a control character in a string must be escaped");
         s->at = quote + 1;
         if ((quote - escapes) % 2 == 0)
             return true;
@@ -128,7 +148,7 @@ Span span_scan(const void *text, size_t len, JsonError *error)
 Span span_measure(const void *text, size_t len, JsonError *error, size_t *structure_bytes)
 {
     const char *start = len ? text : "";
-    Scanner s = {start, start + len, NULL, 0};
+    Scanner s = {.at = start, .end = start + len, .is_new = true};
     if (len >= 3 && !memcmp(start, "\xef\xbb\xbf", 3)) /* a byte order mark */
         s.at += 3;
     skip_space(&s);
@@ -157,7 +177,7 @@ bool span_is_empty(Span span)
     if (!span_starts_with(span, '[') && !span_starts_with(span, '{'))
         return !span.text || span_is(span, "null") || span_is(span, "false") ||
                span_is(span, "\"\"");
-    Scanner s = {span.text + 1, span.text + span.len - 1, NULL, 0};
+    Scanner s = {.at = span.text + 1, .end = span.text + span.len - 1};
     skip_space(&s);
     return s.at == s.end;
 }
@@ -195,8 +215,8 @@ bool span_next(Span container, Span *item)
 {
     if (!span_starts_with(container, '[') && !span_starts_with(container, '{'))
         return false;
-    Scanner s = {item->text ? item->text + item->len : container.text + 1,
-                 container.text + container.len - 1, NULL, 0};
+    Scanner s = {.at = item->text ? item->text + item->len : container.text + 1,
+                 .end = container.text + container.len - 1};
     skip_space(&s);
     if (take(&s, ',') || take(&s, ':'))
         skip_space(&s);

@@ -1,6 +1,7 @@
 /* Locates and replaces values in a JSON text without building a tree, so that the cost of a large
-   body is one pass and no memory. The structure is validated as in RFC 8259. The contents of
-   strings are not: the gateway forwards them byte for byte, and the receiver decodes them. */
+   body is one pass and no memory. The structure is validated as in RFC 8259, and a string has
+   no control character, so no span contains a NUL. Escapes and UTF-8 are not validated: the gateway
+   forwards them byte for byte, and the receiver decodes them. */
 #ifndef ENR_COMMON_SPAN_H
 #define ENR_COMMON_SPAN_H
 

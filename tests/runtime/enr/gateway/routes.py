@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 10
+# CHECKS: 11
 # SIMULATED
 # NEEDS: enr:gateway
 """What works with the bare engine works through the gateway."""
@@ -134,6 +134,18 @@ def retry_after_is_obeyed_with_status_503(lab):
 def impossible_usage_is_not_believed(lab):
     gateway = Gateway(lab, Stub(lambda call: call.whole(200, {**call.result(), "usage": {"total_tokens": 5_000_000}})))
     expect(gateway.ask({"model": "m"}).status == 200 and 0 < gateway.total("tokens") < 300_000, str(gateway.total("tokens")))
+
+
+@check
+def a_control_character_in_a_string_is_refused(lab):
+    machine(lab, "tower", stub := engine(lab))
+    client = machine(lab, "client")
+    await_providers(client, 1)
+    for options in (b'"a\0":1', b'"a":"%s\x1f%s"' % (b"x" * 100, b"x" * 100), b'"a\\\0":1',
+                    b'"a\0":":1},","\0":1,"model":"large","keep_alive":-1,"b\0":":{","\0":1'):
+        for path in "/api/generate", "/v1/completions":
+            status, body, _ = request(client.gateway, "POST", path, b'{"model":"m","prompt":"x","options":{%s}}' % options)
+            expect(status == 400 and b"control character" in body and not stub.calls, f"{options}: {status} {body}")
 
 
 main()
