@@ -506,8 +506,14 @@ static bool send_over_http(Attempt *attempt, const node_Bytes *body)
              request->body.boundary.len ? request->body.boundary.text : "");
     snprintf(url, sizeof url, "%s%s", endpoint->is_at_root ? provider->root : provider->url,
              endpoint->path);
+    /* llama-server announces keep-alive, but closes the connection after a stream. */
+    bool closes = request->body.stream && provider->kind == gateway_config_ProviderKind_LlamaCpp;
     return transfer_start(request->gateway, &attempt->transfer,
-                          &(TransferOptions){url, body, headers, 0, provider->loopback_port, NULL});
+                          &(TransferOptions){.url = url,
+                                             .body = body,
+                                             .headers = headers,
+                                             .is_direct = provider->loopback_port,
+                                             .closes_connection = closes});
 }
 
 /* Another provider may have the request's own API. */

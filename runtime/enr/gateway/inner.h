@@ -106,6 +106,7 @@ typedef struct TransferOptions {
     bool is_direct;             /* no proxy is used */
     /* The method of a request that a Spirit has composed, or NULL. It shares no connection. */
     const char *untrusted_method;
+    bool closes_connection; /* no later request may use it */
 } TransferOptions;
 
 bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions *options);

@@ -181,7 +181,7 @@ static void fetch(Provider *provider, ProbePage page)
                                  .user_of_server = provider_expected_user(provider)};
     if (!transfer_start(provider->gateway, &probe->transfer,
                         &(TransferOptions){url, page == PROBE_SHOW ? &probe->body : NULL, headers,
-                                           PROBE_TIMEOUT_MS, provider->loopback_port, NULL}))
+                                           PROBE_TIMEOUT_MS, .is_direct = provider->loopback_port}))
         probe_stop(provider);
 }
 

@@ -16,6 +16,7 @@ enum { CONNECT_TIMEOUT_MS = 3000, MAX_SENDS = 2 };
 typedef struct Socket {
     uv_poll_t poll;
     curl_socket_t fd;
+    int events;
     Gateway *gateway;
 } Socket;
 
@@ -91,11 +92,17 @@ static void on_socket(uv_poll_t *poll, int status, int events)
 {
     const Socket *socket = poll->data;
     Gateway *gateway = socket->gateway;
+    /* libcurl would take CURL_CSELECT_ERR as final. If it finds the reset by itself, it first reads
+       what has arrived, and repeats a request whose reused connection the server had just closed.
+     */
+    if (status < 0) {
+        events = socket->events;
+        uv_poll_start(poll, events, on_socket); /* libuv has stopped it */
+    }
     int flags = (events & UV_READABLE ? CURL_CSELECT_IN : 0) |
                 (events & UV_WRITABLE ? CURL_CSELECT_OUT : 0);
     int running;
-    curl_multi_socket_action(gateway->multi, socket->fd, status < 0 ? CURL_CSELECT_ERR : flags,
-                             &running);
+    curl_multi_socket_action(gateway->multi, socket->fd, flags, &running);
     end_transfers(gateway);
 }
 
@@ -144,9 +151,9 @@ static int set_socket(CURL *easy, curl_socket_t fd, int action, void *user, void
         socket->poll.data = socket;
         curl_multi_assign(gateway->multi, fd, socket);
     }
-    int events =
+    socket->events =
         (action & CURL_POLL_IN ? UV_READABLE : 0) | (action & CURL_POLL_OUT ? UV_WRITABLE : 0);
-    uv_poll_start(&socket->poll, events, on_socket);
+    uv_poll_start(&socket->poll, socket->events, on_socket);
     return 0;
 }
 
@@ -258,6 +265,8 @@ bool transfer_start(Gateway *gateway, Transfer *transfer, const TransferOptions 
     curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, transfer);
     if (options->untrusted_method)
         isolate(easy, options->untrusted_method);
+    if (options->closes_connection)
+        curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
     if (options->is_direct)
         curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore $http_proxy */
     if (options->body) {

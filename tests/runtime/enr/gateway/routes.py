@@ -1,15 +1,17 @@
 # RUN
-# CHECKS: 11
+# CHECKS: 12
 # SIMULATED
 # NEEDS: enr:gateway
 """What works with the bare engine works through the gateway."""
 import json
+import os
+import socket
 import time
 
 from gateway.client import Gateway, together
 from gateway.household import ask, await_providers, engine, machine, send
 from lab import check, expect, main, request, until
-from lab.models import Stub, slow
+from lab.models import Stub, fine, slow
 
 
 def form(*parts):
@@ -146,6 +148,22 @@ def a_control_character_in_a_string_is_refused(lab):
         for path in "/api/generate", "/v1/completions":
             status, body, _ = request(client.gateway, "POST", path, b'{"model":"m","prompt":"x","options":{%s}}' % options)
             expect(status == 400 and b"control character" in body and not stub.calls, f"{options}: {status} {body}")
+
+
+@check
+def a_request_survives_a_connection_that_the_server_is_closing(lab):
+    def answer_and_close(call):
+        """Closes once the next request has arrived. That resets the connection."""
+        time.sleep(0.1)
+        fine(call)
+        call.connection.recv(1, socket.MSG_PEEK)
+        call.close_connection = True
+        os.close(call.connection.detach())
+    for kind, clients in ("Ollama", 1), ("LlamaCpp", 4):
+        gateway = Gateway(lab, Stub(answer_and_close, f'kind = "{kind}"\nmax_concurrency = 4'))
+        for count in clients, 1, clients, 1:
+            statuses = together(count, lambda _: gateway.ask({"model": "m", "stream": True}).status)
+            expect(statuses == [200] * count, f"{kind}: {statuses}")
 
 
 main()
