@@ -32,9 +32,17 @@ files_Content files_content_of(const files_registry_File *file)
 const files_registry_File *files_by_key(files_Files *files, uint64_t key)
 {
     const files_registry_Registry *registry = files_registry(files);
-    for (uint32_t i = 0; i < registry->by_key.len; i++)
-        if (registry->by_key.entries[i].key == key)
-            return &registry->by_key.entries[i].value;
+    for (uint32_t low = 0, high = registry->by_key.len; low < high;) {
+        uint32_t middle = low + (high - low) / 2;
+        const dol_Map_UInt64_files_registry_File_entry *entry =
+            NODE_ENTRY(registry->by_key, middle);
+        if (entry->key == key)
+            return &entry->value;
+        if (entry->key < key)
+            low = middle + 1;
+        else
+            high = middle;
+    }
     return NULL;
 }
 

@@ -154,8 +154,10 @@ static void list(void *state, const host_Request *request)
     dol_List_files_view_Store stores = stores_of(ctx, files);
     uint32_t count = registry->files.len;
     files_status_FileStatus *all = dol_alloc(ctx, (count + 1) * sizeof *all);
-    for (uint32_t i = 0; i < count; i++)
-        all[i] = status_of(ctx, files, stores, &registry->files.entries[i].value);
+    for (uint32_t i = 0; i < count; i++) {
+        const dol_Map_String_files_registry_File_entry *entry = NODE_ENTRY(registry->files, i);
+        all[i] = status_of(ctx, files, stores, &entry->value);
+    }
     dol_List_files_status_RemovedFile trash = {
         .data = dol_alloc(ctx, (registry->trash.len + 1) * sizeof *trash.data)};
     for (; trash.len < registry->trash.len; trash.len++) {

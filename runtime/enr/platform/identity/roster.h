@@ -11,6 +11,9 @@
 /* Returns the address of element `index` of a DOL list. */
 #define NODE_ITEM(list, index) \
     dol_get((dol_List){(list).data, (list).len, (list).cap}, index, sizeof *(list).data)
+/* The same for the entries of a DOL map, in the order of their keys. A large map may be a tree. */
+#define NODE_ENTRY(map, index) \
+    dol_get((dol_List){(map).entries, (map).len, (map).cap}, index, sizeof *(map).entries)
 
 /* How a peer has changed. */
 typedef struct node_PeerChange {
