@@ -233,31 +233,26 @@ static void delete_if_unnamed(files_Files *files, files_Content content)
 static void remove_file(void *state, const host_Request *request)
 {
     files_Files *files = state;
+    dol_Context *ctx = request->ctx;
+    dol_String reference = host_parameter(request, "file");
     bool purges = !strcmp(host_parameter(request, "purge").data, "true");
     dol_List_files_registry_File found = {0};
-    if (purges && !files_registry_Registry_matching(request->ctx, files_registry(files),
-                                                    host_parameter(request, "file"))
-                       .len)
+    if (purges && !files_registry_Registry_matching(ctx, files_registry(files), reference).len)
         found = find_removed(files, request);
-    if (!found.len)
-        found = find_files(files, request);
-    for (uint32_t i = 0; i < found.len; i++) {
-        dol_String name = found.data[i].name;
-        const files_registry_Statement statement =
-            purges ? (files_registry_Statement){.tag = files_registry_Statement_Purge,
-                                                .as.Purge = name}
-                   : (files_registry_Statement){.tag = files_registry_Statement_Remove,
-                                                .as.Remove = name};
-        if (!append(files, request, &statement))
+    if (!found.len && !(found = find_files(files, request)).len)
+        return;
+    dol_List_files_registry_Statement removals =
+        files_registry_Registry_removals(ctx, &files->registry, reference, purges);
+    for (uint32_t i = 0; i < removals.len; i++)
+        if (!append(files, request, NODE_ITEM(removals, i)))
             return;
+    for (uint32_t i = 0; i < found.len; i++)
         host_log_event(files->host, LOG_LEVEL_INFO, "file.removed", "Removed the file %.*s.",
-                       (int)name.len, name.data);
-    }
-    if (purges && found.len)
+                       (int)found.data[i].name.len, found.data[i].name.data);
+    if (purges)
         delete_if_unnamed(files, files_content_of(found.data));
-    if (found.len)
-        list(files, request);
-    files_report(request->ctx, files);
+    list(files, request);
+    files_report(ctx, files);
 }
 
 /* ---- adding ---- */
