@@ -12,7 +12,7 @@ struct Formulas {
     Map lemmas;  /* maps id + 1 to the conjunction of the formula's lemmas */
     Map defined; /* maps id + 1 to the FormulaVec that f_definition returns */
     uint32_t count, fresh_count;
-    uint64_t work;
+    uint64_t work, problems;
     const Formula *true_, *false_;
 };
 
@@ -65,6 +65,7 @@ static const Formula *intern(Formulas *f, const Formula *x)
             return old;
     Formula *new = ARENA_NEW(f->arena, Formula);
     *new = *x;
+    new->scratch = ARENA_NEW(f->arena, FormulaScratch);
     const Formula **operands = ARENA_ARRAY(f->arena, const Formula *, x->n);
     Wide *coeffs = x->coeffs ? ARENA_ARRAY(f->arena, Wide, x->n) : NULL;
     for (uint32_t i = 0; i < x->n; i++) {
@@ -98,6 +99,11 @@ uint64_t f_work(const Formulas *f)
 void f_add_work(Formulas *f, uint64_t work)
 {
     f->work += work;
+}
+
+uint64_t f_new_problem(Formulas *f)
+{
+    return ++f->problems;
 }
 
 void f_add_lemma(Formulas *f, const Formula *of, const Formula *lemma)

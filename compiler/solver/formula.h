@@ -35,6 +35,18 @@ typedef enum FormulaKind {
 typedef struct Formula Formula;
 typedef VEC(const Formula *) FormulaVec;
 
+/* What `solve` knows about a formula in its current problem. A large proof has hundreds of
+   thousands of problems, and hash tables for these fields would take a third of their time. */
+typedef struct FormulaScratch {
+    uint64_t problem; /* a result of f_new_problem; the rest is valid only in that problem */
+    uint64_t epoch;   /* in which `value` was computed, by visiting `visits` subformulas */
+    uint32_t visits;
+    uint32_t column; /* its index + 1, or 0 */
+    uint8_t value;
+    bool is_collected;
+    const struct Row *row; /* of a comparison, or NULL */
+} FormulaScratch;
+
 struct Formula {
     FormulaKind kind;
     uint32_t id; /* unique; assigned in order of creation */
@@ -44,6 +56,7 @@ struct Formula {
     Wide constant;      /* F_SUM only */
     Wide low, high;     /* integer terms: inclusive bounds on the value */
     const char *name;   /* F_SYMBOL and F_BOOL_VAR only */
+    FormulaScratch *scratch;
 };
 
 typedef struct Formulas Formulas;
@@ -56,6 +69,7 @@ Arena *formulas_arena(Formulas *f);
    making the verdict depend on the speed of the machine. */
 uint64_t f_work(const Formulas *f);
 void f_add_work(Formulas *f, uint64_t work);
+uint64_t f_new_problem(Formulas *f); /* returns another positive number each time */
 
 const Formula *f_number(Formulas *f, Wide v);
 /* Returns an integer variable, or an uninterpreted function applied to `n` operands. `low` and

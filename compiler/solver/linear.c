@@ -5,20 +5,30 @@
 #include <string.h>
 
 typedef struct Rational {
-    Wide num, den; /* in lowest terms; `den` is positive, except in unused cells of a tableau */
+    Wide num, den; /* in lowest terms; `den` is positive */
 } Rational;
+
+typedef struct Cell {
+    uint32_t var;
+    Rational coeff; /* not zero */
+} Cell;
+
+/* Defines a basic variable by nonbasic ones, in any order. Most rows have only a few. */
+typedef struct SparseRow {
+    Cell *cells;
+    uint32_t len;
+    bool is_owned; /* otherwise `cells` points into Simplex.initial_cells */
+} SparseRow;
 
 /* A simplex tableau. Its variables are the problem's columns that occur in some row, followed by
    one slack variable per row. */
 typedef struct Simplex {
     uint32_t nvars, nrows, noriginal; /* `noriginal` counts the variables that are not slack */
-    /* nrows × nvars; each row defines a basic variable by the nonbasic ones. An unused cell is
-       0/0, which `add` and `mul` treat as zero. */
-    Rational *cells;
+    SparseRow *rows;
+    Cell *initial_cells;
     Rational *value;
     Wide *low, *high; /* bounds of each variable */
     uint32_t *basic;  /* the basic variable of each row */
-    bool *is_basic;
     uint32_t *column; /* for each non-slack variable, its column in the problem */
     bool overflow;    /* a numerator or denominator overflowed */
 } Simplex;
@@ -41,7 +51,10 @@ static Rational mul(Simplex *s, Rational a, Rational b)
 {
     if (a.num == 0 || b.num == 0)
         return zero;
-    Wide x = wide_gcd(a.num, b.den), y = wide_gcd(b.num, a.den), num, den;
+    Wide num, den;
+    if (a.den == 1 && b.den == 1 && wide_mul(a.num, b.num, &num)) /* 128-bit division is slow */
+        return (Rational){num, 1};
+    Wide x = wide_gcd(a.num, b.den), y = wide_gcd(b.num, a.den);
     if (!wide_mul(a.num / x, b.num / y, &num) || !wide_mul(a.den / y, b.den / x, &den)) {
         s->overflow = true;
         return zero;
@@ -53,7 +66,10 @@ static Rational add(Simplex *s, Rational a, Rational b)
 {
     if (a.num == 0 || b.num == 0)
         return a.num == 0 ? b : a;
-    Wide common = wide_gcd(a.den, b.den), x, y, den;
+    Wide x, y, den;
+    if (a.den == 1 && b.den == 1 && wide_add(a.num, b.num, &x))
+        return (Rational){x, 1};
+    Wide common = wide_gcd(a.den, b.den);
     if (!wide_mul(a.num, b.den / common, &x) || !wide_mul(b.num, a.den / common, &y) ||
         !wide_add(x, y, &x) || !wide_mul(a.den, b.den / common, &den)) {
         s->overflow = true;
@@ -79,7 +95,7 @@ static int compare(Rational a, Wide b)
     Wide floor = wide_floor_div(a.num, a.den);
     if (floor != b)
         return floor < b ? -1 : 1;
-    return a.num % a.den != 0;
+    return a.den != 1;
 }
 
 /* ---- the tableau ----------------------------------------------------------------------------- */
@@ -94,12 +110,15 @@ static void *zeroed(size_t n, size_t size)
 
 static void simplex_free(Simplex *s)
 {
-    free(s->cells);
+    for (uint32_t i = 0; i < s->nrows; i++)
+        if (s->rows[i].is_owned)
+            free(s->rows[i].cells);
+    free(s->rows);
+    free(s->initial_cells);
     free(s->value);
     free(s->low);
     free(s->high);
     free(s->basic);
-    free(s->is_basic);
     free(s->column);
 }
 
@@ -108,9 +127,12 @@ static Wide start_value(Wide low, Wide high)
     return low > 0 ? low : high < 0 ? high : 0;
 }
 
-static Rational *cell(Simplex *s, uint32_t row, uint32_t var)
+static Cell *find_cell(const SparseRow *row, uint32_t var)
 {
-    return &s->cells[(size_t)row * s->nvars + var];
+    for (uint32_t k = 0; k < row->len; k++)
+        if (row->cells[k].var == var)
+            return &row->cells[k];
+    return NULL;
 }
 
 static void bound_slack(Simplex *s, uint32_t var, const Row *r)
@@ -122,14 +144,15 @@ static void bound_slack(Simplex *s, uint32_t var, const Row *r)
 static void add_row(Simplex *s, const Row *r, const uint32_t *var_of)
 {
     uint32_t i = s->nrows++, var = s->noriginal + i;
+    Cell *cells = i ? s->rows[i - 1].cells + s->rows[i - 1].len : s->initial_cells;
     Rational sum = zero;
     for (uint32_t k = 0; k < r->n; k++) {
         uint32_t v = var_of[r->columns[k]] - 1;
-        *cell(s, i, v) = (Rational){r->coeffs[k], 1};
-        sum = add(s, sum, mul(s, *cell(s, i, v), s->value[v]));
+        cells[k] = (Cell){v, {r->coeffs[k], 1}};
+        sum = add(s, sum, mul(s, cells[k].coeff, s->value[v]));
     }
+    s->rows[i] = (SparseRow){cells, r->n, false};
     s->basic[i] = var;
-    s->is_basic[var] = true;
     s->value[var] = sum;
     bound_slack(s, var, r);
 }
@@ -137,21 +160,23 @@ static void add_row(Simplex *s, const Row *r, const uint32_t *var_of)
 static void simplex_new(Simplex *s, const Linear *l)
 {
     uint32_t *var_of = zeroed(l->ncolumns, sizeof *var_of), rows = 0;
+    size_t cells = 0;
     memset(s, 0, sizeof *s);
     for (uint32_t i = 0; i < l->nrows; i++) {
         const Row *r = l->rows[i];
         rows += r->kind != ROW_NE_ZERO;
+        cells += r->n;
         for (uint32_t k = 0; k < r->n; k++)
             if (!var_of[r->columns[k]])
                 var_of[r->columns[k]] = ++s->noriginal;
     }
     s->nvars = s->noriginal + rows;
-    s->cells = zeroed((size_t)rows * s->nvars, sizeof *s->cells);
+    s->rows = zeroed(rows, sizeof *s->rows);
+    s->initial_cells = zeroed(cells, sizeof *s->initial_cells);
     s->value = zeroed(s->nvars, sizeof *s->value);
     s->low = zeroed(s->nvars, sizeof *s->low);
     s->high = zeroed(s->nvars, sizeof *s->high);
     s->basic = zeroed(rows, sizeof *s->basic);
-    s->is_basic = zeroed(s->nvars, sizeof *s->is_basic);
     s->column = zeroed(s->noriginal, sizeof *s->column);
     for (uint32_t c = 0; c < l->ncolumns; c++) {
         if (!var_of[c])
@@ -170,43 +195,51 @@ static void simplex_new(Simplex *s, const Linear *l)
 
 /* ---- pivots -------------------------------------------------------------------------------- */
 
-/* Makes `enter` the basic variable of `row`. The row's current basic variable becomes nonbasic. */
-static void pivot(Simplex *s, uint32_t row, uint32_t enter)
+/* Replaces the variable of `old`, a cell of `row`, by its definition. */
+static void substitute(Simplex *s, SparseRow *row, const Cell *old, const SparseRow *definition)
 {
-    uint32_t leave = s->basic[row];
-    Rational scale = inverse(*cell(s, row, enter));
-    for (uint32_t v = 0; v < s->nvars; v++)
-        *cell(s, row, v) = v == enter ? zero : neg(mul(s, *cell(s, row, v), scale));
-    *cell(s, row, leave) = scale;
-    for (uint32_t i = 0; i < s->nrows; i++) {
-        Rational by = *cell(s, i, enter);
-        if (i == row || by.num == 0)
-            continue;
-        *cell(s, i, enter) = zero;
-        for (uint32_t v = 0; v < s->nvars; v++)
-            if (cell(s, row, v)->num)
-                *cell(s, i, v) = add(s, *cell(s, i, v), mul(s, by, *cell(s, row, v)));
+    SparseRow sum = {zeroed(row->len + definition->len, sizeof *sum.cells), 0, true};
+    for (uint32_t k = 0; k < row->len; k++)
+        if (&row->cells[k] != old)
+            sum.cells[sum.len++] = row->cells[k];
+    for (uint32_t k = 0; k < definition->len; k++) {
+        const Cell *part = &definition->cells[k];
+        Cell *cell = find_cell(&sum, part->var);
+        if (!cell) {
+            cell = &sum.cells[sum.len++];
+            *cell = (Cell){part->var, zero};
+        }
+        cell->coeff = add(s, cell->coeff, mul(s, old->coeff, part->coeff));
+        if (cell->coeff.num == 0)
+            *cell = sum.cells[--sum.len];
     }
-    s->basic[row] = enter;
-    s->is_basic[enter] = true;
-    s->is_basic[leave] = false;
+    if (row->is_owned)
+        free(row->cells);
+    *row = sum;
 }
 
-/* Adjusts the nonbasic variable `enter` so that the basic variable of `row` equals `value`, then
-   pivots. */
+/* Adjusts the nonbasic variable `enter` so that the basic variable of `row` equals `value`. Then
+   `enter` becomes the row's basic variable. */
 static void pivot_and_update(Simplex *s, uint32_t row, uint32_t enter, Wide value)
 {
     uint32_t leave = s->basic[row];
-    Rational gap = add(s, (Rational){value, 1}, neg(s->value[leave]));
-    Rational step = mul(s, gap, inverse(*cell(s, row, enter)));
+    SparseRow *definition = &s->rows[row];
+    Cell *pivot = find_cell(definition, enter);
+    Rational scale = inverse(pivot->coeff);
+    Rational step = mul(s, add(s, (Rational){value, 1}, neg(s->value[leave])), scale);
     s->value[leave] = (Rational){value, 1};
     s->value[enter] = add(s, s->value[enter], step);
-    for (uint32_t i = 0; i < s->nrows; i++)
-        if (i != row && cell(s, i, enter)->num) {
-            uint32_t b = s->basic[i];
-            s->value[b] = add(s, s->value[b], mul(s, *cell(s, i, enter), step));
-        }
-    pivot(s, row, enter);
+    for (uint32_t k = 0; k < definition->len; k++)
+        definition->cells[k].coeff = neg(mul(s, definition->cells[k].coeff, scale));
+    *pivot = (Cell){leave, scale};
+    s->basic[row] = enter;
+    for (uint32_t i = 0; i < s->nrows; i++) {
+        const Cell *old = find_cell(&s->rows[i], enter);
+        if (!old)
+            continue;
+        s->value[s->basic[i]] = add(s, s->value[s->basic[i]], mul(s, old->coeff, step));
+        substitute(s, &s->rows[i], old, definition);
+    }
 }
 
 /* Returns the row of the lowest-numbered basic variable that violates its bounds, or nrows if there
@@ -238,17 +271,17 @@ static SatResult run(Simplex *s, uint64_t *steps)
         bool too_low = false;
         if (s->overflow)
             return RESULT_UNKNOWN;
-        uint32_t row = violated_row(s, &too_low), enter = 0;
+        uint32_t row = violated_row(s, &too_low), enter = s->nvars;
         if (row == s->nrows)
             return RESULT_SAT;
         uint64_t cost = 1 + (uint64_t)s->nrows * s->nvars / 16;
         if (*steps < cost)
             return RESULT_UNKNOWN;
         *steps -= cost;
-        for (enter = 0; enter < s->nvars; enter++) {
-            Wide coeff = cell(s, row, enter)->num;
-            if (coeff && !s->is_basic[enter] && can_move(s, enter, too_low == (coeff > 0)))
-                break;
+        for (uint32_t k = 0; k < s->rows[row].len; k++) {
+            const Cell *cell = &s->rows[row].cells[k];
+            if (cell->var < enter && can_move(s, cell->var, too_low == (cell->coeff.num > 0)))
+                enter = cell->var;
         }
         if (enter == s->nvars)
             return RESULT_UNSAT;

@@ -13,21 +13,13 @@ typedef struct Column {
 
 typedef enum Ternary { TERNARY_FALSE, TERNARY_TRUE, TERNARY_UNKNOWN } Ternary;
 
-/* A comparison as a row, with its cached truth value. */
-typedef struct Comparison {
-    Row row;
-    uint64_t epoch; /* `value` is valid while this equals Problem.epoch */
-    Ternary value;
-} Comparison;
-
 typedef struct Problem {
     Formulas *f;
     Arena *arena;
     VEC(Column) columns;
-    Map column_of;  /* maps Formula.id + 1 to the column index + 1 */
-    Map rows;       /* maps a comparison's Formula.id + 1 to its Comparison */
-    Map seen;       /* set of Formula.id + 1 for the formulas that `collect` has visited */
-    uint64_t epoch; /* incremented before `evaluate` is called with different bounds */
+    VEC(uint32_t) operations; /* the columns of products and quotients */
+    uint64_t id;              /* see FormulaScratch */
+    uint64_t epoch;           /* incremented before `evaluate` is called with different bounds */
     uint64_t steps;
     uint32_t visits; /* subformula visits that are not yet charged to `steps` */
     Wide *guess;     /* per column: scratch space for a solution of the rational relaxation */
@@ -42,11 +34,23 @@ typedef struct Node {
     VEC(const Row *) rows;
     FormulaVec open; /* disjunctions that are still undecided */
     bool conflict;
+    /* A sweep skips a row if the previous one has seen it, and its bounds have not changed since.
+     */
+    uint32_t sweep, swept_rows;
+    uint32_t *narrowed_in; /* per column: the sweep in or after which its bounds last changed */
+    struct Node *child;    /* its memory is reused for each branch */
 } Node;
 
 /* ---- columns ------------------------------------------------------------------------------- */
 
 static void collect(Problem *p, const Formula *a);
+
+static FormulaScratch *scratch_of(const Problem *p, const Formula *a)
+{
+    if (a->scratch->problem != p->id)
+        *a->scratch = (FormulaScratch){.problem = p->id};
+    return a->scratch;
+}
 
 static void define(Formulas *f, FormulaVec *to, const Formula *what)
 {
@@ -119,18 +123,18 @@ static void define_column(Problem *p, Column *c)
 
 static uint32_t column(const Problem *p, const Formula *a)
 {
-    uint32_t c = (uint32_t)(uintptr_t)map_get(&p->column_of, a->id + 1);
+    uint32_t c = scratch_of(p, a)->column;
     assert(c > 0);
     return c - 1;
 }
 
 static void add_column(Problem *p, const Formula *a)
 {
-    if (map_get(&p->column_of, a->id + 1))
-        return;
     uint32_t at = p->columns.len;
-    map_put(p->arena, &p->column_of, a->id + 1, (void *)(uintptr_t)(at + 1));
+    scratch_of(p, a)->column = at + 1;
     vec_push(p->arena, &p->columns, ((Column){.of = a}));
+    if (a->kind == F_MUL || a->kind == F_DIV)
+        vec_push(p->arena, &p->operations, at);
     Column new = {.of = a};
     define_column(p, &new);
     p->columns.data[at] = new;
@@ -142,9 +146,9 @@ static void add_column(Problem *p, const Formula *a)
 /* Creates a column for every variable and nonlinear term in `a`, its lemmas and its definitions. */
 static void collect(Problem *p, const Formula *a)
 {
-    if (map_get(&p->seen, a->id + 1))
+    if (scratch_of(p, a)->is_collected)
         return;
-    map_put(p->arena, &p->seen, a->id + 1, p);
+    a->scratch->is_collected = true;
     switch (a->kind) {
     case F_TRUE:
     case F_FALSE: return;
@@ -169,11 +173,10 @@ static void collect(Problem *p, const Formula *a)
 
 /* ---- assumptions ----------------------------------------------------------------------------- */
 
-static Comparison *comparison_of(Problem *p, const Formula *a)
+static const Row *row_of(Problem *p, const Formula *a)
 {
-    Comparison *c = map_get(&p->rows, a->id + 1);
-    if (c)
-        return c;
+    if (scratch_of(p, a)->row)
+        return a->scratch->row;
     const Formula *s = a->kind == F_NOT ? a->operands[0]->operands[0] : a->operands[0];
     bool is_sum = s->kind == F_SUM;
     uint32_t n = is_sum ? s->n : 1;
@@ -183,13 +186,12 @@ static Comparison *comparison_of(Problem *p, const Formula *a)
         columns[i] = column(p, is_sum ? s->operands[i] : s);
         coeffs[i] = is_sum ? s->coeffs[i] : 1;
     }
-    c = ARENA_NEW(p->arena, Comparison);
-    c->row = (Row){a->kind == F_LE_ZERO   ? ROW_LE_ZERO
-                   : a->kind == F_EQ_ZERO ? ROW_EQ_ZERO
-                                          : ROW_NE_ZERO,
-                   n, columns, coeffs, is_sum ? s->constant : 0};
-    map_put(p->arena, &p->rows, a->id + 1, c);
-    return c;
+    Row *row = ARENA_NEW(p->arena, Row);
+    *row = (Row){a->kind == F_LE_ZERO   ? ROW_LE_ZERO
+                 : a->kind == F_EQ_ZERO ? ROW_EQ_ZERO
+                                        : ROW_NE_ZERO,
+                 n, columns, coeffs, is_sum ? s->constant : 0};
+    return a->scratch->row = row;
 }
 
 /* Computes the bounds of the row's sum from the node's column bounds. */
@@ -224,12 +226,10 @@ static Ternary evaluate_row(const Node *n, const Row *r)
     return apart == (r->kind == ROW_NE_ZERO) ? TERNARY_TRUE : TERNARY_FALSE;
 }
 
-/* Evaluates `a` using only the node's bounds. Gives up after visiting *left subformulas. */
-static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *left)
+static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *left);
+
+static Ternary evaluate_anew(Problem *p, const Node *n, const Formula *a, uint32_t *left)
 {
-    if (*left == 0)
-        return TERNARY_UNKNOWN;
-    --*left;
     const Formula *atom = a->kind == F_NOT ? a->operands[0] : a;
     if (f_is_true(a) || f_is_false(a))
         return f_is_true(a) ? TERNARY_TRUE : TERNARY_FALSE;
@@ -241,17 +241,34 @@ static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *l
         Ternary first = evaluate(p, n, a->operands[0], left);
         return first == stop ? stop : first == TERNARY_UNKNOWN ? first : last;
     }
-    if (atom->kind != F_BOOL_VAR) {
-        Comparison *cached = comparison_of(p, a);
-        if (cached->epoch != p->epoch)
-            cached->value = evaluate_row(n, &cached->row);
-        cached->epoch = p->epoch;
-        return cached->value;
-    }
+    if (atom->kind != F_BOOL_VAR)
+        return evaluate_row(n, row_of(p, a));
     uint32_t c = column(p, atom);
     if (n->low[c] != n->high[c])
         return TERNARY_UNKNOWN;
     return (n->low[c] == 1) == (atom == a) ? TERNARY_TRUE : TERNARY_FALSE;
+}
+
+/* Evaluates `a` using only the node's bounds. Gives up after visiting *left subformulas. A shared
+   subformula is evaluated once in an epoch, but charged each time. */
+static Ternary evaluate(Problem *p, const Node *n, const Formula *a, uint32_t *left)
+{
+    FormulaScratch *known = scratch_of(p, a);
+    uint32_t before = *left;
+    if (before == 0)
+        return TERNARY_UNKNOWN;
+    if (known->epoch == p->epoch && known->visits <= before) {
+        *left -= known->visits;
+        return (Ternary)known->value;
+    }
+    --*left;
+    Ternary value = evaluate_anew(p, n, a, left);
+    if (*left) {
+        known->epoch = p->epoch;
+        known->visits = before - *left;
+        known->value = (uint8_t)value;
+    }
+    return value;
 }
 
 static void charge_visits(Problem *p, uint32_t visits)
@@ -277,6 +294,8 @@ static void activate(Problem *p, Node *n, uint32_t c)
 
 static void narrow(Node *n, uint32_t c, Wide low, Wide high)
 {
+    if (low > n->low[c] || high < n->high[c])
+        n->narrowed_in[c] = n->sweep;
     if (low > n->low[c])
         n->low[c] = low;
     if (high < n->high[c])
@@ -302,7 +321,7 @@ static void assume(Problem *p, Node *n, const Formula *a)
         narrow(n, c, v, v);
         activate(p, n, c);
     } else {
-        const Row *r = &comparison_of(p, a)->row;
+        const Row *r = row_of(p, a);
         vec_push(p->arena, &n->rows, r);
         for (uint32_t i = 0; i < r->n && !n->conflict; i++)
             activate(p, n, r->columns[i]);
@@ -397,7 +416,7 @@ static void term_bounds(const Problem *p, const Node *n, const Formula *a, Formu
 static bool propagate_operation(const Problem *p, Node *n, uint32_t c)
 {
     const Formula *of = p->columns.data[c].of;
-    if (!n->active[c] || (of->kind != F_MUL && of->kind != F_DIV))
+    if (!n->active[c])
         return false;
     Formula a, b;
     term_bounds(p, n, of->operands[0], &a);
@@ -420,14 +439,25 @@ static bool propagate_operation(const Problem *p, Node *n, uint32_t c)
 
 enum { MAX_SWEEPS = 12, MAX_VISITED = 64 };
 
+static bool is_settled(const Node *n, uint32_t row)
+{
+    const Row *r = n->rows.data[row];
+    for (uint32_t i = 0; i < r->n; i++)
+        if (n->narrowed_in[r->columns[i]] + 1 >= n->sweep)
+            return false;
+    return row < n->swept_rows;
+}
+
 static bool propagate_bounds(Problem *p, Node *n)
 {
     bool changed = false;
     f_add_work(p->f, n->rows.len + p->columns.len / 8);
+    n->sweep++;
     for (uint32_t i = 0; i < n->rows.len && !n->conflict; i++)
-        changed = propagate_row(n, n->rows.data[i]) || changed;
-    for (uint32_t c = 0; c < p->columns.len && !n->conflict; c++)
-        changed = propagate_operation(p, n, c) || changed;
+        changed = (!is_settled(n, i) && propagate_row(n, n->rows.data[i])) || changed;
+    n->swept_rows = n->rows.len;
+    for (uint32_t i = 0; i < p->operations.len && !n->conflict; i++)
+        changed = propagate_operation(p, n, p->operations.data[i]) || changed;
     return changed;
 }
 
@@ -483,22 +513,33 @@ static Linear linear_of(Problem *p, const Node *n)
                     .steps = &p->steps};
 }
 
-static Node copy_node(Problem *p, const Node *n)
+static Node *new_node(Problem *p)
 {
-    Node c = *n;
+    Node *n = ARENA_NEW(p->arena, Node);
+    n->low = ARENA_ARRAY(p->arena, Wide, p->columns.len);
+    n->high = ARENA_ARRAY(p->arena, Wide, p->columns.len);
+    n->active = ARENA_ARRAY(p->arena, bool, p->columns.len);
+    n->narrowed_in = ARENA_ARRAY(p->arena, uint32_t, p->columns.len);
+    return n;
+}
+
+/* The copy is valid until the next copy of the same node. */
+static Node *copy_node(Problem *p, Node *n)
+{
+    Node *c = n->child = n->child ? n->child : new_node(p);
     uint32_t columns = p->columns.len;
-    c.low = ARENA_ARRAY(p->arena, Wide, columns);
-    c.high = ARENA_ARRAY(p->arena, Wide, columns);
-    c.active = ARENA_ARRAY(p->arena, bool, columns);
-    memcpy(c.low, n->low, columns * sizeof *c.low);
-    memcpy(c.high, n->high, columns * sizeof *c.high);
-    memcpy(c.active, n->active, columns * sizeof *c.active);
-    memset(&c.rows, 0, sizeof c.rows);
-    memset(&c.open, 0, sizeof c.open);
+    memcpy(c->low, n->low, columns * sizeof *c->low);
+    memcpy(c->high, n->high, columns * sizeof *c->high);
+    memcpy(c->active, n->active, columns * sizeof *c->active);
+    memcpy(c->narrowed_in, n->narrowed_in, columns * sizeof *c->narrowed_in);
+    c->conflict = n->conflict;
+    c->sweep = n->sweep;
+    c->swept_rows = n->swept_rows;
+    c->rows.len = c->open.len = 0;
     for (uint32_t i = 0; i < n->rows.len; i++)
-        vec_push(p->arena, &c.rows, n->rows.data[i]);
+        vec_push(p->arena, &c->rows, n->rows.data[i]);
     for (uint32_t i = 0; i < n->open.len; i++)
-        vec_push(p->arena, &c.open, n->open.data[i]);
+        vec_push(p->arena, &c->open, n->open.data[i]);
     return c;
 }
 
@@ -577,9 +618,9 @@ static SatResult search(Problem *p, Node *n)
     const Formula *split = n->open.data[at];
     n->open.len--;
     memmove(n->open.data + at, n->open.data + at + 1, (n->open.len - at) * sizeof *n->open.data);
-    Node one = copy_node(p, n);
-    assume(p, &one, split->operands[0]);
-    SatResult first = one.conflict ? RESULT_UNSAT : search(p, &one);
+    Node *one = copy_node(p, n);
+    assume(p, one, split->operands[0]);
+    SatResult first = one->conflict ? RESULT_UNSAT : search(p, one);
     if (first == RESULT_SAT)
         return first;
     const Formula *not_first = f_not(p->f, split->operands[0]);
@@ -633,21 +674,23 @@ static const Formula *congruence_lemmas(const Problem *p)
 static SatResult solve_once(Formulas *f, const Formula *query, uint64_t *steps, Model *m,
                             const Formula **lemma)
 {
-    Problem p = {
-        .f = f, .arena = arena_new(0, NULL, NULL), .steps = *steps, .model = m, .query = query};
+    Problem p = {.f = f,
+                 .id = f_new_problem(f),
+                 .arena = arena_new(0, NULL, NULL),
+                 .steps = *steps,
+                 .model = m,
+                 .query = query};
     collect(&p, query);
     uint32_t n = p.columns.len;
-    Node root = {.low = ARENA_ARRAY(p.arena, Wide, n),
-                 .high = ARENA_ARRAY(p.arena, Wide, n),
-                 .active = ARENA_ARRAY(p.arena, bool, n)};
+    Node *root = new_node(&p);
     for (uint32_t c = 0; c < n; c++) {
         const Formula *of = p.columns.data[c].of;
-        root.low[c] = of->kind == F_BOOL_VAR ? 0 : of->low;
-        root.high[c] = of->kind == F_BOOL_VAR ? 1 : of->high;
+        root->low[c] = of->kind == F_BOOL_VAR ? 0 : of->low;
+        root->high[c] = of->kind == F_BOOL_VAR ? 1 : of->high;
     }
     p.guess = ARENA_ARRAY(p.arena, Wide, n);
-    assume(&p, &root, query);
-    SatResult a = root.conflict ? RESULT_UNSAT : search(&p, &root);
+    assume(&p, root, query);
+    SatResult a = root->conflict ? RESULT_UNSAT : search(&p, root);
     *lemma = a == RESULT_SAT ? congruence_lemmas(&p) : NULL;
     f_add_work(f, *steps - p.steps);
     *steps = p.steps;

@@ -21,11 +21,8 @@ static inline bool wide_is_finite(Wide a)
 /* wide_add and wide_mul return false on overflow, and then leave *out unchanged. */
 static inline bool wide_add(Wide a, Wide b, Wide *out)
 {
-    UWide sum = (UWide)a + (UWide)b;
-    Wide s = (Wide)sum;
-    if ((a >= 0) == (b >= 0) && (s >= 0) != (a >= 0))
-        return false;
-    if (!wide_is_finite(s))
+    __extension__ __int128 s;
+    if (__builtin_add_overflow(a, b, &s) || !wide_is_finite(s))
         return false;
     *out = s;
     return true;
@@ -33,7 +30,7 @@ static inline bool wide_add(Wide a, Wide b, Wide *out)
 
 static inline bool wide_mul(Wide a, Wide b, Wide *out)
 {
-    /* The product of two 64-bit factors cannot overflow, so they skip the slow division below. */
+    /* The product of two 64-bit factors cannot overflow. */
     if (a == (int64_t)a && b == (int64_t)b) {
         *out = (Wide)(int64_t)a * (int64_t)b;
         return true;
@@ -45,10 +42,11 @@ static inline bool wide_mul(Wide a, Wide b, Wide *out)
     if (!wide_is_finite(a) || !wide_is_finite(b))
         return false;
     UWide x = a < 0 ? (UWide)-a : (UWide)a, y = b < 0 ? (UWide)-b : (UWide)b;
-    if (x > ((UWide)WIDE_MAX - 1) / y)
+    /* The signed form of this built-in needs a function that libgcc lacks. */
+    __extension__ unsigned __int128 product;
+    if (__builtin_mul_overflow(x, y, &product) || product >= (UWide)WIDE_MAX)
         return false;
-    Wide product = (Wide)(x * y);
-    *out = (a < 0) == (b < 0) ? product : -product;
+    *out = (a < 0) == (b < 0) ? (Wide)product : -(Wide)product;
     return true;
 }
 
