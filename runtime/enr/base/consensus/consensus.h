@@ -85,7 +85,8 @@ typedef struct ConsensusOptions {
        election if it receives nothing from the leader for a random time between election_ticks and
        2 * election_ticks. A leader steps down if no majority responds within election_ticks. The
        values must satisfy 1 <= heartbeat_ticks < election_ticks <= 10000. On a member with a slow
-       disk, both timeouts last at least five times as long as its latest write. */
+       disk, both timeouts last at least five times as long as its latest write. A leader also waits
+       at least three times as long as its election took. */
     uint32_t heartbeat_ticks;
     uint32_t election_ticks;
 

@@ -7,7 +7,7 @@
    A run is a minute of virtual time with a client, faults, leadership transfers and membership
    changes. A fault-free period follows, after which all members must agree. */
 /* RUN */
-/* CHECKS: 60 */
+/* CHECKS: 61 */
 #include "world.h"
 
 #include <stdio.h>

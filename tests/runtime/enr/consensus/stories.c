@@ -55,6 +55,23 @@ static void alone(World *w)
     world_end(w);
 }
 
+static void slow_network(World *w)
+{
+    bool is_stable = true;
+    for (unsigned latency_ms = 400; latency_ms <= 1200; latency_ms += 200) {
+        world_begin(w, latency_ms);
+        w->latency_ms = latency_ms;
+        found(w, 5);
+        world_run(w, w->now + 60000);
+        uint64_t term = status_of(w, 1).term;
+        for (unsigned i = 0; i < 200 && world_leader(w); i++)
+            write_some(w, 1);
+        is_stable = is_stable && w->confirmed && world_leader(w) && status_of(w, 1).term == term;
+        world_end(w);
+    }
+    check(is_stable, "a leader stays although a round trip exceeds the election timeout");
+}
+
 static void refusals(World *w)
 {
     ConsensusPlace place = {0};
@@ -588,7 +605,7 @@ unsigned stories(void)
     World *w = malloc(sizeof *w);
     if (!w)
         abort();
-    alone(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
+    alone(w), slow_network(w), refusals(w), busy_hand_over(w), silence(w), sleep_and_wake(w);
     commands_in_sleep(w), reads(w);
     change_asleep(w), objections(w), objection_after_a_cut(w), objectors_elect(w);
     deaf_leader(w), objection_ends(w), members(w), one_vote(w);

@@ -121,7 +121,7 @@ static void send(World *w, const Machine *from, const ConsensusMessage *message)
         if (world_random(w, 100) < w->loss)
             continue;
         uint64_t wait = 1 + world_random(w, world_random(w, 100) < w->late ? 1500 : 15);
-        Event event = {.at = w->now + wait, .from = from->id, .to = message->to};
+        Event event = {.at = w->now + w->latency_ms + wait, .from = from->id, .to = message->to};
         append(&event.bytes, message->bytes.data, message->bytes.size);
         if (w->garble && event.bytes.size && world_random(w, 4) == 0) {
             event.bytes.data[world_random(w, event.bytes.size)] ^=

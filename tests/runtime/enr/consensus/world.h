@@ -59,6 +59,7 @@ typedef struct World {
     /* --- settings of the test */
     ConsensusOptions options;             /* group, ticks, idle factor */
     unsigned loss, twice, late, write_ms; /* probabilities in percent; duration of a write */
+    unsigned latency_ms;                  /* added to each message */
     bool garble;                          /* messages are corrupted; members must only not crash */
     bool every_tick; /* members get every tick separately, even if they have nothing to do */
     uint64_t keep, compact_after;

@@ -257,6 +257,8 @@ impl Member {
         raft.set_randomized_election_timeout(timeout as usize);
         let is = (raft.term, raft.state);
         if self.was != is {
+            let was_candidate = self.was.1 == StateRole::Candidate;
+            self.disk.campaign_ticks = u64::from(was_candidate) * (self.now - self.disk.timer_start);
             self.was = is;
             self.disk.timer_start = self.now;
             self.disk.candidacies = match is.1 {

@@ -1,4 +1,5 @@
-//! Lengthens the timeouts of a member whose disk is slow, so that the disk causes no elections.
+//! Lengthens the timeouts of a member whose disk or network is slow, so that neither causes
+//! elections.
 use crate::member::Member;
 use raft::eraftpb::{Message, MessageType};
 use raft::StateRole;
@@ -8,6 +9,9 @@ use raft::StateRole;
 const WRITES_PER_TIMEOUT: u64 = 5;
 /// A write that takes more election timeouts than this lengthens the timeouts no further.
 const MAX_WRITE_TIMEOUTS: u64 = 3;
+/// A leader waits this many times as long for its quorum as it has waited for their votes. If a round
+/// trip exceeds the election timeout, each new leader would otherwise step down before any response.
+const CAMPAIGNS_PER_QUORUM_CHECK: u64 = 3;
 const MAX_BACKOFF_DOUBLINGS: u32 = 3;
 
 #[derive(Default)]
@@ -20,6 +24,8 @@ pub struct SlowDisk {
     pub timer_start: u64,
     /// How often the member has become a candidate since the group last had a leader.
     pub candidacies: u32,
+    /// For a leader, the ticks from its request for votes until it had a majority.
+    pub campaign_ticks: u64,
     /// The latest heartbeat at which no other voter had stored more than this leader.
     kept_up: u64,
 }
@@ -32,6 +38,10 @@ impl Member {
         let mut ticks = WRITES_PER_TIMEOUT * disk.write_ticks.min(MAX_WRITE_TIMEOUTS * election);
         if self.raft().state == StateRole::Candidate && disk.candidacies > 2 {
             ticks += election << (disk.candidacies - 2).min(MAX_BACKOFF_DOUBLINGS);
+        }
+        if self.leads() {
+            let campaign = disk.campaign_ticks.min(MAX_WRITE_TIMEOUTS * election);
+            ticks = ticks.max(CAMPAIGNS_PER_QUORUM_CHECK * campaign);
         }
         // Keep the random part of the timeout, or two candidates would split the vote repeatedly.
         let random = self.raft().randomized_election_timeout() as u64 - election;
