@@ -24,7 +24,7 @@ const char *emit_missing(const char *name)
 {
 #ifndef HAVE_BINARYEN
     if (strcmp(name, "wasm") == 0)
-        return "this dolc was built without WebAssembly: install libbinaryen-dev, clang and lld, "
+        return "this dolc was built without WebAssembly: install binaryen, clang and lld, "
                "then configure and build dolc again";
 #endif
 #ifndef HAVE_LLVM
