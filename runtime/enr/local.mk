@@ -42,7 +42,7 @@ enr_embed = $(MKDIR_P) $(@D) && for file in $^; do \
 noinst_LIBRARIES = libsim.a
 libsim_a_SOURCES =
 libsim_a_CPPFLAGS = $(enr_cppflags)
-sim_libs = libsim.a libenr-os.la enr.gen/libspecs.a libdol.la $(ENGINE_LIBS) -lm
+sim_libs = libsim.a libenr-os.la enr.gen/libspecs.a libdol-core.la $(ENGINE_LIBS) -lm
 
 if NODE
 noinst_LIBRARIES += libnode.a

@@ -15,13 +15,7 @@ trap 'rm -rf "$work"' EXIT
 root=$work/root
 umask 022
 
-# In a build with shared libraries, enr is libtool's wrapper script, and the program needs libdol.
-if [ -f "$build/.libs/enr" ]; then
-    install -D -s -m 755 "$build/.libs/enr" "$root/usr/bin/enr"
-    install -D -s -m 644 "$build/.libs/libdol.so.0" "$root/usr/lib/libdol.so.0"
-else
-    install -D $strip -m 755 "$build/enr" "$root/usr/bin/enr"
-fi
+install -D $strip -m 755 "$build/enr" "$root/usr/bin/enr"
 for program in enr-worker dolc; do
     [ ! -f "$build/$program" ] || install $strip -m 755 "$build/$program" "$root/usr/bin"
 done
@@ -43,7 +37,7 @@ install -m 644 "$src/LICENSE-APACHE" "$src/docs/enr/tutorial.md" "$src/docs/enr/
 # dpkg-shlibdeps derives the dependencies from the linked libraries. It requires a debian/control file.
 mkdir "$work/debian" "$root/DEBIAN"
 printf 'Source: enr\n\nPackage: enr\nArchitecture: any\n' >"$work/debian/control"
-depends=${DEB_DEPENDS:-$(cd "$work" && dpkg-shlibdeps -O -lroot/usr/lib root/usr/bin/enr 2>/dev/null |
+depends=${DEB_DEPENDS:-$(cd "$work" && dpkg-shlibdeps -O root/usr/bin/enr 2>/dev/null |
     sed -n 's/^shlibs:Depends=//p')}
 cat >"$root/DEBIAN/control" <<END
 Package: enr
