@@ -9,7 +9,7 @@ LDADD = libdolc-core.la $(CMOCKA_LIBS)
 EXTRA_DIST += tests
 
 # TESTS='compiler/run/text.dol compiler/fmt' selects tests; BLESS=1 rewrites their goldens; LONG=1
-# adds the tests marked LONG; GATE=1 runs the share of .ci/run that belongs to this kind of build;
+# adds all tests that are not SLOW; GATE=1 runs the share of .ci/run that belongs to this kind of build;
 # SLOWEST=N lists the N tests that took longest.
 run_tests = $(SHELL) $(top_srcdir)/tests/run.sh $(BLESS:1=--bless) $(LONG:1=--long) \
     $(GATE:1=--gate) $(SLOWEST:%=--slowest %)
@@ -32,7 +32,7 @@ check-local: $(test_programs) $(if $(LONG)$(GATE),$(tested_playground))
 
 # Runs every test. After an interruption or a failure, RESUME=1 runs only those that have not passed.
 check-all: all
-	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory test-programs $(tested_playground)
+	@$(MAKE) $(AM_MAKEFLAGS) --no-print-directory test-programs $(bench_programs) $(tested_playground)
 	@$(run_tests) --slow --journal check-all.journal $(RESUME:1=--resume) $(TESTS)
 
 clean-tests:
@@ -55,10 +55,10 @@ tests_bench_bench_frontend_SOURCES = tests/bench/frontend.c
 tests_bench_counted_SOURCES = tests/bench/local/counted.c
 tests_bench_evaluated_SOURCES = tests/bench/growth/evaluated.c
 
-bench: dolc enr $(bench_programs) $(test_helpers)
-	@for script in $(top_srcdir)/tests/bench/*.sh; do \
-	    $(SHELL) $$script "$(abs_top_builddir)" "$(abs_top_srcdir)" || exit 1; \
-	done
+bench: all $(bench_programs) $(test_helpers)
+	@failed=; for script in $(top_srcdir)/tests/bench/*.sh; do \
+	    $(SHELL) $$script "$(abs_top_builddir)" "$(abs_top_srcdir)" || failed="$$failed $${script##*/}"; \
+	done; test -z "$$failed" || { echo "FAILED:$$failed"; exit 1; }
 
 
 # --- fuzzing: ./configure CC=clang --enable-fuzzers --enable-asan --enable-ubsan --disable-shared.
@@ -109,6 +109,24 @@ tests_fuzz_fuzz_node_CPPFLAGS = $(enr_cppflags)
 tests_fuzz_fuzz_node_LDFLAGS = $(fuzz_ldflags)
 tests_fuzz_fuzz_node_LDADD = $(node_libs)
 $(tests_fuzz_fuzz_live_OBJECTS) $(tests_fuzz_fuzz_node_OBJECTS): | enr.gen/stamp
+endif
+if GATEWAY
+fuzz_programs += tests/fuzz/fuzz_body tests/fuzz/fuzz_events tests/fuzz/fuzz_gguf
+tests_fuzz_fuzz_body_SOURCES = tests/fuzz/fuzz_body.c $(fuzz_main)
+tests_fuzz_fuzz_body_CPPFLAGS = $(enr_cppflags)
+tests_fuzz_fuzz_body_LDFLAGS = $(fuzz_ldflags)
+tests_fuzz_fuzz_body_LDADD = $(node_libs)
+$(tests_fuzz_fuzz_body_OBJECTS): | enr.gen/stamp
+tests_fuzz_fuzz_events_SOURCES = tests/fuzz/fuzz_events.c $(fuzz_main)
+tests_fuzz_fuzz_events_CPPFLAGS = $(enr_cppflags)
+tests_fuzz_fuzz_events_LDFLAGS = $(fuzz_ldflags)
+tests_fuzz_fuzz_events_LDADD = $(node_libs)
+$(tests_fuzz_fuzz_events_OBJECTS): | enr.gen/stamp
+tests_fuzz_fuzz_gguf_SOURCES = tests/fuzz/fuzz_gguf.c $(fuzz_main)
+tests_fuzz_fuzz_gguf_CPPFLAGS = $(enr_cppflags)
+tests_fuzz_fuzz_gguf_LDFLAGS = $(fuzz_ldflags)
+tests_fuzz_fuzz_gguf_LDADD = $(node_libs)
+$(tests_fuzz_fuzz_gguf_OBJECTS): | enr.gen/stamp
 endif
 
 # Generated files may be missing unless "make all" was run before.

@@ -20,6 +20,7 @@ stage() { # the sources that the target is for, as an expression
 
 for program in "$@"; do
     name=${program##*/fuzz_}
+    case $name in body | events | gguf | link | live | node | unpack) continue ;; esac # no stage of dolc
     find . -name '*.gcda' -exec rm -f {} +
     "./$program" "$src/tests/fuzz/corpus/$name" "$src/specs" "$src/stdlib" >fuzz-coverage.log 2>&1 ||
         { tail -n 5 fuzz-coverage.log; status=1; }

@@ -12,6 +12,8 @@ export DOLC_STDLIB="$src/stdlib"
 {
     sed -n "s/^TOKEN([A-Z_0-9]*, \"'\\([^'\\\\\"]*\\)'\".*/\\1/p" "$src/compiler/syntax/tokens.def"
     sed -n 's/^BUILTIN([^"]*"\([a-z_]*\)".*/\1/p' "$src/compiler/sema/builtin.def"
+    (cd "$src/runtime/enr" && cat gateway/body.c gateway/events.c gateway/blocks.c workloads/inference/gguf.c) |
+        grep -o '"[a-z_.]*"' | tr -d '"'
 } | grep . | LC_ALL=C sort -u | sed 's/.*/"&"/' >fuzz-dict
 
 rm -rf fuzz-seeds
