@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { HOUR = 3600, TURN = 30 }; /* seconds */
+enum { TURN = 30 }; /* seconds */
 
 static sim_World *begin(void)
 {
@@ -27,12 +27,13 @@ static double run(sim_World *world, sim_Time seconds)
     return (double)(clock() - began);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
+    sim_Time hour = argc > 1 ? strtoul(argv[1], NULL, 10) : 3600;
     sim_World *old = begin(), *new = begin();
     double tenth = 0, first = 0;
-    run(old, 9 * HOUR);
-    for (int passed = 0; passed < HOUR; passed += TURN) {
+    run(old, 9 * hour);
+    for (sim_Time passed = 0; passed < hour; passed += TURN) {
         tenth += run(old, TURN);
         first += run(new, TURN);
     }

@@ -5,6 +5,7 @@
 #   BENCH_SIZES="10 10000"  the numbers of updates; the receiver lacks the last five
 # usage: crdt.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/crdt peer=$build/tests/bench/automerge
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
@@ -27,7 +28,7 @@ echo "CRDTs; in parentheses, Automerge's figure divided by ours:"
 printf '%-8s %8s %21s %21s %21s %21s\n' "" updates "merge a delta, us" "merge a state, us" \
     "delta, bytes" "state, bytes"
 for kind in map set counter; do
-    for size in ${BENCH_SIZES:-10 10000}; do
+    for size in ${BENCH_SIZES:-10 $(pick 10000 20)}; do
         ours=$("$work/measure" $kind "$size")
         theirs=
         # With --no-liftoff, V8 does not recompile the code while it is being measured.

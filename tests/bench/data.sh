@@ -5,11 +5,12 @@
 # cache.
 # usage: data.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$1 src=$2
 here=$src/tests/bench/c
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-bytes=${DATA_BYTES:-104857600}
+bytes=${DATA_BYTES:-$(pick 104857600 100000)}
 
 "$build/dolc" compile "$here/measured.dol" "$here/order.dol" "$src/specs/enr" --target c \
     --single-file -o "$work/c"
@@ -17,7 +18,7 @@ cp "$work/c/bench/measured.h" "$work/generated.h"
 sed 's|"bench/measured.h"|"generated.h"|' "$work/c/bench/measured.c" >"$work/generated.c"
 gcc -std=c11 -O2 -ffp-contract=off -I"$work" -I"$src/runtime" "$work/generated.c" "$here/data.c" \
     "$src"/runtime/dol/*.c -lm -o "$work/data"
-python3 "$here/orders.py" 20000 "$bytes" "$work"
+python3 "$here/orders.py" "$(pick 20000 100)" "$bytes" "$work"
 
 . "$here/peers.inc"
 

@@ -14,4 +14,5 @@ if [ -n "$no_peers" ]; then
     echo "explore: Quint: skipped, $no_peers"
     quint=
 fi
-python3 "$here/compare.py" "$build/dolc" "$src/docs/examples/protocols" "$quint"
+PYTHONPATH=$src/tests/harness python3 -B "$here/compare.py" \
+    "$build/dolc" "$src/docs/examples/protocols" "$quint"

@@ -6,9 +6,10 @@ import time
 
 from files.stores import MB, await_holders, make_file, output_of, run, settings, start_command
 from lab import check, expect, main, until
+from sizes import pick
 
 LINK_BYTES_PER_S = 100_000_000 // 8
-SIZE = int(os.environ.get("FILE_MB", "256")) * MB
+SIZE = int(os.environ.get("FILE_MB", pick(256, 2))) * MB
 
 
 def latencies_ms(buyer, seller, goes_on):
@@ -33,7 +34,7 @@ def measure(lab, title, **holder_settings):
     expect(until(lambda: reader.accepts(holder)), "the nodes do not connect")
     run(holder, "add", make_file(lab, "file", SIZE)[0])
     await_holders(reader, "file", 1)
-    idle = latencies_ms(reader, holder, lambda times: len(times) < 1000)
+    idle = latencies_ms(reader, holder, lambda times: len(times) < pick(1000, 10))
     start, command = time.monotonic(), start_command(reader, "get", "file")
     busy = latencies_ms(reader, holder, lambda _: command.poll() is None)
     share = SIZE / (time.monotonic() - start) / LINK_BYTES_PER_S

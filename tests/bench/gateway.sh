@@ -6,8 +6,9 @@
 #   BENCH_SECONDS=5
 # usage: gateway.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
-seconds=${BENCH_SECONDS:-5}
+seconds=${BENCH_SECONDS:-$(pick 5 1)}
 port=$((26000 + $$ % 1000 * 6))
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 pids=
@@ -102,7 +103,10 @@ END
         sleep 0.5
     done
 fi
-sleep 1
+for _ in $(seq 300); do
+    "$build/enr" models --config "$work/node/enr.toml" 2>&1 | grep -q '^m  *[^u ]' && break
+    sleep 0.2
+done
 printf '  %-16s%12s%12s%14s\n' "" "median, µs" "99 %, µs" "requests/s"
 row() { # name, port
     set -- "$1" $(ask "$2" 1) $(ask "$2" 32)

@@ -14,10 +14,12 @@ from gateway.client import chat
 from gateway.household import ask, await_providers, engine, machine
 from lab import Lab, until
 from lab.models import slow
+from sizes import pick
 
 EVENT = b'data: {"id":"c","object":"chat.completion.chunk","created":1,"model":"m",' \
         b'"choices":[{"index":0,"delta":{"content":" word"},"finish_reason":null}]}\n\n'
 CHUNK = b"%x\r\n%s\r\n" % (len(EVENT), EVENT)
+CHUNKS = pick(9000, 30)
 WHOLE = json.dumps({"data": [{"id": "m"}], "choices": [], "usage": {"total_tokens": 9}}).encode()
 
 
@@ -29,7 +31,7 @@ async def read_body(reader):
 
 def post(body):
     data = json.dumps(body).encode()
-    return b"POST /v1/chat/completions HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s" % (len(data), data)
+    return b"POST /v1/chat/completions HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s" % (len(data), data)
 
 
 def cpu_us(proxy):
@@ -92,7 +94,7 @@ class Bench:
         return latency, (cpu_us(proxy) - before) / count
 
     async def bodies(self):
-        for size, count in (2000, 4000), (2_000_000, 100):
+        for size, count in (2000, pick(4000, 10)), (2_000_000, pick(100, 2)):
             data = post(chat("word " * (size // 5)))
             nginx, near, far = [await self.request_cost(one, data, count) for one in (self.nginx, self.near, self.far)]
             print(f"  body of {size:>9,} bytes: {near[1]:5.0f} µs CPU, {near[1] / nginx[1]:.1f} times nginx;"
@@ -105,17 +107,17 @@ class Bench:
             clients[-1][1].write(post(chat("hi", stream=True)))
             await clients[-1][0].readuntil(b"}\n\n")
         before = cpu_us(proxy)
-        for i in range(9000):
+        for i in range(CHUNKS):
             self.writers[i % count].write(CHUNK)
             await clients[i % count][0].readuntil(b"}\n\n")
-        cost = (cpu_us(proxy) - before) / 9000
+        cost = (cpu_us(proxy) - before) / CHUNKS
         for _, writer in clients:
             writer.close()
         await asyncio.sleep(1)
         return cost
 
     async def streams(self):
-        for count in 3, 300, 3000:
+        for count in pick([3, 300, 3000], [3]):
             nginx, near = [await self.chunk_cost(one, count) for one in (self.nginx, self.near)]
             print(f"  a chunk with {count:>5,} open streams: {near:3.0f} µs CPU, {near / nginx:.1f} times nginx")
 

@@ -8,8 +8,9 @@ import time
 from gateway.dialects import CALLS, TEXT, Messages, Plan, decode, encode
 from lab import expect, scenario, until
 from lab.models import Stub
+from sizes import pick
 
-ROUNDS = 5
+ROUNDS = pick(5, 1)
 
 
 def answer(call):

@@ -3,24 +3,26 @@
 # callgrind), and with other tools that check the same rules and read the same JSON.
 # usage: generated.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/c
 . "$src/tests/harness/native.sh"
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
+orders=$(pick 20000 100)
 cc="gcc -std=c11 -O2 -ffp-contract=off -I$work -I$here -I$src/runtime"
 
 "$build/dolc" compile "$here/measured.dol" "$here/order.dol" "$src/specs/enr" --target c \
     --single-file -o "$work/c"
 cp "$work/c/bench/measured.h" "$work/generated.h"
 sed 's|"bench/measured.h"|"generated.h"|' "$work/c/bench/measured.c" >"$work/generated.c"
-python3 "$here/orders.py" 20000 >"$work/orders.json"
+python3 "$here/orders.py" $orders >"$work/orders.json"
 for unit in "$work/generated.c" "$here/by_hand.c" "$here/bench.c" "$src"/runtime/dol/*.c; do
     $cc -c "$unit" -o "$work/$(basename "$unit" .c).o"
 done
 (cd "$work" && gcc *.o -lm -o bench)
 
-echo "generated C, gcc -O2, CPU time, 512 measurements, 512 reports, 20000 orders of $(
+echo "generated C, gcc -O2, CPU time, 512 measurements, 512 reports, $orders orders of $(
     wc -c <"$work/orders.json") bytes as JSON:"
 "$work/bench" time "$work/orders.json"
 if [ -z "$(builddir=$build srcdir=$src native_missing)" ]; then
@@ -41,13 +43,13 @@ if command -v valgrind >/dev/null; then
         done | awk -v n="$2" 'NR == 1 { few = $1 } NR == 2 { printf "%.1f", ($1 - few) / 20 / n }'
     }
     echo "instructions (callgrind):"
-    for pair in multiplier:512:call gradient:512:report checker:20000:record; do
+    for pair in multiplier:512:call gradient:512:report checker:$orders:record; do
         name=${pair%%:*} rest=${pair#*:}
         a=$(instructions "$name" "${rest%:*}") b=$(instructions "$name-by-hand" "${rest%:*}")
         awk -v n="$name" -v u="${rest#*:}" -v a="$a" -v b="$b" 'BEGIN {
             printf "  %-12s %8.1f a %-6s  by hand %8.1f     ratio %.3f\n", n, a, u, b, a / b }'
     done
-    printf '  %-12s %8.1f a record\n' json "$(instructions json 20000)"
+    printf '  %-12s %8.1f a record\n' json "$(instructions json $orders)"
 else
     echo "instructions: skipped, no valgrind"
 fi
@@ -56,7 +58,7 @@ fi
 $cc -I"$work/long" -o "$work/long/long" "$here/long.c" "$work"/long/bench/*.c \
     "$src"/runtime/dol/*.c -lm
 echo "a long call that makes new texts and lists in each round, CPU time and most memory:"
-for rounds in 100000 1000000 10000000; do
+for rounds in $(pick "100000 1000000 10000000" 100000); do
     echo "$("$work/long/long" dol $rounds) $("$work/long/long" hand $rounds)" | awk -v n=$rounds '
         $3 != $6 { print "  the results differ"; exit }
         { printf "  %8d rounds %7.3f s %5.1f MiB   by hand %7.3f s %5.1f MiB   ratio %.2f\n",

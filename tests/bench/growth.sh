@@ -5,9 +5,10 @@
 #   BENCH_SIZES="1000 100000"  elements         BENCH_CALLS=20000  for each number
 # usage: growth.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/growth
-sizes=${BENCH_SIZES:-1000 100000 1000000} calls=${BENCH_CALLS:-20000}
+sizes=${BENCH_SIZES:-$(pick "1000 100000 1000000" "1000 2000")} calls=${BENCH_CALLS:-$(pick 20000 50)}
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 export DOLC_STDLIB="$src/stdlib"

@@ -6,9 +6,10 @@ import re
 import shutil
 import time
 
-from lab import Lab, request, until
+from lab import Lab, expect, request, until
+from sizes import pick
 
-SECONDS, SETTLING_S = int(os.environ.get("BENCH_SECONDS", 60)), 25
+SECONDS, SETTLING_S = int(os.environ.get("BENCH_SECONDS", pick(60, 1))), pick(25, 1)
 PRIMARY = '[[services]]\nname = "db"\ncommand = ["sleep", "99999"]\nport = 5432\nprimary = true\nisolate = false\n'
 
 
@@ -31,7 +32,7 @@ def measure(name, pid):
     before = counters(pid)
     time.sleep(SECONDS)
     cpu, wakeups, traffic, written = ((new - old) * 3600 / SECONDS for old, new in zip(before, counters(pid)))
-    print(f"  {name:<20} {cpu:5.1f} s CPU  {wakeups:>9,.0f} wake-ups  {traffic:5.1f} MB of traffic  {written:6.2f} MB written")
+    print(f"  {name:<20} {cpu:5.1f} s CPU  {wakeups:>9,.0f} wake-ups  {traffic:5.1f} MB of traffic  {written:6.2f} MB written", flush=True)
 
 
 def enr_follower(lab, settings):
@@ -53,7 +54,7 @@ def etcd_follower(lab):
             status = json.loads(request(client, "POST", "/v3/maintenance/status", "{}")[1])
             if status.get("leader") not in (None, status["header"]["member_id"]):
                 return member.pid
-    return until(find)
+    return expect(until(find), "etcd has no follower")
 
 
 for name, start in (("enr", lambda lab: enr_follower(lab, "")),

@@ -5,9 +5,10 @@ import sys
 import time
 
 from lab import TIMEOUT_S, Lab, expect
+from sizes import pick
 
-NODES = 8
-MAX_SECONDS = 2
+NODES = pick(8, 2)
+MAX_SECONDS = pick(2, TIMEOUT_S)
 
 
 def join(lab):

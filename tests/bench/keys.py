@@ -4,9 +4,10 @@ import time
 
 from gateway.household import engine, machine
 from lab import check, expect, main
+from sizes import pick
 from keys.clients import add_key, await_key, narrow, status_of, succeeds
 
-RUNS = 10
+RUNS = pick(10, 1)
 
 
 def seconds_until_refused(command, nodes, key, refusal):

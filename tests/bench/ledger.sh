@@ -6,9 +6,11 @@
 #   BENCH_ACCOUNTS=10000 BENCH_RESERVATIONS=100000 (open ones) BENCH_SECONDS=12
 # usage: ledger.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/state
-accounts=${BENCH_ACCOUNTS:-10000} reservations=${BENCH_RESERVATIONS:-100000}
+accounts=${BENCH_ACCOUNTS:-$(pick 10000 100)}
+reservations=${BENCH_RESERVATIONS:-$(pick 100000 1000)}
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 if ! echo '#include <sqlite3.h>' | gcc -E - >/dev/null 2>&1; then
@@ -20,4 +22,4 @@ libraries=-lsqlite3
 compile ledger.c containers.c hand.c hand_ledger.c books.c sqlite_ledger.c
 
 echo "reserve and consume, pairs a second; $accounts accounts, $reservations open reservations:"
-"$work/ledger" "$accounts" "$reservations" "${BENCH_SECONDS:-12}"
+"$work/ledger" "$accounts" "$reservations" "${BENCH_SECONDS:-$(pick 12 1)}"

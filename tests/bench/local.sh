@@ -5,9 +5,10 @@
 #   BENCH_SIZES="1000 100000"  the two numbers of entries    BENCH_CALLS=5000  calls for each figure
 # usage: local.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 builddir=$(cd "$1" && pwd) srcdir=$(cd "$2" && pwd)
 source=$srcdir/tests/bench/local/local.dol
-sizes=${BENCH_SIZES:-1000 1000000} calls=${BENCH_CALLS:-5000}
+sizes=${BENCH_SIZES:-1000 $(pick 1000000 2000)} calls=${BENCH_CALLS:-$(pick 5000 50)}
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 export DOLC_STDLIB="$srcdir/stdlib" PATH="$builddir:$PATH"

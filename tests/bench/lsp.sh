@@ -3,6 +3,7 @@
 # with tsp-server on as many lines of TypeSpec.
 # usage: lsp.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$1 src=$2
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -10,7 +11,7 @@ command -v python3 >/dev/null || { echo "language server: skipped, no python3"; 
 
 python3 "$src/tests/bench/gen_lsp.py" "$src/specs/enr" 12000 "$work/w" >"$work/lines"
 echo "language server, $(awk '$1 == "dol" { print $2 }' "$work/lines") lines of DOL:"
-python3 "$src/tests/bench/lsp_bench.py" "dolc lsp" dol "$work/w/dol" core0.dol 10000 \
+python3 "$src/tests/bench/lsp_bench.py" "dolc lsp" dol "$work/w/dol" core0.dol "$(pick 10000 20)" \
     "$build/dolc" lsp --stdlib "$src/stdlib"
 
 # The npm packages have the versions of the lock file, and are kept in the build directory.
@@ -24,4 +25,4 @@ if [ ! -x "$tsp" ]; then
         >"$work/npm" 2>&1 || { echo "  tsp-server: skipped, npm ci failed:"; tail -n 3 "$work/npm"; exit 0; }
 fi
 echo "language server, $(awk '$1 == "tsp" { print $2 }' "$work/lines") lines of TypeSpec:"
-python3 "$src/tests/bench/lsp_bench.py" tsp-server tsp "$work/w/tsp" file3.tsp 200 "$tsp" --stdio
+python3 "$src/tests/bench/lsp_bench.py" tsp-server tsp "$work/w/tsp" file3.tsp "$(pick 200 2)" "$tsp" --stdio

@@ -9,6 +9,7 @@ import time
 
 from gateway.household import engine, machine
 from lab import Lab
+from sizes import pick
 from memory.notes import (MODEL, addition, append_entries, await_memory, body, call, search,
                           store_notes)
 
@@ -69,7 +70,7 @@ def baseline(path, texts, queries):
 
 print("  median of 31 queries of three words, in ms")
 print(f"  {'notes':>7} {'text':>7} {'SQLite FTS5':>12} {'meaning':>8} {'SQLite scan':>12} {'auto':>7} {'start':>7} {'RAM':>7}")
-for count in 1_000, 100_000:
+for count in pick([1_000, 100_000], [100]):
     lab, texts, queries = Lab(), [sentence(20) for _ in range(count)], [sentence(3) for _ in range(31)]
     try:
         node = fill(lab, texts)

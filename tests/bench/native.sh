@@ -3,6 +3,7 @@
 # two programs run by turns. BENCH_CLANG names another clang.
 # usage: native.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$1 src=$(cd "$2" && pwd)
 clang=${BENCH_CLANG:-clang}
 . "$src/tests/harness/native.sh"
@@ -28,10 +29,10 @@ gcc -o "$work/native" "$work/native.o" "$work/lib"/*.o -lm
     $(find "$work/c" -name '*.c') "$work/lib"/*.o -lm
 
 names="network compute multiplier composite tax dynamic median ledger gradient"
-for round in $(seq 20); do # the time of some functions depends on where a process lies in memory
+for round in $(seq "$(pick 20 1)"); do # the time of some functions depends on where a process lies in memory
     for program in native clang; do
         # shellcheck disable=SC2086
-        "$work/$program" 5 200000 $names | sed "s/^/$program /"
+        "$work/$program" 5 "$(pick 200000 2000)" $names | sed "s/^/$program /"
     done
 done | awk -v clang="$("$clang" --version | sed -n '1s/.*version \([0-9]*\).*/\1/p')" '
     !(($1, $2) in best) || $4 < best[$1, $2] { best[$1, $2] = $4 }

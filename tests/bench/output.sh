@@ -4,12 +4,13 @@
 # on as many declarations, and measures how long tcc and gcc need for the generated code.
 # usage: output.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 . "$src/tests/harness/native.sh"
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-python3 - "$work" <<'PY'
+python3 - "$work" "$(pick 1000 10)" <<'PY'
 import sys
 
 kinds = [("UInt64", "ulong", "uint64"), ("Int32", "int", "int32"), ("String", "string", "string"),
@@ -17,7 +18,7 @@ kinds = [("UInt64", "ulong", "uint64"), ("Int32", "int", "int32"), ("String", "s
          ("Int64", "long", "int64"), ("String", "string", "string"), ("UInt8", "ubyte", "uint32"),
          ("Float64", "double", "double")]
 dol, fbs, proto = ["module big @ 1.0.0"], ["namespace big;"], ['syntax = "proto3";', "package big;"]
-for i in range(1000):
+for i in range(int(sys.argv[2])):
     dol += [f"gene Record{i} {{", f"    exegesis {{ Record number {i}. }}"]
     dol += [f"    has field{k}: {t[0]}" for k, t in enumerate(kinds)]
     dol += ["    constraint small { field0 <= 1000 and field1 >= -5 }",
@@ -32,12 +33,12 @@ PY
 row() { # name, files it writes or '', command...: best CPU time of several runs
     name=$1 out=$2
     shift 2
-    python3 - "$name" "$out" "$@" <<'PY'
+    python3 - "$(pick 15 1)" "$name" "$out" "$@" <<'PY'
 import glob, os, resource, subprocess, sys, time
 
-name, out, *command = sys.argv[1:]
+rounds, name, out, *command = sys.argv[1:]
 cpu, wall = [], []
-for _ in range(15):
+for _ in range(int(rounds)):
     before, start = resource.getrusage(resource.RUSAGE_CHILDREN), time.perf_counter()
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)

@@ -73,13 +73,13 @@ def measure_enr(enr, nodes, batch, connections, follower=""):
     nodes, batch, connections = int(nodes), int(batch), int(connections)
     # A single node needs another one to pay, which then gives its vote away.
     up = subprocess.Popen(
-        [enr, "up", "--nodes", str(max(nodes, 2)), "--port", str(PORT), "--seconds", str(int(SECONDS) + 30),
+        [enr, "dev", "up", "--nodes", str(max(nodes, 2)), "--port", str(PORT), "--seconds", str(int(SECONDS) + 30),
          "--keep", "--idle", "--balance", "1000000000000"], stdout=subprocess.PIPE, text=True)
     port = int(re.search(r"127\.0\.0\.1:(\d+)/", up.stdout.readline()).group(1))
     folder = up.stdout.readline().split()[-1]
     ports = [PORT + 2 * i + 1 for i in range(max(nodes, 2))]
     if nodes == 1:
-        subprocess.run([enr, "drain", "--config", f"{folder}/node2/enr.toml"], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([enr, "admin", "drain", "--config", f"{folder}/node2/enr.toml"], check=True, stdout=subprocess.DEVNULL)
         port = ports[0]
     elif follower:
         port = next(one for one in ports if one != port)

@@ -7,12 +7,13 @@
 #   BENCH_SECONDS=5 BENCH_CONNECTIONS=4
 # usage: payments.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 connections=${BENCH_CONNECTIONS:-4}
 "$build/enr" dev up --help >/dev/null 2>&1 || { echo "payments: skipped, enr node is not built"; exit 0; }
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
-export TMPDIR="$work"
+export TMPDIR="$work" BENCH_SECONDS="${BENCH_SECONDS:-$(pick 5 1)}"
 measure() {
     python3 "$src/tests/bench/payments.py" "$@"
 }

@@ -3,6 +3,7 @@
 # fast-check and Hypothesis with the same rules. It prints processor time.
 # usage: random.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/c
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
@@ -23,15 +24,15 @@ row() { # NAME RATE
         printf "random: %-12s %9d valid records a second, %6.0f times as many with dolc\n", name, rate,
             ours / rate }'
 }
-ours=$(best "$work/many" 20000000)
+ours=$(best "$work/many" "$(pick 20000000 100000)")
 echo "random: generated C  $ours valid records a second"
 if [ -n "$no_peers" ]; then
     echo "random: fast-check: skipped, $no_peers"
 else
-    row fast-check "$(best node "$here/orders.mjs" "$peers" 200000)"
+    row fast-check "$(best node "$here/orders.mjs" "$peers" "$(pick 200000 1000)")"
 fi
 if python3 -c 'import hypothesis' 2>/dev/null; then
-    row Hypothesis "$(best python3 "$here/orders.py" 5000)"
+    row Hypothesis "$(best python3 "$here/orders.py" "$(pick 5000 20)")"
 else
     echo "random: Hypothesis: skipped, it is not installed (pip install hypothesis)"
 fi

@@ -10,6 +10,7 @@ import time
 
 from gateway.household import await_providers, engine, machine
 from lab import Lab, request
+from sizes import pick
 from spirits.projects import EXAMPLES, deploy, example, project, run
 from spirits.worker import DONE, Worker, call, compile_dol, entry, imports, wasm
 
@@ -24,7 +25,7 @@ def median_ms(action, count=21):
         start = time.perf_counter()
         action()
         return 1000 * (time.perf_counter() - start)
-    return statistics.median(once() for _ in range(count))
+    return statistics.median(once() for _ in range(pick(count, 1)))
 
 
 class Wasmtime:

@@ -9,9 +9,10 @@ import time
 from inference import ask
 from inference.machines import await_fleet, await_placements, declare, machine
 from lab import scenario, until
+from sizes import pick
 
 LLAMA = os.environ["ENR_TEST_LLAMA"]
-ROUNDS = 5
+ROUNDS = pick(5, 1)
 
 
 def install(lab):

@@ -3,15 +3,16 @@
 # and the time until the first answer of `dolc eval`, compared with `dolc check` of the same files.
 # usage: startup.sh BUILDDIR SRCDIR
 set -eu
-python3 - "$1/dolc" "$2/specs/enr" <<'PY'
+. "$2/tests/bench/size.inc"
+python3 - "$1/dolc" "$2/specs/enr" "$(pick 200 3)" <<'PY'
 import subprocess, sys, time
 def median(*command):
     times = []
-    for _ in range(200):
+    for _ in range(int(sys.argv[3])):
         t = time.perf_counter()
-        subprocess.run(command, stdout=subprocess.DEVNULL)
+        subprocess.run(command, stdout=subprocess.DEVNULL, check=True)
         times.append(time.perf_counter() - t)
-    return sorted(times)[100] * 1e3
+    return sorted(times)[len(times) // 2] * 1e3
 base, own = median("/bin/true"), median(sys.argv[1], "--version")
 print(f"start: dolc --version {own:.2f} ms, /bin/true {base:.2f} ms, difference {own - base:.2f} ms")
 check = median(sys.argv[1], "check", sys.argv[2])

@@ -6,9 +6,11 @@
 #   BENCH_ROWS="0 3"           only these rows  BENCH_COUNT=no     no instructions
 # usage: state.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$(cd "$1" && pwd) src=$(cd "$2" && pwd)
 here=$src/tests/bench/state
-sizes=${BENCH_SIZES:-1000 100000 1000000} seconds=${BENCH_SECONDS:-3}
+sizes=${BENCH_SIZES:-$(pick "1000 100000 1000000" 1000)}
+seconds=${BENCH_SECONDS:-$(pick 3 0.1)}
 longest=60 # seconds for a number, with what it takes to make the state
 work=$(mktemp -d "${TMPDIR:-/tmp}/dolc-bench.XXXXXX")
 trap 'rm -rf "$work"' EXIT
@@ -23,7 +25,7 @@ instructions() {
 }
 
 count=no
-[ "${BENCH_COUNT:-yes}" = yes ] && command -v valgrind >/dev/null && count=yes
+[ "${BENCH_COUNT:-$(pick yes no)}" = yes ] && command -v valgrind >/dev/null && count=yes
 printf '%-25s %9s %7s %8s %7s  %12s %8s %8s %9s %7s\n' "a call" elements ns "by hand" limit \
     instructions "by hand" "> 1 ms" longest copied
 "$work/state" rows >"$work/rows"

@@ -53,9 +53,9 @@ static bool measure(uint32_t nodes)
     return true;
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     puts("Traffic of the core and Raft. Simulated ids are 28 bytes shorter than real ones.\n"
          "TLS handshakes, path probes and the shared logs are not simulated.");
-    return measure(10) && measure(1000) ? 0 : 1;
+    return measure(10) && measure(argc > 1 ? (uint32_t)atoi(argv[1]) : 1000) ? 0 : 1;
 }

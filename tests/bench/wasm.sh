@@ -4,6 +4,7 @@
 # WASM.
 # usage: wasm.sh BUILDDIR SRCDIR
 set -eu
+. "$2/tests/bench/size.inc"
 build=$1 src=$(cd "$2" && pwd)
 for tool in clang wasm-ld node wasm-objdump python3; do
     command -v $tool >/dev/null || { echo "wasm: skipped, no $tool"; exit 0; }
@@ -30,7 +31,7 @@ for level in 2 s; do
     wasm-ld --no-entry --export=run --export=find --export=room --stack-first -z stack-size=1048576 \
         -o "$work/clang-O$level.wasm" "$work/o$level"/*.o
 done
-node "$src/tests/bench/wasm.mjs" "$work/dolc-O2.wasm" "$work/clang-O2.wasm" 1000000 15 \
+node "$src/tests/bench/wasm.mjs" "$work/dolc-O2.wasm" "$work/clang-O2.wasm" $(pick "1000000 15" "1000 1") \
     network compute multiplier composite tax dynamic median ledger
 
 code() { wasm-objdump -h "$1" | sed -n 's/.*Code.*(size=\(0x[0-9a-f]*\)).*/\1/p'; }
@@ -38,7 +39,7 @@ mine=$(code "$work/dolc-Os.wasm") theirs=$(code "$work/clang-Os.wasm")
 echo "$((mine)) $((theirs))" |
     awk '{ printf "wasm: code section %d bytes, clang -Os %d, ratio %.3f (at most 1.05)\n", $1, $2, $1 / $2 }'
 
-python3 "$src/tests/bench/gen_genes.py" 1000 >"$work/genes.dol"
+python3 "$src/tests/bench/gen_genes.py" "$(pick 1000 10)" >"$work/genes.dol"
 for level in 0 2; do
     python3 - "$build/dolc" "$work/genes.dol" "$work/genes.wasm" $level <<'PY'
 import os, subprocess, sys, time

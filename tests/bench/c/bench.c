@@ -35,8 +35,8 @@ static void make_inputs(dol_Context *ctx, void *data)
 {
     Bench *b = data;
     uint64_t seed = 7;
-    b->factors = enr_entropy_EntropyFactors_default(ctx);
-    b->weights = enr_core_EntropyWeights_default(ctx);
+    b->factors = bench_measured_default_factors(ctx);
+    b->weights = bench_measured_default_weights(ctx);
     for (int i = 0; i < INPUTS; i++) {
         double load = fraction(&seed); /* so that every branch of the function is executed */
         bench_measured_Measured *m = &b->measured[i];

@@ -76,10 +76,11 @@ static void measure(dol_Context *ctx, const char *name, Run *r, void (*body)(dol
     fflush(stdout);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
+    unsigned long most = argc > 1 ? strtoul(argv[1], NULL, 10) : 0;
     dol_Context *ctx = dol_context_new(NULL);
-    for (uint32_t n = 1000; n <= 1000000; n *= 10) {
+    for (uint32_t n = 1000; n <= most; n *= 10) {
         Run up = {n, true, {NULL, 0}, {NULL, 0, 0}}, any = {n, false, {NULL, 0}, {NULL, 0, 0}};
         measure(ctx, "insert, ascending", &up, insert);
         if (n <= 100000)

@@ -21,12 +21,14 @@ import tempfile
 import time
 from pathlib import Path
 
+from sizes import pick
+
 MIN_STATES = 5000  # a smaller search is over before a rate means anything
-SAMPLES = 100  # runs of the simulator for measuring its rate
+SAMPLES = pick(100, 5)  # runs of the simulator for measuring its rate
 MAX_STEPS = 30  # of one run; every bug needs fewer
-TIMEOUT_SECONDS = 15
-SEEDS = 1, 2, 3
-PARTICIPANTS = 6, 7, 8
+TIMEOUT_SECONDS = pick(15, 5)
+SEEDS = pick([1, 2, 3], [1])
+PARTICIPANTS = pick([6, 7, 8], [3])
 PROMELA = Path(__file__).resolve().parents[2] / "docs/promela/two_phase_commit.pml"
 
 
@@ -153,7 +155,7 @@ def compare_with_spin(dolc, examples, work):
 
 def main(dolc, examples, quint):
     with tempfile.TemporaryDirectory() as work:
-        for model in sorted(Path(__file__).parent.glob("*.qnt")):
+        for model in sorted(Path(__file__).parent.glob("*.qnt"))[pick(0, -1):]:
             name = model.stem + ".dol"
             compare_rates(dolc, safety_only(Path(examples, name), work), quint, model)
             compare_times_to_bug(dolc, safety_only(Path(examples, "bugs", name), work), quint, model)
