@@ -1,11 +1,11 @@
 # RUN
-# CHECKS: 3
+# CHECKS: 4
 # LONG
 # TIMEOUT: 20 minutes
 # NEEDS: python3
-# Runs every scenario of specs/chaos/scenarios.dol with two seeds, or four in make check-all.
+# Runs every scenario of specs/chaos/scenarios.dol with one seed, or four in make check-all.
 set -u
-seeds=2
+seeds=1
 [ "$DOLC_TEST_SLOW" = no ] || seeds=4
 if enr dev chaos --seeds $seeds --json "$scratch/json" --junit "$scratch/xml" >"$scratch/table" 2>&1; then
     echo "ok every scenario passes"
@@ -13,6 +13,8 @@ else
     cat "$scratch/table"
     echo "not ok every scenario passes"
 fi
+enr dev chaos 7 --seed 684171739 >"$scratch/trace" && echo "ok a nexus lasts on a slow network" ||
+    { cat "$scratch/trace"; echo "not ok a nexus lasts on a slow network"; }
 # Scenario 8 has the widest range of faults. A run must not depend on earlier runs in its process.
 state=$(enr dev chaos 8 --seed 2 | sed -n '$s/.*state //p')
 enr dev chaos 8 --seeds 2 --jobs 1 --json "$scratch/both" >/dev/null

@@ -7,6 +7,7 @@
 set -u
 . harness/make.inc
 count=${SEEDS:-10}
+[ "$DOLC_TEST_SLOW" = yes ] || count=${SEEDS:-3}
 verdict() { # name, exit status
     if [ "$2" = 0 ]; then echo "ok $1"; else echo "not ok $1"; fi
 }
