@@ -15,15 +15,19 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <time.h>
 
 enum {
     MAX_TURN_US = 40, /* the virtual time that a task's work takes */
     POLL_DELAY_DIVISOR = 8,
     MAX_POLL_DELAY_US = 200 * KERNEL_MS,
     WRITEBACK_US = 30 * KERNEL_SECOND, /* like Linux's vm.dirty_expire_centisecs */
-    /* In real time: how often to check whether the running task has died, and when to give up. */
+    /* In real time: how often to check whether the running task has died. */
     CHECK_INTERVAL_NS = 5000000,
-    MAX_CHECKS = 12000
+    /* A turn fails after so many checks in a row without CPU time, or after so much CPU time.
+       Neither depends on the load of the real machine. */
+    MAX_IDLE_CHECKS = 12000,
+    MAX_TURN_CPU_MS = 120000
 };
 
 /* Hides the instruction RNDR or RDRAND from AWS-LC, which would mix its results into every key and
@@ -80,6 +84,32 @@ static bool has_exited(pid_t pid)
     return is_readable;
 }
 
+static uint64_t cpu_ms_of(pid_t pid)
+{
+    clockid_t clock;
+    struct timespec used = {0};
+    if (clock_getcpuclockid(pid, &clock) == 0)
+        clock_gettime(clock, &used);
+    return (uint64_t)used.tv_sec * 1000 + (uint64_t)used.tv_nsec / 1000000;
+}
+
+typedef struct Watchdog {
+    uint64_t first_ms, latest_ms; /* CPU time */
+    unsigned idle_checks;
+} Watchdog;
+
+static bool is_stuck(Watchdog *watchdog, pid_t pid)
+{
+    enum { PROGRESS_MS = 200 }; /* waiting threads also use a little */
+    uint64_t used_ms = cpu_ms_of(pid);
+    if (!watchdog->idle_checks)
+        watchdog->first_ms = watchdog->latest_ms = used_ms;
+    else if (used_ms > watchdog->latest_ms + PROGRESS_MS)
+        *watchdog = (Watchdog){watchdog->first_ms, used_ms, 0};
+    return ++watchdog->idle_checks > MAX_IDLE_CHECKS ||
+           used_ms > watchdog->first_ms + MAX_TURN_CPU_MS;
+}
+
 /* Lets a task run until it passes the turn back. Returns false if its process dies instead. */
 static bool give_turn(Kernel *kernel, kernel_Task *task)
 {
@@ -87,7 +117,8 @@ static bool give_turn(Kernel *kernel, kernel_Task *task)
     pid_t pid = task->pid;
     world->current = (uint32_t)(task - world->tasks);
     kernel_pass_turn(&world->turn, &task->turn);
-    for (unsigned checks = 0; checks < MAX_CHECKS; checks++) {
+    Watchdog watchdog = {0};
+    do {
         if (kernel_await_turn(&world->turn, &(struct timespec){0, CHECK_INTERVAL_NS}))
             return true;
         if (has_exited(pid)) {
@@ -96,7 +127,7 @@ static bool give_turn(Kernel *kernel, kernel_Task *task)
             kernel->is_over |= pid == kernel->first_guest;
             return false;
         }
-    }
+    } while (!is_stuck(&watchdog, pid));
     char link[40], program[PATH_MAX] = "";
     snprintf(link, sizeof link, "/proc/%d/exe", (int)pid);
     return fail(kernel, "%s spins, or blocks in a call that is not simulated",
@@ -292,6 +323,8 @@ static bool create_world(Kernel *kernel, int fd)
     kernel_World *world = kernel->world;
     world->pid = getpid();
     world->random.state = run->seed;
+    for (uint32_t i = 0; i < KERNEL_MAX_MACHINES; i++)
+        world->machines[i].ip = KERNEL_SUBNET + i;
     const size_t size = sizeof *world->variables;
     snprintf(world->variables[0], size, "LD_PRELOAD=%s", run->shim);
     snprintf(world->variables[1], size, KERNEL_VARIABLE "=/proc/%d/fd/%d", (int)world->pid, fd);

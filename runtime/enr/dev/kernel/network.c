@@ -49,13 +49,15 @@ typedef struct kernel_Connection {
 
 /* ---- routes ---- */
 
-/* An address outside the subnet leads nowhere, which KERNEL_ROUTER stands for. */
-static uint32_t destination_of(const kernel_Name *name)
+/* An address that no machine has leads nowhere, which KERNEL_ROUTER stands for. */
+static uint32_t destination_of(const kernel_World *world, const kernel_Name *name)
 {
-    uint32_t host = name->remote.ip - KERNEL_SUBNET;
     if (name->remote.ip >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET)
         return name->machine;
-    return host < KERNEL_MAX_MACHINES ? host : KERNEL_ROUTER;
+    for (uint32_t i = 0; i < KERNEL_MAX_MACHINES; i++)
+        if (world->machines[i].ip == name->remote.ip)
+            return i;
+    return KERNEL_ROUTER;
 }
 
 static bool is_connected(const kernel_Faults *machine)
@@ -100,7 +102,8 @@ static Packet *new_packet(kernel_Network *network, uint64_t due, const void *dat
 static int reach(const kernel_World *world, const kernel_Name *name, int type)
 {
     const kernel_Name from = kernel_name(world, KERNEL_ROUTER, name->local, name->remote);
-    kernel_Name to = kernel_name(world, destination_of(name), name->remote, (kernel_Endpoint){0});
+    kernel_Name to =
+        kernel_name(world, destination_of(world, name), name->remote, (kernel_Endpoint){0});
     int fd = socket(AF_UNIX, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     bool is_bound = bind(fd, (const struct sockaddr *)&from, sizeof from) == 0;
     for (int tries = 0; is_bound && tries < 2; tries++, to.local.ip = INADDR_ANY)
@@ -119,8 +122,8 @@ void kernel_network_send(kernel_Network *network)
     if (!datagram->is_pending)
         return;
     datagram->is_pending = false;
-    uint32_t from = datagram->name.machine, to = destination_of(&datagram->name);
-    if (is_lost(world, from, to))
+    uint32_t from = datagram->name.machine, to = destination_of(world, &datagram->name);
+    if (is_lost(world, from, to) || (from != to && world->machines[to].faults.drops_datagrams))
         return;
     Packet *packet =
         new_packet(network, world->now + delay_us(world, from, to), datagram->data, datagram->len);
@@ -142,7 +145,7 @@ static void deliver_datagrams(kernel_Network *network)
             continue;
         send(fd, packet->data, packet->len, MSG_NOSIGNAL); /* a full socket drops it */
         close(fd);
-        kernel_wake_pollers(world, destination_of(&packet->name));
+        kernel_wake_pollers(world, destination_of(world, &packet->name));
     }
 }
 
@@ -185,10 +188,10 @@ static void accept_connections(kernel_Network *network)
     for (int fd; (fd = accept4(network->listener, (struct sockaddr *)&name,
                                &(socklen_t){sizeof name}, SOCK_NONBLOCK | SOCK_CLOEXEC)) >= 0;) {
         Connection *connection = node_alloc(1, sizeof *connection);
-        *connection = (Connection){
-            network->connections,
-            name,
-            {{.fd = fd, .machine = name.machine}, {.fd = -1, .machine = destination_of(&name)}}};
+        *connection = (Connection){network->connections,
+                                   name,
+                                   {{.fd = fd, .machine = name.machine},
+                                    {.fd = -1, .machine = destination_of(network->world, &name)}}};
         network->connections = connection;
         enqueue(network, &connection->ends[0], &connection->ends[1], "", 0);
     }
@@ -242,12 +245,21 @@ void kernel_network_collect(kernel_Network *network)
         accept_connections(network);
 }
 
+static bool has_moved(const kernel_World *world, const Connection *connection)
+{
+    const kernel_Name *name = &connection->name;
+    return world->machines[name->machine].ip != name->local.ip ||
+           destination_of(world, name) != connection->ends[1].machine;
+}
+
 /* A segment also needs its acknowledgment. The timeout doubles with each loss. */
-static bool must_retransmit(kernel_World *world, const End *from, const End *to)
+static bool must_retransmit(kernel_World *world, const Connection *connection, const End *from,
+                            const End *to)
 {
     Packet *packet = from->first;
     uint64_t waited = world->now - packet->sent_at;
-    if (!is_lost(world, from->machine, to->machine) && !is_lost(world, to->machine, from->machine))
+    if (!has_moved(world, connection) && !is_lost(world, from->machine, to->machine) &&
+        !is_lost(world, to->machine, from->machine))
         return false;
     packet->due = world->now + (waited < MIN_RTO_US   ? MIN_RTO_US
                                 : waited > MAX_RTO_US ? MAX_RTO_US
@@ -287,7 +299,7 @@ static bool deliver_segments(kernel_Network *network, Connection *connection)
     for (int i = 0; i < 2; i++) {
         End *from = &ends[i], *to = &ends[!i];
         while (from->first && !from->is_blocked && from->first->due <= world->now)
-            if (must_retransmit(world, from, to)
+            if (must_retransmit(world, connection, from, to)
                     ? world->now - from->first->sent_at > GIVE_UP_US
                     : !deliver_segment(world, &connection->name, from, to))
                 return false;

@@ -19,9 +19,11 @@
 
 /* The environment variable with the path of the file that contains the kernel_World. */
 #define KERNEL_VARIABLE "ENR_SIMULATION"
+/* A program that starts with this variable moves to the machine with that number. */
+#define KERNEL_MACHINE_VARIABLE "ENR_SIMULATED_MACHINE"
 #define KERNEL_NEVER UINT64_MAX
 #define KERNEL_EPOCH_S UINT64_C(1798761600) /* Unix time at the start of every run: 2027-01-01 */
-#define KERNEL_SUBNET UINT32_C(0x0a4d0000)  /* machine N has the address 10.77.0.N */
+#define KERNEL_SUBNET UINT32_C(0x0a4d0000)  /* machine N starts as 10.77.0.N */
 
 enum {
     KERNEL_MS = 1000, /* all times are in microseconds */
@@ -46,6 +48,7 @@ typedef struct kernel_Faults {
     int64_t clock_error_us;
 
     bool is_unplugged;
+    bool drops_datagrams; /* from other machines, like a firewall */
     /* Packets between different sides are dropped if the sender is mute or the receiver is deaf. */
     uint32_t side;
     bool is_deaf, is_mute;
@@ -54,11 +57,13 @@ typedef struct kernel_Faults {
     uint64_t bytes_per_s; /* limits outgoing TCP traffic */
 
     bool is_disk_full;
-    uint64_t sync_us; /* added to the mean duration of fsync */
+    bool is_disk_broken; /* fsync fails with EIO */
+    uint64_t sync_us;    /* added to the mean duration of fsync */
 } kernel_Faults;
 
 typedef struct kernel_Machine {
     kernel_Faults faults;
+    uint32_t ip; /* in host byte order; a guest may change it, which cuts the open connections */
     /* The directory that a power cut damages, or "". What it contains at first is durable. */
     char disk[PATH_MAX];
     /* A directory on that disk, or "". The kernel tears its unsynced writes, and clears the field.

@@ -90,7 +90,8 @@ REPLACE(int, statx, int directory, const char *path, int flags, unsigned mask, s
 
 /* ---- durability ---- */
 
-static void wait_for_disk(void)
+/* Returns whether the disk works. */
+static bool wait_for_disk(void)
 {
     uint64_t mean_us = SYNC_US + shim_machine()->faults.sync_us;
     shim_machine()->syncs++;
@@ -98,6 +99,7 @@ static void wait_for_disk(void)
     shim_wait(KERNEL_SLEEP,
               shim_world->now + mean_us / 2 + sim_below(&shim_world->random, mean_us + 1), NULL,
               NULL);
+    return !shim_machine()->faults.is_disk_broken;
 }
 
 REPLACE(int, fsync, int fd)
@@ -106,7 +108,8 @@ REPLACE(int, fsync, int fd)
     struct stat info;
     if (!shim_task || fstat(fd, &info) != 0)
         return REAL(fsync)(fd);
-    wait_for_disk();
+    if (!wait_for_disk())
+        return shim_fail(EIO);
     snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
     ssize_t len = readlink(link, shim_world->path, sizeof shim_world->path - 1);
     if (S_ISREG(info.st_mode) && len > 0) {
@@ -121,7 +124,8 @@ REPLACE(int, syncfs, int fd)
 {
     if (!shim_task)
         return REAL(syncfs)(fd);
-    wait_for_disk();
+    if (!wait_for_disk())
+        return shim_fail(EIO);
     *shim_world->path = 0;
     shim_request(KERNEL_SYNC);
     return 0;

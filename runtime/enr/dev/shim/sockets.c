@@ -36,7 +36,7 @@ static bool is_loopback(uint32_t ip)
 
 static uint32_t own_ip(void)
 {
-    return KERNEL_SUBNET + shim_task->network;
+    return shim_world->machines[shim_task->network].ip;
 }
 
 static uint32_t source_for(kernel_Endpoint destination)

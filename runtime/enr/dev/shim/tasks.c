@@ -136,6 +136,9 @@ __attribute__((constructor)) static void attach(void)
     become(own);
     EACH_TASK_OF(task, getpid()) /* exec has ended the other threads */
     task->is_used = task == own;
+    const char *machine = getenv(KERNEL_MACHINE_VARIABLE);
+    if (machine)
+        own->machine = own->network = (uint32_t)atoi(machine) % KERNEL_MAX_MACHINES;
 }
 
 /* ---- processes ---- */
