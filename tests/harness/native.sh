@@ -3,7 +3,9 @@
 # Prints why there can be no programs from native code, or nothing. The runner counts the
 # checks that are left out for this reason as skipped.
 native_missing() {
-    if ! "${builddir:-.}/dolc" compile --target native -O0 -o - \
+    if [ -n "${DOLC_TEST_BASIC:-}" ]; then
+        echo "left to .ci/run"
+    elif ! "${builddir:-.}/dolc" compile --target native -O0 -o - \
         "$srcdir/tests/compiler/run/skeleton.dol" >/dev/null 2>&1; then
         echo "no LLVM"
     elif [ ! -f "${builddir:-.}/.libs/libdol.a" ]; then

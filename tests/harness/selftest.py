@@ -1,5 +1,6 @@
 # RUN
-# CHECKS: 68
+# CHECKS: 71
+# LONG
 # NEEDS: gcc
 # BUILD: optimized
 """Tests the runner on small tests that pass, fail, hang and cheat, in a tree of their own."""
@@ -56,8 +57,8 @@ CASES = [
      [(1, 0, 1), (1, 1, 0)], "no-such"),
     ("have ends an optional test", OPTIONAL + "echo ok a; have no-such || exit 77",
      [(1, 0, 1), (1, 1, 0)], "no-such"),
-    ("a SLOW test", TWO + "# SLOW\n" + BOTH, [(0, 0, 2)] * 2, "check-all"),
-    ("SLOW checks", TWO + "# SLOW-CHECKS: 3\n" + BOTH, [(2, 0, 3)] * 2, "check-all"),
+    ("a SLOW test", TWO + "# SLOW\n" + BOTH, [(0, 0, 0)] * 2, "2 are left to make check-all"),
+    ("SLOW checks", TWO + "# SLOW-CHECKS: 3\n" + BOTH, [(2, 0, 0)] * 2, "3 are left to make check-all"),
     ("a sanitizer's report", TWO + SANITIZER, (2, 1, 0), "use-after-free"),
     ("a report on stderr", TWO + "echo 'a.c:1:2: runtime error: x'; " + BOTH, (2, 1, 0), ""),
     ("a golden test passes", "# RUN: true", (1, 0, 0), ""),
@@ -67,7 +68,7 @@ CASES = [
 ]
 WRONG_HEADERS = [TWO + "# NEDS: jq", TWO + "# NEEDS jq", TWO + "# NEEDS: enr:nod", "#RUN",
                  "# CHECKS: 2", "true\n" + TWO, "# RUN: true\n# CHECKS: 2", "# run",
-                 TWO + "# Needs: jq", TWO + "# OPTIONAL: jq"]
+                 TWO + "# Needs: jq", TWO + "# OPTIONAL: jq", TWO + "# WAITS"]
 
 
 def write(**tests):
@@ -77,8 +78,8 @@ def write(**tests):
         (TESTS / "case" / name.replace("_", ".")).write_text(text + "\n")
 
 
-def start(*arguments, **environment):
-    return subprocess.Popen([*RUNNER, "case", *arguments], cwd=BUILD, env=ENVIRONMENT | environment,
+def start(*arguments, tier=("--long",), **environment):
+    return subprocess.Popen([*RUNNER, "case", *tier, *arguments], cwd=BUILD, env=ENVIRONMENT | environment,
                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 
@@ -128,6 +129,13 @@ def changes_before_resuming():
     verdict("results of other programs are counted", start(*options), (3, 2, 0), "of which 1 ran")
 
 
+def basic_run():
+    write(a_sh=TWO + "# LONG\n" + BOTH, b_sh=TWO + "# WAITS: why\n" + BOTH, c_sh=TWO + "# NEEDS: cat\n" + BOTH,
+          d_sh=TWO + "have cat && echo ok a; have gcc && echo ok b", e_sh="# RUN: have cat || true")
+    verdict("a basic run leaves checks to the gate", start(tier=(), CI="true"), (2, 0, 0), "7 are left to .ci/run")
+    verdict("a long run has them", start(CI="true"), (9, 0, 0))
+
+
 def unit_tests():
     write(t_c=GROUP)
     verdict("a unit test that is not built", start(CI="true"), (0, 1, 0), "not built")
@@ -166,6 +174,7 @@ def main():
     for header in WRONG_HEADERS:
         write(t_sh=header + "\n" + BOTH, other_sh=TWO + BOTH)
         verdict(f"the header {header!r} is refused".replace("#", ""), start(), None, "t.sh", 2)
+    basic_run()
     unit_tests()
     report_of_gcc()
     interruption()

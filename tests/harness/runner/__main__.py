@@ -19,7 +19,7 @@ from report import Report
 
 # A test that waits for sanitized nodes uses about a quarter of a core. More such tests starve each
 # other, and then take more CPU time in all, because their nodes run for longer.
-WAITING_PER_JOB = 3
+WAITING_PER_JOB = 2
 
 EPILOG = """With CI=true in the environment, a test fails if something in its NEEDS is missing, or
 if it skips checks that OPTIONAL does not excuse. The exit code is 0 if a check has passed and none
@@ -38,8 +38,8 @@ def parse_options():
     add = parser.add_argument
     add("tests", nargs="*", metavar="TEST", default=["."],
         help="a file or directory in tests/; a file runs even if it is marked LONG or SLOW")
-    add("--long", action="store_true", help="also run the tests marked LONG")
-    add("--slow", action="store_true", help="also run the tests marked LONG or SLOW")
+    add("--long", action="store_true", help="also run the tests that are LONG, or need real time or further tools")
+    add("--slow", action="store_true", help="like --long, and also run the tests marked SLOW")
     add("--gate", action="store_true",
         help="like --long, but leave out the tests that .ci/run runs in its other build")
     add("--bless", action="store_true", help="rewrite golden files and CHECKS lines")

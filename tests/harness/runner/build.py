@@ -42,11 +42,8 @@ class Build:
         return PRIVATE_PROCESSES if works(*PRIVATE_PROCESSES) else []
 
     def simulator(self):
-        """Returns the prefix that runs a command on the simulated kernel, in virtual time. It
-        bypasses libtool's wrapper scripts, whose pipelines the kernel cannot run."""
-        libraries, lab = self.directory / ".libs", self.directory / "tests/harness/lab"
-        return ["env", f"PATH={libraries}:{lab}/.libs:{lab}:{self.path}",
-                f"LD_LIBRARY_PATH={libraries}", "simulate", self.directory / "enr-shim.so",
+        """Returns the prefix that runs a command on the simulated kernel, in virtual time."""
+        return ["env", f"PATH={self.directory}/tests/harness/lab:{self.path}", "simulate", self.directory / "enr-shim.so",
                 os.environ.get("SEED", "1")]
 
     def lacks(self, need):
@@ -65,7 +62,7 @@ class Build:
         """Returns the variables that all tests get."""
         # A test's own make must not join the make that runs the tests, and Python must not drop
         # assertions.
-        unwanted = ("DOLC_STDLIB", "DOLC_TEST_SANITIZED", "MAKEFLAGS", "MAKELEVEL", "MFLAGS",
+        unwanted = ("DOLC_STDLIB", "DOLC_TEST_BASIC", "DOLC_TEST_SANITIZED", "MAKEFLAGS", "MAKELEVEL", "MFLAGS",
                     "BLESS", "LONG", "GATE", "RESUME", "TESTS", "PYTHONOPTIMIZE")
         result = {name: value for name, value in os.environ.items() if name not in unwanted}
         result.update(srcdir=str(ROOT.parent), builddir=str(self.directory), PATH=self.path,

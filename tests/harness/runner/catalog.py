@@ -6,7 +6,7 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]  # tests/
 SUFFIXES = (".c", ".dol", ".py", ".sh")
-FLAGS = ("DOWNLOADS", "LONG", "SIMULATED", "SLOW", "WAITS")
+FLAGS = ("DOWNLOADS", "LONG", "SIMULATED", "SLOW")
 MARKER = re.compile(r"(?://|#|/\*) ([A-Z][A-Z-]{2,})(?:: (.*?))?(?: \*/)?\s*")
 # A line that was probably meant as a marker, wherever it is and however it is spelled.
 ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL|BUILD|TIMEOUT)\b"
@@ -15,12 +15,14 @@ ATTEMPT = re.compile(r"\ufeff?(?://|#) *((RUN|EXIT|(SLOW-)?CHECKS|NEEDS|OPTIONAL
 PARTS = {"enr:chat": "CHAT_TRUE", "enr:consensus": "CONSENSUS_TRUE", "enr:gateway": "GATEWAY_TRUE",
          "enr:linux": "PORTABLE_OS_FALSE", "enr:nats": "NATS_TRUE", "enr:node": "NODE_TRUE",
          "enr:qr": "QR_TRUE", "enr:spirits": "WORKER_TRUE"}
+# The programs that .ci/test installs. A test that needs any other is left to .ci/run.
+BASIC_TOOLS = {"ar", "bash", "cc", "clang", "dolc", "gcc", "make", "nm", "node", "objdump", "pkg-config",
+               "python3", "readelf", "wasm-ld", "wasm-opt", "wat2wasm", "z3"}
 
 
 def ci_packages():
     """Returns the names of the packages that CI installs. A release has no such list."""
-    lists = (ROOT.parent / ".ci" / name for name in ("packages", "packages-slow"))
-    return {line for path in lists if path.exists() for line in path.read_text().splitlines()}
+    return {line for path in (ROOT.parent / ".ci").glob("packages*") for line in path.read_text().splitlines()}
 
 
 class UsageError(Exception):
@@ -56,11 +58,17 @@ class Test:
         return 60 * (self.minutes or (30 if "SLOW" in self.flags else 15))
 
     @property
+    def is_basic(self):
+        """Whether a plain `make check` runs this test."""
+        return (self.flags.isdisjoint(("LONG", "SLOW", "WAITS")) and self.optional is None
+                and all(need in BASIC_TOOLS or need in PARTS for need in self.needs))
+
+    @property
     def gate_builds(self):
         """The builds in which .ci/run runs this test."""
         if self.build:
             return ("optimized", "sanitized") if self.build == "both" else (self.build,)
-        if "SLOW" in self.flags or "LONG" in self.flags and "WAITS" not in self.flags:
+        if "SLOW" in self.flags or "LONG" in self.flags and self.flags.isdisjoint(("SIMULATED", "WAITS")):
             return ("optimized",)
         return ("sanitized",)
 
@@ -69,6 +77,8 @@ class Test:
         if marker in FLAGS and not value:
             self.flags.add(marker)
             self.needs += ["enr:linux"] if marker == "SIMULATED" else []
+        elif marker == "WAITS" and value:  # the reason
+            self.flags.add(marker)
         elif marker == "RUN":
             self.commands += [value] if value else []
         elif marker == "EXIT":

@@ -1,17 +1,17 @@
 """Runs one test in its own directories, ports and namespaces."""
 import contextlib
+import os
 import pathlib
 import queue
 import random
 import re
 import shlex
 import shutil
-import subprocess
 import tempfile
 import time
 
 import results
-from catalog import ROOT, Kind
+from catalog import BASIC_TOOLS, ROOT, Kind
 from processes import Interrupted
 
 # Blocks of 100 ports, for tests without their own network. They lie below the ephemeral ports,
@@ -19,7 +19,6 @@ from processes import Interrupted
 PORT_BLOCKS = range(12000, 32000, 100)
 # A program that has lost its environment reports on stderr.
 SANITIZER_REPORT = re.compile(r"SUMMARY: \w+Sanitizer|:\d+: runtime error: ")
-OMITTED_SLOW = "SLOW; make check-all runs them"
 
 
 def gist(output):
@@ -36,6 +35,9 @@ class Executor:
         self.ports = queue.SimpleQueue()
         for port in random.sample(PORT_BLOCKS, len(PORT_BLOCKS)):  # other runs may be active
             self.ports.put(port)
+        self.idle_cores = queue.SimpleQueue()
+        for core in sorted(os.sched_getaffinity(0)) * -(-options.jobs // len(os.sched_getaffinity(0))):
+            self.idle_cores.put(core)
         self.environment = build.environment() | {
             "DOLC_TEST_WORK": str(work),
             "DOLC_TEST_BLESS": "yes" if options.bless else "no",
@@ -61,9 +63,9 @@ class Executor:
     def reason_to_omit(self, test):
         if "NAMED" not in test.flags and not self.options.slow:
             if "SLOW" in test.flags:
-                return OMITTED_SLOW
-            if "LONG" in test.flags and not self.options.long:
-                return "LONG; make check LONG=1 runs them"
+                return results.LEFT_TO_CHECK_ALL
+            if not test.is_basic and not self.options.long:
+                return results.LEFT_TO_GATE
         if test.build == "optimized" and self.build.is_sanitized:
             return "only for builds without sanitizers"
         return None
@@ -99,7 +101,7 @@ class Executor:
         if self.options.is_ci and not may_skip and not result.failures:
             result.forbid_skips()
         if test.slow_checks and not self.is_slow(test):
-            result.skips.append((test.slow_checks, OMITTED_SLOW))
+            result.skips.append((test.slow_checks, results.LEFT_TO_CHECK_ALL))
         return result
 
     @contextlib.contextmanager
@@ -116,6 +118,8 @@ class Executor:
             "scratch": str(scratch), "TMPDIR": str(private / "t"), "DOLC_TEST_PORT": str(port),
             "DOLC_TEST_SKIPS": str(private / "skips"),
             "DOLC_TEST_SLOW": "yes" if self.is_slow(test) else "no"}
+        if not self.options.long and "NAMED" not in test.flags:
+            environment["DOLC_TEST_BASIC"] = " ".join(BASIC_TOOLS)
         if self.build.is_sanitized:
             # Beside ASan, gcc's UBSan writes only its summary to the log, and by default has none.
             options = f"print_summary=1:log_path={private}/sanitizer"
@@ -136,6 +140,14 @@ class Executor:
             return self.processes.run([*priority, *self.build.isolation(test), *command],
                                       test.timeout_s, cwd=directory, env=environment,
                                       stdout=out, stderr=err)
+
+    def simulate(self, test, command, *place):
+        """A simulation stays on the core on which it starts, so each one gets its own."""
+        core = self.idle_cores.get()
+        try:
+            return self.spawn(test, ["taskset", "-c", str(core), *self.build.simulator(), *command], *place)
+        finally:
+            self.idle_cores.put(core)
 
     def run_golden(self, test, private, environment):
         directory, path = location(test)
@@ -165,9 +177,8 @@ class Executor:
             unfinished.touch()
             finish = f"command -p rm {shlex.quote(str(unfinished))}"
             command = ["sh", "-c", f'. "./$0"; set -- $?; {finish}; exit "$1"', path]
-        if "SIMULATED" in test.flags:
-            command = [*self.build.simulator(), *command]
-        ended = self.spawn(test, command, directory, private, environment)
+        spawn = self.simulate if "SIMULATED" in test.flags else self.spawn
+        ended = spawn(test, command, directory, private, environment)
         output, omission, is_slow = output_in(private), omissions(private), self.is_slow(test)
         if ended.code == results.SKIP_CODE:  # the reason is the last line of stdout
             output = output_in(private, ("stderr", "stdout"))

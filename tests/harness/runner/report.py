@@ -4,6 +4,8 @@ import shutil
 import sys
 import time
 
+from results import DEFERRALS
+
 LINES_SHOWN = 60  # of the output of a failed test
 NAMES_SHOWN = 8  # for one reason to skip
 
@@ -59,7 +61,7 @@ class Report:
 
     def skips(self):
         rows = sorted((result.name, count, reason)
-                      for result in self.results for count, reason in result.skips)
+                      for result in self.results for count, reason in result.skips if reason not in DEFERRALS)
         listing = self.directory / "test-skipped.tsv"
         listing.write_text("".join("\t".join(map(str, row)) + "\n" for row in rows),
                            "utf-8", "surrogateescape")
@@ -85,7 +87,12 @@ class Report:
             self.say(f"the output of the failed tests is in {self.directory / 'test-logs'}")
         elif not passed:
             self.say("no check has run, which counts as a failure")
-        skipped = sum(result.skipped for result in self.results)
+        omitted = collections.Counter()
+        for count, reason in (skip for result in self.results for skip in result.skips):
+            omitted[reason] += count
+        deferred = [f"{omitted.pop(reason)} are {reason}" for reason in DEFERRALS if reason in omitted]
         self.say(f"tests: {self.total}; time: {duration(time.monotonic() - self.started)}")
-        self.say(f"{passed} passed, {len(failures)} failed, {skipped} skipped")
+        if deferred:
+            self.say("further checks: " + ", and ".join(deferred))
+        self.say(f"{passed} passed, {len(failures)} failed, {omitted.total()} skipped")
         return passed, len(failures)

@@ -6,6 +6,8 @@ import re
 from catalog import Kind
 
 SKIP_CODE = 77  # as in Automake
+# Checks that are left out for these reasons belong to a longer command, and do not count as skipped.
+LEFT_TO_GATE, LEFT_TO_CHECK_ALL = DEFERRALS = "left to .ci/run", "left to make check-all"
 
 
 @dataclasses.dataclass
@@ -29,13 +31,15 @@ class Result:
     def forbid_skips(self):
         """Turns one check of each skip into a failure."""
         self.failures += [f"{reason} (with CI=true, this skip is a failure)"
-                          for _, reason in self.skips]
-        self.skips = [(count - 1, reason) for count, reason in self.skips if count > 1]
+                          for _, reason in self.skips if reason not in DEFERRALS]
+        self.skips = [(rest, reason) for count, reason in self.skips
+                      if (rest := count - (reason not in DEFERRALS))]
 
 
 def skipped(test, reason):
     """Returns the result of a test that does not start."""
-    return Result(test.name, skips=[((test.checks or 1) + test.slow_checks, reason)])
+    slow = [(test.slow_checks, LEFT_TO_CHECK_ALL if reason in DEFERRALS else reason)]
+    return Result(test.name, skips=[(test.checks or 1, reason)] + slow * bool(test.slow_checks))
 
 
 def interrupted(test, output):
@@ -81,7 +85,7 @@ def expected_checks(test, output, is_slow):
 def reason_to_skip(output, omission):
     """Returns why a test has exited with SKIP_CODE."""
     last = output.rstrip().rpartition("\n")[2]
-    if last in omission or last.startswith(("ok ", "not ok ")):
+    if omission == LEFT_TO_GATE or last in omission or last.startswith(("ok ", "not ok ")):
         last = ""
     return "; ".join(filter(None, [omission, last])) or "no reason"
 
@@ -148,7 +152,7 @@ def difference(golden, actual):
 
 def judge_golden(test, streams, code, omission, bless):
     """Returns the result of a golden test. `streams` maps the goldens' suffixes to the output.
-    The test is one check, so it has not passed if it has left out a part."""
+    The test is one check, so it has not passed if something is missing for a part of it."""
     problems, output = [], ""
     if code != test.exit_code:
         problems.append(f"{describe_exit(test, code)} instead of exit code {test.exit_code}")
@@ -162,4 +166,4 @@ def judge_golden(test, streams, code, omission, bless):
             output += diff
     if problems:
         return Result(test.name, failures=["; ".join(problems)], output=output)
-    return skipped(test, omission) if omission else Result(test.name, passed=1)
+    return Result(test.name, passed=1) if omission in ("", LEFT_TO_GATE) else skipped(test, omission)
