@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 # Replays the corpora of the network's fuzz targets.
 set -u

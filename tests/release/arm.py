@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 6
 # SLOW
-# WAITS
+# WAITS: it runs the released programs on a real or emulated system
 # NEEDS: qemu-aarch64
 """The programs for a Raspberry Pi 5, which has pages of 16 KiB, under qemu-user."""
 import filecmp

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 10
 # SLOW
-# WAITS
+# WAITS: it runs the released programs on a real or emulated system
 # DOWNLOADS
 # NEEDS: debootstrap namespaces
 """Installs the release in bare systems of Debian 12 and 13, which have no compiler."""

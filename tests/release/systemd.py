@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 9
 # SLOW
-# WAITS
+# WAITS: it runs the released programs on a real or emulated system
 # DOWNLOADS
 # TIMEOUT: 60 minutes
 # NEEDS: debootstrap qemu-system-x86_64 mke2fs namespaces

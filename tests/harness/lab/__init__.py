@@ -1,7 +1,7 @@
-"""The harness for tests with real nodes.
+"""The harness for tests with whole nodes.
 
-A script marks its checks with @check and calls main(). Each check receives its own Lab, and all
-checks of a script run concurrently. The script's arguments select checks by a part of their name.
+A script marks its checks with @check and calls main(). Each check receives its own Lab.
+The script's arguments select checks by a part of their name.
 models.py has the stub model server.
 
 A script whose checks depend on each other uses `with scenario() as lab` instead, and reports each

@@ -7,6 +7,7 @@ import tempfile
 import traceback
 
 from .conditions import Failure, Skipped, expect
+from .kernel import SIMULATED
 from .nodes import Lab
 
 checks = []
@@ -53,7 +54,9 @@ def run_check(function):
 
 
 def main(at_once=None):
-    """Runs the checks, all concurrently or at most `at_once` at a time, and exits."""
+    """Runs the checks, all concurrently or at most `at_once` at a time, and exits. In virtual
+    time, waiting is free and concurrency is not, so they run one after the other."""
+    at_once = 1 if SIMULATED else at_once
     selected = [one for one in checks if any(part in one.__name__ for part in sys.argv[1:] or [""])]
     failed = not selected
     with (tempfile.TemporaryDirectory() as home,

@@ -1,12 +1,14 @@
-"""Simulates machines as network namespaces. A test that uses them needs `namespaces`."""
+"""The machines of a test: those of the simulated kernel, or else network namespaces."""
 import concurrent.futures
 import contextlib
 import ctypes
+import ipaddress
 import os
 import pathlib
 import signal
 
-from .commands import cc, run
+from . import kernel
+from .commands import run
 from .conditions import expect, skip, until
 
 CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
@@ -22,35 +24,19 @@ def make_mounts_private():
         expect(run("mount", *options).succeeds(), "cannot mount a private /run")
 
 
-def build_faults(directory):
-    """Compiles machine.c, and returns the variables that preload it."""
-    library = os.path.join(directory, "machine.so")
-    source = pathlib.Path(__file__).with_name("machine.c")
-    result = cc("-O", "-shared", "-fPIC", "-o", library, source)
-    expect(result.succeeds(), result.output)
-    return {"LD_PRELOAD": library,
-            "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
-
-
 class Machine:
-    """A network namespace and a home directory. Lab.machine() creates one."""
+    """An address and a home directory. Lab.machine() creates one of the two subclasses."""
 
     def __init__(self, lab, number):
         self.lab, self.number = lab, number
-        self.namespace = f"{os.path.basename(lab.directory)}-{number}"
         self.address = f"10.0.0.{number}"
-        self.port = f"port{number}"  # the switch's end of the link
         self.home = pathlib.Path(lab.directory, f"m{number}")
         self.wrapper = []  # a program that runs all commands of this machine
         self.home.mkdir()
-        result = run("ip", "netns", "add", self.namespace)
-        expect(result.succeeds(), result.output)
-        self.configure("ip link set lo up")
 
     def command(self, *command):
         """Returns a command line that runs `command` on this machine."""
-        return ["nsenter", f"--net=/run/netns/{self.namespace}", "env", f"HOME={self.home}",
-                *self.wrapper, *command]
+        return [*self.env_command(), f"HOME={self.home}", *self.wrapper, *command]
 
     def run(self, *command, **options):
         return run(*self.command(*command), **options)
@@ -58,16 +44,10 @@ class Machine:
     def spawn(self, *command, **options):
         return self.lab.spawn(*self.command(*command), **options)
 
-    def configure(self, script):
-        """Runs shell commands, all of which must succeed."""
-        result = self.run("sh", "-ec", script)
-        expect(result.succeeds(), f"{script}: {result.output}")
-
     def submit(self, function, *arguments):
         """Calls a function in a new thread, whose sockets are on this machine. Returns a Future."""
         def enter():
-            with open(f"/run/netns/{self.namespace}") as file:
-                expect(libc.setns(file.fileno(), CLONE_NEWNET) == 0, "setns has failed")
+            self.enter_network()
             return function(*arguments)
         pool = concurrent.futures.ThreadPoolExecutor(1)
         future = pool.submit(enter)
@@ -77,9 +57,6 @@ class Machine:
     def call(self, function, *arguments):
         return self.submit(function, *arguments).result()
 
-    def processes(self):
-        return [int(pid) for pid in run("ip", "netns", "pids", self.namespace).stdout.split()]
-
     def kill(self):
         """Kills all processes of this machine."""
         for pid in self.processes():
@@ -88,9 +65,80 @@ class Machine:
 
     def remove(self):
         self.kill()
+
+
+class SimulatedMachine(Machine):
+    """A machine of the simulated kernel. `faults` has the fields of kernel_Faults."""
+
+    def __init__(self, lab, number):
+        super().__init__(lab, number)
+        self.state, self.faults = kernel.machine(number), kernel.faults(number)
+
+    def env_command(self):
+        return ["env", f"ENR_SIMULATED_MACHINE={self.number}"]
+
+    def enter_network(self):
+        kernel.enter_network(self.number)
+
+    def processes(self):
+        return list(dict.fromkeys(task.pid for task in kernel.tasks() if task.is_used and task.machine == self.number))
+
+    def plug(self):
+        self.change_address(self.address)
+
+    def isolate(self):
+        self.faults.is_unplugged = True
+
+    def reconnect(self):
+        self.faults.is_unplugged = False
+
+    def change_address(self, address):
+        self.address, self.state.ip = address, ipaddress.IPv4Address(address)
+
+    def set_clock_error(self, seconds):
+        kernel.set_clock_error(seconds, self.number)
+
+    def skip_sleep(self, seconds):
+        """Advances the clocks as a suspend would, while no time passes for the other machines."""
+        self.state.booted_at -= seconds * 10**6
+        self.state.suspended_us += seconds * 10**6
+        self.faults.clock_error_us += seconds * 10**6
+
+    def take_blocking_syncs(self):
+        """Returns how often an event loop has waited for the disk since the previous call."""
+        count, self.state.blocking_syncs = self.state.blocking_syncs, 0
+        return count
+
+
+class RealMachine(Machine):
+    """A network namespace. A test that uses it needs `namespaces`."""
+
+    def __init__(self, lab, number):
+        super().__init__(lab, number)
+        self.namespace = f"{os.path.basename(lab.directory)}-{number}"
+        self.port = f"port{number}"  # the switch's end of the link
+        result = run("ip", "netns", "add", self.namespace)
+        expect(result.succeeds(), result.output)
+        self.configure("ip link set lo up")
+
+    def env_command(self):
+        return ["nsenter", f"--net=/run/netns/{self.namespace}", "env"]
+
+    def enter_network(self):
+        with open(f"/run/netns/{self.namespace}") as file:
+            expect(libc.setns(file.fileno(), CLONE_NEWNET) == 0, "setns has failed")
+
+    def processes(self):
+        return [int(pid) for pid in run("ip", "netns", "pids", self.namespace).stdout.split()]
+
+    def remove(self):
+        super().remove()
         run("ip", "netns", "delete", self.namespace)
 
-    # ---- network ----
+    def configure(self, script):
+        """Runs shell commands, all of which must succeed."""
+        result = self.run("sh", "-ec", script)
+        expect(result.succeeds(), f"{script}: {result.output}")
 
     def connect(self, name, other, other_name):
         """Creates a link between an interface of this machine and one of another."""
@@ -148,22 +196,3 @@ class Machine:
         process = self.spawn("sh", "-c", f'exec tcpdump -Z root -U -i {interface} -w - >"$0"', path)
         expect(until(lambda: process.result().says("listening")), "tcpdump does not start")
         return process
-
-    # ---- the faults of machine.c, which need Lab.enable_faults() ----
-
-    def fault(self, kind, value=1):
-        """Sets clock, slept, skipped, eio or slow. A node notices that within 100 ms."""
-        expect(self.lab.faults, "faults are not enabled")
-        new = self.home.with_suffix(".new")
-        new.write_text(str(int(value)))
-        new.replace(self.home.with_suffix("." + kind))
-
-    def take_blocking_syncs(self):
-        """Returns how often the node has synced on its event loop since the previous call."""
-        path = self.home.with_suffix(".blocked")
-        count = path.stat().st_size if path.exists() else 0
-        path.unlink(missing_ok=True)
-        return count
-
-    def repair(self, kind):
-        self.fault(kind, 0)

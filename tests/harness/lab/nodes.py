@@ -11,10 +11,13 @@ import tempfile
 from . import unix_http
 from .commands import Process, run, stop
 from .conditions import TIMEOUT_S, expect, skip, until
-from .machines import Machine, build_faults
+from .kernel import SIMULATED
+from .machines import RealMachine, SimulatedMachine
 
 ENR = os.environ.get("ENR", "enr")
 BUILD = pathlib.Path(os.environ.get("builddir", "."), "tests/runtime/enr")  # has the test programs
+# An enr that only builds fixtures, with the dolc beside it. .ci/run names its optimized one.
+FIXTURE_ENR = os.environ.get("ENR_TEST_FIXTURE_BUILDER", ENR)
 SANITIZED = bool(os.environ.get("DOLC_TEST_SANITIZED"))
 PORTABLE = bool(os.environ.get("DOLC_TEST_PORTABLE"))
 FIRST_PORT = int(os.environ.get("DOLC_TEST_PORT", "24000"))
@@ -28,7 +31,7 @@ def needs_linux():
 
 
 def without_isolation(settings):
-    """Lets a node with the portable code run the services and jobs of a test that is not about the sandbox."""
+    """Lets a node run services and jobs where there is no sandbox: with the portable code, or in a simulation."""
     return re.sub(r"(?ms)^\[\[(?:services|jobs)\]\]\n(?!(?:(?!^\[).)*^isolate)", r"\g<0>isolate = false\n", settings)
 
 
@@ -107,7 +110,7 @@ class Node:
         self.write("enr.toml", text.replace(table, f"{table}{name} = {json.dumps(value)}\n"))
 
     def write(self, name, content, mode="w"):
-        if PORTABLE and name == "enr.toml" and isinstance(content, str):
+        if (PORTABLE or SIMULATED) and name == "enr.toml" and isinstance(content, str):
             content = without_isolation(content)
         with open(os.path.join(self.directory, name), mode,
                   opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
@@ -118,8 +121,7 @@ class Node:
         `command` replaces `enr node`."""
         command = command or [self.program, "node", *self.config_option()]
         if self.machine:
-            faults = (f"{name}={value}" for name, value in self.machine.lab.faults.items())
-            command = self.machine.command("env", f"MACHINE={self.machine.home}", *faults, *command)
+            command = self.machine.command(*command)
         self.process = Process(command, self.directory + ".log", environment)
         if wait:
             self.await_start()
@@ -252,7 +254,7 @@ class Lab:
     def __init__(self, on_machines=False):
         self.directory = tempfile.mkdtemp(prefix="enr-lab-")
         self.nodes, self.cleanups, self.ports = [], [], []
-        self.on_machines, self.machines, self.switch, self.faults = on_machines, [], None, {}
+        self.on_machines, self.machines, self.switch = on_machines, [], None
 
     def path(self, name):
         return pathlib.Path(self.directory, name)
@@ -274,10 +276,10 @@ class Lab:
 
     def machine(self, plugged=True):
         """Creates a machine. Machine N has the address 10.0.0.N on this lab's switch."""
-        if not self.switch:
-            self.switch = Machine(self, 0)
+        if not self.switch and not SIMULATED:
+            self.switch = RealMachine(self, 0)
             self.switch.configure("ip link add switch type bridge; ip link set switch up")
-        machine = Machine(self, len(self.machines) + 1)
+        machine = (SimulatedMachine if SIMULATED else RealMachine)(self, len(self.machines) + 1)
         self.machines.append(machine)
         if plugged:
             machine.plug()
@@ -290,10 +292,6 @@ class Lab:
         hosts.write_text("".join(f"{address} {name}\n" for name, address in entries))
         if not run("mount", "--bind", hosts, "/etc/hosts").succeeds():
             skip("cannot replace /etc/hosts")
-
-    def enable_faults(self):
-        """Makes the nodes that start from now on obey Machine.fault()."""
-        self.faults = build_faults(self.directory)
 
     def port(self):
         """Returns a port that no other check of this script uses."""

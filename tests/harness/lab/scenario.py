@@ -8,6 +8,7 @@ import traceback
 from . import commands
 from .checks import report
 from .conditions import Failure, Skipped
+from .kernel import SIMULATED
 from .machines import make_mounts_private
 from .nodes import Lab
 
@@ -32,7 +33,7 @@ def scenario(on_machines=False):
     """Yields a Lab, whose verify() reports the checks. The first failure ends the script."""
     lab, code = Lab(on_machines), 0
     try:
-        if on_machines:
+        if on_machines and not SIMULATED:
             make_mounts_private()
         yield lab
     except Skipped as reason:

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # SLOW
-# WAITS
+# WAITS: it tests the chaos runner for real processes and namespaces
 # NEEDS: enr:node namespaces ip nft dolc vde_switch wirefilter
 # Injects the faults of faults.dol into real processes, with the same checker as in the simulator.
 set -u

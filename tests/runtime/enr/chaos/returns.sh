@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: it tests the chaos runner for real processes and namespaces
 # SLOW
 # BUILD: optimized
 # NEEDS: enr:node namespaces ip nft dolc vde_switch wirefilter

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 14
 # LONG
-# WAITS
+# WAITS: multicast DNS, Avahi and terminals are not simulated
 # NEEDS: enr:gateway namespaces avahi-daemon systemd-analyze
 """Follows the tutorial on three machines, of which one runs Avahi."""
 import os

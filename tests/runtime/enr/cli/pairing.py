@@ -1,6 +1,8 @@
 # RUN
 # CHECKS: 6
 # LONG
+# SIMULATED
+# BUILD: optimized
 # NEEDS: enr:node
 """Only a machine that knows the code of `enr invite` can join with it."""
 import concurrent.futures

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """`enr status` names the members with an older version. A stub repeats a real status with other versions."""
 import http.server

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 33
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Tests libenr against the leader of a three-node cluster."""
 import os

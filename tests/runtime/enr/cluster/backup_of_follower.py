@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """'enr admin backup' on a node without a replica of the ledger. Its key is all that it has to lose."""
 from cluster.common import restore
 from lab import scenario, until

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The bank test with real processes: five nodes in two regions pay each other while nodes are
 killed, paused and partitioned.
 

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Three regions pay each other in a circle. Only the first region has initial credits."""
 from cluster.common import new_region
 from lab import scenario, until

@@ -1,17 +1,16 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """One of three nodes starts once with its clock a year ahead."""
 from cluster.common import YEAR_S, any_logs, has_right_clock, is_full_voter
 from lab import pay_each_other, scenario, until
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     first, second, node = lab.network(3)
     node.stop()
-    node.machine.fault("clock", YEAR_S)
+    node.machine.set_clock_error(YEAR_S)
     lab.verify("the node notices its wrong clock", node.start() and until(
         lambda: node.has_finding("clock_skewed") and node.has_logged("clock.skewed")))
     lab.verify("enr status warns of it", node.enr("status").succeeds("WARNING: This node's clock"))
@@ -22,7 +21,7 @@ with scenario(on_machines=True) as lab:
     lab.verify("it pays all the same", pay_each_other(first, node))
 
     node.stop()
-    node.machine.repair("clock")
+    node.machine.set_clock_error(0)
     lab.verify("with the right clock, it is a voter again",
                node.start() and until(lambda: is_full_voter(node))
                and until(lambda: has_right_clock(node)) and first.has_voters(3))

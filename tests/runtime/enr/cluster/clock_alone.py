@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The only node of a network has no peer that could tell it that its clock is wrong."""
 import time
 
@@ -11,24 +11,23 @@ from lab import pay_each_other, scenario, until
 
 
 def follows_correction(direction):
-    machine.repair("clock")
+    machine.set_clock_error(0)
     return (until(lambda: any_logs([node], f" clock.jumped: .* {direction}"))
             and has_clock_error(node, 0))
 
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     machine = lab.machine()
-    machine.fault("clock", YEAR_S)
+    machine.set_clock_error(YEAR_S)
     node = lab.found(machine=machine)
     early = node.invite()
     node.stop()
-    machine.fault("clock", -time.time())
+    machine.set_clock_error(-time.time())
     lab.verify("the node leads after a boot a year ahead and a boot in 1970",
                node.start() and node.status()["now"] < 86400000 and until(node.is_leader))
     lab.verify("it follows a correction forward", follows_correction("forward"))
 
-    machine.fault("clock", YEAR_S)
+    machine.set_clock_error(YEAR_S)
     lab.require("the clock jumps", until(lambda: has_clock_error(node, YEAR_S)))
     second = lab.join(node, invitation=early, start=False)
     lab.verify("an invitation does not expire because the clock jumps", second.joined.succeeds())

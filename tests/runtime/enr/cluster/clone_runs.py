@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The SD card of a voter is cloned for another machine. Both machines run."""
 from cluster.common import copy, start_all
 from lab import Node, pay_each_other, scenario, until

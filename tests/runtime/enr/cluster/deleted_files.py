@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Files are deleted or replaced while a node runs: https://github.com/etcd-io/etcd/issues/13521"""
 import os
 import shutil

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """After a reboot, DHCP assigns another address to a machine whose node has the default settings."""
 from lab import pay_each_other, scenario
 

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A machine's address changes while its node runs, as when a laptop joins another Wi-Fi network."""
 from lab import pay_each_other, scenario, until
 

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """No command makes a node wait for its disk on the event loop, and none succeeds before its change
 is on the disk."""
 import pathlib
@@ -50,7 +50,6 @@ def commands(lab, admin, peer):
 
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     admin = lab.found(settings='[[jobs]]\nname = "nothing"\ncommand = ["true"]\n')
     peer = lab.member(admin)
     admin.stop()
@@ -66,11 +65,11 @@ with scenario(on_machines=True) as lab:
     lab.verify("no change syncs on the event loop of its author or of a peer",
                not any(map(any, counts.values())))
 
-    admin.machine.fault("eio")
+    admin.machine.faults.is_disk_broken = True
     failed = admin.enr("key", "add", "tablet")
     admin.let_run(3)
     is_withheld = not shows(peer, "tablet", "key", "list")
-    admin.machine.repair("eio")
+    admin.machine.faults.is_disk_broken = False
     lab.verify("a change that is not on the disk fails, and reaches no peer until it is saved",
                failed.returncode != 0 and "Input/output error" in failed.output and is_withheld
                and until(lambda: shows(peer, "tablet", "key", "list")))
@@ -78,11 +77,11 @@ with scenario(on_machines=True) as lab:
     peer.stop()
     pathlib.Path(lab.path("diary")).write_text("the only copy")
     succeed(admin, "file", "add", str(lab.path("diary")))
-    admin.machine.fault("eio")
+    admin.machine.faults.is_disk_broken = True
     failed = admin.enr("file", "remove", "diary")
     admin.let_run(1)
     admin.kill()
-    admin.machine.repair("eio")
+    admin.machine.faults.is_disk_broken = False
     admin.start()
     lab.verify("a removal that is not on the disk deletes no data",
                failed.returncode != 0 and admin.enr("file", "get", "diary").returncode == 0)

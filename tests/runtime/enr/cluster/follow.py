@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 11
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Two of three voters are revoked at once, which ends the quorum of region 0. Node 1 recovers the
 network. Node 4 is a leaf of that region, and node 5 has founded region 1."""
 from cluster.common import copy, follow, new_region, plan, would_recover

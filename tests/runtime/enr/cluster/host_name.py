@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# WAITS: it uses the system's resolver
 # LONG
 # NEEDS: enr:node namespaces
 """The user refers to machines by name, as with MagicDNS or mDNS."""

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A member that may invite can do so, also after the founder has a new key and while the founder is off."""
 from lab import pay_each_other, scenario, until
 

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# WAITS: IPv6 is not simulated
 # LONG
 # NEEDS: enr:node namespaces
 """The machines' kernels were booted with ipv6.disable=1."""

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The arguments of `enr join` come from files, chat messages and the output of `ip address`."""
 import textwrap
 

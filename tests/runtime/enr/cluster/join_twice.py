@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The first `enr join` fails because the inviter is not running yet, and the user repeats it."""
 from lab import pay_each_other, scenario
 

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 13
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Two of three voters are gone for good. The third recovers the network, and later does so
 again."""
 import json

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 11
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Node 2 bids, and node 3 sells what it may not have. The price stays in escrow until delivery."""
 from lab import scenario, until
 

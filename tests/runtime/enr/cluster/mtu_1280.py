@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# WAITS: it counts the IP fragments of the real kernel
 # LONG
 # NEEDS: enr:node namespaces nft
 """The links have an MTU of 1,280 bytes, like Tailscale's, and drop IP fragments."""

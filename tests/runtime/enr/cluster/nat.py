@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# WAITS: it uses the kernel's NAT
 # LONG
 # NEEDS: enr:node namespaces nft
 """A node is behind a NAT that forwards its port, as in a container started with `docker run -p`."""

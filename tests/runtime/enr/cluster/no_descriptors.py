@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A connection arrives while a voter has no free file descriptor:
 https://github.com/etcd-io/etcd/issues/1496"""
 import resource

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A voter is restored from 'enr admin backup' while the only other voter with its payments is down."""
 from cluster.common import restore, restore_without_leader
 from lab import scenario

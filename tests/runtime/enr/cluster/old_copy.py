@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Like old_backup.py, with a plain copy of the data directory that is written over the same
 files."""
 from cluster.common import copy, restore_without_leader

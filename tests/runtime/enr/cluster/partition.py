@@ -1,9 +1,9 @@
 # RUN
 # CHECKS: 10
 # LONG
-# WAITS
-# NEEDS: enr:node namespaces
-"""Tests three machines in network namespaces. Each joins with one command; then the leader is
+# SIMULATED
+# NEEDS: enr:node
+"""Tests three machines. Each joins with one command; then the leader is
 partitioned from the others and reconnected."""
 import re
 
@@ -28,14 +28,14 @@ with scenario(on_machines=True) as lab:
 
     old = leader(nodes)
     payer, payee = (node for node in nodes if node is not old)
-    lab.switch.configure(f"ip link set {old.machine.port} down")
+    old.machine.isolate()
     lab.verify("the others have a leader without it",
                until(lambda: payer.state()["nexus"] in (payer.id, payee.id)))
     lab.verify("the others go on paying", until(lambda: payer.pays(payee, 7)))
     # Exit status 3 means that the outcome is unknown.
     lab.verify("the partitioned machine does not confirm a payment",
                old.enr("pay", payer.id, 5).returncode in (1, 3))
-    lab.switch.configure(f"ip link set {old.machine.port} up")
+    old.machine.reconnect()
     until(lambda: not old.is_leader())
     credits = payee.enr("status", "-v").find(r"It has (\d+) credits")
     lab.verify("after the partition heals, all replicas agree",

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A batch names payees in three regions."""
 from cluster.common import found_without_deposits, new_region
 from lab import scenario, until

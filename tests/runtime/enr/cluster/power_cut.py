@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Four nodes lose power. Three come back, but the founder stays off."""
 from cluster.common import start_all
 from lab import pay_each_other, scenario

@@ -1,14 +1,13 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
 # SLOW
-# NEEDS: enr:node namespaces tc
+# NEEDS: enr:node
 """A node's rank depends on what the other nodes measure, not on its own configuration."""
-from lab import pay_each_other, scenario, skip, until
+from lab import pay_each_other, scenario, until
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     # All scores are equal, so the lowest id leads.
     nodes = first, _, last = sorted(lab.network(3), key=lambda node: node.id)
     lab.require("the lowest id leads", until(lambda: first.state()["nexus"] == first.id))
@@ -24,11 +23,9 @@ with scenario(on_machines=True) as lab:
     lab.verify("a node cannot make itself nexus",
                first.state()["nexus"] == first.id and first.state()["term"] == term)
 
-    limit = f"tc qdisc add dev {first.machine.port} root tbf rate 8mbit burst 16k latency 50ms"
-    if not lab.switch.run(*limit.split()).succeeds():
-        skip("the kernel cannot limit the rate of a link")
     for node in nodes:
-        node.machine.fault("skipped", 700)
+        node.machine.faults.bytes_per_s = 1_000_000 * (node is first)
+        node.machine.skip_sleep(700)
     lab.verify("the other voters measure a slow link",
                until(lambda: last.state()["ratings"][first.id]["bandwidth"] < 10000000))
     lab.verify("the slow nexus hands over",

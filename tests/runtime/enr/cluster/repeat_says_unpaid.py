@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 13
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Payments are made, and are repeated after the payer has restarted without a network, and after
 the payee has died. No answer may claim that nothing was paid."""
 import json

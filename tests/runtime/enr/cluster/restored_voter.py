@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A voter is restored while the others run. Then a data directory is moved while a voter is
 lost."""
 from cluster.common import any_logs, copy, restore

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: a simulated machine has only one interface
 # LONG
 # NEEDS: enr:node namespaces nft
 """Every machine has the address of Docker's bridge, and one accepts no incoming connections."""

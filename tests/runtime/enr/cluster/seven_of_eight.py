@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Seven of eight nodes are destroyed, including all voters. The survivor never had a replica."""
 from cluster.common import destroy, follow, plan, would_recover
 from lab import pay_each_other, scenario, until

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 9
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Of two nodes, one is drained, stopped and revoked. Then the other's log is damaged."""
 import re
 

@@ -1,13 +1,12 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
-"""Every fsync takes 600 ms on all three voters, as on busy SD cards. Then the leader dies."""
+# NEEDS: enr:node
+"""An fsync takes about 600 ms on all three voters, as on busy SD cards. Then the leader dies."""
 from lab import leader, scenario, until
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     nodes = first, second, third = lab.network(3)
 
     # The first nexus may hand over to a better one, which is not what this test is about.
@@ -18,7 +17,7 @@ with scenario(on_machines=True) as lab:
 
     term = lab.require("the leader stays", until(stable_term))
     for node in nodes:
-        node.machine.fault("slow", 600)
+        node.machine.faults.sync_us = 600_000
     lab.verify("five payments succeed, without an election",
                all(second.pays(third) for _ in range(5)) and first.state()["term"] == term)
     leader(nodes).kill()

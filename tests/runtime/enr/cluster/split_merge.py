@@ -1,9 +1,9 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # LONG
 # SLOW
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A region of eight nodes splits. The new region survives a power cut, is found by a node that
 joins later, and merges back once it has become too small."""
 from cluster.common import start_all

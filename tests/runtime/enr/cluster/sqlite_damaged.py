@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """After a power cut, ledger.sqlite starts with garbage. It is only a copy, and is never synced."""
 import contextlib
 import sqlite3

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 14
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Every node can read balances and order books. A node that is cut off refuses to, unless it is
 asked for a stale read, whose age it states."""
 from lab import scenario, until

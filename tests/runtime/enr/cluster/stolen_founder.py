@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """The founder's laptop is stolen. The other two voters, which are no admins, revoke it by a
 vote."""
 from lab import pay_each_other, scenario, until

@@ -1,24 +1,20 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # SLOW
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A laptop that is a voter sleeps for 70 s, so that the others declare it dead. Its wall clock is
 right when it wakes up."""
-from cluster.common import any_logs, is_full_voter, pause, resume
+from cluster.common import any_logs, is_full_voter
 from lab import pay_each_other, scenario, until
 
 SLEEP_S = 70
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     nodes = first, second, laptop = lab.network(3)
-    laptop.machine.isolate()
-    pause(laptop)
+    laptop.machine.faults.is_suspended = True
     first.let_run(SLEEP_S)
-    laptop.machine.fault("slept", SLEEP_S)
-    resume(laptop)
-    laptop.machine.reconnect()
+    laptop.machine.faults.is_suspended = False
     lab.verify("the laptop pays and is paid again", pay_each_other(first, laptop))
     lab.verify("it is still a voter", until(lambda: is_full_voter(laptop)) and first.has_voters(3))
     lab.verify("the sleep counts as elapsed time",

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """All machines sleep for a month, which is longer than the escrow period."""
 from cluster.common import any_logs, is_full_voter, pause, resume
 from lab import pay_each_other, scenario, until
@@ -10,9 +10,8 @@ from lab import pay_each_other, scenario, until
 MONTH_S = 30 * 86400
 
 with scenario(on_machines=True) as lab:
-    lab.enable_faults()
     nodes = first, second, third = lab.network(3)
-    for step in pause, lambda node: node.machine.fault("skipped", MONTH_S), resume:
+    for step in pause, lambda node: node.machine.skip_sleep(MONTH_S), resume:
         for node in nodes:
             step(node)
     for number, node in enumerate(nodes, 1):

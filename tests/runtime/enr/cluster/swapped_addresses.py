@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """After a power cut, the machines have each other's addresses:
 https://github.com/hashicorp/nomad/issues/12926"""
 from cluster.common import start_all

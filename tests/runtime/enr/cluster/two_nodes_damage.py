@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """One byte in the log of one of two voters is damaged. The other voter has every entry."""
 from cluster.common import damage
 from lab import pay_each_other, scenario, until

@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """Two containers share one volume. Each has its own network, so their ports do not collide."""
 import os
 

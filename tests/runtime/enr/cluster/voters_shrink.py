@@ -1,9 +1,9 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
 # SLOW
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """One of three nodes is off for long enough to be declared dead. Then a second one stops, and the
 first comes back."""
 from lab import pay_each_other, scenario, until

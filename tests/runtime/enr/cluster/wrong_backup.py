@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:node namespaces
+# NEEDS: enr:node
 """A backup fails on a full disk, and the wrong backup is restored:
 https://github.com/hashicorp/consul/issues/5314, https://github.com/hashicorp/vault/issues/31933"""
 import shutil

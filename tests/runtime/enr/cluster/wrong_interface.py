@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# WAITS: a simulated machine has only one interface
 # LONG
 # NEEDS: enr:node namespaces
 """The first interface of a machine is a bridge that is down and that no other machine can reach."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# SIMULATED
 # SLOW
 # NEEDS: enr:gateway
 """Kills and pauses the nodes of two federated networks at random. $SEED selects the faults."""

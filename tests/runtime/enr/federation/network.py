@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """Partner networks on the loopback interface: terms, tiers, attacks and faults."""

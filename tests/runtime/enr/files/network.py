@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """Files on real nodes: transfers, damaged copies, crashes and repair. large.sh uses 1 GiB. $FILE_MB

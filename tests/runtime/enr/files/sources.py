@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """'enr file' on one node, with each kind of source."""

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 6
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """Checks of the desired state. A stub replaces llama.cpp.
 

@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 1
+# SIMULATED
 # NEEDS: enr:gateway
 """Compares the memory that `enr apply --dry-run` expects, from a header alone, with llama.cpp's own figures."""
 import json

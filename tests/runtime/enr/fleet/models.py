@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 7
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """Names, devices and loading on demand. A stub replaces llama.cpp and Ollama."""
 import concurrent.futures

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 55
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """Situations that operators of other gateways have reported."""
 import json
@@ -564,4 +564,4 @@ def k8_a_stalled_stream_does_not_count_as_a_slow_one(lab):
     assert provider["tokens_per_second"] not in (0, 1), provider
 
 
-main(at_once=2)
+main()

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # LONG
-# WAITS
+# WAITS: Chromium runs in real time
 # NEEDS: enr:chat enr:qr chromium zbarimg namespaces ip script
 """Uses the chat page on a phone's screen, over plain HTTP. If $SCREENSHOTS names a directory, it
 receives a screenshot of each state. If $AXE names axe.min.js, that examines each state."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway openssl
 """The gateway's HTTPS listener, with OpenSSL as its client."""
 import http.client

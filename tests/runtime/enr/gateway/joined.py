@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# WAITS
+# WAITS: tcpdump inspects the real packets
 # LONG
 # NEEDS: enr:gateway namespaces tcpdump
 """Joining is the whole configuration. Three machines have no edited setting: llama.cpp runs on the

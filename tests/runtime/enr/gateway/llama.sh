@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: it runs llama.cpp
 # SLOW
 # DOWNLOADS
 # NEEDS: enr:gateway

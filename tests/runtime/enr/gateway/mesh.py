@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """Joined nodes share their models, and fail over between them."""
 import base64

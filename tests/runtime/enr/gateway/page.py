@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 3
 # LONG
-# WAITS
+# WAITS: Chromium runs in real time
 # NEEDS: enr:gateway chromium
 """Uses the overview, the tabs and the controls of the status page in a browser."""
 import json

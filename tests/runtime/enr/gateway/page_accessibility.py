@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # DOWNLOADS
-# WAITS
+# WAITS: Chromium runs in real time
 # SLOW
 # NEEDS: enr:gateway chromium npm
 """axe-core must find no serious problem in any tab of the status page, or in a dialog."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """Requests between nodes are reserved and settled in the ledger."""

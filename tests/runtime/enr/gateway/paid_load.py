@@ -1,6 +1,8 @@
 # RUN
 # CHECKS: 1
 # LONG
+# SIMULATED
+# BUILD: optimized
 # NEEDS: enr:gateway
 """Tokens, credits and budgets agree after 1,000 concurrent paid streams."""
 import json

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 30
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway promtool
 """Tests the gateway with slow, failing, unresponsive and crashing providers, and hostile
 clients."""
@@ -459,4 +459,4 @@ def a_node_runs_its_gateway(lab):
 
 
 # One check opens 10,000 connections, which may be all that this process can have.
-main(at_once=1)
+main()

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 3
 # LONG
-# WAITS
+# WAITS: Wake-on-LAN needs hardware addresses and broadcasts
 # NEEDS: enr:gateway namespaces
 """A machine that sleeps is woken for a request, and one on its battery serves only its own user."""
 import os

@@ -2,7 +2,7 @@
 # CHECKS: 3
 # SLOW
 # DOWNLOADS
-# WAITS
+# WAITS: it tests the chaos runner for real processes and namespaces
 # NEEDS: enr:node namespaces go ip nft dolc vde_switch wirefilter
 # Porcupine checks a history of six processes in two regions, under the faults of faults.dol.
 . runtime/enr/history/checker.inc

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 4
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """The fleet's models survive frozen and killed processes, and refuse other members."""
 import hashlib

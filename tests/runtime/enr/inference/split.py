@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 7
 # LONG
-# WAITS
+# WAITS: it tests the kernel's isolation of processes
 # NEEDS: enr:gateway enr:linux namespaces ss
 """Four machines serve a model that none of them may hold, and survive the loss of one. This script
 has stubs for the programs of llama.cpp; split_llama.py has the real ones."""

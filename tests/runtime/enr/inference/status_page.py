@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: Chromium runs in real time
 # SLOW
 # NEEDS: enr:gateway chromium
 """Placements, files and jobs on the status page."""

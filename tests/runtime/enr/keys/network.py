@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 13
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """API keys on real nodes: caveats, limits, blocks and faults. gossip.c checks the times."""

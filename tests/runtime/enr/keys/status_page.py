@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: Chromium runs in real time
 # SLOW
 # NEEDS: enr:gateway chromium
 """Keys and partners on the status page."""

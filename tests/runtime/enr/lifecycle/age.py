@@ -2,6 +2,7 @@
 # CHECKS: 7
 # LONG
 # SIMULATED
+# BUILD: optimized
 # NEEDS: enr:gateway
 """Time passes: the trash expires, logs are compacted and archived, and an idle node writes nothing.
 $ROUNDS and $YEARS make it longer; see age_campaign.sh."""

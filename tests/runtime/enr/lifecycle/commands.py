@@ -2,6 +2,7 @@
 # CHECKS: 12
 # LONG
 # SIMULATED
+# BUILD: optimized
 # NEEDS: enr:spirits
 """Each lifecycle command is applied to a network that has one of everything."""
 import json
@@ -268,4 +269,4 @@ def notes_move_to_another_network_as_files(lab):
         expect(status == 403, f"a key that can only write gets {status} for {path}")
 
 
-main(at_once=1)
+main()

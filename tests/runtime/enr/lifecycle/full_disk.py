@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 9
-# WAITS
+# WAITS: it fills a real file system
 # LONG
 # NEEDS: enr:gateway namespaces
 """The disk of an admin is full while keys are blocked and members are revoked."""

@@ -2,6 +2,7 @@
 # CHECKS: 1
 # LONG
 # SIMULATED
+# BUILD: optimized
 # NEEDS: enr:gateway
 """Applies a random sequence of changes, lifecycle commands and faults, and compares every node with
 a model after each step. $SEED and $STEPS choose the sequence."""
@@ -14,7 +15,7 @@ import threading
 import time
 
 from lab import expect, scenario, until
-from lab.kernel import cut_power, set_fault
+from lab.kernel import cut_power, faults, machine
 from lifecycle.estate import (accepts_key, add_file, add_key, await_mesh, does, follow, has_file,
                               file_names, member, notes)
 from memory.notes import add, delete, listed
@@ -121,12 +122,12 @@ class Household:
     # Faults.
 
     def crash_with_full_disks(self):
-        set_fault("is_disk_full", True)
+        faults().is_disk_full = True
         self.any().enr("memory", "add", "elsewhere", "this may fail")
         cut_power(node := self.any())
         node.start()
         time.sleep(10)
-        set_fault("is_disk_full", False)
+        faults().is_disk_full = False
         time.sleep(6)  # a node measures its free space every five seconds
 
     def crash_until_compaction(self):
@@ -162,7 +163,7 @@ class Household:
 
 
 with scenario() as lab:
-    set_fault("disk", lab.directory)
+    machine().disk = lab.directory
     house = Household(lab)
     steps = [house.retire, house.revoke, house.rekey, house.restore, house.recover, house.remove_things,
              house.crash_with_full_disks, house.crash_until_compaction, house.blackout]

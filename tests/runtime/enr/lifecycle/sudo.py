@@ -1,6 +1,8 @@
 # RUN
 # CHECKS: 5
 # LONG
+# WAITS: the kernel must tell several users apart
+# BUILD: optimized
 # NEEDS: enr:gateway namespaces
 """The node runs as a service user, as with the Debian package, and its operator uses sudo."""
 import os

@@ -1,53 +1,19 @@
 # RUN
-# CHECKS: 5
-# WAITS
+# CHECKS: 4
+# SIMULATED
 # LONG
-# NEEDS: enr:gateway nats-server
-"""The memory on several nodes: partitions, NATS, liars, revocations and Spirits."""
+# NEEDS: enr:gateway
+"""The memory on several nodes: partitions, liars, revocations and Spirits."""
 import base64
 import json
-import socket
 
 from gateway.household import household, machine
 from lab import check, enr, expect, main, needs_linux, skip, until
 from memory.notes import (add, addition, append_entries, await_memory, await_texts, body, call,
                           delete, files_with, id_of, listed, search, store_notes, texts)
+from memory.partition import purge, survive_a_partition
 from security.peer import Member
 from spirits.projects import deploy, project, run
-
-
-def purge(node, note):
-    delete(node, note, purge="true")
-
-
-def survive_a_partition(lab, a, b, c):
-    """The sides take turns in running, which to them is the same as a partition."""
-    kept, left, right, both = (add(a, text) for text in ("kept", "secret-left", "secret-right", "secret-both"))
-    expect(until(lambda: len(texts(b)) == len(texts(c)) == 4), "the notes are not replicated")
-    c.kill()
-    expected, chain = {kept: "kept"}, []
-    for turn in range(6):
-        writer = (a, b)[turn % 2]
-        expect(until(lambda: set(chain) <= set(texts(writer))), "a note does not reach the same side")
-        chain.append(add(writer, f"reply {turn}"))
-        expected[chain[-1]] = f"reply {turn}"
-    purge(b, left), purge(a, both)
-    a.kill(), b.kill()
-    c.start()
-    purge(c, right), purge(c, both), purge(c, add(c, "secret-brief"))
-    expected[add(c, "alone")] = "alone"
-    a.start(wait=False), b.start(wait=False)
-
-    def has_converged():
-        seen = texts(c)
-        visible = [bool(seen.get(note)) for note in chain if note in seen]
-        expect(all(note in seen for note in chain[:len(visible)]), f"a reply is visible before its cause: {seen}")
-        return seen == expected
-    expect(until(has_converged), lambda: str(texts(c)))
-    await_texts([a, b], expected)
-    expect(listed(a) == listed(b) == listed(c), "the nodes disagree on an author or a time")
-    expect(not (found := files_with(lab.directory, b"secret-")), f"a deleted text is in {found}")
-    return expected
 
 
 @check
@@ -61,22 +27,6 @@ def both_sides_of_a_partition_converge(lab):
         return a.status()["pulse"]["median"]
     expect(until(lambda: a.status()["pulse"]["reports"] == 2 and median()["reachable"] == 0.5), lambda: str(median()))
     expect(0 <= a.metric("pulse_ratio", '"health"') <= 0.5, "the metric is not the pulse")
-
-
-@check
-def the_result_is_the_same_over_nats(lab):
-    port = lab.port()
-    lab.spawn("nats-server", "-a", "127.0.0.1", "-p", str(port))
-    expect(until(lambda: not socket.create_connection(("127.0.0.1", port)).close()), "NATS does not start")
-    nodes = household(lab, "a", "b", "c", rights=["--admin"])
-    for node in nodes:
-        node.stop()
-        config = node.read("enr.toml").decode()
-        node.write("enr.toml", config.replace("[gossip]\n", f'[gossip]\nbus = "nats://127.0.0.1:{port}"\n'))
-    for node in nodes:
-        node.start()
-    survive_a_partition(lab, *nodes)
-    expect('"Bus"' in json.dumps(nodes[0].status()["reachability"]), lambda: str(nodes[0].status()["reachability"]))
 
 
 @check

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# SIMULATED
 # SLOW
 # NEEDS: enr:gateway
 """An author writes more notes than its quota allows, and all nodes keep the same ones."""

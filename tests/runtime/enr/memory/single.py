@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """The memory of one node: HTTP, MCP, the command, searches, erasure and the work of an idle
 node."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# SIMULATED
 # SLOW
 # NEEDS: enr:gateway
 """A node that needs 45 seconds for each note, which is long enough to be declared dead."""

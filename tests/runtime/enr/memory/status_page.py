@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# WAITS: Chromium runs in real time
 # SLOW
 # NEEDS: enr:gateway chromium
 """Uses the memory and the pulse on the status page."""

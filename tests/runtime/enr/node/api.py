@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 127
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Calls every route of a three-node cluster, and validates each response against openapi.json."""
 import contextlib

@@ -4,7 +4,7 @@
    the leader's first entry is dated a month ahead, isolates a live node, or credits a transfer that
    no region sent; the followers must reject it. The program is linked with
    --wrap=consensus_propose. */
-/* WAITS */
+/* SIMULATED */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 3
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:node sqlite3
 """The write-ahead log and the SQL export stay bounded, however many payments a node writes."""
 import re

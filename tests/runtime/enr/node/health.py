@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """What real nodes measure about themselves and their peers, and what follows from it."""

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 15
 # LONG
-# WAITS
+# WAITS: it runs Prometheus
 # NEEDS: enr:node prometheus promtool
 """Checks the alert rules with promtool, then lets Prometheus scrape three nodes and checks that
 every query of the dashboard returns a result."""

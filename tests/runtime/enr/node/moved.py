@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Both nodes change their addresses while stopped, so each knows only the other's old address. They
 must reconnect once seed_addresses contains a new address."""

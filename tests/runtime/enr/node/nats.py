@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 8
 # LONG
-# WAITS
+# WAITS: it runs nats-server
 # NEEDS: enr:node enr:nats nats-server
 """Three nodes run the same payments twice: over direct connections, and over a NATS server that is
 restarted midway. Both runs must end with the same balances."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 52
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Tests nodes as processes: crashes, corrupt files, joining, invalid configurations, and requests
 that a node must reject."""

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 51
-# WAITS
-# NEEDS: enr:node namespaces sqlite3
+# SIMULATED
+# NEEDS: enr:node sqlite3
 """Runs the commands of docs/enr/how-to/operations.md and recovery.md verbatim, on machines that are
 network namespaces: every line of the code blocks that name no language. Placeholders such as NODE
 are replaced with real values."""

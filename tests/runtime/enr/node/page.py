@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# WAITS: Chromium runs in real time
 # NEEDS: enr:node chromium
 """Renders the last tab of a node's status page. The content must fit wide and narrow windows,
 and a stopped node must appear with a closed gate."""

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 19
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Runs two regions of three nodes each. Payments cross between the regions, and one region keeps
 working while the other is down. Then another node creates a third region."""

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 4
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Payments with an idempotency key are retried until their result is known, while the leader and
 the payer are killed. Each payment must be applied exactly once."""

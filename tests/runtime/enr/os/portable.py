@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 7
 # LONG
-# WAITS
+# WAITS: it tests other system calls than the simulated ones
 # NEEDS: enr:spirits enr:linux namespaces
 """A node with the code for macOS, which cannot isolate anything, in a network with Linux nodes."""
 import json

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# WAITS
+# WAITS: it runs Ansible and sshd
 # SLOW
 # NEEDS: enr:gateway namespaces ansible-playbook ssh dpkg-shlibdeps start-stop-daemon
 """The playbooks take three fresh hosts over ssh to a first answer, distribute a file, and federate

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 9
-# WAITS
+# WAITS: it runs kube-apiserver
 # SLOW
 # NEEDS: enr:gateway openssl etcd
 # OPTIONAL: kube-apiserver kubectl

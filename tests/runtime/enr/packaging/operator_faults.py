@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 2
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway openssl
 """enr admin operator against an API server that misbehaves. kubernetes.sh uses a real one."""

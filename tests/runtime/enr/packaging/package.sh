@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# WAITS: it installs the real package
 # SLOW
 # DOWNLOADS
 # NEEDS: enr:node dpkg-shlibdeps debootstrap

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 1
-# WAITS
+# SIMULATED
 # NEEDS: enr:gateway
 """What scripts need of the command line: enr invite --json, --token-file and enr wait."""
 import hashlib

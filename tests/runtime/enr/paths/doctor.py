@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 12
-# WAITS
+# WAITS: it diagnoses the kernel's firewall, refused connections and DNS
 # LONG
 # NEEDS: enr:node namespaces nft
 """The reachability matrix and enr doctor show what is wrong with the network."""

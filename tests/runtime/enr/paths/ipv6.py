@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# WAITS: IPv6 is not simulated
 # LONG
 # NEEDS: enr:node namespaces
 """Node 1 has only IPv4, node 3 has only IPv6, and node 2 has both."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# WAITS: it uses the kernel's NAT
 # LONG
 # NEEDS: enr:node namespaces nft
 """Nodes 2 and 3 are behind separate NATs that forward no port, and have the same private address.

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# WAITS: it runs WireGuard
 # LONG
 # NEEDS: enr:node namespaces nft wg wireguard-go tcpdump
 """Two nodes are connected by two WireGuard tunnels with an MTU of 1280. The tunnel in use fails

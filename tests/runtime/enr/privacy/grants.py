@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:spirits clang wasm-ld
 """What a node entrusts to Spirits, and what they may cost it. The names s1 to s16 and F9 stand for
@@ -131,4 +131,4 @@ def s15_a_guest_cannot_make_a_node_run_a_spirit(lab):
         expect(until(lambda: member.exchange(admin, service, data)) and not guest.exchange(admin, service, data), f"a guest may use {service}")
 
 
-main(at_once=3)
+main()

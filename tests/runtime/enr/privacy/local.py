@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 11
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:spirits
 """Other users of the machine, web pages, and clients that take too much. The names s1 to s16 stand
@@ -138,4 +138,4 @@ def the_doctor_warns_about_keys_without_tls(lab):
     expect(does(node, "doctor").says("without TLS"), "no warning")
 
 
-main(at_once=4)
+main()

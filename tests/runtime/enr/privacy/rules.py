@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 17
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:gateway
 """Roles and access rules, also against machines that ignore their own checks. The names s1 to s16
@@ -245,4 +245,4 @@ def s12_only_admins_control_another_machines_engine(lab):
         expect(asks_directly(attacker, server, {"model": "m", "keep_alive": zero}, "/api/generate") == 400, "`ollama stop` seems to succeed")
 
 
-main(at_once=4)
+main()

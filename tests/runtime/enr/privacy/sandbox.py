@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# WAITS: it tests the kernel's isolation of processes
 # LONG
 # NEEDS: enr:gateway enr:linux curl /usr/bin/python3
 """What an isolated job can reach, if the node runs as root or as a desktop user (finding s6)."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:spirits
 """Tries every cell of the table in docs/enr/design/threat-model.md on real nodes. A cell starts with

@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 4
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Primaries, change requests, GPUs and budgets with real nodes and real processes."""
 import http.server

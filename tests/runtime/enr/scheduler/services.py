@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 9
 # LONG
-# WAITS
+# WAITS: it runs Unbound in the sandbox
 # NEEDS: enr:node namespaces unbound
 """Runs a real DNS resolver as a service on two machines (network namespaces). When the first
 replica is overloaded, the scheduler starts a second one on the other machine, which keeps serving

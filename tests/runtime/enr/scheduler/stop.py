@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """A node stops even if a service ignores SIGTERM, and its recording replays with the scheduler."""
 import json

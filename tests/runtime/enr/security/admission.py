@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """A member writes statements to its shared log that `enr` would never write."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """A member tries to frame the nexus, and to control where services run."""

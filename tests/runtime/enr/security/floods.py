@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# WAITS
+# SIMULATED
 # BUILD: both
 # LONG
 # NEEDS: enr:node

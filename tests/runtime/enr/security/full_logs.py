@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # SLOW
 # NEEDS: enr:node
 """A thief fills the shared log of a stolen node."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """A member gossips about other nodes and about invented nodes."""

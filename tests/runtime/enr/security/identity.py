@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Admission, revocation and key rotation, through the commands that a user runs."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # BUILD: both
 # LONG
 # NEEDS: enr:node

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 14
-# WAITS
+# WAITS: the kernel must tell several users apart
 # LONG
 # NEEDS: enr:node
 """What other users of the machine can do to a node."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# WAITS: it runs OpenSSL
 # LONG
 # NEEDS: enr:node
 # OPTIONAL

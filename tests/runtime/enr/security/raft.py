@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 5
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Hostile Raft messages, and the revocation of a voter."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Attacks on disaster recovery, backups and idempotency keys."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# WAITS: it tests the kernel's isolation of processes
 # LONG
 # NEEDS: enr:node enr:linux /usr/bin/python3
 """A service must not be able to read the node's key or to act as the node."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 8
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """What a machine without a key of the network can read, replay or impersonate."""

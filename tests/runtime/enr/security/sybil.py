@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """One member invites several nodes of its own, which must not count in any majority."""

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Admins and voters revoke each other after a theft, and the root key settles the dispute."""

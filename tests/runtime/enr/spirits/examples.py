@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# WAITS
+# WAITS: it runs clang and curl, and the worker under its real seccomp filter
 # LONG
 # NEEDS: enr:spirits clang wasm-ld curl z3
 """Runs the commands of the tutorial, and the examples. triggers.py has the examples redact and

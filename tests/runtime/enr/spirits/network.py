@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:spirits wat2wasm pgrep
 """Spirits on real nodes: deployment, payment, schedules and hostile packages."""

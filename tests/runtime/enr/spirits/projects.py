@@ -6,7 +6,8 @@ import re
 import shutil
 import threading
 
-from lab import enr, expect, until
+from lab import commands, expect, until
+from lab.nodes import FIXTURE_ENR
 from spirits.worker import HOST_CALLS
 
 EXAMPLES = pathlib.Path(os.environ["srcdir"], "docs/examples")
@@ -42,7 +43,7 @@ def succeeds(result):
 def build(directory, lock=threading.Lock()):
     """Builds one at a time, so that the nodes of other checks are not starved."""
     with lock:
-        succeeds(enr("spirit", "build", directory, "--output", directory + ".spirit"))
+        succeeds(commands.run(FIXTURE_ENR, "spirit", "build", directory, "--output", directory + ".spirit"))
     return directory + ".spirit"
 
 

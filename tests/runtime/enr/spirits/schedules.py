@@ -2,6 +2,7 @@
 # CHECKS: 3
 # LONG
 # SIMULATED
+# BUILD: optimized
 # NEEDS: enr:spirits wat2wasm
 """A scheduled Spirit on nodes that fail at random steps of its runs."""
 import os
@@ -78,4 +79,4 @@ def a_schedule_resumes_after_all_clocks_were_ahead(lab):
     expect(until(lambda: any(now <= slot < ahead for slot in counted(nodes))), str(counted(nodes)))
 
 
-main(at_once=1)
+main()

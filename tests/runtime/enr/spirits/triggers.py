@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 6
 # LONG
-# WAITS
+# SIMULATED
 # NEEDS: enr:spirits wat2wasm
 """Spirits in the gateway: routes, filters, routing rules and requests to hosts."""
 import concurrent.futures

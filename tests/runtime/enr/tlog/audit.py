@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 11
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Tests the signed logs of real nodes, and the commands enr admin audit and enr admin backup."""

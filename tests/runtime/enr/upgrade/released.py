@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# WAITS
+# SIMULATED
 # NEEDS: enr:node
 """Checks that this build still reads and writes every format in formats/."""
 import difflib
@@ -11,6 +11,7 @@ import re
 import tarfile
 
 from lab import Node, check, enr, expect, main, until
+from lab.kernel import set_clock_error
 from upgrade.common import FORMATS, RULES, SOURCES, list_types
 
 FIRST, NEWEST = 10, int(list_types("newest"))
@@ -90,14 +91,14 @@ def recordings_reach_their_ledgers(lab):
                f"{output}\nThe ledger's rules of format {number} have changed. {ADVICE}")
 
 
-def start_released(lab, number, environment=None):
+def start_released(lab, number):
     expected = json.loads(fixture(number, "expected.json").read_text())
     node = Node(lab)
     os.rename(extract(lab, number) / "node", node.directory)
     config = node.read("enr.toml").decode()
     ports = dict(zip(map(str, expected["ports"]), (node.port, node.http)))
     node.write("enr.toml", re.sub(r"(?<=:)\d+", lambda m: str(ports.get(m[0], m[0])), config))
-    expect(node.start(environment=environment), f"format {number} does not start")
+    expect(node.start(), f"format {number} does not start")
     expect(node.id == expected["id"], "the node has another id")
     expect(until(lambda: node.balances() == expected["balances"]), "the balances differ")
     expect(node.peer(expected["guest"])["name"] == "guest", "the roster differs")
@@ -116,10 +117,10 @@ def data_directories_start(lab):
 
 @check
 def data_directories_start_ten_years_later(lab):
-    lab.enable_faults()
-    lab.path("m.clock").write_text(str(10 * YEAR_S))
+    set_clock_error(10 * YEAR_S)
+    lab.cleanups.append(lambda: set_clock_error(0))
     for number in ALL:
-        start_released(lab, number, {**lab.faults, "MACHINE": str(lab.path("m"))})
+        start_released(lab, number)
 
 
 main()

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
 # NEEDS: enr:node
 """Upgrades real nodes from $ENR to $ENR_NEXT, whose newest format is one higher.

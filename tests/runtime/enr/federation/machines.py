@@ -1,8 +1,8 @@
 # RUN
 # CHECKS: 6
-# WAITS
+# SIMULATED
 # LONG
-# NEEDS: enr:gateway namespaces nft
+# NEEDS: enr:gateway
 """Three networks on separate machines, with default settings. Machine 1 lends a model to the
 network of the machines 2 and 3. Machine 4 is a third network."""
 import json
@@ -46,9 +46,9 @@ with scenario(on_machines=True) as lab:
                and until(lambda: "partner_invitation" in alice.log()))
 
     lab.require("both nodes reach the partner", until(lambda: is_reached_by(2)))
-    member.machine.drop("output", f"ip daddr {lender.address}")
+    lender.faults.side, member.machine.faults.is_mute = 1, True
     is_cut = until(lambda: is_reached_by(1)) and until(lambda: status_of(member, "smol") == 503)
-    member.machine.drop_nothing()
+    member.machine.faults.is_mute = False
     lab.verify("/v1/health shows a cut between one node and the partner",
                is_cut and until(lambda: is_reached_by(2)))
 
