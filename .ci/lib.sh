@@ -12,19 +12,23 @@ installed_packages() {
         sed -n 's/^installed //p' | tr ',' '\n' | awk 'NF { print $1 }'
 }
 
-# install_packages LIST: installs the packages in the file LIST that are missing. If that is
-# impossible, for example without a network, it reports the missing packages and fails. On a system
-# without dpkg it does nothing, and configure reports what is missing.
-install_packages() {
-    local missing
+# missing_packages LIST...: prints the packages in these files that are not installed. On a system
+# without dpkg it prints nothing, and configure reports what is missing.
+missing_packages() {
     command -v dpkg-query >/dev/null || return 0
-    missing=$(grep -v '^#' "$1" | grep -vxFf <(installed_packages) | xargs)
+    { grep -hv '^#' "$@" | grep -vxFf <(installed_packages) || :; } | xargs
+}
+
+# install_packages LIST...: installs the missing packages, with sudo unless the user is root. If that
+# is impossible, for example without a network, it names them and fails.
+install_packages() {
+    local missing apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q)
+    missing=$(missing_packages "$@")
     [ -n "$missing" ] || return 0
     echo "installing: $missing"
-    export DEBIAN_FRONTEND=noninteractive
-    if ! { apt-get update -q && apt-get install -qy --no-install-recommends $missing; }; then
-        echo "could not install: $missing"
-        echo "apt-get needs root and a network. Install these packages and run the script again."
-        return 1
-    fi
+    [ "$(id -u)" = 0 ] || apt=(sudo "${apt[@]}")
+    "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends $missing && return
+    echo "The packages could not be installed. Run this as root, and then start again:"
+    echo "    apt-get update && apt-get install --no-install-recommends $missing"
+    return 1
 }
