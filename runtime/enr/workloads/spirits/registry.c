@@ -138,6 +138,8 @@ static Spirit *add_spirit(Spirits *spirits, const char *owner, dol_String name)
     Spirit *spirit = node_alloc(1, sizeof *spirit), **at = &spirits->list;
     assert(name.len < sizeof spirit->name);
     spirit->spirits = spirits;
+    node_format(spirit->problem, sizeof spirit->problem,
+                "this node has not loaded its package yet");
     memcpy(spirit->owner, owner, NODE_ID);
     memcpy(spirit->name, name.data, name.len);
     while (*at && strcmp((*at)->name, spirit->name) < 0)
