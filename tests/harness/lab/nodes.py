@@ -12,6 +12,7 @@ from . import unix_http
 from .commands import Process, run, stop
 from .conditions import TIMEOUT_S, expect, skip, until
 from .kernel import SIMULATED
+from .keys import provide_keys, shuffled_keys
 from .machines import RealMachine, SimulatedMachine
 
 ENR = os.environ.get("ENR", "enr")
@@ -230,7 +231,8 @@ class Node:
 
     def megabytes(self):
         """Returns the peak resident memory of the process."""
-        text = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
+        # The simulated kernel hides the file under its usual path.
+        text = pathlib.Path(f"//proc/{self.process.pid}/status").read_text()
         return int(re.search(r"VmHWM:\s+(\d+)", text).group(1)) // 1024
 
     def invite(self, *options):
@@ -255,6 +257,7 @@ class Lab:
         self.directory = tempfile.mkdtemp(prefix="enr-lab-")
         self.nodes, self.cleanups, self.ports = [], [], []
         self.on_machines, self.machines, self.switch = on_machines, [], None
+        self.unused_keys = shuffled_keys()
 
     def path(self, name):
         return pathlib.Path(self.directory, name)
@@ -301,6 +304,7 @@ class Lab:
     def found(self, settings="", start=True, options=(), machine=None):
         """Creates a network. `settings` is appended to the founder's enr.toml."""
         node = Node(self, machine)
+        provide_keys(node, self.unused_keys, "node.key", "root.key")
         result = enr("init", *node.options(), *options, machine=node.machine)
         expect(result.returncode == 0, "enr init: " + result.output)
         node.write("enr.toml", settings, "a")
@@ -313,6 +317,7 @@ class Lab:
         """Joins a new node; `rights` are options of `enr invite`. A failed join does not fail the
         check: the node's `joined` is the result of `enr join`."""
         node = Node(self, machine)
+        provide_keys(node, self.unused_keys, "node.key")
         invitation = invitation or inviter.invite(*rights)
         node.joined = enr("join", *invitation, *node.options(), "--no-start", *options,
                           machine=node.machine)

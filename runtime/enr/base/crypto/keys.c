@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -68,7 +69,7 @@ node_KeyCache node_key_cache(const node_PublicKey *key)
 }
 
 static void derive_keys(node_Identity *identity, const uint8_t seed[NODE_SEED],
-                        const node_KeyCache *cache)
+                        const node_KeyCache *caches, size_t count)
 {
     uint8_t derived[NODE_SEED];
     derive(seed, "enr: Ed25519", derived, sizeof derived);
@@ -81,15 +82,16 @@ static void derive_keys(node_Identity *identity, const uint8_t seed[NODE_SEED],
         exit(2);
     }
     derive(seed, "enr: SLH-DSA-SHA2-128s", identity->slhdsa_seed, sizeof identity->slhdsa_seed);
-    if (cache && use_cache(identity, cache))
-        return;
+    for (size_t i = 0; i < count; i++)
+        if (use_cache(identity, &caches[i]))
+            return;
     crypto_slhdsa_public(identity->slhdsa_seed, identity->key.slhdsa);
     node_id_of(&identity->key, identity->id);
 }
 
 void node_identity_begin(node_Identity *identity, const uint8_t seed[NODE_SEED])
 {
-    derive_keys(identity, seed, NULL);
+    derive_keys(identity, seed, NULL, 0);
 }
 
 void node_identity_end(node_Identity *identity)
@@ -123,12 +125,8 @@ bool node_new_key(const char *path, node_Identity *identity)
     return false;
 }
 
-bool node_read_key(const char *path, node_Identity *identity)
-{
-    return node_read_cached_key(path, NULL, identity);
-}
-
-bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Identity *identity)
+static bool read_key(const char *path, const node_KeyCache *caches, size_t count,
+                     node_Identity *identity)
 {
     uint8_t seed[NODE_SEED];
     node_Bytes text;
@@ -145,11 +143,33 @@ bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Ide
     sodium_memzero(text.data, text.len);
     node_bytes_free(&text);
     if (good)
-        derive_keys(identity, seed, cache);
+        derive_keys(identity, seed, caches, count);
     else
         errno = EINVAL;
     sodium_memzero(seed, sizeof seed);
     return good;
+}
+
+bool node_read_cached_key(const char *path, const node_KeyCache *cache, node_Identity *identity)
+{
+    return read_key(path, cache, 1, identity);
+}
+
+/* The file key.cache may have an entry for each key of its directory. */
+bool node_read_key(const char *path, node_Identity *identity)
+{
+    node_KeyCache caches[4];
+    node_Bytes file;
+    char beside[PATH_MAX];
+    const char *slash = strrchr(path, '/');
+    size_t count = 0;
+    snprintf(beside, sizeof beside, "%.*skey.cache", slash ? (int)(slash + 1 - path) : 0, path);
+    if (os_read_file(beside, sizeof caches, &file)) {
+        for (; count < file.len / sizeof *caches; count++)
+            caches[count] = ((const node_KeyCache *)file.data)[count];
+        node_bytes_free(&file);
+    }
+    return read_key(path, caches, count, identity);
 }
 
 /* Computes the digest that is signed: BLAKE2b-512 of the length-prefixed purpose and the data. */

@@ -6,6 +6,7 @@ import signal
 import time
 
 from lab import TIMEOUT_S, Node, enr, expect, until
+from lab.keys import provide_keys
 from lab.models import TEXT
 
 QUESTION = "Say something. " * 40
@@ -74,6 +75,7 @@ class Gateway(Node):
         super().__init__(lab)
         self.api_port, self.keys = port or lab.port(), {}
         self.url = f"http://127.0.0.1:{self.api_port}/v1"
+        provide_keys(self, lab.unused_keys, "node.key", "root.key")
         result = enr("init", *self.options())
         expect(result.returncode == 0, "enr init: " + result.output)
         text = f'\n[gateway]\naddress = "127.0.0.1:{self.api_port}"\ndiscover_ports = []\n'
