@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -85,6 +86,16 @@ REPLACE(int, statx, int directory, const char *path, int flags, unsigned mask, s
     int result = REAL(statx)(directory, path, flags, mask, info);
     if (result == 0)
         info->stx_ctime = (struct statx_timestamp){.tv_sec = KERNEL_EPOCH_S};
+    return result;
+}
+
+REPLACE(int, flock, int fd, int operation)
+{
+    int result;
+    if (!shim_task || operation & LOCK_NB)
+        return REAL(flock)(fd, operation);
+    while ((result = REAL(flock)(fd, operation | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
+        shim_wait(KERNEL_SLEEP, shim_after_ms(10), NULL, NULL);
     return result;
 }
 

@@ -6,6 +6,7 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <sys/un.h>
+#include <fcntl.h>
 #include <ifaddrs.h>
 #include <netdb.h>
 #include <poll.h>
@@ -166,15 +167,40 @@ REPLACE(int, bind, int fd, const struct sockaddr *address, socklen_t len)
     if (!is_internet(address))
         return REAL(bind)(fd, address, len);
     kernel_Endpoint local = endpoint_of(address);
-    if (local.ip != INADDR_ANY && local.ip != source_for(local))
+    if (local.ip != INADDR_ANY && !is_loopback(local.ip) && local.ip != own_ip())
         return shim_fail(EADDRNOTAVAIL);
     return bind_name(fd, local, (kernel_Endpoint){0});
+}
+
+/* The name of an active end includes its peer, so a bound socket is replaced by a new one. Returns
+   the endpoint that it had, or zeros. */
+static kernel_Endpoint unbind(int fd, int type)
+{
+    Address own = own_address(fd);
+    if (!is_name(&own))
+        return (kernel_Endpoint){0};
+    int other = REAL(socket)(AF_UNIX, type, 0);
+    fcntl(other, F_SETFL, fcntl(fd, F_GETFL));
+    dup3(other, fd, fcntl(fd, F_GETFD) & FD_CLOEXEC ? O_CLOEXEC : 0);
+    close(other);
+    return own.name.local;
+}
+
+/* Waits for up to a second while the listener's backlog is full. */
+static int connect_waiting(int fd, const struct sockaddr *address, socklen_t len)
+{
+    int flags = fcntl(fd, F_GETFL), result, waited_ms = 0;
+    fcntl(fd, F_SETFL, flags | O_NONBLOCK);
+    while ((result = REAL(connect)(fd, address, len)) != 0 && errno == EAGAIN && waited_ms++ < 1000)
+        shim_wait(KERNEL_SLEEP, shim_after_ms(1), NULL, NULL);
+    fcntl(fd, F_SETFL, flags);
+    return result;
 }
 
 static int connect_name(int fd, uint32_t machine, kernel_Endpoint endpoint)
 {
     const kernel_Name name = kernel_name(shim_world, machine, endpoint, (kernel_Endpoint){0});
-    return REAL(connect)(fd, (const struct sockaddr *)&name, sizeof name);
+    return connect_waiting(fd, (const struct sockaddr *)&name, sizeof name);
 }
 
 /* A connection to another machine opens at once. If it is refused, it closes later. */
@@ -182,14 +208,17 @@ REPLACE(int, connect, int fd, const struct sockaddr *address, socklen_t len)
 {
     int type = 0;
     if (!is_internet(address))
-        return REAL(connect)(fd, address, len);
+        return shim_task && !(fcntl(fd, F_GETFL) & O_NONBLOCK) ? connect_waiting(fd, address, len)
+                                                               : REAL(connect)(fd, address, len);
     kernel_Endpoint remote = endpoint_of(address);
     getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
-    if (bind_name(fd, (kernel_Endpoint){source_for(remote), 0}, remote) != 0)
+    kernel_Endpoint local = unbind(fd, type);
+    local.ip = local.ip == INADDR_ANY ? source_for(remote) : local.ip;
+    if (bind_name(fd, local, remote) != 0)
         return -1;
     if (type == SOCK_DGRAM)
         return 0;
-    if (remote.ip != source_for(remote))
+    if (!is_loopback(remote.ip) && remote.ip != own_ip())
         return connect_name(fd, KERNEL_ROUTER, (kernel_Endpoint){0});
     return connect_name(fd, shim_task->network, remote) == 0
                ? 0
@@ -231,7 +260,8 @@ static ssize_t send_datagram(int fd, const struct msghdr *message)
         own = own_address(fd);
     datagram->len = len;
     datagram->name = own.name;
-    datagram->name.local.ip = source_for(remote);
+    if (own.name.local.ip == INADDR_ANY)
+        datagram->name.local.ip = source_for(remote);
     datagram->name.remote = remote;
     datagram->is_pending = true;
     return (ssize_t)len;
@@ -298,6 +328,13 @@ REPLACE(ssize_t, __recv_chk, int fd, void *buffer, size_t size, size_t capacity,
     (void)capacity;
     return shim_recv(fd, buffer, size, flags);
 }
+
+/* Callers then copy with read and send. */
+REPLACE(ssize_t, sendfile, void)
+{
+    return shim_fail(EINVAL);
+}
+ALIAS(sendfile64, sendfile);
 
 /* ---- addresses ---- */
 

@@ -325,6 +325,27 @@ REPLACE(int, sigsuspend, const sigset_t *mask)
     return shim_fail(EINTR);
 }
 
+typedef struct Awaited {
+    const sigset_t *signals;
+    int number;
+} Awaited;
+
+static bool takes_signal(void *data)
+{
+    Awaited *awaited = data;
+    return (awaited->number = sigtimedwait(awaited->signals, NULL, &(struct timespec){0, 0})) > 0;
+}
+
+REPLACE(int, sigwait, const sigset_t *signals, int *number)
+{
+    Awaited awaited = {signals, 0};
+    if (!shim_task)
+        return REAL(sigwait)(signals, number);
+    shim_wait(KERNEL_SLEEP, KERNEL_NEVER, takes_signal, &awaited);
+    *number = awaited.number;
+    return 0;
+}
+
 /* The C library's version calls none of the replacements. */
 REPLACE(int, system, const char *command)
 {
