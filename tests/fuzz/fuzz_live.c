@@ -86,7 +86,8 @@ static void found_network(Live *live)
     snprintf(live->directory, sizeof live->directory, "%.39s/host", live->root);
     snprintf(live->config, sizeof live->config, "%.59s/enr.toml", live->directory);
     run_script(live, "enr init -d host -a $1 --http $2 >/dev/null; printf '%s\\n' '[[services]]' "
-                     "'name = \"a\"' 'command = [\"sleep\", \"9999\"]' 'port = 1' >>host/enr.toml");
+                     "'name = \"a\"' 'command = [\"sleep\", \"9999\"]' 'port = 1' "
+                     "'isolate = false' >>host/enr.toml");
     expect(uv_sem_init(&live->started, 0) == 0 &&
                pthread_create(&live->thread, NULL, run_host, live) == 0,
            "a thread");

@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 1
+# LONG
 # BUILD: optimized
 # Checks that all hand-written C is formatted as .clang-format specifies. With --write, which
 # `make format` passes, it formats the files instead.

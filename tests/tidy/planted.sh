@@ -1,5 +1,6 @@
 # RUN
 # CHECKS: 40
+# LONG
 # BUILD: optimized
 # NEEDS: python3 nm ar
 # Every style check must report the violations that planted.txt plants for it.

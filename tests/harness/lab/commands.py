@@ -1,8 +1,10 @@
 """Runs programs, in the foreground or in the background."""
 import collections
+import ctypes
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import tempfile
 
@@ -39,14 +41,24 @@ class Result(subprocess.CompletedProcess):
 
 def run(*command, input="", environment=None, seconds=2 * TIMEOUT_S, cwd=None, user=None):
     """Runs a command to its end. `environment` has additional variables, and `user` is a user id."""
-    # The simulated kernel does not see the reads of stdio, which would block on a pipe.
+    # The simulated kernel does not see stdio, which would block on an empty or a full pipe.
     with tempfile.TemporaryFile("w+") as file:
         file.write(input)
         file.seek(0)
         done = subprocess.run(list(map(str, command)), capture_output=True, text=True, stdin=file,
                               errors="replace", env={**os.environ, **(environment or {})},
-                              timeout=seconds, cwd=cwd, user=user, group=user)
+                              timeout=seconds, cwd=cwd, user=user, group=user, pipesize=1 << 20 if "ENR_SIMULATION" in os.environ else -1)
     return Result(done.args, done.returncode, done.stdout, done.stderr)
+
+
+def run_outside(*command, input="", cwd="."):
+    """Like run(), for a tool that the simulated kernel cannot run. No virtual time passes meanwhile."""
+    with tempfile.NamedTemporaryFile("w") as source, tempfile.NamedTemporaryFile("r") as output:
+        print(input, end="", file=source, flush=True)
+        line = shlex.join(["env", "-u", "LD_PRELOAD", "-C", str(cwd), *map(str, command)])
+        line = f"exec {line} <{shlex.quote(source.name)} >{shlex.quote(output.name)} 2>&1"
+        status = ctypes.CDLL("libc.so.6").system(line.encode())  # not the shim's function
+        return Result(list(map(str, command)), os.waitstatus_to_exitcode(status), output.read(), "")
 
 
 def cc(*arguments):

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 33
-# SIMULATED
+# WAITS: it runs libtool, whose pipelines the simulated kernel cannot schedule
 # NEEDS: enr:node
 """Tests libenr against the leader of a three-node cluster."""
 import os

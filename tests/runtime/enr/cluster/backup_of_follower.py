@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 2
 # SIMULATED
-# LONG
 # NEEDS: enr:node
 """'enr admin backup' on a node without a replica of the ledger. Its key is all that it has to lose."""
 from cluster.common import restore

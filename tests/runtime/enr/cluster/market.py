@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 11
 # SIMULATED
-# LONG
 # NEEDS: enr:node
 """Node 2 bids, and node 3 sells what it may not have. The price stays in escrow until delivery."""
 from lab import scenario, until

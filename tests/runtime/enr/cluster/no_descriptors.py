@@ -21,5 +21,5 @@ with scenario(on_machines=True) as lab:
     resource.prlimit(first.process.pid, resource.RLIMIT_NOFILE, limits)
     machine = lab.machine()
     lab.verify("the node accepts connections again", until(
-        lambda: (invitation := first.enr("invite").find("enr join (.*)"))
+        lambda: (invitation := first.enr("invite", "--token").find("enr join (.*)"))
         and enr("join", *invitation.split(), "--no-start", machine=machine).succeeds()))

@@ -1,6 +1,5 @@
 # RUN
 # CHECKS: 10
-# LONG
 # SIMULATED
 # NEEDS: enr:node
 """Tests three machines. Each joins with one command; then the leader is

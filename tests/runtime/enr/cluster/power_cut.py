@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 1
 # SIMULATED
-# LONG
 # NEEDS: enr:node
 """Four nodes lose power. Three come back, but the founder stays off."""
 from cluster.common import start_all

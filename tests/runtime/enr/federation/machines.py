@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 6
 # SIMULATED
-# LONG
 # NEEDS: enr:gateway
 """Three networks on separate machines, with default settings. Machine 1 lends a model to the
 network of the machines 2 and 3. Machine 4 is a third network."""

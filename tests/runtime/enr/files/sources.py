@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 4
 # SIMULATED
-# LONG
 # NEEDS: enr:gateway
 """'enr file' on one node, with each kind of source."""
 import hashlib
@@ -11,7 +10,7 @@ import pathlib
 import resource
 import shutil
 
-from files.stores import (MB, Origin, corrupt, hash_of, listed, make_file, refused, run, settings,
+from files.stores import (MB, Origin, await_holders, corrupt, hash_of, listed, make_file, refused, run, settings,
                           store_of)
 from lab import check, expect, main, until
 from lab.models import write_model
@@ -33,6 +32,7 @@ def files_come_from_disk_and_from_ollama(lab):
     expect(hash_of(run(node, "get", "a.gguf", "-o", path + ".copy")) == digest, "wrong output file")
     run(node, "add", path)
     expect(node.log().count("file.added") == 1, "adding the same file again has changed something")
+    await_holders(node, "a.gguf", 1)
     row = run(node, "list").splitlines()[1].split()
     expect(row[:6] == ["a.gguf", digest[:12], "1.0", "MiB", "1/3", "yes"], row)
 

@@ -1,6 +1,5 @@
 # RUN
 # CHECKS: 7
-# LONG
 # SIMULATED
 # NEEDS: enr:gateway
 """Names, devices and loading on demand. A stub replaces llama.cpp and Ollama."""

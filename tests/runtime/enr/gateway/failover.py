@@ -1,6 +1,7 @@
 # RUN
 # CHECKS: 9
 # SIMULATED
+# LONG
 # NEEDS: enr:gateway
 """A model server dies at every event of a stream, in each API."""
 import contextlib

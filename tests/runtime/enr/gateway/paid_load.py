@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 1
 # LONG
-# SIMULATED
+# WAITS: it has more threads than the simulated kernel
 # BUILD: optimized
 # NEEDS: enr:gateway
 """Tokens, credits and budgets agree after 1,000 concurrent paid streams."""

@@ -4,17 +4,18 @@
 # NEEDS: enr:gateway promtool
 """Tests the gateway with slow, failing, unresponsive and crashing providers, and hostile
 clients."""
+import contextlib
 import json
 import os
 import pathlib
 import re
 import socket
-import subprocess
 import threading
 import time
 
 from gateway.client import PRICE, Gateway, chat, provider, together
 from lab import check, enr, main, until
+from lab.commands import run_outside
 from lab.models import (DONE, TOKENS, Stub, dies_after, dies_at_once, endless, fine, silent, slow,
                         wrong)
 
@@ -306,7 +307,8 @@ def hostile_clients_do_not_affect_others(lab):
     stalled.sendall(
         b"POST /v1/chat/completions HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n{")
     huge = socket.create_connection(("127.0.0.1", gateway.api_port))
-    huge.sendall(b"GET /v1/models HTTP/1.1\r\nHost: x\r\nX-Big: " + b"x" * 100000)
+    with contextlib.suppress(ConnectionError):  # the refusal may come first
+        huge.sendall(b"GET /v1/models HTTP/1.1\r\nHost: x\r\nX-Big: " + b"x" * 100000)
     assert huge.recv(100).split()[1] in (b"431", b"400")
     junk = socket.create_connection(("127.0.0.1", gateway.api_port))
     junk.sendall(os.urandom(2000).replace(b"\n", b"") + b"\r\n\r\n")
@@ -372,8 +374,7 @@ def counters_are_monotonic(lab):
     gateway = start(lab, Stub(toml=PRICE))
     def counters():
         text = gateway.get("/metrics").decode()
-        lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
-                              capture_output=True, check=False)
+        lint = run_outside("promtool", "check", "metrics", input=text)
         assert lint.returncode == 0, lint.stdout + lint.stderr
         pairs = (line.rsplit(" ", 1) for line in text.splitlines() if line[0] != "#")
         return {name: float(value) for name, value in pairs if "_total" in name}

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# SIMULATED
+# WAITS: it tests the kernel's isolation and limits of jobs
 # LONG
 # NEEDS: enr:node
 """Jobs on real nodes. tests/specs/jobs/protocol.dol has lost messages and hostile members."""

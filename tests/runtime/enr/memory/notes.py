@@ -107,9 +107,7 @@ def body(kind, value, after=None):
 
 def append_entries(node, bodies, ahead_ms=0):
     """The node must be stopped."""
-    # The simulator cannot run libtool's wrapper script.
-    directory = "memory/.libs" if os.environ.get("LD_PRELOAD") and (BUILD / "memory/.libs").exists() else "memory"
-    result = run(BUILD / directory / "append_entries", node.directory, ahead_ms,
+    result = run(BUILD / "memory/append_entries", node.directory, ahead_ms,
                  input="".join(json.dumps(one) + "\n" for one in bodies))
     expect(result.succeeds(), result.output)
 

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 3
-# SIMULATED
+# WAITS: the nodes measure real memory and CPU time
 # LONG
 # NEEDS: enr:node
 """What real nodes measure about themselves and their peers, and what follows from it."""

@@ -1,6 +1,7 @@
 # RUN
 # CHECKS: 52
 # SIMULATED
+# LONG
 # NEEDS: enr:node
 """Tests nodes as processes: crashes, corrupt files, joining, invalid configurations, and requests
 that a node must reject."""

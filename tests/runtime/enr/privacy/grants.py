@@ -128,7 +128,8 @@ def s15_a_guest_cannot_make_a_node_run_a_spirit(lab):
     package = json.dumps({"hash": next(admin.path("blobs").iterdir()).name}).encode()
     frame = bytes(76)  # is refused in words
     for service, data in ("spirit-package", package), ("spirit", frame):
-        expect(until(lambda: member.exchange(admin, service, data)) and not guest.exchange(admin, service, data), f"a guest may use {service}")
+        expect(until(lambda: member.exchange(admin, service, data)), f"a member cannot use {service}")
+        expect(not guest.exchange(admin, service, data), f"a guest may use {service}")
 
 
 main()

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 11
-# SIMULATED
+# WAITS: the kernel must tell several users apart
 # LONG
 # NEEDS: enr:spirits
 """Other users of the machine, web pages, and clients that take too much. The names s1 to s16 stand

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# SIMULATED
+# WAITS: the kernel must tell several users apart
 # LONG
 # NEEDS: enr:spirits
 """Tries every cell of the table in docs/enr/design/threat-model.md on real nodes. A cell starts with

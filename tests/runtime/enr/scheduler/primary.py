@@ -1,7 +1,7 @@
 # RUN
 # CHECKS: 4
 # LONG
-# SIMULATED
+# WAITS: the nodes run nvidia-smi and measure real memory
 # NEEDS: enr:node
 """Primaries, change requests, GPUs and budgets with real nodes and real processes."""
 import http.server

@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 4
-# SIMULATED
+# WAITS: it measures a node's CPU time and descriptors under a flood
 # BUILD: both
 # LONG
 # NEEDS: enr:node

@@ -1,7 +1,6 @@
 # RUN
 # CHECKS: 5
 # SIMULATED
-# LONG
 # NEEDS: enr:node
 """A member gossips about other nodes and about invented nodes."""
 import json

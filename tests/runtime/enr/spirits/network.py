@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 7
-# SIMULATED
+# WAITS: Spirits compute until they are stopped, which takes no virtual time
 # LONG
 # NEEDS: enr:spirits wat2wasm pgrep
 """Spirits on real nodes: deployment, payment, schedules and hostile packages."""

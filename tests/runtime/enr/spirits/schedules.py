@@ -1,6 +1,5 @@
 # RUN
 # CHECKS: 3
-# LONG
 # SIMULATED
 # BUILD: optimized
 # NEEDS: enr:spirits wat2wasm

@@ -12,6 +12,7 @@ import shutil
 import socket
 import struct
 import subprocess
+import time
 
 from lab import BUILD, check, enr, expect, main, until
 from security.peer import Member
@@ -119,6 +120,7 @@ def a_flood_of_refusals_takes_few_entries(lab):
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
         for _ in range(100):
             sender.sendto(b"x" * 100, ("127.0.0.1", a.port))
+            time.sleep(0.001)  # a simulated socket queues only ten datagrams
 
     def refused():
         return sum(one["count"] for e in entries(a, "--kind", "refusals")

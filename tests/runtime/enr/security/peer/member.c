@@ -104,6 +104,7 @@ static bool send_message(peer_State *state, const peer_Request *request, node_By
 typedef struct Exchange {
     const node_Peer *peer;
     node_Bytes output, input;
+    bool stays_open;
 } Exchange;
 
 static void on_exchange(void *user, node_ByteStream *stream)
@@ -113,7 +114,7 @@ static void on_exchange(void *user, node_ByteStream *stream)
     uint8_t chunk[4096];
     if (output->len)
         node_bytes_consume(output, node_bytestream_write(stream, output->data, output->len));
-    if (!output->len)
+    if (!output->len && !exchange->stays_open)
         node_bytestream_shutdown(stream);
     for (size_t len; (len = node_bytestream_read(stream, chunk, sizeof chunk));)
         node_bytes_append(&exchange->input, chunk, len);
@@ -137,6 +138,7 @@ static bool exchange_bytes(peer_State *state, const peer_Request *request, node_
         return false;
     Exchange *exchange = node_alloc(1, sizeof *exchange);
     exchange->peer = to;
+    exchange->stays_open = !strcmp(request->second, "spirit"); /* an end would cancel the run */
     node_bytes_append(&exchange->output, request->body.data, request->body.len);
     node_bytestream_open(state->node->bytestreams, to, request->second, on_exchange, exchange);
     return true;
