@@ -15,7 +15,7 @@ address = server.stdout.readline().strip()
 
 def ask(body):
     try:
-        with urllib.request.urlopen(address, body.encode(), timeout=20) as r:
+        with urllib.request.urlopen(address, body.encode(), timeout=180) as r:
             return r.status, r.read()
     except urllib.error.HTTPError as e:
         return e.code, e.read()

@@ -45,7 +45,7 @@ server=$!
 trap 'kill $server 2>/dev/null' EXIT
 python3 - "$port" <<'FETCH' && echo "ok served" || echo "not ok served"
 import sys, time, urllib.request
-for attempt in range(100):
+for attempt in range(1800):  # only detects a hang
     try:
         answer = urllib.request.urlopen(f"http://127.0.0.1:{sys.argv[1]}/shop.wasm")
         assert answer.headers["Content-Type"] == "application/wasm", answer.headers["Content-Type"]

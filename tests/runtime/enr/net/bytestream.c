@@ -1,4 +1,5 @@
 /* Tests the flow control of byte streams, and how they end. */
+/* SIMULATED */
 #include "test.h"
 
 #include <signal.h>

@@ -1,4 +1,5 @@
 /* Tests that a link delivers each message once and in order while its connections change. */
+/* SIMULATED */
 #include "test.h"
 
 #include "enr/platform/net/link_internal.h"

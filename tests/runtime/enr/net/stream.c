@@ -1,4 +1,5 @@
 /* Tests who can complete a handshake, and the limits for strangers. */
+/* SIMULATED */
 #include "test.h"
 
 #include <signal.h>
