@@ -87,8 +87,9 @@ typedef struct Transfer {
     const uid_t *user_of_server;
     bool is_discovered, has_refused_user;
     Gateway *gateway;
-    unsigned sends; /* how often the request has been sent */
-    Head head;      /* set before the first callback, unless the transfer fails */
+    unsigned sends;   /* how often the request has been sent */
+    bool is_repeated; /* on a new connection, after a reused one was closed */
+    Head head;        /* set before the first callback, unless the transfer fails */
     void *user;
     /* Receives part of the response body, and must not stop the transfer. Returning false pauses
        the transfer; the same data is delivered again after transfer_resume. */

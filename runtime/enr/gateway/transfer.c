@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-enum { CONNECT_TIMEOUT_MS = 3000, MAX_SENDS = 2 };
+enum { CONNECT_TIMEOUT_MS = 3000 };
 
 /* A socket that libcurl has asked the loop to watch. */
 typedef struct Socket {
@@ -72,6 +72,23 @@ static const char *error_of(const Transfer *transfer, CURLcode code)
                                              : curl_easy_strerror(code);
 }
 
+/* If the server has closed a reused connection instead of responding, sends the request once more.
+   The other idle connections may be closing too, so it takes a new one. */
+static bool repeat(Transfer *transfer, CURLcode code)
+{
+    CURLM *multi = transfer->gateway->multi;
+    long connections = 0;
+    curl_easy_getinfo(transfer->easy, CURLINFO_NUM_CONNECTS, &connections);
+    bool was_closed =
+        code == CURLE_ABORTED_BY_CALLBACK || (code == CURLE_SEND_ERROR && !connections);
+    if (!was_closed || transfer->is_repeated || transfer->has_refused_user || transfer->head.status)
+        return false;
+    transfer->is_repeated = true;
+    curl_multi_remove_handle(multi, transfer->easy);
+    curl_easy_setopt(transfer->easy, CURLOPT_FRESH_CONNECT, 1L);
+    return curl_multi_add_handle(multi, transfer->easy) == CURLM_OK;
+}
+
 static void end_transfers(Gateway *gateway)
 {
     int left;
@@ -82,6 +99,8 @@ static void end_transfers(Gateway *gateway)
         if (message->msg != CURLMSG_DONE)
             continue;
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, (char **)&transfer);
+        if (repeat(transfer, code))
+            continue;
         if (code == CURLE_OK)
             read_head(transfer);
         transfer->on_end(transfer->user, code == CURLE_OK ? NULL : error_of(transfer, code));
@@ -195,8 +214,12 @@ static int check_connection(void *user, char *remote_ip, char *local_ip, int rem
     if (transfer->has_refused_user)
         return CURL_PREREQFUNC_ABORT;
     /* If a reused connection closes without a response, libcurl sends the request again on each of
-       its other connections. A request that crashes a worker would crash them all. */
-    return ++transfer->sends <= MAX_SENDS ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT;
+       its other connections. A request that crashes a worker would crash them all, so `repeat`
+       takes over. */
+    if (transfer->sends > (unsigned)transfer->is_repeated)
+        return CURL_PREREQFUNC_ABORT;
+    transfer->sends++;
+    return CURL_PREREQFUNC_OK;
 }
 
 /* ---- interface ---- */

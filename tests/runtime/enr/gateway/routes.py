@@ -159,9 +159,9 @@ def a_request_survives_a_connection_that_the_server_is_closing(lab):
         call.connection.recv(1, socket.MSG_PEEK)
         call.close_connection = True
         os.close(call.connection.detach())
-    for kind, clients in ("Ollama", 1), ("LlamaCpp", 4):
+    for kind in "Ollama", "LlamaCpp":
         gateway = Gateway(lab, Stub(answer_and_close, f'kind = "{kind}"\nmax_concurrency = 4'))
-        for count in clients, 1, clients, 1:
+        for count in 1, 1, 4, 1, 4:
             statuses = together(count, lambda _: gateway.ask({"model": "m", "stream": True}).status)
             expect(statuses == [200] * count, f"{kind}: {statuses}")
 
