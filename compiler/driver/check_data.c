@@ -19,6 +19,11 @@ static DataFormat format_of(Driver *d, const char *path)
     return f;
 }
 
+static bool is_data_file(const char *path)
+{
+    return data_format_of_file(path) != DATA_FORMATS && strcmp(fs_name(path), PROJECT_FILE) != 0;
+}
+
 /* Adds the files that an argument of --data stands for: the matches of a glob pattern, the data
    files below a directory, or else the argument itself. */
 static void add_matches(Driver *d, Strings *files, const char *argument)
@@ -34,7 +39,10 @@ static void add_matches(Driver *d, Strings *files, const char *argument)
     int err = is_tree ? fs_find(d->arena, argument, "", &paths, &count)
                       : fs_glob(d->arena, pattern, &paths, &count);
     for (uint32_t i = 0; i < count; i++) {
-        if (is_tree && data_format_of_file(paths[i]) == DATA_FORMATS)
+        /* Any other directory among the matches is an error, so that its files are not overlooked.
+         */
+        if (is_tree ? !is_data_file(paths[i])
+                    : fs_is_dir(paths[i]) && data_format_of_file(paths[i]) != DATA_FORMATS)
             continue;
         vec_push(d->arena, files, paths[i]);
         vec_push(d->arena, &d->options.matches, ((PathMatch){pattern, paths[i]}));

@@ -73,7 +73,7 @@ bool confine_match(Session *s, const char *pattern, const char *path)
         bool ascends = strncmp(at, "../", 3) == 0;
         dir = arena_strndup(s->arena, pattern, (size_t)(end + 1 - pattern));
         root = root && !ascends ? root : root_around(s, dir);
-        is_local = is_local && !ascends;
+        is_local = (is_local && !ascends) || confine_relative(s->arena, ".", dir);
     }
     return confine_file(s, root ? root : is_local ? "." : dir, path, (Span){0, 0});
 }

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 14
+# CHECKS: 15
 # NEEDS: bash
 # --data reads the files that Bash finds for the same pattern.
 cd "$scratch" || exit 2
@@ -11,7 +11,7 @@ done
 
 agrees() { # argument of --data, pattern for Bash
     dolc check m.dol --as m.G --max-errors 1000 --data "$1" 2>&1 |
-        sed -n 's/:1:1: error.*//p' | sort >found
+        sed -n '/cannot read/p; s/:1:1: error.*//p' | sort >found
     bash -O globstar -c "printf '%s\n' $2" | grep '\.json$' | sort -u >wanted
     [ -s wanted ] && diff wanted found && echo "ok $1" || echo "not ok $1"
 }
@@ -19,10 +19,12 @@ for pattern in 't/*.json' 't/*/?.json' 't/**/*.json' '**/bb.json' 't/**/a/**/a.j
     't/[!a]/*.json' 't/**/.*.json' 't/.hidden/**/*.json'; do
     agrees "$pattern" "$pattern"
 done
-touch t/README
+touch t/README t/dol.toml
 agrees t 't/**'
 ln -s .. t/a/cycle
 agrees t/ 't/**'
+mkdir t/b/d.json
+agrees 't/b/*.json' 't/b/[!d]*.json'
 
 refused() { # argument of --data, message
     dolc check m.dol --as m.G --data "$1" 2>err

@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 50
+# CHECKS: 51
 # LONG
 # An untrusted project must not make any command read or write a file outside of it.
 set -u
@@ -174,6 +174,8 @@ ln -s ../p-other linked
 for data in 'data/*.json' '**/a.json' data 'linked/*.json' 'l*/a.json' "$PWD/linked/*.json"; do
     refused "--data ${data#"$scratch"}" "a.json' is outside the project" check . --data "$data" --as m.G
 done
+refused "a pattern that returns to the working directory" "a.json' is outside the project" \
+    check src/m.dol --data '../p/linked/*.json' --as m.G
 mv data/a.json 'data/*.json'
 refused "a link that is named like the pattern" "$(outside 'data/*.json')" \
     check src/m.dol --data 'data/*.json' --as m.G
