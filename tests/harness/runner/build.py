@@ -70,6 +70,8 @@ class Build:
                       DOLC_LIBDOL=f"-I{ROOT.parent}/runtime {self.directory}/.libs/libdol.a -lm")
         if self.is_sanitized:
             result["DOLC_TEST_SANITIZED"] = "yes"
+            # With the default of 256 MB, page faults take a fifth of the time of a short process.
+            result["ASAN_OPTIONS"] = "quarantine_size_mb=32:" + result.get("ASAN_OPTIONS", "")
         if self.variables.get("PORTABLE_OS_TRUE") == "":
             result["DOLC_TEST_PORTABLE"] = "yes"
         # Programs that link the build's libraries need the same instrumentation.
