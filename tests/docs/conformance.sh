@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 9
-# NEEDS: python3
+# NEEDS: python3 pytest-3
 # docs/dol/how-to/conformance.md: the commands print what the page shows.
 cd "$scratch" || exit 2
 # Debian's pytest belongs to Debian's Python, which need not be the first on the PATH.

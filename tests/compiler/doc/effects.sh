@@ -1,6 +1,6 @@
 # RUN
 # CHECKS: 10
-# NEEDS: python3
+# NEEDS: python3 dot
 # Functions that may trap must be documented as such.
 set -u
 . "$srcdir/tests/harness/enr.inc"

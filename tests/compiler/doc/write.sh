@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 27
+# CHECKS: 28
 # Tests how dolc doc writes its files. The output must be the same every time, only changed files
 # may be written, and each file must be complete or untouched. If writing fails, there must be an
 # error.
@@ -57,11 +57,8 @@ fails 'denied warnings' 1 'W1140' sh -c 'printf "module w\n\nexegesis { [Nobody]
 verdict 'a warning that is off' sh -c '[ -z "$(dolc doc w.dol --check -Wno-doc-link 2>&1)" ]'
 rm -f small/bad.dol
 verdict 'check writes nothing' sh -c 'dolc doc small --check && [ ! -e d ] && [ ! -e index.html ]'
-if [ "$(id -u)" -ne 0 ]; then
-    mkdir -p locked && chmod 555 locked
-    fails 'a folder that cannot be written' 2 'cannot write' dolc doc small -o locked
-    chmod 755 locked
-fi
+mkdir -p locked && chmod 555 locked
+fails 'a folder that cannot be written' 2 'cannot write' unprivileged dolc doc small -o locked
 # A limit on the size of files simulates a full disk.
 mkdir -p full
 (trap '' XFSZ; ulimit -f 60; dolc doc "$srcdir/specs/enr" -o full) >out 2>&1

@@ -53,4 +53,4 @@ check; expect "no warnings to deny" 0 ''
 printf 'module main @ 1.0.0\n\n// dolc:allow(unused-allow) of no use\npub fun four() -> UInt64 {\n    4\n}\n' >src/main.dol
 check; expect "a warning denied by the project" 1 'src/main.dol:3:1: error.W1001'
 check -W no-unused-allow; expect "the command line overrules" 0 ''
-cd / && check; expect "no project anywhere" 2 'E0006'
+cd "$scratch" && check; expect "no project anywhere" 2 'E0006'

@@ -56,6 +56,7 @@ dolc test --emit cmocka -o callee callee.dol && build callee ${CC:-cc} && callee
 
 dolc test --emit libfuzzer -o fuzz "$srcdir/tests/compiler/testing/generated.dol" || echo "not ok --emit libfuzzer"
 libs=
+[ -z "${DOLC_TEST_BASIC:-}" ] || { skipping "left to .ci/run"; exit 77; }
 build fuzz clang -fsanitize=fuzzer 2>/dev/null || { echo "no libFuzzer"; exit 77; }
 fuzz/program -seed=1 -runs=1000000 >out 2>&1
 grep -q '^{"trap":{"kind":' out && echo "ok libFuzzer finds a fault" ||

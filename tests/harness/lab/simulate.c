@@ -59,6 +59,6 @@ int main(int argc, char **argv)
         fprintf(stderr, "simulate: %s\n", run.error);
         return 2;
     }
-    printf("# schedule %016" PRIx64 "\n", run.hash);
+    fprintf(stderr, "# schedule %016" PRIx64 "\n", run.hash);
     return WIFEXITED(run.status) ? WEXITSTATUS(run.status) : 2;
 }

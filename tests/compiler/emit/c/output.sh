@@ -1,5 +1,5 @@
 # RUN
-# CHECKS: 10
+# CHECKS: 11
 # If the output cannot be written, the exit code must be 2, one message must name the file and the
 # reason, and the old files must still be complete.
 set -u
@@ -78,10 +78,10 @@ if mounted size=16k true; then
     mounted size=1m,ro '"$dolc" compile "$spec" --target c -o "$scratch/disk" 2>"$scratch/err"
         echo $? >"$scratch/code"'
     expect "a read-only disk" "^dolc: cannot write '.*': Read-only file system"
+else
+    skipping "user namespaces are not allowed"
 fi
-if [ "$(id -u)" != 0 ]; then
-    mkdir "$scratch/locked" && chmod a-w "$scratch/locked"
-    try "$scratch/locked"
-    expect "a read-only folder" "^dolc: cannot write '.*': Permission denied"
-fi
-exit 0
+mkdir "$scratch/locked" && chmod a-w "$scratch/locked"
+unprivileged "$dolc" compile "$spec" --target c -o "$scratch/locked" 2>"$scratch/err"
+echo $? >"$scratch/code"
+expect "a read-only folder" "^dolc: cannot write '.*': Permission denied"
