@@ -69,6 +69,13 @@ def set_clock_error(seconds, number=HOME):
     faults(number).clock_error_us = seconds * 10**6
 
 
+def skip_sleep(seconds, number=HOME):
+    """Advances a machine's clocks as a suspend would, while no time passes for the others."""
+    machine(number).booted_at -= seconds * 10**6
+    machine(number).suspended_us += seconds * 10**6
+    faults(number).clock_error_us += seconds * 10**6
+
+
 def cut_power(*nodes):
     """Kills nodes of the home machine at once, and tears what they have not synced. Their
     directories must be below machine().disk."""

@@ -21,4 +21,6 @@ def provide_keys(node, unused, *names):
     for name in names:
         text, cache = unused.pop()
         node.write(name, text)
+        with open(node.path(name)) as file:
+            os.fsync(file.fileno())  # a test may cut the power
         node.write("key.cache", cache, "ab")

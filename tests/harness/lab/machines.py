@@ -99,10 +99,7 @@ class SimulatedMachine(Machine):
         kernel.set_clock_error(seconds, self.number)
 
     def skip_sleep(self, seconds):
-        """Advances the clocks as a suspend would, while no time passes for the other machines."""
-        self.state.booted_at -= seconds * 10**6
-        self.state.suspended_us += seconds * 10**6
-        self.faults.clock_error_us += seconds * 10**6
+        kernel.skip_sleep(seconds, self.number)
 
     def take_blocking_syncs(self):
         """Returns how often an event loop has waited for the disk since the previous call."""

@@ -141,11 +141,13 @@ class Executor:
                                       test.timeout_s, cwd=directory, env=environment,
                                       stdout=out, stderr=err)
 
-    def simulate(self, test, command, *place):
+    def simulate(self, test, command, directory, private, environment):
         """A simulation stays on the core on which it starts, so each one gets its own."""
+        environment["DOLC_TEST_PORT"] = str(PORT_BLOCKS[0])  # its ports are private, and must not vary
         core = self.idle_cores.get()
         try:
-            return self.spawn(test, ["taskset", "-c", str(core), *self.build.simulator(), *command], *place)
+            return self.spawn(test, ["taskset", "-c", str(core), *self.build.simulator(), *command],
+                              directory, private, environment)
         finally:
             self.idle_cores.put(core)
 

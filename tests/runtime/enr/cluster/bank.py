@@ -3,7 +3,7 @@
 # SIMULATED
 # LONG
 # NEEDS: enr:node
-"""The bank test with real processes: five nodes in two regions pay each other while nodes are
+"""The bank test with whole nodes: five nodes in two regions pay each other while nodes are
 killed, paused and partitioned.
 
 Each node's client pays with idempotency keys, and repeats old payments at random. Every unknown

@@ -3,7 +3,7 @@
 # SIMULATED
 # LONG
 # NEEDS: enr:gateway
-"""Files on real nodes: transfers, damaged copies, crashes and repair. large.sh uses 1 GiB. $FILE_MB
+"""Files on whole nodes: transfers, damaged copies, crashes and repair. large.sh uses 1 GiB. $FILE_MB
 is the size of the file in the first check."""
 import os
 import resource

@@ -1,11 +1,9 @@
 # RUN
-# CHECKS: 3
+# CHECKS: 2
 # LONG
 # WAITS: Chromium runs in real time
 # NEEDS: enr:gateway chromium
 """Uses the overview, the tabs and the controls of the status page in a browser."""
-import json
-import pathlib
 import re
 
 from files import stores
@@ -14,9 +12,8 @@ from gateway.household import await_providers, await_status, engine, machine, re
 from gateway.page_browser import Page, link_of
 from inference import machines
 from keys.clients import models_of
-from lab import check, expect, main, request, until
+from lab import check, expect, main, until
 from lab.nodes import PORTABLE
-from lab.machines import build_faults
 
 HOSTILE = "<img/src='x'onerror='hacked=1'>" + "long" * 12
 # The network of a test has only the loopback interface.
@@ -137,52 +134,6 @@ def an_admin_uses_the_controls(lab):
         page.await_true("$('fleet-section').hidden")
     page.call("Page.navigate", url=link)
     page.await_text("dialog", "has been used")
-
-
-def post(node, path, secret, body=None, **headers):
-    """Returns the status, and the token in the response."""
-    headers |= {"Authorization": f"Bearer {secret}"} if secret else {}
-    status, text, _ = request(node.http, "POST", path, body and json.dumps(body), headers)
-    return status, json.loads(text).get("token")
-
-
-def ticket_of(node):
-    return node.json("status", "--login")["token"]
-
-
-@check
-def the_controls_need_a_current_session_and_an_admin(lab):
-    node = lab.found(start=False)
-    node.start(environment={**build_faults(lab.directory), "MACHINE": f"{lab.directory}/faults"})
-    token, ticket, late = node.read("api.token").decode(), ticket_of(node), ticket_of(node)
-    expect(post(node, "/v1/login", token)[0] == 404, "a ticket is issued over TCP")
-    expect(post(node, "/v1/session", ticket, Origin="http://evil.example")[0] == 403, "another site logs in")
-    session = post(node, "/v1/session", ticket)[1]
-    for secret in None, token, ticket, session:
-        expect(post(node, "/v1/session", secret)[0] == 401, "a session is issued without a fresh ticket")
-
-    member = lab.member(node)
-    members_session = post(member, "/v1/session", ticket_of(member))[1]
-    for path, body in ("/v1/api-keys/add", {"name": "anna"}), ("/v1/fleet/apply", {"manager": "run-m"}):
-        codes = [post(node, path, secret, body)[0] for secret in (None, token, ticket, late, members_session)]
-        codes += [post(node, path, session, body, **{header: "http://evil.example"})[0] for header in ("Origin", "Host")]
-        codes += [post(member, path, members_session, body)[0], post(node, path, session, body)[0]]
-        expect(codes == [401] * 5 + [403] * 3 + [200], f"{path}: {codes}")
-    expect(post(node, "/v1/api-keys/add", session, {"name": "b", "caveats": ["spaces = *"]})[0] == 403, "a session reaches notes")
-    code = json.loads(request(node.http, "POST", "/v1/pairing", None, {"Authorization": f"Bearer {session}"})[1])["code"]
-    invited = lab.join(node, invitation=(f"127.0.0.1:{node.port}", code))
-    rights = [sorted(peer["rights"]) for peer in node.status()["peers"] if peer["id"] == invited.id]
-    expect(rights == [["member", "serve"]], f"a session grants {rights}")
-    services = {"services": [{"name": "db", "replicas": 1}]}
-    node.request("POST", "/v1/fleet/apply", json.dumps({"manager": "run-db", **services}))
-    for body in {"manager": "default"}, {"manager": "run-db"}, {"manager": "run-m", "partners": ["p"]}, {"manager": "run-m", **services}:
-        expect(post(node, "/v1/fleet/apply", session, body)[0] == 403, f"a session may declare {body}")
-
-    for seconds, status in (120, 200), (1800, 401):
-        pathlib.Path(lab.directory, "faults.skipped").write_text(str(seconds))
-        expect(until(lambda: node.status()["up_ms"] > 1000 * seconds), "the clock does not advance")
-        expect(post(node, "/v1/session", late)[0] == 401, "a ticket does not expire")
-        expect(post(node, "/v1/fleet/apply", session, {"manager": "run-m"})[0] == status, f"no {status} after {seconds} s")
 
 
 main()

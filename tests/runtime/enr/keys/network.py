@@ -3,7 +3,7 @@
 # SIMULATED
 # LONG
 # NEEDS: enr:gateway
-"""API keys on real nodes: caveats, limits, blocks and faults. gossip.c checks the times."""
+"""API keys on whole nodes: caveats, limits, blocks and faults. gossip.c checks the times."""
 import http.client
 import json
 import pathlib

@@ -2,8 +2,8 @@
 # CHECKS: 51
 # SIMULATED
 # NEEDS: enr:node sqlite3
-"""Runs the commands of docs/enr/how-to/operations.md and recovery.md verbatim, on machines that are
-network namespaces: every line of the code blocks that name no language. Placeholders such as NODE
+"""Runs the commands of docs/enr/how-to/operations.md and recovery.md verbatim, on simulated
+machines: every line of the code blocks that name no language. Placeholders such as NODE
 are replaced with real values."""
 import os
 import pathlib

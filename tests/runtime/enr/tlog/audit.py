@@ -3,7 +3,7 @@
 # SIMULATED
 # LONG
 # NEEDS: enr:node
-"""Tests the signed logs of real nodes, and the commands enr admin audit and enr admin backup."""
+"""Tests the signed logs of whole nodes, and the commands enr admin audit and enr admin backup."""
 import hashlib
 import hmac
 import json

@@ -3,7 +3,7 @@
 # SIMULATED
 # LONG
 # NEEDS: enr:node
-"""Upgrades real nodes from $ENR to $ENR_NEXT, whose newest format is one higher.
+"""Upgrades whole nodes from $ENR to $ENR_NEXT, whose newest format is one higher.
 
 $ENR_NEXT is either the program next.c, or a build with the changes of next_format.py. In the second
 case, $ENR_NEXT_HAS_CHANGES is set.
