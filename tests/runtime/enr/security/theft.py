@@ -162,6 +162,8 @@ def the_root_undoes_a_theft_and_appoints_an_admin(lab):
     await_payment(b, c)
     succeeds(c.enr("promote", b.id, "--root-key", root))
     expect(until(lambda: "admin" in b.peer(b.id)["rights"]), "the promotion does not spread")
+    # `enr invite` reads the roster from the disk, which follows the status by one sync.
+    expect(until(lambda: b.enr("invite", "--token").succeeds()), "the new admin cannot invite")
     d = lab.member(b)
     expect("vote" in d.peer(d.id)["rights"], "the new admin cannot grant vote")
     # The chain of voters starts at the revoked founder, so the new node must poll the members.
