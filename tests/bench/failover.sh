@@ -10,7 +10,7 @@ done
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cd "$2/tests" || exit 2
-PATH=$1:$PATH PYTHONPATH=harness MAX_PAUSE_MS=$(pick 1000 180000) \
+PATH=$1:$PATH PYTHONPATH=harness:runtime/enr MAX_PAUSE_MS=$(pick 1000 180000) \
     python3 -B runtime/enr/paths/wireguard.py >"$scratch/report"
 case $? in
 0) sed -n 's/^# /failover between two tunnels: /p' "$scratch/report" ;;
