@@ -41,7 +41,7 @@ static int print_layout(void)
     FIELD(Faults, drops_datagrams);
     FIELD(Faults, side);
     FIELD(Faults, is_mute);
-    FIELD(Faults, bytes_per_s);
+    FIELD(Faults, incoming_bytes_per_s);
     FIELD(Faults, is_disk_full);
     FIELD(Faults, is_disk_broken);
     FIELD(Faults, sync_us);

@@ -156,6 +156,8 @@ static void enqueue(kernel_Network *network, End *from, const End *to, const voi
 {
     kernel_World *world = network->world;
     uint64_t limit = world->machines[from->machine].faults.bytes_per_s;
+    if (!limit && to->machine != KERNEL_ROUTER)
+        limit = world->machines[to->machine].faults.incoming_bytes_per_s;
     uint64_t *busy_until = &network->busy_until[from->machine];
     *busy_until = (*busy_until > world->now ? *busy_until : world->now) +
                   (limit ? len * KERNEL_SECOND / limit : 0);

@@ -54,7 +54,8 @@ typedef struct kernel_Faults {
     bool is_deaf, is_mute;
     uint64_t latency_us, jitter_us; /* a packet gets the delays and the losses of both ends */
     uint32_t loss_ppm;
-    uint64_t bytes_per_s; /* limits outgoing TCP traffic */
+    uint64_t bytes_per_s;          /* limits outgoing TCP traffic */
+    uint64_t incoming_bytes_per_s; /* from each sender that has no limit of its own */
 
     bool is_disk_full;
     bool is_disk_broken; /* fsync fails with EIO */

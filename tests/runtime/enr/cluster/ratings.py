@@ -23,8 +23,8 @@ with scenario(on_machines=True) as lab:
     lab.verify("a node cannot make itself nexus",
                first.state()["nexus"] == first.id and first.state()["term"] == term)
 
+    first.machine.faults.incoming_bytes_per_s = 1_000_000
     for node in nodes:
-        node.machine.faults.bytes_per_s = 1_000_000 * (node is first)
         node.machine.skip_sleep(700)
     lab.verify("the other voters measure a slow link",
                until(lambda: last.state()["ratings"][first.id]["bandwidth"] < 10000000))
